@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sql/binder/result_name.h"
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/plan/logical.h"
 #include "sql/types/errors.h"

@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "sql/binder/change_binder.h"
-#include "sql/binder/new_syntax.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/parser/table_names.h"
 #include "sql/types/limits.h"
 

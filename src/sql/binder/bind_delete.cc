@@ -1,7 +1,7 @@
 #include <utility>
 
+#include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/change_binder.h"
-#include "sql/binder/foreign_keys.h"
 
 namespace steno::sql {
 

@@ -1,15 +1,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/change/partitions.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/combine.h"
 #include "sql/binder/locking.h"
-#include "sql/binder/name_log.h"
-#include "sql/binder/partitions.h"
 #include "sql/binder/place_ctes.h"
+#include "sql/binder/query/table_sample.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/query_log.h"
-#include "sql/binder/table_sample.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/table_codec.h"

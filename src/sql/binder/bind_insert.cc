@@ -3,15 +3,15 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
-#include "sql/binder/computed.h"
-#include "sql/binder/foreign_keys.h"
-#include "sql/binder/name_log.h"
-#include "sql/binder/new_syntax.h"
 #include "sql/binder/project_sets.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/new_syntax.h"
 
 namespace steno::sql {
 namespace {

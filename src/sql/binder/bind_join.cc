@@ -5,7 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/combine.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/query_log.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/expr/routine_calls.h"
 
 namespace steno::sql {

@@ -6,10 +6,10 @@
 
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
-#include "sql/binder/define_view.h"
-#include "sql/binder/parse_stored.h"
-#include "sql/binder/row_query.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/row_query.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"

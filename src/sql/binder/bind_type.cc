@@ -1,8 +1,8 @@
 #include <charconv>
 
 #include "sql/binder/bind_context.h"
-#include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/domain_arrays.h"

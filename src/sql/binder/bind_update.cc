@@ -1,9 +1,9 @@
 #include <utility>
 
+#include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
-#include "sql/binder/foreign_keys.h"
 
 namespace steno::sql {
 

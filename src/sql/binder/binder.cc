@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/change/limit_errors.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
-#include "sql/binder/limit_errors.h"
-#include "sql/binder/object_names.h"
+#include "sql/binder/expr/object_names.h"
+#include "sql/binder/expr/search_objects.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/search_objects.h"
-#include "sql/binder/variables.h"
+#include "sql/binder/routine/variables.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/types/missing_types.h"

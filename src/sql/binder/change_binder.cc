@@ -4,14 +4,14 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/change/partitions.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
-#include "sql/binder/computed.h"
-#include "sql/binder/domain.h"
-#include "sql/binder/name_log.h"
-#include "sql/binder/partitions.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
+#include "sql/binder/stored/name_log.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/change/view_target.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/view_target.h"
 
 namespace steno::sql {
 

@@ -2,11 +2,11 @@
 
 #include <utility>
 
-#include "sql/binder/name_log.h"
-#include "sql/binder/new_syntax.h"
-#include "sql/binder/object_names.h"
-#include "sql/binder/search_objects.h"
-#include "sql/binder/user_casts.h"
+#include "sql/binder/expr/object_names.h"
+#include "sql/binder/expr/search_objects.h"
+#include "sql/binder/expr/user_casts.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
-#include "sql/binder/collations.h"
+#include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/search_objects.h"
+#include "sql/binder/expr/user_casts.h"
+#include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
-#include "sql/binder/search_objects.h"
-#include "sql/binder/user_casts.h"
-#include "sql/binder/user_operators.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"

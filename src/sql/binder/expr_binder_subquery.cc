@@ -2,12 +2,12 @@
 #include <array>
 #include <utility>
 
-#include "sql/binder/branch_guard.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/branch_guard.h"
+#include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
-#include "sql/binder/new_syntax.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/user_operators.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/row_in.h"

@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "sql/binder/new_syntax.h"
-#include "sql/binder/row_query.h"
+#include "sql/binder/stored/new_syntax.h"
+#include "sql/binder/stored/row_query.h"
 #include "sql/expr/function.h"
 #include "sql/types/errors.h"
 

@@ -3,16 +3,16 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/binder/as_of.h"
-#include "sql/binder/branch_guard.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/locking.h"
-#include "sql/binder/match_columns.h"
 #include "sql/binder/place_ctes.h"
-#include "sql/binder/query_log.h"
+#include "sql/binder/query/as_of.h"
+#include "sql/binder/query/match_columns.h"
+#include "sql/binder/query/sort_direction.h"
+#include "sql/binder/query/with_ties.h"
 #include "sql/binder/result_name.h"
-#include "sql/binder/sort_direction.h"
-#include "sql/binder/with_ties.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {

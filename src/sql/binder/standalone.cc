@@ -4,9 +4,9 @@
 
 #include "sql/binder/change_binder.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
-#include "sql/binder/parse_stored.h"
-#include "sql/binder/user_casts.h"
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"

@@ -9,8 +9,8 @@
 #include <set>
 
 #include "kv/api/keys.h"
-#include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/replication/streamed_tables.h"

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "sql/binder/domain.h"
-#include "sql/binder/object_names.h"
+#include "sql/binder/expr/domain.h"
+#include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/optimizer/side_effects.h"
 #include "sql/parser/parser.h"

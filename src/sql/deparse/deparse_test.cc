@@ -8,7 +8,7 @@
 
 #include <sstream>
 
-#include "sql/binder/define_view.h"
+#include "sql/binder/stored/define_view.h"
 #include "sql/deparse/view_texts.h"
 #include "sql/parser/parser.h"
 #include "sql/testing/test_catalog.h"

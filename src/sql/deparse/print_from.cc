@@ -3,7 +3,7 @@
 #include <charconv>
 #include <utility>
 
-#include "sql/binder/bind_json.h"
+#include "sql/binder/expr/bind_json.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/parser/ast_print.h"

@@ -1,7 +1,7 @@
 // What stands in expressions and is no expression itself: columns, subqueries, aggregates, windows.
 #include <utility>
 
-#include "sql/binder/collations.h"
+#include "sql/binder/expr/collations.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"

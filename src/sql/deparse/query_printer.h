@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/binder/query_log.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/parser/ast.h"
 #include "sql/types/format_settings.h"

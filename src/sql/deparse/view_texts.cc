@@ -3,10 +3,10 @@
 #include <map>
 #include <utility>
 
-#include "sql/binder/parse_stored.h"
+#include "sql/binder/change/view_target.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/query_log.h"
-#include "sql/binder/view_target.h"
+#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "sql/binder/define_view.h"
+#include "sql/binder/stored/define_view.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/describe/query_texts.h"
 #include "sql/types/format_settings.h"

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "sql/binder/binder.h"
+#include "sql/binder/change/foreign_keys.h"
+#include "sql/binder/change/limit_errors.h"
+#include "sql/binder/change/partitions.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
-#include "sql/binder/domain.h"
-#include "sql/binder/foreign_keys.h"
-#include "sql/binder/limit_errors.h"
-#include "sql/binder/partitions.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"

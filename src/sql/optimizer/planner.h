@@ -15,7 +15,7 @@
 
 namespace steno::sql {
 
-class VariableNames;  // sql/binder/variables.h
+class VariableNames;  // sql/binder/routine/variables.h
 
 struct PlanOptions {
   // Types of $1, $2, ... as the client declared them; kInvalid or missing: to be inferred.

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/binder/parse_stored.h"
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/ast_print.h"

@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "sql/binder/collations.h"
-#include "sql/binder/domain.h"
-#include "sql/binder/object_names.h"
-#include "sql/binder/parse_stored.h"
+#include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/domain.h"
+#include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
 #include "sql/session/plans/current_of.h"

@@ -15,7 +15,7 @@
 #include <tuple>
 #include <vector>
 
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/exec/memory_account.h"
 #include "sql/exec/routines.h"
 #include "sql/plpgsql/interpreter.h"

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "sql/binder/computed.h"
-#include "sql/binder/domain.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"

@@ -8,10 +8,10 @@
 
 #include <algorithm>
 
-#include "sql/binder/collations.h"
-#include "sql/binder/computed.h"
-#include "sql/binder/new_syntax.h"
+#include "sql/binder/expr/collations.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/stored/computed.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/inverted_index.h"
 #include "sql/catalog/rows/vector_index.h"

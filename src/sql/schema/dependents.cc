@@ -6,9 +6,9 @@
 #include <set>
 #include <tuple>
 
-#include "sql/binder/define_view.h"
-#include "sql/binder/foreign_keys.h"
-#include "sql/binder/parse_stored.h"
+#include "sql/binder/change/foreign_keys.h"
+#include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/parser/parser.h"

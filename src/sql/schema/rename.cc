@@ -1,8 +1,8 @@
 // ALTER .. RENAME: of a relation or a type, of an index, or of a column or constraint.
 #include <algorithm>
 
-#include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"

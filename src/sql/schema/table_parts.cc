@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "sql/binder/computed.h"
-#include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
-#include "sql/binder/new_syntax.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/objects/extensions.h"

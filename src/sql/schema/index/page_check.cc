@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "sql/binder/foreign_keys.h"
+#include "sql/binder/change/foreign_keys.h"
 #include "sql/catalog/rows/entry_size.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/references.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/routine/support_function.h"
 #include "sql/types/coercion.h"

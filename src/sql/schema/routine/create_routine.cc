@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/binder/check_routine.h"
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/check_routine.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/stored_query.h"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "sql/binder/routine_access.h"
-#include "sql/binder/user_operators.h"
+#include "sql/binder/expr/user_operators.h"
+#include "sql/binder/routine/routine_access.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/expr/function.h"
 #include "sql/schema/routine/definitions.h"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
-#include "sql/binder/search_objects.h"
+#include "sql/binder/expr/search_objects.h"
 #include "sql/schema/routine/definitions.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/text_search.h"

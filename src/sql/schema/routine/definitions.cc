@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
-#include "sql/binder/new_syntax.h"
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/function.h"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "sql/binder/check_routine.h"
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/check_routine.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/definitions.h"

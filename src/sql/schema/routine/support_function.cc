@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
-#include "sql/binder/routine_access.h"
-#include "sql/binder/routine_result.h"
+#include "sql/binder/routine/routine_access.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sql/binder/check_routine.h"
+#include "sql/binder/routine/check_routine.h"
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/schema/access/privileges.h"

@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/binder/computed.h"
-#include "sql/binder/parse_stored.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"

@@ -6,8 +6,8 @@
 #include <memory>
 #include <set>
 
-#include "sql/binder/foreign_keys.h"
-#include "sql/binder/new_syntax.h"
+#include "sql/binder/change/foreign_keys.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/references.h"
 #include "sql/schema/access/privileges.h"

@@ -3,8 +3,8 @@
 #include <set>
 #include <utility>
 
-#include "sql/binder/check_routine.h"
-#include "sql/binder/define_view.h"
+#include "sql/binder/routine/check_routine.h"
+#include "sql/binder/stored/define_view.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/policy_query.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/utf8.h"
-#include "sql/binder/new_syntax.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/types/errors.h"
 

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "sql/binder/computed.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/rows/partition_hash.h"
 #include "sql/expr/routine_calls.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/binder/computed.h"
+#include "sql/binder/stored/computed.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/table/foreign_key.h"

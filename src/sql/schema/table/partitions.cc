@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/binder/partitions.h"
+#include "sql/binder/change/partitions.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/partition_writer.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/binder/rename_field.h"
+#include "sql/binder/stored/rename_field.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/schema/statements.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sql/binder/new_syntax.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/access/privileges.h"

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/binder/define_view.h"
-#include "sql/binder/parse_stored.h"
+#include "sql/binder/change/view_target.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/view_target.h"
+#include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/stored_relations.h"

@@ -1,5 +1,5 @@
 // CREATE COLLATION. Collations are kept as types, see TypeDescriptor.
-#include "sql/binder/collations.h"
+#include "sql/binder/expr/collations.h"
 
 #include <fmt/format.h>
 

@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include "base/utf8.h"
-#include "sql/binder/new_syntax.h"
-#include "sql/binder/routine_access.h"
+#include "sql/binder/routine/routine_access.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/expr/function.h"

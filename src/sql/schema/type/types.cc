@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
-#include "sql/binder/domain.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/domain_arrays.h"

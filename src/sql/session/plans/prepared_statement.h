@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/memory_pool.h"
-#include "sql/binder/variables.h"
+#include "sql/binder/routine/variables.h"
 #include "sql/catalog/objects/named_type.h"
 #include "sql/expr/function_host.h"
 #include "sql/optimizer/planner.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/binder/object_names.h"
+#include "sql/binder/expr/object_names.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/deparse/view_texts.h"
 #include "sql/plan/partition_pruning.h"

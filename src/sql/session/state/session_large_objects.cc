@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sql/binder/new_syntax.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/asked_privileges.h"
 #include "sql/catalog/catalog.h"
 #include "sql/services/cluster_format.h"

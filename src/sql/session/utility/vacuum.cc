@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-#include "sql/binder/partitions.h"
+#include "sql/binder/change/partitions.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/services/statistics.h"

@@ -1,0 +1,98 @@
+// RETURNING old and new: the row before and after the change.
+#include <algorithm>
+#include <utility>
+
+#include "sql/binder/change_binder.h"
+#include "sql/binder/routine/variables.h"
+#include "sql/binder/stored/new_syntax.h"
+#include "sql/catalog/table_codec.h"
+#include "sql/parser/tree_walk.h"
+
+namespace steno::sql {
+namespace {
+
+// Finds whether expressions may use the name for a table.
+struct TableMention : TreeWalk<TableMention> {
+  using TreeWalk::Enter;
+  bool Enter(const ast::ColumnRef& ref) {
+    const bool qualifies = ref.star || ref.names.size() > 1;
+    const bool names_it = !ref.names.empty() && ref.names[0] == name && (qualifies || !is_column);
+    if (names_it && first.empty()) first = ref.names;
+    return false;
+  }
+
+  std::string name;
+  bool is_column = false;
+  ast::Names first;  // as it is written; empty: no mention
+};
+
+// In a trigger function, OLD and NEW are its variables. The lookup makes a parameter of what it
+// finds, so it takes a name that the statement uses.
+SqlResult<bool> IsVariableName(const BindContext& context, const ast::Names& names) {
+  if (context.variables == nullptr) return false;
+  ASSIGN_OR_RETURN(const ExprPtr variable, context.variables->Find(names));
+  return variable != nullptr;
+}
+
+ExprPtr NullWithout(ExprPtr key, ExprPtr value) {
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kCase;
+  out->type = value->type;
+  out->args = {MakeIsNull(std::move(key)), MakeNull(out->type), std::move(value)};
+  return out;
+}
+
+}  // namespace
+
+SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
+                                       const std::vector<ast::SelectItem>& items,
+                                       const ast::ReturningNames& names, const RowVersions& rows,
+                                       Scope* scope) {
+  for (const bool old : {true, false}) {
+    const std::string& written = old ? names.old_row : names.new_row;
+    TableMention mention;
+    mention.name = !written.empty() ? written : old ? "old" : "new";
+    if (written.empty()) {
+      if (items.empty() || scope->HasTable(mention.name) || mention.name == names.new_row) continue;
+      mention.is_column = scope->FindHere(mention.name) != -1;
+      mention.Look(items);
+      if (mention.first.empty()) continue;
+      ASSIGN_OR_RETURN(const bool is_variable, IsVariableName(*context, mention.first));
+      if (is_variable) continue;
+    }
+    RETURN_IF_ERROR(CheckNewSyntax(context->view, "RETURNING with OLD or NEW"));
+    RETURN_IF_ERROR(AddRowVersion(context, old ? rows.old_row : rows.new_row, mention.name, scope));
+  }
+  return {};
+}
+
+SqlStatus ChangeTarget::AddRowVersion(BindContext* context, std::vector<ColumnId> ids,
+                                      const std::string& alias, Scope* scope) {
+  const TableDescriptor& table = *instance.table;
+  const bool absent = ids.empty();
+  if (absent) ids = AddRowColumns(context, table, alias);
+  Scope own;
+  AddToScope(context, ids, &own, alias);
+  ScopeTable entry = own.tables()[0];
+  entry.bare = false;
+  // The rows of a view with triggers have no key.
+  entry.nullable = absent || !table.is_view;
+  entry.present = ids[table.is_view ? 0 : static_cast<size_t>(RowKeyOrdinals(table)[0])];
+  Scope version;
+  version.AddTable(entry);
+  for (ScopeColumn column : own.columns()) {
+    if (absent) {
+      ids.push_back(column.id);
+    } else if (entry.nullable && computed_.contains(column.id)) {
+      computed_[column.id] = NullWithout(context->columns.Ref(entry.present), computed_[column.id]);
+    }
+    column.bare = column.in_star = false;
+    version.Add(std::move(column));
+  }
+  for (const ColumnId id : ids) {
+    if (absent) computed_[id] = MakeNull(context->columns.Get(id).type);
+  }
+  return scope->Append(version);
+}
+
+}  // namespace steno::sql

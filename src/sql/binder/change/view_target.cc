@@ -1,0 +1,335 @@
+#include "sql/binder/change/view_target.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/binder/bind_context.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/query_binder.h"
+#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/row_query.h"
+#include "sql/parser/ast_print.h"
+#include "sql/parser/has_subquery.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr int kLevelsMax = 100;
+
+// Why rows cannot be written through a view with this query; empty: nothing here is in the way.
+std::string_view Obstacle(const ast::Query& query) {
+  if (query.with.has_value()) return "Views containing WITH are not automatically updatable.";
+  if (query.body->kind == ast::QueryBodyKind::kSetOperation) {
+    return "Views containing UNION, INTERSECT, or EXCEPT are not automatically updatable.";
+  }
+  if (query.limit != nullptr || query.offset != nullptr) {
+    return "Views containing LIMIT or OFFSET are not automatically updatable.";
+  }
+  constexpr std::string_view kNoSingleTable =
+      "Views that do not select from a single table or view are not automatically updatable.";
+  if (query.body->kind != ast::QueryBodyKind::kSelect) return kNoSingleTable;
+  const auto& select = ast::As<ast::Select>(*query.body);
+  if (select.distinct != ast::Select::Distinct::kNone) {
+    return "Views containing DISTINCT are not automatically updatable.";
+  }
+  if (!select.group_by.empty()) {
+    return "Views containing GROUP BY are not automatically updatable.";
+  }
+  if (select.having != nullptr) return "Views containing HAVING are not automatically updatable.";
+  const bool single = select.from.size() == 1 && select.from[0]->kind == ast::TableRefKind::kTable;
+  return single ? std::string_view() : kNoSingleTable;
+}
+
+SqlError NotUpdatable(std::string_view what, const std::string& view, std::string_view why) {
+  const std::string_view event = what == "insert into" ? "INSERT"
+                                 : what == "update"    ? "UPDATE"
+                                                       : "DELETE";
+  const std::string_view doing = what == "insert into" ? "inserting into"
+                                 : what == "update"    ? "updating"
+                                                       : "deleting from";
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "cannot " + std::string(what) + " view \"" + view + "\"")
+      .WithDetail(std::string(why))
+      .WithHint("To enable " + std::string(doing) + " the view, provide an INSTEAD OF " +
+                std::string(event) + " trigger or an unconditional ON " + std::string(event) +
+                " DO INSTEAD rule.");
+}
+
+SqlError NotOfBase(std::string_view what, std::string_view column, const std::string& view) {
+  return errors::FeatureNotSupported("cannot " + std::string(what) + " column \"" +
+                                     std::string(column) + "\" of view \"" + view + "\"")
+      .WithDetail("View columns that are not columns of their base relation are not updatable.");
+}
+
+// Keeps the optimizer from turning a subquery into a join: checks need its result too.
+ExprPtr Opaque(ExprPtr value) {
+  auto wrapped = std::make_shared<Expr>();
+  wrapped->kind = ExprKind::kCoalesce;
+  wrapped->type = value->type;
+  wrapped->args = {std::move(value)};
+  return wrapped;
+}
+
+// Binds the expressions of one view over the columns of what it selects from.
+class LevelBinder {
+ public:
+  // `user`: whose privileges count for the view's subqueries.
+  LevelBinder(const ViewDescriptor& view, const std::string& alias, const ViewTarget& below,
+              DescriptorId user, BindContext* context)
+      : view_(view), alias_(alias), below_(below), user_(user), context_(*context) {}
+
+  const ViewTarget::Source& source() const { return source_; }
+
+  // The result is over full rows of the table.
+  SqlResult<ExprPtr> Bind(const ast::Expr& written, bool is_condition) {
+    BindContext alone = ContextOfStored(context_.view);
+    alone.parameters_allowed = false;
+    alone.settings = context_.settings;  // which know the fields of composite types
+    if (!is_condition && IsSystemColumn(written)) return BindSystemColumn(written, &alone);
+    BindContext& context = HasSubquery(written) ? context_ : alone;
+    Scope scope;
+    scope.AddTable({.alias = alias_});
+    std::map<ColumnId, const ViewTarget::Column*> columns;
+    for (const ViewTarget::Column& column : below_.columns) {
+      const ColumnId id =
+          context.columns.Add({.name = column.name, .table = alias_, .type = column.value->type});
+      scope.Add({.name = column.name, .table = alias_, .id = id});
+      columns.emplace(id, &column);
+    }
+    const BindingStored binding(&context, user_, view_.id);
+    Pending pending;
+    QueryBinder queries(&context);
+    ExprBinder binder(&context, &scope, &queries, &pending, {.construct = "updatable views"});
+    ++context.views;
+    SqlResult<ExprPtr> bound =
+        is_condition ? binder.BindBool(written, "WHERE") : binder.BindTyped(written);
+    --context.views;
+    RETURN_IF_ERROR(bound);
+    for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
+      if (columns.contains(id)) source_.read.insert(columns[id]->number);
+    }
+    if (!is_condition) {
+      const auto plain =
+          (*bound)->kind == ExprKind::kColumn ? columns.find((*bound)->index) : columns.end();
+      source_.shown.push_back(plain == columns.end() ? 0 : plain->second->number);
+    }
+    if (pending.subqueries.empty()) {
+      ExprPtr over_table = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
+        return node->kind == ExprKind::kColumn ? columns.at(node->index)->value : nullptr;
+      });
+      return &context == &alone ? over_table : Opaque(std::move(over_table));
+    }
+    // The query for each row runs with the privileges of the session's role.
+    if (user_ != context.invoker) {
+      return errors::FeatureNotSupported(
+          "Views with a correlated subquery can be written through only by their owner, or with "
+          "security_invoker.");
+    }
+    std::vector<ExprBinder::NamedField> row;
+    for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
+      if (columns.contains(id)) row.push_back({columns[id]->name, columns[id]->value});
+    }
+    return QueryForEachRow(ToSql(written), (*bound)->type, alias_, row);
+  }
+
+ private:
+  bool IsSystemColumn(const ast::Expr& written) const {
+    const bool is_table =
+        below_.views.empty() && !below_.table->is_view && !below_.table->is_partitioned();
+    if (!is_table || written.kind != ast::ExprKind::kColumnRef) return false;
+    const auto& ref = ast::As<ast::ColumnRef>(written);
+    return !ref.star && ref.names.back() != alias_ &&
+           below_.table->FindColumn(ref.names.back()) == nullptr;
+  }
+
+  // `context` has no columns yet, so their ids are the table's ordinals.
+  SqlResult<ExprPtr> BindSystemColumn(const ast::Expr& written, BindContext* context) {
+    const TableDescriptor& table = *below_.table;
+    for (const ColumnDescriptor& column : table.columns)
+      context->columns.Add({.name = column.name, .table = alias_, .type = column.type});
+    Scope scope;
+    scope.AddTable(
+        {.alias = alias_, .relation = table.name, .oid = table.id, .stored = &table, .first = 0});
+    Pending pending;
+    ASSIGN_OR_RETURN(ExprPtr value,
+                     ExprBinder(context, &scope, nullptr, &pending, {}).Bind(written));
+    for (const ColumnId id : context->named) {
+      const ColumnDescriptor& column = table.columns[static_cast<size_t>(id)];
+      if (!column.hidden) source_.read.insert(column.id);
+    }
+    source_.shown.push_back(0);
+    return value;
+  }
+
+  const ViewDescriptor& view_;
+  const std::string& alias_;
+  const ViewTarget& below_;
+  const DescriptorId user_;
+  BindContext& context_;
+  ViewTarget::Source source_;
+};
+
+class Reader {
+ public:
+  // `inspects`: nothing will run, so privileges do not count.
+  Reader(std::string_view what, BindContext* context, bool inspects)
+      : what_(what), context_(*context), catalog_(*context->view), inspects_(inspects) {}
+
+  SqlResult<ViewTarget> Read(const ViewDescriptor& view) {
+    if (++depth_ > kLevelsMax) return errors::StatementTooComplex();
+    ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(view.query, &catalog_));
+    if (const std::string_view why = Obstacle(*query); !why.empty()) {
+      return NotUpdatable(what_, view.name, why);
+    }
+    const auto& select = ast::As<ast::Select>(*query->body);
+    const auto& ref = ast::As<ast::TableName>(*select.from[0]);
+    ASSIGN_OR_RETURN(const Relation relation,
+                     catalog_.FindRelation(ref.name.catalog, ref.name.schema, ref.name.name));
+    ASSIGN_OR_RETURN(ViewTarget target, ReadBelow(relation, view));
+    return Apply(view, select, ref.alias, std::move(target));
+  }
+
+ private:
+  SqlResult<ViewTarget> ReadBelow(const Relation& relation, const ViewDescriptor& view) {
+    const ViewPtr below = AsView(relation);
+    if (below != nullptr && !HasInsteadOf(*below, what_)) return Read(*below);
+    ViewTarget target;
+    target.table = below != nullptr ? TableOfView(*below) : AsTable(relation);
+    const bool plain = target.table != nullptr && !target.table->is_virtual &&
+                       !target.table->is_materialized_view();
+    if (!plain) {
+      return NotUpdatable(what_, view.name,
+                          "Views that do not select from a single table or view are not "
+                          "automatically updatable.");
+    }
+    for (size_t i = 0; i < target.table->columns.size(); ++i) {
+      const ColumnDescriptor& column = target.table->columns[i];
+      if (column.hidden || column.state != ElementState::kPublic) continue;
+      const int ordinal = static_cast<int>(i);
+      target.columns.push_back(
+          {column.name, MakeColumn(ordinal, column.type, column.name), ordinal, column.id});
+    }
+    return target;
+  }
+
+  // The view over `below`, by which its expressions are bound.
+  SqlResult<ViewTarget> Apply(const ViewDescriptor& view, const ast::Select& select,
+                              const ast::Alias& alias, ViewTarget below) {
+    const bool as_invoker = inspects_ || catalog_.AccessOf(view.id).as_invoker;
+    LevelBinder binder(view, alias.name, below, as_invoker ? context_.invoker : view.owner,
+                       &context_);
+    std::vector<ViewTarget::Column> columns;
+    for (size_t i = 0; i < select.items.size(); ++i) {
+      SqlResult<ExprPtr> value = binder.Bind(*select.items[i].expr, /*is_condition=*/false);
+      if (!value.has_value()) return Explain(view, std::move(value).error());
+      const int ordinal = (*value)->kind == ExprKind::kColumn ? (*value)->index : -1;
+      const ViewDescriptor::Column& column = view.columns[i];
+      columns.push_back({column.name, *std::move(value), ordinal, static_cast<uint32_t>(i + 1)});
+      if (column.default_expr.empty()) continue;
+      if (ordinal >= 0) {
+        below.defaults[ordinal] = column.default_expr;
+      } else if (what_ == "insert into") {
+        return NotOfBase(what_, column.name, view.name);
+      }
+    }
+    ViewTarget::Level level;
+    level.view = view.name;
+    if (select.where != nullptr) {
+      SqlResult<ExprPtr> where = binder.Bind(*select.where, /*is_condition=*/true);
+      if (!where.has_value()) return Explain(view, std::move(where).error());
+      level.condition = *std::move(where);
+    }
+    level.checked = view.check != ViewDescriptor::Check::kNone;
+    if (view.check == ViewDescriptor::Check::kCascaded) {
+      for (ViewTarget::Level& other : below.levels) other.checked = true;
+    }
+    below.name = view.name;
+    below.views.insert(below.views.begin(), std::make_shared<const ViewDescriptor>(view));
+    below.sources.insert(below.sources.begin(), binder.source());
+    below.columns = std::move(columns);
+    if (level.condition != nullptr) below.levels.push_back(std::move(level));
+    const bool has_barrier = std::ranges::any_of(below.levels, &ViewTarget::Level::guarded);
+    if (!has_barrier && catalog_.AccessOf(view.id).is_barrier()) {
+      for (ViewTarget::Level& one : below.levels) one.guarded = true;
+    }
+    return below;
+  }
+
+  // Aggregates, window functions and sets are refused by the binder.
+  SqlError Explain(const ViewDescriptor& view, SqlError error) const {
+    if (IsNeedsLoading(error)) return error;
+    const std::string_view why =
+        error.sqlstate == sqlstate::kGroupingError
+            ? "Views that return aggregate functions are not automatically updatable."
+        : error.sqlstate == sqlstate::kWindowingError
+            ? "Views that return window functions are not automatically updatable."
+            : std::string_view(error.message);
+    return NotUpdatable(what_, view.name, why);
+  }
+
+  const std::string_view what_;
+  BindContext& context_;
+  CatalogView& catalog_;
+  const bool inspects_;
+  int depth_ = 0;
+};
+
+}  // namespace
+
+std::vector<CheckConstraint> ViewTarget::checks() const {
+  std::vector<CheckConstraint> checks;
+  for (const Level& level : levels) {
+    if (level.checked) checks.push_back({.predicate = level.condition, .view = level.view});
+  }
+  return checks;
+}
+
+SqlResult<int> ViewTarget::OrdinalOf(std::string_view column, std::string_view what,
+                                     int position) const {
+  const auto found = std::ranges::find(columns, column, &Column::name);
+  if (found == columns.end()) {
+    return errors::UndefinedColumnOfRelation(std::string(column), name).At(position);
+  }
+  if (found->ordinal >= 0) return found->ordinal;
+  return NotOfBase(what, column, name);
+}
+
+bool HasInsteadOf(const ViewDescriptor& view, std::string_view what) {
+  return std::ranges::any_of(view.triggers, [&](const TriggerDescriptor& trigger) {
+    const bool meant = what == "insert into"   ? trigger.inserts
+                       : what == "update"      ? trigger.updates
+                       : what == "delete from" ? trigger.deletes
+                                               : false;
+    return trigger.timing == 'i' && meant;
+  });
+}
+
+TablePtr TableOfView(const ViewDescriptor& view) {
+  auto table = std::make_shared<TableDescriptor>();
+  table->id = view.id;
+  table->schema_id = view.schema_id;
+  table->database_id = view.database_id;
+  table->name = view.name;
+  table->owner = view.owner;
+  table->triggers = view.triggers;
+  table->is_view = true;
+  for (const ViewDescriptor::Column& column : view.columns) {
+    ColumnDescriptor& out = table->columns.emplace_back();
+    out.id = static_cast<uint32_t>(table->columns.size());
+    out.name = column.name;
+    out.type = column.type;
+    out.default_expr = column.default_expr;
+  }
+  return table;
+}
+
+SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,
+                                   CatalogView* catalog, BindContext* statement) {
+  if (statement != nullptr) return Reader(what, statement, /*inspects=*/false).Read(view);
+  BindContext context = ContextOfStored(catalog);
+  context.user = context.invoker = kRootRoleId;
+  context.will_run = false;
+  return Reader(what, &context, /*inspects=*/true).Read(view);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,131 @@
+#include "sql/binder/expr/collations.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "sql/catalog/stored_query.h"
+#include "sql/expr/collate.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/collation_names.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr std::string_view kSystemSchema = "pg_catalog";
+
+SqlError NoCollation(const ast::Names& name) {
+  std::string full;
+  for (const std::string& part : name) full += (full.empty() ? "" : ".") + part;
+  return errors::Make(sqlstate::kUndefinedObject,
+                      "collation \"" + full + "\" for encoding \"UTF8\" does not exist");
+}
+
+// Whether the number names rules: users can write any in the place of a stored name.
+bool AreRules(uint32_t bits) {
+  constexpr uint32_t kTypeBits = 7;
+  const Collation rules{bits};
+  if (ComparesBytes(rules)) return rules == Collation::kDefault || rules == kCCollation;
+  const uint32_t behind = bits - static_cast<uint32_t>(CollationOfLocale(0));
+  return (bits & kTypeBits) == 0 && behind >> kCollationLocaleShift < IcuLocales().size();
+}
+
+// Stored expressions have both in the place of the name: "16408.6291456". nullopt: they do not.
+std::optional<FoundCollation> ReadStored(std::string_view text) {
+  FoundCollation found;
+  const char* const begin = text.data();
+  const char* const end = begin + text.size();
+  const auto oid = std::from_chars(begin, end, found.oid);
+  uint32_t rules = 0;
+  if (oid.ptr != end) std::from_chars(oid.ptr + 1, end, rules);
+  if (!AreRules(rules)) return std::nullopt;
+  found.rules = Collation{rules};
+  return found;
+}
+
+// What an operator or a function does with texts beyond taking them as they are; "" for most.
+std::string_view SearchOf(const FunctionDef& function) {
+  struct Search {
+    std::string_view name;
+    std::string_view what;
+  };
+  static constexpr std::string_view kRegex = "regular expressions";
+  static constexpr std::string_view kParts = "substring searches";
+  static constexpr Search kOperators[] = {
+      {"~~", "LIKE"}, {"!~~", "LIKE"}, {"~~*", "ILIKE"}, {"!~~*", "ILIKE"}, {"~", kRegex},
+      {"!~", kRegex}, {"~*", kRegex},  {"!~*", kRegex},  {"^@", kParts},
+  };
+  static constexpr Search kFunctions[] = {
+      {"strpos", kParts},     {"position", kParts},    {"replace", kParts},
+      {"split_part", kParts}, {"starts_with", kParts}, {"string_to_array", kParts},
+  };
+  if (!function.is_operator && function.name.starts_with("regexp_")) return kRegex;
+  const std::span<const Search> list = function.is_operator ? std::span<const Search>(kOperators)
+                                                            : std::span<const Search>(kFunctions);
+  const auto found = std::ranges::find(list, function.name, &Search::name);
+  return found == list.end() ? std::string_view() : found->what;
+}
+
+bool ChangesCase(const FunctionDef& function) {
+  constexpr std::string_view kNames[] = {"lower", "upper", "initcap"};
+  return !function.is_operator && std::ranges::count(kNames, function.name) != 0;
+}
+
+}  // namespace
+
+SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* view) {
+  const std::string schema = name.size() > 1 ? name[name.size() - 2] : "";
+  if (schema == kByIdSchema) {
+    const std::optional<FoundCollation> stored = ReadStored(name.back());
+    if (!stored.has_value()) return NoCollation(name);
+    return *stored;
+  }
+  if (schema.empty() || schema == kSystemSchema) {
+    const NamedCollation* const known = FindNamedCollation(name.back());
+    if (known != nullptr) return FoundCollation{known->oid, known->rules};
+  }
+  if (view == nullptr || schema == kSystemSchema) return NoCollation(name);
+  const SqlResult<TypePtr> own = view->FindType(schema, CollationKey(name.back()));
+  if (!own.has_value() && own.error().sqlstate != sqlstate::kInvalidSchemaName) return own.error();
+  if (!own.has_value() || *own == nullptr) return NoCollation(name);
+  return FoundCollation{(*own)->id, CollationOf((*own)->base.id)};
+}
+
+SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
+  if (rules == Collation::kDefault) return {};
+  const FunctionDef& function = *call->function;
+  const bool of_texts =
+      std::ranges::all_of(*args, [](const ExprPtr& arg) { return IsCollatable(arg->type.id); });
+  const FunctionDef* const comparison = function.is_operator && args->size() == 2 && of_texts
+                                            ? FindCollatedOperator(function.name)
+                                            : nullptr;
+  if (comparison != nullptr) {
+    if (rules == kOpenCollation) return OpenCollation("string comparison");
+    // "C" is how texts compare anyway.
+    const Collation by = rules == kCCollation ? Collation::kDefault : rules;
+    for (ExprPtr& arg : *args) arg = WithRules(arg, by);
+    if (by != Collation::kDefault) call->function = comparison;
+    return {};
+  }
+  if (ChangesCase(function)) {
+    if (rules == kOpenCollation) return OpenCollation(std::string(function.name) + "() function");
+    for (ExprPtr& arg : *args) arg = WithRules(arg, rules);
+  }
+  const std::string_view search = SearchOf(function);
+  if (!search.empty() && !IsDeterministic(rules)) {
+    return errors::FeatureNotSupported("nondeterministic collations are not supported for " +
+                                       std::string(search));
+  }
+  if (search == "ILIKE" && !ComparesBytes(rules)) args->back() = WithRules(args->back(), rules);
+  call->result = ResultBy(rules, call->result);
+  return {};
+}
+
+TypeId ResultBy(Collation rules, TypeId result) {
+  return rules != Collation::kDefault && IsCollatable(result) ? WithCollation(result, rules)
+                                                              : result;
+}
+
+}  // namespace steno::sql

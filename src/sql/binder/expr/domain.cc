@@ -1,0 +1,239 @@
+#include "sql/binder/expr/domain.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/binder/standalone.h"
+#include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/expr/eval.h"
+#include "sql/expr/function.h"
+#include "sql/parser/parser.h"
+#include "sql/types/own_types.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr Type kCheckType{TypeId::kBool};
+
+// `domain` `check`: which fails; without a check, that it is NULL.
+ExprPtr Failure(const TypeDescriptor& domain, const std::string& check, Type result) {
+  const Type text{TypeId::kText};
+  const std::string schema = IsBuiltinDomain(domain.id) ? "information_schema." : "";
+  return MakeFunction(FindFunctions("steno_domain_error")[0], result,
+                      {MakeConstant(text, Datum::String(schema + QuoteIdentifier(domain.name))),
+                       MakeConstant(text, Datum::String(check))});
+}
+
+ExprPtr IsFalse(ExprPtr condition) {
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kIsBool;
+  out->type = kCheckType;
+  out->args = {std::move(condition)};
+  return out;
+}
+
+// Pairs of a condition and the failure that it leads to. `value` stands for VALUE.
+SqlResult<ExprList> Branches(const TypeDescriptor& domain, const ExprPtr& value, Type result,
+                             CatalogView* view) {
+  // The rules of the domains below it come first. The view keeps these alive.
+  std::vector<const TypeDescriptor*> chain = {&domain};
+  while (chain.back()->base_domain != 0 && !IsDomainArray(chain.back()->base_domain)) {
+    const DescriptorId id = chain.back()->base_domain;
+    ASSIGN_OR_RETURN(const TypePtr below, view->FindType(id));
+    if (below == nullptr) return errors::UndefinedType(std::to_string(id));
+    chain.push_back(below.get());
+  }
+  std::ranges::reverse(chain);
+  ExprList branches;
+  if (std::ranges::any_of(chain, &TypeDescriptor::not_null)) {
+    branches.push_back(MakeIsNull(value));
+    branches.push_back(Failure(domain, "", result));
+  }
+  for (const TypeDescriptor* const one : chain) {
+    for (const TypeDescriptor::Check& check : one->checks) {
+      ASSIGN_OR_RETURN(const ExprPtr holds, DomainCheckOf(*one, check, 0, view));
+      branches.push_back(IsFalse(Rewrite(holds, [&](const ExprPtr& node) {
+        return node->kind == ExprKind::kColumn ? value : nullptr;
+      })));
+      branches.push_back(Failure(domain, check.name, result));
+    }
+  }
+  return branches;
+}
+
+ExprPtr Case(ExprList args, Type type, bool has_operand) {
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kCase;
+  out->type = type;
+  out->args = std::move(args);
+  out->flag = has_operand;
+  return out;
+}
+
+// Without the rules of the value's parts.
+SqlResult<ExprPtr> WithOwnChecks(ExprPtr value, const TypeDescriptor& domain, CatalogView* view) {
+  const Type type = value->type;
+  const ExprPtr tested = MakeCaseTest(type);
+  ASSIGN_OR_RETURN(ExprList branches, Branches(domain, tested, type, view));
+  if (branches.empty()) return value;
+  branches.insert(branches.begin(), std::move(value));
+  branches.push_back(tested);
+  return Case(std::move(branches), type, /*has_operand=*/true);
+}
+
+SqlResult<TypePtr> TypeWithId(DescriptorId id, CatalogView* view) {
+  TypePtr type = view->KnownType(id);
+  if (type == nullptr) {
+    ASSIGN_OR_RETURN(type, view->FindType(id));
+  }
+  if (type == nullptr) return errors::UndefinedType(std::to_string(id));
+  return type;
+}
+
+SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView* view);
+
+// Returns the domain of the elements, or 0. `domain` is that of the array, or 0.
+SqlResult<DescriptorId> DomainOfElements(DescriptorId domain, CatalogView* view) {
+  while (domain != 0 && !IsDomainArray(domain)) {
+    ASSIGN_OR_RETURN(const TypePtr type, TypeWithId(domain, view));
+    domain = type->base_domain;
+  }
+  return StoredDomainOf(domain);
+}
+
+// Checks the elements of an array or the fields of a row. Returns `value` if they have no rules.
+SqlResult<ExprPtr> WithChecksOfParts(ExprPtr value, DescriptorId domain, CatalogView* view) {
+  const Type type = value->type;
+  ExprList args = {value};
+  const auto add = [&](const ExprPtr& part, DescriptorId of) -> SqlStatus {
+    ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(part, of, view));
+    if (checked != part) args.push_back(std::move(checked));
+    return {};
+  };
+  if (IsTrueArray(type.id)) {
+    ASSIGN_OR_RETURN(const DescriptorId of, DomainOfElements(domain, view));
+    RETURN_IF_ERROR(add(MakeCaseTest({ElementOf(type.id), type.typmod}), of));
+  } else if (IsComposite(type.id)) {
+    ASSIGN_OR_RETURN(const TypePtr row,
+                     TypeWithId(static_cast<DescriptorId>(EnumOf(type.id)), view));
+    for (size_t i = 0; i < row->fields.size(); ++i) {
+      auto field = std::make_shared<Expr>();
+      field->kind = ExprKind::kField;
+      field->type = row->fields[i].type;
+      field->args = {MakeCaseTest(type)};
+      field->index = static_cast<int>(i);
+      RETURN_IF_ERROR(add(field, row->fields[i].domain));
+    }
+  }
+  if (args.size() == 1) return value;
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kCheckParts;
+  out->type = type;
+  out->args = std::move(args);
+  return ExprPtr(std::move(out));
+}
+
+SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView* view) {
+  ASSIGN_OR_RETURN(value, WithChecksOfParts(std::move(value), domain, view));
+  if (domain == 0) return value;
+  ASSIGN_OR_RETURN(const TypePtr type, TypeWithId(domain, view));
+  return WithOwnChecks(std::move(value), *type, view);
+}
+
+// A constant is checked at once.
+SqlResult<ExprPtr> CheckedEarly(ExprPtr value, ExprPtr checked, const FormatSettings& settings) {
+  if (!IsConstant(*value) || VolatilityOf(*checked) != Volatility::kImmutable) return checked;
+  EvalContext eval;
+  eval.settings = &settings;
+  RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
+  return value;
+}
+
+}  // namespace
+
+TableDescriptor ValueTable(Type base) {
+  TableDescriptor table;
+  table.name = "domain";
+  ColumnDescriptor& value = table.columns.emplace_back();
+  value.id = 1;
+  value.name = "value";
+  value.type = base;
+  return table;
+}
+
+SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
+                          CatalogView* view, std::string* text) {
+  std::vector<uint32_t> columns;
+  SqlResult<ExprPtr> checked = BindCheck(expr, ValueTable(base), settings, text, &columns, view);
+  // As PostgreSQL, which points into CREATE TABLE alone.
+  if (!checked.has_value()) return std::move(checked).error().At(0);
+  const ExprPtr bound = *std::move(checked);
+  *text = StoredText(Rewrite(bound, [](const ExprPtr& node) -> ExprPtr {
+    if (node->kind != ExprKind::kColumn) return nullptr;
+    auto value = std::make_shared<Expr>(*node);
+    value->name = "VALUE";
+    return value;
+  }));
+  // Inside of it VALUE would be taken for the operand.
+  const bool has_operand =
+      AnyNode(*bound, [](const Expr& node) { return node.kind == ExprKind::kCase && node.flag; });
+  if (!has_operand) return {};
+  return errors::FeatureNotSupported(
+      "CASE with an operand in the check of a domain is not supported");
+}
+
+SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescriptor::Check& check,
+                                 int ordinal, CatalogView* view) {
+  ConstraintDescriptor stored;
+  stored.check_expr = check.expr;
+  ASSIGN_OR_RETURN(const ExprPtr bound, CheckOf(stored, ValueTable(domain.base), view));
+  return RemapColumns(bound, [&](int) { return ordinal; });
+}
+
+SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
+                                const FormatSettings& settings, CatalogView* view) {
+  ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, domain.id, view));
+  if (checked != value) {
+    // So that it prints as the cast that it is.
+    auto named = std::make_shared<Expr>(*checked);
+    named->name =
+        TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
+    checked = std::move(named);
+  }
+  return CheckedEarly(std::move(value), std::move(checked), settings);
+}
+
+SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view) {
+  if (view == nullptr || !IsOwnType(value->type.id)) return value;
+  ASSIGN_OR_RETURN(ExprPtr checked, WithChecksOfParts(value, 0, view));
+  return CheckedEarly(std::move(value), std::move(checked), settings);
+}
+
+SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,
+                          std::vector<CheckConstraint>* checks) {
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    const ColumnDescriptor& column = table.columns[i];
+    if (column.domain == 0 && (view == nullptr || !IsOwnType(column.type.id))) continue;
+    if (view == nullptr) return errors::UndefinedType(std::to_string(column.domain));
+    const ExprPtr value = MakeColumn(static_cast<int>(i), column.type, column.name);
+    ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, column.domain, view));
+    if (checked == value) continue;
+    // It fails by itself, so that the constraint's name does not show.
+    checks->push_back(
+        {column.name, Case({MakeIsNull(std::move(checked)), MakeBool(true), MakeBool(true)},
+                           kCheckType, /*has_operand=*/false)});
+  }
+  return {};
+}
+
+ColumnDescriptor WithDomainDefault(const ColumnDescriptor& column, const CatalogView* view) {
+  ColumnDescriptor out = column;
+  const bool own = !column.default_expr.empty() || column.identity != 0 || column.domain == 0;
+  if (own || view == nullptr) return out;
+  if (const TypePtr domain = view->KnownType(column.domain))
+    out.default_expr = domain->default_expr;
+  return out;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,635 @@
+// Rows of tables as values, and parts of values: fields of rows, subscripts and slices of arrays,
+// members of documents.
+#include <algorithm>
+#include <utility>
+
+#include "sql/binder/coerce.h"
+#include "sql/binder/expr/domain.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/result_name.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/query_log.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/expr/assign_parts.h"
+#include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/types/geometry/shape.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+using Step = ast::Indirection::Step;
+using StepType = Step::Type;
+
+ExprPtr Node(ExprKind kind, Type type, ExprList args, int position) {
+  auto e = std::make_shared<Expr>();
+  e->kind = kind;
+  e->type = type;
+  e->args = std::move(args);
+  e->position = position;
+  return e;
+}
+
+bool IsSubscript(const Step& step) {
+  return step.type == StepType::kIndex || step.type == StepType::kSlice;
+}
+
+bool HasSlice(std::span<const Step> steps) {
+  return std::ranges::any_of(steps, [](const Step& step) { return step.type == StepType::kSlice; });
+}
+
+SqlError CannotSubscript(Type type, int position) {
+  return errors::DatatypeMismatch("cannot subscript type " + FormatType(type) +
+                                  " because it does not support subscripting")
+      .At(position);
+}
+
+// The row that an expression makes, if its fields are known; null: only the value knows them.
+const Expr* RowOf(const Expr& e) {
+  if (e.kind == ExprKind::kRow) return &e;
+  if (e.kind == ExprKind::kCast && e.type.id == TypeId::kRecord) return RowOf(*e.args[0]);
+  // What an outer join may leave out, and a record variable that is NULL.
+  if (e.kind == ExprKind::kCase && e.args.back()->kind == ExprKind::kRow)
+    return e.args.back().get();
+  if (e.kind != ExprKind::kCoalesce) return nullptr;
+  const Expr* const first = RowOf(*e.args[0]);
+  const auto has_same_types = [first](const ExprPtr& arg) {
+    const Expr* const row = RowOf(*arg);
+    return row != nullptr &&
+           std::ranges::equal(row->args, first->args, {}, &Expr::type, &Expr::type);
+  };
+  return first != nullptr && std::ranges::all_of(e.args, has_same_types) ? first : nullptr;
+}
+
+// Whether it makes a row of the columns of a table or of a query.
+bool IsWholeRow(const Expr& e) {
+  const Expr* const row = RowOf(e);
+  return row != nullptr && !row->value.is_null() && e.kind != ExprKind::kCoalesce &&
+         (e.kind == ExprKind::kRow || (e.args.size() == 3 && IsNullConstant(*e.args[1])));
+}
+
+std::string FieldName(const Expr& row, size_t i) {
+  if (row.value.is_null()) return "f" + std::to_string(i + 1);
+  return std::string(row.value.as_array().elements[i].as_string());
+}
+
+ExprPtr NamedRow(ExprList fields, std::vector<Datum> names, int position,
+                 Type type = Type{TypeId::kRecord}) {
+  auto row = std::make_shared<Expr>(*Node(ExprKind::kRow, type, std::move(fields), position));
+  row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
+  return row;
+}
+
+ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, Type type, int position) {
+  auto field = std::make_shared<Expr>(*Node(ExprKind::kField, type, {row}, position));
+  field->index = static_cast<int>(i);
+  field->name = name;
+  return field;
+}
+
+// Returns the row type of the table or view that has exactly these columns, or else record.
+SqlResult<Type> TypeOfWholeRow(const BindContext& context,
+                               const std::vector<ScopeColumn>& columns) {
+  const Type record{TypeId::kRecord};
+  const DescriptorId relation = columns.empty() ? 0 : columns[0].source.relation;
+  // The expressions that a table stores must not depend on its own type.
+  if (relation < kFirstUserId || context.view == nullptr || context.stored ||
+      context.from_catalog || !context.view->as_of().empty()) {
+    return record;
+  }
+  ASSIGN_OR_RETURN(const TypePtr type, context.view->FindType(RowTypeId(relation)));
+  const auto is_same = [&](const TypeField& field, const ScopeColumn& column) {
+    return field.name == column.name && field.type.id == context.columns.Get(column.id).type.id;
+  };
+  return type != nullptr && std::ranges::equal(type->fields, columns, is_same)
+             ? Type{type->type_id()}
+             : record;
+}
+
+// If `row` has a relation's row type, logs the column that the step selects from it. A stored query
+// then depends on that column alone, and follows it when it is renamed.
+SqlStatus NoteRowTypeField(const BindContext& context, const Expr& row, const ast::Indirection& e,
+                           size_t step) {
+  if (context.names == nullptr || !IsComposite(row.type.id)) return {};
+  const DescriptorId id = RelationOfRowType(static_cast<uint32_t>(row.type.id));
+  if (id == 0) return {};
+  ASSIGN_OR_RETURN(const Relation relation, context.view->FindRelation(id));
+  for (const uint32_t number : ColumnNumbersOf(relation)) {
+    if (ColumnName(relation, number) != e.steps[step].field) continue;
+    context.names->fields.push_back({&e, {id, number, false}, step});
+  }
+  return {};
+}
+
+}  // namespace
+
+void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
+  if (e.type.id != TypeId::kRecord) return;
+  std::vector<RowField> fields;
+  if (const Expr* row = RowOf(e)) {
+    for (size_t i = 0; i < row->args.size(); ++i) {
+      fields.push_back({FieldName(*row, i), row->args[i]->type});
+    }
+  } else if (IsRoutineCall(e)) {
+    for (const RoutineField& field : context->routine_results.at(RoutineOf(e)).fields) {
+      fields.push_back({field.name, field.type});
+    }
+  } else if (e.kind == ExprKind::kFunction) {
+    for (size_t i = 0; i < e.function->set_types.size(); ++i) {
+      fields.push_back({std::string(e.function->set_columns[i]), Type{e.function->set_types[i]}});
+    }
+  } else if (e.kind == ExprKind::kColumn) {
+    const auto known = context->row_shapes.find(e.index);
+    if (known != context->row_shapes.end()) fields = known->second;
+  }
+  if (!fields.empty()) context->row_shapes[id] = std::move(fields);
+}
+
+// The elements of an array with their numbers: by it, clients ask for the columns of keys.
+SqlResult<ExprPtr> ExprBinder::BindExpandArray(const ast::FunctionCall& e) {
+  if (e.args.size() != 1) return NoneInSchema(e);
+  ASSIGN_OR_RETURN(const ExprPtr array, BindTyped(*e.args[0].value));
+  if (ElementOf(array->type.id) == TypeId::kInvalid) return NoneInSchema(e);
+  ASSIGN_OR_RETURN(ExprPtr element, MakeCall("unnest", {array}, e.position));
+  ASSIGN_OR_RETURN(ExprPtr count, MakeCall("cardinality", {array}, e.position));
+  ExprPtr one = MakeConstant(Type{TypeId::kInt4}, Datum::Int(1));
+  ASSIGN_OR_RETURN(ExprPtr number,
+                   MakeCall("generate_series", {std::move(one), std::move(count)}, e.position));
+  return NamedRow({std::move(element), std::move(number)}, {Datum::String("x"), Datum::String("n")},
+                  e.position);
+}
+
+SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& document,
+                                            int position) {
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
+  ExprList values;
+  std::vector<Datum> names;
+  for (const NamedField& field : fields) {
+    names.push_back(Datum::String(field.name));
+    ExprPtr key = MakeConstant(Type{TypeId::kText}, names.back());
+    ASSIGN_OR_RETURN(
+        const ExprPtr member,
+        MakeCall("steno_json_member", {document, std::move(key), field.value}, position));
+    // With the field's length or scale.
+    auto typed = std::make_shared<Expr>(*member);
+    typed->type = field.value->type;
+    values.push_back(std::move(typed));
+  }
+  ExprPtr populated = NamedRow(std::move(values), std::move(names), position);
+  if (!IsComposite(row->type.id)) return populated;
+  ASSIGN_OR_RETURN(populated, ExplicitCast(context_, std::move(populated), row->type, position));
+  return CheckedFields(std::move(populated), *context_.settings, context_.view);
+}
+
+SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const ExprPtr& row,
+                                             ExprPtr document, int position) {
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
+  ExprList values;
+  std::vector<Datum> names;
+  for (const NamedField& field : fields) {
+    names.push_back(Datum::String(field.name));
+    values.push_back(field.value);
+  }
+  const TypeId wanted = function.starts_with("jsonb") ? TypeId::kJsonb : TypeId::kJson;
+  if (document->type.id == TypeId::kUnknown) {
+    ASSIGN_OR_RETURN(document, CoerceArgument(context_, std::move(document), wanted));
+  }
+  if (document->type.id != wanted) {
+    return errors::Make(sqlstate::kUndefinedFunction,
+                        "function " + function + "(" + FormatType(row->type.id) + ", " +
+                            FormatType(document->type.id) + ") does not exist")
+        .At(position);
+  }
+  ASSIGN_OR_RETURN(
+      const ExprPtr call,
+      MakeCall("steno_json_rows",
+               {std::move(document), NamedRow(std::move(values), std::move(names), position),
+                MakeConstant(Type{TypeId::kText}, Datum::String(function))},
+               position));
+  auto rows = std::make_shared<Expr>(*call);
+  rows->type = Type{ArrayOf(row->type.id)};
+  return CheckedFields(std::move(rows), *context_.settings, context_.view);
+}
+
+const ScopeTable* ExprBinder::FindTable(const std::string& alias) const {
+  for (const Scope* scope = scope_; scope != nullptr; scope = scope->parent()) {
+    for (const ScopeTable& table : scope->tables()) {
+      if (table.alias == alias) return &table;
+    }
+  }
+  return nullptr;
+}
+
+SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
+  if (!e.names.empty() && (scope_ == nullptr || FindTable(e.names.back()) == nullptr)) {
+    ASSIGN_OR_RETURN(ExprPtr record, FindVariable(e.names, e.position));
+    if (record != nullptr) return record;
+  }
+  if (e.names.empty() || scope_ == nullptr) return Unsupported("a row as a value is", e.position);
+  ast::ColumnRef all;
+  all.names = e.names;
+  all.star = true;
+  all.position = e.position;
+  ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope_->Expand(all));
+  const ScopeTable* table = FindTable(e.names.back());
+  if (table != nullptr && table->plain_value) return context_.columns.Ref(columns[0].id);
+  ExprList fields;
+  std::vector<Datum> names;
+  for (const ScopeColumn& column : columns) {
+    context_.named.push_back(column.id);
+    fields.push_back(context_.columns.Ref(column.id));
+    names.push_back(Datum::String(column.name));
+  }
+  if (context_.names != nullptr && !columns.empty()) {
+    context_.names->columns.push_back({&e, columns[0].source, e.names.back(), /*row=*/true});
+  }
+  ASSIGN_OR_RETURN(const Type type, TypeOfWholeRow(context_, columns));
+  ExprPtr row = NamedRow(std::move(fields), std::move(names), e.position, type);
+  if (context_.log != nullptr && !columns.empty()) {
+    return context_.log->NoteRow(e, columns[0], row);
+  }
+  if (table == nullptr || !table->nullable) return row;
+  if (table->present < 0) {
+    return Unsupported("the row of a subquery that an outer join extends is", e.position);
+  }
+  ExprPtr absent = MakeIsNull(context_.columns.Ref(table->present), false);
+  return Node(ExprKind::kCase, type, {std::move(absent), MakeNull(type), std::move(row)},
+              e.position);
+}
+
+SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
+  ExprList values;
+  std::vector<NamedField> fields;
+  if (e.kind == ast::ExprKind::kIndirection) {
+    if (context_.names != nullptr) return Unsupported("a row as a value in a view is", e.position);
+    ASSIGN_OR_RETURN(fields, BindAllFields(ast::As<ast::Indirection>(e)));
+  } else {
+    const auto& ref = ast::As<ast::ColumnRef>(e);
+    // Also notes the use of the columns, for privileges and for views.
+    ASSIGN_OR_RETURN(const ExprPtr row, BindWholeRow(ref));
+    if (FindTable(ref.names.back()) == nullptr) {
+      ASSIGN_OR_RETURN(fields, FieldsOf(row, e.position));
+    } else {
+      ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope_->Expand(ref));
+      for (const ScopeColumn& column : columns) {
+        if (column.is_new) continue;
+        ExprPtr value = context_.columns.Ref(column.id);
+        if (context_.log != nullptr) value = context_.log->NoteColumn(ref, column, *scope_, value);
+        values.push_back(std::move(value));
+      }
+    }
+  }
+  for (NamedField& field : fields) values.push_back(std::move(field.value));
+  return values;
+}
+
+SqlResult<ExprList> ExprBinder::BindValuesRow(const ast::ExprList& row) {
+  ExprList values;
+  for (const ast::ExprPtr& e : row) {
+    // Stars are stored written out. One that release 0.3 stored means the row as one value.
+    if (!IsStar(*e) || e->is_stored) {
+      ASSIGN_OR_RETURN(values.emplace_back(), Bind(*e));
+      continue;
+    }
+    ASSIGN_OR_RETURN(const ExprList fields, ExpandStar(*e));
+    if (fields.empty()) return Unsupported("a row without fields in VALUES is", e->position);
+    values.insert(values.end(), fields.begin(), fields.end());
+    if (context_.names == nullptr) continue;
+    const auto& ref = ast::As<ast::ColumnRef>(*e);
+    if (FindTable(ref.names.back()) == nullptr) {
+      return Unsupported("the fields of a variable in stored VALUES are", e->position);
+    }
+    ASSIGN_OR_RETURN(std::vector<ScopeColumn> columns, scope_->Expand(ref));
+    for (const ScopeColumn& column : columns) {
+      if (std::ranges::count(columns, column.name, &ScopeColumn::name) == 1) continue;
+      return Unsupported("in stored VALUES, a star over columns of the same name is", e->position);
+    }
+    context_.names->stars.push_back({&row, &ref, std::move(columns)});
+  }
+  return values;
+}
+
+SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPtr& value,
+                                                                    int position) const {
+  if (!IsRowType(value->type.id)) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        "type " + FormatType(value->type) + " is not composite")
+        .At(position);
+  }
+  std::vector<NamedField> out;
+  if (IsComposite(value->type.id) && !IsWholeRow(*value)) {
+    const auto id = static_cast<DescriptorId>(EnumOf(value->type.id));
+    TypePtr own = context_.view == nullptr ? nullptr : context_.view->KnownType(id);
+    if (own == nullptr && context_.view != nullptr) {
+      // Nothing has looked up the type of a parameter or a variable yet.
+      ASSIGN_OR_RETURN(own, context_.view->FindType(id));
+    }
+    if (own == nullptr) return Unsupported("fields of this row value are", position);
+    for (size_t i = 0; i < own->fields.size(); ++i) {
+      const TypeField& field = own->fields[i];
+      out.push_back({field.name, FieldNode(value, i, field.name, field.type, position)});
+    }
+    return out;
+  }
+  if (const Expr* row = RowOf(*value)) {
+    for (size_t i = 0; i < row->args.size(); ++i) {
+      const std::string name = FieldName(*row, i);
+      const bool whole = value->kind == ExprKind::kRow || value->negated;
+      out.push_back(
+          {name, whole ? row->args[i] : FieldNode(value, i, name, row->args[i]->type, position)});
+    }
+    return out;
+  }
+  if (IsRoutineCall(*value)) {
+    for (const RoutineField& field : context_.routine_results.at(RoutineOf(*value)).fields) {
+      out.push_back({field.name, FieldNode(value, out.size(), field.name, field.type, position)});
+    }
+    if (!out.empty()) return out;
+  }
+  const auto shape = value->kind == ExprKind::kColumn ? context_.row_shapes.find(value->index)
+                                                      : context_.row_shapes.end();
+  if (shape == context_.row_shapes.end()) {
+    return Unsupported("fields of this row value are", position);
+  }
+  for (size_t i = 0; i < shape->second.size(); ++i) {
+    const RowField& field = shape->second[i];
+    out.push_back({field.name, FieldNode(value, i, field.name, field.type, position)});
+  }
+  return out;
+}
+
+SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::BindAllFields(
+    const ast::Indirection& e) {
+  ASSIGN_OR_RETURN(ExprPtr value, BindTyped(*e.operand));
+  for (const Step& step : std::span(e.steps).first(e.steps.size() - 1)) {
+    ASSIGN_OR_RETURN(value, step.type == StepType::kField
+                                ? BindField(value, step.field, e.position)
+                                : BindSubscripts(value, {&step, 1}, e.position));
+  }
+  return FieldsOf(value, e.position);
+}
+
+SqlResult<ExprPtr> ExprBinder::BindField(const ExprPtr& value, const std::string& name,
+                                         int position) {
+  if (!IsRowType(value->type.id)) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        "column notation ." + name + " applied to type " + FormatType(value->type) +
+                            ", which is not a composite type")
+        .At(position);
+  }
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(value, position));
+  const auto found = std::ranges::find(fields, name, &NamedField::name);
+  if (found != fields.end()) return found->value;
+  if (IsComposite(value->type.id)) {
+    return errors::Make(sqlstate::kUndefinedColumn,
+                        "column \"" + name + "\" not found in data type " + FormatType(value->type))
+        .At(position);
+  }
+  return errors::Make(sqlstate::kUndefinedColumn,
+                      "could not identify column \"" + name + "\" in record data type")
+      .At(position);
+}
+
+ExprPtr ExprBinder::NoteField(const ast::Indirection& e, ExprPtr value) {
+  if (context_.names == nullptr && context_.log == nullptr) return value;
+  const auto& row = ast::As<ast::ColumnRef>(*e.operand);
+  ast::ColumnRef all;
+  all.names = row.names;
+  all.star = true;
+  const SqlResult<std::vector<ScopeColumn>> columns = scope_->Expand(all);
+  if (!columns.has_value()) return value;
+  const auto column = std::ranges::find(*columns, e.steps[0].field, &ScopeColumn::name);
+  if (column == columns->end()) return value;
+  if (context_.names != nullptr && column->source.number != 0) {
+    context_.names->fields.push_back({&e, column->source});
+  }
+  return context_.log == nullptr ? value : context_.log->NoteColumn(row, *column, *scope_, value);
+}
+
+SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
+  ASSIGN_OR_RETURN(ExprPtr value, BindTyped(*e.operand));
+  const std::span<const Step> steps(e.steps);
+  for (size_t i = 0; i < steps.size();) {
+    if (steps[i].type == StepType::kStar) return Unsupported("a row as a value is", e.position);
+    if (steps[i].type == StepType::kField) {
+      SqlResult<ExprPtr> field = BindField(value, steps[i].field, e.position);
+      const bool of_table = i == 0 && e.operand->kind == ast::ExprKind::kColumnRef &&
+                            (value->type.id == TypeId::kRecord || IsWholeRow(*value));
+      if (of_table && !field.has_value() && field.error().sqlstate == sqlstate::kUndefinedColumn) {
+        return errors::UndefinedColumn(ast::As<ast::ColumnRef>(*e.operand).names.back(),
+                                       steps[i].field)
+            .At(e.operand->position);
+      }
+      if (!of_table) RETURN_IF_ERROR(NoteRowTypeField(context_, *value, e, i));
+      ASSIGN_OR_RETURN(value, std::move(field));
+      if (of_table) value = NoteField(e, std::move(value));
+      ++i;
+      continue;
+    }
+    size_t end = i;
+    while (end < steps.size() && IsSubscript(steps[end])) ++end;
+    ASSIGN_OR_RETURN(value, BindSubscripts(value, steps.subspan(i, end - i), e.position));
+    i = end;
+  }
+  return value;
+}
+
+SqlResult<ExprPtr> ExprBinder::BindSubscript(const ast::Expr& e, int position) {
+  ASSIGN_OR_RETURN(ExprPtr index, Bind(e));
+  ASSIGN_OR_RETURN(index, TryCoerce(context_, std::move(index), Type{TypeId::kInt4},
+                                    CastContext::kAssignment, true));
+  if (index != nullptr) return index;
+  return errors::DatatypeMismatch("array subscript must have type integer").At(position);
+}
+
+SqlResult<ExprBinder::Bounds> ExprBinder::BindBounds(std::span<const Step> steps, int position) {
+  Bounds out;
+  const auto add = [&](const ast::ExprPtr& bound) -> SqlStatus {
+    if (bound == nullptr) {
+      out.left_out |= 1 << out.exprs.size();
+      out.exprs.push_back(MakeNull(Type{TypeId::kInt4}));
+      return {};
+    }
+    ASSIGN_OR_RETURN(out.exprs.emplace_back(), BindSubscript(*bound, position));
+    return {};
+  };
+  for (const Step& step : steps) {
+    if (step.type == StepType::kSlice) {
+      RETURN_IF_ERROR(add(step.index));
+      RETURN_IF_ERROR(add(step.upper));
+      continue;
+    }
+    // Beside a slice, [n] is [1:n].
+    out.exprs.push_back(MakeConstant(Type{TypeId::kInt4}, Datum::Int(1)));
+    RETURN_IF_ERROR(add(step.index));
+  }
+  return out;
+}
+
+SqlResult<ExprPtr> ExprBinder::BindPath(std::span<const Step> steps, int position) {
+  for (const Step& step : steps) {
+    if (step.type != StepType::kSlice) continue;
+    const ast::ExprPtr& bound = step.upper != nullptr ? step.upper : step.index;
+    return errors::DatatypeMismatch("jsonb subscript does not support slices")
+        .At(bound != nullptr ? bound->position : position);
+  }
+  ExprList path;
+  for (const Step& step : steps) {
+    ASSIGN_OR_RETURN(ExprPtr member, BindTyped(*step.index));
+    const TypeId type = member->type.id;
+    if (!IsInteger(type) && !IsStringType(type)) {
+      return errors::DatatypeMismatch("subscript type " + FormatType(type) + " is not supported")
+          .WithHint("jsonb subscript must be coercible to either integer or text.")
+          .At(step.index->position);
+    }
+    ASSIGN_OR_RETURN(path.emplace_back(),
+                     ExplicitCast(context_, std::move(member), Type{TypeId::kText}, position));
+  }
+  return Node(ExprKind::kArray, Type{TypeId::kTextArray}, std::move(path), position);
+}
+
+SqlResult<ExprPtr> ExprBinder::BindSubscripts(const ExprPtr& value, std::span<const Step> steps,
+                                              int position) {
+  if (value->type.id == TypeId::kJsonb) {
+    ASSIGN_OR_RETURN(ExprPtr path, BindPath(steps, position));
+    return MakeComparison(ExprKind::kFunction, "#>", value, std::move(path), position);
+  }
+  if (value->type.id == TypeId::kName && steps.size() == 1 && !HasSlice(steps)) {
+    // A name counts its letters from 0, and has zeros behind its end.
+    ASSIGN_OR_RETURN(ExprPtr index, BindSubscript(*steps[0].index, position));
+    return MakeFunction(FindFunctions("steno_name_letter")[0], Type{TypeId::kChar},
+                        {value, std::move(index)}, position);
+  }
+  const TypeId part = geo::PartTypeOf(value->type.id);
+  if (part != TypeId::kInvalid && steps.size() == 1 && !HasSlice(steps)) {
+    ASSIGN_OR_RETURN(ExprPtr index, BindSubscript(*steps[0].index, position));
+    return Node(ExprKind::kSubscript, Type{part}, {value, std::move(index)}, position);
+  }
+  const TypeId element = ElementOf(value->type.id);
+  if (element == TypeId::kInvalid) return CannotSubscript(value->type, position);
+  ExprList args = {value};
+  if (HasSlice(steps)) {
+    ASSIGN_OR_RETURN(Bounds bounds, BindBounds(steps, position));
+    args.insert(args.end(), bounds.exprs.begin(), bounds.exprs.end());
+    // A part of a vector is no vector.
+    const bool vector = !IsTrueArray(value->type.id);
+    const Type type = vector ? Type{ArrayOf(element)} : value->type;
+    auto slice = std::make_shared<Expr>(*Node(ExprKind::kSlice, type, std::move(args), position));
+    slice->index = bounds.left_out;
+    return ExprPtr(std::move(slice));
+  }
+  for (const Step& step : steps) {
+    ASSIGN_OR_RETURN(args.emplace_back(), BindSubscript(*step.index, position));
+  }
+  return Node(ExprKind::kSubscript, Type{element, value->type.typmod}, std::move(args), position);
+}
+
+// The row with another value in one field.
+SqlResult<ExprPtr> ExprBinder::AssignField(const ExprPtr& whole, const ast::TargetColumn& target,
+                                           std::span<const ast::Indirection::Step> steps,
+                                           ExprPtr value) {
+  const std::string& name = steps[0].field;
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(whole, target.position));
+  ExprList args;
+  bool found = false;
+  for (const NamedField& field : fields) {
+    args.push_back(field.value);
+    if (field.name != name) continue;
+    found = true;
+    if (steps.size() > 1) {
+      // Errors name the field as the column that has the part.
+      ast::TargetColumn inner;
+      inner.name = name;
+      inner.position = target.position;
+      ASSIGN_OR_RETURN(args.back(),
+                       AssignSteps(field.value, inner, steps.subspan(1), std::move(value)));
+      continue;
+    }
+    const Type wanted = field.value->type;
+    const Type from = value->type;
+    ASSIGN_OR_RETURN(args.back(),
+                     TryCoerce(context_, std::move(value), wanted, CastContext::kAssignment, true));
+    if (args.back() != nullptr) continue;
+    return errors::DatatypeMismatch("subfield \"" + name + "\" is of type " + FormatType(wanted) +
+                                    " but expression is of type " + FormatType(from))
+        .WithHint("You will need to rewrite or cast the expression.")
+        .At(target.position);
+  }
+  if (found) return Node(ExprKind::kRow, whole->type, std::move(args), target.position);
+  return errors::Make(sqlstate::kUndefinedColumn,
+                      "cannot assign to field \"" + name + "\" of column \"" + target.name +
+                          "\" because there is no such column in data type " +
+                          FormatType(whole->type))
+      .At(target.position);
+}
+
+SqlResult<ExprPtr> ExprBinder::AssignPart(ExprPtr whole, const ast::TargetColumn& target,
+                                          ExprPtr value) {
+  return AssignSteps(std::move(whole), target, target.steps, std::move(value));
+}
+
+SqlResult<ExprPtr> ExprBinder::AssignSteps(ExprPtr whole, const ast::TargetColumn& target,
+                                           std::span<const ast::Indirection::Step> steps,
+                                           ExprPtr value) {
+  const Type type = whole->type;
+  if (IsComposite(type.id) && steps[0].type == StepType::kField) {
+    return AssignField(whole, target, steps, std::move(value));
+  }
+  const auto field = std::ranges::find_if_not(steps, IsSubscript);
+  const std::span<const Step> subscripts(steps.begin(), field);
+  const bool of_element = field != steps.end() && !subscripts.empty() && !HasSlice(subscripts) &&
+                          IsComposite(ElementOf(type.id));
+  if (of_element) {
+    ASSIGN_OR_RETURN(ExprPtr element, BindSubscripts(whole, subscripts, target.position));
+    ASSIGN_OR_RETURN(element, AssignSteps(std::move(element), target,
+                                          steps.subspan(subscripts.size()), std::move(value)));
+    return AssignSteps(std::move(whole), target, subscripts, std::move(element));
+  }
+  for (const Step& step : steps) {
+    if (IsSubscript(step)) continue;
+    return errors::DatatypeMismatch("cannot assign to field \"" + step.field + "\" of column \"" +
+                                    target.name + "\" because its type " + FormatType(type) +
+                                    " is not a composite type")
+        .At(target.position);
+  }
+  const bool document = type.id == TypeId::kJsonb;
+  const bool slice = HasSlice(steps);
+  const TypeId element = ElementOf(type.id);
+  if (!document && element == TypeId::kInvalid) return CannotSubscript(type, target.position);
+  const Type wanted = document || slice ? type : Type{element, type.typmod};
+  const Type from = value->type;
+  ASSIGN_OR_RETURN(value,
+                   TryCoerce(context_, std::move(value), wanted, CastContext::kAssignment, true));
+  if (value == nullptr) {
+    return errors::DatatypeMismatch("subscripted assignment to \"" + target.name +
+                                    "\" requires type " + FormatType(wanted) +
+                                    " but expression is of type " + FormatType(from))
+        .WithHint("You will need to rewrite or cast the expression.")
+        .At(target.position);
+  }
+  ExprList args;
+  if (document) {
+    // A number makes an array of nothing, a name an object.
+    ASSIGN_OR_RETURN(const ExprPtr first, Bind(*steps[0].index));
+    const char* nothing = IsInteger(first->type.id) ? "[]" : "{}";
+    args = {std::move(whole), MakeConstant(type, Datum::String(nothing))};
+    whole = Node(ExprKind::kCoalesce, type, std::move(args), target.position);
+    ASSIGN_OR_RETURN(ExprPtr path, BindPath(steps, target.position));
+    args = {std::move(whole), std::move(value), std::move(path)};
+    return MakeFunction(AssignMemberFunction(), type, std::move(args), target.position);
+  }
+  args = {std::move(whole), std::move(value)};
+  if (slice) {
+    ASSIGN_OR_RETURN(Bounds bounds, BindBounds(steps, target.position));
+    args.push_back(MakeConstant(Type{TypeId::kInt4}, Datum::Int(bounds.left_out)));
+    args.insert(args.end(), bounds.exprs.begin(), bounds.exprs.end());
+    return MakeFunction(AssignSliceFunction(), type, std::move(args), target.position);
+  }
+  for (const Step& step : steps) {
+    ASSIGN_OR_RETURN(args.emplace_back(), BindSubscript(*step.index, target.position));
+  }
+  return MakeFunction(AssignElementFunction(), type, std::move(args), target.position);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,109 @@
+// System columns: tableoid, ctid, xmin, xmax, cmin and cmax. None is stored: they follow from the
+// row's own columns (expr/functions_row.cc).
+#include <utility>
+
+#include "sql/binder/binder.h"
+#include "sql/binder/expr/user_casts.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/standalone.h"
+#include "sql/catalog/rows/partition_tree.h"
+#include "sql/catalog/table_codec.h"
+
+namespace steno::sql {
+namespace {
+
+ExprPtr Node(ExprKind kind, Type type, ExprList args) {
+  auto node = std::make_shared<Expr>();
+  node->kind = kind;
+  node->type = type;
+  node->args = std::move(args);
+  return node;
+}
+
+}  // namespace
+
+// The row's values, or those of its primary key.
+ExprList ExprBinder::FieldsOfRow(const ScopeTable& table, bool key) {
+  ExprList fields;
+  const auto add = [&](size_t ordinal) {
+    const ColumnId id = table.first + static_cast<ColumnId>(ordinal);
+    context_.named.push_back(id);
+    fields.push_back(context_.columns.Ref(id));
+  };
+  const TableDescriptor& stored = *table.stored;
+  if (key && !stored.is_virtual) {
+    for (const int ordinal : RowKeyOrdinals(stored)) add(static_cast<size_t>(ordinal));
+    return fields;
+  }
+  for (size_t i = 0; i < stored.columns.size(); ++i) {
+    const ColumnDescriptor& column = stored.columns[i];
+    if (!column.hidden && column.state == ElementState::kPublic) add(i);
+  }
+  return fields;
+}
+
+SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string_view name,
+                                            int position) {
+  ExprPtr value;
+  if (name == "tableoid" && table.stored != nullptr && table.stored->tree != nullptr) {
+    const auto ordinal = static_cast<ColumnId>(table.stored->tree->tableoid());
+    value = context_.columns.Ref(table.first + ordinal);
+  } else if (name == "tableoid") {
+    value = MakeConstant(Type{TypeId::kOid}, Datum::Int(table.oid));
+  } else if (name == "cmin" || name == "cmax") {
+    value = MakeConstant(Type{TypeId::kCid}, Datum::Int(0));
+  } else if (name == "xmax") {
+    // Who has changed a row has made another; only ON CONFLICT tells of the one before.
+    const Type type{TypeId::kXid};
+    value = MakeConstant(type, Datum::Int(0));
+    if (table.updated >= 0) {
+      value = Node(ExprKind::kCase, type,
+                   {context_.columns.Ref(table.updated), MakeConstant(type, Datum::Int(1)), value});
+    }
+  } else if (table.stored == nullptr) {
+    return Unsupported("the system column " + std::string(name) + " of this relation is", position);
+  } else if (name == kHiddenKeyName) {
+    value = FieldsOfRow(table, /*key=*/true)[0];
+  } else {
+    const bool key = name == "ctid";
+    ExprList fields = FieldsOfRow(table, key);
+    const bool number = key && fields.size() == 1 && IsInteger(fields[0]->type.id);
+    ExprList args = {number ? fields[0]
+                            : Node(ExprKind::kRow, Type{TypeId::kRecord}, std::move(fields))};
+    ASSIGN_OR_RETURN(value, MakeCall(key ? "steno_ctid" : "steno_xmin", std::move(args), position));
+  }
+  // What an outer join has no row of has none of them either.
+  if (table.nullable && table.present >= 0) {
+    const Type type = value->type;
+    ExprPtr absent = MakeIsNull(context_.columns.Ref(table.present), false);
+    value = Node(ExprKind::kCase, type, {std::move(absent), MakeNull(type), std::move(value)});
+  }
+  auto placed = std::make_shared<Expr>(*value);
+  placed->position = position;
+  return ExprPtr(std::move(placed));
+}
+
+// pg_typeof() of a column that has a domain gives that; expressions know only what it is based on.
+ExprPtr ExprBinder::DomainOf(ExprPtr type_of, const ast::Expr& written) const {
+  if (written.kind == ast::ExprKind::kTypeCast && context_.log == nullptr && !context_.stored) {
+    TypePtr domain;
+    const auto type = BindType(ast::As<ast::TypeCast>(written).type, context_.view, &domain);
+    if (type.has_value() && domain) return MakeConstant(type_of->type, Datum::Int(domain->id));
+  }
+  const Expr& arg = *type_of->args[0];
+  if (arg.type.id == TypeId::kRecord && context_.variables != nullptr && !context_.stored &&
+      context_.log == nullptr && IsComposite(DeclaredTypeOf(arg))) {
+    return MakeConstant(type_of->type, Datum::Int(static_cast<int64_t>(DeclaredTypeOf(arg))));
+  }
+  if (arg.kind != ExprKind::kColumn || context_.view == nullptr) return type_of;
+  const ColumnInfo& column = context_.columns.Get(arg.index);
+  if (column.table_id == 0) return type_of;
+  const SqlResult<Relation> relation = context_.view->FindRelation(column.table_id);
+  const TablePtr table = relation.has_value() ? AsTable(*relation) : nullptr;
+  if (table == nullptr) return type_of;
+  const int ordinal = table->OrdinalOf(static_cast<uint32_t>(column.column_number));
+  const DescriptorId domain = ordinal < 0 ? 0 : table->columns[static_cast<size_t>(ordinal)].domain;
+  return domain == 0 ? type_of : MakeConstant(type_of->type, Datum::Int(domain));
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,66 @@
+#include "sql/binder/expr/row_type.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/binder/coerce.h"
+#include "sql/types/errors.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+std::vector<TypeField> ColumnsOf(const Relation& relation) {
+  std::vector<TypeField> out;
+  if (const TablePtr table = AsTable(relation)) {
+    for (const ColumnDescriptor& column : table->columns) {
+      if (column.hidden || column.state != ElementState::kPublic) continue;
+      out.push_back({column.name, column.type});
+    }
+  } else if (const ViewPtr view = AsView(relation)) {
+    for (const ViewDescriptor::Column& column : view->columns) {
+      out.push_back({column.name, column.type});
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+SqlResult<ExprPtr> CastToRelation(BindContext& context, const ast::TypeName& name,
+                                  const ExprPtr& operand, int position) {
+  const bool is_row = operand->kind == ExprKind::kRow;
+  // Views keep names as ids, which these types have not.
+  const bool possible = context.view != nullptr && context.names == nullptr;
+  if (!possible || !name.array_bounds.empty() || (!is_row && !IsNullConstant(*operand)))
+    return ExprPtr();
+  const std::string schema = name.names.size() > 1 ? name.names[name.names.size() - 2] : "";
+  const SqlResult<Relation> relation = context.view->FindRelation("", schema, name.names.back());
+  if (!relation.has_value()) {
+    if (IsNeedsLoading(relation.error())) return relation.error();
+    return ExprPtr();
+  }
+  const std::vector<TypeField> fields = ColumnsOf(*relation);
+  if (fields.empty()) return ExprPtr();
+  if (is_row && operand->args.size() != fields.size()) {
+    return errors::Make(sqlstate::kCannotCoerce, "cannot cast type record to " + name.names.back())
+        .At(position);
+  }
+  auto row = std::make_shared<Expr>();
+  row->kind = ExprKind::kRow;
+  row->type = Type{TypeId::kRecord};
+  row->position = position;
+  std::vector<Datum> names;
+  for (size_t i = 0; i < fields.size(); ++i) {
+    names.push_back(Datum::String(fields[i].name));
+    ExprPtr value = MakeNull(fields[i].type);
+    if (is_row) {
+      ASSIGN_OR_RETURN(value, ExplicitCast(context, operand->args[i], fields[i].type, position));
+    }
+    row->args.push_back(std::move(value));
+  }
+  row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
+  return ExprPtr(std::move(row));
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,121 @@
+#include "sql/binder/expr/search_objects.h"
+
+#include <string>
+
+#include "sql/binder/stored/name_log.h"
+#include "sql/catalog/describe/relation_name.h"
+#include "sql/expr/search_calls.h"
+#include "sql/expr/stored_relations.h"
+#include "sql/parser/parser.h"
+#include "sql/types/io.h"
+#include "sql/types/text/text_search.h"
+
+namespace steno::sql {
+namespace {
+
+SqlResult<DictionaryRules> DictionaryWithOid(DescriptorId oid, CatalogView* view) {
+  if (std::optional<DictionaryRules> builtin = BuiltinDictionary(oid)) return *std::move(builtin);
+  ASSIGN_OR_RETURN(const RoutinePtr own, view->FindRoutines(oid));
+  if (own == nullptr) return errors::UndefinedObject("text search dictionary", std::to_string(oid));
+  return RulesOfDictionary(own->routines[0]);
+}
+
+SqlResult<SearchRules> RulesOfSearchObject(const RoutineDescriptor& object, CatalogView* view) {
+  SearchRules rules{object.id};
+  if (RoutineClassOf(object) == RoutineClass::kSearchDictionary) {
+    ASSIGN_OR_RETURN(rules.dictionaries.emplace_back(), RulesOfDictionary(object.routines[0]));
+    return rules;
+  }
+  for (const auto& [token_type, stored] : object.routines[0].settings) {
+    ASSIGN_OR_RETURN(const DictionaryRules dictionary,
+                     DictionaryWithOid(DictionaryIn(stored), view));
+    rules.Add(*WordKindNamed(token_type), dictionary);
+  }
+  return rules;
+}
+
+}  // namespace
+
+SqlResult<RoutinePtr> FindSearchObject(RoutineClass of, const std::string& schema,
+                                       const std::string& name, CatalogView* view) {
+  if (schema == kByIdSchema) {
+    ASSIGN_OR_RETURN(RoutinePtr stored, view->FindRoutines(RoutineNamedById(name).all));
+    if (stored != nullptr) return stored;
+    return errors::UndefinedObject(NounOf(of), name);
+  }
+  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, view->FindRoutines(of, schema, name));
+  if (!named.empty()) return named[0];
+  return errors::UndefinedObject(NounOf(of), schema.empty() ? name : schema + "." + name);
+}
+
+SqlResult<std::vector<RoutinePtr>> AllSearchObjects(CatalogView* view) {
+  ASSIGN_OR_RETURN(const auto list,
+                   view->FindRoutines(RoutineClass::kSearchList, kDatabaseScope, ""));
+  std::vector<RoutinePtr> objects;
+  if (list.empty()) return objects;
+  // All that is missing is asked for at once.
+  SqlStatus loaded;
+  for (const Routine& listed : list[0]->routines) {
+    const SqlResult<RoutinePtr> object = view->FindRoutines(listed.oid);
+    if (!object.has_value()) loaded = object.error();
+    if (object.has_value() && *object != nullptr) objects.push_back(*object);
+  }
+  RETURN_IF_ERROR(loaded);
+  return objects;
+}
+
+SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, TypeId type) {
+  if (!IsSearchName(type) || context.view == nullptr) return ExprPtr();
+  const std::string_view text = literal.value.as_string();
+  if (TextIn(Type{type}, text, FormatSettings::Default()).has_value()) return ExprPtr();
+  const std::vector<std::string> parts = SplitRelationName(text);
+  const std::string schema = parts.size() > 1 ? parts[parts.size() - 2] : "";
+  ASSIGN_OR_RETURN(
+      const RoutinePtr object,
+      WithPosition(FindSearchObject(SearchClassOf(type), schema, parts.back(), context.view),
+                   literal.position));
+  const std::string marker = ToMarker({StoredName::Kind::kRoutine, object->id, object->id});
+  if (NameLog* const log = context.names;
+      log != nullptr && log->literals.contains(literal.position)) {
+    log->values.push_back({log->literals.at(literal.position), marker});
+    log->routine_constants.emplace_back(object->id, object->id);
+  }
+  auto constant = std::make_shared<Expr>(literal);
+  constant->type = Type{type};
+  constant->value = Datum::Int(object->id);
+  constant->name = QuoteIdentifier(RoutineName(*object));
+  if (context.stored) constant->name = RoutineMarker({object->id, object->id}, constant->name);
+  return ExprPtr(std::move(constant));
+}
+
+SqlResult<ExprPtr> WithSearchRules(BindContext& context, ExprPtr call) {
+  const FunctionDef& function = *call->function;
+  const bool is_given = !function.params.empty() && IsSearchName(function.params[0]);
+  if (context.view == nullptr || (!is_given && !UsesDefaultConfiguration(function))) return call;
+  const Expr* const constant =
+      is_given && IsConstant(*call->args[0]) ? call->args[0].get() : nullptr;
+  if (constant != nullptr && (constant->value.is_null() || constant->value.as_int() < kFirstUserId))
+    return call;
+  std::vector<RoutinePtr> objects;
+  if (constant != nullptr && !constant->name.empty()) {
+    ASSIGN_OR_RETURN(
+        objects.emplace_back(),
+        context.view->FindRoutines(static_cast<DescriptorId>(constant->value.as_int())));
+  } else {
+    ASSIGN_OR_RETURN(objects, AllSearchObjects(context.view));
+  }
+  const RoutineClass wanted = SearchClassOf(is_given ? function.params[0] : kRegConfigType);
+  std::string packed;
+  for (const RoutinePtr& object : objects) {
+    if (object == nullptr || RoutineClassOf(*object) != wanted) continue;
+    ASSIGN_OR_RETURN(const SearchRules rules, RulesOfSearchObject(*object, context.view));
+    PackSearchRules(rules, &packed);
+  }
+  if (packed.empty()) return call;
+  if (!is_given) context.needs_system_catalog = true;  // for the name in the setting
+  auto with_rules = std::make_shared<Expr>(*call);
+  with_rules->value = Datum::String(packed);
+  return ExprPtr(std::move(with_rules));
+}
+
+}  // namespace steno::sql

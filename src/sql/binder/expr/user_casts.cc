@@ -1,0 +1,190 @@
+#include "sql/binder/expr/user_casts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/binder/coerce.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/expr/stored_relations.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+// Returns null if the database has none.
+SqlResult<RoutinePtr> CastsOfDatabase(CatalogView* view) {
+  ASSIGN_OR_RETURN(const auto found, view->FindRoutines(RoutineClass::kCast, kDatabaseScope, ""));
+  return found.empty() ? RoutinePtr() : found[0];
+}
+
+CastContext ContextOfCast(const Routine& cast) {
+  const std::string letter = AttributeOf(cast, "context");
+  return letter == "i"   ? CastContext::kImplicit
+         : letter == "a" ? CastContext::kAssignment
+                         : CastContext::kExplicit;
+}
+
+bool MayReplaceBuiltinCast(TypeId from, TypeId to) {
+  if (from == TypeId::kRecord || to == TypeId::kRecord || to == TypeId::kRecordArray) return false;
+  return IsOwnType(from) || IsOwnType(to);
+}
+
+// Arrays without a cast of their own take that of their elements.
+const Routine* ChooseUserCast(const RoutineDescriptor& casts, TypeId from, TypeId to) {
+  const Routine* of_elements = nullptr;
+  for (const Routine& cast : casts.routines) {
+    const std::vector<TypeId> types = DeclaredTypes(cast);
+    if (types[0] == from && types[1] == to) return &cast;
+    if (types[0] == ElementOf(from) && types[1] == ElementOf(to)) of_elements = &cast;
+  }
+  return of_elements;
+}
+
+SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId to,
+                                   bool by_element) {
+  BindContext builtin(nullptr);
+  builtin.settings = context.settings;
+  builtin.stored = context.stored;
+  const int position = value->position;
+  if (!FindCast(value->type.id, to).has_value()) {
+    const Type text{by_element ? TypeId::kTextArray : TypeId::kText};
+    ASSIGN_OR_RETURN(value, ExplicitCast(builtin, std::move(value), text, position));
+  }
+  ASSIGN_OR_RETURN(value, ExplicitCast(builtin, std::move(value), Type{to}, position));
+  context.needs_system_catalog |= builtin.needs_system_catalog;
+  return value;
+}
+
+void LogCastAsCall(const ast::TypeCast* written, const std::string& function, NameLog* log) {
+  std::string name = function.substr(function.find('.') + 1);
+  for (const StoredRoutine& own : RoutinesIn(function)) {
+    name = ToMarker({StoredName::Kind::kRoutine, own.all, own.oid});
+    log->routine_constants.emplace_back(own.all, own.oid);
+  }
+  log->casts.push_back({written, {std::move(name)}});
+}
+
+// NULL stays NULL, even if the function in `cast` is not strict.
+ExprPtr CastUnlessNull(const BindContext& context, const ExprPtr& value, const ExprPtr& cast) {
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kCase;
+  out->type = cast->type;
+  out->args = {MakeIsNull(value), MakeNull(cast->type), cast};
+  if (VolatilityOf(*value) != Volatility::kVolatile) return out;
+  // The operand of a CASE is computed once, but this form has no SQL text to store.
+  if (context.stored) return cast;
+  const ExprPtr operand = MakeCaseTest(value->type);
+  for (ExprPtr& arg : out->args) {
+    arg = Rewrite(arg, [&](const ExprPtr& e) { return e == value ? operand : nullptr; });
+  }
+  out->args.insert(out->args.begin(), value);
+  out->flag = true;
+  return out;
+}
+
+// Only a cast by function counts, and none of an array or a row.
+SqlResult<ExprPtr> WithJsonCast(BindContext& context, const ExprPtr& value) {
+  const TypeId from = value->type.id;
+  if (!IsOwnType(from) || IsRowType(from) || IsTrueArray(from)) return value;
+  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
+  const Routine* const cast =
+      casts == nullptr ? nullptr : ChooseUserCast(*casts, from, TypeId::kJson);
+  if (cast == nullptr || AttributeOf(*cast, "function").empty()) return value;
+  ASSIGN_OR_RETURN(const ExprPtr json,
+                   ExplicitCast(context, value, Type{TypeId::kJson}, value->position));
+  return CastUnlessNull(context, value, json);
+}
+
+SqlResult<ExprPtr> WithTextCast(BindContext& context, const ExprPtr& value) {
+  if (!IsOwnType(value->type.id) || IsTrueArray(value->type.id)) return value;
+  for (const CastContext how : {CastContext::kImplicit, CastContext::kExplicit}) {
+    ASSIGN_OR_RETURN(ExprPtr text, ApplyUserCast(context, value, Type{TypeId::kText}, how));
+    if (text != nullptr) return CastUnlessNull(context, value, text);
+  }
+  return value;
+}
+
+}  // namespace
+
+TypeId DeclaredTypeOf(const Expr& value) {
+  const Expr& row = value.kind == ExprKind::kCase && value.negated ? *value.args.back() : value;
+  const bool is_variable =
+      value.type.id == TypeId::kRecord && row.kind == ExprKind::kRow && row.index != -1;
+  return is_variable ? static_cast<TypeId>(row.index) : Uncollated(value.type.id);
+}
+
+SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
+                                 CastContext cast_context, const ast::TypeCast* written) {
+  const TypeId from = DeclaredTypeOf(*value);
+  const TypeId to = Uncollated(target.id);
+  if (context.view == nullptr || from == to || from == TypeId::kUnknown) return ExprPtr();
+  const std::optional<Cast> builtin = FindCast(Uncollated(value->type.id), to);
+  const bool has_builtin = builtin.has_value() && builtin->context <= cast_context;
+  if (has_builtin && (context.in_stored_text || !MayReplaceBuiltinCast(from, to))) return ExprPtr();
+  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
+  const Routine* const cast = casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
+  if (cast == nullptr || ContextOfCast(*cast) > cast_context) return ExprPtr();
+  const std::string function = AttributeOf(*cast, "function");
+  if (function.empty() && has_builtin) return ExprPtr();
+  const bool by_element = cast->parameters[1].type.id != to;
+  if (by_element && !function.empty()) {
+    return Unsupported("casting an array by the cast function of its elements is", value->position);
+  }
+  if (context.names != nullptr && written != nullptr && !function.empty()) {
+    LogCastAsCall(written, function, context.names);
+  } else if (context.names != nullptr && has_builtin && cast_context == CastContext::kExplicit) {
+    return Unsupported("in a stored query, this form of a user-defined cast is", value->position)
+        .WithHint("Cast the single value with CAST.");
+  } else if (context.names != nullptr) {
+    context.names->routine_constants.emplace_back(casts->id, cast->oid);
+  }
+  Pending pending;
+  ExprBinder binder(&context, nullptr, nullptr, &pending, {.construct = "casts"});
+  ASSIGN_OR_RETURN(ExprPtr result, function.empty()
+                                       ? CastThroughText(context, value, to, by_element)
+                                       : binder.CallStored(function, {value}, value->position));
+  return TryCoerce(context, std::move(result), target, cast_context,
+                   cast_context != CastContext::kExplicit);
+}
+
+SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList* args) {
+  // The expressions of a table have their casts written out, and must not gain later ones.
+  if (context.view == nullptr || context.from_catalog) return {};
+  const bool of_json = name.starts_with("json_") || name.starts_with("jsonb_");
+  const std::string_view builder = of_json ? name.substr(name.find('_') + 1) : std::string_view();
+  const bool has_keys = builder == "build_object" || builder.starts_with("object_agg");
+  const bool has_values = name == "to_json" || name == "to_jsonb" || builder == "build_array" ||
+                          builder.starts_with("agg");
+  for (size_t i = 0; i < args->size(); ++i) {
+    ExprPtr& arg = (*args)[i];
+    const bool to_text = name == "||" && IsStringType((*args)[1 - i]->type.id);
+    if (!to_text && !has_values && !(has_keys && i % 2 == 1)) continue;
+    // CastUnlessNull has to find the argument in the call.
+    const bool may_inline = std::exchange(context.may_inline, false);
+    SqlResult<ExprPtr> cast = to_text ? WithTextCast(context, arg) : WithJsonCast(context, arg);
+    context.may_inline = may_inline;
+    ASSIGN_OR_RETURN(arg, std::move(cast));
+  }
+  return {};
+}
+
+SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view) {
+  ImplicitCasts::Pairs pairs;
+  const bool is_about_types =
+      error.sqlstate == sqlstate::kUndefinedFunction || error.sqlstate == sqlstate::kCannotCoerce;
+  if (view == nullptr || !is_about_types) return pairs;
+  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(view));
+  if (casts == nullptr) return pairs;
+  for (const Routine& cast : casts->routines) {
+    if (ContextOfCast(cast) != CastContext::kImplicit) continue;
+    const std::vector<TypeId> types = DeclaredTypes(cast);
+    pairs.emplace_back(types[0], types[1]);
+    pairs.emplace_back(ArrayOf(types[0]), ArrayOf(types[1]));
+  }
+  return pairs;
+}
+
+}  // namespace steno::sql

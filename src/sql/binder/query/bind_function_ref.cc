@@ -1,0 +1,412 @@
+// Functions in FROM: their rows, the columns that they have or that the query names.
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "sql/binder/expr/bind_json.h"
+#include "sql/binder/query_binder.h"
+#include "sql/binder/result_name.h"
+#include "sql/binder/routine/routine_result.h"
+#include "sql/binder/standalone.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+// One call of a FROM item, with the columns that it gives.
+struct FromCall {
+  ExprPtr call;
+  std::vector<std::string> names;
+  std::vector<Type> types;
+  std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
+  DescriptorId relation = 0;          // whose columns they are; 0: of none
+  DescriptorId sources_in = 0;        // the same, also for built-in functions
+  bool named_by_alias = false;        // f() AS x has a column x
+  bool plain_value = false;           // not a row of columns
+  bool may_grow = false;              // its row type may get more columns
+};
+
+// The row type that a query names, as the last argument of functions that ask for it.
+ExprPtr RowTypeOf(const FromCall& from) {
+  std::vector<Datum> names;
+  for (const std::string& name : from.names) names.push_back(Datum::String(name));
+  auto row = std::make_shared<Expr>();
+  row->kind = ExprKind::kRow;
+  row->type = Type{TypeId::kRecord};
+  row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
+  for (const Type& type : from.types) row->args.push_back(MakeNull(type));
+  return row;
+}
+
+// REQUIRES: `columns` is what the query names, if anything.
+SqlResult<FromCall> ColumnsOf(ExprPtr call, std::string name,
+                              std::vector<std::pair<std::string, Type>> columns, int position) {
+  FromCall out;
+  const FunctionDef* function =
+      call->kind == ExprKind::kFunction && !call->function->is_operator ? call->function : nullptr;
+  const bool names_needed = function != nullptr && function->takes_row_type;
+  if (names_needed == columns.empty()) {
+    return errors::SyntaxError(
+        names_needed
+            ? "a column definition list is required for functions returning \"record\""
+            : "a column definition list is only allowed for functions returning \"record\"",
+        position);
+  }
+  if (names_needed) {
+    for (auto& [column, type] : columns) {
+      out.names.push_back(std::move(column));
+      out.types.push_back(type);
+    }
+    auto with_type = std::make_shared<Expr>(*call);
+    with_type->args.push_back(RowTypeOf(out));
+    out.call = std::move(with_type);
+    return out;
+  }
+  if (function != nullptr && !function->set_types.empty()) {
+    out.names.assign(function->set_columns.begin(), function->set_columns.end());
+    for (TypeId type : function->set_types) out.types.push_back(Type{type});
+  } else {
+    const bool own_name = function != nullptr && !function->set_columns.empty();
+    out.names.push_back(own_name ? std::string(function->set_columns[0]) : std::move(name));
+    out.types.push_back(call->type);
+    out.named_by_alias = !own_name;
+    out.plain_value = true;
+  }
+  out.call = std::move(call);
+  return out;
+}
+
+// Binds the calls of one item of FROM.
+class FromCalls {
+ public:
+  FromCalls(BindContext* context, ExprBinder* binder, Pending* pending, int position)
+      : context_(*context), binder_(*binder), pending_(*pending), position_(position) {}
+
+  using Definitions = std::vector<ast::ColumnDefinition>;
+  using Columns = std::vector<std::pair<std::string, Type>>;
+
+  // `name`: of the function.
+  SqlStatus AddMember(const ast::Expr& member, const std::string& name,
+                      const Definitions& definitions) {
+    if (member.kind == ast::ExprKind::kFunctionCall) {
+      const auto& function = ast::As<ast::FunctionCall>(member);
+      if (name == "unnest" && function.args.size() > 1) return AddArrays(function);
+      if (name == "_pg_expandarray") return AddExpanded(member);
+    }
+    Columns columns;
+    for (const ast::ColumnDefinition& definition : definitions) {
+      ASSIGN_OR_RETURN(const Type type, BindType(definition.type, context_.view));
+      if (context_.names != nullptr && IsOwnType(type.id)) {
+        context_.names->types.push_back(
+            {&definition.type, static_cast<DescriptorId>(EnumOf(type.id)),
+             IsTrueArray(type.id) && definition.type.array_bounds.empty()});
+      }
+      columns.emplace_back(definition.name, type);
+    }
+    const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;
+    if (populates && member.kind == ast::ExprKind::kFunctionCall &&
+        ast::As<ast::FunctionCall>(member).args.size() == 2) {
+      return AddPopulated(ast::As<ast::FunctionCall>(member), name, std::move(columns));
+    }
+    ASSIGN_OR_RETURN(ExprPtr call, binder_.BindTyped(member));
+    if (IsJsonTable(member)) columns = ColumnsOfJsonTable(*pending_.sets.back().call);
+    return Add(std::move(call), name, std::move(columns));
+  }
+
+  std::vector<FromCall> Take() { return std::move(calls_); }
+
+ private:
+  // Several arrays side by side.
+  SqlStatus AddArrays(const ast::FunctionCall& unnest) {
+    for (const ast::FunctionCall::Argument& arg : unnest.args) {
+      ASSIGN_OR_RETURN(ExprPtr array, binder_.Bind(*arg.value));
+      ASSIGN_OR_RETURN(ExprPtr call, binder_.MakeCall("unnest", {std::move(array)}, position_));
+      RETURN_IF_ERROR(Add(std::move(call), "unnest", {}));
+    }
+    return {};
+  }
+
+  // `columns`: those that the query names, if any.
+  SqlStatus AddPopulated(const ast::FunctionCall& call, const std::string& name, Columns columns) {
+    ASSIGN_OR_RETURN(const ExprPtr row, binder_.BindTyped(*call.args[0].value));
+    ASSIGN_OR_RETURN(ExprPtr document, binder_.Bind(*call.args[1].value));
+    if (row->type.id == TypeId::kRecord && IsNullConstant(*row)) {
+      std::string reader = name;
+      reader.replace(reader.find("populate"), std::string_view("populate").size(), "to");
+      ASSIGN_OR_RETURN(ExprPtr rows, binder_.MakeCall(reader, {std::move(document)}, position_));
+      return Add(std::move(rows), name, std::move(columns));
+    }
+    ASSIGN_OR_RETURN(const auto fields, binder_.FieldsOf(row, position_));
+    Columns own;
+    for (const ExprBinder::NamedField& field : fields)
+      own.emplace_back(field.name, field.value->type);
+    const auto type_of = [](const auto& column) { return column.second.id; };
+    if (!columns.empty() && !std::ranges::equal(columns, own, {}, type_of, type_of)) {
+      return errors::DatatypeMismatch(
+          "function return row and query-specified return row do not match");
+    }
+    ASSIGN_OR_RETURN(ExprPtr rows,
+                     binder_.PopulatedRows(name, row, std::move(document), position_));
+    RETURN_IF_ERROR(CheckNoSetPending());
+    AddRecords(std::move(rows), columns.empty() ? own : columns);
+    return {};
+  }
+
+  SqlStatus CheckNoSetPending() const {
+    if (!pending_.sets.empty()) return Unsupported("nested set-returning functions are", position_);
+    return {};
+  }
+
+  // The two columns of the row are sets side by side.
+  SqlStatus AddExpanded(const ast::Expr& call) {
+    RETURN_IF_ERROR(binder_.BindTyped(call));
+    const std::vector<PendingSet> sets = std::exchange(pending_.sets, {});
+    for (size_t i = 0; i < sets.size(); ++i) {
+      pending_.sets.push_back(sets[i]);
+      RETURN_IF_ERROR(Add(context_.columns.Ref(sets[i].column), i == 0 ? "x" : "n", {}));
+    }
+    return {};
+  }
+
+  // The call itself where `bound` is the column of a set that it gives.
+  SqlStatus Add(ExprPtr bound, std::string name, Columns columns) {
+    const bool set = !pending_.sets.empty() && bound->kind == ExprKind::kColumn &&
+                     bound->index == pending_.sets.back().column;
+    if (set) {
+      bound = pending_.sets.back().call;
+      pending_.sets.pop_back();
+    }
+    RETURN_IF_ERROR(CheckNoSetPending());
+    if (IsRoutineCall(*bound)) {
+      ASSIGN_OR_RETURN(FromCall routine,
+                       OfRoutine(std::move(bound), std::move(name), std::move(columns)));
+      calls_.push_back(std::move(routine));
+      return {};
+    }
+    if (name == "unnest" && columns.empty() && IsComposite(bound->type.id)) {
+      return AddRows(*bound);
+    }
+    ASSIGN_OR_RETURN(FromCall call,
+                     ColumnsOf(std::move(bound), std::move(name), std::move(columns), position_));
+    calls_.push_back(std::move(call));
+    return {};
+  }
+
+  // The elements of an array of a composite type are rows.
+  SqlStatus AddRows(const Expr& unnest) {
+    // The type of a variable has not been looked up before.
+    const auto id = static_cast<DescriptorId>(EnumOf(unnest.type.id));
+    ASSIGN_OR_RETURN(const TypePtr type, context_.view->FindType(id));
+    if (type == nullptr) return errors::Internal("an array of an unknown type");
+    Columns columns;
+    for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.type);
+    AddRecords(unnest.args[0], columns);
+    calls_.back().sources_in = RelationOfRowType(id);
+    return {};
+  }
+
+  void AddRecords(ExprPtr array, const Columns& columns) {
+    FromCall out;
+    for (const auto& [name, type] : columns) {
+      out.names.push_back(name);
+      out.types.push_back(type);
+    }
+    out.may_grow = true;
+    const auto width = static_cast<int64_t>(out.names.size());
+    out.call = MakeFunction(
+        RecordRowsFunction(), Type{TypeId::kRecord},
+        {std::move(array), MakeConstant(Type{TypeId::kInt8}, Datum::Int(width))}, position_);
+    calls_.push_back(std::move(out));
+  }
+
+  // Which of the columns are rows of relations.
+  static void NoteRows(const RoutineDescriptor& all, uint32_t oid, FromCall* out) {
+    const auto routine = std::ranges::find(all.routines, oid, &Routine::oid);
+    if (routine == all.routines.end()) return;
+    if (std::ranges::none_of(routine->parameters, IsOutput)) {
+      out->relation = routine->result.id == TypeId::kRecord
+                          ? routine->result_row_of
+                          : RelationOfRowType(static_cast<uint32_t>(routine->result.id));
+      out->sources_in = out->relation;
+      out->may_grow = out->relation != 0 || IsComposite(routine->result.id);
+    }
+    for (const Routine::Parameter& parameter : routine->parameters) {
+      if (!IsOutput(parameter)) continue;
+      const bool row = parameter.type.id == TypeId::kRecord;
+      out->rows_of.push_back(row ? parameter.row_of : 0);
+    }
+    if (out->rows_of.size() != out->names.size()) out->rows_of.clear();
+  }
+
+  // Describes a function that users made.
+  SqlResult<FromCall> OfRoutine(ExprPtr call, std::string name,
+                                std::vector<std::pair<std::string, Type>> columns) const {
+    const RoutineResult& result = context_.routine_results.at(RoutineOf(*call));
+    // Stored queries call it by its number.
+    ASSIGN_OR_RETURN(const RoutinePtr all,
+                     context_.view->FindRoutines(static_cast<DescriptorId>(call->index)));
+    if (all != nullptr) name = RoutineName(*all);
+    if (result.is_open == columns.empty()) {
+      return errors::SyntaxError(
+          result.is_open
+              ? "a column definition list is required for functions returning \"record\""
+              : "a column definition list is only allowed for functions returning \"record\"",
+          position_);
+    }
+    FromCall out;
+    for (auto& [column, type] : columns) {
+      out.names.push_back(std::move(column));
+      out.types.push_back(type);
+    }
+    for (const RoutineField& field : result.fields) {
+      out.names.push_back(field.name.empty() ? name : field.name);
+      out.types.push_back(result.is_row ? field.type : call->type);
+    }
+    if (all != nullptr && result.is_row) NoteRows(*all, RoutineOf(*call), &out);
+    out.plain_value = !result.is_row;
+    out.named_by_alias = out.plain_value && result.fields[0].name.empty();
+    if (result.is_open) {
+      auto with_type = std::make_shared<Expr>(*call);
+      with_type->args.push_back(RowTypeOf(out));
+      call = std::move(with_type);
+    }
+    out.call = std::move(call);
+    return out;
+  }
+
+  BindContext& context_;
+  ExprBinder& binder_;
+  Pending& pending_;
+  const int position_;
+  std::vector<FromCall> calls_;
+};
+
+// For a function that returns the rows of a relation, so that a stored query follows its columns.
+// The first ones have aliases.
+Scope WithSources(const Scope& scope, const Relation& relation, size_t aliased) {
+  const std::vector<uint32_t> numbers = ColumnNumbersOf(relation);
+  Scope out;
+  out.AddTable(scope.tables()[0]);
+  for (size_t i = 0; i < scope.columns().size(); ++i) {
+    ScopeColumn column = scope.columns()[i];
+    if (i >= aliased && i < numbers.size()) column.source = {IdOf(relation), numbers[i], false};
+    out.Add(std::move(column));
+  }
+  return out;
+}
+
+// Returns the aliases by position. In a stored query, a column that a row type has gained since
+// gets a name that the query does not use.
+SqlResult<ast::Names> AliasesOfCalls(const ast::Names& written,
+                                     const std::vector<FromCall>& calls) {
+  ast::Names aliases;
+  size_t first = 0;
+  auto call = calls.begin();
+  for (const std::string& alias : written) {
+    if (alias != kEndOfRowAlias) {
+      aliases.push_back(alias);
+      continue;
+    }
+    if (call == calls.end() || aliases.size() - first > call->names.size()) {
+      return errors::Make(sqlstate::kUndefinedColumn,
+                          "a column that the stored query reads from a function was dropped");
+    }
+    while (aliases.size() - first < call->names.size()) {
+      std::string name = call->names[aliases.size() - first];
+      while (std::ranges::count(written, name) + std::ranges::count(aliases, name) > 0)
+        name += "_1";
+      aliases.push_back(std::move(name));
+    }
+    first = aliases.size();
+    ++call;
+  }
+  return aliases;
+}
+
+SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall>& calls,
+                         ast::Names names, const ast::Names& aliases, BindContext* context) {
+  std::copy_n(aliases.begin(), std::min(aliases.size(), names.size()), names.begin());
+  NameLog::Function logged{&ref, std::move(names)};
+  const bool is_positional = calls.size() > 1 || aliases.size() > calls[0].names.size();
+  const bool may_shift = is_positional && std::ranges::any_of(calls, &FromCall::may_grow) &&
+                         context->view->scope().allows_new_syntax;
+  for (const FromCall& call : calls) {
+    if (may_shift) logged.widths.push_back(call.names.size());
+    if (call.sources_in == 0) continue;
+    // Dropping a column that has an alias would shift the later ones.
+    ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(call.sources_in));
+    for (const uint32_t number : ColumnNumbersOf(relation)) {
+      if (!is_positional && logged.sources.size() == aliases.size()) break;
+      logged.sources.push_back({call.sources_in, number, false});
+    }
+  }
+  context->names->functions.push_back(std::move(logged));
+  return {};
+}
+
+}  // namespace
+
+SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
+                                                  const Scope* lateral) {
+  Pending pending;
+  ExprBinder binder(&context_, lateral, this, &pending,
+                    {.construct = "functions in FROM", .allow_sets = true, .in_from = true});
+  FromCalls members(&context_, &binder, &pending, ref.position);
+  std::string table = ref.alias.name;
+  for (const ast::FunctionRef::Member& member : ref.members) {
+    const bool function = member.call->kind == ast::ExprKind::kFunctionCall;
+    const std::string name =
+        function ? ast::As<ast::FunctionCall>(*member.call).name.back() : ResultName(*member.call);
+    if (table.empty()) table = name;
+    RETURN_IF_ERROR(
+        members.AddMember(*member.call, name, ref.columns.empty() ? member.columns : ref.columns));
+  }
+  std::vector<FromCall> calls = members.Take();
+  ASSIGN_OR_RETURN(const ast::Names aliases, AliasesOfCalls(ref.alias.columns, calls));
+  const bool plain_value = calls.size() == 1 && calls[0].plain_value && !ref.ordinality;
+  auto scan = std::make_unique<LogicalFunctionScan>();
+  std::vector<std::string> names;
+  ExprList exprs;
+  for (FromCall& call : calls) {
+    exprs.push_back(call.call);
+    const bool by_alias = call.named_by_alias && calls.size() == 1 && !ref.alias.name.empty();
+    if (by_alias) call.names[0] = ref.alias.name;
+    for (size_t i = 0; i < call.names.size(); ++i) {
+      scan->columns.push_back(
+          context_.columns.Add({.name = call.names[i], .table = table, .type = call.types[i]}));
+      if (i >= call.rows_of.size() || call.rows_of[i] == 0) continue;
+      ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(call.rows_of[i]));
+      std::vector<RowField>& shape = context_.row_shapes[scan->columns.back()];
+      for (const RoutineField& field : FieldsOf(relation)) {
+        shape.push_back({field.name, field.type});
+      }
+    }
+    scan->calls.push_back({std::move(call.call), static_cast<int>(call.names.size())});
+    names.insert(names.end(), call.names.begin(), call.names.end());
+  }
+  if (ref.ordinality) {
+    scan->ordinality = true;
+    names.push_back("ordinality");
+    scan->columns.push_back(
+        context_.columns.Add({.name = "ordinality", .table = table, .type = Type{TypeId::kInt8}}));
+  }
+  if (context_.names != nullptr)
+    RETURN_IF_ERROR(LogFunctionRef(ref, calls, names, aliases, &context_));
+  scan->alias = table;
+  LogicalPtr plan = std::move(scan);
+  RETURN_IF_ERROR(AttachBefore(&pending, &plan, exprs));
+  ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(plan), std::move(names)}, table,
+                                          aliases, ref.position));
+  if (plain_value) out.scope.SetPlainValue();
+  if (context_.names != nullptr && calls.size() == 1 && calls[0].relation != 0) {
+    ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(calls[0].relation));
+    out.scope = WithSources(out.scope, relation, aliases.size());
+  }
+  return out;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,172 @@
+#include "sql/binder/query/windows.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace steno::sql {
+namespace {
+
+bool SameExpr(const ExprPtr& a, const ExprPtr& b) {
+  if (a == nullptr || b == nullptr) return a == b;
+  return Equal(*a, *b);
+}
+
+bool SameExprs(const ExprList& a, const ExprList& b) {
+  return std::ranges::equal(a, b, SameExpr);
+}
+
+bool SameKeys(const std::vector<LogicalSortKey>& a, const std::vector<LogicalSortKey>& b,
+              size_t count) {
+  return count <= a.size() && count <= b.size() &&
+         std::equal(a.begin(), a.begin() + static_cast<std::ptrdiff_t>(count), b.begin(),
+                    [](const LogicalSortKey& x, const LogicalSortKey& y) {
+                      return x.column == y.column && x.descending == y.descending &&
+                             x.nulls_first == y.nulls_first;
+                    });
+}
+
+bool SameFrame(const WindowFrame& a, const WindowFrame& b) {
+  return a.unit == b.unit && a.start == b.start && a.end == b.end && a.exclude == b.exclude &&
+         a.plus == b.plus && SameExpr(a.start_offset, b.start_offset) &&
+         SameExpr(a.end_offset, b.end_offset);
+}
+
+// A window with its keys as columns.
+struct KeyedWindow {
+  std::vector<LogicalSortKey> sort;  // the partition's, then the order's
+  size_t partition = 0;              // so many of `sort`
+  WindowFrame frame;
+  std::vector<WindowCall> calls;
+  std::vector<ColumnId> columns;
+};
+
+// Makes columns of expressions, below all windows.
+class Columns {
+ public:
+  Columns(BindContext* context, const LogicalNode& input) : context_(*context), input_(input) {}
+
+  ColumnId Of(const ExprPtr& e) {
+    const std::vector<ColumnId>& there = input_.columns;
+    const bool plain = e->kind == ExprKind::kColumn &&
+                       std::find(there.begin(), there.end(), e->index) != there.end();
+    if (plain) return e->index;
+    for (size_t i = 0; i < exprs_.size(); ++i) {
+      if (Equal(*exprs_[i], *e)) return ids_[i];
+    }
+    exprs_.push_back(e);
+    ids_.push_back(context_.columns.Add({.name = ToPgText(*e), .table = {}, .type = e->type}));
+    return ids_.back();
+  }
+
+  void Project(LogicalPtr* plan) const {
+    if (ids_.empty()) return;
+    auto project = std::make_unique<LogicalProject>();
+    for (ColumnId id : (*plan)->columns) {
+      project->columns.push_back(id);
+      project->exprs.push_back(context_.columns.Ref(id));
+    }
+    project->columns.insert(project->columns.end(), ids_.begin(), ids_.end());
+    project->exprs.insert(project->exprs.end(), exprs_.begin(), exprs_.end());
+    project->inputs.push_back(std::move(*plan));
+    *plan = std::move(project);
+  }
+
+ private:
+  BindContext& context_;
+  const LogicalNode& input_;
+  ExprList exprs_;
+  std::vector<ColumnId> ids_;
+};
+
+KeyedWindow KeyedOf(PendingWindow&& window, Columns* columns) {
+  KeyedWindow out;
+  for (const ExprPtr& e : window.partition) out.sort.push_back({columns->Of(e), false, false});
+  out.partition = out.sort.size();
+  for (const AggregateCall::Order& key : window.order) {
+    out.sort.push_back({columns->Of(key.expr), key.descending, key.nulls_first});
+  }
+  out.frame = std::move(window.frame);
+  out.calls.push_back(std::move(window.call));
+  out.columns.push_back(window.column);
+  return out;
+}
+
+LogicalPtr SortOf(LogicalPtr input, const std::vector<LogicalSortKey>& keys) {
+  auto sort = std::make_unique<LogicalSort>();
+  sort->columns = input->columns;
+  sort->keys = keys;
+  sort->inputs.push_back(std::move(input));
+  return sort;
+}
+
+LogicalPtr WindowOf(LogicalPtr input, KeyedWindow&& window) {
+  auto out = std::make_unique<LogicalWindow>();
+  out->columns = input->columns;
+  out->columns.insert(out->columns.end(), window.columns.begin(), window.columns.end());
+  for (size_t i = 0; i < window.partition; ++i) out->partition.push_back(window.sort[i].column);
+  out->order.assign(window.sort.begin() + static_cast<std::ptrdiff_t>(window.partition),
+                    window.sort.end());
+  out->frame = std::move(window.frame);
+  out->calls = std::move(window.calls);
+  out->inputs.push_back(std::move(input));
+  return out;
+}
+
+}  // namespace
+
+bool SameCall(const PendingWindow& a, const PendingWindow& b) {
+  const AggregateCall& x = a.call.call;
+  const AggregateCall& y = b.call.call;
+  const auto same_key = [](const AggregateCall::Order& m, const AggregateCall::Order& n) {
+    return m.descending == n.descending && m.nulls_first == n.nulls_first &&
+           SameExpr(m.expr, n.expr);
+  };
+  const auto is_volatile = [](const ExprPtr& e) {
+    return VolatilityOf(*e) == Volatility::kVolatile;
+  };
+  return a.call.function == b.call.function && x.aggregate == y.aggregate && x.type == y.type &&
+         SameExprs(x.args, y.args) && SameExpr(x.filter, y.filter) &&
+         SameExprs(a.partition, b.partition) && std::ranges::equal(a.order, b.order, same_key) &&
+         SameFrame(a.frame, b.frame) && std::ranges::none_of(x.args, is_volatile);
+}
+
+void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows, LogicalPtr* plan) {
+  if (windows.empty()) return;
+  Columns columns(context, **plan);
+  std::vector<KeyedWindow> keyed;
+  for (PendingWindow& window : windows) {
+    KeyedWindow next = KeyedOf(std::move(window), &columns);
+    const auto same = std::ranges::find_if(keyed, [&](const KeyedWindow& known) {
+      return known.sort.size() == next.sort.size() && known.partition == next.partition &&
+             SameKeys(known.sort, next.sort, next.sort.size()) &&
+             SameFrame(known.frame, next.frame);
+    });
+    if (same == keyed.end()) {
+      keyed.push_back(std::move(next));
+      continue;
+    }
+    same->calls.push_back(std::move(next.calls[0]));
+    same->columns.push_back(next.columns[0]);
+  }
+  columns.Project(plan);
+  std::ranges::stable_sort(keyed, [](const KeyedWindow& a, const KeyedWindow& b) {
+    return a.sort.size() > b.sort.size();
+  });
+  std::vector<LogicalSortKey> order;
+  while (!keyed.empty()) {
+    // The next one that needs no sort, else the first.
+    auto next = std::ranges::find_if(keyed, [&](const KeyedWindow& window) {
+      return SameKeys(order, window.sort, window.sort.size());
+    });
+    if (next == keyed.end()) {
+      next = keyed.begin();
+      order = next->sort;
+      *plan = SortOf(std::move(*plan), order);
+    }
+    *plan = WindowOf(std::move(*plan), std::move(*next));
+    keyed.erase(next);
+  }
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,89 @@
+// Variables of functions in expressions: see variables.h.
+#include <utility>
+
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/query_binder.h"
+#include "sql/binder/routine/variables.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/expr/routine_calls.h"
+
+namespace steno::sql {
+namespace {
+
+// The statement gets the parameters that the expression consists of.
+void UseParameters(const Expr& e, BindContext* context) {
+  if (e.kind == ExprKind::kParameter) {
+    const auto index = static_cast<size_t>(e.index);
+    if (context->parameters.size() <= index) context->parameters.resize(index + 1);
+    context->parameters[index] = e.type;
+  }
+  for (const ExprPtr& arg : e.args) UseParameters(*arg, context);
+}
+
+}  // namespace
+
+SqlResult<ExprPtr> ExprBinder::FindVariable(const ast::Names& names, int position) {
+  if (context_.variables == nullptr || names.empty()) return ExprPtr();
+  ASSIGN_OR_RETURN(const ExprPtr found, context_.variables->Find(names));
+  if (found == nullptr) return ExprPtr();
+  UseParameters(*found, &context_);
+  auto copy = std::make_shared<Expr>(*found);
+  copy->position = position;
+  return ExprPtr(std::move(copy));
+}
+
+SqlResult<ExprPtr> ExprBinder::FindArgument(int number, int position) {
+  if (context_.variables == nullptr) return ExprPtr();
+  ASSIGN_OR_RETURN(const ExprPtr found, context_.variables->FindParameter(number));
+  if (found == nullptr) return ExprPtr();
+  UseParameters(*found, &context_);
+  auto copy = std::make_shared<Expr>(*found);
+  copy->position = position;
+  return ExprPtr(std::move(copy));
+}
+
+// `column`: what the name stands for without variables.
+SqlResult<ExprPtr> ExprBinder::ChooseVariable(const ast::ColumnRef& e, bool is_column) {
+  using Conflict = VariableNames::Conflict;
+  const Conflict conflict = context_.variables->conflict();
+  if (is_column && conflict == Conflict::kColumn) return ExprPtr();
+  SqlResult<ExprPtr> variable = FindVariable(e.names, e.position);
+  if (context_.names != nullptr && variable.has_value() && *variable != nullptr) {
+    context_.names->variables.push_back(&e);
+  }
+  if (!is_column || conflict == Conflict::kVariable) return variable;
+  if (!variable.has_value() || *variable == nullptr) return ExprPtr();
+  return errors::AmbiguousColumn(e.names.back())
+      .WithDetail("It could refer to either a PL/pgSQL variable or a table column.")
+      .At(e.position);
+}
+
+SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::BindRecordFields(
+    const ast::ColumnRef& e) {
+  ASSIGN_OR_RETURN(const ExprPtr record, FindVariable(e.names, e.position));
+  if (record == nullptr) return std::vector<NamedField>();
+  return FieldsOf(record, e.position);
+}
+
+// Null: there are no rows of that name.
+SqlResult<std::optional<BoundFrom>> QueryBinder::BindVariableRows(const ast::TableName& ref) {
+  std::optional<VariableNames::Rows> rows;
+  if (context_.variables != nullptr) rows = context_.variables->FindRows(ref.name.name);
+  if (!rows.has_value()) return std::optional<BoundFrom>();
+  UseParameters(*rows->number, &context_);
+  const std::string& alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
+  auto scan = std::make_unique<LogicalFunctionScan>();
+  scan->alias = alias;
+  for (size_t i = 0; i < rows->names.size(); ++i) {
+    scan->columns.push_back(
+        context_.columns.Add({.name = rows->names[i], .table = alias, .type = rows->types[i]}));
+  }
+  scan->calls.push_back(
+      {MakeFunction(TransitionRowsFunction(), Type{TypeId::kRecord}, {rows->number}),
+       static_cast<int>(rows->names.size())});
+  ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(scan), std::move(rows->names)},
+                                          alias, ref.alias.columns, ref.position));
+  return std::optional(std::move(out));
+}
+
+}  // namespace steno::sql

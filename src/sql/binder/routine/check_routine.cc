@@ -1,0 +1,387 @@
+#include "sql/binder/routine/check_routine.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_replace.h"
+#include "sql/binder/binder.h"
+#include "sql/binder/coerce.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/routine/routine_result.h"
+#include "sql/binder/routine/variables.h"
+#include "sql/binder/standalone.h"
+#include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/parse_stored.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/policy_query.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
+#include "sql/parser/ast_print.h"
+#include "sql/parser/parser.h"
+#include "sql/parser/tree_walk.h"
+#include "sql/types/coercion.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+// The parameters of a function by their types alone.
+class ParameterNames final : public VariableNames {
+ public:
+  ParameterNames(std::string function, std::vector<RoutineField> parameters,
+                 std::vector<std::vector<RoutineField>> rows)
+      : function_(std::move(function)),
+        parameters_(std::move(parameters)),
+        rows_(std::move(rows)) {}
+
+  SqlResult<ExprPtr> Find(const ast::Names& names) override {
+    const size_t at = PlaceIn(names);
+    const auto found = std::ranges::find(parameters_, names[at], &RoutineField::name);
+    if (found == parameters_.end()) return ExprPtr();
+    const ExprPtr value = ValueOf(static_cast<size_t>(found - parameters_.begin()));
+    if (names.size() == at + 1) return value;
+    const auto& fields = rows_[static_cast<size_t>(found - parameters_.begin())];
+    const auto field = std::ranges::find(fields, names[at + 1], &RoutineField::name);
+    if (field == fields.end() || names.size() > at + 2) return ExprPtr();
+    return value->args[static_cast<size_t>(field - fields.begin())];
+  }
+  SqlResult<ExprPtr> FindParameter(int number) override {
+    const auto place = static_cast<size_t>(number - 1);
+    return place < parameters_.size() ? ValueOf(place) : ExprPtr();
+  }
+  Conflict conflict() const override { return Conflict::kColumn; }
+
+  // Puts a marker in place of the parameter's name, which a column could get later. REQUIRES: Find
+  // has found `names`.
+  void Mark(ast::Names* names) const {
+    const size_t at = PlaceIn(*names);
+    const auto found = std::ranges::find(parameters_, (*names)[at], &RoutineField::name);
+    // A member of WITH may have been bound several times.
+    if (found == parameters_.end()) return;
+    const auto number = static_cast<DescriptorId>(found - parameters_.begin() + 1);
+    (*names)[at] = ToMarker({StoredName::Kind::kParameter, number});
+    if (at > 0) names->erase(names->begin());
+  }
+
+ private:
+  // The function's name may stand before that of the parameter.
+  size_t PlaceIn(const ast::Names& names) const {
+    return names.size() > 1 && names[0] == function_ ? 1 : 0;
+  }
+
+  ExprPtr ValueOf(size_t place) const {
+    int index = 0;
+    for (size_t i = 0; i < place; ++i) {
+      index += rows_[i].empty() ? 1 : static_cast<int>(rows_[i].size());
+    }
+    if (rows_[place].empty()) return MakeParameter(index, parameters_[place].type);
+    auto row = std::make_shared<Expr>();
+    row->kind = ExprKind::kRow;
+    row->type = Type{TypeId::kRecord};
+    row->index = static_cast<int>(parameters_[place].type.id);
+    std::vector<Datum> names;
+    for (const RoutineField& field : rows_[place]) {
+      row->args.push_back(MakeParameter(index++, field.type));
+      names.push_back(Datum::String(field.name));
+    }
+    row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
+    return row;
+  }
+
+  const std::string function_;
+  const std::vector<RoutineField> parameters_;
+  const std::vector<std::vector<RoutineField>> rows_;
+};
+
+SqlError Mismatch(const Routine& routine, std::string detail) {
+  return errors::Make("42P13", "return type mismatch in function declared to return " +
+                                   FormatType(routine.result.id))
+      .WithDetail(std::move(detail));
+}
+
+SqlStatus CheckOutput(const Routine& routine, const std::vector<OutputColumn>& output,
+                      CatalogView* view) {
+  ASSIGN_OR_RETURN(const RoutineResult result, ResultOf(routine, view));
+  if (result.is_open) return {};
+  const bool whole = result.is_row && output.size() == 1 && IsRowType(output[0].type.id);
+  if (whole) return {};
+  if (output.size() != result.fields.size()) {
+    return Mismatch(routine, result.is_row ? output.size() < result.fields.size()
+                                                 ? "Final statement returns too few columns."
+                                                 : "Final statement returns too many columns."
+                                           : "Final statement must return exactly one column.");
+  }
+  for (size_t i = 0; i < output.size(); ++i) {
+    const TypeId wanted = result.fields[i].type.id;
+    const TypeId given = output[i].type.id;
+    const bool fits = given == wanted || IsPolymorphic(wanted) || IsPolymorphic(given) ||
+                      CanCoerce(given, wanted, CastContext::kAssignment);
+    if (fits) continue;
+    return Mismatch(routine, result.is_row ? "Final statement returns " + FormatType(given) +
+                                                 " instead of " + FormatType(wanted) +
+                                                 " at column " + std::to_string(i + 1) + "."
+                                           : "Actual return type is " + FormatType(given) + ".");
+  }
+  return {};
+}
+
+SqlResult<std::vector<RoutineField>> FieldsOfParameter(const Routine::Parameter& parameter,
+                                                       CatalogView* view) {
+  if (IsComposite(parameter.type.id)) {
+    ASSIGN_OR_RETURN(const TypePtr type,
+                     view->FindType(static_cast<DescriptorId>(EnumOf(parameter.type.id))));
+    return type == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(type));
+  }
+  if (parameter.type.id != TypeId::kRecord || parameter.row_of == 0)
+    return std::vector<RoutineField>();
+  ASSIGN_OR_RETURN(const Relation relation, view->FindRelation(parameter.row_of));
+  return FieldsOf(relation);
+}
+
+// The statements of a function, and the options to bind them with.
+struct SqlBody {
+  std::vector<ParsedStatement> statements;
+  std::unique_ptr<ParameterNames> names;
+  BindOptions options;
+  bool is_polymorphic = false;  // then only a call can bind it
+};
+
+SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
+                               const FormatSettings& settings, CatalogView* view) {
+  SqlBody body;
+  std::vector<RoutineField> parameters;
+  std::vector<std::vector<RoutineField>> rows;
+  for (const Routine::Parameter& parameter : routine.parameters) {
+    if (!IsInput(routine, parameter)) continue;
+    parameters.push_back({parameter.name, parameter.type});
+    body.is_polymorphic = body.is_polymorphic || IsPolymorphic(parameter.type.id);
+    ASSIGN_OR_RETURN(rows.emplace_back(), FieldsOfParameter(parameter, view));
+    if (parameter.type.id == TypeId::kRecord && !rows.back().empty())
+      parameters.back().type.id = DeclaredType(parameter.type, parameter.row_of);
+    // Parameters that it does not use have a type all the same.
+    if (rows.back().empty()) body.options.parameter_types.push_back(parameter.type.id);
+    for (const RoutineField& field : rows.back())
+      body.options.parameter_types.push_back(field.type.id);
+  }
+  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, view));
+  ASSIGN_OR_RETURN(body.statements, Parse(text));
+  body.names =
+      std::make_unique<ParameterNames>(std::string(name), std::move(parameters), std::move(rows));
+  body.options.settings = &settings;
+  body.options.parameters_allowed = false;
+  body.options.variables = body.names.get();
+  body.options.checks_access = false;
+  return body;
+}
+
+bool IsBindable(const ast::Statement& statement, const Routine& routine) {
+  using Kind = ast::StatementKind;
+  // In a string, release 0.3 accepts a MERGE of tables that are made later.
+  return statement.kind == Kind::kSelect || statement.kind == Kind::kInsert ||
+         statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete ||
+         (statement.kind == Kind::kMerge &&
+          (routine.standard_body || !ast::As<ast::MergeStatement>(statement).returning.empty()));
+}
+
+// The binder takes a target's alias that repeats its name for none.
+struct RepeatedAliasRemover : TreeWalk<RepeatedAliasRemover> {
+  template <typename T>
+  bool Enter(const T& node) {
+    if constexpr (requires { node.alias == node.table.name; }) {
+      if (node.alias == node.table.name) const_cast<T&>(node).alias.clear();
+    }
+    return true;
+  }
+};
+
+// Returns nullopt if the body names no object, or a temporary one, whose id other sessions reuse.
+SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBody body,
+                                                  CatalogView* view) {
+  const bool is_return = (routine.source[0] | 0x20) == 'r';
+  std::string text = is_return ? "RETURN " : "BEGIN ATOMIC\n";
+  bool has_values = false;
+  for (const ParsedStatement& one : body.statements) {
+    if (IsBindable(*one.statement, routine)) {
+      RepeatedAliasRemover().Look(*one.statement);
+      NameLog log;
+      BindOptions options = body.options;
+      options.names = &log;
+      RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+      for (const ast::ColumnRef* const variable : log.variables) {
+        body.names->Mark(&const_cast<ast::ColumnRef*>(variable)->names);
+      }
+      RETURN_IF_ERROR(PutMarkers(log));
+      QualifyBuiltIns(one.statement.get());
+      has_values = has_values || !log.values.empty();
+    }
+    if (is_return) {
+      const ast::Query& query = *ast::As<ast::SelectStatement>(*one.statement).query;
+      text += ToSql(*ast::As<ast::Select>(*query.body).items[0].expr);
+    } else {
+      text += " " + ToSql(*one.statement) + ";\n";
+    }
+  }
+  text = absl::StrReplaceAll(
+      WithoutMarkerQuotes(is_return ? text : text + "END"),
+      {{QuoteIdentifier(kBuiltInSchema), ToMarker({StoredName::Kind::kBuiltIn})}});
+  bool has_names = false;
+  bool has_temporary = false;
+  WithNames(text, [&](const StoredName& name) {
+    has_names = true;
+    has_temporary = has_temporary || IsTemporary(name.id);
+    return std::string();
+  });
+  if (has_temporary || (!has_names && !has_values)) return std::optional<std::string>();
+  return std::optional(std::move(text));
+}
+
+}  // namespace
+
+SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
+                                        const FormatSettings& settings, CatalogView* view) {
+  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
+  if (body.is_polymorphic) return routine.source;
+  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
+  if (!marked.has_value()) return routine.source;
+  Routine stored = routine;
+  stored.source = *marked;
+  RETURN_IF_ERROR(CheckSqlBody(stored, name, settings, view));
+  return stored.source;
+}
+
+SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
+                                             const ColumnRename& rename,
+                                             const FormatSettings& settings, CatalogView* view) {
+  if (!routine.standard_body || !MayJoinByName(routine.source)) return routine.source;
+  Routine plain = routine;
+  plain.source = WithoutOwnAliases(routine.source);
+  // A body that was stored as it was written is resolved at each call.
+  if (PolicyQueryOf(routine.source).uses.empty()) return routine.source;
+  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(plain, name, settings, view));
+  bool changed = false;
+  for (const ParsedStatement& one : body.statements) {
+    if (!IsBindable(*one.statement, routine)) continue;
+    NameLog log;
+    BindOptions options = body.options;
+    options.names = &log;
+    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+    changed = AliasJoinColumns(log, rename) || changed;
+  }
+  if (!changed) return routine.source;
+  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
+  return marked.value_or(routine.source);
+}
+
+SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
+                       const FormatSettings& settings, CatalogView* view) {
+  ASSIGN_OR_RETURN(const SqlBody body, ReadSqlBody(routine, name, settings, view));
+  if (body.is_polymorphic) return {};
+  const bool is_void = routine.result.id == TypeId::kVoid;
+  std::vector<OutputColumn> output;
+  bool gives = false;
+  for (const ParsedStatement& one : body.statements) {
+    if (one.statement->kind == ast::StatementKind::kTransaction) {
+      return errors::Make("42P13", "transaction statements are not allowed in a SQL function");
+    }
+    gives = false;
+    if (!IsBindable(*one.statement, routine)) continue;
+    ASSIGN_OR_RETURN(const LogicalStatement statement,
+                     BindStatement(*one.statement, body.options, view));
+    gives = statement.returns_rows;
+    output = statement.output;
+  }
+  if (is_void) return {};
+  if (gives) return CheckOutput(routine, output, view);
+  return Mismatch(routine,
+                  "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+}
+
+namespace {
+
+struct RelationColumn {
+  uint32_t id = 0;
+  std::string name;
+  Type type;
+};
+
+std::vector<RelationColumn> RelationColumns(const Relation& relation) {
+  std::vector<RelationColumn> out;
+  if (const TablePtr table = AsTable(relation)) {
+    for (const ColumnDescriptor& column : table->columns) {
+      if (column.hidden || column.state != ElementState::kPublic) continue;
+      out.push_back({column.id, column.name, column.type});
+    }
+    return out;
+  }
+  uint32_t number = 0;
+  for (const ViewDescriptor::Column& column : AsView(relation)->columns) {
+    out.push_back({++number, column.name, column.type});
+  }
+  return out;
+}
+
+SqlError CannotReference(std::string_view event, std::string_view row, int position) {
+  return errors::Make("42P17", std::string(event) + " trigger's WHEN condition cannot reference " +
+                                   std::string(row) + " values")
+      .At(position);
+}
+
+}  // namespace
+
+SqlResult<std::string> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
+                                            const TriggerDescriptor& trigger,
+                                            const FormatSettings& settings, CatalogView* view) {
+  BindContext context(view);
+  context.settings = &settings;
+  context.stored = true;
+  context.parameters_allowed = false;
+  const std::vector<RelationColumn> columns = RelationColumns(relation);
+  Scope scope;
+  std::map<ColumnId, std::string> texts;
+  std::set<ColumnId> old_ids;
+  for (const char* row : {"old", "new"}) {
+    scope.AddTable({.alias = row});
+    for (const RelationColumn& column : columns) {
+      const ColumnId id =
+          context.columns.Add({.name = column.name, .table = row, .type = column.type});
+      texts[id] =
+          std::string(row) + "." + ToMarker({StoredName::Kind::kColumn, IdOf(relation), column.id});
+      if (std::string_view(row) == "old") old_ids.insert(id);
+      scope.Add({.name = column.name, .table = row, .id = id, .bare = false});
+    }
+  }
+  Pending pending;
+  ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "trigger WHEN conditions"});
+  ASSIGN_OR_RETURN(ExprPtr bound, binder.BindBool(when, "WHEN"));
+  std::set<int> used;
+  CollectColumns(*bound, &used);
+  for (const int id : used) {
+    const bool old = old_ids.contains(id);
+    int position = when.position;
+    AnyNode(*bound, [&](const Expr& node) {
+      const bool it = node.kind == ExprKind::kColumn && node.index == id;
+      if (it && node.position > 0) position = node.position;
+      return it;
+    });
+    if (!trigger.each_row) {
+      return errors::Make("42P17",
+                          "statement trigger's WHEN condition cannot reference column "
+                          "values")
+          .At(position);
+    }
+    if (old && trigger.inserts) return CannotReference("INSERT", "OLD", position);
+    if (!old && trigger.deletes) return CannotReference("DELETE", "NEW", position);
+  }
+  const ExprPtr marked = Rewrite(bound, [&](const ExprPtr& node) -> ExprPtr {
+    if (node->kind != ExprKind::kColumn) return nullptr;
+    auto column = std::make_shared<Expr>(*node);
+    column->name = texts.at(node->index);
+    return column;
+  });
+  return StoredText(marked);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,142 @@
+#include "sql/binder/routine/inline_routine.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "sql/binder/coerce.h"
+#include "sql/binder/routine/routine_result.h"
+#include "sql/binder/routine/variables.h"
+#include "sql/binder/stored/parse_stored.h"
+#include "sql/parser/ast_fields.h"
+#include "sql/parser/parser.h"
+
+namespace steno::sql {
+namespace {
+
+// Functions in functions; deeper ones are called.
+constexpr int kInlinedMax = 8;
+
+// Whether evaluating it more than once costs and changes nothing.
+bool IsPlain(const Expr& e) {
+  return e.kind == ExprKind::kConstant || e.kind == ExprKind::kColumn ||
+         e.kind == ExprKind::kParameter || e.kind == ExprKind::kExecParam ||
+         (e.kind == ExprKind::kCast && IsPlain(*e.args[0]));
+}
+
+class ArgumentNames final : public VariableNames {
+ public:
+  ArgumentNames(const Routine& routine, const ExprList& args) : args_(args), uses_(args.size()) {
+    for (const Routine::Parameter& parameter : routine.parameters) {
+      if (IsInput(routine, parameter)) names_.push_back(parameter.name);
+    }
+  }
+
+  SqlResult<ExprPtr> Find(const ast::Names& names) override {
+    const auto found = std::ranges::find(names_, names.back());
+    if (names.size() != 1 || found == names_.end()) return ExprPtr();
+    return Use(static_cast<size_t>(found - names_.begin()));
+  }
+  SqlResult<ExprPtr> FindParameter(int number) override {
+    const auto place = static_cast<size_t>(number - 1);
+    return place < args_.size() ? Use(place) : ExprPtr();
+  }
+  Conflict conflict() const override { return Conflict::kColumn; }
+
+  // Whether an argument that has to be computed stands in several places, or in none.
+  bool copies() const {
+    for (size_t i = 0; i < args_.size(); ++i) {
+      if (!IsPlain(*args_[i]) && uses_[i] != 1) return true;
+    }
+    return false;
+  }
+
+ private:
+  ExprPtr Use(size_t place) {
+    ++uses_[place];
+    return args_[place];
+  }
+
+  const ExprList& args_;
+  std::vector<std::string> names_;
+  std::vector<int> uses_;
+};
+
+// The expression that is all of the function; null: it is more.
+const ast::Expr* OnlyExpression(const std::vector<ParsedStatement>& body) {
+  if (body.size() != 1 || body[0].statement->kind != ast::StatementKind::kSelect) return nullptr;
+  const ast::Query& query = *ast::As<ast::SelectStatement>(*body[0].statement).query;
+  const bool plain = !query.with.has_value() && query.order_by.empty() && query.limit == nullptr &&
+                     query.offset == nullptr && query.locking.empty() &&
+                     query.body->kind == ast::QueryBodyKind::kSelect;
+  if (!plain) return nullptr;
+  const auto& select = ast::As<ast::Select>(*query.body);
+  const bool one = select.items.size() == 1 && select.from.empty() && select.where == nullptr &&
+                   select.group_by.empty() && select.having == nullptr && !select.into &&
+                   select.distinct == ast::Select::Distinct::kNone;
+  return one ? select.items[0].expr.get() : nullptr;
+}
+
+// Whether values have to be checked on their way in or out.
+bool HasDomains(const Routine& routine) {
+  const auto is_domain = [](Type type, DescriptorId of) {
+    return of != 0 && type.id != TypeId::kRecord;
+  };
+  return is_domain(routine.result, routine.result_row_of) ||
+         std::ranges::any_of(routine.parameters, [&](const Routine::Parameter& parameter) {
+           return is_domain(parameter.type, parameter.row_of);
+         });
+}
+
+}  // namespace
+
+// Functions that are being inlined, one inside another. Not in the BindContext, because a domain's
+// check is bound in a context of its own.
+static constinit thread_local int inlining_depth = 0;
+
+SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
+                                 const ExprBinder::Options& options, const Routine& routine,
+                                 Type type, const ExprList& args) {
+  const bool may = context->may_inline && !context->stored && context->names == nullptr &&
+                   !routine.plpgsql && !routine.strict && !routine.returns_set &&
+                   !routine.security_definer && !routine.procedure && routine.settings.empty() &&
+                   !IsRowType(type.id) && type.id != TypeId::kVoid &&
+                   inlining_depth < kInlinedMax && !HasDomains(routine);
+  // A CASE in the body would take the operand of a CASE around the call for its own.
+  const auto is_operand = [](const ExprPtr& arg) {
+    return (arg->kind == ExprKind::kCast ? arg->args[0] : arg)->kind == ExprKind::kCaseTest;
+  };
+  if (!may || std::ranges::any_of(args, is_operand)) return ExprPtr();
+  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
+  const SqlResult<std::vector<ParsedStatement>> body = Parse(text);
+  if (!body.has_value()) return ExprPtr();
+  const ast::Expr* const expression = OnlyExpression(*body);
+  if (expression == nullptr) return ExprPtr();
+
+  if (routine.standard_body) MarkStored((*body)[0].statement.get());
+  ArgumentNames names(routine, args);
+  VariableNames* const outer = std::exchange(context->variables, &names);
+  const size_t sets = pending->sets.size();
+  const size_t aggregates = pending->aggregates.size();
+  ++inlining_depth;
+  const absl::Cleanup leave = [] { --inlining_depth; };
+  ExprBinder::Options inner{.construct = options.construct};
+  ExprBinder binder(context, nullptr, nullptr, pending, inner);
+  SqlResult<ExprPtr> value = binder.Bind(*expression);
+  context->variables = outer;
+  const bool whole = pending->sets.size() == sets && pending->aggregates.size() == aggregates;
+  if (!value.has_value()) {
+    // What is wrong with it is told when it runs.
+    if (IsNeedsLoading(value.error())) return value;
+    return ExprPtr();
+  }
+  if (!whole || names.copies()) return ExprPtr();
+  // As in a call, only built-in casts convert the result.
+  const TypeId given = (*value)->type.id;
+  if (given != TypeId::kUnknown && !CanCoerce(given, type.id, CastContext::kAssignment))
+    return ExprPtr();
+  const StoredTextScope builtin(context, true);
+  return TryCoerce(*context, *std::move(value), type, CastContext::kAssignment, true);
+}
+
+}  // namespace steno::sql

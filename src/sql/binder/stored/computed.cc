@@ -1,0 +1,207 @@
+#include "sql/binder/stored/computed.h"
+
+#include <utility>
+
+#include "sql/binder/change_binder.h"
+#include "sql/binder/coerce.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/standalone.h"
+#include "sql/binder/stored/parse_stored.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/parser/parser.h"
+
+namespace steno::sql {
+namespace {
+
+struct Words {
+  std::string_view construct;
+  std::string_view not_immutable;
+};
+
+Words WordsFor(Computation what) {
+  switch (what) {
+    case Computation::kColumn:
+      return {"column generation expressions", "generation expression is not immutable"};
+    case Computation::kIndexExpression:
+      return {"index expressions", "functions in index expression must be marked IMMUTABLE"};
+    case Computation::kIndexPredicate:
+      return {"index predicates", "functions in index predicate must be marked IMMUTABLE"};
+  }
+  return {};
+}
+
+SqlResult<ExprPtr> BindOn(BindContext* context, const ast::Expr& expr, std::string_view construct,
+                          const TableDescriptor& table, bool keeps_unknown = false) {
+  context->parameters_allowed = false;
+  const std::vector<ColumnId> ordinals = AddRowColumns(context, table, table.name);
+  Scope scope;
+  AddRowToScope(table, table.name, ordinals, &scope);
+  Pending pending;
+  ExprBinder binder(context, &scope, nullptr, &pending, {.construct = construct});
+  // A literal takes the type of its column.
+  return keeps_unknown ? binder.Bind(expr) : binder.BindTyped(expr);
+}
+
+ExprPtr RowOfArguments(const Expr& call) {
+  auto arguments = std::make_shared<Expr>();
+  arguments->kind = ExprKind::kRow;
+  arguments->type = Type{TypeId::kRecord};
+  arguments->args = call.args;
+  return arguments;
+}
+
+// Whether it gives the same for the same row. Functions that users made say so themselves.
+SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
+  SqlStatus known;
+  bool immutable = true;
+  const ExprPtr rest = Rewrite(value, [&](const ExprPtr& node) -> ExprPtr {
+    if (node->function != nullptr && node->function->reads_settings) return RowOfArguments(*node);
+    if (!IsRoutineCall(*node)) return nullptr;
+    const SqlResult<RoutinePtr> all = view->FindRoutines(static_cast<DescriptorId>(node->index));
+    if (!all.has_value()) {
+      known = all.error();
+    } else {
+      const Routine* const routine = *all == nullptr ? nullptr : (*all)->Find(RoutineOf(*node));
+      immutable = immutable && routine != nullptr && routine->volatility == 'i';
+    }
+    return RowOfArguments(*node);
+  });
+  RETURN_IF_ERROR(known);
+  return immutable && VolatilityOf(*rest) == Volatility::kImmutable;
+}
+
+SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
+                          const TableDescriptor& table) {
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column.default_expr));
+  return BindOn(context, *parsed, "stored expressions", table);
+}
+
+SqlResult<ExprPtr> CastTo(const BindContext& given, ExprPtr value, const ColumnDescriptor& column) {
+  // A user-defined cast becomes part of the stored text.
+  BindContext context(given.from_catalog ? nullptr : given.view);
+  context.stored = context.view != nullptr && value->type.id != TypeId::kUnknown;
+  context.settings = given.settings;
+  const Type from = value->type;
+  ASSIGN_OR_RETURN(
+      value, TryCoerce(context, std::move(value), column.type, CastContext::kAssignment, true));
+  if (value == nullptr) {
+    return errors::DatatypeMismatch("column \"" + column.name + "\" is of type " +
+                                    FormatType(column.type) +
+                                    " but generation expression is of type " + FormatType(from))
+        .WithHint("You will need to rewrite or cast the expression.");
+  }
+  return value;
+}
+
+int PositionOf(const Expr& value, int column) {
+  int position = 0;
+  AnyNode(value, [&](const Expr& node) {
+    const bool found = node.kind == ExprKind::kColumn && node.index == column;
+    if (found) position = node.position;
+    return found;
+  });
+  return position;
+}
+
+// 42P17 where the expression rests on what is computed itself.
+SqlStatus CheckSources(const Expr& value, const TableDescriptor& table) {
+  std::set<int> used;
+  CollectColumns(value, &used);
+  for (const int ordinal : used) {
+    const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
+    if (!column.computed) continue;
+    return errors::Make(sqlstate::kInvalidObjectDefinition,
+                        "cannot use generated column \"" + column.name +
+                            "\" in column generation expression")
+        .WithDetail("A generated column cannot reference another generated column.")
+        .At(PositionOf(value, ordinal));
+  }
+  return {};
+}
+
+}  // namespace
+
+SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
+                                   const TableDescriptor& table, const FormatSettings& settings,
+                                   ColumnDescriptor* column, CatalogView* view) {
+  const Words words = WordsFor(what);
+  // Who makes it must be allowed to call what it calls.
+  BindContext context = ContextOfStored(view);
+  context.settings = &settings;
+  context.stored = true;
+  context.from_catalog = false;
+  ASSIGN_OR_RETURN(ExprPtr value,
+                   BindOn(&context, expr, words.construct, table, what == Computation::kColumn));
+  if (column->type.id == TypeId::kInvalid) column->type = value->type;
+  ASSIGN_OR_RETURN(value, CastTo(context, std::move(value), *column));
+  if (what == Computation::kColumn) RETURN_IF_ERROR(CheckSources(*value, table));
+  ASSIGN_OR_RETURN(bool immutable, IsImmutable(value, view));
+  if (!immutable) {
+    // A function in SQL may do less than it says: what it is replaced by counts.
+    BindContext inlined(view);
+    inlined.settings = &settings;
+    ASSIGN_OR_RETURN(const ExprPtr replaced, BindOn(&inlined, expr, words.construct, table));
+    ASSIGN_OR_RETURN(immutable, IsImmutable(replaced, view));
+  }
+  if (!immutable) {
+    return errors::Make(sqlstate::kInvalidObjectDefinition, std::string(words.not_immutable));
+  }
+  column->computed = true;
+  column->default_expr = StoredText(value);
+  // What the catalog stores must mean the same when it is read.
+  SqlResult<ExprPtr> read = ComputationOf(*column, table, view);
+  if (!read.has_value() && IsNeedsLoading(read.error())) return read;
+  if (!read.has_value()) {
+    return errors::FeatureNotSupported("an expression that is stored as " + column->default_expr +
+                                       " is not supported");
+  }
+  return value;
+}
+
+SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDescriptor& table,
+                                 CatalogView* view, DescriptorId sponsor) {
+  BindContext context = ContextOfStored(view);
+  SqlResult<ExprPtr> read = ReadOn(&context, column, table);
+  const bool denied =
+      !read.has_value() && read.error().sqlstate == sqlstate::kInsufficientPrivilege;
+  if (denied && column.only_in_indexes()) {
+    // Who reads the table needs what its indexes are made by, and may know nothing of it. That is
+    // no right to what these functions call in turn, so that none of them is inlined.
+    BindContext anyone = ContextOfStored(view);
+    anyone.invoker = sponsor;
+    anyone.may_inline = false;
+    read = ReadOn(&anyone, column, table);
+  }
+  ASSIGN_OR_RETURN(ExprPtr value, std::move(read));
+  return CastTo(context, std::move(value), column);
+}
+
+SqlResult<std::string> ComputationWithNames(const ColumnDescriptor& column,
+                                            const TableDescriptor& before,
+                                            const TableDescriptor& after, CatalogView* view) {
+  BindContext context = ContextOfStored(view);
+  context.stored = context.rereads = true;
+  // It is written again, not computed.
+  context.invoker = kRootRoleId;
+  ASSIGN_OR_RETURN(ExprPtr value, ReadOn(&context, column, before));
+  ASSIGN_OR_RETURN(value, CastTo(context, std::move(value), column));
+  return StoredText(WithColumnNames(value, after));
+}
+
+SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,
+                                                  const TableDescriptor& table, CatalogView* view) {
+  // Functions are called: inside they may leave arguments alone that the text names all the same.
+  BindContext context = ContextOfStored(view);
+  context.stored = true;
+  context.invoker = kRootRoleId;
+  ASSIGN_OR_RETURN(const ExprPtr value, ReadOn(&context, column, table));
+  std::set<int> used;
+  CollectColumns(*value, &used);
+  std::set<uint32_t> ids;
+  for (const int ordinal : used) ids.insert(table.columns[static_cast<size_t>(ordinal)].id);
+  return ids;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,101 @@
+#include "sql/binder/stored/query_log.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "sql/expr/expr_printer.h"
+
+namespace steno::sql {
+namespace {
+
+// Finds what the binder has put aside for the plan. False: it is a plain column.
+bool FindPending(const Pending& pending, ColumnId column, QueryLog::Part* part) {
+  const auto aggregate = std::ranges::find(pending.aggregates, column, &PendingAggregate::column);
+  if (aggregate != pending.aggregates.end()) {
+    part->call = aggregate->call;
+    return true;
+  }
+  const auto window = std::ranges::find(pending.windows, column, &PendingWindow::column);
+  if (window != pending.windows.end()) {
+    part->call = window->call.call;
+    part->frame = window->frame;
+    return true;
+  }
+  const auto set = std::ranges::find(pending.sets, column, &PendingSet::column);
+  if (set != pending.sets.end()) part->bound = set->call;
+  return set != pending.sets.end() ||
+         std::ranges::count(pending.groupings, column, &PendingGrouping::column) > 0;
+}
+
+}  // namespace
+
+const QueryLog::Part& QueryLog::PartOf(const Expr& e) const {
+  size_t number = 0;
+  std::from_chars(e.name.data() + 1, e.name.data() + e.name.size(), number);
+  return parts.at(number);
+}
+
+ExprPtr QueryLog::AsPart(const Expr& bound, Part part) {
+  auto out = std::make_shared<Expr>(bound);
+  out->name = kWrittenPart + std::to_string(parts.size());
+  parts.push_back(std::move(part));
+  return out;
+}
+
+ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& pending) {
+  Part part{.written = &written, .bound = bound};
+  // A call may come to its argument, which is a part already: date(max(d)).
+  const bool is_call = written.kind == ast::ExprKind::kFunctionCall &&
+                       bound->kind == ExprKind::kColumn && !bound->name.starts_with(kWrittenPart);
+  const bool is_part = written.kind == ast::ExprKind::kSubquery ||
+                       written.kind == ast::ExprKind::kCollate ||
+                       (is_call && FindPending(pending, bound->index, &part));
+  if (is_part) bound = AsPart(*bound, std::move(part));
+  exprs[&written] = bound;
+  return bound;
+}
+
+ExprPtr QueryLog::NoteColumn(const ast::ColumnRef& written, const ScopeColumn& column,
+                             const Scope& scope, const ExprPtr& bound) {
+  Part part{.written = &written, .bound = bound, .column = column.name};
+  const auto own = [&](const ScopeColumn& one) {
+    const auto owner = owners_.find({one.table, one.id});
+    if (owner == owners_.end()) return;
+    part.table = owner->second;
+    part.column = one.name;
+  };
+  own(column);
+  // What USING merged is still one side's, unless it is computed from both.
+  for (const Scope* at = &scope; at != nullptr && part.table == nullptr; at = at->parent()) {
+    for (const ScopeColumn& side : at->columns()) {
+      if (side.id == column.id && part.table == nullptr) own(side);
+    }
+  }
+  return AsPart(*bound, std::move(part));
+}
+
+ExprPtr QueryLog::NoteRow(const ast::ColumnRef& written, const ScopeColumn& any,
+                          const ExprPtr& bound) {
+  const auto owner = owners_.find({any.table, any.id});
+  if (owner == owners_.end()) return bound;
+  return AsPart(*bound, {.written = &written, .bound = bound, .table = owner->second});
+}
+
+ExprPtr QueryLog::NoteDomain(const ast::TypeCast& written, DescriptorId domain,
+                             const ExprPtr& value) {
+  return AsPart(*value, {.written = &written, .bound = value, .domain = domain});
+}
+
+void QueryLog::NoteMember(const ast::TableRef& ref, const Scope& scope,
+                          const ColumnTable& columns) {
+  if (ref.kind == ast::TableRefKind::kJoin || scope.tables().empty()) return;
+  Member member{.alias = scope.tables()[0].alias, .columns = {}};
+  for (const ScopeColumn& column : scope.columns()) {
+    owners_[{column.table, column.id}] = &ref;
+    member.columns.push_back(
+        {column.name, columns.Get(column.id).type, column.source.relation == 0});
+  }
+  members[&ref] = std::move(member);
+}
+
+}  // namespace steno::sql

@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "sql/exec/update_program.h"
+#include "sql/exec/pushdown/update_program.h"
 
 namespace steno::server {
 namespace {

@@ -8,7 +8,7 @@
 #include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
 #include "server/compound_requests.h"
-#include "sql/exec/scan_program.h"
+#include "sql/exec/pushdown/scan_program.h"
 
 namespace steno::server {
 namespace {

@@ -2,7 +2,7 @@
 //
 // Most go straight through; some take two steps (compound_requests.h). Background requests are
 // paced (admission.h). For a long scan it reads page after page, runs the scan's program over them
-// (sql/exec/scan_program.h), and answers once: the store's strand is held for one short page at a
+// (sql/exec/pushdown/scan_program.h), and answers once: the store's strand is held for one short page at a
 // time, and SQL runs on the worker pool.
 //
 // Thread-safe.

@@ -5,10 +5,10 @@
 #include <memory>
 #include <utility>
 
-#include "sql/exec/open_writers.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/open_writers.h"
+#include "sql/exec/write/row_triggers.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

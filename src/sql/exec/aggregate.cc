@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "sql/exec/call_groups.h"
+#include "sql/exec/buffers/call_groups.h"
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/sliced_input.h"
-#include "sql/exec/spilled_batches.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {

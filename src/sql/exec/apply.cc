@@ -6,8 +6,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "sql/exec/join_table.h"
-#include "sql/exec/kept_rows.h"
+#include "sql/exec/buffers/join_table.h"
+#include "sql/exec/buffers/kept_rows.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/work_table.h"

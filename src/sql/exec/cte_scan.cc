@@ -3,10 +3,10 @@
 // where it is opened again. What there is no memory for is kept on disk.
 #include <algorithm>
 
-#include "sql/exec/change_queue.h"
+#include "sql/exec/buffers/row_storage.h"
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/row_storage.h"
-#include "sql/exec/spilled_batches.h"
+#include "sql/exec/write/change_queue.h"
 
 namespace steno::sql {
 

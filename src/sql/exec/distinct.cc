@@ -5,11 +5,11 @@
 #include <memory>
 #include <utility>
 
+#include "sql/exec/buffers/group_table.h"
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/charges.h"
-#include "sql/exec/group_table.h"
 #include "sql/exec/row_set.h"
 #include "sql/exec/sliced_input.h"
-#include "sql/exec/spilled_batches.h"
 #include "sql/types/compare.h"
 
 namespace steno::sql {

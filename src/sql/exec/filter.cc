@@ -3,8 +3,8 @@
 // go by the rows that are.
 #include <algorithm>
 
+#include "sql/exec/calls/routines.h"
 #include "sql/exec/measured.h"
-#include "sql/exec/routines.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/array_lookups.h"
 

@@ -1,6 +1,6 @@
 // FunctionScan: functions in FROM, and the transition tables of triggers.
+#include "sql/exec/calls/routines.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/routines.h"
 #include "sql/exec/set_calls.h"
 
 namespace steno::sql {

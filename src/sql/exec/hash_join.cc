@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "sql/exec/batch_size.h"
-#include "sql/exec/join_table.h"
-#include "sql/exec/numbered_rows.h"
+#include "sql/exec/buffers/join_table.h"
+#include "sql/exec/buffers/numbered_rows.h"
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/sliced_input.h"
-#include "sql/exec/spilled_batches.h"
 
 namespace steno::sql {
 namespace {

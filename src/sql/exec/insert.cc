@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "sql/catalog/catalog.h"
-#include "sql/exec/change_queue.h"
-#include "sql/exec/key_set.h"
+#include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/returning_rows.h"
-#include "sql/exec/row_storage.h"
-#include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/key_set.h"
+#include "sql/exec/write/row_triggers.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -2,9 +2,9 @@
 // time as are wanted, and no other. What is skipped is made up for by rows that come later.
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/table_codec.h"
-#include "sql/exec/key_presence.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/exec/spare_rows.h"
+#include "sql/exec/write/key_presence.h"
 
 namespace steno::sql {
 namespace {

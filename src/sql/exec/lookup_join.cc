@@ -10,7 +10,7 @@
 
 #include "kv/api/limits.h"
 #include "sql/exec/batch_size.h"
-#include "sql/exec/join_table.h"
+#include "sql/exec/buffers/join_table.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"

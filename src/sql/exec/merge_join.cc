@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/exec/key_values.h"
+#include "sql/exec/buffers/key_values.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/sliced_input.h"
 

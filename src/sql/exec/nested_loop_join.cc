@@ -4,8 +4,8 @@
 // the matching rows are read again.
 #include <utility>
 
-#include "sql/exec/join_table.h"
-#include "sql/exec/kept_rows.h"
+#include "sql/exec/buffers/join_table.h"
+#include "sql/exec/buffers/kept_rows.h"
 #include "sql/exec/operators.h"
 
 namespace steno::sql {

@@ -3,7 +3,7 @@
 #include <numeric>
 
 #include "absl/hash/hash.h"
-#include "sql/exec/sequence_tape.h"
+#include "sql/exec/calls/sequence_tape.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/wide_values.h"

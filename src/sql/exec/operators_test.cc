@@ -9,8 +9,8 @@
 #include <string>
 
 #include "sql/exec/await_test_util.h"
+#include "sql/exec/calls/sequence_tape.h"
 #include "sql/exec/returning_rows.h"
-#include "sql/exec/sequence_tape.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
 #include "sql/expr/wide_values.h"

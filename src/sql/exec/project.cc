@@ -5,7 +5,7 @@
 #include <span>
 
 #include "sql/exec/batch_size.h"
-#include "sql/exec/routines.h"
+#include "sql/exec/calls/routines.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/function.h"
 #include "sql/expr/wide_values.h"

@@ -1,6 +1,6 @@
 // ProjectSet: set-returning functions in the select list.
+#include "sql/exec/calls/routines.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/routines.h"
 #include "sql/exec/set_calls.h"
 
 namespace steno::sql {

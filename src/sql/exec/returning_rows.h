@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/row_storage.h"
 
 namespace steno::sql {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "sql/exec/key_values.h"
+#include "sql/exec/buffers/key_values.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {

@@ -9,10 +9,10 @@
 #include <cstdint>
 #include <vector>
 
+#include "sql/exec/buffers/group_table.h"
+#include "sql/exec/buffers/key_filter.h"
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/charges.h"
-#include "sql/exec/group_table.h"
-#include "sql/exec/key_filter.h"
-#include "sql/exec/spilled_batches.h"
 
 namespace steno::sql {
 

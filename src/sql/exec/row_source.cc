@@ -9,8 +9,8 @@
 #include "kv/api/limits.h"
 #include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
-#include "sql/exec/key_presence.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/write/key_presence.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -29,14 +29,14 @@
 
 #include "sql/catalog/table_codec.h"
 #include "sql/changes/update_order.h"
-#include "sql/exec/bulk_writer.h"
-#include "sql/exec/entry_changes.h"
-#include "sql/exec/exclusions.h"
 #include "sql/exec/exec.h"
-#include "sql/exec/open_writers.h"
-#include "sql/exec/partition_writer.h"
-#include "sql/exec/references.h"
-#include "sql/exec/row_pairs.h"
+#include "sql/exec/write/bulk_writer.h"
+#include "sql/exec/write/entry_changes.h"
+#include "sql/exec/write/exclusions.h"
+#include "sql/exec/write/open_writers.h"
+#include "sql/exec/write/partition_writer.h"
+#include "sql/exec/write/references.h"
+#include "sql/exec/write/row_pairs.h"
 
 namespace steno::sql {
 

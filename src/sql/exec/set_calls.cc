@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/status_macros.h"
-#include "sql/exec/routines.h"
+#include "sql/exec/calls/routines.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/values.h"

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "base/check.h"
+#include "sql/exec/buffers/group_table.h"
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/charges.h"
-#include "sql/exec/group_table.h"
 #include "sql/exec/sliced_input.h"
-#include "sql/exec/spilled_batches.h"
 
 namespace steno::sql {
 namespace {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "sql/exec/distance_cutoff.h"
+#include "sql/exec/buffers/sorter.h"
+#include "sql/exec/search/distance_cutoff.h"
 #include "sql/exec/sliced_input.h"
-#include "sql/exec/sorter.h"
 
 namespace steno::sql {
 namespace {

@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "sql/exec/key_presence.h"
+#include "sql/exec/write/key_presence.h"
 
 namespace steno::sql {
 

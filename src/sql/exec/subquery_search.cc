@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_set.h"
-#include "sql/exec/row_storage.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/function.h"
 #include "sql/expr/row_in.h"

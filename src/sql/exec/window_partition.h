@@ -9,8 +9,8 @@
 #include <deque>
 
 #include "absl/container/inlined_vector.h"
+#include "sql/exec/buffers/partition_rows.h"
 #include "sql/exec/exec.h"
-#include "sql/exec/partition_rows.h"
 #include "sql/plan/physical.h"
 
 namespace steno::sql {

@@ -5,9 +5,9 @@
 #include <memory>
 #include <vector>
 
+#include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/charges.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/spilled_batches.h"
 
 namespace steno::sql {
 

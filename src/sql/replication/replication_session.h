@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sql/changes/replication_protocol.h"
-#include "sql/exec/operation_log.h"
+#include "sql/exec/write/operation_log.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/sequence_calls.h"
 #include "sql/replication/slots.h"

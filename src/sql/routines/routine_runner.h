@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "sql/binder/routine/routine_result.h"
+#include "sql/exec/calls/routines.h"
 #include "sql/exec/memory_account.h"
-#include "sql/exec/routines.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/routines/function_variables.h"
 #include "sql/routines/helper_calls.h"

@@ -11,7 +11,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
-#include "sql/exec/open_writers.h"
+#include "sql/exec/write/open_writers.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"

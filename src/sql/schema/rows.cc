@@ -8,7 +8,7 @@
 #include "kv/api/keys.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/table_codec.h"
-#include "sql/exec/bulk_writer.h"
+#include "sql/exec/write/bulk_writer.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/index/index_expressions.h"
 #include "sql/schema/index/vector_build.h"

@@ -37,7 +37,7 @@
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/objects/sequence_value.h"
-#include "sql/exec/sequence_tape.h"
+#include "sql/exec/calls/sequence_tape.h"
 #include "sql/services/sequence_messages.h"
 
 namespace steno::sql {

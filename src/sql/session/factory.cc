@@ -6,7 +6,7 @@
 #include "base/log.h"
 #include "sql/activity/process_id.h"
 #include "sql/catalog/objects/templates.h"
-#include "sql/exec/vector_indexes.h"
+#include "sql/exec/search/vector_indexes.h"
 #include "sql/schema/database/template_database.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
-#include "sql/exec/routines.h"
+#include "sql/exec/calls/routines.h"
 #include "sql/expr/function.h"
 #include "sql/replication/source.h"
 #include "sql/types/errors.h"

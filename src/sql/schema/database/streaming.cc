@@ -11,7 +11,7 @@
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/log_format.h"
 #include "sql/changes/stream_catalog.h"
-#include "sql/exec/open_writers.h"
+#include "sql/exec/write/open_writers.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/statements.h"
 

@@ -8,7 +8,7 @@
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/catalog/rows/entry_size.h"
 #include "sql/catalog/table_codec.h"
-#include "sql/exec/references.h"
+#include "sql/exec/write/references.h"
 #include "sql/schema/index/vector_check.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "sql/exec/vector_cells.h"
+#include "sql/exec/search/vector_cells.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/exec/vector_cells.h"
+#include "sql/exec/search/vector_cells.h"
 #include "sql/schema/index/page_check.h"
 
 namespace steno::sql {

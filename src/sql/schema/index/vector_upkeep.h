@@ -8,7 +8,7 @@
 // Entries whose rows are being changed are skipped.
 #pragma once
 
-#include "sql/exec/vector_indexes.h"
+#include "sql/exec/search/vector_indexes.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sql/catalog/rows/index_method.h"
-#include "sql/exec/exclusions.h"
+#include "sql/exec/write/exclusions.h"
 #include "sql/schema/alter_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"

@@ -9,7 +9,7 @@
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/temporary.h"
-#include "sql/exec/references.h"
+#include "sql/exec/write/references.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"

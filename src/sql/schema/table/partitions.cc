@@ -8,7 +8,7 @@
 #include "sql/binder/change/partitions.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
-#include "sql/exec/partition_writer.h"
+#include "sql/exec/write/partition_writer.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/types/errors.h"
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/row_storage.h"
 
 namespace steno::sql {
 

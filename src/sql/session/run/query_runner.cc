@@ -6,7 +6,7 @@
 
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/statement_samples.h"
-#include "sql/exec/change_queue.h"
+#include "sql/exec/write/change_queue.h"
 #include "sql/services/plan_cache.h"
 #include "sql/services/statistics.h"
 #include "sql/session/retry/retry_policy.h"

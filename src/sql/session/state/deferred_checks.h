@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/memory_pool.h"
-#include "sql/exec/references.h"
+#include "sql/exec/write/references.h"
 #include "sql/types/row_buffer.h"
 
 namespace steno::sql {

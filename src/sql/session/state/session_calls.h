@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sql/coordination/coordination.h"
-#include "sql/exec/sequence_tape.h"
+#include "sql/exec/calls/sequence_tape.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/session/state/session_large_objects.h"
 #include "sql/session/state/transaction.h"

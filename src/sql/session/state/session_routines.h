@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sql/exec/routines.h"
+#include "sql/exec/calls/routines.h"
 #include "sql/optimizer/planner.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/statement_samples.h"
 #include "sql/catalog/key_names.h"
-#include "sql/exec/vector_indexes.h"
+#include "sql/exec/search/vector_indexes.h"
 #include "sql/replication/closing.h"
 #include "sql/services/dropped_rows.h"
 #include "sql/services/plan_cache.h"

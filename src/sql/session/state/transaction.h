@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/exec/open_writers.h"
+#include "sql/exec/write/open_writers.h"
 #include "sql/expr/server_view.h"
 #include "sql/schema/schema_change.h"
 #include "sql/services/advisory_locks.h"

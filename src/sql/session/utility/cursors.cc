@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sql/exec/change_queue.h"
+#include "sql/exec/write/change_queue.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/scroll.h"
 #include "sql/types/errors.h"

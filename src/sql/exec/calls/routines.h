@@ -1,0 +1,110 @@
+// Functions that users made, and triggers, as operators call them.
+//
+// An expression cannot wait for a function. So it is evaluated as often as it takes: each time the
+// first call whose value is not known yet ends it, is made, and is on the tape for the next time.
+// The rows of such expressions are computed one by one, so that no more than a row is done again.
+//
+// Thread-compatible.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "runtime/task.h"
+#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/exec.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/types/batch.h"
+#include "sql/types/row_buffer.h"
+
+namespace steno::sql {
+
+// Rows that a statement changes: inserted ones have no old row, deleted ones no new one.
+struct ChangedRows {
+  TablePtr table;
+  char event = 'i';                            // 'i'nsert, 'u'pdate, 'd'elete, 't'runcate
+  const std::vector<int>* assigned = nullptr;  // by UPDATE: ordinals
+};
+
+// A transition table of a running trigger.
+struct TransitionRows {
+  const RowBuffer* rows = nullptr;
+  std::vector<size_t> ordinals;  // of the columns that the trigger sees
+};
+
+// Returns whether the trigger is enabled, and is one for the event.
+inline bool FiresOn(const TriggerDescriptor& trigger, char event, bool replica) {
+  const bool enabled = trigger.enabled == 'A' || trigger.enabled == (replica ? 'R' : 'O');
+  return enabled && (event == 'i'   ? trigger.inserts
+                     : event == 'u' ? trigger.updates
+                     : event == 'd' ? trigger.deletes
+                                    : trigger.truncates);
+}
+
+class RoutineHost {
+ public:
+  virtual ~RoutineHost() = default;
+  // `call` outlives the task, here and below.
+  virtual Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) = 0;
+  // All that a set-returning function gives, or the one value of another. `as_columns`: rows have
+  // their fields for columns; else each is one value.
+  virtual Task<SqlResult<RowBuffer>> CallRows(const Expr* call, std::vector<Datum> args,
+                                              bool as_columns) = 0;
+
+  // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
+  // build, the functions cannot leave anything behind in another role's session.
+  enum class Purpose { kCascade, kTrigger, kMaintenance };
+  virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
+                                std::function<Task<SqlStatus>()> work) = 0;
+
+  // --- Triggers: see row_triggers.h ---
+  virtual Task<SqlStatus> FireStatement(ChangedRows change, char timing, const RowBuffer* old_rows,
+                                        const RowBuffer* new_rows) = 0;
+  // `number`: the argument of TransitionRowsFunction. Returns null once the trigger has returned.
+  virtual const TransitionRows* FindTransitionRows(int64_t number) const = 0;
+  // BEFORE and INSTEAD OF. May change the new row; false: the row is to be left alone.
+  virtual Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row,
+                                           Row* new_row) = 0;
+  virtual Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) = 0;
+};
+
+class RoutineTape final : public RoutineCalls {
+ public:
+  // What the arguments may still rest on.
+  explicit RoutineTape(const SequenceTape* sequences) : sequences_(*sequences) {}
+
+  void Begin() {
+    at_ = 0;
+    pending_.reset();
+  }
+  SqlResult<Datum> Call(const Expr& call, std::span<const Datum> args) override;
+  // Whether a call has to be made for the expressions to have a value.
+  bool awaits() const { return pending_.has_value(); }
+  Task<SqlStatus> Make(RoutineHost* host);
+
+ private:
+  struct Made {
+    const Expr* call = nullptr;
+    Datum value;
+  };
+  struct Pending {
+    const Expr* call = nullptr;
+    std::vector<Datum> args;
+  };
+  const SequenceTape& sequences_;
+  std::vector<Made> made_;
+  size_t at_ = 0;
+  std::optional<Pending> pending_;
+};
+
+bool CallsVolatileRoutine(const Expr& expr);
+
+// The input of an operator whose expressions call functions: where these may change something, all
+// of it is read before the first call, as it was before.
+CursorPtr OpenBefore(const ExprList& exprs, const PhysicalNode& input, ExecContext* context);
+
+}  // namespace steno::sql

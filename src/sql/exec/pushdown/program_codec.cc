@@ -1,0 +1,62 @@
+#include "sql/exec/pushdown/program_codec.h"
+
+#include <algorithm>
+
+namespace steno::sql {
+
+bool HasPortableKey(const TableDescriptor& table, const IndexDescriptor& index) {
+  return std::ranges::all_of(index.columns, [&table](const IndexColumn& part) {
+    return IsPortable(table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type.id);
+  });
+}
+
+bool DecodeFlag(ByteReader* in, bool* flag) {
+  uint8_t byte = 0;
+  if (!in->U8(&byte)) return false;
+  *flag = byte != 0;
+  return true;
+}
+
+void EncodeLayout(const TableDescriptor& table, const IndexDescriptor& read, ByteWriter* out) {
+  out->U32(table.id);
+  EncodeList(table.columns, out, [out](const ColumnDescriptor& column) {
+    out->U32(column.id);
+    EncodeType(column.type, out);
+  });
+  std::vector<const IndexDescriptor*> indexes = {&table.primary()};
+  if (!read.primary) indexes.push_back(&read);
+  EncodeList(indexes, out, [out](const IndexDescriptor* index) {
+    out->U32(index->id);
+    EncodeList(index->columns, out, [out](const IndexColumn& part) {
+      out->U32(part.column_id);
+      out->U8(part.descending ? 1 : 0);
+    });
+  });
+}
+
+std::shared_ptr<TableDescriptor> DecodeLayout(ByteReader* in) {
+  auto table = std::make_shared<TableDescriptor>();
+  const auto column = [in](ColumnDescriptor* c) {
+    return in->U32(&c->id) && DecodeType(in, &c->type);
+  };
+  const auto part = [&](IndexColumn* c) {
+    return in->U32(&c->column_id) && DecodeFlag(in, &c->descending) &&
+           table->OrdinalOf(c->column_id) >= 0;
+  };
+  const auto index = [&](IndexDescriptor* i) {
+    return in->U32(&i->id) && DecodeList(in, &i->columns, part);
+  };
+  if (!in->U32(&table->id) || !DecodeList(in, &table->columns, column) ||
+      !DecodeList(in, &table->indexes, index) || table->indexes.empty()) {
+    return nullptr;
+  }
+  table->indexes[0].primary = true;
+  return table;
+}
+
+void EncodeOptional(const ExprPtr& e, ByteWriter* out) {
+  out->U8(e == nullptr ? 0 : 1);
+  if (e != nullptr) EncodeExpr(*e, out);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,71 @@
+#include "sql/exec/write/open_writers.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/status_macros.h"
+#include "sql/catalog/rows/partition_tree.h"
+
+namespace steno::sql {
+
+OpenWriters::Writer::Writer(OpenWriters* all, DescriptorId table, const PartitionTree* tree,
+                            Step publish)
+    : all_(all), table_(table), tree_(tree), publish_(std::move(publish)) {
+  if (all_ != nullptr) all_->writers_.push_back(this);
+}
+
+OpenWriters::Writer::~Writer() {
+  Close();
+}
+
+void OpenWriters::Writer::Close() {
+  if (all_ != nullptr) std::erase(all_->writers_, this);
+}
+
+void OpenWriters::Writer::NoteChange() {
+  if (all_ == nullptr) return;
+  for (Writer* const other : all_->writers_) {
+    if (other != this && other->table_ == table_) other->disturbed_ = true;
+  }
+}
+
+OpenWriters::Buffer::Buffer(OpenWriters* all, Step flush)
+    : all_(all), flush_(std::move(flush)), level_(all == nullptr ? 0 : all->level_) {
+  if (all_ != nullptr) all_->buffers_.push_back(this);
+}
+
+OpenWriters::Buffer::~Buffer() {
+  if (all_ != nullptr) std::erase(all_->buffers_, this);
+}
+
+Task<SqlStatus> OpenWriters::Flush() {
+  const int level = level_;
+  // Constraints may call functions, which add and remove buffers behind these.
+  const Seal seal(this);
+  const size_t count = buffers_.size();
+  for (size_t i = 0; i < count; ++i) {
+    if (buffers_[i]->level_ != level) continue;
+    SqlStatus written = co_await buffers_[i]->flush_();
+    CO_RETURN_IF_ERROR(written);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> OpenWriters::Publish(std::span<const Dependency> used) {
+  for (Writer* const writer : writers_) {
+    if (std::ranges::count(used, writer->table_, &Dependency::id) == 0) continue;
+    SqlStatus sent = co_await writer->publish_();
+    CO_RETURN_IF_ERROR(sent);
+  }
+  co_return SqlStatus();
+}
+
+bool OpenWriters::IsChanging(DescriptorId table) const {
+  // A partition may not have a writer of its own yet.
+  return std::ranges::any_of(writers_, [table](const Writer* writer) {
+    return writer->table_ == table ||
+           (writer->tree_ != nullptr && writer->tree_->FindLeaf(table) != nullptr);
+  });
+}
+
+}  // namespace steno::sql

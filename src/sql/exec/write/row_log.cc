@@ -1,0 +1,97 @@
+#include "sql/exec/write/row_log.h"
+
+#include <utility>
+
+#include "sql/catalog/replication/streamed_tables.h"
+#include "sql/exec/charges.h"
+#include "sql/exec/row_writer.h"
+
+namespace steno::sql {
+
+void RowLog::Add(const TableDescriptor& table, const Row* old_row, const Row* new_row,
+                 UpdatePart part) {
+  constexpr size_t kCollectedBytesMax = 256 << 10;
+  if (!IsStreamed(table)) return;
+  using Kind = LogEntry::Kind;
+  LogEntry entry{.kind = old_row == nullptr   ? Kind::kInsert
+                         : new_row == nullptr ? Kind::kDelete
+                                              : Kind::kUpdate,
+                 .flags = static_cast<uint8_t>(part),
+                 .tables = {table.id}};
+  if (new_row != nullptr) {
+    entry.key = PrimaryKeyOf(table, *new_row);
+    entry.value = PrimaryValueOf(table, *new_row);
+  }
+  if (old_row != nullptr) {
+    entry.old_key = PrimaryKeyOf(table, *old_row);
+    entry.old_value = PrimaryValueOf(table, *old_row);
+    if (entry.old_key == entry.key) entry.old_key.clear();
+  }
+  database_ = table.database_id;
+  AppendLogEntry(entry, &entries_);
+  if (entries_.size() >= kCollectedBytesMax) Flush();
+}
+
+void RowLog::Flush() {
+  if (entries_.empty()) return;
+  CHECK(context_.writers != nullptr) << "only a session can write to a streamed table";
+  context_.writers->log().Append(context_.txn, database_, std::exchange(entries_, {}));
+}
+
+void RowWriter::LogInserts(std::span<const Row> rows) {
+  if (!logs_inserts_ || !IsStreamed(*table_)) return;
+  RowLog log(context_);
+  for (const Row& row : rows) log.Add(*table_, nullptr, &row);
+  log.Flush();
+}
+
+std::vector<MovedKeys> RowWriter::MovedKeysOf(std::span<const Row> old_rows,
+                                              std::span<const Row> new_rows) const {
+  std::vector<MovedKeys> keys(new_rows.size());
+  for (UniqueEntry& old : UniqueEntriesOf(old_rows)) {
+    keys[old.row].freed.push_back(std::move(old.key));
+  }
+  for (UniqueEntry& now : UniqueEntriesOf(new_rows)) {
+    keys[now.row].taken.push_back(std::move(now.key));
+  }
+  return keys;
+}
+
+void RowWriter::LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,
+                           bool keys_move) {
+  if (!IsStreamed(*table_)) return;
+  std::vector<MovedKeys> keys =
+      keys_move ? MovedKeysOf(old_rows, new_rows) : std::vector<MovedKeys>(new_rows.size());
+  RowLog log(context_);
+  for (const auto& [row, part] : OrderUpdates(std::move(keys))) {
+    log.Add(*table_, &old_rows[row], &new_rows[row], part);
+  }
+  log.Flush();
+}
+
+// Ordering them takes the unique keys of all rows in memory.
+SqlStatus RowWriter::LogUpdates(const RowPairs& rows) {
+  constexpr int64_t kOrderedKeyBytes = 128;
+  if (!IsStreamed(*table_)) return {};
+  Charges charges(context_);
+  std::vector<MovedKeys> keys;
+  for (size_t next = 0; next < rows.size();) {
+    ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, rows.Get(&next));
+    for (MovedKeys& moved : MovedKeysOf(chunk.old_rows, chunk.new_rows)) {
+      for (const kv::Key& key : moved.taken) {
+        RETURN_IF_ERROR(charges.Add(kOrderedKeyBytes + (2 * std::ssize(key))));
+      }
+      keys.push_back(std::move(moved));
+    }
+  }
+  RowLog log(context_);
+  for (const auto& [row, part] : OrderUpdates(std::move(keys))) {
+    ASSIGN_OR_RETURN(const Row* const old_row, rows.old_rows().Peek(row));
+    ASSIGN_OR_RETURN(const Row* const new_row, rows.new_rows().Peek(row));
+    log.Add(*table_, old_row, new_row, part);
+  }
+  log.Flush();
+  return {};
+}
+
+}  // namespace steno::sql

@@ -18,9 +18,9 @@
 #include "sql/binder/stored/relation_constant.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
-#include "sql/expr/derived_functions.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
+#include "sql/expr/functions/derived_functions.h"
 #include "sql/parser/parser.h"
 #include "sql/types/recent_types.h"
 

@@ -1,4 +1,4 @@
-steno_module(NAME expr PURE
+steno_module(NAME expr PURE SUBDIRS aggregates functions system
   DEPS steno_types steno_search steno_parser fmt::fmt PkgConfig::RE2
   TEST_DEPS steno_testing)
 # version() tells it.

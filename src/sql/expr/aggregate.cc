@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "sql/expr/aggregate_lists.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
 #include "sql/types/coercion.h"
 #include "sql/types/errors.h"
 

@@ -6,8 +6,8 @@
 
 #include "fmt/format.h"
 #include "sql/expr/collate.h"
-#include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
+#include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/object_literals.h"
 #include "sql/expr/range_constructors.h"
 #include "sql/expr/routine_calls.h"

@@ -5,9 +5,9 @@
 
 #include "base/check.h"
 #include "sql/expr/collate.h"
-#include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
 #include "sql/expr/function_lists.h"
+#include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/missing_functions.h"
 #include "sql/expr/operator_table.h"
 #include "sql/types/errors.h"

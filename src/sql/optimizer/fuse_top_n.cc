@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/function.h"
-#include "sql/expr/window_function.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {

@@ -25,8 +25,8 @@
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/aggregate.h"
+#include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/expr.h"
-#include "sql/expr/window_function.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {

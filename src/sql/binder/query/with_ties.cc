@@ -3,8 +3,8 @@
 #include <limits>
 #include <utility>
 
+#include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/function.h"
-#include "sql/expr/window_function.h"
 
 namespace steno::sql {
 namespace {

@@ -1,4 +1,4 @@
-#include "sql/expr/derived_functions.h"
+#include "sql/expr/functions/derived_functions.h"
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 // Aggregates of ranges and multiranges: range_agg, range_intersect_agg.
 #include <utility>
 
-#include "sql/expr/aggregate_lists.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
 #include "sql/types/multirange.h"
 
 namespace steno::sql {

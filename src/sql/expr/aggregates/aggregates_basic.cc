@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "sql/expr/aggregate_lists.h"
-#include "sql/expr/float_moments.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
+#include "sql/expr/aggregates/float_moments.h"
 #include "sql/expr/function.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/compare.h"

@@ -2,8 +2,8 @@
 #include <cmath>
 #include <initializer_list>
 
-#include "sql/expr/aggregate_lists.h"
-#include "sql/expr/float_moments.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
+#include "sql/expr/aggregates/float_moments.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/numeric/numeric_math.h"
 

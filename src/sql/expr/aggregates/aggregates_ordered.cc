@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "fmt/format.h"
-#include "sql/expr/aggregate_lists.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
 #include "sql/types/compare.h"
 #include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"

@@ -1,4 +1,4 @@
-#include "sql/expr/window_function.h"
+#include "sql/expr/aggregates/window_function.h"
 
 #include <algorithm>
 #include <optional>

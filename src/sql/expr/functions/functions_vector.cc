@@ -6,7 +6,7 @@
 #include <numbers>
 #include <string>
 
-#include "sql/expr/aggregate_lists.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/bit_string.h"

@@ -2,7 +2,7 @@
 #include <string>
 #include <utility>
 
-#include "sql/expr/aggregate_lists.h"
+#include "sql/expr/aggregates/aggregate_lists.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 

@@ -56,7 +56,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/session/factory.h"
 #include "sql/session/session.h"
-#include "sql/types/spill.h"
+#include "sql/types/spill/spill.h"
 
 namespace steno::sql {
 class ReplicationService;

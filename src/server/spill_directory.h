@@ -11,7 +11,7 @@
 #include <memory>
 #include <string>
 
-#include "sql/types/spill.h"
+#include "sql/types/spill/spill.h"
 
 namespace steno::server {
 

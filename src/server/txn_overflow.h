@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "kv/txn/overflow.h"
-#include "sql/types/spill.h"
+#include "sql/types/spill/spill.h"
 
 namespace steno::server {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "sql/types/spill.h"
+#include "sql/types/spill/spill.h"
 
 namespace steno::sim {
 

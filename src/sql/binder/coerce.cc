@@ -12,8 +12,8 @@
 #include "sql/expr/function.h"
 #include "sql/types/coercion.h"
 #include "sql/types/io.h"
-#include "sql/types/multirange.h"
-#include "sql/types/range.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/range.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 

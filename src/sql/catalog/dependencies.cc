@@ -18,7 +18,7 @@
 #include "sql/expr/object_literals.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
 namespace {

@@ -14,9 +14,9 @@
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/rows/index_method.h"
-#include "sql/types/multirange.h"
-#include "sql/types/network.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/network/network.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 

@@ -8,8 +8,8 @@
 #include "sql/types/bit_string.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
-#include "sql/types/mac_address.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/network/mac_address.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/recent_types.h"
 
 namespace steno::sql {

@@ -6,7 +6,7 @@
 
 #include "base/rng.h"
 #include "fmt/format.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 #include "sql/types/text/citext.h"
 
 namespace steno::sql {

@@ -8,7 +8,7 @@
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/expr/object_literals.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

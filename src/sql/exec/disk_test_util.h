@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "sql/types/errors.h"
-#include "sql/types/spill.h"
+#include "sql/types/spill/spill.h"
 
 namespace steno::sql {
 

@@ -7,7 +7,7 @@
 #include "base/memory_pool.h"
 #include "sql/types/batch.h"
 #include "sql/types/limits.h"
-#include "sql/types/row_memory.h"
+#include "sql/types/spill/row_memory.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {

@@ -10,7 +10,7 @@
 #include "sql/exec/exec.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

@@ -7,7 +7,7 @@
 
 #include "sql/exec/exec.h"
 #include "sql/expr/spilled_subquery.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

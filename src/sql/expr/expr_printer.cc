@@ -17,7 +17,7 @@
 #include "sql/types/bit_string.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/io.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/own_types.h"
 #include "sql/types/string_types.h"

@@ -12,7 +12,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/io.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"

@@ -11,7 +11,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/lookup3.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/normalize.h"
 #include "sql/types/text/text_functions.h"

@@ -12,9 +12,9 @@
 #include "sql/expr/operator_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
-#include "sql/types/multirange.h"
-#include "sql/types/network.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/network/network.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 

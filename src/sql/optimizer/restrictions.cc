@@ -7,7 +7,7 @@
 #include "base/utf8.h"
 #include "sql/expr/function.h"
 #include "sql/types/geometry/shape.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 

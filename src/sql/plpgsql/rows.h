@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/plpgsql/frame.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 struct PlannedStatement;

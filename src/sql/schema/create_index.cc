@@ -25,8 +25,8 @@
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
-#include "sql/types/multirange.h"
-#include "sql/types/range.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/range.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 

@@ -17,7 +17,7 @@
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
 namespace {

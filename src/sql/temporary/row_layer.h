@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "kv/api/types.h"
-#include "sql/types/spill_codec.h"
+#include "sql/types/spill/spill_codec.h"
 
 namespace steno::sql {
 

@@ -22,7 +22,7 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/temporary/row_layer.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

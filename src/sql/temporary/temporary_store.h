@@ -21,7 +21,7 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/temporary.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

@@ -4,7 +4,7 @@
 
 #include "sql/types/errors.h"
 #include "sql/types/implicit_casts.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 

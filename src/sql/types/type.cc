@@ -6,9 +6,9 @@
 
 #include "base/check.h"
 #include "sql/types/bit_string.h"
-#include "sql/types/multirange.h"
-#include "sql/types/own_ranges.h"
 #include "sql/types/own_types.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"

@@ -7,8 +7,8 @@
 #include "sql/expr/range_constructors.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/coercion.h"
-#include "sql/types/multirange.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
 namespace {

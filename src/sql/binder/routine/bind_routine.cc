@@ -30,7 +30,7 @@
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/coercion.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/vector/vector_types.h"

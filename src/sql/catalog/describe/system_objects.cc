@@ -9,7 +9,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sql/catalog/rows/vector_classes.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/text/text_util.h"
 
 namespace steno::sql {

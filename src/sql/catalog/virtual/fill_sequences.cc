@@ -11,8 +11,8 @@
 #include "sql/catalog/rows/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
-#include "sql/types/multirange.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 

@@ -19,7 +19,7 @@
 #include "sql/expr/stored_relations.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/geometry/shape.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/exec/buffers/sorter.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

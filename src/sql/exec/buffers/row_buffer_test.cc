@@ -1,5 +1,5 @@
 // RowBuffer and KeySet against containers in memory, with a disk that may fill up.
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 #include <gtest/gtest.h>
 

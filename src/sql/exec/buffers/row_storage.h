@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "sql/exec/exec.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

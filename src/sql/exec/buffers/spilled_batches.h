@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sql/exec/exec.h"
-#include "sql/types/spill_codec.h"
+#include "sql/types/spill/spill_codec.h"
 
 namespace steno::sql {
 

@@ -19,7 +19,7 @@
 #include "sql/exec/exec.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/batch.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

@@ -9,8 +9,8 @@
 #include "sql/plan/told_columns.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
-#include "sql/types/multirange.h"
-#include "sql/types/range.h"
+#include "sql/types/range/multirange.h"
+#include "sql/types/range/range.h"
 
 namespace steno::sql {
 namespace {

@@ -10,8 +10,8 @@
 #include "base/checksum.h"
 #include "base/status_macros.h"
 #include "sql/exec/buffers/key_filter.h"
-#include "sql/types/spill_codec.h"
-#include "sql/types/spill_policy.h"
+#include "sql/types/spill/spill_codec.h"
+#include "sql/types/spill/spill_policy.h"
 
 namespace steno::sql {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "absl/container/btree_map.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

@@ -11,7 +11,7 @@
 
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/exec/exec.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "sql/exec/calls/routines.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

@@ -13,7 +13,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/lsn.h"
 #include "sql/types/money.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/values.h"

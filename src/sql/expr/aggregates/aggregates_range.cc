@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sql/expr/aggregates/aggregate_lists.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 
 namespace steno::sql {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "sql/expr/given_rows.h"
 #include "sql/types/compare.h"
-#include "sql/types/range.h"
+#include "sql/types/range/range.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

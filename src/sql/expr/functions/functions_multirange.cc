@@ -1,12 +1,12 @@
 // Functions and operators of multiranges, and those that a range and a multirange have together.
-// What they compute is in sql/types/multirange.h.
+// What they compute is in sql/types/range/multirange.h.
 #include <utility>
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/expr/range_constructors.h"
 #include "sql/types/errors.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 
 namespace steno::sql {
 namespace {

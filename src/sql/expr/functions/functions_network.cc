@@ -1,12 +1,12 @@
-// Functions and operators of inet and cidr. What they compute is in sql/types/network.h.
+// Functions and operators of inet and cidr. What they compute is in sql/types/network/network.h.
 #include <algorithm>
 #include <functional>
 #include <string>
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/types/mac_address.h"
-#include "sql/types/network.h"
+#include "sql/types/network/mac_address.h"
+#include "sql/types/network/network.h"
 
 namespace steno::sql {
 namespace {

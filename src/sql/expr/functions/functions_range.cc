@@ -1,9 +1,9 @@
-// Functions and operators of ranges. What they compute is in sql/types/range.h.
+// Functions and operators of ranges. What they compute is in sql/types/range/range.h.
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/expr/range_constructors.h"
 #include "sql/types/errors.h"
-#include "sql/types/range.h"
+#include "sql/types/range/range.h"
 
 namespace steno::sql {
 namespace {

@@ -9,7 +9,7 @@
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/object_address.h"
 #include "sql/types/errors.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
 namespace {

@@ -8,7 +8,7 @@
 #include "sql/exec/write/exclusions.h"
 #include "sql/schema/alter_table.h"
 #include "sql/types/errors.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 

@@ -11,7 +11,7 @@
 #include "sql/schema/routine/definitions.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
 namespace {

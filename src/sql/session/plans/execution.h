@@ -13,7 +13,7 @@
 #include "sql/session/state/loaded_catalog.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/format_settings.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

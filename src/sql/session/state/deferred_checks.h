@@ -13,7 +13,7 @@
 
 #include "base/memory_pool.h"
 #include "sql/exec/write/references.h"
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
 

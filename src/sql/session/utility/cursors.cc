@@ -7,7 +7,7 @@
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/scroll.h"
 #include "sql/types/errors.h"
-#include "sql/types/row_memory.h"
+#include "sql/types/spill/row_memory.h"
 
 namespace steno::sql {
 namespace {

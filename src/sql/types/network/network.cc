@@ -1,4 +1,4 @@
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "sql/types/errors.h"
-#include "sql/types/network.h"
+#include "sql/types/network/network.h"
 
 namespace steno::sql {
 namespace {

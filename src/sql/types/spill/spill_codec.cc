@@ -1,4 +1,4 @@
-#include "sql/types/spill_codec.h"
+#include "sql/types/spill/spill_codec.h"
 
 #include <utility>
 

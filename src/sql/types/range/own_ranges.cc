@@ -1,12 +1,12 @@
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 
 #include <algorithm>
 
 #include "sql/types/bit_string.h"
 #include "sql/types/lsn.h"
-#include "sql/types/mac_address.h"
 #include "sql/types/money.h"
-#include "sql/types/network.h"
+#include "sql/types/network/mac_address.h"
+#include "sql/types/network/network.h"
 
 namespace steno::sql {
 namespace {

@@ -1,4 +1,4 @@
-#include "sql/types/range.h"
+#include "sql/types/range/range.h"
 
 #include <algorithm>
 #include <cmath>
@@ -8,7 +8,7 @@
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/numeric/numeric.h"
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/wire_bytes.h"
 

@@ -1,4 +1,4 @@
-#include "sql/types/row_memory.h"
+#include "sql/types/spill/row_memory.h"
 
 #include "absl/strings/str_cat.h"
 #include "sql/types/errors.h"

@@ -13,7 +13,7 @@
 
 #include "sql/types/datum.h"
 #include "sql/types/format_settings.h"
-#include "sql/types/range.h"
+#include "sql/types/range/range.h"
 #include "sql/types/sql_error.h"
 #include "sql/types/type.h"
 

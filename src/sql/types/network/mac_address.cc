@@ -1,4 +1,4 @@
-#include "sql/types/mac_address.h"
+#include "sql/types/network/mac_address.h"
 
 #include <fmt/format.h>
 

@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/range.h"
+#include "sql/types/range/range.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {

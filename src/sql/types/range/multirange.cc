@@ -1,9 +1,9 @@
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "sql/types/own_ranges.h"
+#include "sql/types/range/own_ranges.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {

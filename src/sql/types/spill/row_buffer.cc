@@ -1,13 +1,13 @@
-#include "sql/types/row_buffer.h"
+#include "sql/types/spill/row_buffer.h"
 
 #include <algorithm>
 #include <string>
 
 #include "base/bytes.h"
 #include "base/status_macros.h"
-#include "sql/types/row_memory.h"
-#include "sql/types/spill_codec.h"
-#include "sql/types/spill_policy.h"
+#include "sql/types/spill/row_memory.h"
+#include "sql/types/spill/spill_codec.h"
+#include "sql/types/spill/spill_policy.h"
 
 namespace steno::sql {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "base/memory_pool.h"
-#include "sql/types/row_buffer.h"
-#include "sql/types/row_memory.h"
+#include "sql/types/spill/row_buffer.h"
+#include "sql/types/spill/row_memory.h"
 
 namespace steno::sql {
 

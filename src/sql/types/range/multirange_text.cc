@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/multirange.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {

@@ -8,7 +8,7 @@
 
 #include "sql/types/datum.h"
 #include "sql/types/row_codec.h"
-#include "sql/types/spill.h"
+#include "sql/types/spill/spill.h"
 
 namespace steno::sql {
 

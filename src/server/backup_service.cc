@@ -14,7 +14,7 @@
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
-#include "kv/txn/backup_fence.h"
+#include "kv/txn/bulk/backup_fence.h"
 #include "server/history_epoch.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"

@@ -8,7 +8,7 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "kv/cluster/auditor.h"
-#include "kv/txn/load_splitter.h"
+#include "kv/txn/bulk/load_splitter.h"
 #include "server/placement_policy.h"
 
 namespace steno::server {

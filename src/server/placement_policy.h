@@ -9,7 +9,7 @@
 
 #include "kv/api/placement_records.h"
 #include "kv/cluster/range_table.h"
-#include "kv/txn/replication_factors.h"
+#include "kv/txn/commit/replication_factors.h"
 
 namespace steno::server {
 

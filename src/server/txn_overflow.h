@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "kv/txn/overflow.h"
+#include "kv/txn/bulk/overflow.h"
 #include "sql/types/spill/spill.h"
 
 namespace steno::server {

@@ -1,4 +1,4 @@
-// CommitModel: the commit of transactions over several ranges (kv/txn/ranged_commit.h), to be
+// CommitModel: the commit of transactions over several ranges (kv/txn/commit/ranged_commit.h), to be
 // explored (explorer.h).
 //
 //   coordinators            ranges                        records, at the first written key

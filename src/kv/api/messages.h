@@ -17,7 +17,7 @@
 // record of the transaction id, so that a CommitRequest that is sent again answers as the first.
 //
 // A transaction that has read elsewhere, too, names the commit timestamp itself (`exact`), and one
-// that writes in several ranges stages its writes first: kv/txn/ranged_commit.h has the protocol.
+// that writes in several ranges stages its writes first: kv/txn/commit/ranged_commit.h has the protocol.
 // What belongs to it carries the transaction's id, and the timestamp that is tried as
 // header.txn.read_ts, whoever sends it: a gateway that ends may leave its commit to others.
 #pragma once

@@ -10,7 +10,7 @@ namespace {
 
 // What was changed so short ago is about to be changed again, as by migrations and tests: each of
 // their changes would wait for the promises. Of names that were never there only gateways know how
-// long they have been looked for in vain (kv/txn/guard_holds.h).
+// long they have been looked for in vain (kv/txn/read/guard_holds.h).
 constexpr int64_t kSettledUs = 10'000'000;
 
 absl::StatusOr<bool> HasSettled(const kv::Guard& guard, const EvalContext& context) {

@@ -27,7 +27,7 @@ namespace steno::range {
 
 class DeferredWrites {
  public:
-  // Some turns of the gateways that settle (kv/txn/settle_together.h).
+  // Some turns of the gateways that settle (kv/txn/commit/settle_together.h).
   static constexpr int64_t kDeferNs = 1'000'000'000;
   // The engine takes a millisecond or two for so many.
   static constexpr size_t kKeysMax = 1024;

@@ -9,9 +9,9 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/lock_only.h"
-#include "kv/txn/clock_round.h"
 #include "kv/txn/errors.h"
-#include "kv/txn/scan_requests.h"
+#include "kv/txn/read/clock_round.h"
+#include "kv/txn/read/scan_requests.h"
 
 namespace steno::txn {
 namespace {

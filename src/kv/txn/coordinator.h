@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "kv/api/txn.h"
-#include "kv/txn/committer.h"
+#include "kv/txn/commit/committer.h"
 
 namespace steno::txn {
 

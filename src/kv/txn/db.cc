@@ -9,10 +9,10 @@
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
 #include "kv/api/txn_retries.h"
-#include "kv/txn/change_reader.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
-#include "kv/txn/historical_txn.h"
+#include "kv/txn/read/change_reader.h"
+#include "kv/txn/read/historical_txn.h"
 #include "kv/txn/txn_ids.h"
 
 namespace steno::txn {

@@ -19,12 +19,12 @@
 #include "base/rng.h"
 #include "kv/api/export.h"
 #include "kv/api/txn.h"
-#include "kv/txn/clock_exchange.h"
-#include "kv/txn/commit_news.h"
-#include "kv/txn/deadlock_watch.h"
-#include "kv/txn/load_splitter.h"
-#include "kv/txn/open_commits.h"
-#include "kv/txn/settle_together.h"
+#include "kv/txn/bulk/load_splitter.h"
+#include "kv/txn/commit/clock_exchange.h"
+#include "kv/txn/commit/commit_news.h"
+#include "kv/txn/commit/open_commits.h"
+#include "kv/txn/commit/settle_together.h"
+#include "kv/txn/lock/deadlock_watch.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {

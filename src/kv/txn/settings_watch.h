@@ -5,7 +5,7 @@
 
 #include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
-#include "kv/txn/replication_factors.h"
+#include "kv/txn/commit/replication_factors.h"
 #include "runtime/executor.h"
 #include "runtime/task.h"
 

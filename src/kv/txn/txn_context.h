@@ -5,10 +5,10 @@
 #include <functional>
 
 #include "kv/api/txn.h"
-#include "kv/txn/contention.h"
-#include "kv/txn/guard_holds.h"
 #include "kv/txn/heartbeater.h"
-#include "kv/txn/open_reads.h"
+#include "kv/txn/lock/contention.h"
+#include "kv/txn/read/guard_holds.h"
+#include "kv/txn/read/open_reads.h"
 #include "kv/txn/router.h"
 #include "kv/txn/thresholds.h"
 #include "kv/txn/write_buffer.h"

@@ -12,7 +12,7 @@
 #include <span>
 #include <vector>
 
-#include "kv/txn/bulk_writes.h"
+#include "kv/txn/bulk/bulk_writes.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {

@@ -29,7 +29,7 @@
 #include "kv/api/limits.h"
 #include "kv/api/messages.h"
 #include "kv/api/txn.h"
-#include "kv/txn/overflow.h"
+#include "kv/txn/bulk/overflow.h"
 
 namespace steno::txn {
 

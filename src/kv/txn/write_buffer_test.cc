@@ -13,7 +13,7 @@
 
 #include "base/rng.h"
 #include "kv/api/load_keys.h"
-#include "kv/txn/overflow_test_util.h"
+#include "kv/txn/bulk/overflow_test_util.h"
 #include "kv/txn/span_set.h"
 #include "testing/scaled_count.h"
 

@@ -1,0 +1,112 @@
+#include "kv/txn/bulk/bulk_sender.h"
+
+#include <utility>
+
+#include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
+#include "kv/txn/bulk/backup_fence.h"
+#include "kv/txn/bulk/load_splitter.h"
+#include "kv/txn/errors.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::KvResult;
+
+Task<void> SplitAhead(LoadSplitter* loads, const kv::SortedRows* rows) {
+  LoadSplitter::Batch batch(loads);
+  kv::SortedRows::Reader reader(*rows);
+  kv::KeyView key;
+  std::string_view value;
+  while (batch.counts() && reader.Next(&key, &value)) {
+    if (batch.Add(key, value.size())) co_await batch.Split(LoadSplitter::Wait::kForPlacement);
+  }
+}
+
+std::vector<kv::Write> WritesOf(const kv::SortedRows& rows) {
+  std::vector<kv::Write> writes;
+  writes.reserve(rows.count());
+  kv::SortedRows::Reader reader(rows);
+  kv::KeyView key;
+  std::string_view value;
+  while (reader.Next(&key, &value)) writes.push_back({kv::Key(key), std::string(value)});
+  return writes;
+}
+
+}  // namespace
+
+Task<KvResult<bool>> BulkSender::BulkWrite(kv::SortedRows rows, bool must_be_absent) {
+  if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  if (rows.empty()) co_return co_await txn_.ChunkArrived();
+  locks_.rows().Clear();
+  if (txn_.is_weak()) txn_.bulk().NoteOwn(rows);
+  co_await SplitAhead(context_->loads, &rows);
+  const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
+  // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.
+  const int64_t chunk_bytes = plain ? kBulkChunkBytes : kv::kRowsBytes;
+  std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(rows), chunk_bytes);
+  for (kv::SortedRows& chunk : chunks) {
+    kv::BulkWriteRequest request{.writes = {}, .must_be_absent = must_be_absent};
+    if (plain) {
+      request.writes = WritesOf(chunk);
+    } else {
+      request.rows = std::move(chunk);
+    }
+    CO_RETURN_IF_ERROR(co_await SendChunk(std::move(request)));
+  }
+  co_return true;
+}
+
+// One is on its way while the caller makes the next.
+Task<KvResult<bool>> BulkSender::SendChunk(kv::BulkWriteRequest chunk) {
+  CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
+  const auto send = [](Router* router, kv::BatchRequest batch,
+                       Promise<RoutedResponse> response) -> Task<void> {
+    response.Set(co_await router->Send(batch));
+  };
+  views_.BeginTime();
+  kv::BatchRequest batch;
+  batch.txn = views_.Meta();
+  kv::Span span = chunk.rows.empty()
+                      ? kv::Span{chunk.writes.front().key, chunk.writes.back().key}
+                      : kv::Span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
+  span.end.push_back('\0');
+  views_.prefetched().Drop(span);
+  batch.requests.emplace_back(std::move(chunk));
+  Promise<RoutedResponse> response = txn_.bulk().BeginChunk(std::move(span), batch.txn.read_ts);
+  context_->background->Spawn(context_->executor,
+                              send(context_->router, std::move(batch), std::move(response)));
+  co_return true;
+}
+
+Task<KvResult<bool>> BulkSender::SendAlone(kv::Request request) {
+  views_.BeginTime();
+  kv::BatchRequest batch;
+  batch.txn = views_.Meta();
+  batch.requests.push_back(std::move(request));
+  const RoutedResponse response = co_await context_->router->Send(batch);
+  if (!response.ok()) co_return txn_.Fail(HiddenRefusalToError(response.refusal()));
+  co_return true;
+}
+
+Task<KvResult<bool>> BulkSender::ClearSpan(kv::Span span) {
+  if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
+  locks_.rows().Clear();
+  views_.prefetched().Drop(span);
+  kv::Request request = kv::ClearSpanRequest{.span = std::move(span)};
+  co_return co_await SendAlone(std::move(request));
+}
+
+Task<KvResult<bool>> BulkSender::FinishBulkWrites() {
+  if (txn_.bulk().oldest().empty()) co_return true;
+  CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
+  if (!txn_.is_weak() && !txn_.writes().empty() &&
+      txn_.bulk().floor() > views_.current()->time.read_ts()) {
+    CO_RETURN_IF_ERROR(co_await views_.MoveTo(views_.current(), txn_.bulk().floor()));
+  }
+  views_.NoteReadAt(txn_.bulk().floor());
+  co_return co_await CheckBackupFence(context_->db, txn_.bulk().oldest());
+}
+
+}  // namespace steno::txn

@@ -1,0 +1,63 @@
+#include "kv/txn/commit/clock_exchange.h"
+
+#include <algorithm>
+
+#include "kv/txn/txn_ids.h"
+
+namespace steno::txn {
+
+void ClockExchange::Announce() {
+  if (!peers_) return;
+  const std::vector<kv::NodeId> peers = peers_();
+  const kv::Timestamp now = clock_->Now();
+  {
+    absl::MutexLock lock(&mu_);
+    announced_ = std::max(announced_, now);
+    if (peers.empty()) OnAllPast(now);
+  }
+  const auto round = std::make_shared<Round>(Round{.missing = peers.size(), .lowest = now});
+  for (const kv::NodeId peer : peers) scope_->Start(executor_, Ask(peer, round));
+}
+
+Task<void> ClockExchange::Ask(kv::NodeId peer, std::shared_ptr<Round> round) {
+  kv::BatchRequest batch{.txn = {.id = kNoTxn}};
+  batch.requests.emplace_back(kv::WantsRequest{});
+  const std::optional<kv::BatchResponse> response =
+      co_await router_->AskOnce(peer, std::move(batch), clock_->max_offset_us() * 1000);
+  if (!response.has_value() || !response->ok()) co_return;
+  absl::MutexLock lock(&mu_);
+  round->lowest = std::min(round->lowest, response->observed_now);
+  if (--round->missing == 0) OnAllPast(round->lowest);
+}
+
+void ClockExchange::OnAllPast(kv::Timestamp ts) {
+  all_past_ = std::max(all_past_, ts);
+  while (!waiters_.empty() && waiters_.begin()->first <= all_past_) {
+    waiters_.extract(waiters_.begin()).mapped().Set(true);
+  }
+}
+
+Task<void> ClockExchange::AwaitPast(kv::Timestamp ts) {
+  // If the clock refuses the time, no round reaches it, and the wait below does.
+  clock_->Update(ts).IgnoreError();
+  const Promise<bool> past;
+  bool announced = false;
+  {
+    absl::MutexLock lock(&mu_);
+    if (ts <= all_past_) co_return;
+    waiters_.emplace(ts, past);
+    announced = ts <= announced_;
+  }
+  if (!announced) Announce();
+  const int64_t wait_us = ts.wall_us() + clock_->max_offset_us() + 1 - clock_->clock().WallUs();
+  const TimerId timer =
+      executor_->PostAfter(std::max<int64_t>(wait_us, 0) * 1000, [past] { past.Set(false); });
+  if (co_await past.GetFuture()) {
+    executor_->CancelTimer(timer);
+    co_return;
+  }
+  absl::MutexLock lock(&mu_);
+  OnAllPast(ts);
+}
+
+}  // namespace steno::txn

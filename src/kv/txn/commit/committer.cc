@@ -1,0 +1,354 @@
+#include "kv/txn/commit/committer.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
+#include "kv/api/keys.h"
+#include "kv/txn/bulk/load_splitter.h"
+#include "kv/txn/commit/forwarded_update.h"
+#include "kv/txn/commit/ranged_commit.h"
+#include "kv/txn/errors.h"
+#include "kv/txn/lock/deadlock_watch.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::Error;
+using kv::KvResult;
+using kv::LockStrength;
+using kv::Span;
+using kv::Timestamp;
+
+// Keys of one batch that takes locks again.
+constexpr size_t kLocksAtOnce = 1024;
+
+Span SchemaSpan() {
+  return {kv::Key(1, kv::keys::kCatalogPrefix), kv::Key(1, kv::keys::kCatalogPrefix + 1)};
+}
+
+// A client waits for this commit, and the few rows that it has can move with the range.
+Task<void> SplitAhead(LoadSplitter* loads, const std::vector<kv::Write>* writes) {
+  LoadSplitter::Batch batch(loads);
+  for (const kv::Write& write : *writes) {
+    if (!write.value.has_value() || !batch.Add(write.key, write.value->size())) continue;
+    co_await batch.Split(LoadSplitter::Wait::kForSplit);
+  }
+}
+
+Task<void> SplitAhead(LoadSplitter* loads, const Overflow* writes,
+                      const std::atomic<bool>* given_up) {
+  LoadSplitter::Batch batch(loads);
+  Overflow::Reader reader(writes, {kv::Key(), kv::keys::kGlobalMax});
+  for (kv::Write write; batch.counts() && !*given_up;) {
+    // If the file cannot be read, the commit reports it.
+    if (const KvResult<bool> more = reader.Next(&write); !more.has_value() || !*more) break;
+    if (!write.value.has_value() || !batch.Add(write.key, write.value->size())) continue;
+    co_await batch.Split(LoadSplitter::Wait::kForPlacement);
+  }
+}
+
+}  // namespace
+
+// Where there are several ranges most guards are known to hold, and others would have all reads
+// proven again. At the weaker levels a commit that is refused may be tried again without them
+// (LockAgain).
+std::vector<kv::Guard> Committer::TakeGuardsForCommit() {
+  sender_.RelyOnGuards();
+  const bool can =
+      !txn_.is_weak() && context_->commits_prove_guards && context_->router->ranges().has_one();
+  return can && !IsLarge() ? sender_.TakeReliedGuards() : std::vector<kv::Guard>();
+}
+
+Task<KvResult<Timestamp>> Committer::Commit() {
+  if (!forwarded_at_.empty()) co_return forwarded_at_;
+  txn_.BeginCommit();
+  if (auto error = txn_.CheckUsable()) {
+    Error failure = *std::move(error);
+    if (!txn_.ended()) txn_.LetGo();
+    co_return failure;
+  }
+  if (const KvResult<bool> arrived = co_await bulk_sender_.FinishBulkWrites();
+      !arrived.has_value()) {
+    txn_.LetGo();
+    co_return arrived.error();
+  }
+  if (txn_.writes().empty()) {
+    const KvResult<bool> proven = co_await ProveLocks();
+    txn_.LetGo();
+    if (!proven.has_value()) co_return proven.error();
+    co_return std::max(views_.highest_read(), views_.current()->time.read_ts());
+  }
+  const std::vector<kv::Guard> guards = TakeGuardsForCommit();
+  if (const KvResult<bool> checked = co_await sender_.CheckPendingGuards(); !checked.has_value()) {
+    txn_.LetGo();
+    co_return checked.error();
+  }
+  views_.BeginTime();
+  kv::BatchRequest batch;
+  batch.txn = views_.Meta();
+  kv::CommitRequest commit;
+  if (txn_.is_weak()) {
+    KvResult<std::vector<kv::Span>> reads = co_await ReadsToProve();
+    if (!reads.has_value()) {
+      txn_.LetGo();
+      co_return reads.error();
+    }
+    commit.reads = *std::move(reads);
+    commit.held = locks_.KeysToProve();
+    // Not that of a view in which nothing was read yet: what has to stand was seen before it.
+    if (!views_.highest_read().empty()) batch.txn.read_ts = views_.highest_read();
+    batch.txn.uncertainty_limit = batch.txn.read_ts;
+  } else {
+    kv::RefreshRequest reads = views_.current()->ToRefresh();
+    commit.reads = std::move(reads.spans);
+    commit.column_reads = std::move(reads.column_reads);
+    commit.held = locks_.held().ToProve(/*proves_locks=*/false);
+    commit.held.keys.insert(commit.held.keys.end(), guards.begin(), guards.end());
+    const std::vector<kv::Guard>& deferred = sender_.deferred().rows();
+    commit.held.keys.insert(commit.held.keys.end(), deferred.begin(), deferred.end());
+  }
+  const Timestamp present_at =
+      locks_.present_at().empty() ? batch.txn.read_ts : locks_.present_at();
+  commit.present = locks_.TakePresent();
+  if (IsLarge()) {
+    batch.requests.emplace_back(std::move(commit));
+    co_return co_await CommitLarge(std::move(batch), present_at);
+  }
+  const bool is_load = txn_.writes().bytes() >= context_->thresholds.load_commit_bytes;
+  commit.writes = txn_.writes().TakeAll();
+  if (is_load) co_await SplitAhead(context_->loads, &commit.writes);
+  batch.requests.emplace_back(std::move(commit));
+  KvResult<Timestamp> committed = co_await SendCommit(std::move(batch), present_at);
+  if (committed.has_value()) txn_.sites().OnCommitted();
+  if (committed.has_value() || committed.error().kind != kv::ErrorKind::kRetry) co_return committed;
+  const kv::Key key = committed.error().key;
+  txn_.sites().OnConflict(key);
+  // It would fail again with what is cached.
+  const bool outdated = std::ranges::find(guards, key, &kv::Guard::key) != guards.end();
+  co_return outdated ? KvResult<Timestamp>(ReliedGuardFailed(key)) : std::move(committed);
+}
+
+Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestamp present_at) {
+  auto& request = std::get<kv::CommitRequest>(batch.requests[0]);
+  request.expires_at = context_->clock->Now().Plus(kCommitExpiryUs);
+  if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
+  RoutedResponse response = co_await context_->router->Send(batch);
+  const bool changed =
+      !response.ok() && std::holds_alternative<kv::RefreshFailed>(response.refusal());
+  if (changed && !request.held.since.empty() && co_await LockAgain(&batch)) {
+    response = co_await context_->router->Send(batch);
+  }
+  const bool ranged =
+      !response.ok() && (std::holds_alternative<kv::WrongRange>(response.refusal()) ||
+                         std::holds_alternative<kv::NoPlace>(response.refusal()));
+  if (ranged) {
+    // Other held keys may have versions above the read timestamp.
+    const bool may_stay = request.held.keys.size() == sender_.deferred().rows().size();
+    RangedCommit commit(context_, std::move(batch), views_.began(), present_at,
+                        sender_.known_guards());
+    KvResult<Timestamp> committed = co_await commit.Run(response.maybe_executed, may_stay);
+    if (commit.locks_lost()) {
+      batch = std::move(commit).Unwritten();
+      if (co_await LockAgain(&batch)) {
+        RangedCommit again(context_, std::move(batch), views_.began(), present_at,
+                           sender_.known_guards());
+        committed = co_await again.Run(/*maybe_committed=*/false, may_stay);
+      }
+      txn_.LetGo();
+    } else {
+      txn_.LetGo(committed.has_value() ? commit.staged() : std::span<const kv::Write>());
+    }
+    if (committed.has_value()) (void)context_->clock->Update(*committed);
+    co_return committed;
+  }
+  if (!response.ok()) {
+    Error failure = ToError(response.refusal());
+    txn_.LetGo();
+    co_return failure;
+  }
+  txn_.OnCommitted(response.clocks.front().first);
+  const std::vector<kv::Reply>& replies = response.response.replies();
+  const kv::CommitReply* reply =
+      replies.empty() ? nullptr : std::get_if<kv::CommitReply>(&replies[0]);
+  if (reply == nullptr) co_return ReplyOfWrongKind();
+  // What this gateway begins next sees the commit, or is uncertain of it: a timestamp too far ahead
+  // to be taken in is still within the uncertainty of healthy clocks.
+  (void)context_->clock->Update(reply->commit_ts);
+  co_return reply->commit_ts;
+}
+
+bool Committer::IsLarge() const {
+  if (txn_.writes().has_overflow()) return true;
+  if (context_->overflow == nullptr || txn_.writes().empty()) return false;
+  const Thresholds& max = context_->thresholds;
+  if (txn_.writes().size() > max.command_keys || txn_.writes().bytes() > max.command_bytes)
+    return true;
+  if (txn_.writes().size() <= max.point_intents) return false;
+  const kv::Span bounds = txn_.writes().Bounds();
+  return !context_->router->ranges().Apart(bounds.start, {bounds}).empty();
+}
+
+Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timestamp present_at) {
+  const std::unique_ptr<Overflow> writes = txn_.writes().TakeOverflow();
+  if (txn_.writes().failure()) {
+    txn_.LetGo();
+    co_return *txn_.writes().failure();
+  }
+  // Decided before anything is sent: point intents and span intents of one transaction would share
+  // their keys, and resolving the span would drop the points.
+  if (context_->router->ranges().has_one() &&
+      !context_->features->Has(kv::Feature::kSeveralRanges)) {
+    if (writes->bytes() > kTxnBufferBytesMax) {
+      txn_.LetGo();
+      co_return BufferTooLarge(kTxnBufferBytesMax);
+    }
+    Overflow::Reader reader(writes.get(), {kv::Key(), kv::keys::kGlobalMax});
+    std::vector<kv::Write>& all = std::get<kv::CommitRequest>(batch.requests[0]).writes;
+    for (kv::Write write;;) {
+      const KvResult<bool> more = reader.Next(&write);
+      if (!more.has_value()) co_return txn_.Fail(more.error());
+      if (!*more) break;
+      all.push_back(std::move(write));
+    }
+    co_return co_await SendCommit(std::move(batch), present_at);
+  }
+  // Ranges cannot split under its span intents, so this comes first. But a new range has none of
+  // the locks that a READ COMMITTED transaction has to prove.
+  if (std::get<kv::CommitRequest>(batch.requests[0]).held.since.empty()) {
+    co_await SplitAhead(context_->loads, writes.get(), txn_.given_up());
+  }
+  RangedCommit commit(context_, std::move(batch), views_.began(), present_at,
+                      sender_.known_guards());
+  const KvResult<Timestamp> committed = co_await commit.RunLarge(writes.get(), txn_.given_up());
+  txn_.LetGo();
+  if (committed.has_value()) (void)context_->clock->Update(*committed);
+  co_return committed;
+}
+
+Task<KvResult<std::vector<Span>>> Committer::ReadsToProve() {
+  if (locks_.held().full()) {
+    CO_ASSIGN_OR_RETURN(const SpanSet all, co_await views_.ProveAll(views_.highest_read()));
+    co_return txn_.bulk().WithoutOwn(all.ToSpans());
+  }
+  if (txn_.writes().HasIn(SchemaSpan())) {
+    CO_ASSIGN_OR_RETURN(const SpanSet all, co_await views_.ProveDefinitions());
+    co_return txn_.bulk().WithoutOwn(all.ToSpans());
+  }
+  if (views_.checks() == nullptr) co_return std::vector<Span>();
+  if (views_.checks()->time.read_ts() < views_.highest_read()) {
+    CO_RETURN_IF_ERROR(co_await views_.MoveTo(views_.checks(), views_.highest_read()));
+  }
+  co_return txn_.bulk().WithoutOwn(views_.checks()->ReadSpans());
+}
+
+Task<KvResult<bool>> Committer::ProveLocks() {
+  if (!sender_.deferred().rows().empty()) co_return co_await sender_.deferred().Run();
+  const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
+  // What one statement has read is of one moment, whatever it has locked.
+  if (!read_committed || views_.count() == 1) co_return true;
+  // Beyond the limit, rows were read without the locks that were asked for.
+  if (locks_.held().full() && txn_.locks_asked() > 0)
+    CO_RETURN_IF_ERROR(co_await views_.ProveAll(views_.highest_read()));
+  if (!locks_.held().has_locks()) co_return true;
+  kv::BatchRequest batch;
+  batch.txn = views_.Meta();
+  batch.txn.read_ts = std::max(views_.highest_read(), context_->clock->Now());
+  batch.txn.uncertainty_limit = batch.txn.read_ts;
+  batch.requests.emplace_back(
+      kv::RefreshRequest{.spans = {}, .from = batch.txn.read_ts, .held = locks_.KeysToProve()});
+  const RoutedResponse response = co_await context_->router->Send(batch);
+  if (response.ok() || co_await LockAgain(&batch)) co_return true;
+  co_return ToError(response.refusal());
+}
+
+Task<bool> Committer::LockAgain(kv::BatchRequest* batch) {
+  locks_.rows().Clear();
+  const ReadViewPtr now = views_.NewView();
+  Timestamp since;
+  // A copy: reads add the guards that they prove.
+  const auto keys = locks_.held().keys();
+  for (auto it = keys.begin(); it != keys.end();) {
+    std::vector<kv::Request> requests;
+    std::vector<Timestamp> versions;
+    for (; it != keys.end() && requests.size() < kLocksAtOnce; ++it) {
+      const auto& [key, held] = *it;
+      if (held.lock == LockStrength::kNone) continue;
+      requests.emplace_back(
+          kv::GetRequest{.key = key, .lock = held.lock, .wait = kv::WaitPolicy::kError});
+      versions.push_back(held.version);
+    }
+    if (requests.empty()) break;
+    const KvResult<std::vector<kv::Reply>> replies =
+        co_await sender_.SendReads(now, std::move(requests));
+    if (!replies.has_value()) co_return false;
+    if (since.empty()) since = now->time.read_ts();
+    for (size_t i = 0; i < versions.size(); ++i) {
+      const auto* get = std::get_if<kv::GetReply>(&(*replies)[i]);
+      if (get == nullptr) co_return false;
+      if ((get->value.has_value() ? get->version : Timestamp()) != versions[i]) co_return false;
+    }
+  }
+  const Timestamp at = std::max(views_.highest_read(), now->time.read_ts());
+  if (const auto same = co_await views_.ProveAll(at); !same.has_value()) co_return false;
+  batch->txn.read_ts = batch->txn.uncertainty_limit = at;
+  if (auto* commit = std::get_if<kv::CommitRequest>(&batch->requests[0])) {
+    // With the guards that were known to hold before, and were proven on the way.
+    commit->held = locks_.KeysToProve();
+    commit->held.since = since;
+  }
+  co_return true;
+}
+
+bool Committer::MayForwardUpdate(kv::KeyView key) const {
+  const bool is_untouched = txn_.writes().empty() && txn_.locks_asked() == 0 &&
+                            views_.checks() == nullptr && locks_.present_at().empty() &&
+                            txn_.bulk().oldest().empty() && !locks_.held().full();
+  return is_untouched && !txn_.CheckUsable() && context_->node.valid() &&
+         context_->router->ranges().FindServedApart(context_->node, key).has_value() &&
+         context_->features->Has(kv::Feature::kPlacement);
+}
+
+Task<kv::KvResult<std::optional<std::string>>> Committer::ForwardUpdate(kv::Key key,
+                                                                        std::string program) {
+  const std::optional<std::string> not_committed;
+  RangeCache& ranges = context_->router->ranges();
+  const auto there = ranges.FindServedApart(context_->node, key);
+  if (!there.has_value()) co_return not_committed;
+  views_.BeginTime();
+  kv::BatchRequest batch{there->first.range, views_.Meta(), {}, {}, std::move(program)};
+  batch.txn.uncertainty_limit = views_.current()->time.uncertainty_limit(batch.range);
+  batch.guards = sender_.GuardsToSend(batch.txn.read_ts);
+  kv::CommitRequest commit{.writes = {},
+                           .reads = views_.current()->ReadSpans(),
+                           .expires_at = context_->clock->Now().Plus(kCommitExpiryUs),
+                           .held = locks_.held().ToProve(/*proves_locks=*/false)};
+  if (!sender_.known_guards().empty()) commit.latest = sender_.known_guards().until();
+  batch.requests.emplace_back(kv::GetRequest{.key = key, .lock = kv::LockStrength::kExclusive});
+  batch.requests.emplace_back(std::move(commit));
+  if (ranges.WholeRange(batch) != batch.range) co_return not_committed;
+
+  locks_.MayLock({key});
+  locks_.BeginWait({key});
+  const int64_t sent_ns = context_->clock->clock().MonotonicNs();
+  kv::KvResult<ForwardedOutcome> outcome =
+      co_await SendForwardedUpdate(context_->router, there->second, batch);
+  const std::optional<kv::Deadlock> cycle = context_->deadlocks->Answered(txn_.id());
+  txn_.CountCosts({}, sent_ns, /*locks=*/true);
+  if (!outcome.has_value()) co_return txn_.Fail(outcome.error());
+  if (!outcome->committed_at.empty()) {
+    forwarded_at_ = outcome->committed_at;
+    (void)context_->clock->Update(forwarded_at_);
+    txn_.OnCommitted(batch.range);
+    co_return std::optional(std::move(outcome->value));
+  }
+  if (cycle.has_value()) co_return txn_.Fail(ToError(*cycle));
+  if (!outcome->read.has_value()) co_return not_committed;
+  // The caller's own locking read finds the row here.
+  CO_RETURN_IF_ERROR(co_await sender_.AcceptLockedRow(batch, &*outcome->read));
+  co_return not_committed;
+}
+
+}  // namespace steno::txn

@@ -1,0 +1,67 @@
+// Committer: collects what a transaction's commit has to validate, and chooses how to send it.
+//
+// Nothing is sent for writes until Commit, which carries them with all read spans. A transaction
+// without writes has read a consistent snapshot at its read timestamp: there is nothing to
+// validate, and nothing to send unless locks are to be released.
+//
+// Which ranges there are is the router's business, until the commit: one range that holds all that
+// was read and written validates and writes in one command. Where there is none, RangedCommit
+// (ranged_commit.h) takes over.
+//
+// Thread-compatible.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kv/txn/bulk/bulk_sender.h"
+#include "kv/txn/read/read_sender.h"
+
+namespace steno::txn {
+
+class Committer {
+ public:
+  Committer(TxnState* txn, ReadViews* views, TxnLocks* locks, ReadSender* sender,
+            BulkSender* bulk_sender)
+      : context_(txn->context()),
+        txn_(*txn),
+        views_(*views),
+        locks_(*locks),
+        sender_(*sender),
+        bulk_sender_(*bulk_sender) {}
+
+  // See kv::Txn.
+  Task<kv::KvResult<kv::Timestamp>> Commit();
+  bool MayForwardUpdate(kv::KeyView key) const;
+  Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key, std::string program);
+
+ private:
+  // How long a commit may take to begin. Its record is kept for as long, so that a repeated request
+  // is recognised; the router gives up before.
+  static constexpr int64_t kCommitExpiryUs = 20'000'000;
+
+  // Takes those that the commit can prove by itself; others are left, to be proven before it.
+  std::vector<kv::Guard> TakeGuardsForCommit();
+  // What the commit proves beside locks, as of the highest read.
+  Task<kv::KvResult<std::vector<kv::Span>>> ReadsToProve();
+  // The locks of a transaction without writes, whose answers rest on them.
+  Task<kv::KvResult<bool>> ProveLocks();
+  // After a commit has failed: takes the locks again that may have been lost, and proves what was
+  // read. True: the commit may be tried again.
+  Task<bool> LockAgain(kv::BatchRequest* batch);
+  Task<kv::KvResult<kv::Timestamp>> SendCommit(kv::BatchRequest batch, kv::Timestamp present_at);
+  // What has no place in memory, or would leave very many intents.
+  bool IsLarge() const;
+  Task<kv::KvResult<kv::Timestamp>> CommitLarge(kv::BatchRequest batch, kv::Timestamp present_at);
+
+  const TxnContext* const context_;
+  TxnState& txn_;
+  ReadViews& views_;
+  TxnLocks& locks_;
+  ReadSender& sender_;
+  BulkSender& bulk_sender_;
+  kv::Timestamp forwarded_at_;  // when ForwardUpdate has committed, if it has
+};
+
+}  // namespace steno::txn

@@ -1,0 +1,139 @@
+// The commit of a transaction whose writes are in a file, so that there may be any number of them:
+//
+//   T, a moment ahead of all clocks ─► an intent for each span that it writes in
+//     ─► what it has read is proven up to T ─► its writes, as versions at T, some at a time
+//     ─► the record, STAGED(T) ─► told
+//
+// Nothing can refuse a write once the intents stand, so the long part is done once. The record
+// comes last, and says that all of it is there; from then on everything is as with others. Whoever
+// meets an intent before that asks this gateway whether the commit goes on (open_commits.h), and
+// settles it where it does not. Others wait meanwhile who read at T or later in these spans, or
+// write there.
+#include <algorithm>
+#include <deque>
+#include <utility>
+#include <variant>
+
+#include "kv/api/keys.h"
+#include "kv/api/limits.h"
+#include "kv/txn/commit/open_commits.h"
+#include "kv/txn/commit/ranged_commit.h"
+#include "kv/txn/errors.h"
+#include "kv/txn/txn_ids.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::Error;
+using kv::KvResult;
+using kv::Timestamp;
+
+constexpr int kPartMovesMax = 100;
+// How far ahead of this clock the first attempt is, beyond a round trip: the intents have to stand
+// before others reach it. The lead doubles after each refusal.
+constexpr int64_t kAheadUs = 50'000;
+constexpr int64_t kLeadMaxUs = 800'000;
+// How long it may take, and for each MiB.
+constexpr int64_t kExpiryUs = 60'000'000;
+constexpr int64_t kExpiryUsPerMib = 2'000'000;
+// Requests with writes that are under way at a time.
+constexpr size_t kChunksAtOnce = 4;
+
+using MaybeError = std::optional<Error>;
+
+Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError> done) {
+  const RoutedResponse routed = co_await router->Send(chunk);
+  done.Set(routed.ok() ? std::nullopt : MaybeError(ToError(routed.refusal())));
+}
+
+}  // namespace
+
+Task<MaybeError> RangedCommit::StageSpans() {
+  Timestamp at;
+  int64_t lead_us = context_->round_trip_us() + kAheadUs;
+  for (int moves = 0; moves <= kPartMovesMax; ++moves) {
+    at = std::max(at, context_->clock->Now().Plus(lead_us));
+    kv::BatchRequest batch;
+    batch.txn = batch_.txn;
+    batch.txn.read_ts = batch.txn.uncertainty_limit = at;
+    batch.txn.can_forward_read_ts = false;
+    batch.requests.emplace_back(kv::StageSpansRequest{owner_, writes_.spans});
+    const RoutedResponse routed = co_await context_->router->Send(batch);
+    if (routed.ok()) {
+      // The writes move the leaseholders' clocks to `at`, which must not take them far ahead.
+      const int64_t early_us = at.wall_us() - context_->clock->Now().wall_us() - kAheadUs;
+      if (early_us > 0) co_await Sleep(early_us * 1000);
+      if (const auto refusal = co_await Validate(at)) co_return ToError(*refusal);
+      co_return std::nullopt;
+    }
+    // Other ranges may have accepted their spans, so this transaction id is spent.
+    if (const auto* refused = std::get_if<kv::CannotSplit>(&routed.refusal())) {
+      co_return Error{.kind = kv::ErrorKind::kRetry,
+                      .message = "a leaseholder refused a large commit: " + refused->reason};
+    }
+    const auto* const no_place = std::get_if<kv::NoPlace>(&routed.refusal());
+    if (no_place == nullptr) co_return ToError(routed.refusal());
+    at = no_place->floor;
+    lead_us = std::min(2 * lead_us, kLeadMaxUs);
+  }
+  co_return TooManyMoves();
+}
+
+Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bool>* given_up) {
+  Overflow::Reader reader(writes, {kv::Key(), kv::keys::kGlobalMax});
+  std::deque<Future<MaybeError>> under_way;
+  MaybeError failed;
+  for (bool more = true; more || !under_way.empty();) {
+    if (*given_up && !failed.has_value()) {
+      failed = Error{.kind = kv::ErrorKind::kCancelled, .message = "interrupted"};
+      more = false;
+      continue;
+    }
+    if (!more || under_way.size() == kChunksAtOnce) {
+      MaybeError error = co_await std::move(under_way.front());
+      under_way.pop_front();
+      if (error.has_value() && !failed.has_value()) failed = std::move(error);
+      more = more && !failed.has_value();
+      continue;
+    }
+    kv::BulkWriteRequest chunk{.writes = {}, .staged = true};
+    for (size_t bytes = 0; more && bytes < kBulkChunkBytes &&
+                           chunk.writes.size() < context_->thresholds.chunk_keys;) {
+      kv::Write write;
+      const KvResult<bool> next = reader.Next(&write);
+      if (!next.has_value()) failed = next.error();
+      more = next.has_value() && *next;
+      if (!more) break;
+      bytes += write.key.size() + (write.value.has_value() ? write.value->size() : 0);
+      chunk.writes.push_back(std::move(write));
+    }
+    if (chunk.writes.empty()) continue;
+    kv::BatchRequest batch;
+    batch.txn = batch_.txn;
+    batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;
+    batch.requests.emplace_back(std::move(chunk));
+    Promise<MaybeError> done;
+    under_way.push_back(done.GetFuture());
+    context_->background->Start(co_await CurrentExecutor{},
+                                SendChunk(context_->router, std::move(batch), std::move(done)));
+  }
+  co_return failed;
+}
+
+Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
+                                                   const std::atomic<bool>* given_up) {
+  const OpenCommits::Mark under_way(context_->open_commits, batch_.txn.id);
+  staged_ = true;
+  writes_.spans = writes->Spans();
+  writes_.keys = writes_.spans.size();
+  const int64_t expiry_us = kExpiryUs + (writes->bytes() >> 20) * kExpiryUsPerMib;
+  owner_.began = kLargeBegan;
+  owner_.expires_at = context_->clock->Now().Plus(expiry_us);
+  for (const kv::Span& span : writes_.spans) OfferAnchor(span.start);
+  MaybeError error = co_await StageSpans();
+  if (!error.has_value()) error = co_await Fill(writes, given_up);
+  if (error.has_value()) co_return co_await GiveUp(*std::move(error));
+  co_return co_await StageRecordLast({});
+}
+
+}  // namespace steno::txn

@@ -1,0 +1,132 @@
+// When commits over several ranges are settled, what that takes, and who waits for it.
+#include "kv/txn/commit/settle_together.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "kv/txn/store_gateways_test_util.h"
+#include "kv/txn/time_test_util.h"
+
+namespace steno::txn {
+namespace {
+
+Task<void> Write(kv::Db* db, std::vector<kv::Key> keys, std::string value) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "writer"});
+  for (const kv::Key& key : keys) {
+    const auto got = co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive});
+    EXPECT_TRUE(got.has_value());
+    txn->Put(key, value);
+  }
+  const auto committed = co_await txn->Commit();
+  EXPECT_TRUE(committed.has_value());
+}
+
+Task<void> WriteBoth(kv::Db* db, std::string suffix) {
+  return Write(db, {"a" + suffix, "z" + suffix}, "new");
+}
+
+Task<void> WriteMany(kv::Db* db, int txns) {
+  for (int i = 0; i < txns; ++i) co_await WriteBoth(db, std::to_string(i));
+}
+
+// Two reads and two that stage are a transaction's own. What comes then, for the record, the other
+// range, and the record again, is asked for together with that of others.
+TEST(Settling, TakesFewRequestsForManyTransactions) {
+  StoreGateways all("m");
+  all.Run(WriteBoth(&all.db(11), ""));
+  all.time().Run(1'000);
+  const int before = all.requests(1) + all.requests(2);
+  all.Run(WriteMany(&all.db(11), 100));
+  all.time().Run(1'000);
+  EXPECT_LE(all.requests(1) + all.requests(2) - before, 450);
+}
+
+Task<void> WriteInThreeRanges(kv::Db* db, int txns) {
+  for (int i = 0; i < txns; ++i) {
+    const std::string suffix = std::to_string(i);
+    std::vector<kv::Key> keys = {"a" + suffix, "n" + suffix, "z" + suffix};
+    co_await Write(db, std::move(keys), "new");
+  }
+}
+
+Task<void> Split(kv::Db* db, kv::Key key) {
+  const auto split = co_await db->SplitAt(std::move(key));
+  EXPECT_TRUE(split.has_value());
+}
+
+TEST(Settling, TakesNoMoreWhereIntentsAreLeftInSeveralRanges) {
+  StoreGateways all("m");
+  all.Run(Split(&all.db(11), "t"));
+  all.Run(WriteInThreeRanges(&all.db(11), 1));
+  all.time().Run(1'000);
+  const int before = all.requests(2) + all.requests(3);
+  all.Run(WriteInThreeRanges(&all.db(11), 100));
+  all.time().Run(1'000);
+  EXPECT_GE(all.requests(2) + all.requests(3) - before, 400);
+  EXPECT_LE(all.requests(2) + all.requests(3) - before, 450);
+}
+
+Task<void> Scan(kv::Db* db, std::string* seen) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "reader", .read_only = true});
+  for (const kv::Key key : {"a", "z"}) {
+    kv::Span span{key, key + "z"};
+    const auto page = co_await txn->Scan(std::move(span), {});
+    *seen += page.has_value() && page->rows.rows.size() == 1 ? page->rows.value(0) : "-";
+  }
+}
+
+// To hear of the commit does not help a scan.
+TEST(Settling, IsDoneAtOnceWhereAScanWaits) {
+  StoreGateways all("m");
+  all.tells_of_intents = true;
+  all.Run(Write(&all.db(11), {"a", "z"}, "1"));
+  std::string seen;
+  all.Run(Scan(&all.db(12), &seen), SettleTogether::kTurnNs / 2 / kNsPerMs);
+  EXPECT_EQ(seen, "11");
+}
+
+// The first one's record is staged still, and one of its intents is gone.
+TEST(Settling, RecoveryCommitsWhatOthersHaveWrittenOver) {
+  StoreGateways all("m");
+  all.tells_of_intents = true;
+  all.Run(Write(&all.db(11), {"a", "z"}, "1"));
+  all.delay_ns = [](const kv::BatchRequest& batch) {
+    return std::holds_alternative<kv::RecordRequest>(batch.requests[0]) ? 500 * kNsPerMs : 0;
+  };
+  all.Run(Write(&all.db(12), {"z"}, "2"), /*ms=*/20);
+  all.Crash(11);
+  std::string seen;
+  all.Run(Scan(&all.db(13), &seen));
+  EXPECT_EQ(seen, "12");
+}
+
+Task<void> ReadAfterWrite(StoreGateways* all, kv::LockStrength lock, int64_t* took_ms) {
+  co_await WriteBoth(&all->db(11), "");
+  const int64_t began_ns = all->time().clock().MonotonicNs();
+  const std::unique_ptr<kv::Txn> txn = all->db(12).Begin({.label = "reader"});
+  const auto got = co_await txn->Get("z", {.lock = lock});
+  EXPECT_TRUE(got.has_value() && got->value == "new");
+  *took_ms = (all->time().clock().MonotonicNs() - began_ns) / kNsPerMs;
+  co_await txn->Rollback();
+}
+
+TEST(Settling, IsDoneAtOnceWhereSomebodyWaits) {
+  for (const auto lock : {kv::LockStrength::kNone, kv::LockStrength::kExclusive}) {
+    int64_t slow_ms = 0;
+    int64_t fast_ms = 0;
+    StoreGateways all("m");
+    all.Run(ReadAfterWrite(&all, lock, &slow_ms));
+    all.time().Run(1'000);
+    all.tells_of_intents = true;
+    all.Run(ReadAfterWrite(&all, lock, &fast_ms));
+    EXPECT_GE(slow_ms, 45);
+    EXPECT_LE(fast_ms, 15);
+  }
+}
+
+}  // namespace
+}  // namespace steno::txn

@@ -1,0 +1,47 @@
+#include "kv/txn/lock/lock_log.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "kv/api/lock_modes.h"
+
+namespace steno::txn {
+
+void LockLog::Add(const kv::Key& key, kv::LockStrength mode) {
+  entries_.push_back({key, mode, added_++});
+  if (entries_.size() - indexed_ > kUnindexedMax) Index();
+}
+
+bool LockLog::Has(const kv::Key& key) const {
+  const auto unindexed = std::span(entries_).subspan(indexed_);
+  return modes_.contains(key) || std::ranges::find(unindexed, key, &Entry::key) != unindexed.end();
+}
+
+void LockLog::Index() {
+  for (size_t i = indexed_; i < entries_.size(); ++i) {
+    kv::LockSet& modes = modes_[entries_[i].key];
+    if ((modes & kv::SetOf(entries_[i].mode)) != 0) continue;
+    modes |= kv::SetOf(entries_[i].mode);
+    if (indexed_ != i) entries_[indexed_] = std::move(entries_[i]);
+    ++indexed_;
+  }
+  entries_.resize(indexed_);
+}
+
+std::vector<LockLog::Undone> LockLog::TakeSince(uint64_t mark) {
+  std::vector<Undone> undone;
+  if (entries_.empty() || entries_.back().number < mark) return undone;
+  Index();
+  for (; !entries_.empty() && entries_.back().number >= mark; entries_.pop_back()) {
+    Entry& entry = entries_.back();
+    const auto found = modes_.find(entry.key);
+    const kv::LockSet left = found->second &= static_cast<kv::LockSet>(~kv::SetOf(entry.mode));
+    if (left == 0) modes_.erase(found);
+    undone.push_back({std::move(entry.key), entry.mode, left});
+  }
+  indexed_ = entries_.size();
+  return undone;
+}
+
+}  // namespace steno::txn

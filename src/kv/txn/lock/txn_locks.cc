@@ -1,0 +1,262 @@
+#include "kv/txn/lock/txn_locks.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "kv/api/cluster_features.h"
+#include "kv/api/lock_modes.h"
+#include "kv/txn/lock/deadlock_watch.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::Key;
+using kv::LockStrength;
+using kv::Reply;
+using kv::Timestamp;
+
+// A conflict makes all of them wasted work.
+constexpr size_t kLocksAtOnceMax = 32;
+
+struct LocksAt final : kv::LockMark {
+  // Copying more for each savepoint would make a loop over savepoints quadratic.
+  static constexpr int64_t kChecksMax = 64;
+
+  uint64_t log = 0;
+  // What constraints had read. None: too much, so later reads stay to be validated as well.
+  std::optional<std::vector<kv::Span>> checks;
+};
+
+// If it fails, the locks stay until the transaction ends.
+Task<void> SendUnlock(Router* router, kv::TxnId txn, std::vector<kv::KeyModes> keys,
+                      size_t batch_keys, Promise<bool> done) {
+  for (size_t begin = 0; begin < keys.size(); begin += batch_keys) {
+    const auto part = std::span(keys).subspan(begin, std::min(batch_keys, keys.size() - begin));
+    kv::BatchRequest batch;
+    batch.txn.id = txn;
+    batch.requests.emplace_back(kv::UnlockRequest{{part.begin(), part.end()}});
+    const RoutedResponse response = co_await router->Send(batch);
+    if (!response.ok()) break;
+  }
+  done.Set(true);
+}
+
+}  // namespace
+
+void TxnLocks::BeginWait(const std::vector<kv::Key>& keys) {
+  context_->deadlocks->Asks(txn_.id(), keys, answered_);
+}
+
+void TxnLocks::NotePresent(const kv::Key& key, kv::Timestamp read_ts) {
+  if (present_.empty()) present_at_ = read_ts;
+  present_.insert(key);
+}
+
+Task<void> TxnLocks::Unlock(std::vector<kv::KeyModes> keys) {
+  return SendUnlock(context_->router, txn_.id(), std::move(keys), context_->thresholds.batch_keys,
+                    {});
+}
+
+void TxnLocks::MayLock(const std::vector<Key>& keys) {
+  views_.BeginTime();
+  txn_.KeepLocksAlive(views_.Meta(), keys);
+}
+
+bool TxnLocks::GivenUp(const std::vector<Key>& locks) {
+  if (!txn_.ended()) return false;
+  // They may have been granted after the rollback came.
+  if (!locks.empty()) MayLock(locks);
+  txn_.ReleaseLocks();
+  return true;
+}
+
+void TxnLocks::KeepLockedRows(const std::vector<kv::Request>& requests,
+                              const std::vector<Reply>& replies, const ReadView& view) {
+  // Asking this node's own replica again is cheaper than copying every row.
+  const auto* first = std::get_if<kv::GetRequest>(requests.data());
+  if (first == nullptr || first->lock == LockStrength::kNone) return;
+  RangeCache& ranges = context_->router->ranges();
+  if (requests.size() == 1 && ranges.FindServedBy(context_->node, first->key)) return;
+  for (size_t i = 0; i < replies.size(); ++i) {
+    locked_rows_.Add(requests[i], replies[i], view.time.read_ts());
+  }
+}
+
+// What it has read without a lock its commit proves like everything else.
+kv::GetOptions TxnLocks::Limited(kv::GetOptions options, size_t keys) {
+  if (options.lock == LockStrength::kNone) return options;
+  const auto has_key_modes = [this] { return context_->features->Has(kv::Feature::kPlacement); };
+  if (options.lock == LockStrength::kKeyShare) {
+    const bool has_room = present_.size() + keys <= static_cast<size_t>(context_->thresholds.locks);
+    const bool locks = has_key_modes() && (!txn_.is_weak() || (has_room && !held_.full()));
+    if (options.only_presence && (!locks || !txn_.is_weak())) {
+      options.lock = LockStrength::kNone;
+      return options;
+    }
+    if (!locks) options.lock = LockStrength::kShared;
+    if (options.only_presence)
+      options.newest = txn_.options().isolation == kv::Isolation::kReadCommitted;
+  } else if (options.lock == LockStrength::kKeyExclusive && !has_key_modes()) {
+    options.lock = LockStrength::kExclusive;
+  }
+  if (options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) return options;
+  txn_.CountLocks(keys);
+  if (txn_.is_weak() ? held_.full() : txn_.locks_asked() > context_->thresholds.locks) {
+    options.lock = LockStrength::kNone;
+  }
+  return options;
+}
+
+kv::GetOptions TxnLocks::WithRoomForPresence(kv::GetOptions options, size_t keys) const {
+  if (!options.only_presence || options.lock != LockStrength::kNone) return options;
+  // A validated read also fails if the row was only updated. Applications at the weaker levels do
+  // not expect that, so they get as much room as for locks.
+  const Thresholds& max = context_->thresholds;
+  const size_t room = txn_.is_weak() ? std::max(max.present_keys, static_cast<size_t>(max.locks))
+                                     : max.present_keys;
+  if (present_.size() + keys <= room) return options;
+  options.only_presence = false;
+  options.newest = true;
+  return options;
+}
+
+void TxnLocks::LogLock(const kv::Key& key, const kv::GetOptions& options) {
+  if (options.lock != LockStrength::kNone) {
+    log_.Add(key, options.lock);
+    txn_.sites().NoteWrite(key);
+    if (options.wait != kv::WaitPolicy::kBlock) txn_.sites().NoteImpatient();
+  } else if (options.only_presence && txn_.is_weak()) {
+    log_.Add(key, LockStrength::kKeyShare);
+  }
+}
+
+bool TxnLocks::AssumeAbsent(const std::vector<kv::Key>& keys) {
+  const bool can = txn_.writes().empty() && txn_.locks_asked() == 0 &&
+                   held_.HasRoomFor(keys.size()) &&
+                   context_->features->Has(kv::Feature::kPlacement);
+  if (!can) return false;
+  for (const kv::Key& key : keys) held_.Add(key, kv::kAssumedAbsent, LockStrength::kNone);
+  return true;
+}
+
+bool TxnLocks::MayLockAtOnce(const std::vector<kv::Key>& keys,
+                             const kv::GetOptions& options) const {
+  if (keys.size() < 2 || keys.size() > kLocksAtOnceMax || options.lock == LockStrength::kNone ||
+      options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock) ||
+      !context_->features->Has(kv::Feature::kPlacement)) {
+    return false;
+  }
+  RangeCache& ranges = context_->router->ranges();
+  const auto is_remote = [&](const kv::Key& key) {
+    return ranges.FindServedApart(context_->node, key).has_value();
+  };
+  // After a conflict it releases all of them, so none may be held already.
+  return std::ranges::count_if(ranges.OneInEachRange(keys), is_remote) > 1 &&
+         std::ranges::none_of(keys, [this](const kv::Key& key) { return log_.Has(key); });
+}
+
+LockStrength TxnLocks::LockWithScan(const std::vector<kv::Span>& spans,
+                                    const kv::ScanOptions& options) const {
+  // Own writes could push a locked row off the page.
+  const bool helps =
+      options.will_lock != LockStrength::kNone && spans.size() == 1 && !options.newest &&
+      options.program == nullptr && !held_.full() &&
+      txn_.locks_asked() < context_->thresholds.locks &&
+      context_->features->Has(kv::Feature::kPlacement) && !txn_.writes().HasIn(spans[0]) &&
+      context_->router->ranges().FindServedApart(context_->node, spans[0].start).has_value();
+  return helps ? options.will_lock : LockStrength::kNone;
+}
+
+void TxnLocks::KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response) {
+  if (!response->ok()) return;
+  const bool has_all = response->replies().size() == 2;
+  if (has_all) response->replies().pop_back();
+  const auto* const page = std::get_if<kv::ScanReply>(response->replies().data());
+  if (page == nullptr || page->rows.empty() || std::ssize(page->rows) > kv::kScanLockRowsMax)
+    return;
+  // The node may have locked some of them even if it could not lock all.
+  std::vector<kv::Key> keys;
+  for (size_t i = 0; i < page->rows.size(); ++i) {
+    log_.Add(keys.emplace_back(page->key(i)), batch.locks_rows);
+    if (!has_all) continue;
+    locked_rows_.Add(kv::GetRequest{.key = keys.back(), .lock = batch.locks_rows},
+                     kv::GetReply{std::string(page->value(i)), page->rows[i].version},
+                     response->read_ts);
+  }
+  MayLock(keys);
+  answered_ = true;
+}
+
+void TxnLocks::NoteGuard(ReadView* view, const kv::Guard& guard) {
+  view->reads.Add(kv::Span::Point(guard.key));
+  const bool ends =
+      guard.for_statement && txn_.options().isolation == kv::Isolation::kReadCommitted;
+  if (!txn_.is_weak() || ends) return;
+  held_.Add(guard.key, guard.version, LockStrength::kNone);
+  log_.Add(guard.key, LockStrength::kNone);
+}
+
+kv::LockMarkPtr TxnLocks::MarkLocks() {
+  has_marks_ = true;
+  auto mark = std::make_shared<LocksAt>();
+  mark->log = log_.mark();
+  if (views_.checks() == nullptr) {
+    mark->checks.emplace();
+  } else if (views_.checks()->reads.size() <= LocksAt::kChecksMax) {
+    mark->checks = views_.checks()->ReadSpans();
+  }
+  return mark;
+}
+
+void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
+  if (txn_.ended() || txn_.failed() || !context_->features->Has(kv::Feature::kPlacement)) return;
+  const auto& then = static_cast<const LocksAt&>(mark);
+  if (views_.checks() != nullptr && then.checks.has_value()) {
+    views_.checks()->recent.Clear();
+    views_.checks()->reads.Clear();
+    for (const kv::Span& span : *then.checks) views_.checks()->reads.Add(span);
+  }
+  std::vector<kv::KeyModes> keys;
+  for (LockLog::Undone& undone : log_.TakeSince(then.log)) {
+    if (txn_.is_weak()) {
+      held_.Reduce(undone.key, undone.left);
+      if (undone.mode == LockStrength::kKeyShare) present_.erase(undone.key);
+    }
+    if (undone.mode == LockStrength::kNone) continue;
+    keys.push_back({std::move(undone.key), kv::SetOf(undone.mode)});
+  }
+  if (keys.empty() || !txn_.may_hold_locks()) return;
+  locked_rows_.Clear();
+  const Promise<bool> done;
+  releases_.push_back(done.GetFuture());
+  context_->background->Start(context_->executor,
+                              SendUnlock(context_->router, txn_.id(), std::move(keys),
+                                         context_->thresholds.batch_keys, done));
+}
+
+Task<void> TxnLocks::StopWaiting() {
+  if (!context_->features->Has(kv::Feature::kPlacement)) co_return;
+  std::vector<kv::KeyModes> keys;
+  for (kv::Key& key : context_->deadlocks->Wants(txn_.id())) keys.push_back({std::move(key), 0});
+  co_await Unlock(std::move(keys));
+}
+
+std::vector<kv::Key> TxnLocks::TakePresent() {
+  std::vector<kv::Key> keys;
+  for (const kv::Key& key : present_) {
+    if (txn_.writes().Find(key) == nullptr) keys.push_back(key);
+  }
+  present_.clear();
+  return keys;
+}
+
+kv::HeldKeys TxnLocks::KeysToProve() const {
+  const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
+  kv::HeldKeys held = held_.ToProve(read_committed);
+  // Older than any lease.
+  if (!held.since.empty() && context_->heartbeater->WasSilent(txn_.id())) held.since = Timestamp(1);
+  return held;
+}
+
+}  // namespace steno::txn

@@ -1,0 +1,90 @@
+// TxnLocks: which locks a transaction takes, what its commit verifies of them, and how it gives
+// them up before it ends. Thread-compatible.
+#pragma once
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "kv/txn/lock/held_keys.h"
+#include "kv/txn/lock/lock_log.h"
+#include "kv/txn/lock/locked_rows.h"
+#include "kv/txn/read/read_views.h"
+
+namespace steno::txn {
+
+class TxnLocks {
+ public:
+  TxnLocks(TxnState* txn, ReadViews* views)
+      : context_(txn->context()),
+        txn_(*txn),
+        views_(*views),
+        held_(static_cast<size_t>(context_->thresholds.locks)) {}
+
+  // --- Choosing ---
+  // Returns the options with the lock that is to be taken: one that all nodes know, and none where
+  // the transaction has very many already.
+  kv::GetOptions Limited(kv::GetOptions options, size_t keys);
+  // Returns the options for reading `keys` more keys. If present_ has no room for them, their read
+  // must be one that the commit validates.
+  kv::GetOptions WithRoomForPresence(kv::GetOptions options, size_t keys) const;
+  // See GetOptions::assume_absent. Returns false if the keys have to be read.
+  bool AssumeAbsent(const std::vector<kv::Key>& keys);
+  // Whether the locks are worth asking for in all of their ranges at once. Before LogLock.
+  bool MayLockAtOnce(const std::vector<kv::Key>& keys, const kv::GetOptions& options) const;
+  // Returns kv::BatchRequest::locks_rows for a scan.
+  kv::LockStrength LockWithScan(const std::vector<kv::Span>& spans,
+                                const kv::ScanOptions& options) const;
+
+  // --- Taking ---
+  void LogLock(const kv::Key& key, const kv::GetOptions& options);
+  // Notes that a request may lock these keys, and keeps the locks alive.
+  void MayLock(const std::vector<kv::Key>& keys);
+  // The releases in flight, which a request for locks must not overtake.
+  std::vector<Future<bool>> TakeReleases() { return std::exchange(releases_, {}); }
+  // Tells deadlock detection that a request for these keys is sent.
+  void BeginWait(const std::vector<kv::Key>& keys);
+  void NoteAnswer() { answered_ = true; }
+  // Whether the operation in flight was given up, and its transaction rolled back. `locks`: what it
+  // asks to lock, and gives back.
+  bool GivenUp(const std::vector<kv::Key>& locks);
+  void KeepLockedRows(const std::vector<kv::Request>& requests,
+                      const std::vector<kv::Reply>& replies, const ReadView& view);
+  // Takes the answer to locks_rows off the replies, and keeps the rows if they were locked.
+  void KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response);
+  LockedRows& rows() { return locked_rows_; }
+
+  // --- For the commit ---
+  HeldKeys& held() { return held_; }
+  // The guard was proven in the view.
+  void NoteGuard(ReadView* view, const kv::Guard& guard);
+  kv::HeldKeys KeysToProve() const;
+  // The key was read for its presence alone.
+  void NotePresent(const kv::Key& key, kv::Timestamp read_ts);
+  // When the first of these was read; empty if there is none.
+  kv::Timestamp present_at() const { return present_.empty() ? kv::Timestamp() : present_at_; }
+  // The keys that must be present and are not written by the transaction itself.
+  std::vector<kv::Key> TakePresent();
+
+  // --- Releasing; see kv::Txn ---
+  Task<void> Unlock(std::vector<kv::KeyModes> keys);
+  kv::LockMarkPtr MarkLocks();
+  bool has_marks() const { return has_marks_; }
+  void ReleaseLocksSince(const kv::LockMark& mark);
+  Task<void> StopWaiting();
+
+ private:
+  const TxnContext* const context_;
+  TxnState& txn_;
+  ReadViews& views_;
+  HeldKeys held_;
+  LockedRows locked_rows_;
+  LockLog log_;
+  bool answered_ = false;  // an answer has come to a request for locks
+  bool has_marks_ = false;
+  std::vector<Future<bool>> releases_;
+  std::set<kv::Key> present_;
+  kv::Timestamp present_at_;
+};
+
+}  // namespace steno::txn

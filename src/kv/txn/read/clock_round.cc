@@ -1,0 +1,117 @@
+#include "kv/txn/read/clock_round.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/synchronization/mutex.h"
+#include "kv/api/keys.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::Span;
+using kv::Timestamp;
+
+// Ranges that are asked at once.
+constexpr size_t kAskedMax = 256;
+constexpr int64_t kPatienceNs = 500'000'000;
+
+// What ranges have told so far, each on its own: who is silent keeps no other's answer back.
+class Round {
+ public:
+  explicit Round(size_t asked) : missing_(asked) {}
+
+  void Take(const RoutedResponse& told) {
+    absl::MutexLock lock(&mu_);
+    clocks_.insert(clocks_.end(), told.clocks.begin(), told.clocks.end());
+    if (--missing_ == 0) done_.Set(true);
+  }
+  void EndWaiting() { done_.Set(false); }
+  Future<bool> done() const { return done_.GetFuture(); }
+  std::vector<std::pair<kv::RangeId, Timestamp>> clocks() const {
+    absl::MutexLock lock(&mu_);
+    return clocks_;
+  }
+
+ private:
+  const Promise<bool> done_;
+  mutable absl::Mutex mu_;
+  size_t missing_ ABSL_GUARDED_BY(mu_);
+  std::vector<std::pair<kv::RangeId, Timestamp>> clocks_ ABSL_GUARDED_BY(mu_);
+};
+
+Task<void> Ask(Router* router, kv::BatchRequest ask, std::shared_ptr<Round> round) {
+  round->Take(co_await router->Send(ask));
+}
+
+kv::BatchRequest Refresh(kv::TxnMeta txn, std::vector<Span> spans, Timestamp from, Timestamp to) {
+  txn.read_ts = txn.uncertainty_limit = to;
+  txn.can_forward_read_ts = false;
+  kv::BatchRequest batch;
+  batch.txn = std::move(txn);
+  batch.requests.emplace_back(kv::RefreshRequest{.spans = std::move(spans), .from = from});
+  return batch;
+}
+
+// A key in each range that has not told its clock.
+std::vector<kv::Key> Untold(RangeCache* ranges, const kv::TxnMeta& txn, const ReadTime& time) {
+  const Timestamp widest = time.uncertainty_limit(kv::RangeId());
+  const kv::BatchRequest all =
+      Refresh(txn, {{kv::keys::kGlobalMin, kv::keys::kGlobalMax}}, txn.read_ts, txn.read_ts);
+  std::vector<kv::Key> keys;
+  for (const BatchPart& part : ranges->SplitBatch(all)) {
+    const std::optional<kv::RangeId> range = ranges->WholeRange(part.batch);
+    if (!range.has_value() || time.uncertainty_limit(*range) < widest) continue;
+    if (!ranges->Find(*range).leaseholder.valid()) continue;
+    const auto& piece = std::get<kv::RefreshRequest>(part.batch.requests[0]);
+    // Not the first key itself, which may be a row that others write.
+    keys.push_back(piece.spans[0].start + '\0');
+  }
+  return keys;
+}
+
+}  // namespace
+
+Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta txn, ReadView* view,
+                           kv::Key near) {
+  const Timestamp from = view->time.read_ts();
+  const bool is_certain = view->time.uncertainty_limit(kv::RangeId()) <= from;
+  if (is_certain || std::exchange(view->asked_clocks, true)) co_return false;
+  std::vector<kv::Key> keys = Untold(&router->ranges(), txn, view->time);
+  if (keys.empty()) co_return false;
+  // The range of `near` begins before it.
+  auto first = std::ranges::upper_bound(keys, near);
+  if (first != keys.begin()) --first;
+  std::ranges::rotate(keys, first);
+  keys.resize(std::min(keys.size(), kAskedMax));
+
+  // Nothing changes within one moment: the answers are for the clocks.
+  const auto round = std::make_shared<Round>(keys.size());
+  Executor* const executor = co_await CurrentExecutor{};
+  for (kv::Key& key : keys) {
+    kv::BatchRequest ask = Refresh(txn, {Span::Point(std::move(key))}, from, from);
+    background->Start(executor, Ask(router, std::move(ask), round));
+  }
+  const TimerId timer = executor->PostAfter(kPatienceNs, [round] { round->EndWaiting(); });
+  (void)co_await round->done();
+  executor->CancelTimer(timer);
+  Timestamp to = from;
+  for (const auto& [range, clock] : round->clocks()) {
+    if (clock.empty()) continue;
+    view->time.Observe(range, clock);
+    to = std::max(to, view->time.uncertainty_limit(range));
+  }
+  if (to == from) co_return false;
+  if (view->has_reads()) {
+    const kv::BatchRequest same = Refresh(std::move(txn), view->ReadSpans(), from, to);
+    const RoutedResponse response = co_await router->Send(same);
+    if (!response.ok()) co_return false;
+  }
+  view->time.MoveTo(to);
+  co_return true;
+}
+
+}  // namespace steno::txn

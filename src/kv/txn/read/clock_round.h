@@ -1,0 +1,27 @@
+// Long reads over several ranges, beside others that write.
+//
+//   read_ts ── r1, page ── r1, page ── ... ── r7, page
+//                                             uncertain: what was written there meanwhile
+//
+// What a range holds above the read timestamp is uncertain until the range has told its clock
+// (read_time.h). One that a transaction comes to late has new versions by then, and to move above
+// them costs all that was read before: on a table that is written all the time a long read would
+// never end. So before it has read much it asks all ranges for their clocks, and moves above them:
+// nothing that it meets afterwards is uncertain.
+#pragma once
+
+#include "kv/api/messages.h"
+#include "kv/txn/read/read_view.h"
+#include "kv/txn/router.h"
+#include "runtime/task.h"
+
+namespace steno::txn {
+
+// Whether the view reads at a later time now, at which all that it has read holds, too. Asks once
+// for a view, the ranges that have not told their clocks yet, `near` and those behind it first. It
+// waits for half a second at most, so one that is out of order holds up nobody who needs others.
+// The rest ends in `background`, which the router outlives. REQUIRES: the view has begun.
+Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta txn, ReadView* view,
+                           kv::Key near);
+
+}  // namespace steno::txn

@@ -1,0 +1,340 @@
+#include "kv/txn/read/read_sender.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+#include <variant>
+
+#include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
+#include "kv/txn/errors.h"
+#include "kv/txn/lock/deadlock_watch.h"
+#include "kv/txn/read/local_read.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::Error;
+using kv::Key;
+using kv::KvResult;
+using kv::LockStrength;
+using kv::Reply;
+using kv::Timestamp;
+
+// Enough for a short transaction of an application, and little for those that wait behind one that
+// has gone idle.
+constexpr int64_t kReservationHoldUs = 250'000;
+constexpr int64_t kRoundTripsHeld = 8;
+constexpr int64_t kHoldsWaitedMax = 4;
+
+// The lowest time that a read has to move to, if that is what was refused.
+std::optional<Timestamp> TimeToMoveTo(const kv::Refusal& refusal) {
+  if (const auto* uncertain = std::get_if<kv::ReadUncertain>(&refusal)) return uncertain->version;
+  // What is locked is about to be written, and a version stands above those before it.
+  if (const auto* old = std::get_if<kv::WriteTooOld>(&refusal)) return old->version.Next();
+  return std::nullopt;
+}
+
+std::vector<Key> LockedKeys(const std::vector<kv::Request>& requests) {
+  std::vector<Key> keys;
+  for (const kv::Request& request : requests) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    if (get != nullptr && get->lock != LockStrength::kNone) keys.push_back(get->key);
+  }
+  return keys;
+}
+
+bool MayPassNewer(const kv::BatchRequest& batch, const kv::ClusterFeatures& features) {
+  // SKIP LOCKED leaves out a newer row instead of moving to it.
+  const auto skips = [](const kv::Request& request) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    return get != nullptr && get->wait == kv::WaitPolicy::kSkip;
+  };
+  return !batch.txn.can_forward_read_ts && std::ranges::none_of(batch.requests, skips) &&
+         features.Has(kv::Feature::kPlacement);
+}
+
+void AddExtras(const ReadExtras& extras, kv::BatchRequest* batch) {
+  batch->program = extras.program;
+  batch->locks_rows = extras.locks_rows;
+  batch->value_bytes_max = extras.value_bytes_max;
+  batch->locks_max = extras.locks_max;
+}
+
+// Only spares may lack a reply.
+bool AnswersAll(const kv::BatchRequest& batch, size_t replies) {
+  if (replies >= batch.requests.size()) return replies == batch.requests.size();
+  return batch.locks_max > 0 && replies >= batch.locks_max;
+}
+
+// The gets of a batch that are answered by "skipped" and not sent again.
+class SkippedGets {
+ public:
+  void TakeOut(const Key& key, std::vector<kv::Request>* requests) {
+    for (size_t i = requests->size(); i-- > 0;) {
+      const auto* get = std::get_if<kv::GetRequest>(&(*requests)[i]);
+      if (get == nullptr || get->key != key) continue;
+      requests->erase(requests->begin() + static_cast<std::ptrdiff_t>(i));
+      size_t place = i;
+      auto at = places_.begin();
+      for (; at != places_.end() && *at <= place; ++at) ++place;
+      places_.insert(at, place);
+    }
+  }
+  // One reply for each request of the beginning.
+  std::vector<Reply> PutBack(std::vector<Reply> replies) const {
+    for (size_t place : places_) {
+      if (place > replies.size()) break;  // a spare that was not reached
+      replies.insert(replies.begin() + static_cast<std::ptrdiff_t>(place),
+                     kv::GetReply{.skipped = true});
+    }
+    return replies;
+  }
+
+ private:
+  std::vector<size_t> places_;  // among all requests, ascending
+};
+
+}  // namespace
+
+std::vector<kv::Guard> ReadSender::GuardsToSend(Timestamp read_ts,
+                                                std::span<const kv::Guard> more) {
+  std::vector<kv::Guard> all = relied_;
+  all.insert(all.end(), guards_.begin(), guards_.end());
+  all.insert(all.end(), more.begin(), more.end());
+  context_->guard_holds->Take(read_ts, &all, &known_guards_);
+  return all;
+}
+
+Task<KvResult<bool>> ReadSender::AcceptLockedRow(const kv::BatchRequest& batch,
+                                                 RoutedResponse* routed) {
+  guards_.clear();
+  relied_.clear();
+  locks_.NoteAnswer();
+  CO_RETURN_IF_ERROR(co_await AcceptReplies(views_.current(), batch, routed));
+  if (known_guards_.until() >= views_.current()->time.read_ts()) co_return true;
+  co_return co_await CheckKnownGuards();
+}
+
+void ReadSender::AbsorbReply(ReadView* view, const RoutedResponse& routed,
+                             const std::vector<kv::Guard>& guards) {
+  view->time.MoveTo(routed.response.read_ts);
+  views_.NoteReadAt(view->time.read_ts());
+  for (const auto& [range, clock] : routed.clocks) view->time.Observe(range, clock);
+  for (const kv::Guard& guard : guards) locks_.NoteGuard(view, guard);
+}
+
+bool ReadSender::MaySkip(const ReadView& view, const RoutedResponse& routed,
+                         const std::vector<kv::Request>& requests) {
+  const auto* newer = std::get_if<kv::WriteTooOld>(&routed.refusal());
+  if (newer == nullptr || newer->version <= view.time.uncertainty_limit(routed.refused_by)) {
+    return false;
+  }
+  return std::ranges::any_of(requests, [newer](const kv::Request& request) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    return get != nullptr && get->wait == kv::WaitPolicy::kSkip && get->key == newer->key;
+  });
+}
+
+Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
+                                               RoutedResponse* routed) {
+  const Timestamp read_ts = routed->response.read_ts;
+  if (batch.txn.can_pass_newer && read_ts > view->time.read_ts()) {
+    CO_RETURN_IF_ERROR(co_await deferred_.MoveTo(view, read_ts));
+  }
+  AbsorbReply(view.get(), *routed, batch.guards);
+  locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view);
+  co_return true;
+}
+
+Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied) {
+  const auto* failed = std::get_if<kv::GuardFailed>(&refusal);
+  if (failed == nullptr) return txn_.Fail(views_.ErrorOf(refusal));
+  const bool too_late = std::ranges::count(relied, failed->key, &kv::Guard::key) > 0;
+  if (too_late) return txn_.Fail(ReliedGuardFailed(failed->key));
+  guards_.clear();
+  // An index build may have written locked keys in bulk before it changed the schema.
+  locks_.rows().Clear();
+  return txn_.Fail(ToError(refusal));
+}
+
+Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
+                                                         std::vector<kv::Request> requests,
+                                                         ReadExtras extras) {
+  if (txn_.bulk().IsSendingTo(requests)) {
+    CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
+  }
+  views_.BeginTime(view.get());
+  // Pending guards go with the next request, as after a read of the write buffer.
+  if (auto known = locks_.rows().Answer(requests, view->time.read_ts(), !txn_.is_weak())) {
+    co_return *std::move(known);
+  }
+  const std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
+  const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
+  const std::vector<kv::Guard> relied = std::exchange(relied_, {});
+  // What was not proven is still to be proven, where the transaction goes on.
+  const auto keep = [&] { std::tie(guards_, relied_) = std::tie(fresh, relied); };
+  const std::vector<Key> locks = LockedKeys(requests);
+  SkippedGets skipped;
+  for (int moves = 0; moves <= kMovesMax; ++moves) {
+    if (locks_.GivenUp(locks)) co_return AlreadyEnded();
+    kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests};
+    AddExtras(extras, &batch);
+    batch.txn.can_pass_newer = !locks.empty() && MayPassNewer(batch, *context_->features);
+    if (!locks.empty()) locks_.BeginWait(locks);
+    const int64_t sent_ns = context_->clock->clock().MonotonicNs();
+    RoutedResponse response = co_await views_.prefetched().Send(context_->router, *view, batch);
+    txn_.CountCosts(response, sent_ns, !locks.empty());
+    if (!locks.empty()) {
+      locks_.NoteAnswer();
+      if (auto cycle = context_->deadlocks->Answered(txn_.id()))
+        co_return txn_.Fail(ToError(*cycle));
+    }
+    if (batch.locks_rows != LockStrength::kNone) locks_.KeepScanLocks(batch, &response.response);
+    if (locks_.GivenUp(locks)) co_return AlreadyEnded();
+    if (response.ok()) {
+      std::vector<Reply>& replies = response.response.replies();
+      if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
+      if (const auto accepted = co_await AcceptReplies(view, batch, &response);
+          !accepted.has_value()) {
+        keep();
+        co_return accepted.error();
+      }
+      if (known_guards_.until() < view->time.read_ts()) {
+        CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
+      }
+      co_return skipped.PutBack(std::move(replies));
+    }
+    if (MaySkip(*view, response, requests)) {
+      // Each time there is one request less: this is no move.
+      skipped.TakeOut(std::get<kv::WriteTooOld>(response.refusal()).key, &requests);
+      --moves;
+      if (!requests.empty()) continue;
+      keep();
+      co_return skipped.PutBack({});
+    }
+    if (moves == 0 && views_.RestartTime(view.get(), response.refusal())) continue;
+    const std::optional<Timestamp> later = TimeToMoveTo(response.refusal());
+    if (!later.has_value()) {
+      keep();
+      co_return FailRead(response.refusal(), relied);
+    }
+    if (const KvResult<bool> moved = co_await deferred_.MoveTo(view, *later); !moved.has_value()) {
+      keep();
+      co_return moved.error();
+    }
+  }
+  keep();
+  co_return txn_.Fail(TooManyMoves());
+}
+
+Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(
+    ReadViewPtr view, std::vector<kv::Request> requests) {
+  std::vector<kv::Request> tries = requests;
+  std::vector<kv::KeyModes> keys;
+  for (kv::Request& request : tries) {
+    auto& get = std::get<kv::GetRequest>(request);
+    get.wait = kv::WaitPolicy::kError;
+    keys.push_back({get.key, kv::SetOf(get.lock)});
+  }
+  kv::KvResult<std::vector<kv::Reply>> tried = co_await SendReads(view, std::move(tries));
+  if (tried.has_value() || tried.error().kind != kv::ErrorKind::kLockNotAvailable) co_return tried;
+  // To wait for one key while holding a later one could deadlock with the same request of another.
+  co_await locks_.Unlock(std::move(keys));
+  co_return co_await SendReads(view, std::move(requests));
+}
+
+// As Get, SendReads and AbsorbReply do it for a read that is sent.
+bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
+                         kv::LocalValue* value) {
+  // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
+  const bool can = context_->local != nullptr && !txn_.bulk().is_sending() &&
+                   txn_.writes().Find(key) == nullptr && !txn_.CheckUsable();
+  if (!can) return false;
+  const auto here = FindLocal(*context_, key, &views_.current()->time);
+  if (!here.has_value()) return false;
+  views_.BeginTime();
+  const kv::Timestamp read_ts = views_.current()->time.read_ts();
+  if (!known_guards_.empty() && known_guards_.until() < read_ts) return false;
+  const std::vector<kv::Guard> all = GuardsToSend(read_ts, guards);
+  const kv::LocalRead read{.range = here->range,
+                           .key = key,
+                           .guards = all,
+                           .txn = txn_.id(),
+                           .read_ts = read_ts,
+                           .columns = columns};
+  if (!context_->local->TryRead(read, value)) return false;
+  guards_.clear();
+  relied_.clear();
+  views_.current()->time.Observe(here->range, value->observed_now);
+  views_.NoteReadAt(read_ts);
+  for (const kv::Guard& guard : all) locks_.NoteGuard(views_.current().get(), guard);
+  views_.current()->AddKey(kv::Key(key), columns);
+  txn_.CountLocalRead();
+  txn_.NoteRead();
+  return true;
+}
+
+// Ignores all failures: the read that follows meets them again, or does not need what has failed.
+Task<void> ReadSender::Reserve(std::vector<kv::Span> spans) {
+  const ReadViewPtr view = views_.current();
+  if (view->is_fixed || !txn_.sites().TakeReservation(spans)) co_return;
+  std::vector<kv::Key> starts;
+  starts.reserve(spans.size());
+  for (const kv::Span& span : spans) starts.push_back(span.start);
+  // Whatever releases the transaction's locks then reaches these ranges too.
+  locks_.MayLock(starts);
+  const int64_t hold_us = kReservationHoldUs + kRoundTripsHeld * context_->round_trip_us();
+  const int64_t patience_us = std::min(txn_.sites().patience_us(), kHoldsWaitedMax * hold_us);
+  kv::BatchRequest batch;
+  batch.txn = views_.Meta();
+  batch.txn.background = false;
+  batch.requests.emplace_back(kv::ReserveRequest{std::move(spans), patience_us, hold_us});
+  const Clock& clock = context_->clock->clock();
+  const int64_t sent_ns = clock.MonotonicNs();
+  RoutedResponse routed = co_await context_->router->Send(batch);
+  txn_.CountCosts(routed, sent_ns, /*locks=*/true);
+  if (locks_.GivenUp(starts) || !routed.ok()) co_return;
+  const auto* const writes = std::get_if<kv::CountReply>(routed.response.replies().data());
+  txn_.sites().NoteWait(starts[0], (clock.MonotonicNs() - sent_ns) / 1000,
+                        writes != nullptr && writes->count > 0);
+
+  // The read has to see what the previous holder has written.
+  kv::Timestamp to;
+  for (const auto& [range, observed] : routed.clocks) to = std::max(to, observed);
+  if (to <= view->time.read_ts()) co_return;
+  kv::RefreshRequest reads = view->ToRefresh();
+  // Otherwise a schema change would fail the transaction after it has moved.
+  if (known_guards_.until() < to) reads.held.keys = KnownGuards(known_guards_).TakeAll();
+  if (view->has_reads() || !reads.held.keys.empty()) {
+    const kv::KvResult<bool> same = co_await views_.Refresh(std::move(reads), to, &view->time);
+    if (!same.has_value()) co_return txn_.sites().NoteChanged(same.error().key);
+  }
+  view->time.MoveTo(to);
+}
+
+void ReadSender::RelyOnGuards() {
+  relied_.insert(relied_.end(), guards_.begin(), guards_.end());
+  guards_.clear();
+}
+
+Task<KvResult<bool>> ReadSender::CheckPendingGuards() {
+  RelyOnGuards();
+  if (relied_.empty()) co_return true;
+  views_.BeginTime();
+  context_->guard_holds->Take(views_.current()->time.read_ts(), &relied_, &known_guards_);
+  if (relied_.empty()) co_return true;
+  const kv::Key key = relied_[0].key;
+  std::vector<kv::Request> requests;
+  requests.emplace_back(kv::GetRequest{.key = key});
+  CO_RETURN_IF_ERROR(co_await SendReads(views_.current(), std::move(requests)));
+  co_return true;
+}
+
+// The time that was read at is later than what they are known for.
+Task<KvResult<bool>> ReadSender::CheckKnownGuards() {
+  for (kv::Guard& guard : known_guards_.TakeAll()) relied_.push_back(std::move(guard));
+  co_return co_await CheckPendingGuards();
+}
+
+}  // namespace steno::txn

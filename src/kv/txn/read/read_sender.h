@@ -1,0 +1,98 @@
+// ReadSender: sends a transaction's reads, together with the guards that are still to be proven.
+//
+// Each operation sends one batch. Where the range says that the read timestamp is too low, the
+// coordinator proves that nothing it has read so far has changed up to a later one
+// (RefreshRequest), moves there and sends the batch again; a transaction that has read nothing just
+// moves, or lets the range move it (can_forward_read_ts). The timestamp only grows, and each move
+// is above a version that exists, so this ends; kMovesMax bounds it against a stream of new
+// versions.
+//
+// SKIP LOCKED means "some of the rows": whoever holds a row may do with it what he likes. A row
+// that was written after this transaction had read at the range cannot be told from one that was
+// locked a moment ago, and is skipped, too, instead of failing the transaction. Its lock stays
+// until the end.
+//
+// What a guard relies on is read by the range together with the operation that comes next, and from
+// then on belongs to what was read: refreshes and the commit prove it again.
+//
+// Thread-compatible.
+#pragma once
+
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "kv/txn/read/deferred_refresh.h"
+
+namespace steno::txn {
+
+// See the fields of kv::BatchRequest.
+struct ReadExtras {
+  std::string program = {};
+  kv::LockStrength locks_rows = kv::LockStrength::kNone;
+  int64_t value_bytes_max = 0;
+  uint32_t locks_max = 0;
+};
+
+class ReadSender {
+ public:
+  ReadSender(TxnState* txn, ReadViews* views, TxnLocks* locks)
+      : context_(txn->context()), txn_(*txn), views_(*views), locks_(*locks) {}
+
+  // See kv::Txn::TryGet. False: nothing was read.
+  bool TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
+               kv::LocalValue* value);
+  // Sends reads, moving the view's time as needed; gives one reply a request, but none for spares
+  // that were not tried.
+  Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
+                                                       std::vector<kv::Request> requests,
+                                                       ReadExtras extras = {});
+  // Like SendReads, but tries all ranges at once first, without waiting.
+  Task<kv::KvResult<std::vector<kv::Reply>>> LockAtOnce(ReadViewPtr view,
+                                                        std::vector<kv::Request> requests);
+  // Waits for others that have reserved the spans, and tries to move past their writes.
+  Task<void> Reserve(std::vector<kv::Span> spans);
+  // Takes in the answer to a locking read that the caller has sent itself, with GuardsToSend.
+  Task<kv::KvResult<bool>> AcceptLockedRow(const kv::BatchRequest& batch, RoutedResponse* routed);
+
+  DeferredRefresh& deferred() { return deferred_; }
+
+  void AddGuard(kv::Guard guard) { guards_.push_back(std::move(guard)); }
+  void RelyOnGuards();
+  Task<kv::KvResult<bool>> CheckPendingGuards();
+  // Returns the pending guards and `more`, without those that are known to hold.
+  std::vector<kv::Guard> GuardsToSend(kv::Timestamp read_ts, std::span<const kv::Guard> more = {});
+  std::vector<kv::Guard> TakeReliedGuards() { return std::exchange(relied_, {}); }
+  KnownGuards& known_guards() { return known_guards_; }
+
+ private:
+  static constexpr int kMovesMax = 100;
+
+  // Takes in a response with replies, and moves the view to the time that they were read at.
+  Task<kv::KvResult<bool>> AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
+                                         RoutedResponse* routed);
+  void AbsorbReply(ReadView* view, const RoutedResponse& routed,
+                   const std::vector<kv::Guard>& guards);
+  // Returns the error of a read that was refused for good. `relied`: the guards of earlier reads.
+  kv::Error FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied);
+  // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and
+  // the key was written after this transaction had read at the range. The leaseholder skips most
+  // such keys itself, but not in release 0.3, and not just after its lease has begun.
+  static bool MaySkip(const ReadView& view, const RoutedResponse& routed,
+                      const std::vector<kv::Request>& requests);
+  Task<kv::KvResult<bool>> CheckKnownGuards();
+
+  const TxnContext* const context_;
+  TxnState& txn_;
+  ReadViews& views_;
+  TxnLocks& locks_;
+  DeferredRefresh deferred_{&txn_, &views_, &locks_};
+  // To go with the next read. What the transaction has done rests on `relied_`.
+  std::vector<kv::Guard> guards_;
+  std::vector<kv::Guard> relied_;
+  // Proven up to their time without having been asked for.
+  KnownGuards known_guards_;
+};
+
+}  // namespace steno::txn

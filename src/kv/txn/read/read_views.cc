@@ -1,0 +1,237 @@
+#include "kv/txn/read/read_views.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
+#include "kv/api/keys.h"
+#include "kv/txn/errors.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::Error;
+using kv::KvResult;
+using kv::Span;
+using kv::Timestamp;
+
+}  // namespace
+
+ReadViewPtr ReadViews::NewView() {
+  return std::make_shared<ReadView>(context_->clock->Now(), context_->clock->max_offset_us(),
+                                    context_->thresholds.read_spans, &last_read_);
+}
+
+kv::TxnMeta ReadViews::Meta(const ReadView& view) const {
+  // Delaying a transaction that holds locks would delay those that wait for it.
+  const bool yields =
+      (txn_.options().background || view.is_long) && (txn_.locks_asked() == 0 || txn_.commits());
+  return {.id = txn_.id(),
+          .read_ts = view.time.read_ts(),
+          .uncertainty_limit = view.time.read_ts(),  // the router knows that of each range
+          .can_forward_read_ts = !view.has_reads(),
+          .label = txn_.options().label,
+          .background = yields && context_->features->Has(kv::Feature::kPlacement)};
+}
+
+void ReadViews::BeginTime(ReadView* view) {
+  if (std::exchange(view->has_begun, true)) return;
+  const Timestamp now = txn_.Pin(&view->pin);
+  view->time = ReadTime(now, context_->clock->max_offset_us());
+  if (began_.empty()) began_ = now;
+}
+
+bool ReadViews::RestartTime(ReadView* view, const kv::Refusal& refusal) {
+  if (!std::holds_alternative<kv::TxnAborted>(refusal)) return false;
+  const bool is_fixed = view->time.uncertainty_limit(kv::RangeId()) == view->time.read_ts();
+  if (is_fixed || txn_.may_hold_locks() || txn_.has_read() || view->has_reads()) return false;
+  view->time = ReadTime(context_->clock->Now(), context_->clock->max_offset_us());
+  return true;
+}
+
+Task<KvResult<bool>> ReadViews::MoveTo(ReadViewPtr view, Timestamp ts) {
+  if (ts <= view->time.read_ts()) co_return txn_.Fail(ReplyOfWrongKind());
+  if (view->has_reads()) {
+    const KvResult<bool> same = co_await Refresh(view->ToRefresh(), ts, &view->time);
+    if (!same.has_value()) {
+      const bool again = same.error().kind == kv::ErrorKind::kOldView && view != checks_;
+      co_return again ? same.error() : txn_.Fail(AsRetry(same.error()));
+    }
+  }
+  view->time.MoveTo(ts);
+  co_return true;
+}
+
+Task<KvResult<bool>> ReadViews::Refresh(kv::RefreshRequest reads, Timestamp to, ReadTime* time) {
+  if (txn_.bulk().has_own()) {
+    reads.spans = txn_.bulk().WithoutOwn(std::move(reads.spans));
+    if (reads.spans.empty()) co_return true;
+  }
+  kv::BatchRequest batch;
+  batch.txn = Meta();
+  batch.txn.read_ts = batch.txn.uncertainty_limit = to;
+  batch.requests.emplace_back(std::move(reads));
+  const RoutedResponse response = co_await context_->router->Send(batch);
+  if (response.ok()) {
+    for (const auto& [range, clock] : response.clocks) {
+      if (time != nullptr) time->Observe(range, clock);
+    }
+    co_return true;
+  }
+  co_return ErrorOf(response.refusal());
+}
+
+// Something that was read has changed: under READ COMMITTED the statement alone has failed.
+Error ReadViews::ErrorOf(const kv::Refusal& refusal) const {
+  Error error = ToError(refusal);
+  const bool changed = std::holds_alternative<kv::RefreshFailed>(refusal);
+  if (changed && txn_.options().isolation == kv::Isolation::kReadCommitted) {
+    error.kind = kv::ErrorKind::kOldView;
+  }
+  return error;
+}
+
+void ReadViews::SetView(ReadViewPtr view) {
+  if (view == view_) return;
+  std::erase(others_, view);
+  others_.push_back(std::exchange(view_, std::move(view)));
+  // What nobody will read in any more.
+  for (size_t i = others_.size(); i-- > 0;) {
+    if (others_[i].use_count() > 1) continue;
+    const ReadViewPtr left = std::exchange(others_[i], others_.back());
+    others_.pop_back();
+    if (!left->has_reads()) continue;
+    if (left->defines) past_.definitions.push_back(DefinitionReads(*left));
+    std::deque<PastReads>& all = past_.all;
+    all.push_back({left->time.read_ts(), left->AllReads()});
+    if (all.size() <= kPastReadsMax) continue;
+    all[1].at = std::min(all[0].at, all[1].at);
+    for (const Span& span : all[0].reads.ToSpans()) all[1].reads.Add(span);
+    all.pop_front();
+  }
+}
+
+bool ReadViews::BeginStatement() {
+  if (txn_.options().isolation != kv::Isolation::kReadCommitted || !view_->has_begun) return false;
+  ++count_;
+  SetView(NewView());
+  return true;
+}
+
+void ReadViews::Use(kv::ReadId read, kv::UsedPart part) {
+  view_->recent.Use(read, part);
+  if (checks_ != nullptr) checks_->recent.Use(read, part);
+  for (const ReadViewPtr& other : others_) other->recent.Use(read, part);
+}
+
+// It is moved on for each statement: what it looks for may be there by now.
+Task<KvResult<ReadViewPtr>> ReadViews::ViewForChecks() {
+  if (checks_ == nullptr) {
+    checks_ = NewView();
+  } else if (checks_of_ != count_) {
+    CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
+  }
+  checks_of_ = count_;
+  co_return checks_;
+}
+
+Task<KvResult<bool>> ReadViews::MoveToNow(ReadViewPtr view) {
+  const Timestamp now = context_->clock->Now();
+  if (now > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, now));
+  view->time = ReadTime(view->time.read_ts(), context_->clock->max_offset_us());
+  prefetched_.Clear();  // they were sent with a narrower uncertainty
+  co_return true;
+}
+
+Task<KvResult<bool>> ReadViews::CatchUp(Span kept) {
+  if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  if (txn_.is_weak() && !kept.start.empty()) {
+    if (checks_ == nullptr) checks_ = NewView();
+    BeginTime(checks_.get());
+    CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
+    checks_->reads.Add(kept);
+  }
+  // Under READ COMMITTED the next statement has a view of its own; a schema change goes on in its.
+  const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
+  if (!view_->has_begun || (read_committed && !view_->defines)) co_return true;
+  if (!txn_.is_weak() || read_committed) co_return co_await MoveToNow(view_);
+  const Timestamp now = context_->clock->Now();
+  if (now <= view_->time.read_ts()) co_return true;
+  // What REPEATABLE READ has seen stays, if it is not the same by now.
+  if (view_->has_reads()) {
+    const KvResult<bool> same = co_await Refresh(view_->ToRefresh(), now, &view_->time);
+    if (!same.has_value()) co_return true;
+  }
+  view_->time.MoveTo(now);
+  co_return true;
+}
+
+Task<KvResult<Timestamp>> ReadViews::FixReadTime() {
+  if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  const ReadViewPtr view = view_;
+  BeginTime(view.get());
+  // The answers move this node's clock past all others, and so past every acknowledged commit.
+  co_await context_->db->AwaitClocksPast(context_->clock->Now());
+  const Timestamp certain =
+      std::min(context_->clock->Now(), view->time.uncertainty_limit(kv::RangeId()));
+  if (certain > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, certain));
+  view->time = ReadTime(view->time.read_ts(), /*max_offset_us=*/0);
+  view->is_fixed = true;
+  co_return view->time.read_ts();
+}
+
+void ReadViews::ValidateReadsIn(Span rows) {
+  view_->defines = true;
+  const bool known =
+      std::ranges::find(view_->validated, rows.start, &Span::start) != view_->validated.end();
+  if (txn_.is_weak() && !known) view_->validated.push_back(std::move(rows));
+}
+
+ReadViews::PastReads ReadViews::DefinitionReads(const ReadView& view) const {
+  PastReads part = {view.time.read_ts(), SpanSet(context_->thresholds.read_spans)};
+  for (const Span& span : view.ReadSpans()) {
+    const auto overlaps = [&](const Span& rows) {
+      return span.point() ? rows.Contains(span.start)
+                          : span.start < rows.end && rows.start < span.end;
+    };
+    const bool of_rows = span.start.starts_with(kv::keys::kTablePrefix);
+    if (!of_rows || std::ranges::any_of(view.validated, overlaps)) part.reads.Add(span);
+  }
+  return part;
+}
+
+Task<KvResult<SpanSet>> ReadViews::Prove(std::vector<PastReads> parts, Timestamp at) {
+  SpanSet all(context_->thresholds.read_spans);
+  for (const auto& [from, reads] : parts) {
+    std::vector<Span> spans = reads.ToSpans();
+    for (const Span& span : spans) all.Add(span);
+    if (spans.empty() || from >= at) continue;
+    kv::RefreshRequest refresh{.spans = std::move(spans), .from = from};
+    const KvResult<bool> same = co_await Refresh(std::move(refresh), at);
+    if (!same.has_value()) co_return AsRetry(same.error());
+  }
+  co_return all;
+}
+
+Task<KvResult<SpanSet>> ReadViews::ProveAll(Timestamp at) {
+  std::vector<PastReads> parts(past_.all.begin(), past_.all.end());
+  std::vector<ReadViewPtr> views = others_;
+  views.push_back(view_);
+  if (checks_ != nullptr) views.push_back(checks_);
+  for (const ReadViewPtr& view : views) parts.push_back({view->time.read_ts(), view->AllReads()});
+  return Prove(std::move(parts), at);
+}
+
+Task<KvResult<SpanSet>> ReadViews::ProveDefinitions() {
+  std::vector<PastReads> parts = past_.definitions;
+  for (const ReadViewPtr& view : others_) {
+    if (view->defines) parts.push_back(DefinitionReads(*view));
+  }
+  if (view_->defines) parts.push_back(DefinitionReads(*view_));
+  if (checks_ != nullptr) parts.push_back({checks_->time.read_ts(), checks_->AllReads()});
+  return Prove(std::move(parts), highest_read_);
+}
+
+}  // namespace steno::txn

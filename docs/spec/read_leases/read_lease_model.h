@@ -1,4 +1,4 @@
-// A model of read leases (kv/range/read_leases.h): one range on three stores, with writes, lease
+// A model of read leases (kv/range/leases/read_leases.h): one range on three stores, with writes, lease
 // transfers, elections and restarts. Store 0 starts as the leader.
 //
 // Invariants:

@@ -1,4 +1,4 @@
-// The planner's steps that merge ranges; kv/range/admin_command.h has the protocol.
+// The planner's steps that merge ranges; kv/range/apply/admin_command.h has the protocol.
 #include <algorithm>
 #include <utility>
 

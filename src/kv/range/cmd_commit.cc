@@ -9,8 +9,8 @@
 #include "kv/api/commit_order.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
-#include "kv/range/column_conflicts.h"
 #include "kv/range/eval.h"
+#include "kv/range/eval/column_conflicts.h"
 #include "kv/range/span_search.h"
 #include "kv/range/state.h"
 

@@ -3,8 +3,8 @@
 
 #include "base/status_macros.h"
 #include "kv/mvcc/mvcc.h"
-#include "kv/range/column_conflicts.h"
 #include "kv/range/eval.h"
+#include "kv/range/eval/column_conflicts.h"
 #include "kv/range/span_search.h"
 
 namespace steno::range {

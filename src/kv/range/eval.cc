@@ -8,7 +8,7 @@
 #include "kv/api/distance.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
-#include "kv/range/column_conflicts.h"
+#include "kv/range/eval/column_conflicts.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {

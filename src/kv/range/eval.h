@@ -16,9 +16,9 @@
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/budget.h"
-#include "kv/range/quiet_keys.h"
+#include "kv/range/intents/staged.h"
+#include "kv/range/leases/quiet_keys.h"
 #include "kv/range/range_state.h"
-#include "kv/range/staged.h"
 #include "kv/storage/engine.h"
 
 namespace steno::range {

@@ -41,7 +41,7 @@
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/raft/core.h"
-#include "kv/range/read_leases.h"
+#include "kv/range/leases/read_leases.h"
 
 namespace steno::range {
 

@@ -12,8 +12,8 @@
 
 #include "absl/functional/any_invocable.h"
 #include "kv/concurrency/request.h"
-#include "kv/range/proposal_budget.h"
-#include "kv/range/read_batch.h"
+#include "kv/range/apply/proposal_budget.h"
+#include "kv/range/eval/read_batch.h"
 
 namespace steno::range {
 

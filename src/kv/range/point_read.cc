@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "kv/api/local_reads.h"
-#include "kv/range/check_read.h"
 #include "kv/range/cleared_spans.h"
-#include "kv/range/prefetch.h"
-#include "kv/range/read_leases.h"
+#include "kv/range/eval/prefetch.h"
+#include "kv/range/leases/check_read.h"
+#include "kv/range/leases/read_leases.h"
 
 namespace steno::range {
 namespace {

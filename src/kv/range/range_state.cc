@@ -7,7 +7,7 @@
 #include "base/log.h"
 #include "kv/api/keys.h"
 #include "kv/raft/codec.h"
-#include "kv/range/command.h"
+#include "kv/range/apply/command.h"
 #include "kv/range/gc_threshold.h"
 
 namespace steno::range {

@@ -12,12 +12,12 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "kv/range/cache/row_cache.h"
 #include "kv/range/cleared_spans.h"
-#include "kv/range/committed_txns.h"
-#include "kv/range/deferred_writes.h"
 #include "kv/range/descriptor.h"
-#include "kv/range/intent_table.h"
-#include "kv/range/row_cache.h"
+#include "kv/range/intents/committed_txns.h"
+#include "kv/range/intents/deferred_writes.h"
+#include "kv/range/intents/intent_table.h"
 #include "kv/range/state.h"
 
 namespace steno::raft {

@@ -9,8 +9,8 @@
 #include "base/rng.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/range/gc_threshold.h"
+#include "kv/range/intents/staged.h"
 #include "kv/range/range_state_test_util.h"
-#include "kv/range/staged.h"
 #include "kv/storage/mvcc_key.h"
 #include "kv/storage/rocks_engine.h"
 

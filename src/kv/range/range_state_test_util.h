@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "kv/api/keys.h"
-#include "kv/range/command.h"
+#include "kv/range/apply/command.h"
 #include "kv/range/range_state.h"
 
 namespace steno::range {

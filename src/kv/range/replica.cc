@@ -4,7 +4,7 @@
 
 #include "base/log.h"
 #include "kv/concurrency/timestamp_cache.h"
-#include "kv/range/command.h"
+#include "kv/range/apply/command.h"
 
 namespace steno::range {
 

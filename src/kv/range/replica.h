@@ -20,11 +20,11 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "kv/range/applier.h"
-#include "kv/range/check_read.h"
+#include "kv/range/apply/applier.h"
+#include "kv/range/intents/record_collector.h"
+#include "kv/range/leases/check_read.h"
 #include "kv/range/point_read.h"
 #include "kv/range/range_view.h"
-#include "kv/range/record_collector.h"
 #include "kv/range/request_path.h"
 
 namespace steno::range {

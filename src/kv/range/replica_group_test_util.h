@@ -16,8 +16,8 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/raft/memory_log_storage.h"
+#include "kv/range/apply/split.h"
 #include "kv/range/replica.h"
-#include "kv/range/split.h"
 #include "kv/storage/rocks_engine.h"
 #include "runtime/clock.h"
 

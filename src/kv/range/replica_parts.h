@@ -6,9 +6,9 @@
 
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/raft/core.h"
+#include "kv/range/apply/proposal_budget.h"
 #include "kv/range/eval.h"
 #include "kv/range/lease.h"
-#include "kv/range/proposal_budget.h"
 #include "kv/range/range_state.h"
 #include "kv/range/replica_host.h"
 

@@ -7,9 +7,9 @@
 #include "base/check.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/request_info.h"
-#include "kv/range/check_read.h"
 #include "kv/range/declare.h"
-#include "kv/range/read_leases.h"
+#include "kv/range/leases/check_read.h"
+#include "kv/range/leases/read_leases.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {

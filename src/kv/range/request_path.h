@@ -27,10 +27,10 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "kv/concurrency/reservation_table.h"
-#include "kv/range/evaluator.h"
-#include "kv/range/follower_reads.h"
+#include "kv/range/apply/proposer.h"
+#include "kv/range/eval/evaluator.h"
+#include "kv/range/leases/follower_reads.h"
 #include "kv/range/pending_request.h"
-#include "kv/range/proposer.h"
 
 namespace steno::range {
 

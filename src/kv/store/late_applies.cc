@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "kv/range/admin_command.h"
-#include "kv/range/split.h"
+#include "kv/range/apply/admin_command.h"
+#include "kv/range/apply/split.h"
 
 namespace steno::store {
 

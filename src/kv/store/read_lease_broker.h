@@ -1,4 +1,4 @@
-// ReadLeaseBroker: asks for read leases (kv/range/read_leases.h) on the ranges that this node's
+// ReadLeaseBroker: asks for read leases (kv/range/leases/read_leases.h) on the ranges that this node's
 // gateway reads often, and carries their messages.
 #pragma once
 

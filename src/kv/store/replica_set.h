@@ -24,9 +24,9 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
+#include "kv/range/apply/split.h"
 #include "kv/range/key_bounds.h"
 #include "kv/range/replica.h"
-#include "kv/range/split.h"
 #include "kv/store/quiescence.h"
 #include "kv/store/replication.h"
 #include "runtime/strand.h"

@@ -39,7 +39,7 @@ struct StoreOptions {
   BlockingRunner* applier = nullptr;
   // For looking for old versions, and for compactions.
   BlockingRunner* collector = nullptr;
-  // For reads of a slow disk (kv/range/prefetch.h). May be empty.
+  // For reads of a slow disk (kv/range/eval/prefetch.h). May be empty.
   std::vector<BlockingRunner*> readers;
   Messenger* messenger = nullptr;
   // The disk failed, or its content is damaged: the node must end without another word.

@@ -2,7 +2,7 @@
 //
 // A leaseholder promises that its range accepts no more writes at or below the closed timestamp C.
 // A replica that has applied the log up to the index that came with the promise serves historical
-// reads up to C by itself (kv/range/follower_reads.h). The promise holds because:
+// reads up to C by itself (kv/range/leases/follower_reads.h). The promise holds because:
 //
 //   - A write that starts after C was chosen takes C as the low-water mark of the timestamp cache.
 //   - A range with a write that started earlier, and is not in the log yet, is left out.

@@ -1,5 +1,5 @@
 // GuardHolds: what this gateway knows to hold of the schema for another moment, so that
-// transactions need not ask the range that has the catalog (kv/range/quiet_keys.h).
+// transactions need not ask the range that has the catalog (kv/range/leases/quiet_keys.h).
 //
 //   statement ── guards ──► Take ─┬─ known to hold ──► KnownGuards, which end with their time
 //                                 └─ others ─────────► go with the read, as always
@@ -72,7 +72,7 @@ class GuardHolds {
   static constexpr int64_t kAheadUs = 100'000;
   static constexpr int64_t kAskNs = 100'000'000;
   static constexpr size_t kKeysMax = 1 << 14;
-  // As ranges see it (kv/range/cmd_hold.cc).
+  // As ranges see it (kv/range/eval/cmd_hold.cc).
   static constexpr int64_t kSettledUs = 10'000'000;
 
   struct Hold {

@@ -1,4 +1,4 @@
-// A model of quiescence (kv/store/quiescer.h): one range on three stores, its Raft lease and
+// A model of quiescence (kv/store/raft/quiescer.h): one range on three stores, its Raft lease and
 // elections, and the heartbeats between stores. Store 0 starts as the leader of term 1.
 //
 // Invariants:

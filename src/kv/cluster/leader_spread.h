@@ -35,7 +35,7 @@ struct Gateway {
   friend bool operator==(const Gateway&, const Gateway&) = default;
 };
 
-// The range that another one is mostly written with (kv/store/write_partners.h).
+// The range that another one is mostly written with (kv/store/policies/write_partners.h).
 struct Partner {
   kv::RangeId range;
   kv::NodeId node;  // its leader; invalid if there is too little evidence to move for it

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "kv/range/replica_parts.h"
+#include "kv/store/policies/replication.h"
 #include "kv/store/published_state.h"
-#include "kv/store/replication.h"
 
 namespace steno::store {
 

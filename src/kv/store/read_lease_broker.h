@@ -11,7 +11,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
 #include "kv/api/local_reads.h"
-#include "kv/store/quiescer.h"
+#include "kv/store/raft/quiescer.h"
 #include "kv/store/store_parts.h"
 
 namespace steno::store {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "kv/api/local_reads.h"
-#include "kv/store/gc_horizon.h"
+#include "kv/store/policies/gc_horizon.h"
 
 namespace steno::store {
 namespace {

@@ -25,13 +25,13 @@
 #include <string_view>
 #include <vector>
 
-#include "kv/store/bootstrap.h"
-#include "kv/store/gc_queue.h"
-#include "kv/store/load_balancer.h"
-#include "kv/store/log_keeper.h"
+#include "kv/store/policies/gc_queue.h"
+#include "kv/store/policies/load_balancer.h"
+#include "kv/store/raft/log_keeper.h"
 #include "kv/store/range_status.h"
-#include "kv/store/replica_lifecycle.h"
-#include "kv/store/store_host.h"
+#include "kv/store/replicas/bootstrap.h"
+#include "kv/store/replicas/replica_lifecycle.h"
+#include "kv/store/replicas/store_host.h"
 #include "kv/store/survey.h"
 
 namespace steno::store {

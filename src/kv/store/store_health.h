@@ -5,7 +5,7 @@
 #include "kv/store/clock_bound.h"
 #include "kv/store/damage_watch.h"
 #include "kv/store/disk_space.h"
-#include "kv/store/replica_set.h"
+#include "kv/store/replicas/replica_set.h"
 #include "kv/store/store_options.h"
 
 namespace steno::store {

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "kv/store/log_pipeline.h"
-#include "kv/store/replica_set.h"
+#include "kv/store/replicas/replica_set.h"
 #include "kv/store/store_health.h"
 #include "kv/store/store_options.h"
 #include "runtime/strand.h"

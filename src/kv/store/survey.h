@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "kv/store/gc_queue.h"
-#include "kv/store/placement_agent.h"
+#include "kv/store/policies/gc_queue.h"
+#include "kv/store/policies/placement_agent.h"
 #include "kv/store/published_state.h"
 
 namespace steno::store {

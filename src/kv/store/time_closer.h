@@ -21,7 +21,7 @@
 #include <string_view>
 
 #include "kv/store/closed_times.h"
-#include "kv/store/quiescer.h"
+#include "kv/store/raft/quiescer.h"
 #include "kv/store/store_parts.h"
 
 namespace steno::store {

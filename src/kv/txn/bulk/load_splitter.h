@@ -5,7 +5,7 @@
 //
 // The count belongs to the gateway, because a restore or a batched import uses many transactions.
 // Only a load that appends to its index is split. Rows in any other order have no empty range ahead
-// of them, and are left to the split queue (kv/store/split_queue.h).
+// of them, and are left to the split queue (kv/store/policies/split_queue.h).
 //
 // This is only an optimization: a failure is logged, and the load waits for a bounded time. The
 // boundaries may be merged away like those of the split queue.

@@ -1,0 +1,146 @@
+#include "kv/store/policies/replication.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "kv/range/key_bounds.h"
+
+namespace steno::store {
+namespace {
+
+// Entries that a learner may lack when it becomes a voter.
+constexpr uint64_t kPromoteLagMax = 64;
+// By then a damaged node has emptied its store for the learner that it was given.
+constexpr int64_t kEmptiesStoreNs = 10'000'000'000;
+
+// Returns the node of a learner that lost data after it was added, if any. A store is emptied only
+// for a newer replica than the one that it has, so that learner would never become a voter.
+kv::NodeId StuckLearner(const range::RangeView& view, const ClusterView& cluster,
+                        std::map<raft::ReplicaId, int64_t>* damaged_since) {
+  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
+    const auto peer = cluster.peers.find(other.node);
+    if (!other.learner || peer == cluster.peers.end()) continue;
+    if (!peer->second.alive || !peer->second.state.damaged) continue;
+    const int64_t since_ns = damaged_since->try_emplace(other.id, cluster.now_ns).first->second;
+    if (cluster.now_ns - since_ns >= kEmptiesStoreNs) return other.node;
+  }
+  return {};
+}
+
+std::set<kv::NodeId> LostNodes(const range::RangeView& view, const ClusterView& cluster) {
+  std::set<kv::NodeId> lost;
+  const int64_t since_ns = cluster.now_ns - cluster.replace_after_ns;
+  // A node cannot know of a silence that is longer than its own uptime.
+  if (cluster.replace_after_ns == 0 || since_ns <= cluster.started_ns) return lost;
+  for (const auto& [peer, status] : cluster.peers) {
+    // A node that comes back answers Raft up to a second before it answers a ping.
+    if (status.last_heard_ns < since_ns && !HasLiveFollowerOn(view, peer, cluster.now_ns)) {
+      lost.insert(peer);
+    }
+  }
+  return lost;
+}
+
+}  // namespace
+
+bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t now_ns) {
+  const range::FollowerView* const follower = view.FollowerOn(node);
+  return follower != nullptr && follower->IsLive(now_ns);
+}
+
+bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns) {
+  size_t voters = 0;
+  size_t answered = 0;
+  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
+    if (other.id == removed && other.learner) return true;
+    if (other.id == removed || !other.is_voter()) continue;
+    const range::FollowerView* const follower = view.Follower(other.id);
+    ++voters;
+    if (other.id == view.id || (follower != nullptr && follower->acked_sent_at_ns >= since_ns)) {
+      ++answered;
+    }
+  }
+  return 2 * answered > voters;
+}
+
+std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns) {
+  // Entries that are in flight while clients write.
+  static constexpr uint64_t kInFlightMax = 1024;
+  std::vector<kv::NodeId> nodes;
+  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
+    const range::FollowerView* const follower = view.Follower(other.id);
+    if (follower == nullptr) continue;
+    const bool is_behind = follower->match == 0 || follower->match + kInFlightMax < view.commit;
+    if (is_behind || !follower->IsLive(now_ns)) nodes.push_back(other.node);
+  }
+  return nodes;
+}
+
+uint64_t RecentCommit::Update(uint64_t commit, int64_t now_ns) {
+  constexpr int64_t kRecentNs = 1'000'000'000;
+  if (now_ns >= until_ns_) {
+    index_ = commit;
+    until_ns_ = now_ns + kRecentNs;
+  }
+  return index_;
+}
+
+MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
+                      uint64_t recent_commit, std::map<raft::ReplicaId, int64_t>* stuck_learners) {
+  const range::ReplicaDescriptor* const learner = view.descriptor->FindLearner();
+  const range::FollowerView* const follower = learner ? view.Follower(learner->id) : nullptr;
+  if (follower == nullptr) return {};
+  const auto peer = cluster.peers.find(learner->node);
+  if (peer == cluster.peers.end() || !peer->second.CanTakeWrites() ||
+      !follower->IsLive(cluster.now_ns)) {
+    const int64_t since_ns = stuck_learners->try_emplace(learner->id, cluster.now_ns).first->second;
+    if (cluster.now_ns - since_ns < kEmptiesStoreNs) return {};
+    return {.change = cluster::WithoutReplica(*view.descriptor, learner->id)};
+  }
+  stuck_learners->clear();
+  // A voter that has yet to catch up would make every write wait for it.
+  if (follower->match == 0 || follower->match + kPromoteLagMax < recent_commit) return {};
+  const auto could_lead = [&](const range::ReplicaDescriptor& other) {
+    const auto status = cluster.peers.find(other.node);
+    return other.is_voter() && HasLiveFollowerOn(view, other.node, cluster.now_ns) &&
+           status != cluster.peers.end() && status->second.MayLead();
+  };
+  if (learner->replaces == view.id && std::ranges::any_of(view.descriptor->replicas, could_lead)) {
+    return {.transfers_lease = true};
+  }
+  return {.change = cluster::WithLearnerPromoted(*view.descriptor, *learner)};
+}
+
+std::optional<cluster::ReplicaChange> PlanReplicaChange(
+    const range::RangeView& view, const ClusterView& cluster,
+    std::map<raft::ReplicaId, int64_t>* stuck_learners) {
+  std::set<kv::NodeId> live = {cluster.self};
+  std::set<kv::NodeId> damaged;
+  std::set<kv::NodeId> damaged_and_silent;
+  // Nodes of an earlier release can hold the one range of a cluster that was never split.
+  const bool only_one = range::HoldsAllKeys(view.descriptor->span);
+  for (const auto& [peer, status] : cluster.peers) {
+    if (status.CanTakeWrites() && (only_one || status.has_several_ranges)) live.insert(peer);
+    if (!status.alive || !status.state.damaged) continue;
+    (HasLiveFollowerOn(view, peer, cluster.now_ns) ? damaged : damaged_and_silent).insert(peer);
+  }
+  if (!damaged_and_silent.empty()) {
+    // These have lost their log too, and go first. The others still count for a quorum.
+    live.merge(damaged);
+    damaged = std::move(damaged_and_silent);
+  }
+  std::set<kv::NodeId> lost = LostNodes(view, cluster);
+  if (const kv::NodeId node = StuckLearner(view, cluster, stuck_learners); node.valid()) {
+    lost.insert(node);
+  }
+  auto change = cluster::NextReplicaChange(*view.descriptor, live, lost, damaged);
+  if (change.has_value() && change->promoted.valid()) {
+    // A voter that has yet to catch up would make every write wait for it.
+    const range::FollowerView* const learner = view.Follower(change->promoted);
+    if (learner == nullptr || learner->match + kPromoteLagMax < view.commit) return std::nullopt;
+  }
+  return change;
+}
+
+}  // namespace steno::store

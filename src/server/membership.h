@@ -28,8 +28,8 @@
 #include "absl/synchronization/mutex.h"
 #include "net/rpc/rpc.h"
 #include "runtime/event.h"
-#include "server/address_book.h"
-#include "server/peer_file.h"
+#include "server/cluster/address_book.h"
+#include "server/disk/peer_file.h"
 
 namespace steno::server {
 

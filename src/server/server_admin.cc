@@ -10,14 +10,14 @@
 #include "console/console.h"
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
+#include "server/budget/machine_budget.h"
+#include "server/cluster/node_operations.h"
 #include "server/file_budget.h"
-#include "server/health_service.h"
-#include "server/key_naming.h"
-#include "server/machine_budget.h"
 #include "server/membership.h"
-#include "server/monitor_service.h"
-#include "server/node_operations.h"
 #include "server/server_impl.h"
+#include "server/services/health_service.h"
+#include "server/services/key_naming.h"
+#include "server/services/monitor_service.h"
 
 namespace steno::server {
 namespace {

@@ -3,7 +3,7 @@
 #include "base/status_macros.h"
 #include "net/etcd/server.h"
 #include "net/tcp/address.h"
-#include "server/advertise.h"
+#include "server/cluster/advertise.h"
 #include "server/file_budget.h"
 #include "server/server_impl.h"
 

@@ -10,10 +10,10 @@
 
 #include "net/tls/credentials.h"
 #include "net/tls/inspect.h"
+#include "server/budget/machine_budget.h"
+#include "server/disk/spill_directory.h"
 #include "server/file_budget.h"
-#include "server/machine_budget.h"
 #include "server/server_impl.h"
-#include "server/spill_directory.h"
 #include "sql/subscriber/replication_service.h"
 
 namespace steno::server {

@@ -15,7 +15,7 @@
 #include "base/memory_pool.h"
 #include "kv/store/store.h"
 #include "runtime/task.h"
-#include "server/admission.h"
+#include "server/budget/admission.h"
 
 namespace steno::server {
 

@@ -24,7 +24,7 @@
 #include "kv/storage/raft_log.h"
 #include "kv/storage/rocks_engine.h"
 #include "runtime/task.h"
-#include "server/address_book.h"
+#include "server/cluster/address_book.h"
 #include "server/disk_watch.h"
 #include "server/node.h"
 #include "sim/memory_spill.h"

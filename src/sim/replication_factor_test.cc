@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "kv/api/keys.h"
-#include "server/health_service.h"
+#include "server/services/health_service.h"
 #include "sim/three_nodes_test_util.h"
 
 namespace steno::sim {

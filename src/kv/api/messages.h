@@ -50,7 +50,7 @@ struct TxnMeta {
   bool can_forward_read_ts = false;
   // Who holds what, for people: "pgbench (pid 71)". Not interpreted.
   std::string label;
-  // Part of a long job, which yields to transactions (server/admission.h). Feature::kPlacement.
+  // Part of a long job, which yields to transactions (server/budget/admission.h). Feature::kPlacement.
   bool background = false;
   // If a locking read meets a newer version, the range may move read_ts just above it instead of
   // refusing. The gateway then refreshes its earlier reads. Feature::kPlacement.

@@ -52,7 +52,7 @@ struct Tuning {
   int64_t read_lease_quiet_ns = range::kReadLeaseQuietNs;
   int64_t read_lease_reads_min = 16;
   range::PrefetchMode prefetch = range::PrefetchMode::kOnSlowDisk;
-  // Foreground requests a second from which long jobs are paced (server/admission.h).
+  // Foreground requests a second from which long jobs are paced (server/budget/admission.h).
   int64_t busy_rate = 100;
   GcOptions gc;
 };

@@ -1,5 +1,5 @@
 // SpillSpace: the disk space of a node for rows that its statements have no memory for. Who knows
-// the disk implements it (server/spill_directory.h).
+// the disk implements it (server/disk/spill_directory.h).
 #pragma once
 
 #include <cstddef>

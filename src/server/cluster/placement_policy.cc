@@ -1,0 +1,161 @@
+#include "server/cluster/placement_policy.h"
+
+#include <map>
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "base/log.h"
+#include "base/status_macros.h"
+#include "kv/api/keys.h"
+#include "sql/catalog/descriptor.h"
+#include "sql/catalog/num_replicas.h"
+#include "sql/catalog/replication/streamed_tables.h"
+
+namespace steno::server {
+namespace {
+
+// Every statement needs the catalog. With this many nodes it gets a range of its own, and then
+// more replicas.
+constexpr size_t kNodesForCatalogRange = 4;
+constexpr uint32_t kCatalogFactor = 5;
+// By then the statement that wrote a record has made its split.
+constexpr int64_t kRecordSettledUs = 15'000'000;
+constexpr size_t kSplitsPerRound = 8;
+constexpr size_t kObsoletePerRound = 256;
+
+kv::Key FirstUserKey() {
+  return kv::keys::TableSpan(sql::kFirstUserId).start;
+}
+
+bool BeginsRange(const cluster::RangeTable& table, const kv::Key& key) {
+  const cluster::RangeFacts* const range = table.Holding(key);
+  return range == nullptr || range->descriptor().span.start == key;
+}
+
+// The table that owns each sequence.
+using SequenceOwners = std::map<sql::DescriptorId, sql::DescriptorId>;
+
+void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOwners* owners) {
+  const std::optional<sql::Descriptor> descriptor = sql::DecodeDescriptor(encoded);
+  if (!descriptor.has_value()) return;
+  if (const auto* const sequence = std::get_if<sql::SequenceDescriptor>(&*descriptor)) {
+    (*owners)[sequence->id] = sequence->owner_table;
+  }
+  const auto* const table = std::get_if<sql::TableDescriptor>(&*descriptor);
+  if (table == nullptr) return;
+  for (const sql::IndexDescriptor& index : table->indexes) {
+    policy->indexes.insert(kv::keys::IndexPrefix(table->id, index.id));
+  }
+  for (const auto& [name, text] : table->options) {
+    const auto factor = name == sql::kNumReplicas ? sql::ParseNumReplicas(text) : std::nullopt;
+    if (!factor.has_value() || *factor == cluster::kReplicationFactor) continue;
+    const kv::Span span = kv::keys::TableSpan(table->id);
+    policy->factors[span.start] = {span.end, *factor};
+    // A streamed table can be written only while its operation log can.
+    if (!sql::IsStreamed(*table) || *factor < cluster::kReplicationFactor) continue;
+    auto& [log_end, log_factor] = policy->factors[sql::OperationLogs().start];
+    log_end = sql::OperationLogs().end;
+    log_factor = std::max<uint32_t>(log_factor, *factor);
+  }
+}
+
+// A sequence never gets fewer replicas than the default, because other tables may use it too.
+void AddSequences(const SequenceOwners& owners, txn::FactorSpans* factors) {
+  for (const auto& [sequence, table] : owners) {
+    const auto owner = factors->find(kv::keys::TableSpan(table).start);
+    if (owner == factors->end() || owner->second.second < cluster::kReplicationFactor) continue;
+    const kv::Span span = kv::keys::TableSpan(sequence);
+    (*factors)[span.start] = {span.end, owner->second.second};
+  }
+}
+
+Task<kv::KvResult<kv::Timestamp>> PublishFactors(kv::Db* db, std::string encoded) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "placement policy"});
+  txn->Put(txn::ReplicationFactorsKey(), std::move(encoded));
+  co_return co_await txn->Commit();
+}
+
+}  // namespace
+
+Task<kv::KvResult<PlacementPolicy>> PlacementPolicy::Read(kv::Db* db, int64_t now_ns) {
+  PlacementPolicy policy;
+  policy.read_ns = now_ns;
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "placement policy", .read_only = true});
+  CO_ASSIGN_OR_RETURN(policy.boundaries, co_await kv::ReadBoundaryRecords(txn.get()));
+  SequenceOwners owners;
+  std::function<void(kv::KeyView, std::string_view)> add =
+      [&](kv::KeyView, std::string_view value) { AddDescriptor(value, &policy, &owners); };
+  kv::Span descriptors = kv::keys::Descriptors();
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn.get(), std::move(descriptors), std::move(add)));
+  CO_ASSIGN_OR_RETURN(const kv::GetResult published,
+                      co_await txn->Get(txn::ReplicationFactorsKey(), {}));
+  co_await txn->Rollback();
+  AddSequences(owners, &policy.factors);
+  std::string encoded = txn::EncodeFactors(policy.factors);
+  if (encoded == published.value.value_or("")) co_return policy;
+  // The planner must also work if nothing can be written. The next read tries again.
+  const auto written = co_await PublishFactors(db, std::move(encoded));
+  if (!written.has_value()) {
+    LOG_WARN("planner: replication factors were not published reason={}", written.error().message);
+  }
+  co_return policy;
+}
+
+uint32_t PlacementPolicy::FactorOf(const range::RangeDescriptor& range,
+                                   const Context& context) const {
+  if (range.span.start == kv::keys::kGlobalMin) {
+    const bool has_more = context.nodes >= kCatalogFactor && range.span.end <= FirstUserKey();
+    return has_more ? kCatalogFactor : cluster::kReplicationFactor;
+  }
+  const auto after = factors.upper_bound(range.span.start);
+  if (after == factors.begin()) return cluster::kReplicationFactor;
+  const auto& [end, factor] = std::prev(after)->second;
+  return range.span.end <= end ? factor : cluster::kReplicationFactor;
+}
+
+bool PlacementPolicy::IsInDroppedIndex(kv::KeyView key) const {
+  return key >= FirstUserKey() && key < sql::OperationLogs().start &&
+         !indexes.contains(kv::keys::IndexPrefixOf(key));
+}
+
+PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,
+                                               cluster::RangeTable* table) const {
+  std::set<kv::Key, std::less<>> required;
+  for (const auto& [start, rest] : factors) required.insert({start, rest.first});
+  if (context.reachable_nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
+  Chores chores;
+  for (const kv::Key& key : required) {
+    if (!BeginsRange(*table, key)) chores.splits.push_back(key);
+  }
+  if (context.nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
+  table->ForEach([&](cluster::RangeFacts* range, int64_t known_since_ns) {
+    const kv::Key& start = range->descriptor().span.start;
+    range->factor = FactorOf(range->descriptor(), context);
+    const auto record = boundaries.find(start);
+    const bool is_kept = record == boundaries.end() || record->second.kept;
+    const bool has_expired = is_kept
+                                 ? IsInDroppedIndex(start)
+                                 : record->second.since.Plus(context.merge_after_us) <= context.now;
+    // This policy says nothing about a boundary that may be newer.
+    range->mergeable = has_expired && known_since_ns < read_ns && !required.contains(start);
+  });
+  AddRecordChores(context, *table, &chores);
+  if (chores.splits.size() > kSplitsPerRound) chores.splits.resize(kSplitsPerRound);
+  return chores;
+}
+
+// A kept boundary is missing if SPLIT AT raced with a merge there.
+void PlacementPolicy::AddRecordChores(const Context& context, const cluster::RangeTable& table,
+                                      Chores* chores) const {
+  for (const auto& [key, record] : boundaries) {
+    if (record.since.Plus(kRecordSettledUs) > context.now || BeginsRange(table, key)) continue;
+    if (record.kept && !IsInDroppedIndex(key)) {
+      chores->splits.push_back(key);
+    } else if (chores->obsolete.size() < kObsoletePerRound) {
+      chores->obsolete.emplace(key, record);
+    }
+  }
+}
+
+}  // namespace steno::server

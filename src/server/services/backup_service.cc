@@ -1,0 +1,399 @@
+#include "server/services/backup_service.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "base/encoding.h"
+#include "base/status_macros.h"
+#include "coord/keys.h"
+#include "coord/records.h"
+#include "kv/api/history_epoch.h"
+#include "kv/api/keys.h"
+#include "kv/api/range_ids.h"
+#include "kv/txn/bulk/backup_fence.h"
+#include "server/cluster/history_epoch.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/descriptor.h"
+#include "sql/catalog/replication/replication_records.h"
+#include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/virtual/steno_tables.h"
+#include "sql/services/cluster_format.h"
+#include "sql/services/dropped_rows.h"
+#include "sql/services/load_records.h"
+
+namespace steno::server {
+namespace {
+
+constexpr int64_t kExpireEveryNs = 10'000'000'000;
+constexpr int64_t kLookEveryNs = 30'000'000'000;
+constexpr int64_t kHoldUs = 60'000'000;
+constexpr int64_t kHoldEveryNs = 20'000'000'000;
+constexpr int64_t kUsPerS = 1'000'000;
+
+absl::Status ToStatus(const kv::Error& error) {
+  switch (error.kind) {
+    case kv::ErrorKind::kSnapshotTooOld:
+    case kv::ErrorKind::kRetry:
+      return absl::FailedPreconditionError(error.message);
+    case kv::ErrorKind::kUnavailable:
+    case kv::ErrorKind::kAmbiguous:
+      return absl::UnavailableError(error.message);
+    case kv::ErrorKind::kDiskFull:
+      return absl::ResourceExhaustedError(error.message);
+    default:
+      return absl::InternalError(error.message);
+  }
+}
+
+// Rows are written ahead of the catalog, which makes them visible. Keys of steno.kv would be there
+// at once; so would entries of logs, which may be too many for one transaction.
+bool IsRow(kv::KeyView key) {
+  return key.starts_with(kv::keys::kTablePrefix) && !coord::AllKeyRows().Contains(key);
+}
+
+// 0: the key is in no table.
+uint64_t TableOf(kv::KeyView key) {
+  uint64_t table = 0;
+  if (!key.starts_with(kv::keys::kTablePrefix)) return 0;
+  key.remove_prefix(1);
+  return DecodeUint64(&key, &table) ? table : 0;
+}
+
+// When a backup was completed last, in seconds since 1970, as text.
+kv::Key LastBackupKey() {
+  return kv::keys::Setting("last_backup");
+}
+
+// Catalog, settings, what is to be cleared, and counters of ids. Not what is about the nodes of a
+// cluster, and those that hold locks.
+bool IsRestored(kv::KeyView key) {
+  if (key.starts_with(kv::keys::kCatalogPrefix)) return true;
+  const kv::Key nodes = kv::keys::IdCounter("node");
+  const kv::Key ranges = kv::keys::IdCounter(kv::kRangeIdCounter);
+  if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey() ||
+      key == sql::BackedUpToKey() || key == txn::BackupFenceKey() || key == kv::HistoryEpochKey()) {
+    return false;
+  }
+  if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
+    return false;
+  return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
+         kv::keys::IdCounters().Contains(key) || kv::keys::DroppedSpans().Contains(key);
+}
+
+// Who held a lease is gone, and so are the locks.
+bool IsLastingKey(const kv::KeyVersion& version) {
+  if (version.key == coord::RevisionsKey()) return true;
+  if (!coord::AllKeyRows().Contains(version.key)) return false;
+  const std::optional<coord::KeyRecord> record = coord::DecodeKey(version.key, *version.value);
+  return record.has_value() && record->lease == 0;
+}
+
+// Revisions and tokens go on above those of both clusters. What was before is not known here.
+Task<absl::Status> GoOnAbove(kv::Txn* txn, std::string* revisions) {
+  const std::optional<coord::Revisions> backup = coord::DecodeRevisions(*revisions);
+  if (!backup.has_value()) co_return absl::DataLossError("the record of revisions is damaged");
+  const auto now = co_await coord::LockRevisions(txn);
+  if (!now.has_value()) co_return ToStatus(now.error());
+  const int64_t last = std::max(now->last, backup->last);
+  *revisions = coord::EncodeRevisions({.last = last, .compacted = last});
+  co_return absl::OkStatus();
+}
+
+// No table was ever made: nothing is in the way of the rows to come, or will be cleared there.
+Task<absl::Status> CheckNew(kv::Txn* txn) {
+  const auto abandoned = co_await sql::IsLoadAbandoned(txn, sql::kRestoreLoad);
+  if (!abandoned.has_value()) co_return ToStatus(abandoned.error());
+  for (const kv::Span& span :
+       {kv::Span{kv::keys::Descriptor(sql::kFirstUserId), kv::keys::Descriptors().end},
+        kv::keys::DroppedSpans()}) {
+    const auto page = co_await txn->Scan(span, {.max_rows = 1});
+    if (!page.has_value()) co_return ToStatus(page.error());
+    if (page->rows.rows.empty() && !*abandoned) continue;
+    co_return absl::FailedPreconditionError(
+        "there are tables in this cluster, or have been: a backup is restored into a new one "
+        "(steno init)");
+  }
+  co_return absl::OkStatus();
+}
+
+// One that was cut off has left rows, which a backup of another time may lack.
+Task<absl::Status> ClearRows(kv::Txn* txn) {
+  const kv::Span rows{kv::keys::TableSpan(sql::kFirstUserId).start, kv::keys::kGlobalMax};
+  for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {
+    const auto page = co_await txn->Scan(span, {.max_rows = 1});
+    if (!page.has_value()) co_return ToStatus(page.error());
+    if (page->rows.rows.empty()) continue;
+    const auto cleared = co_await txn->ClearSpan(span);
+    if (!cleared.has_value()) co_return ToStatus(cleared.error());
+  }
+  co_return absl::OkStatus();
+}
+
+// Allocates table ids that only a restore will use, and returns the first.
+Task<absl::StatusOr<uint32_t>> ReserveTableIds(kv::Db* db, uint32_t count) {
+  const auto first = co_await sql::AllocateDescriptorIds(db, count);
+  if (!first.has_value()) co_return absl::UnavailableError(first.error().message);
+  // A node of an earlier release could finish another attempt without claiming the load.
+  const kv::ClusterSettings unknown;
+  const auto records = co_await sql::ReadHasFormat(db, &unknown, kv::ClusterFormat::kBoundRoutines);
+  if (!records.has_value()) co_return absl::UnavailableError(records.error().message);
+  if (!*records) co_return *first;
+  const kv::Span tables{kv::keys::TableSpan(*first).start,
+                        kv::keys::TableSpan(*first + count).start};
+  const auto recorded = co_await sql::RecordLoad(db, sql::kRestoreLoad, tables);
+  if (!recorded.has_value()) co_return ToStatus(recorded.error());
+  co_return *first;
+}
+
+bool IsOwn(const kv::Txn& txn, kv::KeyView key) {
+  kv::Span span{kv::Key(key), kv::Key(key)};
+  span.end.push_back('\0');
+  return txn.HasBufferedWriteIn(span);
+}
+
+// The catalog becomes the backup's, which the transaction has written already: a new cluster's
+// names may be others there. Who may do what is added to, so that whoever restores can go on.
+Task<absl::Status> DeleteCatalog(kv::Txn* txn) {
+  kv::Span catalog{kv::Key(1, kv::keys::kCatalogPrefix), kv::Key(1, kv::keys::kCatalogPrefix + 1)};
+  for (bool more = true; more;) {
+    const auto page = co_await txn->Scan(catalog, {});
+    if (!page.has_value()) co_return ToStatus(page.error());
+    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+      const kv::KeyView key = page->rows.key(i);
+      if (!kv::keys::AllAccess().Contains(key) && !IsOwn(*txn, key)) txn->Delete(kv::Key(key));
+    }
+    more = page->resume.has_value();
+    if (more) catalog.start = *page->resume;
+  }
+  co_return absl::OkStatus();
+}
+
+}  // namespace
+
+Task<absl::StatusOr<kv::Timestamp>> BackupService::PinPresent() {
+  // Clocks differ: what another node has acknowledged by now may have a time that is yet to come.
+  co_await Sleep(max_offset_us_ * 1000);
+  std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup", .read_only = true});
+  const auto read = co_await txn->Get(kv::keys::Setting("backup"), {});
+  if (!read.has_value()) co_return ToStatus(read.error());
+  const kv::Timestamp upto = txn->read_timestamp();
+  absl::MutexLock lock(&mu_);
+  pins_[upto] = {.txn = std::move(txn), .used_ns = clock_->MonotonicNs()};
+  KeepExpiring();
+  co_return upto;
+}
+
+Task<kv::Timestamp> BackupService::Settle(kv::Timestamp upto) {
+  const auto below = [upto](kv::Timestamp reads_from) {
+    return reads_from.empty() ? reads_from : std::min(reads_from, upto).Prev();
+  };
+  const kv::Timestamp settled = below(open_reads_.of_reachable());
+  if (settled.empty()) co_return settled;
+  const kv::KvResult<bool> fenced = co_await txn::RaiseBackupFence(db_, settled);
+  // A cluster that takes no writes, as with full disks, can still be backed up.
+  co_return fenced.has_value() ? settled : below(open_reads_.of_all());
+}
+
+void BackupService::KeepExpiring() {
+  if (!std::exchange(expiring_, true)) tasks_.Spawn(executor_, Expire());
+}
+
+void BackupService::Touch(kv::Timestamp upto) {
+  absl::MutexLock lock(&mu_);
+  const auto pin = pins_.find(upto);
+  if (pin != pins_.end()) pin->second.used_ns = clock_->MonotonicNs();
+}
+
+Task<void> BackupService::Expire() {
+  for (;;) {
+    co_await Sleep(kExpireEveryNs);
+    std::vector<std::unique_ptr<kv::Txn>> ended;
+    std::unique_ptr<Restoring> given_up;
+    {
+      absl::MutexLock lock(&mu_);
+      const int64_t now_ns = clock_->MonotonicNs();
+      for (auto it = pins_.begin(); it != pins_.end();) {
+        if (it->second.used_ns >= now_ns - kIdleNsMax) {
+          ++it;
+          continue;
+        }
+        ended.push_back(std::move(it->second.txn));
+        it = pins_.erase(it);
+      }
+      if (restoring_ != nullptr && restoring_->used_ns < now_ns - kRestoreIdleNsMax) {
+        given_up = std::move(restoring_);
+      }
+    }
+    // Its rows stay, which nobody sees: somebody may be writing others by now. The next restore
+    // clears them, or else sql::DroppedRows does.
+    if (given_up != nullptr) co_await given_up->txn->Rollback();
+    absl::MutexLock lock(&mu_);
+    expiring_ = !pins_.empty() || restoring_ != nullptr;
+    if (!expiring_) co_return;
+  }
+}
+
+Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery query) {
+  rpc::ExportAnswer answer{.upto = query.upto, .settled = {}, .page = {}};
+  if (query.span.start == kv::keys::kGlobalMax) {
+    co_await NoteLast(clock_->WallUs() / kUsPerS, query.upto);
+    co_return answer;
+  }
+  if (answer.upto.empty()) {
+    CO_ASSIGN_OR_RETURN(answer.upto, co_await PinPresent());
+    answer.settled = co_await Settle(answer.upto);
+  }
+  if (query.after >= answer.upto) {
+    co_return absl::InvalidArgumentError("the backup would end before it begins");
+  }
+  Touch(answer.upto);
+  co_await Hold();
+  // The operation logs follow all tables. They serve slots, which are not restored.
+  query.span.end = std::min(query.span.end, sql::OperationLogs().start);
+  if (query.span.start >= query.span.end) co_return answer;
+  kv::KvResult<kv::ExportPage> page =
+      co_await exporter_->Export(std::move(query.span), query.after, answer.upto);
+  Touch(answer.upto);
+  if (!page.has_value()) co_return ToStatus(page.error());
+  // After the read, which may have waited for the recovery.
+  const kv::Timestamp since = query.after.empty() ? answer.upto : query.after;
+  const kv::KvResult<bool> same_epoch = co_await CheckHistoryEpoch(db_, since);
+  if (!same_epoch.has_value()) co_return ToStatus(same_epoch.error());
+  answer.page = *std::move(page);
+  co_return answer;
+}
+
+Task<void> BackupService::NoteLast(int64_t now_s, kv::Timestamp upto) {
+  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup"});
+  txn->Put(LastBackupKey(), std::to_string(now_s));
+  txn->Put(sql::BackedUpToKey(), std::to_string(upto.wall_us()));
+  // Where it fails the next backup notes it.
+  const auto committed = co_await txn->Commit();
+  if (committed.has_value()) last_s_.store(now_s, std::memory_order_relaxed);
+}
+
+Task<void> BackupService::Hold() {
+  const int64_t now_ns = clock_->MonotonicNs();
+  const int64_t held_ns = held_ns_.exchange(now_ns);
+  if (held_ns != 0 && now_ns - held_ns < kHoldEveryNs) {
+    held_ns_.store(held_ns);
+    co_return;
+  }
+  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup"});
+  txn->Put(sql::BackupHoldKey(), std::to_string(clock_->WallUs() + kHoldUs));
+  // Without it the backup may have to begin anew.
+  (void)co_await txn->Commit();
+}
+
+Task<void> BackupService::LookForLast() {
+  for (;;) {
+    const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup", .read_only = true});
+    const auto read = co_await txn->Get(LastBackupKey(), {});
+    co_await txn->Rollback();
+    int64_t last_s = 0;
+    if (read.has_value() && read->value.has_value() && absl::SimpleAtoi(*read->value, &last_s)) {
+      last_s_.store(last_s, std::memory_order_relaxed);
+    }
+    co_await Sleep(kLookEveryNs);
+  }
+}
+
+Task<absl::Status> BackupService::Restore(std::string versions, bool last) {
+  if (versions.empty() && !last) co_return co_await BeginRestore();
+  std::unique_ptr<Restoring> restoring;
+  {
+    absl::MutexLock lock(&mu_);
+    restoring = std::move(restoring_);
+  }
+  if (restoring == nullptr) {
+    co_return absl::FailedPreconditionError("the restore was cut off: run it again");
+  }
+  CO_RETURN_IF_ERROR(co_await TakeVersions(std::move(versions), restoring.get()));
+  if (last) co_return co_await FinishRestore(restoring.get());
+  restoring->used_ns = clock_->MonotonicNs();
+  absl::MutexLock lock(&mu_);
+  restoring_ = std::move(restoring);
+  KeepExpiring();
+  co_return absl::OkStatus();
+}
+
+Task<absl::Status> BackupService::BeginRestore() {
+  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
+  CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
+  CO_RETURN_IF_ERROR(co_await ClearRows(txn.get()));
+  co_await txn->Rollback();
+  auto restoring = std::make_unique<Restoring>();
+  restoring->txn = db_->Begin({.label = "restore"});
+  restoring->used_ns = clock_->MonotonicNs();
+  absl::MutexLock lock(&mu_);
+  restoring_ = std::move(restoring);
+  KeepExpiring();
+  co_return absl::OkStatus();
+}
+
+Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* restoring) {
+  kv::RowSorter rows;
+  uint64_t last_table = 0;
+  kv::VersionReader reader(versions);
+  for (kv::KeyVersion version; reader.Next(&version);) {
+    if (!version.value.has_value()) co_return absl::InvalidArgumentError("a key without a value");
+    if (IsRow(version.key)) {
+      last_table = std::max(last_table, TableOf(version.key));
+      rows.Add(version.key, *version.value);
+    } else if (version.key == coord::RevisionsKey()) {
+      restoring->revisions = std::string(*version.value);
+    } else if (IsRestored(version.key) || IsLastingKey(version)) {
+      restoring->txn->Put(kv::Key(version.key), std::string(*version.value));
+    }
+  }
+  if (reader.damaged()) co_return absl::InvalidArgumentError("the versions are damaged");
+  if (rows.empty()) co_return absl::OkStatus();
+  CO_RETURN_IF_ERROR(co_await KeepIdsFree(last_table));
+  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
+  CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
+  std::optional<kv::Key> duplicate;
+  kv::SortedRows sorted = rows.Sort(&duplicate);
+  if (duplicate.has_value()) co_return absl::InvalidArgumentError("a key comes twice");
+  auto written = co_await txn->BulkWrite(std::move(sorted), /*must_be_absent=*/false);
+  // The end of them is on its way until a write of nothing has its answer.
+  if (written.has_value()) written = co_await txn->BulkWrite({}, /*must_be_absent=*/false);
+  co_await txn->Rollback();
+  co_return written.has_value() ? absl::OkStatus() : ToStatus(written.error());
+}
+
+Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
+  if (table < sql::kFirstUserId || table <= ids_free_upto_.load()) co_return absl::OkStatus();
+  CO_ASSIGN_OR_RETURN(const uint32_t next, co_await ReserveTableIds(db_, 1));
+  if (next < table) {
+    const auto more = co_await ReserveTableIds(db_, static_cast<uint32_t>(table) - next);
+    if (!more.ok()) co_return more.status();
+  }
+  ids_free_upto_.store(table);
+  co_return absl::OkStatus();
+}
+
+Task<absl::Status> BackupService::FinishRestore(Restoring* restoring) {
+  kv::Txn* const txn = restoring->txn.get();
+  // First, so that a table that somebody makes is found below, or fails the commit.
+  CO_RETURN_IF_ERROR(co_await DeleteCatalog(txn));
+  {
+    // The backup's own tables would be in the way.
+    const std::unique_ptr<kv::Txn> other = db_->Begin({.label = "restore", .read_only = true});
+    CO_RETURN_IF_ERROR(co_await CheckNew(other.get()));
+    co_await other->Rollback();
+  }
+  if (restoring->revisions.has_value()) {
+    CO_RETURN_IF_ERROR(co_await GoOnAbove(txn, &*restoring->revisions));
+    txn->Put(coord::RevisionsKey(), *std::move(restoring->revisions));
+  }
+  const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
+  if (!claimed.has_value()) co_return ToStatus(claimed.error());
+  const auto committed = co_await txn->Commit();
+  co_return committed.has_value() ? absl::OkStatus() : ToStatus(committed.error());
+}
+
+}  // namespace steno::server

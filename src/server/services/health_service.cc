@@ -1,0 +1,95 @@
+#include "server/services/health_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/node.h"
+
+namespace steno::server {
+namespace {
+
+Task<std::vector<health::ReplicaReport>> ReportReplicas(Node* node) {
+  std::vector<store::RangeStatus> ranges = co_await RangeStatusesOf(node);
+  std::vector<health::ReplicaReport> reports;
+  reports.reserve(ranges.size());
+  for (store::RangeStatus& range : ranges) {
+    reports.push_back({.descriptor = std::move(range.descriptor),
+                       .leader = range.leader,
+                       .serves = range.serves,
+                       .voters_current = range.voters_current,
+                       .voters_wanted = range.voters_wanted});
+  }
+  co_return reports;
+}
+
+// A problem is followed closely. The pause grows with the number of ranges, as the cost does.
+size_t SecondsUntilNextAssessment(const health::ClusterHealth& health) {
+  constexpr size_t kRangesPerSecond = 1000;
+  constexpr size_t kCalmFactor = 10;
+  const bool is_calm = health.CountUnavailable() + health.CountUnknown() == 0;
+  return (1 + health.ranges.size() / kRangesPerSecond) * (is_calm ? kCalmFactor : 1);
+}
+
+}  // namespace
+
+Task<std::vector<store::RangeStatus>> RangeStatusesOf(Node* node) {
+  const Promise<std::vector<store::RangeStatus>> promise;
+  node->store().Status(
+      [promise](std::vector<store::RangeStatus> ranges) { promise.Set(std::move(ranges)); });
+  co_return co_await promise.GetFuture();
+}
+
+Task<std::string> AnswerReplicaQuestion(Node* node) {
+  co_return health::EncodeReplicaReports(co_await ReportReplicas(node));
+}
+
+Task<health::ClusterHealth> AssessCluster(Node* node) {
+  if (node == nullptr) co_return health::Assess({});
+  std::string question = kReplicaQuestion;
+  const auto answers = co_await node->access().AskOthers(std::move(question));
+  std::vector<health::ReplicaReport> own = co_await ReportReplicas(node);
+  std::vector<health::NodeFacts> nodes;
+  nodes.reserve(answers.size() + 1);
+  nodes.push_back({kv::NodeId(node->access().node()), /*running=*/true, std::move(own)});
+  const std::vector<kv::NodeId> silent = node->access().Silent();
+  for (const sql::ClusterAccess::Answer& answer : answers) {
+    const kv::NodeId peer(answer.node);
+    const bool running = answer.text.has_value() || std::ranges::count(silent, peer) == 0;
+    nodes.push_back({peer, running, health::DecodeReplicaReports(answer.text.value_or(""))});
+  }
+  co_return health::Assess(nodes);
+}
+
+HealthMetrics::HealthMetrics(metrics::Registry* registry)
+    : unavailable_(registry->AddGauge(
+          "steno_ranges_unavailable",
+          "Ranges of the cluster that no node serves. Keys without a replica count as one.")),
+      under_replicated_(registry->AddGauge(
+          "steno_ranges_under_replicated",
+          "Ranges of the cluster that are served, but lack an up-to-date replica.")),
+      unknown_(registry->AddGauge(
+          "steno_ranges_unknown",
+          "Ranges of the cluster whose state is unknown, because a node has not reported.")) {
+  Publish(health::Assess({}));
+}
+
+void HealthMetrics::Publish(const health::ClusterHealth& health) {
+  unavailable_->Set(static_cast<int64_t>(health.CountUnavailable()));
+  under_replicated_->Set(static_cast<int64_t>(health.Count(health::RangeState::kUnderReplicated)));
+  unknown_->Set(static_cast<int64_t>(health.CountUnknown()));
+}
+
+Task<void> HealthMetrics::Watch(Node* node) {
+  constexpr int64_t kSecondNs = 1'000'000'000;
+  for (;;) {
+    const std::vector<kv::NodeId> silent = node->access().Silent();
+    const health::ClusterHealth health = co_await AssessCluster(node);
+    Publish(health);
+    for (size_t left = SecondsUntilNextAssessment(health); left > 0; --left) {
+      co_await Sleep(kSecondNs);
+      if (node->access().Silent() != silent) break;
+    }
+  }
+}
+
+}  // namespace steno::server

@@ -6,7 +6,7 @@
 # checkouts could not share ccache entries. This one is made from system headers alone.
 set(steno_common_headers
     algorithm atomic coroutine deque functional map memory optional set span sstream variant vector
-    fmt/format.h boost/system/result.hpp absl/container/btree_map.h absl/container/flat_hash_map.h
+    fmt/format.h absl/container/btree_map.h absl/container/flat_hash_map.h
     absl/container/inlined_vector.h absl/functional/any_invocable.h absl/status/statusor.h
     absl/strings/str_cat.h absl/synchronization/mutex.h)
 

@@ -23,8 +23,12 @@ absl::Status ErrorOf(const absl::StatusOr<T>& value) {
   return value.status();
 }
 template <typename T, typename E>
-E ErrorOf(const Result<T, E>& value) {
-  return value.error();
+Failure<E> ErrorOf(const Result<T, E>& value) {
+  return value.failure();
+}
+template <typename T, typename E>
+Failure<E> ErrorOf(Result<T, E>&& value) {
+  return std::move(value).failure();
 }
 
 inline bool Failed(const absl::Status& status) {
@@ -44,14 +48,14 @@ bool Failed(const Result<T, E>& value) {
 #define STENO_CONCAT_(a, b) a##b
 #define STENO_CONCAT(a, b) STENO_CONCAT_(a, b)
 
-#define STENO_RETURN_IF_ERROR_(ret, expr)                            \
-  do {                                                               \
-    if (auto&& steno_result = (expr); ::steno::Failed(steno_result)) \
-      ret ::steno::ErrorOf(steno_result);                            \
+#define STENO_RETURN_IF_ERROR_(ret, expr)                                      \
+  do {                                                                         \
+    if (auto&& steno_result = (expr); ::steno::Failed(steno_result))           \
+      ret ::steno::ErrorOf(static_cast<decltype(steno_result)>(steno_result)); \
   } while (0)
-#define STENO_ASSIGN_(ret, temp, lhs, expr)              \
-  auto temp = (expr);                                    \
-  if (::steno::Failed(temp)) ret ::steno::ErrorOf(temp); \
+#define STENO_ASSIGN_(ret, temp, lhs, expr)                         \
+  auto temp = (expr);                                               \
+  if (::steno::Failed(temp)) ret ::steno::ErrorOf(std::move(temp)); \
   lhs = *std::move(temp)
 
 #define RETURN_IF_ERROR(expr) STENO_RETURN_IF_ERROR_(return, expr)

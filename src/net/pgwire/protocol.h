@@ -44,11 +44,8 @@ class ProtocolError {
   bool fatal_;
 };
 
-// Called by the value() of a failed result: a bug of the caller.
-[[noreturn]] inline void throw_exception_from_error(const ProtocolError& error,
-                                                    const boost::source_location&) {
-  CheckFailure(__FILE__, __LINE__, "Result::value()").stream() << error.message();
-  __builtin_unreachable();
+inline std::ostream& operator<<(std::ostream& os, const ProtocolError& error) {
+  return os << error.message();
 }
 
 }  // namespace steno::pgwire

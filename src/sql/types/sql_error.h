@@ -73,11 +73,4 @@ SqlError ErrorOfException(const SqlResult<T>*) noexcept {
   return ErrorOfException();
 }
 
-// Called by SqlResult::value() of a failed result: a bug of the caller.
-[[noreturn]] inline void throw_exception_from_error(const SqlError& error,
-                                                    const boost::source_location&) {
-  CheckFailure(__FILE__, __LINE__, "SqlResult::value()").stream() << error;
-  __builtin_unreachable();
-}
-
 }  // namespace steno::sql

@@ -79,7 +79,8 @@ SqlResult<BoundQuery> BindChange(BindContext* context, QueryBinder* queries,
     case ast::StatementKind::kUpdate:
       return bind(ast::As<ast::UpdateStatement>(statement), &BindUpdate);
     case ast::StatementKind::kMerge:
-      RETURN_IF_ERROR(CheckNewSyntax(context->view, "MERGE in WITH"));
+      RETURN_IF_ERROR(
+          CheckNewSyntax(context->view, ClusterFormat::kBoundRoutines, "MERGE in WITH"));
       return bind(ast::As<ast::MergeStatement>(statement), &BindMerge);
     default:
       return bind(ast::As<ast::DeleteStatement>(statement), &BindDelete);

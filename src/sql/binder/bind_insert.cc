@@ -316,7 +316,8 @@ class InsertBinder {
       values->rows.push_back(std::move(full));
     }
     if (pending.sets.empty()) return LogicalPtr(std::move(values));
-    RETURN_IF_ERROR(CheckNewSyntax(context_.view, "a set-returning function in VALUES"));
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
+                                   "a set-returning function in VALUES"));
     // A single row is evaluated like a select list.
     auto project = std::make_unique<LogicalProject>();
     project->columns = std::exchange(values->columns, {});

@@ -10,10 +10,10 @@
 #include "sql/catalog/temporary.h"
 #include "sql/expr/type_modifier.h"
 #include "sql/parser/ast_print.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
-#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 namespace {
@@ -47,7 +47,8 @@ SqlResult<Type> FindOwnType(const ast::Names& names, CatalogView* view, TypePtr*
   if (domain == nullptr) {
     return errors::FeatureNotSupported("the domain " + type->name + " is not supported here");
   }
-  if (IsBuiltinDomain(type->id)) RETURN_IF_ERROR(CheckNewSyntax(view, "type " + type->name));
+  if (IsBuiltinDomain(type->id))
+    RETURN_IF_ERROR(CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "type " + type->name));
   *domain = type;
   return type->base;
 }
@@ -85,7 +86,7 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   Type type;
   // A type or table that a user created under release 0.3 keeps its name.
   const bool may_be_hidden =
-      id.has_value() && IsRecentType(*id) && !IsBuiltInSchema(name.names.front());
+      id.has_value() && IsAddedType(*id) && !IsBuiltInSchema(name.names.front());
   if (!id.has_value() || may_be_hidden) {
     ASSIGN_OR_RETURN(type, WithPosition(FindOwnType(name.names, view, domain), name.position));
   }
@@ -97,7 +98,7 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   }
   if (type.id == TypeId::kInvalid && id.has_value()) {
     const bool is_stored = name.names.front() == kBuiltInSchema;
-    if (IsRecentType(*id) && !is_stored) RETURN_IF_ERROR(CheckNewSyntax(view, "type " + base));
+    if (!is_stored) RETURN_IF_ERROR(CheckNewSyntax(view, FormatThatAdded(*id), "type " + base));
     type.id = *id;
   }
   if (type.id == TypeId::kInvalid) {

@@ -14,8 +14,8 @@
 #include "sql/binder/routine/variables.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
+#include "sql/types/added_types.h"
 #include "sql/types/missing_types.h"
-#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 namespace {

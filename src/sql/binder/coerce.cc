@@ -10,11 +10,11 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
+#include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
 #include "sql/types/io.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -177,9 +177,12 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
 
 SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, int position) {
   const Type from = e->type;
-  if (IsRecentType(target.id) || (IsInteger(from.id) && target.id == TypeId::kBytea) ||
-      (from.id == TypeId::kBytea && IsInteger(target.id))) {
-    RETURN_IF_ERROR(CheckNewSyntax(context.view, "this cast to " + FormatType(target)));
+  const bool is_of_integer_bytes = (IsInteger(from.id) && target.id == TypeId::kBytea) ||
+                                   (from.id == TypeId::kBytea && IsInteger(target.id));
+  const ClusterFormat added_in =
+      is_of_integer_bytes ? ClusterFormat::kBoundRoutines : FormatThatAdded(target.id);
+  if (added_in > ClusterFormat::kFirst) {
+    RETURN_IF_ERROR(CheckNewSyntax(context.view, added_in, "this cast to " + FormatType(target)));
   }
   ASSIGN_OR_RETURN(ExprPtr out,
                    TryCoerce(context, std::move(e), target, CastContext::kExplicit, false));

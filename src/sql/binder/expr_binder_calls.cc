@@ -22,7 +22,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/parser/parser.h"
-#include "sql/types/recent_types.h"
+#include "sql/types/added_types.h"
 
 namespace steno::sql {
 namespace {
@@ -178,23 +178,28 @@ bool AreUntypedPositions(const ExprList& args) {
          length.as_string().find_first_of("0123456789") != std::string_view::npos;
 }
 
-// If newer overloads make a call ambiguous, it means the only one that release 0.3 had.
+// If newer overloads make a call ambiguous, it means the oldest one, unless there are several.
 SqlResult<ResolvedCall> ResolvePreferringOld(const std::string& name, const ExprList& args) {
   SqlResult<ResolvedCall> call = ResolveFunction(name, TypesOf(args));
   if (call.has_value() || call.error().sqlstate != sqlstate::kAmbiguousFunction) return call;
   std::vector<const FunctionDef*> old;
+  const ClusterFormat oldest = OldestFormatOf(FindFunctions(name));
   for (const FunctionDef* function : FindFunctions(name)) {
-    if (!function->is_recent) old.push_back(function);
+    if (function->added_in == oldest) old.push_back(function);
   }
   if (old.size() != 1 || old[0]->params.size() != args.size()) return call;
   return ResolveFunction(name, old[0]->params);
 }
 
-// Whether the call can mean no built-in function that release 0.3 had.
-bool MeansRecent(const std::string& name, const ExprList& args) {
-  if (std::ranges::none_of(FindFunctions(name), &FunctionDef::is_recent)) return false;
+// Returns the format that added the built-in function which the call means. If none fits, returns
+// that of the newest overload.
+ClusterFormat FormatOfCall(const std::string& name, const ExprList& args) {
+  ClusterFormat newest = ClusterFormat::kFirst;
+  for (const FunctionDef* function : FindFunctions(name))
+    newest = std::max(newest, function->added_in);
+  if (newest == ClusterFormat::kFirst) return newest;
   const SqlResult<ResolvedCall> call = ResolvePreferringOld(name, args);
-  return !call.has_value() || call->function->is_recent;
+  return call.has_value() ? call->function->added_in : newest;
 }
 
 }  // namespace
@@ -231,7 +236,7 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     return context_.columns.Ref(context_.merge_action);
   }
   if (name == "timezone" && e.name.size() == 2 && e.name[0] == "pg_catalog" && e.args.size() == 1) {
-    RETURN_IF_ERROR(CheckNewSyntax(context_.view, "AT LOCAL"));
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "AT LOCAL"));
   }
   ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
   if (own_aggregate) return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);
@@ -268,7 +273,7 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   if (!FindAggregates(name).empty()) {
     // A function that a user created under release 0.3 keeps its calls.
     bool is_hidden =
-        std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) && e.name.size() == 1;
+        OldestFormatOf(FindAggregates(name)) > ClusterFormat::kFirst && e.name.size() == 1;
     if (is_hidden) {
       ASSIGN_OR_RETURN(is_hidden, NamesRoutine(e));
     }
@@ -388,7 +393,9 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
                                                       Plural(home->options_.construct))
         .At(e.position);
   }
-  if (home != this) RETURN_IF_ERROR(CheckNewSyntax(context_.view, "GROUPING of an outer query"));
+  if (home != this)
+    RETURN_IF_ERROR(
+        CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "GROUPING of an outer query"));
   for (const PendingGrouping& known : home->pending_->groupings) {
     const bool same =
         std::equal(known.args.begin(), known.args.end(), call.args.begin(), call.args.end(), Same);
@@ -532,7 +539,7 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
   const bool untyped = type.has_value() && args[0]->type.id == TypeId::kUnknown;
   const auto is_unary = [](const FunctionDef* function) { return function->params.size() == 1; };
   if (type.has_value() && (untyped || std::ranges::none_of(FindFunctions(name), is_unary))) {
-    if (IsRecentType(*type) && e.name.size() == 1) {
+    if (IsAddedType(*type) && e.name.size() == 1) {
       SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
       if (routine.has_value() ? *routine != nullptr : IsNeedsLoading(routine.error()))
         return routine;
@@ -552,7 +559,8 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
   const auto builtins = FindFunctions(name);
   const bool builtin = !builtins.empty();
   bool prefers_routine = !builtin || builtins[0]->of_extension;
-  if (!prefers_routine && e.name.size() == 1) prefers_routine = MeansRecent(name, args);
+  if (!prefers_routine && e.name.size() == 1)
+    prefers_routine = FormatOfCall(name, args) > ClusterFormat::kFirst;
   if (!prefers_routine) {
     ASSIGN_OR_RETURN(prefers_routine, PrefersRoutine(TextOfCall(e), args, context_.view));
   }
@@ -585,7 +593,9 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     return std::move(resolved).error();
   }
   ASSIGN_OR_RETURN(ResolvedCall call, WithPosition(std::move(resolved), position));
-  if (call.function->is_recent) RETURN_IF_ERROR(CheckNewSyntax(context_.view, "function " + name));
+  if (call.function->added_in > ClusterFormat::kFirst) {
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, call.function->added_in, "function " + name));
+  }
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
   const bool needed_catalog = context_.needs_system_catalog;
   for (size_t i = 0; i < args.size(); ++i) {

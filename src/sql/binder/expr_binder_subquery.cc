@@ -232,13 +232,15 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
     type = context_.columns.Get(query.plan->columns[0]).type;
     if (operand != nullptr && IsTrueArray(type.id)) {
       // There are no arrays of arrays, so each becomes a row of one field.
-      RETURN_IF_ERROR(CheckNewSyntax(context_.view, "a comparison with a subquery of arrays"));
+      RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
+                                     "a comparison with a subquery of arrays"));
       return CompareWithRows(e, {std::move(operand)}, std::move(query));
     }
     if (operand != nullptr)
       RETURN_IF_ERROR(CheckBuiltinComparison(e, {operand, MakeNull(type)}, &context_, this));
     if (e.type == SubqueryType::kArray && IsTrueArray(type.id)) {
-      RETURN_IF_ERROR(CheckNewSyntax(context_.view, "ARRAY over a subquery of arrays"));
+      RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
+                                     "ARRAY over a subquery of arrays"));
     } else if (mode == ApplyNode::Mode::kArray) {
       const TypeId array = ArrayOf(type.id);
       if (array == TypeId::kInvalid) {

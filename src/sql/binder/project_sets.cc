@@ -27,7 +27,7 @@ SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view) {
   }
   // Release 0.3 allows several columns only for functions that act on the session.
   if (function.set_types.empty() || function.asks_sequences) return {};
-  return CheckNewSyntax(view, "a set of records outside FROM");
+  return CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "a set of records outside FROM");
 }
 
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "kv/api/access.h"
 #include "kv/api/types.h"
 #include "sql/catalog/access/access.h"
@@ -40,8 +41,9 @@ struct CatalogScope {
   // Evaluates the argument of AS OF SYSTEM TIME. If empty, the clause is not allowed.
   std::function<SqlResult<kv::Timestamp>(const ast::Expr&)> resolve_time = nullptr;
   kv::Timestamp now = {};  // for CatalogView::Present
-  // False while DDL binds what a node of release 0.3 may have to read: see binder/new_syntax.h.
-  bool allows_new_syntax = true;
+  // The newest format whose functions, types and syntax may be used. While DDL binds what it will
+  // store, this is the cluster's format: see binder/stored/new_syntax.h.
+  ClusterFormat usable_format = kNewestFormat;
 };
 
 // In place of a descriptor's id: what the roles may do (roles.h), and who they are.

@@ -5,12 +5,12 @@
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/rows/index_method.h"
+#include "sql/types/added_types.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
 #include "sql/types/network/mac_address.h"
 #include "sql/types/range/own_ranges.h"
-#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 
@@ -163,7 +163,7 @@ bool UsesNewMeanings(const Routine& routine) {
 
 bool IsTypeOfVersion7(TypeId type) {
   return IsMacAddress(type) || IsBitString(type) || type == kLsnType || type == kHstoreType ||
-         IsRecentType(type);
+         FormatThatAdded(type) >= ClusterFormat::kBoundRoutines;
 }
 
 void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {

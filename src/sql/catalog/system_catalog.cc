@@ -25,10 +25,10 @@
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 
@@ -97,7 +97,7 @@ class SnapshotCatalog final : public SystemCatalog {
 
   // A type or table that a user created under release 0.3 keeps its name. 0: there is none.
   uint32_t HidingTypeOid(const std::vector<std::string>& parts) const {
-    if (parts.size() != 1 || !IsRecentType(TypeByName(parts[0]).value_or(TypeId::kInvalid)))
+    if (parts.size() != 1 || !IsAddedType(TypeByName(parts[0]).value_or(TypeId::kInvalid)))
       return 0;
     if (const uint32_t own = OwnTypeOid(parts); own != 0) return own;
     const std::string table = parts[0].substr(0, parts[0].find('['));

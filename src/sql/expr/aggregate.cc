@@ -36,10 +36,11 @@ class Aggregates {
     AddJsonAggregates(&list_);
     AddOrderedSetAggregates(&list_);
     AddRangeAggregates(&list_);
-    const size_t first_recent = list_.size();
+    const size_t first_added = list_.size();
     AddMoreAggregates(&list_);
     AddVectorAggregates(&list_);
-    for (size_t i = first_recent; i < list_.size(); ++i) list_[i].is_recent = true;
+    for (size_t i = first_added; i < list_.size(); ++i)
+      list_[i].added_in = ClusterFormat::kBoundRoutines;
     uint32_t oid = kFirstAggregateOid;
     for (AggregateDef& def : list_) {
       def.oid = oid++;

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/expr.h"
 #include "sql/types/coercion.h"
@@ -56,7 +57,7 @@ struct AggregateDef {
   // WITHIN GROUP for a row that is not there: as many arguments of any type as keys to order by.
   bool hypothetical = false;
   uint32_t oid = 0;
-  bool is_recent = false;  // as FunctionDef::is_recent
+  ClusterFormat added_in = ClusterFormat::kFirst;  // as FunctionDef::added_in
 };
 
 // All definitions with that name; empty where it is no aggregate.

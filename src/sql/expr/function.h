@@ -23,6 +23,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/expr.h"
 #include "sql/types/coercion.h"
@@ -91,9 +92,9 @@ struct FunctionDef {
   std::string_view commutator = {};
   std::string_view negator = {};
   uint32_t oid = 0;  // given by the registry, unless clients know it
-  // Release 0.3 did not have it. So a user-defined function that fits a call is preferred, and the
-  // call is not sent to other nodes.
-  bool is_recent = false;
+  // Nodes of an older format do not know the function, and users may have given its name to their
+  // own. Functions from before format 7 count as kFirst.
+  ClusterFormat added_in = ClusterFormat::kFirst;
   // Only for calls with a user-defined range type; each built-in one has its own overload.
   bool for_own_ranges = false;
 };

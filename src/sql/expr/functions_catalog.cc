@@ -281,9 +281,9 @@ void AddCatalogFunctions(FunctionList* out) {
   add("to_regprocedure", {kText}, kRegProcedure, ToReg<kRegProcedure>);
   add("to_regcollation", {kText}, kRegCollation, ToReg<kRegCollation>);
   add("to_regoper", {kText}, kRegOper, ToReg<kRegOper>);
-  out->back().is_recent = true;
+  out->back().added_in = ClusterFormat::kBoundRoutines;
   add("to_regoperator", {kText}, kRegOperator, ToReg<kRegOperator>);
-  out->back().is_recent = true;
+  out->back().added_in = ClusterFormat::kBoundRoutines;
 }
 
 }  // namespace steno::sql

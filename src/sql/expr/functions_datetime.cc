@@ -324,7 +324,7 @@ void AddDatetimeFunctions(FunctionList* out) {
   AddOverlaps<kTimestampTz>(out, kStable);
   AddOverlaps<kTime>(out);
   out->push_back(LaxFn("overlaps", std::vector(4, kTimeTz), kBool, Overlaps<kTimeTz>));
-  out->back().is_recent = true;
+  out->back().added_in = ClusterFormat::kBoundRoutines;
   out->push_back(Fn("date_trunc", {kText, kInterval}, kInterval, Call<kernels::DateTruncInterval>));
   out->push_back(Fn("timezone", {kText, kTimestamp}, kTimestampTz, Call<kernels::TimestampAtZone>));
   out->push_back(

@@ -228,7 +228,7 @@ void AddChanges(FunctionList* out) {
   for (FunctionDef strip : {Fn("json_strip_nulls", {kJson, kBool}, kJson, StripNulls<false>),
                             Fn("jsonb_strip_nulls", {kJsonb, kBool}, kJsonb, StripNulls<true>)}) {
     strip.param_names = {"target", "strip_in_arrays"};
-    strip.is_recent = true;
+    strip.added_in = ClusterFormat::kBoundRoutines;
     out->push_back(std::move(strip));
   }
   out->push_back(Fn("jsonb_pretty", {kJsonb}, kText, Call<JsonbPretty>));

@@ -216,7 +216,7 @@ void AddPatternFunctions(FunctionList* out) {
   out->push_back(Fn("similar_to_escape", {kText}, kText, SimilarWithoutEscape));
   for (const FunctionDef& def : {LaxFn("similar_escape", {kText, kText}, kText, SimilarEscape),
                                  Fn("like_escape", {kBytea, kBytea}, kBytea, LikeEscapeBytes)}) {
-    out->emplace_back(def).is_recent = true;
+    out->emplace_back(def).added_in = ClusterFormat::kBoundRoutines;
   }
   out->push_back(Fn("regexp_replace", {kText, kText, kText}, kText, ReplaceWithoutFlags));
   out->push_back(

@@ -196,8 +196,8 @@ void AddEncodings(FunctionList* out) {
   out->push_back(Fn("decode", {kText, kText}, kBytea, Call<kernels::Decode>));
   out->push_back(Fn("md5", {kText}, kText, Call<kernels::Md5>));
   out->push_back(Fn("hashtext", {kText}, kInt4, HashText));
-  out->emplace_back(Fn("hashtextextended", {kText, kInt8}, kInt8, HashTextWithSeed)).is_recent =
-      true;
+  out->emplace_back(Fn("hashtextextended", {kText, kInt8}, kInt8, HashTextWithSeed)).added_in =
+      ClusterFormat::kBoundRoutines;
   out->push_back(Fn("md5", {kBytea}, kText, Call<kernels::Md5>));
   out->push_back(Fn("sha256", {kBytea}, kBytea, Call<kernels::Sha256>));
   out->push_back(Fn("sha512", {kBytea}, kBytea, Call<kernels::Sha512>));

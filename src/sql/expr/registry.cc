@@ -10,12 +10,12 @@
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/missing_functions.h"
 #include "sql/expr/operator_table.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
 #include "sql/types/network/network.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -26,7 +26,7 @@ constexpr uint32_t kFirstFunctionOid = 14000;
 constexpr uint32_t kFunctionOidLimit = 15780;  // window functions and aggregates follow
 constexpr uint32_t kFirstOperatorOid = 11000;
 
-void AddRecentFunctions(FunctionList* out) {
+void AddFunctionsOfFormat7(FunctionList* out) {
   const size_t first = out->size();
   AddGeometryFunctions(out);
   AddMoneyFunctions(out);
@@ -44,7 +44,13 @@ void AddRecentFunctions(FunctionList* out) {
   AddOpenPgpFunctions(out);
   AddConnectionFunctions(out);
   AddFunctionAliases(out);
-  for (size_t i = first; i < out->size(); ++i) (*out)[i].is_recent = true;
+  for (size_t i = first; i < out->size(); ++i) (*out)[i].added_in = ClusterFormat::kBoundRoutines;
+}
+
+ClusterFormat NewestFormatOf(std::span<const TypeId> types) {
+  ClusterFormat newest = ClusterFormat::kFirst;
+  for (const TypeId type : types) newest = std::max(newest, FormatThatAdded(type));
+  return newest;
 }
 
 class Registry {
@@ -107,7 +113,7 @@ class Registry {
     AddHstoreFunctions(&list_);
     AddSnapshotFunctions(&list_);
     AddReplicationFunctions(&list_);
-    AddRecentFunctions(&list_);
+    AddFunctionsOfFormat7(&list_);
     AddOwnRangeFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
     uint32_t operator_oid = kFirstOperatorOid;
@@ -305,11 +311,11 @@ SqlResult<ResolvedCall> ResolveOperatorCall(std::string_view name,
   // hstore's operators would make those of jsonb ambiguous, also where nobody uses the extension.
   const bool on_hstore = std::ranges::count(arguments, kHstoreType) > 0;
   // Likewise the operators of geometric types, money and ltree, in calls with untyped arguments.
-  const bool on_recent = std::ranges::any_of(arguments, IsRecentType);
+  const ClusterFormat newest = NewestFormatOf(arguments);
   std::vector<const FunctionDef*> candidates;
   for (const FunctionDef* const def : FindOperators(name)) {
     if (!on_hstore && def->params[0] == kHstoreType) continue;
-    if (!on_recent && def->is_recent && std::ranges::any_of(def->params, IsRecentType)) continue;
+    if (def->added_in > newest && NewestFormatOf(def->params) > newest) continue;
     candidates.push_back(def);
   }
   return Resolve(candidates, arguments, &ResolveOperator, errors::UndefinedOperator(signature),

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "sql/plpgsql/parser.h"
+#include "sql/types/added_types.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/recent_types.h"
 
 namespace steno::sql::plpgsql {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "sql/plpgsql/interpreter.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
-#include "sql/types/recent_types.h"
 
 namespace steno::sql::plpgsql {
 namespace {

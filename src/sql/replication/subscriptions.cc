@@ -59,7 +59,8 @@ class SubscriptionChange {
     if (!roles_->IsSuperuser(context_.scope.user)) {
       co_return errors::InsufficientPrivilege("must be superuser to use subscriptions");
     }
-    if (!context_.has_format_6) co_return NeedsFinalizedCluster("CREATE SUBSCRIPTION");
+    if (context_.format < ClusterFormat::kPlacement)
+      co_return NeedsFinalizedCluster("CREATE SUBSCRIPTION");
     if (env_.sources == nullptr)
       co_return errors::FeatureNotSupported("this node cannot subscribe");
     if (statement_.op == SubscriptionOp::kDrop) co_return co_await Drop(oid);

@@ -24,10 +24,10 @@
 #include "sql/schema/index/vector_definition.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -55,14 +55,15 @@ class IndexBuilder {
         table_(*table),
         settings_(*context.eval->settings),
         view_(context.view),
-        has_format_6_(context.has_format_6) {
+        format_(context.format) {
     index.unique = create.unique;
     index.nulls_not_distinct = create.unique && create.nulls_not_distinct;
   }
 
   SqlStatus Build() {
     if (IsVectorMethod(create_.method)) {
-      RETURN_IF_ERROR(CheckNewSyntax(view_, "access method " + create_.method));
+      RETURN_IF_ERROR(
+          CheckNewSyntax(view_, ClusterFormat::kBoundRoutines, "access method " + create_.method));
       ASSIGN_OR_RETURN(index.options, VectorIndexOptions(create_));
     }
     for (const ast::IndexElement& element : create_.elements) RETURN_IF_ERROR(Add(element));
@@ -70,7 +71,8 @@ class IndexBuilder {
     names_.insert(names_.end(), create_.include.begin(), create_.include.end());
     ColumnDescriptor holds;
     holds.type = Type{TypeId::kBool};
-    if (index.inverted && !has_format_6_ && create_.where == nullptr && !has_trigrams_) {
+    if (index.inverted && format_ < ClusterFormat::kPlacement && create_.where == nullptr &&
+        !has_trigrams_) {
       // In the form that older nodes read: see ScheduleInvertedBuilds.
       Warn("stays empty until the cluster upgrade is finalized",
            "It is filled in the background after \"steno cluster finalize\".");
@@ -207,7 +209,7 @@ class IndexBuilder {
   const FormatSettings& settings_;
   CatalogView* const view_;
   std::vector<std::string> names_;
-  const bool has_format_6_;
+  const ClusterFormat format_;
   bool has_trigrams_ = false;
 };
 
@@ -361,7 +363,7 @@ Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create
   }
   const bool alone = context->alone && !context->changes->changed &&
                      context->txn->buffered_bytes() == 0 &&
-                     (context->has_format_6 || create->method != "gin");
+                     (context->format >= ClusterFormat::kPlacement || create->method != "gin");
   bool online = false;
   if (alone) {
     CO_ASSIGN_OR_RETURN(const bool temporary, co_await IsTemporaryTable(&create->table, context));

@@ -304,7 +304,7 @@ void Put(Relation relation, SchemaContext* context) {
 }  // namespace
 
 SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context) {
-  if (context.has_format_6 || IsTemporary(IdOf(descriptor))) return {};
+  if (context.format >= ClusterFormat::kPlacement || IsTemporary(IdOf(descriptor))) return {};
   if (!NeedsFormat6(descriptor) && !UsesNewTypes(descriptor)) return {};
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                       "this definition needs cluster format 6")

@@ -429,7 +429,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
-  if (context->has_format_6) co_return tag;
+  if (context->format >= ClusterFormat::kPlacement) co_return tag;
   for (const auto& [id, relation] : context->relations) {
     const Descriptor descriptor =
         std::visit([](const auto& one) { return Descriptor(*one); }, relation);

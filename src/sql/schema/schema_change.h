@@ -21,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
@@ -70,10 +71,8 @@ struct SchemaContext {
   DescriptorId session_user = kNoRole;  // SESSION_USER; scope.user is CURRENT_USER
   // Whether no statement of the same transaction can come after it.
   bool last = true;
-  bool alone = true;  // the statement is all that its transaction does
-  // Whether the cluster format allows descriptors that release 0.2 cannot read.
-  bool has_format_6 = true;
-  bool has_format_7 = true;
+  bool alone = true;                     // the statement is all that its transaction does
+  ClusterFormat format = kNewestFormat;  // of the cluster; it limits what may be stored
   SubscriptionWork subscription = SubscriptionWork::kNone;
   EvalContext* eval = nullptr;
   SequenceSource* sequences = nullptr;  // for defaults of rows that are there

@@ -148,7 +148,9 @@ SqlStatus BindGenerated(const ast::ColumnDef& definition, TableDescriptor* table
   for (const Constraint& constraint : definition.constraints) {
     if (constraint.type != Constraint::Type::kGenerated) continue;
     const auto ordinal = static_cast<size_t>(table->OrdinalOf(std::string_view(definition.name)));
-    if (constraint.is_virtual) RETURN_IF_ERROR(CheckNewSyntax(context.view, "a virtual column"));
+    if (constraint.is_virtual)
+      RETURN_IF_ERROR(
+          CheckNewSyntax(context.view, ClusterFormat::kBoundRoutines, "a virtual column"));
     table->columns[ordinal].is_virtual = constraint.is_virtual;
     RETURN_IF_ERROR(BindComputation(*constraint.expr, Computation::kColumn, *table,
                                     *context.eval->settings, &table->columns[ordinal],

@@ -19,4 +19,8 @@ inline bool IsKnownToHaveFormat(const kv::ClusterSettings* settings, kv::Cluster
 Task<SqlResult<bool>> ReadHasFormat(kv::Db* db, const kv::ClusterSettings* settings,
                                     kv::ClusterFormat format);
 
+// As the two above, but they return the format itself.
+ClusterFormat KnownFormat(const kv::ClusterSettings* settings);
+Task<SqlResult<ClusterFormat>> ReadFormat(kv::Db* db, const kv::ClusterSettings* settings);
+
 }  // namespace steno::sql

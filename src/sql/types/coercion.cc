@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/implicit_casts.h"
 #include "sql/types/range/multirange.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {

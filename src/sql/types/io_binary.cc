@@ -5,6 +5,7 @@
 #include <cstring>
 #include <vector>
 
+#include "sql/types/added_types.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
@@ -17,7 +18,6 @@
 #include "sql/types/numeric/numeric_binary.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/record_in.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"

@@ -1,5 +1,6 @@
 #include <charconv>
 
+#include "sql/types/added_types.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
@@ -14,7 +15,6 @@
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/record_in.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"

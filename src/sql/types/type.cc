@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "base/check.h"
+#include "sql/types/added_types.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/own_types.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/vector/vector_types.h"

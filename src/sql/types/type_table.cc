@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "sql/types/added_types.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
@@ -10,7 +11,6 @@
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
 #include "sql/types/range/range.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"

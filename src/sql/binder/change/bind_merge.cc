@@ -105,7 +105,8 @@ class MergeBinder {
                                           [](const ast::MergeWhen& when) { return !when.matched; });
     JoinType type = adds ? JoinType::kLeft : JoinType::kInner;
     if (std::ranges::any_of(statement_.whens, &ast::MergeWhen::by_source)) {
-      RETURN_IF_ERROR(CheckNewSyntax(context_.view, "NOT MATCHED BY SOURCE"));
+      RETURN_IF_ERROR(
+          CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "NOT MATCHED BY SOURCE"));
       type = adds ? JoinType::kFull : JoinType::kRight;
       source.plan = WithPresence(std::move(source.plan));
     }
@@ -126,7 +127,8 @@ class MergeBinder {
   }
 
   SqlStatus BindReturned(BoundChange* out) {
-    RETURN_IF_ERROR(CheckNewSyntax(context_.view, "RETURNING of MERGE"));
+    RETURN_IF_ERROR(
+        CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "RETURNING of MERGE"));
     std::vector<ColumnId>& ids = node_->row_columns;
     ids = AddRowColumns(&context_, *node_->table, node_->alias);
     const ChangeTarget::RowVersions versions{node_->old_columns,

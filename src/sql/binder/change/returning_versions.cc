@@ -60,7 +60,8 @@ SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
       ASSIGN_OR_RETURN(const bool is_variable, IsVariableName(*context, mention.first));
       if (is_variable) continue;
     }
-    RETURN_IF_ERROR(CheckNewSyntax(context->view, "RETURNING with OLD or NEW"));
+    RETURN_IF_ERROR(
+        CheckNewSyntax(context->view, ClusterFormat::kBoundRoutines, "RETURNING with OLD or NEW"));
     RETURN_IF_ERROR(AddRowVersion(context, old ? rows.old_row : rows.new_row, mention.name, scope));
   }
   return {};

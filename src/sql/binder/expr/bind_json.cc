@@ -66,7 +66,7 @@ ExprPtr MakeJsonCall(JsonConstruct construct, Type type, ExprList args, int posi
 }
 
 SqlResult<ExprPtr> JsonBinder::Test(const ast::IsTest& e) {
-  RETURN_IF_ERROR(CheckNewSyntax(context_.view, "IS JSON"));
+  RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "IS JSON"));
   ASSIGN_OR_RETURN(ExprPtr operand, exprs_.BindTyped(*e.operand));
   if (!HoldsJsonText(operand->type.id)) {
     return errors::DatatypeMismatch("cannot use type " + FormatType(operand->type.id) +
@@ -196,7 +196,7 @@ SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
 }
 
 SqlResult<ExprPtr> ExprBinder::BindSqlJson(const ast::FunctionCall& e) {
-  RETURN_IF_ERROR(CheckNewSyntax(context_.view, "SQL/JSON"));
+  RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "SQL/JSON"));
   const std::string& name = e.name.back();
   if (name.ends_with("agg"))
     return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);

@@ -333,7 +333,7 @@ SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall
   NameLog::Function logged{&ref, std::move(names)};
   const bool is_positional = calls.size() > 1 || aliases.size() > calls[0].names.size();
   const bool may_shift = is_positional && std::ranges::any_of(calls, &FromCall::may_grow) &&
-                         context->view->scope().allows_new_syntax;
+                         context->view->scope().usable_format >= ClusterFormat::kBoundRoutines;
   for (const FromCall& call : calls) {
     if (may_shift) logged.widths.push_back(call.names.size());
     if (call.sources_in == 0) continue;

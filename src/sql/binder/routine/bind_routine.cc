@@ -29,9 +29,9 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
+#include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
 #include "sql/types/range/own_ranges.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/vector/vector_types.h"
 
@@ -120,7 +120,8 @@ SqlResult<std::vector<RoutinePtr>> FindByName(const RoutineCallText& call,
   }
   RoutinePtr builtin = BuiltinRoutine(schema == kBuiltInSchema ? "" : schema, call.name.back());
   if (builtin != nullptr && CandidatesFor(call, call.argument_names.size(), named, 0).empty()) {
-    RETURN_IF_ERROR(CheckNewSyntax(view, "function " + call.name.back()));
+    RETURN_IF_ERROR(
+        CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "function " + call.name.back()));
     named.push_back(std::move(builtin));
   }
   return named;
@@ -444,9 +445,9 @@ SqlResult<bool> ExprBinder::NamesRoutine(const ast::FunctionCall& e) {
 SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   const std::optional<TypeId> type = TypeByName(name);
-  const bool built_in = !std::ranges::all_of(FindFunctions(name), &FunctionDef::is_recent) ||
-                        !std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) ||
-                        IsWindowFunction(name) || (type.has_value() && !IsRecentType(*type)) ||
+  const bool built_in = OldestFormatOf(FindFunctions(name)) == ClusterFormat::kFirst ||
+                        OldestFormatOf(FindAggregates(name)) == ClusterFormat::kFirst ||
+                        IsWindowFunction(name) || (type.has_value() && !IsAddedType(*type)) ||
                         name == "grouping";
   if (context_.view == nullptr || (e.name.size() == 1 && built_in)) return false;
   const RoutineCallText call = TextOfCall(e);
@@ -531,14 +532,16 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
       !FindAggregates(e.name.back()).empty()) {
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
   }
-  if (built_in.has_value() && built_in->aggregate->is_recent) {
-    const SqlStatus allowed = CheckNewSyntax(context_.view, "function " + e.name.back());
+  if (built_in.has_value()) {
+    const SqlStatus allowed =
+        CheckNewSyntax(context_.view, built_in->aggregate->added_in, "function " + e.name.back());
     if (!allowed.has_value()) built_in = allowed.error();
   }
   built_in = WithPosition(std::move(built_in), e.position);
   // An aggregate that a user created under release 0.3 keeps its calls.
-  const bool may_be_hidden =
-      built_in.has_value() && built_in->aggregate->is_recent && e.name.size() == 1;
+  const bool may_be_hidden = built_in.has_value() &&
+                             built_in->aggregate->added_in > ClusterFormat::kFirst &&
+                             e.name.size() == 1;
   if ((built_in.has_value() && !may_be_hidden) || direct >= 0 || context_.view == nullptr)
     return built_in;
   StoredRoutine id;

@@ -1,25 +1,37 @@
-// The catalog stores definitions as SQL, and nodes of release 0.3 know only that of PostgreSQL 15.
+// The catalog stores definitions as SQL, which every node of the cluster must be able to read.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
+#include "base/cluster_format.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 
-inline SqlError NeedsFormat7(std::string_view what) {
+inline SqlError NeedsFormat(ClusterFormat format, std::string_view what) {
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                      std::string(what) + " in a definition needs cluster format 7")
+                      std::string(what) + " in a definition needs cluster format " +
+                          std::to_string(static_cast<int>(format)))
       .WithDetail("Nodes of an older release could not read it.")
       .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
 }
 
-// 55000 if the construct is about to be stored in a cluster that may have such nodes.
-inline SqlStatus CheckNewSyntax(const CatalogView* view, std::string_view what) {
-  if (view == nullptr || view->scope().allows_new_syntax) return {};
-  return NeedsFormat7(what);
+// 55000 if `what`, which format `added_in` added, is about to be stored in an older cluster.
+inline SqlStatus CheckNewSyntax(const CatalogView* view, ClusterFormat added_in,
+                                std::string_view what) {
+  if (view == nullptr || view->scope().usable_format >= added_in) return {};
+  return NeedsFormat(added_in, what);
+}
+
+// Returns the format that added the first of these functions or aggregates; the newest if none.
+template <typename Overloads>
+ClusterFormat OldestFormatOf(const Overloads& overloads) {
+  ClusterFormat oldest = kNewestFormat;
+  for (const auto* overload : overloads) oldest = std::min(oldest, overload->added_in);
+  return oldest;
 }
 
 }  // namespace steno::sql

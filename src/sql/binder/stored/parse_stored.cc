@@ -13,8 +13,8 @@
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_walk.h"
+#include "sql/types/added_types.h"
 #include "sql/types/extension_types.h"
-#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 namespace {
@@ -45,7 +45,7 @@ class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {
   bool Enter(const ast::TypeName& type) {
     const TypeId id = TypeByName(type.names.back()).value_or(TypeId::kInvalid);
     const bool is_bare = type.names.size() == 1;
-    if (IsRecentType(id) && (is_bare || (type.names[0] == "public" && IsExtensionType(id)))) {
+    if (IsAddedType(id) && (is_bare || (type.names[0] == "public" && IsExtensionType(id)))) {
       Qualify(type.names);
     }
     return false;

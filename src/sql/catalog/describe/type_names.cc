@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "sql/catalog/temporary.h"
-#include "sql/types/recent_types.h"
+#include "sql/types/added_types.h"
 
 namespace steno::sql {
 namespace {
@@ -50,7 +50,7 @@ bool HasArgumentTypes(const Routine& routine, std::string_view text) {
   }
   return std::ranges::equal(inputs, types, [](TypeId a, TypeId b) {
     return a == b ||
-           ((b == TypeId::kInvalid || IsRecentType(b)) && (IsOwnType(a) || a == TypeId::kRecord));
+           ((b == TypeId::kInvalid || IsAddedType(b)) && (IsOwnType(a) || a == TypeId::kRecord));
   });
 }
 

@@ -34,7 +34,10 @@ const FunctionDef* FindBySignature(std::string_view name, bool is_operator,
 
 bool IsPortableFunction(const FunctionDef& f) {
   // Tables have vectors only once every node knows their functions.
-  const bool is_known = !f.is_recent || std::ranges::any_of(f.params, IsVectorType);
+  const ClusterFormat known = std::ranges::any_of(f.params, IsVectorType)
+                                  ? ClusterFormat::kBoundRoutines
+                                  : ClusterFormat::kFirst;
+  const bool is_known = f.added_in <= known;
   return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
          is_known && !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
          std::ranges::all_of(f.params, IsPortable) &&

@@ -110,7 +110,7 @@ void AddJsonAggregates(AggregateList* out) {
   out->push_back({"jsonb_agg", {kAny}, kJsonb, Make<JsonAgg<false>>});
   out->push_back({"json_object_agg", {kAny, kAny}, kJson, Make<JsonObjectAgg<false, false>>});
   out->push_back({"jsonb_object_agg", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<false, false>>});
-  const size_t first_recent = out->size();
+  const size_t first_added = out->size();
   out->push_back({"json_agg_strict", {kAny}, kJson, Make<JsonAgg<true>>});
   out->push_back({"json_object_agg_strict", {kAny, kAny}, kJson, Make<JsonObjectAgg<true, false>>});
   out->push_back({"json_object_agg_unique", {kAny, kAny}, kJson, Make<JsonObjectAgg<false, true>>});
@@ -123,7 +123,8 @@ void AddJsonAggregates(AggregateList* out) {
       {"jsonb_object_agg_unique", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<false, true>>});
   out->push_back(
       {"jsonb_object_agg_unique_strict", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<true, true>>});
-  for (size_t i = first_recent; i < out->size(); ++i) (*out)[i].is_recent = true;
+  for (size_t i = first_added; i < out->size(); ++i)
+    (*out)[i].added_in = ClusterFormat::kBoundRoutines;
 }
 
 }  // namespace steno::sql

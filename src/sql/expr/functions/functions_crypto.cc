@@ -67,7 +67,7 @@ void AddCryptoFunctions(FunctionList* out) {
         Fn("encrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<true>),
         Fn("decrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<false>),
         Fn("fips_mode", {}, kBool, FipsMode, kVolatile)}) {
-    out->emplace_back(def).is_recent = true;
+    out->emplace_back(def).added_in = ClusterFormat::kBoundRoutines;
   }
   for (size_t i = first; i < out->size(); ++i) (*out)[i].of_extension = true;
 }

@@ -243,7 +243,7 @@ void AddHstoreFunctions(FunctionList* out) {
   for (const FunctionDef& def :
        {Fn("hstore_to_json_loose", {kPairs}, kJson, HstoreToLooseJson),
         Fn("hstore_to_jsonb_loose", {kPairs}, kJsonb, HstoreToLooseJson)}) {
-    all.emplace_back(def).is_recent = true;
+    all.emplace_back(def).added_in = ClusterFormat::kBoundRoutines;
   }
   for (FunctionDef& def : all) {
     def.of_extension = true;

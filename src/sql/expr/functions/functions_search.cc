@@ -341,7 +341,7 @@ void AddQueryOperations(FunctionList* out) {
   out->push_back(Fn("numnode", {kQuery}, kInt4, Call<kernels::TsNodes>));
   out->push_back(Fn("querytree", {kQuery}, kText, Call<kernels::TsTree>));
   out->push_back(Fn("ts_rewrite", {kQuery, kQuery, kQuery}, kQuery, Call<RewriteTsQuery>));
-  out->back().is_recent = true;
+  out->back().added_in = ClusterFormat::kBoundRoutines;
   out->push_back(Fn("tsquery_phrase", {kQuery, kQuery}, kQuery, Call<kernels::TsPhrase>));
   out->push_back(Fn("tsquery_phrase", {kQuery, kQuery, kInt4}, kQuery, Call<kernels::TsPhraseAt>));
   out->push_back(Op("&&", {kQuery, kQuery}, kQuery, Call<kernels::TsAnd>));

@@ -88,7 +88,7 @@ void AddZoneFunctions(FunctionList* out) {
        {Fn("timezone", {kTimestamp}, kTimestampTz, TimestampAtLocal<kTimestampTz>, kStable),
         Fn("timezone", {kTimestampTz}, kTimestamp, TimestampAtLocal<kTimestamp>, kStable),
         Fn("timezone", {kTimeTz}, kTimeTz, TimeAtLocal, kStable)}) {
-    at_local.is_recent = true;
+    at_local.added_in = ClusterFormat::kBoundRoutines;
     out->push_back(std::move(at_local));
   }
 }

@@ -145,9 +145,10 @@ void AddAccessFunctions(FunctionList* out) {
     }
   }
   for (const TypeId of : {kName, kOid}) for_roles("pg_has_role", {of, kText}, HasRole);
-  const size_t first_recent = out->size();
+  const size_t first_added = out->size();
   for_roles("has_parameter_privilege", {kText, kText}, HasParameterPrivilege);
-  for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;
+  for (FunctionDef& def : std::span(*out).subspan(first_added))
+    def.added_in = ClusterFormat::kBoundRoutines;
 }
 
 }  // namespace steno::sql

@@ -173,7 +173,7 @@ void AddAclFunctions(FunctionList* out) {
   for (const FunctionDef& def : {Fn("aclcontains", {kAclItemArray, kAclItem}, kBool, kContains),
                                  Fn("makeaclitem", {kOid, kOid, kText, kBool}, kAclItem,
                                     WithRoleNames<Datum, MakeAclItem>)}) {
-    add(def).is_recent = true;
+    add(def).added_in = ClusterFormat::kBoundRoutines;
   }
 }
 

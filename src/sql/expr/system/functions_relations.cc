@@ -182,7 +182,7 @@ void AddRelationFunctions(FunctionList* out) {
   add("pg_is_other_temp_schema", {kOid}, kBool, IsOtherTemporarySchema);
   add("pg_postmaster_start_time", {}, kTimestampTz, ServerStartTime);
   add("pg_conf_load_time", {}, kTimestampTz, ServerStartTime);
-  const size_t first_recent = out->size();
+  const size_t first_added = out->size();
   add("pg_column_is_updatable", {kRegClass, kInt2, kBool}, kBool, WithFacts<ColumnIsUpdatable>);
   add("pg_indexam_has_property", {kOid, kText}, kBool, WithFacts<MethodHasProperty>);
   add("pg_get_function_arg_default", {kOid, kInt4}, kText, WithFacts<ArgumentDefault>);
@@ -190,7 +190,8 @@ void AddRelationFunctions(FunctionList* out) {
   add("pg_collation_actual_version", {kOid}, kText, WithFacts<ActualCollationVersion>);
   add("row_security_active", {kOid}, kBool, WithFacts<RowSecurityActive>);
   add("row_security_active", {kText}, kBool, WithFacts<RowSecurityActive>);
-  for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;
+  for (FunctionDef& def : std::span(*out).subspan(first_added))
+    def.added_in = ClusterFormat::kBoundRoutines;
 }
 
 }  // namespace steno::sql

@@ -200,7 +200,7 @@ void AddReplicationFunctions(FunctionList* out) {
   add_changes("pg_logical_slot_peek_changes", SlotChangeRows<kPeek, false>, kText);
   add_changes("pg_logical_slot_get_binary_changes", SlotChangeRows<kGet, true>, kBytea);
   add_changes("pg_logical_slot_peek_binary_changes", SlotChangeRows<kPeek, true>, kBytea);
-  const size_t first_recent = out->size();
+  const size_t first_added = out->size();
   AddEmitAndCopy(out);
   add(RowsFn(
       "pg_control_system", {}, ControlRows<ReplicationKind::kControlSystem>,
@@ -216,7 +216,8 @@ void AddReplicationFunctions(FunctionList* out) {
        kXid, kOid, kXid, kXid, kTimestampTz}));
   out->push_back(
       Fn("pg_relation_filenode", {kRegClass}, kOid, RelationFilenode, Volatility::kStable));
-  for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;
+  for (FunctionDef& def : std::span(*out).subspan(first_added))
+    def.added_in = ClusterFormat::kBoundRoutines;
   add(Fn("steno.advance_subscription", {kOid, kInt8, kOid, kLsnType, kLsnType}, kVoid,
          AdvanceSubscription, Volatility::kVolatile));
   add(RowsFn("steno.subscription_status", {}, SubscriptionStatusRows,

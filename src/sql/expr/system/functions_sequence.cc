@@ -123,7 +123,7 @@ void AddSequenceFunctions(FunctionList* out) {
   data.set_kernel = SequenceDataRows;
   data.set_columns = {"last_value", "is_called"};
   data.set_types = {kInt8, kBool};
-  data.is_recent = true;
+  data.added_in = ClusterFormat::kBoundRoutines;
   out->push_back(std::move(data));
   add("pg_export_snapshot", {}, kText, ExportSnapshot);
   // The columns of SELECT .. FROM sequence.

@@ -97,7 +97,7 @@ void AddSizeFunctions(FunctionList* out) {
   add("pg_database_size", {kOid}, DatabaseSize);
   add("pg_tablespace_size", {kOid}, TablespaceSize);
   add("pg_tablespace_size", {kName}, TablespaceSize);
-  out->back().is_recent = true;
+  out->back().added_in = ClusterFormat::kBoundRoutines;
   out->push_back(Fn("pg_column_size", {kAny}, kInt4, ValueSize, Volatility::kStable));
 }
 

@@ -44,7 +44,7 @@ Task<SqlStatus> ChangePrivilegesOf(std::set<DescriptorId> subjects, RolesChange 
                                    SchemaContext* context) {
   // Nodes of release 0.3 know only the version of all roles.
   bool is_renewed = false;
-  if (context->has_format_7) {
+  if (context->format >= ClusterFormat::kBoundRoutines) {
     CO_ASSIGN_OR_RETURN(is_renewed,
                         co_await RenewPrivilegeVersions(context->txn, std::move(subjects)));
   }

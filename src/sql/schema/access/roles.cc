@@ -257,7 +257,7 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   }
   CO_ASSIGN_OR_RETURN(role.id, co_await AllocateDescriptorIds(context->db, 1));
   PutRole(context->txn, role);
-  if (context->has_format_7) PutPrivilegeVersion(context->txn, role.id);
+  if (context->format >= ClusterFormat::kBoundRoutines) PutPrivilegeVersion(context->txn, role.id);
   SqlStatus done = co_await ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(done);
   CO_ASSIGN_OR_RETURN(roles, co_await RolesOf(context));
@@ -415,8 +415,9 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   const SqlStatus unowned = co_await CheckOwnsNoReplication(catalog.get(), &role, context);
   CO_RETURN_IF_ERROR(unowned);
   // It has no privileges of its own any more. Nodes of release 0.3 do not call DependOnRoles.
-  bool changes_plans = !context->has_format_7 || role.superuser || role.bypasses_rows ||
-                       role.creates_roles || role.creates_databases || !role.member_of.empty();
+  bool changes_plans = context->format < ClusterFormat::kBoundRoutines || role.superuser ||
+                       role.bypasses_rows || role.creates_roles || role.creates_databases ||
+                       !role.member_of.empty();
   for (const auto& [other, descriptor] : roles.all()) {
     RoleDescriptor member = descriptor;
     const size_t gone = std::erase_if(
@@ -433,7 +434,7 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
       changes_plans ? ChangePrivilegesOf(roles.WithMembers(id), RolesChange::kAdds, context)
                     : ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(co_await change);
-  if (context->has_format_7) DeletePrivilegeVersion(context->txn, id);
+  if (context->format >= ClusterFormat::kBoundRoutines) DeletePrivilegeVersion(context->txn, id);
   co_return SqlStatus();
 }
 

@@ -151,8 +151,11 @@ SqlStatus SetFlags(const DatabaseOptions& options, const SchemaContext& context,
                    DatabaseDescriptor* database) {
   database->is_template = options.is_template.value_or(database->is_template);
   database->allows_connections = options.allows_connections.value_or(database->allows_connections);
-  if (context.has_format_7 || (!database->is_template && database->allows_connections)) return {};
-  return NeedsFormat7(database->is_template ? "IS_TEMPLATE" : "ALLOW_CONNECTIONS");
+  if (context.format >= ClusterFormat::kBoundRoutines ||
+      (!database->is_template && database->allows_connections))
+    return {};
+  return NeedsFormat(ClusterFormat::kBoundRoutines,
+                     database->is_template ? "IS_TEMPLATE" : "ALLOW_CONNECTIONS");
 }
 
 void PutDatabase(kv::Txn* txn, const DatabaseDescriptor& database) {
@@ -264,7 +267,8 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
   }
   CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(options.source, context));
   PutDatabase(context->txn, database);
-  if (context->has_format_7) PutPrivilegeVersion(context->txn, database.id);
+  if (context->format >= ClusterFormat::kBoundRoutines)
+    PutPrivilegeVersion(context->txn, database.id);
   CO_RETURN_IF_ERROR(co_await ChangeRoles(RolesChange::kAdds, context));
   for (const SqlError& warning : options.warnings) context->notice("WARNING", warning);
   co_return std::string("CREATE DATABASE");
@@ -333,7 +337,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   DeleteNamespaceEntry(context->txn, 0, name);
   DeleteDescriptor(context->txn, id);
   DeletePlace(context->txn, id);
-  if (context->has_format_7) DeletePrivilegeVersion(context->txn, id);
+  if (context->format >= ClusterFormat::kBoundRoutines) DeletePrivilegeVersion(context->txn, id);
   context->changes->changed = true;
   if (drop->force) context->changes->left_database = id;
   done = co_await ChangeRoles(RolesChange::kAdds, context);

@@ -244,7 +244,8 @@ Task<SqlStatus> ChangePublication(const ast::PublicationStatement* statement, st
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   auto found = std::ranges::find(*all, name, &Publication::name);
   if (statement->op == PublicationOp::kCreate) {
-    if (!context->has_format_6) co_return NeedsFinalizedCluster("CREATE PUBLICATION");
+    if (context->format < ClusterFormat::kPlacement)
+      co_return NeedsFinalizedCluster("CREATE PUBLICATION");
     if (found != all->end()) co_return errors::DuplicateObject("publication", name);
     found = all->emplace(all->end());
     found->name = name;
@@ -369,7 +370,7 @@ Task<SqlResult<std::string>> RunPublication(const ast::PublicationStatement* sta
     const SqlStatus changed = co_await ChangePublication(statement, name, &all, context);
     CO_RETURN_IF_ERROR(changed);
   }
-  if (context->has_format_6) PutPublications(database, all, context);
+  if (context->format >= ClusterFormat::kPlacement) PutPublications(database, all, context);
   CO_RETURN_IF_ERROR(co_await MarkPublishedTables(&before, context));
   co_return SchemaStatementTag(*statement);
 }
@@ -380,7 +381,7 @@ SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescripto
   if (!action.name.empty() && index == nullptr)
     return errors::UndefinedObject("index", action.name);
   // Older releases accept the clause and cannot store it.
-  if (!context.has_format_6) {
+  if (context.format < ClusterFormat::kPlacement) {
     context.notice("NOTICE", errors::Make("00000",
                                           "REPLICA IDENTITY has no effect until the "
                                           "cluster's upgrade is finalized"));
@@ -496,7 +497,7 @@ Task<SqlStatus> CheckOwnsNoReplication(const CatalogSnapshot* catalog, const Rol
 }
 
 Task<SqlStatus> DropReplicationOf(DescriptorId database, std::string name, SchemaContext* context) {
-  if (!context->has_format_6) co_return SqlStatus();
+  if (context->format < ClusterFormat::kPlacement) co_return SqlStatus();
   const auto in_use = [&](std::string_view by) {
     return errors::Make(sqlstate::kObjectInUse,
                         fmt::format("database \"{}\" is used by {}", name, by));

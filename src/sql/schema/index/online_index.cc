@@ -116,7 +116,7 @@ class Filler {
         taken_over_(taken_over),
         context_(*context),
         vector_build_(context),
-        unique_in_bulk_(!taken_over && context->has_format_7) {}
+        unique_in_bulk_(!taken_over && context->format >= ClusterFormat::kBoundRoutines) {}
 
   Task<SqlStatus> Run() {
     SqlStatus filled = co_await Fill();
@@ -264,7 +264,8 @@ class Filler {
       if (!has_cells) co_return SqlStatus();
     }
     // An earlier release was not made for bulk writes into keys that others write.
-    if ((!index->unique || unique_in_bulk_) && !vectors.has_value() && context_.has_format_6) {
+    if ((!index->unique || unique_in_bulk_) && !vectors.has_value() &&
+        context_.format >= ClusterFormat::kPlacement) {
       co_return co_await FillFromSnapshot(table, index, std::move(span));
     }
     kv::ScanOptions options;

@@ -245,7 +245,7 @@ class Definer {
         missing_function_ = Placed(std::move(checked).error());
         return {};
       }
-      if (!out_.standard_body || !context_.has_format_7) return {};
+      if (!out_.standard_body || context_.format < ClusterFormat::kBoundRoutines) return {};
       return BindBody();
     }
     const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));

@@ -192,7 +192,9 @@ Task<SqlStatus> CheckMayCreateCast(const ast::DefinitionStatement* create, const
 
 Task<SqlStatus> CreateDefinition(const ast::DefinitionStatement* create, SchemaContext* context) {
   const RoutineClass of = ClassOfDefinition(create->object);
-  if (!context->has_format_7) co_return NeedsFormat7(fmt::format("a user-defined {}", NounOf(of)));
+  if (context->format < ClusterFormat::kBoundRoutines)
+    co_return NeedsFormat(ClusterFormat::kBoundRoutines,
+                          fmt::format("a user-defined {}", NounOf(of)));
   const ast::RoutineRef& ref = create->objects[0];
   CO_ASSIGN_OR_RETURN(Routine definition, co_await BindParametersOf(&ref, context));
   DescriptorId parent = context->scope.database_id;

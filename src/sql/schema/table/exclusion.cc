@@ -7,9 +7,9 @@
 #include "sql/catalog/rows/index_method.h"
 #include "sql/exec/write/exclusions.h"
 #include "sql/schema/alter_table.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/range/multirange.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {

@@ -190,7 +190,9 @@ SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& 
     const ColumnDescriptor& referenced = ColumnOf(parent, made.referenced_column_ids[i]);
     if (SameKeys(own.type.id, referenced.type.id)) continue;
     if (IsInteger(own.type.id) && referenced.type.id == TypeId::kNumeric) {
-      if (!context.has_format_7) return NeedsFormat7("a foreign key from an integer to numeric");
+      if (context.format < ClusterFormat::kBoundRoutines)
+        return NeedsFormat(ClusterFormat::kBoundRoutines,
+                           "a foreign key from an integer to numeric");
       continue;
     }
     const std::optional<Cast> cast = FindCast(own.type.id, referenced.type.id);

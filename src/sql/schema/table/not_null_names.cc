@@ -43,13 +43,13 @@ SqlStatus NameNotNull(const std::string& name, const std::string& column, TableD
       table->columns[static_cast<size_t>(table->OrdinalOf(std::string_view(column)))];
   const ColumnDescriptor* const holder = ColumnOfNotNull(name, *table);
   const bool taken = (holder != nullptr && holder != &named) || HasConstraintNamed(name, *table);
-  if (!taken && context.has_format_7) {
+  if (!taken && context.format >= ClusterFormat::kBoundRoutines) {
     named.not_null_name = name;
     return {};
   }
   // Before PostgreSQL 18 the name means nothing, so it cannot be wrong.
   if (!SeesNotNullNames(context)) return {};
-  if (!taken) return NeedsFormat7("a named NOT NULL constraint");
+  if (!taken) return NeedsFormat(ClusterFormat::kBoundRoutines, "a named NOT NULL constraint");
   return errors::Make(
       sqlstate::kDuplicateObject,
       fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, table->name));

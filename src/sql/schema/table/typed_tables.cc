@@ -38,7 +38,8 @@ Task<SqlResult<TypePtr>> LockTypeOfTable(ast::QualifiedName name, DescriptorId s
                                          SchemaContext* context) {
   // ALTER TYPE in another session could not reach it.
   if (IsTemporary(schema)) co_return Unsupported("a temporary typed table");
-  if (!context->has_format_7) co_return NeedsFormat7("a typed table");
+  if (context->format < ClusterFormat::kBoundRoutines)
+    co_return NeedsFormat(ClusterFormat::kBoundRoutines, "a typed table");
   CO_ASSIGN_OR_RETURN(const auto relation, co_await LockUnchecked(name, context));
   if (!relation.has_value()) co_return errors::UndefinedType(Dotted(name));
   TypePtr type = AsType(*relation);

@@ -98,7 +98,8 @@ ast::QualifiedName MultirangeName(const ast::CreateRangeStatement& create) {
 
 Task<SqlResult<std::string>> CreateRange(const ast::CreateRangeStatement* create,
                                          SchemaContext* context) {
-  if (!context->has_format_7) co_return NeedsFormat7("a range type");
+  if (context->format < ClusterFormat::kBoundRoutines)
+    co_return NeedsFormat(ClusterFormat::kBoundRoutines, "a range type");
   TypeDescriptor range;
   CO_RETURN_IF_ERROR(co_await NameNewType(create->name, &range, context));
   TypeId subtype = TypeId::kInvalid;

@@ -94,7 +94,7 @@ Task<SqlResult<Datum>> SessionLargeObjects::Create(uint32_t oid, std::string_vie
                       co_await ReadHasFormat(services_.db, services_.cluster_settings,
                                              kv::ClusterFormat::kBoundRoutines));
   if (!allowed) {
-    SqlError error = NeedsFormat7("");
+    SqlError error = NeedsFormat(ClusterFormat::kBoundRoutines, "");
     error.message = "large objects need cluster format 7";
     co_return error;
   }

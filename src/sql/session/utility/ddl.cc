@@ -101,10 +101,7 @@ SchemaContext NewSchemaContext(SessionState* state, EvalContext* eval, BuildProg
   context.eval = eval;
   context.routines = &state->routines();
   context.locker = &state->tables();
-  context.has_format_6 =
-      IsKnownToHaveFormat(services.cluster_settings, kv::ClusterFormat::kPlacement);
-  context.has_format_7 =
-      IsKnownToHaveFormat(services.cluster_settings, kv::ClusterFormat::kBoundRoutines);
+  context.format = KnownFormat(services.cluster_settings);
   context.check_cancel = [state] { return state->CheckGoOn(); };
   context.tell_progress = [progress](const IndexBuild& build) { progress->Tell(build); };
   return context;
@@ -212,13 +209,8 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
     return inspector->CountSessionsIn(database, end);
   };
   // Change streams would miss a TRUNCATE that took a lagging copy of the setting for the truth.
-  CO_ASSIGN_OR_RETURN(context.has_format_6,
-                      co_await ReadHasFormat(services.db, services.cluster_settings,
-                                             kv::ClusterFormat::kPlacement));
-  CO_ASSIGN_OR_RETURN(context.has_format_7,
-                      co_await ReadHasFormat(services.db, services.cluster_settings,
-                                             kv::ClusterFormat::kBoundRoutines));
-  context.scope.allows_new_syntax = context.has_format_7 || MakesTemporary(*statement);
+  CO_ASSIGN_OR_RETURN(context.format, co_await ReadFormat(services.db, services.cluster_settings));
+  context.scope.usable_format = MakesTemporary(*statement) ? kNewestFormat : context.format;
   CatalogView view(context.scope);
   view.ReadAnew();
   context.view = &view;

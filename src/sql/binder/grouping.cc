@@ -111,7 +111,7 @@ std::string Grouping::NameOf(ColumnId id) const {
 
 // Its plan goes on top of the groups, and so refers to their columns.
 static void ReplaceColumnIn(LogicalNode& node, ColumnId column, const ExprPtr& value) {
-  ForEachExpr(node, [&](ExprPtr& e) {
+  ForEachColumnExpr(node, [&](ExprPtr& e) {
     if (e == nullptr) return;
     e = Rewrite(e, [&](const ExprPtr& part) {
       return part->kind == ExprKind::kColumn && part->index == column ? value : ExprPtr();

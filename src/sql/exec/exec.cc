@@ -99,7 +99,7 @@ bool ConcernsReadersOnly(const SqlError& error) {
 }
 
 Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* context) {
-  context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), Datum());
+  context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), std::nullopt);
   context->eval->exec_param_errors.clear();
   context->eval->spilled_subqueries.clear();
   context->spilled_subqueries.clear();

@@ -179,6 +179,21 @@ TEST(InitPlans, ChargeTheirArrays) {
   EXPECT_EQ(opened.error().sqlstate, "53200");
 }
 
+TEST(InitPlans, ReadingOneThatNeverRanFails) {
+  PlannedStatement plan;
+  auto values = Values(kInt, 0, nullptr);
+  values->rows.push_back({MakeExecParam(0, kInt)});
+  plan.root = std::move(values);
+  plan.exec_params = 1;
+  Statement statement;
+  const SqlResult<CursorPtr> opened = Await(OpenPlan(&plan, &statement.context));
+  ASSERT_TRUE(opened.has_value());
+  Batch batch;
+  const SqlResult<bool> more = Await((*opened)->Next(&batch));
+  ASSERT_FALSE(more.has_value());
+  EXPECT_EQ(more.error().sqlstate, "XX000");
+}
+
 TEST(Sort, GivesBackWhatItHeld) {
   for (const bool limited : {false, true}) {
     std::unique_ptr<PhysicalNode> node;

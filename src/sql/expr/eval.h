@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -31,7 +32,8 @@ struct EvalContext {
   // Values of $1, $2, ...: of the types that the plan states.
   std::vector<Datum> parameters;
   // Results of init plans and outer values of Apply nodes, by Expr::index of kExecParam.
-  std::vector<Datum> exec_params;
+  // Reading one that was never set fails with XX000.
+  std::vector<std::optional<Datum>> exec_params;
   // Errors of init plans: reading the value of one fails with its error. Nothing fails where nobody
   // reads it, as in a CASE branch that is not taken.
   std::map<int, SqlError> exec_param_errors;

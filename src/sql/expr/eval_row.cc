@@ -140,7 +140,13 @@ class RowEvaluator {
       const auto failed = context_.exec_param_errors.find(index);
       if (failed != context_.exec_param_errors.end()) return context_.Fail(failed->second);
     }
-    return context_.exec_params[static_cast<size_t>(index)];
+    const std::optional<Datum>& value = context_.exec_params[static_cast<size_t>(index)];
+    return value.has_value() ? *value : FailUnsetParam();
+  }
+
+  // NULL in its place could let a row pass a policy. Not inlined, as EvalSpilled.
+  [[gnu::noinline]] Datum FailUnsetParam() {
+    return context_.Fail(errors::Internal("the plan reads a subquery that has not run"));
   }
 
   // Returns the subquery that `e` searches if it has spilled, else null.

@@ -127,7 +127,7 @@ std::optional<KeyPair> PairOf(const Expr& condition, const IsValueFn& is_value) 
 LogicalAggregate* FindAggregate(LogicalNode* node, const IdSet& outer) {
   const auto refers = [&](const LogicalNode& n) {
     bool found = false;
-    ForEachExpr(n, [&](const ExprPtr& e) { found = found || RefersTo(*e, outer); });
+    ForEachColumnExpr(n, [&](const ExprPtr& e) { found = found || RefersTo(*e, outer); });
     return found;
   };
   while (node->kind == LogicalKind::kProject && !refers(*node)) node = node->inputs[0].get();

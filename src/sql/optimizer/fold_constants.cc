@@ -102,7 +102,7 @@ ExprPtr Fold(const ExprPtr& e, int64_t* growth) {
 }
 
 void FoldTree(LogicalNode& node, int64_t* growth) {
-  ForEachExpr(node, [&](ExprPtr& e) {
+  ForEachColumnExpr(node, [&](ExprPtr& e) {
     e = Rewrite(e, [growth](const ExprPtr& n) { return Fold(n, growth); });
   });
   for (LogicalPtr& input : node.inputs) FoldTree(*input, growth);

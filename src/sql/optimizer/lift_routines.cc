@@ -45,7 +45,7 @@ class Lifter {
     if (node.kind == LogicalKind::kAggregate || node.kind == LogicalKind::kWindow) {
       GuardArguments(node);
       ExprSlots all;
-      ForEachExpr(node, [&](ExprPtr& e) { all.push_back(&e); });
+      ForEachColumnExpr(node, [&](ExprPtr& e) { all.push_back(&e); });
       std::erase_if(all, [](const ExprPtr* e) { return !HasAwaitedCall(**e); });
       ComputeBelow(node, all);
     }

@@ -124,7 +124,7 @@ void DropIdleJoins(LogicalPtr* node, const IdSet& required) {
 
 // What the node itself refers to, beyond what is required of it.
 void AddOwnNeeds(LogicalNode& node, IdSet* needed) {
-  ForEachExpr(node, [&](ExprPtr& e) { CollectColumns(*e, needed); });
+  ForEachColumnExpr(node, [&](ExprPtr& e) { CollectColumns(*e, needed); });
   switch (node.kind) {
     case LogicalKind::kAggregate:
       return AddAll(As<LogicalAggregate>(node).groups, needed);

@@ -20,7 +20,8 @@ bool MayShareRows(const TableDescriptor& a, const TableDescriptor& b) {
 class EffectFinder {
  public:
   void Add(const LogicalNode& node) {
-    ForEachExpr(node, [this](const ExprPtr& e) { Add(*e); });
+    // AddChange adds the checks. The other rules of a table compute immutable values.
+    ForEachColumnExpr(node, [this](const ExprPtr& e) { Add(*e); });
     switch (node.kind) {
       case LogicalKind::kScan:
         scanned_.push_back(As<LogicalScan>(node).table.get());

@@ -100,12 +100,17 @@ std::optional<ptrdiff_t> PlaceBelowAggregate(const LogicalNode& node, ColumnId c
 // How often expressions name a column, or the value of an init plan.
 int CountReferences(const LogicalNode& node, ExprKind kind, int index) {
   int count = kind == ExprKind::kColumn && PlaceBelowAggregate(node, index).has_value() ? -1 : 0;
-  ForEachExpr(node, [&](const ExprPtr& e) {
+  const auto count_in = [&](const ExprPtr& e) {
     AnyNode(*e, [&](const Expr& n) {
       if (n.kind == kind && n.index == index) ++count;
       return false;
     });
-  });
+  };
+  if (kind == ExprKind::kColumn) {
+    ForEachColumnExpr(node, count_in);
+  } else {
+    ForEachExpr(node, count_in);
+  }
   for (const LogicalPtr& input : node.inputs) count += CountReferences(*input, kind, index);
   return count;
 }

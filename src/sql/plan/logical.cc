@@ -1,6 +1,7 @@
 #include "sql/plan/logical.h"
 
 #include "sql/parser/parser.h"
+#include "sql/plan/foreign_keys.h"
 
 namespace steno::sql {
 namespace {
@@ -16,6 +17,28 @@ void VisitCall(AggregateCall& call, const std::function<void(ExprPtr&)>& fn) {
   VisitList(call.args, fn);
   VisitOptional(call.filter, fn);
   for (AggregateCall::Order& order : call.order_by) fn(order.expr);
+}
+
+void VisitRules(const RowRules& rules, const std::function<void(const ExprPtr&)>& fn) {
+  for (const Assignment& a : rules.computed) fn(a.value);
+  for (const Assignment& a : rules.indexed) fn(a.value);
+  for (const CheckConstraint& check : rules.checks) fn(check.predicate);
+  for (const PartitionCheck& bound : rules.bounds) {
+    for (const ExprPtr& e : bound.key) fn(e);
+  }
+  for (const RowRules& leaf : rules.leaves) VisitRules(leaf, fn);
+}
+
+template <typename Change>
+void VisitChangedTables(const Change& change, const std::function<void(const ExprPtr&)>& fn) {
+  VisitRules(change.rules, fn);
+  if (change.foreign_keys == nullptr) return;
+  for (const auto& [id, changed] : change.foreign_keys->tables) {
+    VisitRules(changed.rules, fn);
+    for (const ExprPtr& e : changed.defaults) {
+      if (e != nullptr) fn(e);
+    }
+  }
 }
 
 // Columns that a node refers to other than in expressions.
@@ -109,7 +132,7 @@ void CollectMade(const LogicalNode& node, std::set<ColumnId>* made) {
 void CollectUsedAndMade(const LogicalNode& node, std::set<ColumnId>* used,
                         std::set<ColumnId>* made) {
   CollectPlainReferences(node, used);
-  ForEachExpr(node, [&](const ExprPtr& e) { CollectColumns(*e, used); });
+  ForEachColumnExpr(node, [&](const ExprPtr& e) { CollectColumns(*e, used); });
   CollectMade(node, made);
   for (const LogicalPtr& input : node.inputs) CollectUsedAndMade(*input, used, made);
 }
@@ -122,7 +145,7 @@ ExprPtr ColumnTable::Ref(ColumnId id) const {
   return MakeColumn(id, info.type, info.table.empty() ? info.name : QuoteIdentifier(info.name));
 }
 
-void ForEachExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn) {
+void ForEachColumnExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn) {
   switch (node.kind) {
     case LogicalKind::kScan:
       return VisitList(As<LogicalScan>(node).filters, fn);
@@ -184,9 +207,25 @@ void ForEachExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn) {
   }
 }
 
-void ForEachExpr(const LogicalNode& node, const std::function<void(const ExprPtr&)>& fn) {
+void ForEachColumnExpr(const LogicalNode& node, const std::function<void(const ExprPtr&)>& fn) {
   // The visitor of the mutable form only hands out references; this one does not write to them.
-  ForEachExpr(const_cast<LogicalNode&>(node), [&](ExprPtr& e) { fn(e); });
+  ForEachColumnExpr(const_cast<LogicalNode&>(node), [&](ExprPtr& e) { fn(e); });
+}
+
+void ForEachExpr(const LogicalNode& node, const std::function<void(const ExprPtr&)>& fn) {
+  ForEachColumnExpr(node, fn);
+  switch (node.kind) {
+    case LogicalKind::kInsert:
+      return VisitChangedTables(As<LogicalInsert>(node), fn);
+    case LogicalKind::kUpdate:
+      return VisitChangedTables(As<LogicalUpdate>(node), fn);
+    case LogicalKind::kDelete:
+      return VisitChangedTables(As<LogicalDelete>(node), fn);
+    case LogicalKind::kMerge:
+      return VisitChangedTables(As<LogicalMerge>(node), fn);
+    default:
+      return;
+  }
 }
 
 void RenameColumns(LogicalNode* root, const std::function<ColumnId(ColumnId)>& fn) {
@@ -197,7 +236,7 @@ void RenameColumns(LogicalNode* root, const std::function<ColumnId(ColumnId)>& f
     for (LogicalSortKey& key : sort_keys) key.column = fn(key.column);
   };
   list(root->columns);
-  ForEachExpr(*root, [&](ExprPtr& e) { e = RemapColumns(e, fn); });
+  ForEachColumnExpr(*root, [&](ExprPtr& e) { e = RemapColumns(e, fn); });
   switch (root->kind) {
     case LogicalKind::kAggregate:
       list(As<LogicalAggregate>(*root).groups);

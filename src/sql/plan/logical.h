@@ -330,9 +330,14 @@ struct LogicalStatement {
   bool cacheable = true;
 };
 
-// Every expression of the node itself (not of its inputs), for reading and for replacing.
-void ForEachExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn);
+// Visits every expression of the node itself (not of its inputs). That includes the rules of the
+// tables that it changes, whose columns are ordinals and not ids.
 void ForEachExpr(const LogicalNode& node, const std::function<void(const ExprPtr&)>& fn);
+
+// Visits only the expressions whose columns are ids, for reading and for replacing. A pass that
+// looks for subqueries or calls needs ForEachExpr.
+void ForEachColumnExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn);
+void ForEachColumnExpr(const LogicalNode& node, const std::function<void(const ExprPtr&)>& fn);
 
 // The columns that the tree uses without making them.
 std::set<ColumnId> FreeColumns(const LogicalNode& root);

@@ -33,7 +33,7 @@ class MergeBinder {
     ASSIGN_OR_RETURN(LogicalPtr input, BindInput());
     for (const ast::MergeWhen& when : statement_.whens) RETURN_IF_ERROR(BindWhen(when));
     ExprList exprs;
-    ForEachExpr(*node_, [&](ExprPtr& e) { exprs.push_back(e); });
+    ForEachColumnExpr(*node_, [&](ExprPtr& e) { exprs.push_back(e); });
     RETURN_IF_ERROR(queries_.Attach(&pending_, &input, exprs));
     ASSIGN_OR_RETURN(node_->rules, RulesOf(target_, context_.view));
     BoundChange out;

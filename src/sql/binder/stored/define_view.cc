@@ -266,7 +266,7 @@ void CollectNeeded(const Expr& e, bool printed, std::set<int>* ids) {
 // pass on: whoever looks at these has a name for them.
 void CollectUses(const LogicalNode& node, const ColumnTable& columns,
                  std::map<DescriptorId, std::set<uint32_t>>* uses) {
-  ForEachExpr(node, [&](const ExprPtr& e) {
+  ForEachColumnExpr(node, [&](const ExprPtr& e) {
     const bool passed_on =
         node.kind == LogicalKind::kProject && e != nullptr && e->kind == ExprKind::kColumn;
     if (e == nullptr || passed_on) return;

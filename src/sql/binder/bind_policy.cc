@@ -119,7 +119,7 @@ SqlResult<std::string> DefinePolicyQuery(const ast::Expr& expr, const ast::Quali
   if (!name.schema.empty()) from.insert(0, QuoteIdentifier(name.schema) + ".");
   std::string text(kPolicyQueryBegin);
   text.append(ToSql(expr)).append(kPolicyQueryLabel).append(from);
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, TextOrigin::kInternal));
   const ast::Query& query = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
   SqlResult<ViewDefinition> defined = DefineView(query, {}, settings, view);
   if (!defined.has_value()) return std::move(defined).error().At(0);

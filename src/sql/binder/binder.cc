@@ -151,7 +151,7 @@ namespace {
 SqlResult<LogicalStatement> BindCall(const ast::CallStatement& call, const BindOptions& options,
                                      CatalogView* view) {
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed,
-                   Parse("SELECT * FROM " + ToSql(*call.call)));
+                   Parse("SELECT * FROM " + ToSql(*call.call), TextOrigin::kInternal));
   BindContext context = MakeContext(options, view);
   context.calls_procedure = true;
   QueryBinder queries(&context);

@@ -100,7 +100,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
                                   const RegNames& names, CatalogView* view) {
   ASSIGN_OR_RETURN(const std::string text,
                    ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, TextOrigin::kInternal));
   const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
   MarkStored(parsed[0].statement.get());
   QueryLog log;

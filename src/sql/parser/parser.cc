@@ -18,7 +18,6 @@
 #include "sql/parser/json_tokens.h"
 #include "sql/parser/keywords.h"
 #include "sql/parser/lexer.h"
-#include "sql/parser/parse_valid.h"
 #include "sql/parser/token_pass.h"
 #include "sql/parser/tree_builder.h"
 #include "sql/parser/unsupported.h"
@@ -66,7 +65,7 @@ class StopAtError final : public antlr4::DefaultErrorStrategy {
 };
 
 // As utf8::FindInvalid, but that names may begin with a zero byte if they are in quotes.
-std::string_view FindInvalid(std::string_view sql) {
+std::string_view FindInvalidInternal(std::string_view sql) {
   std::string_view rest = sql;
   for (;;) {
     const std::string_view bad = utf8::FindInvalid(rest);
@@ -77,10 +76,10 @@ std::string_view FindInvalid(std::string_view sql) {
   }
 }
 
-SqlStatus CheckText(std::string_view sql) {
-  if (const std::string_view bad = FindInvalid(sql); !bad.empty()) {
-    return errors::InvalidEncoding(bad);
-  }
+SqlStatus CheckText(std::string_view sql, TextOrigin origin) {
+  const std::string_view bad =
+      origin == TextOrigin::kInternal ? FindInvalidInternal(sql) : utf8::FindInvalid(sql);
+  if (!bad.empty()) return errors::InvalidEncoding(bad);
   return {};
 }
 
@@ -295,24 +294,21 @@ SqlResult<std::vector<ParsedStatement>> Machine::ParseAll(std::string_view sql,
 
 }  // namespace
 
-SqlResult<std::vector<ParsedStatement>> Parse(std::string_view sql, ParseAdmission admit) {
-  RETURN_IF_ERROR(CheckText(sql));
-  return ParseValid(sql, admit);
-}
-
-SqlResult<std::vector<ParsedStatement>> ParseValid(std::string_view sql, ParseAdmission admit) {
+SqlResult<std::vector<ParsedStatement>> Parse(std::string_view sql, TextOrigin origin,
+                                              ParseAdmission admit) {
+  RETURN_IF_ERROR(CheckText(sql, origin));
   return Machine::OfThisThread().ParseAll(sql, admit);
 }
 
-SqlResult<ast::ExprPtr> ParseExpression(std::string_view sql) {
-  RETURN_IF_ERROR(CheckText(sql));
+SqlResult<ast::ExprPtr> ParseExpression(std::string_view sql, TextOrigin origin) {
+  RETURN_IF_ERROR(CheckText(sql, origin));
   return Machine::OfThisThread().ParseOne(
       sql, [](SqlParser& parser) { return parser.sqlExpression(); },
       [](TreeBuilder& builder, auto* tree) { return builder.Expr(tree->body); });
 }
 
 SqlResult<ast::TypeName> ParseTypeName(std::string_view sql) {
-  RETURN_IF_ERROR(CheckText(sql));
+  RETURN_IF_ERROR(CheckText(sql, TextOrigin::kUser));
   return Machine::OfThisThread().ParseOne(
       sql, [](SqlParser& parser) { return parser.sqlType(); },
       [](TreeBuilder& builder, auto* tree) { return builder.Type(tree->body); });

@@ -37,18 +37,27 @@ struct ParsedStatement {
 // many times the text itself where that is words and numbers; an error refuses the text.
 using ParseAdmission = absl::FunctionRef<SqlStatus(int64_t bytes)>;
 
+// Who wrote a text. Only internal text may have quoted names that begin with a zero byte, which
+// reach objects without the checks of name lookup (catalog/stored_query.h).
+enum class TextOrigin : uint8_t {
+  kUser,      // sent by a client, the source of a function, or computed by a statement
+  kInternal,  // made from a stored definition, or printed from a syntax tree
+};
+
 // Parses the statements of `sql`, separated by semicolons; empty ones are left out, so the result
 // may be empty. The first error refuses the whole text:
 //   42601 syntax errors, 22021 text that is not UTF-8, 54000 text beyond kStatementBytesMax
 //   or of too many words,
 //   54001 nesting beyond kNestingMax, 22P02, 22023 and others for malformed constants.
 SqlResult<std::vector<ParsedStatement>> Parse(
-    std::string_view sql, ParseAdmission admit = [](int64_t) { return SqlStatus(); });
+    std::string_view sql, TextOrigin origin = TextOrigin::kUser,
+    ParseAdmission admit = [](int64_t) { return SqlStatus(); });
 
 // Parses one expression, such as a stored DEFAULT or CHECK. The same errors.
-SqlResult<ast::ExprPtr> ParseExpression(std::string_view sql);
+SqlResult<ast::ExprPtr> ParseExpression(std::string_view sql,
+                                        TextOrigin origin = TextOrigin::kUser);
 
-// Parses a type's name, such as the argument of to_regtype. The same errors.
+// Parses a type's name that a user wrote, such as the argument of to_regtype. The same errors.
 SqlResult<ast::TypeName> ParseTypeName(std::string_view sql);
 
 // `name` as SQL writes it: in double quotes where it is not a plain lower-case identifier or is a

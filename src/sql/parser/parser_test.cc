@@ -108,7 +108,7 @@ class ParseRunner : public datadriven::Runner {
     const auto parsed = ParseExpression(input);
     if (!parsed.has_value()) return Print(parsed.error(), input);
     return ToSql(**parsed) + "\n" + DebugString(**parsed) +
-           CheckFixedPoint(**parsed, ParseExpression);
+           CheckFixedPoint(**parsed, [](std::string_view sql) { return ParseExpression(sql); });
   }
 };
 
@@ -126,6 +126,15 @@ std::string StateOf(const std::string& sql) {
 }
 
 // Nesting is refused before it costs stack, and what is allowed must fit.
+TEST(Parser, OnlyInternalTextHasNamesWithAZeroByte) {
+  const std::string name = std::string("\"") + '\0' + "oid\".\"1\"";
+  EXPECT_EQ(StateOf("SELECT * FROM " + name), "22021");
+  EXPECT_FALSE(ParseExpression(name + "()").has_value());
+  EXPECT_FALSE(ParseTypeName(name).has_value());
+  EXPECT_TRUE(Parse("SELECT * FROM " + name, TextOrigin::kInternal).has_value());
+  EXPECT_TRUE(ParseExpression(name + "()", TextOrigin::kInternal).has_value());
+}
+
 TEST(ParserLimits, Nesting) {
   const int ok = kNestingMax - 1;
   const int bad = kNestingMax + 1;
@@ -191,7 +200,7 @@ TEST(ParserLimits, Words) {
 
 int64_t BytesAskedFor(const std::string& sql) {
   int64_t asked = -1;
-  Parse(sql, [&](int64_t bytes) {
+  Parse(sql, TextOrigin::kUser, [&](int64_t bytes) {
     asked = bytes;
     return SqlStatus();
   }).has_value();
@@ -209,7 +218,7 @@ TEST(ParserLimits, AsksForTheMemoryOfItsTrees) {
     EXPECT_GE(BytesAskedFor(before + list), BytesAskedFor(list)) << before;
   }
   EXPECT_LT(BytesAskedFor("SELECT '" + std::string(1 << 20, ';') + "'"), (1 << 20) + 2000);
-  const auto refused = Parse("SELECT 1", [](int64_t) -> SqlStatus {
+  const auto refused = Parse("SELECT 1", TextOrigin::kUser, [](int64_t) -> SqlStatus {
     return SqlError{.sqlstate = "53200", .message = "no"};
   });
   ASSERT_FALSE(refused.has_value());

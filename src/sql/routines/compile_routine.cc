@@ -194,7 +194,7 @@ SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::s
   }
   function.found = static_cast<int>(function.variables.size());
   function.variables.push_back({.name = "found", .type = "boolean"});
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, OriginOf(routine)));
   for (const ParsedStatement& one : parsed) {
     out->statements.push_back(
         {text.substr(one.begin, one.end - one.begin), 0, function.pieces++, false});

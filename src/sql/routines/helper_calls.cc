@@ -30,7 +30,8 @@ SqlResult<PreparedPtr> HelperCalls::Prepare(std::string_view text, std::vector<T
   if (kept != nullptr) return kept;
   auto statement = std::make_shared<PreparedStatement>();
   statement->source = std::make_shared<const std::string>(text);
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, Parse(*statement->source));
+  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
+                   Parse(*statement->source, TextOrigin::kInternal));
   statement->parsed = std::move(parsed[0]);
   statement->declared = std::move(parameters);
   return kept = std::move(statement);

@@ -229,10 +229,13 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   const std::string text = sql.is_expression ? std::string(kSelect) + sql.text : sql.text;
   statement->source = std::make_shared<const std::string>(text);
   statement->memory.DrawOn(state_.services().memory);
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseWithin(&statement->memory, text));
-  if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
   // The condition of a trigger has a negative id.
-  if (compiled_.routine.standard_body || sql.id < 0) MarkStored(parsed[0].statement.get());
+  const bool is_stored = compiled_.routine.standard_body || sql.id < 0;
+  const TextOrigin origin = is_stored ? TextOrigin::kInternal : TextOrigin::kUser;
+  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
+                   ParseWithin(&statement->memory, text, origin));
+  if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
+  if (is_stored) MarkStored(parsed[0].statement.get());
   statement->parsed = std::move(parsed[0]);
   statement->takes_parameters = false;
   RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));

@@ -174,7 +174,8 @@ class IndexBuilder {
     if (column != nullptr && CollationOf(column->type.id) == rules) return ast::ExprPtr();
     auto collate = std::make_unique<ast::CollateExpr>();
     collate->collation = element.collation;
-    ASSIGN_OR_RETURN(collate->operand, ParseExpression(ToSql(*element.expr)));
+    ASSIGN_OR_RETURN(collate->operand,
+                     ParseExpression(ToSql(*element.expr), TextOrigin::kInternal));
     return ast::ExprPtr(std::move(collate));
   }
 

@@ -14,7 +14,7 @@ namespace {
 // An expression that is written here: errors point to the clause that asks for it.
 SqlResult<ExprPtr> BindText(BindContext* context, const Scope& scope, const std::string& text,
                             int position) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(text));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(text, TextOrigin::kInternal));
   Pending pending;
   ExprBinder binder(context, &scope, nullptr, &pending, {.construct = "WITH RECURSIVE"});
   const Unnoted unnoted(context);

@@ -167,7 +167,7 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
       body.options.parameter_types.push_back(field.type.id);
   }
   ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, view));
-  ASSIGN_OR_RETURN(body.statements, Parse(text));
+  ASSIGN_OR_RETURN(body.statements, Parse(text, OriginOf(routine)));
   body.names =
       std::make_unique<ParameterNames>(std::string(name), std::move(parameters), std::move(rows));
   body.options.settings = &settings;
@@ -244,6 +244,9 @@ SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view
                                         const FormatSettings& settings, CatalogView* view) {
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
   if (body.is_polymorphic) return routine.source;
+  // An escape in a name can spell a marker that the source does not show.
+  for (const ParsedStatement& one : body.statements)
+    RETURN_IF_ERROR(CheckNoMarker(ToSql(*one.statement)));
   ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
   if (!marked.has_value()) return routine.source;
   Routine stored = routine;

@@ -108,7 +108,7 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   };
   if (!may || std::ranges::any_of(args, is_operand)) return ExprPtr();
   ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
-  const SqlResult<std::vector<ParsedStatement>> body = Parse(text);
+  const SqlResult<std::vector<ParsedStatement>> body = Parse(text, OriginOf(routine));
   if (!body.has_value()) return ExprPtr();
   const ast::Expr* const expression = OnlyExpression(*body);
   if (expression == nullptr) return ExprPtr();

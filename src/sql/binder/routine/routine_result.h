@@ -7,6 +7,7 @@
 
 #include "sql/catalog/catalog_view.h"
 #include "sql/expr/expr.h"
+#include "sql/parser/parser.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -46,5 +47,9 @@ inline bool IsOutput(const Routine::Parameter& parameter) {
 }
 // The statements of a function in SQL, also where it was written in the standard's own syntax.
 SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view);
+// How to parse that text. Only a body with RETURN or BEGIN ATOMIC names objects by their ids.
+inline TextOrigin OriginOf(const Routine& routine) {
+  return routine.standard_body ? TextOrigin::kInternal : TextOrigin::kUser;
+}
 
 }  // namespace steno::sql

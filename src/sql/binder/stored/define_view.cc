@@ -383,7 +383,8 @@ SqlResult<bool> ExpandFields(const NameLog& log) {
       last.type = ast::Indirection::Step::Type::kField;
       for (const std::string& field : list.items[i].fields) {
         last.field = field;
-        ASSIGN_OR_RETURN(items.emplace_back().expr, ParseExpression(ToSql(*written[i].expr)));
+        ASSIGN_OR_RETURN(items.emplace_back().expr,
+                         ParseExpression(ToSql(*written[i].expr), TextOrigin::kInternal));
       }
     }
   }
@@ -394,7 +395,7 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
                                      CatalogView* view) {
   const std::string written = ToSql(query);
   RETURN_IF_ERROR(CheckNoMarker(written));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(written));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(written, TextOrigin::kInternal));
   auto* tree = static_cast<ast::SelectStatement*>(own[0].statement.get())->query.get();
   NameLog log;
   log.expands_fields = true;

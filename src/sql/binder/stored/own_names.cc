@@ -139,7 +139,8 @@ SqlResult<std::string> WithDistinctOwnNames(
     const std::string anonymous = WithNames(text, [&](const StoredName& name) {
       return name.kind == StoredName::Kind::kOwnName ? QuoteIdentifier(kByIdSchema) : name_of(name);
     });
-    ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(anonymous));
+    ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed,
+                     Parse(anonymous, TextOrigin::kInternal));
     for (const ParsedStatement& one : parsed) {
       taken.Look(*one.statement);
       if (is_old) unmarked.Look(*one.statement);

@@ -70,7 +70,7 @@ struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
 }  // namespace
 
 SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored) {
-  ASSIGN_OR_RETURN(ast::ExprPtr parsed, ParseExpression(ToParsable(stored)));
+  ASSIGN_OR_RETURN(ast::ExprPtr parsed, ParseExpression(ToParsable(stored), TextOrigin::kInternal));
   BuiltInQualifier().Look(*parsed);
   StoredFlagSetter().Look(*parsed);
   return parsed;
@@ -78,7 +78,7 @@ SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored) {
 
 SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView* view) {
   ASSIGN_OR_RETURN(const std::string text, ToBindableText(query, view));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, TextOrigin::kInternal));
   QualifyBuiltIns(parsed[0].statement.get());
   MarkStored(parsed[0].statement.get());
   return std::move(static_cast<ast::SelectStatement&>(*parsed[0].statement).query);

@@ -101,7 +101,8 @@ SqlResult<std::vector<ParsedStatement>> RecursiveQuery(const ast::CreateViewStat
   }
   const std::string name = QuoteIdentifier(create.name.name);
   return Parse(fmt::format("WITH RECURSIVE {} ({}) AS ({}) SELECT {} FROM {}", name, columns,
-                           ToSql(*create.query), columns, name));
+                           ToSql(*create.query), columns, name),
+               TextOrigin::kInternal);
 }
 
 void MakeTemporary(const std::string& view, SchemaContext* context) {

@@ -71,7 +71,8 @@ SqlResult<std::vector<ParsedStatement>> WithCurrentRow(const ast::Statement& sta
                                                        const FormatSettings& settings) {
   const std::string cursor = *CursorOf(statement);
   // A copy of the tree, to be changed.
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, Parse(ToSql(statement)));
+  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
+                   Parse(ToSql(statement), TextOrigin::kInternal));
   const Target target = TargetOf(*parsed[0].statement);
   const TablePtr table = FindScan(*plan.root, target.table->name);
   if (table == nullptr) {

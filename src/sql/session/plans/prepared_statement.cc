@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "sql/exec/memory_account.h"
-#include "sql/parser/parse_valid.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
@@ -30,15 +29,13 @@ SqlResult<std::vector<Datum>> PreparedStatement::ReadLiterals(
   return values;
 }
 
-SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::string_view sql) {
-  return sql::Parse(sql, [memory](int64_t bytes) { return Admit(memory, bytes); });
+SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::string_view sql,
+                                                    TextOrigin origin) {
+  return sql::Parse(sql, origin, [memory](int64_t bytes) { return Admit(memory, bytes); });
 }
 
 SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql) {
-  // Parse takes names that no client may write (catalog/stored_query.h).
-  RETURN_IF_ERROR(ValidateUtf8(sql));
-  return Contain(
-      [&] { return ParseValid(sql, [memory](int64_t bytes) { return Admit(memory, bytes); }); });
+  return Contain([&] { return ParseWithin(memory, sql); });
 }
 
 bool IsPlanned(const ast::Statement& statement) {

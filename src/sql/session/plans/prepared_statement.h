@@ -83,8 +83,9 @@ struct PreparedStatement {
 using PreparedPtr = std::shared_ptr<PreparedStatement>;
 
 // Parses `sql`; `memory` keeps what its trees take. 53200 where the node has none for them.
-SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::string_view sql);
-// The same for what a client has sent, which may be no text at all: 22021.
+SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::string_view sql,
+                                                    TextOrigin origin = TextOrigin::kUser);
+// The same for what a client has sent, outside a coroutine that would catch exceptions.
 SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql);
 
 // Whether it is SELECT, INSERT, UPDATE, DELETE, MERGE or CALL.

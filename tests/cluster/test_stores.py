@@ -92,6 +92,28 @@ class StoresTest(unittest.TestCase):
         for definition in definitions:
             self.node.sql(definition)
 
+    def test_only_names_from_before_the_upgrade_hide_built_in_ones_for_other_roles(self) -> None:
+        def create(function: str) -> None:
+            self.node.sql(f"SET ROLE maker; CREATE OR REPLACE FUNCTION {function}(int) RETURNS text "
+                          "LANGUAGE sql AS $$ SELECT 'own' $$")
+
+        def finalize() -> None:
+            self.node.sql("ALTER SYSTEM SET steno.format = 7")
+
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("CREATE ROLE maker; GRANT CREATE ON SCHEMA public TO maker")
+        create("to_bin")
+        self.node.sql("SET ROLE maker; CREATE DOMAIN circle AS text")
+        self.assertEqual("own|x", self.node.sql("SELECT to_bin(8), 'x'::circle"))
+        finalize()
+        create("to_bin")
+        create("to_oct")
+        self.node.sql("SET ROLE maker; CREATE DOMAIN money AS text")
+        finalize()
+        query = "SELECT to_bin(8), 'x'::circle, to_oct(8), '1'::money"
+        self.assertEqual("own|x|10|$1.00", self.node.sql(query))
+        self.assertEqual("own|x|own|1", self.node.sql(f"SET ROLE maker; {query}"))
+
     def check_opens_whole(self, name: str) -> None:
         self.unpack(name)
         self.node.start()

@@ -1,8 +1,10 @@
 #include <charconv>
+#include <optional>
 
 #include "sql/binder/bind_context.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/domain_arrays.h"
@@ -69,6 +71,27 @@ SqlResult<Type> FindRowType(const ast::TypeName& name, CatalogView* view, RowTyp
   return type == nullptr ? Type() : Type{type->type_id()};
 }
 
+// Whether a user's type or relation hides the built-in type of this name, which `added_in` added.
+SqlResult<bool> IsBuiltInHidden(const ast::Names& names, ClusterFormat added_in,
+                                CatalogView* view) {
+  if (view == nullptr || added_in == ClusterFormat::kFirst || IsBuiltInSchema(names.front()))
+    return false;
+  // The schema public has the types of extensions, but nothing else reaches a user's type in it.
+  if (names.size() > 1) return true;
+  std::optional<Relation> object;
+  ASSIGN_OR_RETURN(const TypePtr type, view->FindType("", names[0]));
+  if (type != nullptr) {
+    object = type;
+  } else {
+    const SqlResult<Relation> relation = view->FindRelation("", "", names[0]);
+    if (!relation.has_value()) {
+      return IsNeedsLoading(relation.error()) ? relation.error() : SqlResult<bool>(false);
+    }
+    object = *relation;
+  }
+  return view->HidesBuiltIn(*object, OwnerOf(*object), added_in);
+}
+
 }  // namespace
 
 SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* domain,
@@ -84,9 +107,10 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
     id = TypeByName(base);
   }
   Type type;
-  // A type or table that a user created under release 0.3 keeps its name.
-  const bool may_be_hidden =
-      id.has_value() && IsAddedType(*id) && !IsBuiltInSchema(name.names.front());
+  bool may_be_hidden = false;
+  if (id.has_value()) {
+    ASSIGN_OR_RETURN(may_be_hidden, IsBuiltInHidden(name.names, FormatThatAdded(*id), view));
+  }
   if (!id.has_value() || may_be_hidden) {
     ASSIGN_OR_RETURN(type, WithPosition(FindOwnType(name.names, view, domain), name.position));
   }

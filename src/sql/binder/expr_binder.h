@@ -83,6 +83,9 @@ struct RoutineCallText {
   bool procedure = false;  // CALL
   int position = 0;
   const ast::FunctionCall* written = nullptr;  // null: in another way than f(..)
+  // Unless kFirst, a built-in function that this format added fits the call. User-defined functions
+  // then count only if they hide it: see CatalogView::HidesBuiltIn.
+  ClusterFormat built_in_since = ClusterFormat::kFirst;
 };
 RoutineCallText TextOfCall(const ast::FunctionCall& e);
 // The schemas that the search path names before pg_catalog.
@@ -259,7 +262,8 @@ class ExprBinder {
                                     ExprList args);
   SqlResult<ExprPtr> BindRoutineCall(const ast::FunctionCall& e);
   // Whether a user-defined function has the name and takes so many arguments.
-  SqlResult<bool> NamesRoutine(const ast::FunctionCall& e);
+  SqlResult<bool> NamesRoutine(const ast::FunctionCall& e,
+                               ClusterFormat built_in_since = ClusterFormat::kFirst);
   // Whether the call can only mean an aggregate that users made.
   SqlResult<bool> NamesOwnAggregate(const ast::FunctionCall& e);
   // A built-in aggregate, or else one that users made. For that one the plan only collects the

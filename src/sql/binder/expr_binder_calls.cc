@@ -23,6 +23,7 @@
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/parser/parser.h"
 #include "sql/types/added_types.h"
+#include "sql/types/coercion.h"
 
 namespace steno::sql {
 namespace {
@@ -191,15 +192,18 @@ SqlResult<ResolvedCall> ResolvePreferringOld(const std::string& name, const Expr
   return ResolveFunction(name, old[0]->params);
 }
 
-// Returns the format that added the built-in function which the call means. If none fits, returns
-// that of the newest overload.
-ClusterFormat FormatOfCall(const std::string& name, const ExprList& args) {
-  ClusterFormat newest = ClusterFormat::kFirst;
-  for (const FunctionDef* function : FindFunctions(name))
-    newest = std::max(newest, function->added_in);
-  if (newest == ClusterFormat::kFirst) return newest;
-  const SqlResult<ResolvedCall> call = ResolvePreferringOld(name, args);
-  return call.has_value() ? call->function->added_in : newest;
+bool HasAddedOverload(const std::string& name) {
+  return std::ranges::any_of(FindFunctions(name), [](const FunctionDef* function) {
+    return function->added_in > ClusterFormat::kFirst;
+  });
+}
+
+// For a call that names a type, as RoutineCallText::built_in_since. A conversion of a string does
+// not count, because a function that takes the string is the better match.
+ClusterFormat FormatOfCast(TypeId from, TypeId to) {
+  const bool competes = from == TypeId::kUnknown ||
+                        (!IsStringType(from) && CanCoerce(from, to, CastContext::kExplicit));
+  return competes ? FormatThatAdded(to) : ClusterFormat::kFirst;
 }
 
 }  // namespace
@@ -271,11 +275,13 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
         .At(e.position);
   }
   if (!FindAggregates(name).empty()) {
-    // A function that a user created under release 0.3 keeps its calls.
-    bool is_hidden =
-        OldestFormatOf(FindAggregates(name)) > ClusterFormat::kFirst && e.name.size() == 1;
+    const ClusterFormat added_in = OldestFormatOf(FindAggregates(name));
+    bool is_hidden = added_in > ClusterFormat::kFirst && e.name.size() == 1;
     if (is_hidden) {
-      ASSIGN_OR_RETURN(is_hidden, NamesRoutine(e));
+      const bool competes = std::ranges::any_of(
+          FindAggregates(name),
+          [&e](const AggregateDef* one) { return one->params.size() == e.args.size(); });
+      ASSIGN_OR_RETURN(is_hidden, NamesRoutine(e, competes ? added_in : ClusterFormat::kFirst));
     }
     return is_hidden ? BindFunction(e, name) : BindAggregate(e, name);
   }
@@ -442,64 +448,6 @@ SqlResult<ExprBinder*> ExprBinder::HomeOf(const AggregateCall& call, const Pendi
       .At(position);
 }
 
-SqlStatus ExprBinder::CheckArgumentNames(const ast::FunctionCall& e) const {
-  std::set<std::string_view> names;
-  for (const ast::FunctionCall::Argument& arg : e.args) {
-    if (arg.name.empty()) {
-      if (names.empty()) continue;
-      return errors::SyntaxError("positional argument cannot follow named argument",
-                                 StartOf(*arg.value));
-    }
-    if (!names.insert(arg.name).second) {
-      return errors::SyntaxError("argument name \"" + arg.name + "\" used more than once",
-                                 e.position);
-    }
-  }
-  const bool plain = e.over == nullptr && FindAggregates(e.name.back()).empty();
-  if (names.empty() || plain) return {};
-  return Unsupported("named arguments of aggregate and window functions are", e.position);
-}
-
-// The arguments in the order of the parameters, with the defaults of what is left out before the
-// last one.
-SqlResult<ExprList> ExprBinder::PlaceNamed(const ast::FunctionCall& e, const std::string& name,
-                                           const ExprList& args) const {
-  const bool named = !e.args.empty() && !e.args.back().name.empty();
-  if (!named) return args;
-  for (const FunctionDef* function : FindFunctions(name)) {
-    const std::vector<std::string_view>& names = function->param_names;
-    ExprList placed(function->params.size());
-    size_t end = 0;
-    bool fits = true;
-    for (size_t i = 0; i < args.size() && fits; ++i) {
-      const auto found = std::find(names.begin(), names.end(), e.args[i].name);
-      const bool by_position = e.args[i].name.empty();
-      const auto at = by_position ? i : static_cast<size_t>(found - names.begin());
-      fits = (by_position || found != names.end()) && at < placed.size() && placed[at] == nullptr;
-      if (!fits) break;
-      placed[at] = args[i];
-      end = std::max(end, at + 1);
-    }
-    placed.resize(end);
-    const size_t first_default = function->params.size() - function->defaults.size();
-    for (size_t i = 0; i < end && fits; ++i) {
-      if (placed[i] != nullptr) continue;
-      fits = i >= first_default;
-      if (!fits) break;
-      placed[i] = MakeConstant(Type{TypeId::kUnknown},
-                               Datum::String(function->defaults[i - first_default]));
-    }
-    if (fits) return placed;
-  }
-  std::string signature = name + "(";
-  for (size_t i = 0; i < args.size(); ++i) {
-    const std::string& argument = e.args[i].name;
-    signature += (i > 0 ? ", " : "") + argument + (argument.empty() ? "" : " => ") +
-                 FormatType(args[i]->type.id);
-  }
-  return errors::UndefinedFunction(signature + ")").At(e.position);
-}
-
 SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const std::string& name) {
   const char* misplaced = e.star                ? "(*)"
                           : e.distinct          ? "DISTINCT"
@@ -540,7 +488,9 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
   const auto is_unary = [](const FunctionDef* function) { return function->params.size() == 1; };
   if (type.has_value() && (untyped || std::ranges::none_of(FindFunctions(name), is_unary))) {
     if (IsAddedType(*type) && e.name.size() == 1) {
-      SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
+      RoutineCallText call = TextOfCall(e);
+      call.built_in_since = FormatOfCast(args[0]->type.id, *type);
+      SqlResult<ExprPtr> routine = BindRoutine(call, args);
       if (routine.has_value() ? *routine != nullptr : IsNeedsLoading(routine.error()))
         return routine;
     }
@@ -558,17 +508,35 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
                                               ExprList args) {
   const auto builtins = FindFunctions(name);
   const bool builtin = !builtins.empty();
+  // Null if no user-defined function fits, and a built-in one may.
+  const auto bind_routine = [&](ClusterFormat built_in_since) -> SqlResult<ExprPtr> {
+    RoutineCallText call = TextOfCall(e);
+    call.built_in_since = built_in_since;
+    SqlResult<ExprPtr> routine = BindRoutine(call, args);
+    const bool others =
+        builtin && !routine.has_value() && routine.error().sqlstate == sqlstate::kUndefinedFunction;
+    return others ? ExprPtr() : routine;
+  };
+  ClusterFormat added_in = ClusterFormat::kFirst;
   bool prefers_routine = !builtin || builtins[0]->of_extension;
-  if (!prefers_routine && e.name.size() == 1)
-    prefers_routine = FormatOfCall(name, args) > ClusterFormat::kFirst;
+  if (e.name.size() == 1 && HasAddedOverload(name)) {
+    const SqlResult<ExprList> placed = PlaceNamed(e, name, args);
+    const SqlResult<ResolvedCall> call =
+        placed.has_value() ? ResolvePreferringOld(name, *placed) : placed.error();
+    if (call.has_value()) added_in = call->function->added_in;
+    prefers_routine = prefers_routine || !call.has_value();
+  }
+  if (added_in > ClusterFormat::kFirst) {
+    ASSIGN_OR_RETURN(ExprPtr hiding, bind_routine(added_in));
+    if (hiding != nullptr) return hiding;
+    prefers_routine = false;
+  }
   if (!prefers_routine) {
     ASSIGN_OR_RETURN(prefers_routine, PrefersRoutine(TextOfCall(e), args, context_.view));
   }
   if (prefers_routine) {
-    SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
-    const bool others =
-        builtin && !routine.has_value() && routine.error().sqlstate == sqlstate::kUndefinedFunction;
-    if (!others && (!routine.has_value() || *routine != nullptr)) return routine;
+    ASSIGN_OR_RETURN(ExprPtr routine, bind_routine(ClusterFormat::kFirst));
+    if (routine != nullptr) return routine;
   }
   SqlResult<ExprPtr> made = [&]() -> SqlResult<ExprPtr> {
     ASSIGN_OR_RETURN(ExprList placed, PlaceNamed(e, name, args));

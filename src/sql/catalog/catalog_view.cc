@@ -30,6 +30,13 @@ std::string Dotted(std::string_view schema, std::string_view name) {
   return std::string(schema) + "." + std::string(name);
 }
 
+// As by name, the result is a table, a view or a sequence, although any descriptor has an id.
+SqlResult<Relation> FindReadableRelation(DescriptorId id, CatalogView* view) {
+  ASSIGN_OR_RETURN(Relation found, view->FindRelation(id));
+  if (AsType(found) == nullptr && AsRoutine(found) == nullptr) return found;
+  return errors::UndefinedTable(std::to_string(id));
+}
+
 }  // namespace
 
 SqlError NeedsLoading() {
@@ -94,6 +101,7 @@ CatalogView::Loaded CatalogView::WithTime(Loaded loaded) const {
 
 bool CatalogView::has_needs() const {
   return !needed_names_.empty() || !needed_ids_.empty() || need_snapshot_ || need_roles_ ||
+         !needed_name_formats_.empty() ||
          std::ranges::any_of(past_, [](const auto& past) { return past.second->has_needs(); });
 }
 
@@ -104,6 +112,7 @@ void CatalogView::BeginAttempt() {
   name_guards_.clear();
   needed_names_.clear();
   needed_ids_.clear();
+  needed_name_formats_.clear();
   need_snapshot_ = false;
   need_roles_ = false;
 }
@@ -169,6 +178,24 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
          may_use(schema_is_gone ? *past->last_roles : *roles, past->last_schema);
 }
 
+SqlResult<bool> CatalogView::HidesBuiltIn(const Relation& object, DescriptorId owner,
+                                          ClusterFormat added_in) {
+  if (owner == scope_.user || owner == kRootRoleId) return true;
+  const std::vector<std::string>& path = scope_.search_path;
+  const auto catalog = std::ranges::find(path, kPgCatalog);
+  if (catalog != path.end() &&
+      std::find(path.begin(), catalog, SchemaName(SchemaOf(object))) != catalog)
+    return true;
+  const Roles* const roles = FindRoles(owner);
+  if (roles == nullptr) return NeedsLoading();
+  if (roles->IsSuperuser(owner)) return true;
+  NameInSchema name(SchemaOf(object), NameOf(object));
+  const auto known = name_formats_.find(name);
+  if (known != name_formats_.end()) return known->second < added_in;
+  needed_name_formats_.insert(std::move(name));
+  return NeedsLoading();
+}
+
 SqlResult<Relation> CatalogView::Use(const Loaded& loaded) {
   Relation relation = *loaded.relation;
   const DescriptorId id = IdOf(relation);
@@ -232,7 +259,7 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
   if (schema == kByIdSchema) {
     DescriptorId id = 0;
     std::from_chars(name.data(), name.data() + name.size(), id);
-    return FindRelation(id);
+    return FindReadableRelation(id, this);
   }
   if (schema == kStenoSchema && FindStenoRelation(name).has_value()) {
     // Users may have a schema of that name, whose tables come first.

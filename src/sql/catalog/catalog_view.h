@@ -154,6 +154,10 @@ class CatalogView {
   SqlResult<TypePtr> FindType(DescriptorId id);
   // The same, as far as it is known already.
   TypePtr KnownType(DescriptorId id) const;
+  // Whether an object of `owner` takes precedence over a built-in one of its name that the format
+  // `added_in` added. It does if it had the name before that format, or if its owner cannot gain
+  // by capturing the user's statements: the user itself, or a superuser.
+  SqlResult<bool> HidesBuiltIn(const Relation& object, DescriptorId owner, ClusterFormat added_in);
   // The name of the schema, as far as a relation was found in it under its name; else "".
   std::string SchemaName(DescriptorId id) const;
   // Returns the roles; null and a need while not loaded. The plan then depends on what `user` may
@@ -206,6 +210,13 @@ class CatalogView {
   bool needs_snapshot() const { return need_snapshot_; }
   void Provide(RelationName name, Loaded loaded);
   void Provide(DescriptorId id, Loaded loaded);
+  // The cluster's format at the time when an object got its name. For a name from before the last
+  // upgrade, it is the format before the current one.
+  using NameInSchema = std::pair<DescriptorId, std::string>;
+  const std::set<NameInSchema>& needed_name_formats() const { return needed_name_formats_; }
+  void ProvideNameFormat(const NameInSchema& name, ClusterFormat format) {
+    name_formats_[name] = format;
+  }
   bool needs_roles() const { return need_roles_; }
   void ProvideRoles(RolesPtr roles, bool cached);
   void ProvideSnapshot(std::shared_ptr<const CatalogSnapshot> snapshot);
@@ -244,6 +255,8 @@ class CatalogView {
   bool reads_anew_ = false;
   std::set<RelationName> needed_names_;
   std::set<DescriptorId> needed_ids_;
+  std::map<NameInSchema, ClusterFormat> name_formats_;
+  std::set<NameInSchema> needed_name_formats_;
   bool need_snapshot_ = false;
   RolesPtr roles_;
   bool roles_cached_ = false;

@@ -189,7 +189,7 @@ SqlResult<Type> JsonBinder::ConstructedType(const Clauses& clauses, const ExprLi
 SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
   if (!MayBeSqlJson(e)) return false;
   if (e.json == nullptr && e.name.size() == 1) {
-    ASSIGN_OR_RETURN(const bool user_defined, NamesRoutine(e));
+    ASSIGN_OR_RETURN(const bool user_defined, NamesRoutine(e, ClusterFormat::kBoundRoutines));
     if (user_defined) return false;
   }
   return true;

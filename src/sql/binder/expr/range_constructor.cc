@@ -14,14 +14,21 @@ namespace steno::sql {
 namespace {
 
 // Returns 0 if there is no type of that name.
-SqlResult<DescriptorId> TypeCalled(const ast::Names& name, CatalogView* view) {
+SqlResult<DescriptorId> TypeCalled(const RoutineCallText& call, CatalogView* view) {
+  const ast::Names& name = call.name;
   const std::string schema = name.size() == 2 ? name[0] : "";
   if (schema == kByIdSchema) return RoutineNamedById(name[1]).all;
   const bool is_built_in =
       schema.empty() ? !FindFunctions(name.back()).empty() : IsBuiltInSchema(schema);
   if (view == nullptr || is_built_in) return DescriptorId{0};
   SqlResult<TypePtr> type = view->FindType(schema, name.back());
-  if (type.has_value()) return *type == nullptr ? DescriptorId{0} : (*type)->id;
+  if (type.has_value()) {
+    if (*type == nullptr) return DescriptorId{0};
+    if (!schema.empty() || call.built_in_since == ClusterFormat::kFirst) return (*type)->id;
+    ASSIGN_OR_RETURN(const bool hides,
+                     view->HidesBuiltIn(*type, (*type)->owner, call.built_in_since));
+    return hides ? (*type)->id : DescriptorId{0};
+  }
   // The caller reports a missing schema, with its position.
   if (type.error().sqlstate == sqlstate::kInvalidSchemaName) return DescriptorId{0};
   return std::move(type).error();
@@ -42,7 +49,7 @@ SqlResult<ExprPtr> BindRangeConstructor(BindContext& context, const RoutineCallT
                                         ExprList args) {
   if (call.procedure || !std::ranges::all_of(call.argument_names, &std::string::empty))
     return ExprPtr();
-  ASSIGN_OR_RETURN(const DescriptorId id, TypeCalled(call.name, context.view));
+  ASSIGN_OR_RETURN(const DescriptorId id, TypeCalled(call, context.view));
   const Type type{TypeId{id}};
   if (!IsOwnRangeId(id) || (!IsRange(type.id) && !IsMultirange(type.id))) return ExprPtr();
   const std::vector<TypeId> parameters = ConstructorParameters(type.id, args.size(), call.variadic);

@@ -89,12 +89,20 @@ bool Fits(const RoutineCallText& call, size_t count, Candidate* out) {
   return true;
 }
 
+// It added all functions of catalog/objects/builtin_routines.h.
+constexpr ClusterFormat kBuiltinRoutinesFormat = ClusterFormat::kBoundRoutines;
+
 // Ends the name in kByIdSchema of a support function that its aggregate's owner may execute.
 constexpr std::string_view kGrantedSuffix = " granted";
 
 bool IsGranted(const RoutineCallText& call) {
   return call.name.size() == 2 && call.name[0] == kByIdSchema &&
          call.name[1].ends_with(kGrantedSuffix);
+}
+
+bool MayTake(const FunctionDef& function, size_t args) {
+  const size_t most = function.params.size();
+  return args + function.defaults.size() >= most && (args <= most || function.variadic);
 }
 
 // `oid`: the only one that is meant; 0: all are.
@@ -111,19 +119,44 @@ std::vector<Candidate> CandidatesFor(const RoutineCallText& call, size_t args,
   return candidates;
 }
 
-// User-defined functions that fit hide built-in ones, which release 0.3 did not have.
+// Returns those of the functions that take precedence over a built-in one which `added_in` added.
+SqlResult<std::vector<RoutinePtr>> HidingRoutines(const std::vector<RoutinePtr>& named,
+                                                  ClusterFormat added_in, CatalogView* view) {
+  std::vector<RoutinePtr> hiding;
+  for (const RoutinePtr& all : named) {
+    auto kept = std::make_shared<RoutineDescriptor>(*all);
+    kept->routines.clear();
+    for (const Routine& routine : all->routines) {
+      ASSIGN_OR_RETURN(const bool hides, view->HidesBuiltIn(all, routine.owner, added_in));
+      if (hides) kept->routines.push_back(routine);
+    }
+    if (!kept->routines.empty()) hiding.push_back(std::move(kept));
+  }
+  return hiding;
+}
+
 SqlResult<std::vector<RoutinePtr>> FindByName(const RoutineCallText& call,
                                               const std::string& schema, CatalogView* view) {
   std::vector<RoutinePtr> named;
   if (schema != kBuiltInSchema) {
     ASSIGN_OR_RETURN(named, view->FindRoutines(schema, call.name.back()));
   }
-  RoutinePtr builtin = BuiltinRoutine(schema == kBuiltInSchema ? "" : schema, call.name.back());
-  if (builtin != nullptr && CandidatesFor(call, call.argument_names.size(), named, 0).empty()) {
-    RETURN_IF_ERROR(
-        CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "function " + call.name.back()));
-    named.push_back(std::move(builtin));
+  if (schema.empty() && call.built_in_since > ClusterFormat::kFirst) {
+    return HidingRoutines(named, call.built_in_since, view);
   }
+  RoutinePtr builtin = BuiltinRoutine(schema == kBuiltInSchema ? "" : schema, call.name.back());
+  if (builtin == nullptr) return named;
+  const auto fits = [&call](const std::vector<RoutinePtr>& routines) {
+    return !CandidatesFor(call, call.argument_names.size(), routines, 0).empty();
+  };
+  if (fits(named)) {
+    if (!schema.empty() || !fits({builtin})) return named;
+    ASSIGN_OR_RETURN(std::vector<RoutinePtr> hiding,
+                     HidingRoutines(named, kBuiltinRoutinesFormat, view));
+    if (fits(hiding)) return hiding;
+  }
+  RETURN_IF_ERROR(CheckNewSyntax(view, kBuiltinRoutinesFormat, "function " + call.name.back()));
+  named.insert(named.begin(), std::move(builtin));
   return named;
 }
 
@@ -234,11 +267,11 @@ SqlStatus AddRowDistances(size_t i, TypeId type,
   return {};
 }
 
-// Keeps one of the candidates that take the same types: the one whose rows fit best, then one
-// without VARIADIC or defaults, and then the first schema's.
+// Keeps one of the candidates that take the same types: a built-in one, then the one whose rows fit
+// best, then one without VARIADIC or defaults, and then the first schema's.
 void DropHidden(std::vector<Candidate>* candidates) {
   const auto rank = [](const Candidate& c) {
-    return std::tuple(c.row_distance, c.expands, c.inputs.size());
+    return std::tuple(c.all->id >= kFirstUserId, c.row_distance, c.expands, c.inputs.size());
   };
   std::vector<Candidate> kept;
   for (Candidate& candidate : *candidates) {
@@ -434,9 +467,10 @@ SqlResult<ExprPtr> ExprBinder::CallStored(const std::string& stored, ExprList ar
 
 // --- Aggregates ---
 
-SqlResult<bool> ExprBinder::NamesRoutine(const ast::FunctionCall& e) {
+SqlResult<bool> ExprBinder::NamesRoutine(const ast::FunctionCall& e, ClusterFormat built_in_since) {
   if (context_.view == nullptr) return false;
-  const RoutineCallText call = TextOfCall(e);
+  RoutineCallText call = TextOfCall(e);
+  call.built_in_since = built_in_since;
   StoredRoutine id;
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
   return !CandidatesFor(call, e.args.size(), named, id.oid).empty();
@@ -450,7 +484,13 @@ SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
                         IsWindowFunction(name) || (type.has_value() && !IsAddedType(*type)) ||
                         name == "grouping";
   if (context_.view == nullptr || (e.name.size() == 1 && built_in)) return false;
-  const RoutineCallText call = TextOfCall(e);
+  RoutineCallText call = TextOfCall(e);
+  // The types of the arguments are not known yet, so any built-in overload for so many counts.
+  if (type.has_value() && e.args.size() == 1) call.built_in_since = FormatThatAdded(*type);
+  for (const FunctionDef* function : FindFunctions(name)) {
+    if (MayTake(*function, e.args.size()))
+      call.built_in_since = std::max(call.built_in_since, function->added_in);
+  }
   StoredRoutine id;
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
   const std::vector<Candidate> fitting = CandidatesFor(call, e.args.size(), named, id.oid);
@@ -485,6 +525,25 @@ ExprPtr QueryCalling(const std::string& function, size_t parameters, const std::
   std::string query = "SELECT " + function + "(";
   for (size_t i = 1; i <= parameters; ++i) query += (i > 1 ? ", $" : "$") + std::to_string(i);
   return MakeConstant(text, Datum::String(query + more + ")"));
+}
+
+// The user-defined aggregates that a call may mean. Beside a `built_in` one that fits, these
+// count: those that hide it, and an exact match if the built-in one is none.
+SqlResult<std::vector<Candidate>> AggregatesFor(const RoutineCallText& call,
+                                                const std::vector<TypeId>& types,
+                                                const AggregateDef* built_in, CatalogView* view) {
+  StoredRoutine id;
+  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, view, &id));
+  std::vector<Candidate> aggregates;
+  for (Candidate& one : CandidatesFor(call, types.size(), named, id.oid)) {
+    if (!one.routine->aggregate.has_value()) continue;
+    bool counts = built_in == nullptr || (one.types == types && built_in->params != types);
+    if (!counts) {
+      ASSIGN_OR_RETURN(counts, view->HidesBuiltIn(one.all, one.routine->owner, built_in->added_in));
+    }
+    if (counts) aggregates.push_back(std::move(one));
+  }
+  return aggregates;
 }
 
 // The arguments of kFoldCall; the rows are left open.
@@ -538,16 +597,14 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
     if (!allowed.has_value()) built_in = allowed.error();
   }
   built_in = WithPosition(std::move(built_in), e.position);
-  // An aggregate that a user created under release 0.3 keeps its calls.
   const bool may_be_hidden = built_in.has_value() &&
                              built_in->aggregate->added_in > ClusterFormat::kFirst &&
                              e.name.size() == 1;
   if ((built_in.has_value() && !may_be_hidden) || direct >= 0 || context_.view == nullptr)
     return built_in;
-  StoredRoutine id;
-  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
-  std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, id.oid);
-  std::erase_if(candidates, [](const Candidate& c) { return !c.routine->aggregate.has_value(); });
+  ASSIGN_OR_RETURN(
+      const std::vector<Candidate> candidates,
+      AggregatesFor(call, types, may_be_hidden ? built_in->aggregate : nullptr, context_.view));
   std::vector<std::span<const TypeId>> lists;
   lists.reserve(candidates.size());
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);

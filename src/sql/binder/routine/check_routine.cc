@@ -215,6 +215,7 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
       }
       RETURN_IF_ERROR(PutMarkers(log));
       QualifyBuiltIns(one.statement.get());
+      QualifyAmbiguousTypes(one.statement.get());
       has_values = has_values || !log.values.empty();
     }
     if (is_return) {

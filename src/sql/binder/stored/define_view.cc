@@ -406,6 +406,7 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   StoredQuery out;
   out.uses = UsesOf(log, plan);
   RETURN_IF_ERROR(PutMarkers(log));
+  QualifyAmbiguousTypes(own[0].statement.get());
   // A query that is stored again has these qualifiers, and release 0.3 knows none of them.
   const std::string text =
       absl::StrReplaceAll(ToSql(*tree), {{QuoteIdentifier(kBuiltInSchema) + ".", ""}});

@@ -33,28 +33,54 @@ bool NamesBuiltIn(const ast::FunctionCall& call) {
   return functions[0]->of_extension || name == "gen_random_uuid";
 }
 
+bool NamesAddedType(const ast::TypeName& type) {
+  if (type.names.empty()) return false;
+  const TypeId id = TypeByName(type.names.back()).value_or(TypeId::kInvalid);
+  return IsAddedType(id) &&
+         (type.names.size() == 1 || (type.names[0] == "public" && IsExtensionType(id)));
+}
+
+// Older releases stored the types of users by name in such casts, and in column definitions.
+bool MayNameOwnType(const ast::TypeCast& cast) {
+  const ast::Expr& operand = *cast.operand;
+  return operand.kind == ast::ExprKind::kRow ||
+         (operand.kind == ast::ExprKind::kLiteral &&
+          ast::As<ast::Literal>(operand).type == ast::Literal::Type::kNull);
+}
+
+// A walk sees as constant a tree that its caller owns.
+void SetSchema(const ast::Names& name, std::string_view schema) {
+  const_cast<ast::Names&>(name) = {std::string(schema), name.back()};
+}
+
 class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {
  public:
   using TreeWalk::Enter;
   bool Enter(const ast::FunctionCall& call) {
-    if (call.json == nullptr && NamesBuiltIn(call)) Qualify(call.name);
+    if (call.json == nullptr && NamesBuiltIn(call)) SetSchema(call.name, kBuiltInSchema);
     return true;
   }
-  // Release 0.3 stored the types of users by their names here.
-  bool Enter(const ast::ColumnDefinition& /*column*/) { return false; }
-  bool Enter(const ast::TypeName& type) {
-    const TypeId id = TypeByName(type.names.back()).value_or(TypeId::kInvalid);
-    const bool is_bare = type.names.size() == 1;
-    if (IsAddedType(id) && (is_bare || (type.names[0] == "public" && IsExtensionType(id)))) {
-      Qualify(type.names);
-    }
-    return false;
+  bool Enter(const ast::TypeCast& cast) {
+    if (!MayNameOwnType(cast) && NamesAddedType(cast.type))
+      SetSchema(cast.type.names, kBuiltInSchema);
+    return true;
   }
+  bool Enter(const ast::JsonClauses& clauses) {
+    if (NamesAddedType(clauses.type)) SetSchema(clauses.type.names, kBuiltInSchema);
+    return true;
+  }
+};
 
- private:
-  // The walk sees as constant a tree that its caller owns.
-  static void Qualify(const ast::Names& name) {
-    const_cast<ast::Names&>(name) = {std::string(kBuiltInSchema), name.back()};
+// Covers the places that BuiltInQualifier must leave alone.
+struct AmbiguousTypeQualifier : TreeWalk<AmbiguousTypeQualifier> {
+  using TreeWalk::Enter;
+  bool Enter(const ast::TypeCast& cast) {
+    if (MayNameOwnType(cast) && NamesAddedType(cast.type)) SetSchema(cast.type.names, "pg_catalog");
+    return true;
+  }
+  bool Enter(const ast::ColumnDefinition& column) {
+    if (NamesAddedType(column.type)) SetSchema(column.type.names, "pg_catalog");
+    return true;
   }
 };
 
@@ -86,6 +112,10 @@ SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView*
 
 void QualifyBuiltIns(ast::Statement* statement) {
   BuiltInQualifier().Look(*statement);
+}
+
+void QualifyAmbiguousTypes(ast::Statement* statement) {
+  AmbiguousTypeQualifier().Look(*statement);
 }
 
 void MarkStored(ast::Statement* statement) {

@@ -21,6 +21,9 @@ SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView*
 // Writes kBuiltInSchema before the bare names of built-in functions, and of the types that a user's
 // type could hide. REQUIRES: what users made is named by ids or markers.
 void QualifyBuiltIns(ast::Statement* statement);
+// For a statement that is about to be stored, and has markers for the types of users: writes
+// pg_catalog before built-in types where a reader could not tell them from those of users.
+void QualifyAmbiguousTypes(ast::Statement* statement);
 
 // Sets ast::Expr::is_stored throughout the statement.
 void MarkStored(ast::Statement* statement);

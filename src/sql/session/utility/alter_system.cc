@@ -82,9 +82,13 @@ Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, std::vector<Change>* changes
       CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
       int64_t before = 0;
       int64_t after = 0;
-      const bool lowers = absl::SimpleAtoi(stored.value.value_or(""), &before) &&
-                          absl::SimpleAtoi(change.value.value_or(""), &after) && after < before;
-      if (lowers) change.value = stored.value;
+      const bool keeps = absl::SimpleAtoi(stored.value.value_or(""), &before) &&
+                         absl::SimpleAtoi(change.value.value_or(""), &after) && after <= before;
+      if (keeps) {
+        // The version of the key tells which names are older than the format (catalog.cc).
+        change.value = stored.value;
+        continue;
+      }
     }
     if (change.value.has_value()) {
       txn->Put(std::move(key), *change.value);

@@ -30,6 +30,7 @@ class Clients {
   void Stop() { ops_left_ = 0; }
   // All operations have begun.
   bool all_begun() const { return ops_left_ == 0; }
+  int ops_left() const { return ops_left_; }
   // Runs the simulation until none is under way. False: some still is at the deadline.
   bool WaitUntilIdle(int64_t deadline_ns);
 

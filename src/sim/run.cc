@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <cstring>
 #include <map>
+#include <optional>
 
 #include "absl/strings/str_join.h"
 #include "base/allocation_meter.h"
@@ -16,6 +17,7 @@
 #include "sim/clients.h"
 #include "sim/convergence.h"
 #include "sim/nemesis.h"
+#include "sim/upgrade.h"
 #include "sim/workload.h"
 
 namespace steno::sim {
@@ -40,6 +42,8 @@ struct Drawn {
   int64_t think_max_ms = 0;
   int borders = 0;  // between rows, when the faults begin
   int64_t reply_bytes_max = INT64_MAX;
+  // The upgrade is finalized once only so many operations are left to begin.
+  std::optional<int> finalize_at_ops_left;
   RegionRoundTripsUs round_trips_us = {};
   ClusterOptions cluster;
 };
@@ -51,6 +55,11 @@ bool Chosen(const std::vector<std::string>& names, const std::string& name) {
 bool Streams(const Drawn& drawn) {
   return std::ranges::any_of(
       drawn.workloads, [](const std::string& name) { return name.starts_with("sql_stream"); });
+}
+
+// Slots and vector indexes are refused until the upgrade is finalized.
+bool NeedsNewestFormat(const Drawn& drawn) {
+  return Streams(drawn) || Chosen(drawn.workloads, "sql_vector");
 }
 
 // The workloads have a few dozen rows. Each threshold is shrunk to that size in half of the runs,
@@ -84,8 +93,8 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
   cluster.tuning.quiesce_after_ns =
       rng->Chance(1, 2) ? kNsPerSecond : rng->Between(50, 300) * kNsPerMs;
   const bool all_faults = Chosen(options.faults, "all");
-  // An upgraded cluster that is not finalized has no planner, and no slots.
-  if (all_faults && rng->Chance(1, 8) && !Streams(*drawn)) {
+  // An upgraded cluster that is not finalized has no planner.
+  if (all_faults && rng->Chance(1, 8) && !NeedsNewestFormat(*drawn)) {
     cluster.format = static_cast<int64_t>(kv::ClusterFormat::kTraces);
     return;
   }
@@ -138,6 +147,17 @@ RegionRoundTripsUs DrawDistances(uint64_t seed, Rng* rng) {
   for (int64_t& us : round_trips_us)
     us = seed % 8 == 0 ? kFarthestUs : rng->Between(0, kFarthestUs);
   return round_trips_us;
+}
+
+// DrawPlacement has chosen the runs that begin at format 5. Three upgrades in four are finalized.
+void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
+  int64_t& format = drawn->cluster.format;
+  if (!Chosen(options.faults, "all") || NeedsNewestFormat(*drawn)) return;
+  if (format == kv::kFormat.highest && seed % 11 < 2) {
+    format = static_cast<int64_t>(kv::ClusterFormat::kPlacement);
+  }
+  if (format == kv::kFormat.highest || rng->Chance(1, 4)) return;
+  drawn->finalize_at_ops_left = static_cast<int>(rng->Between(options.ops / 4, options.ops));
 }
 
 Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
@@ -202,6 +222,7 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   }
   DrawLimitsAndJobs(options, seed, &rng, &drawn);
   drawn.round_trips_us = DrawDistances(seed, &rng);
+  DrawUpgrade(options, seed, &rng, &drawn);
   return drawn;
 }
 
@@ -231,7 +252,8 @@ class Run {
             rng.Fork(), options.trace),
         clients_(&scheduler_, &cluster_,
                  {.clients = drawn.clients, .ops = options.ops, .think_max_ms = drawn.think_max_ms},
-                 rng.Fork()) {
+                 rng.Fork()),
+        upgrade_(&scheduler_, &cluster_) {
     network_.SetDistances(drawn.round_trips_us);
     network_.LimitReplies(drawn.reply_bytes_max,
                           [this](std::string what) { Violation(std::move(what)); });
@@ -256,6 +278,7 @@ class Run {
     report.virtual_ns = scheduler_.now_ns();
     report.recovery_ns = recovery_ns_;
     report.counters = cluster_.counters();
+    ++report.counters[fmt::format("runs that begin at format {}", drawn_.cluster.format)];
     for (const auto& workload : workloads_) {
       for (const auto& [name, count] : workload->counters()) report.counters[name] += count;
     }
@@ -301,6 +324,7 @@ class Run {
     while (!clients_.all_begun() && scheduler_.now_ns() < end_ns && violations_.empty()) {
       scheduler_.RunNext();
       CheckOneServes();
+      if (clients_.ops_left() <= drawn_.finalize_at_ops_left.value_or(-1)) upgrade_.TryToFinalize();
     }
     return violations_.empty();
   }
@@ -379,6 +403,7 @@ class Run {
   SimCluster cluster_;
   Nemesis nemesis_;
   Clients clients_;
+  Upgrade upgrade_;
 };
 
 std::string WhyBadNames(const SimOptions& options) {

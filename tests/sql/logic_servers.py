@@ -111,6 +111,9 @@ class PostgresServer:
                   "--locale=C.UTF-8", "-E", "UTF8")
         with open(self._data / "postgresql.conf", "a") as file:
             file.write(PG_CONFIGURATION.format(port=self.port, directory=self._directory) + self._settings)
+            # Newer minor releases load only the listed plugins, and older ones refuse the setting.
+            if self._has_setting("output_plugin_libraries"):
+                file.write("\noutput_plugin_libraries = 'pgoutput, test_decoding, wal2json'\n")
         self._run("pg_ctl", "-D", self._data, "-l", self._directory / "log", "-w", "start")
         self._run("createdb", "-h", "127.0.0.1", "-p", self.port, "-U", "root", "defaultdb")
         return self
@@ -126,6 +129,10 @@ class PostgresServer:
 
     def restart_if_dead(self) -> str:
         return ""
+
+    def _has_setting(self, name: str) -> bool:
+        described = subprocess.check_output([self._programs / "postgres", "--describe-config"], text=True)
+        return any(line.split("\t")[0] == name for line in described.splitlines())
 
     def _run(self, program, *arguments):
         command = [str(self._programs / program), *map(str, arguments)]

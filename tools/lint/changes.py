@@ -10,6 +10,7 @@ _SOURCES = ("*.cc", "*.h")
 _HUNK = re.compile(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 # On the main branch nothing records where the last push began, so the commit times decide.
 RECENT_HOURS = 12
+RELEASE_0_1 = "ad390ed"
 
 
 class Repository:

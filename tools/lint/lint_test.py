@@ -5,8 +5,8 @@ import tempfile
 import textwrap
 import unittest
 
-from checks import (banned, comments, cxx, documents, formatting, layers, members, python, sizes, structure,
-                    words)
+from checks import (banned, comments, cxx, documents, folders, formatting, layers, members, python, sizes,
+                    structure, words)
 from checks.exceptions import Exceptions
 from checks.tree import Tree
 
@@ -295,6 +295,15 @@ class StructureTest(LintTest):
                          self.found(structure.check, files))
         files["src/a/a_test.cc"] = 'R(A, "testdata/x", Runner);'
         self.assertEqual([], self.found(structure.check, files))
+
+
+class FoldersTest(LintTest):
+    def test_counts_only_newer_files_without_tests(self):
+        files = {f"src/a/f{i:02}.cc": "" for i in range(folders.FILES_MAX + 1)}
+        (finding,) = folders.check_files(self.tree(files), set())
+        self.assertIn("src/a has 41 files", finding.message)
+        more = files | {"src/a/f_test.cc": "", "src/a/sub/g.cc": ""}
+        self.assertEqual([], folders.check_files(self.tree(more), {"src/a/f00.cc"}))
 
 
 class WordsTest(LintTest):

@@ -2,12 +2,13 @@
 
 
 def all_checks():
-    from checks import banned, comments, documents, formatting, layers, members, python, sizes,\
-        structure, words
+    from checks import banned, comments, documents, folders, formatting, layers, members, python,\
+        sizes, structure, words
     return {
         "banned": banned.check,
         "comments": comments.check,
         "documents": documents.check,
+        "folders": folders.check,
         "format": formatting.check,
         "layers": layers.check,
         "members": members.check,

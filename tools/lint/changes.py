@@ -1,5 +1,6 @@
 """Which lines of which C++ files a change touches, according to git."""
 
+import collections
 import dataclasses
 import os
 import pathlib
@@ -7,7 +8,9 @@ import re
 import subprocess
 
 _SOURCES = ("*.cc", "*.h")
-_HUNK = re.compile(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@")
+_HUNK = re.compile(r"@@ -\S+ \+(\d+)(?:,\d+)? @@")
+_WITHOUT_CODE = re.compile(r"#include |\s*//")
+_FOLDERS = re.compile(r"(?:\w+/)+(?=\w+\.(?:cc|h)\b)")
 # On the main branch nothing records where the last push began, so the commit times decide.
 RECENT_HOURS = 12
 RELEASE_0_1 = "ad390ed"
@@ -47,16 +50,27 @@ class Repository:
         return paths
 
     def changed_lines(self, base: str) -> dict[str, set[int]]:
-        """The work tree's added or edited lines by file, with the most recently changed file first."""
-        lines: dict[str, set[int]] = {}
-        path = ""
+        """The work tree's added or edited lines by file, with the most recently changed file first.
+
+        A file is left out if only the folders in its includes and comments have changed. Moving a header
+        edits such lines in most files, and none of their code.
+        """
+        added: dict[str, dict[int, str]] = collections.defaultdict(dict)
+        removed: dict[str, set[str]] = collections.defaultdict(set)
+        path, number = "", 0
         for line in self.git("diff", "--unified=0", "--find-renames", "-l0", "--no-color", "--no-ext-diff",
-                             "--dst-prefix=b/", "--output-indicator-new=>", base, "--", *_SOURCES):
-            if line.startswith("+++ b/"):
+                             "--dst-prefix=b/", "--output-indicator-new=>", "--output-indicator-old=<", base,
+                             "--", *_SOURCES):
+            if line.startswith("+++ "):
                 path = line.removeprefix("+++ b/").rstrip("\t")
-            elif (hunk := _HUNK.match(line)) and hunk[2] != "0":
-                first = int(hunk[1])
-                lines.setdefault(path, set()).update(range(first, first + int(hunk[2] or 1)))
+            elif hunk := _HUNK.match(line):
+                number = int(hunk[1])
+            elif line.startswith(">"):
+                added[path][number] = _FOLDERS.sub("", line[1:])
+                number += 1
+            elif line.startswith("<") and _WITHOUT_CODE.match(line, 1):
+                removed[path].add(_FOLDERS.sub("", line[1:]))
+        lines = {path: set(texts) for path, texts in added.items() if not removed[path] >= {*texts.values()}}
         untracked = self.untracked()
         lines.update({path: all_lines(self.root / path) for path in untracked})
         order = [*untracked, *self.git("diff", "--name-only", "HEAD"),

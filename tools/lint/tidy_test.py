@@ -109,6 +109,15 @@ class TidyTest(RepositoryTest):
         self.commit({})
         self.expect(0, "0 files in 0 units")
 
+    def test_following_a_moved_header_changes_no_code(self):
+        base = ["--base", self.commit({"src/b.cc": '// See b.h.\n#include "b.h"\n', "src/b.h": "int b;\n"})]
+        (self.root / "src/sub").mkdir()
+        self.git("mv", "src/b.h", "src/sub/b.h")
+        self.commit({"src/b.cc": '// See sub/b.h.\n#include "sub/b.h"\n'})
+        self.expect(0, "0 files in 0 units", arguments=base)
+        self.commit({"src/b.cc": '// See sub/b.h.\n#include "sub/b.h"\nBAD\n'})
+        self.expect(1, "b.cc:3:1", arguments=base)
+
     def test_a_header_is_checked_through_an_indirect_includer(self):
         self.commit({"src/old.cc": '#include "outer.h"\n' + OLD, "src/outer.h": '#include "inner.h"\n',
                      "src/inner.h": "BAD\n", "src/unused.h": "int u;\n"})

@@ -1,6 +1,7 @@
 #include "sql/activity/cluster_view.h"
 
 #include <algorithm>
+#include <limits>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -32,6 +33,10 @@ enum InquiryKind : uint8_t {
   kCancelByKey = 4,
   kClaimTables = 5,
 };
+
+// In the topics of kLook: the node that asks can decode the ids of the sessions' roles.
+constexpr int64_t kWithRoleIds = int64_t{1} << 16;
+static_assert(kWithRoleIds > std::numeric_limits<ServerTopics>::max());
 
 std::string Message(InquiryKind kind, const std::vector<int64_t>& numbers) {
   ByteWriter w;
@@ -185,7 +190,7 @@ Task<ServerView> ClusterView::LookHere(Question question) {
 }
 
 Task<ServerView> ClusterView::Look(Question question, std::vector<uint32_t>* silent) {
-  std::vector<int64_t> numbers = {question.topics};
+  std::vector<int64_t> numbers = {question.topics | kWithRoleIds};
   for (const auto& [table, index] : question.indexes) {
     numbers.push_back(table);
     numbers.push_back(index);
@@ -281,7 +286,8 @@ Task<std::string> ClusterView::Answer(std::string question) {
       for (size_t i = 1; i + 1 < n.size(); i += 2) {
         asked.indexes.emplace_back(small(i), small(i + 1));
       }
-      co_return EncodeServerView(co_await LookHere(std::move(asked)));
+      const ServerView view = co_await LookHere(std::move(asked));
+      co_return EncodeServerView(view, (n[0] & kWithRoleIds) != 0);
     }
     case kSignal:
       if (n.size() != 2) break;

@@ -57,7 +57,7 @@ TEST(ServerViewCodec, TellsOfProgressWhereThereIsSome) {
   view.progress.push_back({.process_id = 7,
                            .database_id = 100,
                            .database = "shop",
-                           .user = "ada",
+                           .user = {7, "ada"},
                            .command = ProgressInfo::Command::kCreateIndex,
                            .relation = 16384,
                            .counts = {1ll << 40, -1}});
@@ -68,7 +68,12 @@ TEST(ServerViewCodec, TellsOfProgressWhereThereIsSome) {
   ASSERT_TRUE(DecodeServerView(with, &read));
   ASSERT_TRUE(DecodeServerView(without, &read));
   ASSERT_EQ(read.progress.size(), 1u);
-  EXPECT_EQ(read.progress[0].user, "ada");
+  EXPECT_EQ(read.progress[0].user.name, "ada");
+  EXPECT_EQ(read.progress[0].user.id, 0U);
+  ServerView with_ids = read;
+  ASSERT_TRUE(DecodeServerView(EncodeServerView(view, /*with_role_ids=*/true), &with_ids));
+  EXPECT_EQ(with_ids.progress.front().user.id, 0U);
+  EXPECT_EQ(with_ids.progress.back().user.id, 7U);
   EXPECT_EQ(read.progress[0].command, ProgressInfo::Command::kCreateIndex);
   EXPECT_EQ(read.progress[0].relation, 16384u);
   EXPECT_EQ(read.progress[0].counts, (std::vector<int64_t>{1ll << 40, -1}));

@@ -1,6 +1,7 @@
 // ServerView as bytes: lists of records, each field in the order of the structs.
 #include <bit>
 #include <concepts>
+#include <span>
 
 #include "base/bytes.h"
 #include "sql/activity/cluster_view.h"
@@ -78,7 +79,7 @@ template <typename Coder, typename Info>
 void Code(Coder& c, Info& i)
   requires requires { i.backend_start; }
 {
-  All(c, i.process_id, i.database_id, i.database, i.user, i.application_name, i.client_address,
+  All(c, i.process_id, i.database_id, i.database, i.user.name, i.application_name, i.client_address,
       i.state, i.query, i.wait_type, i.wait_event, i.tls_version, i.tls_cipher, i.certificate_of,
       i.tls_bits, i.client_port, i.backend_start, i.transaction_start, i.query_start,
       i.state_change);
@@ -114,7 +115,7 @@ template <typename Coder, typename Info>
 void Code(Coder& c, Info& i)
   requires requires { i.counts; }
 {
-  All(c, i.process_id, i.database_id, i.database, i.user, i.command, i.relation, i.counts);
+  All(c, i.process_id, i.database_id, i.database, i.user.name, i.command, i.relation, i.counts);
 }
 
 template <typename List>
@@ -130,7 +131,7 @@ void ReadList(Reader& r, std::vector<Info>& list) {
 
 }  // namespace
 
-std::string EncodeServerView(const ServerView& view) {
+std::string EncodeServerView(const ServerView& view, bool with_role_ids) {
   Writer w;
   WriteList(w, view.backends);
   w.Field(view.locks.size());
@@ -153,12 +154,18 @@ std::string EncodeServerView(const ServerView& view) {
   w.Field(view.bytes.size());
   for (const auto& [index, bytes] : view.bytes) All(w, index.first, index.second, bytes);
   // Only for those who ask for it: a node of an earlier release expects the end here.
-  if (!view.progress.empty()) WriteList(w, view.progress);
+  if (with_role_ids || !view.progress.empty()) WriteList(w, view.progress);
+  if (with_role_ids) {
+    for (const BackendInfo& backend : view.backends) w.Field(backend.user.id);
+    for (const ProgressInfo& command : view.progress) w.Field(command.user.id);
+  }
   return w.Take();
 }
 
 bool DecodeServerView(std::string_view bytes, ServerView* view) {
   Reader r(bytes);
+  const size_t first_backend = view->backends.size();
+  const size_t first_command = view->progress.size();
   ReadList(r, view->backends);
   uint64_t size = 0;
   for (r.Field(size); size > 0 && r.good(); --size) {
@@ -197,6 +204,12 @@ bool DecodeServerView(std::string_view bytes, ServerView* view) {
     view->bytes[index] += more;
   }
   if (r.good() && !r.AtEnd()) ReadList(r, view->progress);
+  if (r.good() && !r.AtEnd()) {
+    const auto backends = std::span(view->backends).subspan(first_backend);
+    const auto commands = std::span(view->progress).subspan(first_command);
+    for (BackendInfo& backend : backends) r.Field(backend.user.id);
+    for (ProgressInfo& command : commands) r.Field(command.user.id);
+  }
   return r.good() && r.AtEnd();
 }
 

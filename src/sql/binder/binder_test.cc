@@ -25,8 +25,9 @@ class TestSession final : public FunctionHost {
  public:
   std::string database() const override { return "defaultdb"; }
   uint32_t database_id() const override { return kDefaultDatabaseId; }
-  std::string current_user() const override { return "root"; }
-  std::string session_user() const override { return "root"; }
+  uint32_t user_id() const override { return kRootRoleId; }
+  SqlResult<std::string> current_user() const override { return "root"; }
+  SqlResult<std::string> session_user() const override { return "root"; }
   std::vector<std::string> search_path() const override { return {"public"}; }
   int32_t process_id() const override { return 7; }
   int64_t transaction_time() const override { return 0; }

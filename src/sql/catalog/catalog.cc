@@ -183,11 +183,7 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     view->ProvideNameFormat(name, format);
   }
   if (view->needs_roles()) {
-    RolesPtr roles;
-    if (!fresh) {
-      absl::MutexLock lock(&mu_);
-      if (!roles_old_) roles = roles_;
-    }
+    RolesPtr roles = fresh ? nullptr : CachedRolesUnlessOld();
     const bool cached = roles != nullptr;
     if (!cached) {
       CO_ASSIGN_OR_RETURN(roles, co_await LoadRoles(txn));
@@ -385,6 +381,11 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
     }
   }
   co_return roles;
+}
+
+RolesPtr Catalog::CachedRolesUnlessOld() {
+  absl::MutexLock lock(&mu_);
+  return roles_old_ ? nullptr : roles_;
 }
 
 RolesPtr Catalog::CachedRoles() {

@@ -102,6 +102,8 @@ class Catalog {
   Task<SqlResult<RolesPtr>> LoadRoles(kv::Txn* txn) ABSL_LOCKS_EXCLUDED(mu_);
   // As they were read last, and perhaps old; null: they were not read.
   RolesPtr CachedRoles() ABSL_LOCKS_EXCLUDED(mu_);
+  // The same, but null if this node knows of a later change.
+  RolesPtr CachedRolesUnlessOld() ABSL_LOCKS_EXCLUDED(mu_);
 
   // The descriptor turned out to be old.
   void Forget(DescriptorId id) ABSL_LOCKS_EXCLUDED(mu_);

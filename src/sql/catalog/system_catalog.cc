@@ -462,7 +462,7 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   DescriptorId CurrentRole() const {
-    const RoleDescriptor* const role = snapshot_.roles->Find(session_.current_user());
+    const RoleDescriptor* const role = snapshot_.roles->Find(session_.user_id());
     return role == nullptr ? kPublicRole : role->id;
   }
 

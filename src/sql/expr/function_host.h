@@ -22,8 +22,11 @@ class FunctionHost {
   virtual ~FunctionHost() = default;
   virtual std::string database() const = 0;
   virtual uint32_t database_id() const = 0;
-  virtual std::string current_user() const = 0;
-  virtual std::string session_user() const = 0;
+  // The role whose privileges apply.
+  virtual uint32_t user_id() const = 0;
+  // The names that the roles have now, for display only. 42704 if the role has been dropped.
+  virtual SqlResult<std::string> current_user() const = 0;
+  virtual SqlResult<std::string> session_user() const = 0;
   // The schemas of search_path that exist, in order, without the implicit pg_catalog.
   virtual std::vector<std::string> search_path() const = 0;
   virtual int32_t process_id() const = 0;

@@ -33,11 +33,14 @@ Datum Version(CallFrame& f) {
 Datum CurrentDatabase(CallFrame& f) {
   return Datum::String(f.context.session->database());
 }
+Datum RoleNameOrError(CallFrame& f, const SqlResult<std::string>& name) {
+  return name.has_value() ? Datum::String(*name) : f.Fail(name.error());
+}
 Datum CurrentUser(CallFrame& f) {
-  return Datum::String(f.context.session->current_user());
+  return RoleNameOrError(f, f.context.session->current_user());
 }
 Datum SessionUser(CallFrame& f) {
-  return Datum::String(f.context.session->session_user());
+  return RoleNameOrError(f, f.context.session->session_user());
 }
 // The search path without the schemas on which the user lacks USAGE.
 std::vector<std::string> UsablePath(const CallFrame& f) {

@@ -29,11 +29,18 @@ inline constexpr ServerTopics kReplicationTopic = 256;  // replication; the gate
 // This bit and the two above it: `monitor`, by monitor::Group.
 inline constexpr ServerTopics kFirstMonitorTopic = 32;
 
+// The role that a session has logged in as. See sql/catalog/access/session_role.h.
+struct SessionRole {
+  uint32_t id = 0;   // 0 from a node of release 0.4 or older
+  std::string name;  // at the login; another role may have it now
+};
+
 // A session.
 struct BackendInfo {
   int32_t process_id = 0;
   uint32_t database_id = 0;
-  std::string database, user, application_name, client_address, state, query;
+  SessionRole user;
+  std::string database, application_name, client_address, state, query;
   // As PostgreSQL names them; empty: it waits for nothing.
   std::string wait_type, wait_event;
   // "TLSv1.3"; empty: the connection is not encrypted.
@@ -103,7 +110,8 @@ struct ProgressInfo {
 
   int32_t process_id = 0;
   uint32_t database_id = 0;
-  std::string database, user;
+  std::string database;
+  SessionRole user;
   Command command = Command::kCopy;
   uint32_t relation = 0;  // 0: it is about none
   std::vector<int64_t> counts;

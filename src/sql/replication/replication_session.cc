@@ -89,7 +89,7 @@ int64_t SenderTimeoutUs(const FunctionHost& session) {
 
 Task<SqlStatus> ReplicationSession::CheckRole(bool replication_is_enough) {
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await CurrentRoles(env_));
-  const RoleDescriptor* const role = roles->Find(host_.session->current_user());
+  const RoleDescriptor* const role = roles->Find(host_.session->user_id());
   if (role != nullptr && (role->superuser || (replication_is_enough && role->replicates))) {
     co_return SqlStatus();
   }

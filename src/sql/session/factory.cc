@@ -187,7 +187,8 @@ SqlStatus SessionFactoryImpl::Admit(const Roles& roles, const std::string& user,
   }
   if (role->connections_max < 0 || role->superuser) return {};
   const std::vector<BackendInfo> all = activities_.List();
-  const auto own = std::ranges::count(all, user, &BackendInfo::user);
+  const auto own =
+      std::ranges::count_if(all, [&](const BackendInfo& one) { return one.user.id == role->id; });
   if (own < role->connections_max) return {};
   return errors::Make(sqlstate::kTooManyConnections,
                       "too many connections for role \"" + user + "\"");

@@ -60,6 +60,13 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
   }
   StatementScope scope(&state_, &monitor_, &call, state_.Now());
   txn_.Enter(state_.statement_micros());
+  if (!row.Has(statement_rule::kEndsFailedBlock) && !state_.identity().FollowCachedRoles()) {
+    const SqlResult<RolesPtr> roles = co_await state_.identity().LoadRoles();
+    if (!roles.has_value()) {
+      scope.Fail();
+      co_return state_.ErrorForClient(roles.error());
+    }
+  }
   // Rows that wait are printed with the settings that they were made under.
   if (!state_.format_is_current()) co_await call.out->Flush();
   state_.RefreshFormat();

@@ -217,10 +217,8 @@ std::string JoinNames(const std::vector<std::string>& names) {
   return text;
 }
 
-Settings::Settings(std::string user, const kv::ClusterSettings* cluster)
-    : login_name_(std::move(user)), cluster_(cluster) {
-  startup_["session_authorization"] = login_name_;
-  roles_[login_name_] = {};
+Settings::Settings(std::string user, const kv::ClusterSettings* cluster) : cluster_(cluster) {
+  startup_["session_authorization"] = RememberRole({}, std::move(user));
   for (const char* name : {"TimeZone", "role"}) Apply(name);
   // Clients choose their queries by the version once, so a session keeps its first one.
   if (cluster != nullptr) {
@@ -230,17 +228,38 @@ Settings::Settings(std::string user, const kv::ClusterSettings* cluster)
 }
 
 void Settings::SetLogin(Role login, FindRole find) {
-  roles_[login_name_] = login;
+  std::string& key = startup_["session_authorization"];
+  std::string name = std::move(roles_.at(key).name);
+  roles_.clear();
+  key = RememberRole(login, std::move(name));
+  login_id_ = login.id;
   find_role_ = std::move(find);
   TakeIdentity();
 }
 
+std::string Settings::RememberRole(Role role, std::string name) {
+  std::string key = std::to_string(role.id);
+  roles_[key] = {role, std::move(name)};
+  return key;
+}
+
+void Settings::UpdateRoles(const std::function<Actor(DescriptorId)>& describe) {
+  bool changed = false;
+  for (auto& [key, known] : roles_) {
+    Actor now = describe(known.role.id);
+    changed = changed || now.name != known.name || now.role.superuser != known.role.superuser;
+    known = std::move(now);
+  }
+  if (changed) TakeIdentity();
+}
+
 void Settings::TakeIdentity() {
-  session_user_name_ = *Find("session_authorization");
-  session_user_ = roles_.at(session_user_name_);
+  const Actor& session_user = roles_.at(*Find("session_authorization"));
   const std::string& role = *Find("role");
-  user_name_ = role == "none" ? session_user_name_ : role;
-  user_ = roles_.at(user_name_);
+  const Actor& user = role == "none" ? session_user : roles_.at(role);
+  session_user_ = session_user.role;
+  user_ = user.role;
+  user_name_ = user.name;
   startup_["is_superuser"] = user_.superuser ? "on" : "off";
   reported_changed_ = true;
   ++plan_epoch_;
@@ -274,7 +293,9 @@ std::string Settings::ValueOf(const SettingDefinition& setting) const {
   if (setting.cluster != nullptr && cluster_ != nullptr && !is_own) {
     return std::to_string(cluster_->Get(*setting.cluster));
   }
-  return *Find(setting.name);
+  const std::string& value = *Find(setting.name);
+  const auto role = IsIdentity(setting.name) ? roles_.find(value) : roles_.end();
+  return role == roles_.end() ? value : role->second.name;
 }
 
 SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_view name,
@@ -299,31 +320,37 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
   }
   ASSIGN_OR_RETURN(kept, CheckSpecial(setting->name, std::move(kept)));
   const bool is_none = setting->name == "role" && kept == "none";
-  const std::string& self = setting->name == "role" ? session_user_name_ : login_name_;
-  if (IsIdentity(setting->name) && kept != self && !is_none) {
+  if (IsIdentity(setting->name) && !is_none) {
     if (find_role_ == nullptr) {
-      return errors::InvalidParameterValue("role \"" + kept + "\" does not exist");
+      if (kept != user_name_) {
+        return errors::InvalidParameterValue("role \"" + kept + "\" does not exist");
+      }
+      return std::pair(setting->name, std::to_string(login_id_));
     }
-    ASSIGN_OR_RETURN(roles_[kept], find_role_(setting->name, kept));
+    ASSIGN_OR_RETURN(const Role role, find_role_(setting->name, kept));
+    kept = RememberRole(role, std::move(kept));
   }
   return std::pair(setting->name, std::move(kept));
 }
 
 SqlStatus Settings::Set(std::string_view name, std::string_view value, bool local) {
   ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/false));
-  local = local || IsOfTransaction(kept.first);
-  if (local && !in_transaction_) return {};
-  MakeKnown(kept.first);
-  if (!local) Put(true, kept.first, std::nullopt);
-  Put(local, kept.first, std::move(kept.second));
-  if (kept.first == "session_authorization") ForgetRole(local);
-  Apply(kept.first);
+  Store(kept.first, std::move(kept.second), local || IsOfTransaction(kept.first));
   return {};
+}
+
+void Settings::Store(const std::string& name, std::string value, bool local) {
+  if (local && !in_transaction_) return;
+  MakeKnown(name);
+  if (!local) Put(true, name, std::nullopt);
+  Put(local, name, std::move(value));
+  if (name == "session_authorization") ForgetRole(local);
+  Apply(name);
 }
 
 SqlResult<std::string> Settings::Check(std::string_view name, std::string_view value) {
   ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/false));
-  return std::move(kept.second);
+  return IsIdentity(kept.first) ? std::string(value) : std::move(kept.second);
 }
 
 void Settings::SetInitial(const std::string& name, const std::string& value) {
@@ -358,7 +385,10 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   RETURN_IF_ERROR(CheckMayReset(setting->name));
   if (local) {
     const auto startup = startup_.find(setting->name);
-    return Set(name, startup == startup_.end() ? setting->default_value : startup->second, true);
+    const std::string& value = startup == startup_.end() ? setting->default_value : startup->second;
+    if (!IsIdentity(setting->name)) return Set(name, value, true);
+    Store(setting->name, value, /*local=*/true);
+    return {};
   }
   Put(true, setting->name, std::nullopt);
   Put(false, setting->name, std::nullopt);
@@ -564,7 +594,8 @@ std::vector<FunctionHost::Setting> Settings::All() const {
 std::vector<std::pair<std::string, std::string>> Settings::Reported() const {
   std::vector<std::pair<std::string, std::string>> reported;
   for (std::string_view name : kReported) {
-    reported.emplace_back(name, *Find(std::string(name)));
+    const std::string& value = *Find(std::string(name));
+    reported.emplace_back(name, IsIdentity(name) ? roles_.at(value).name : value);
   }
   return reported;
 }

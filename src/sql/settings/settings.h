@@ -62,6 +62,8 @@ class Settings {
 
   // Who has logged in. Before, and without it, that is root, who can be nobody else.
   void SetLogin(Role login, FindRole find);
+  // Follows renames, drops and changes of SUPERUSER of the roles that the session has taken on.
+  void UpdateRoles(const std::function<Actor(DescriptorId)>& describe);
 
   // 42704 unknown, 22023 bad value, 55P02 not changeable, 42501 not for this role.
   SqlStatus Set(std::string_view name, std::string_view value, bool local);
@@ -111,9 +113,9 @@ class Settings {
   const Role& user() const { return actor_ == nullptr ? user_ : actor_->role; }
   const std::string& user_name() const { return actor_ == nullptr ? user_name_ : actor_->name; }
   bool restricted() const { return actor_ != nullptr && actor_->restricted; }
-  bool is_login_role() const { return user_name() == login_name_; }
+  DescriptorId login_id() const { return login_id_; }
+  bool is_login_role() const { return user().id == login_id_; }
   const Role& session_user() const { return session_user_; }
-  const std::string& session_user_name() const { return session_user_name_; }
   // row_security: off refuses what policies would change.
   bool row_security() const { return row_security_; }
   // session_replication_role = replica.
@@ -145,23 +147,28 @@ class Settings {
   SqlResult<std::pair<std::string, std::string>> Canonical(std::string_view name,
                                                            std::string_view value, bool startup);
   SqlStatus CheckMayChangeRole(const std::string& name) const;
+  // Returns the key in roles_.
+  std::string RememberRole(Role role, std::string name);
   void TakeIdentity();
   void ForgetRole(bool local);
   std::string ValueOf(const SettingDefinition& setting) const;
   void MakeKnown(const std::string& name);
   bool IsCustom(const std::string& name) const;
+  // `name` and `value` are as Canonical returns them.
+  void Store(const std::string& name, std::string value, bool local);
   void Put(bool local, const std::string& name, std::optional<std::string> value);
   void Apply(const std::string& name);
   void Undo(const Change& change);
 
-  const std::string login_name_;
+  DescriptorId login_id_ = kRootRoleId;
   FindRole find_role_;
-  std::map<std::string, Role> roles_;  // that were named
+  // By id in decimal, which is what `role` and `session_authorization` hold: a name may pass to
+  // another role while the session lives.
+  std::map<std::string, Actor> roles_;
   Role user_;
   std::string user_name_;
   const Actor* actor_ = nullptr;
   Role session_user_;
-  std::string session_user_name_;
   bool row_security_ = true;
   bool replica_ = false;
   bool strict_ = false;

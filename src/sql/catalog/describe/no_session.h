@@ -19,8 +19,9 @@ class NoSession final : public FunctionHost {
       : database_(database), search_path_(std::move(search_path)) {}
   std::string database() const override { return ""; }
   uint32_t database_id() const override { return database_; }
-  std::string current_user() const override { return kRootRole; }
-  std::string session_user() const override { return kRootRole; }
+  uint32_t user_id() const override { return kRootRoleId; }
+  SqlResult<std::string> current_user() const override { return kRootRole; }
+  SqlResult<std::string> session_user() const override { return kRootRole; }
   std::vector<std::string> search_path() const override { return search_path_; }
   int32_t process_id() const override { return 0; }
   int64_t transaction_time() const override { return 0; }

@@ -230,7 +230,7 @@ void FillPolicies(const VirtualContext& context, RowMaker& row) {
 class AccessReader {
  public:
   explicit AccessReader(const VirtualContext& context) : roles_(*context.snapshot.roles) {
-    const RoleDescriptor* const role = roles_.Find(context.session.current_user());
+    const RoleDescriptor* const role = roles_.Find(context.session.user_id());
     id_ = role == nullptr ? kPublicRole : role->id;
   }
   bool Has(DescriptorId role) const { return roles_.Inherits(id_, role); }

@@ -1,6 +1,7 @@
 // Publications, replication slots and subscriptions.
 #include <algorithm>
 
+#include "sql/catalog/access/session_role.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -130,21 +131,21 @@ Datum LagOfPosition(uint64_t lsn, int64_t now_us) {
 void FillStatReplication(const VirtualContext& context, RowMaker& row) {
   const ReplicationRecords& records = ReplicationOf(context);
   const Roles& roles = *context.snapshot.roles;
-  const RoleDescriptor* const viewer = roles.Find(context.session.current_user());
+  const RoleDescriptor* const viewer = roles.Find(context.session.user_id());
   const bool sees_all =
       viewer != nullptr && (viewer->superuser || roles.Inherits(viewer->id, kReadAllStatsRole));
   for (const Slot& slot : records.slots) {
     const BackendInfo* const backend = context.session.server().FindBackend(slot.lease.process_id);
     if (!slot.lease.IsHeld(records.now_us) || !slot.stream.running || backend == nullptr) continue;
-    const RoleDescriptor* const role = roles.Find(backend->user);
-    if (sees_all || role == viewer) {
+    const DescriptorId role = RoleIdOf(backend->user, roles);
+    if (const RoleDescriptor* const named = roles.Find(role)) row.Text("usename", named->name);
+    if (sees_all || role == context.session.user_id()) {
       row.Text("client_addr", backend->client_address)
           .Int("client_port", backend->client_port)
           .Int("backend_start", backend->backend_start);
     }
     row.Int("pid", backend->process_id)
-        .Int("usesysid", role == nullptr ? 0 : role->id)
-        .Text("usename", backend->user)
+        .Int("usesysid", role)
         .Text("application_name", backend->application_name)
         .Text("state", "streaming")
         .Set("sent_lsn", LsnOrNull(slot.stream.sent))

@@ -3,6 +3,7 @@
 
 #include "base/time_zones.h"
 #include "kv/api/lock_modes.h"
+#include "sql/catalog/access/session_role.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
@@ -92,21 +93,21 @@ void FillCursors(const VirtualContext& context, RowMaker& row) {
 // Whether the user may see what the sessions of `role` do.
 bool SeesSessionsOf(const VirtualContext& context, DescriptorId role) {
   const Roles& roles = *context.snapshot.roles;
-  const RoleDescriptor* const reader = roles.Find(context.session.current_user());
+  const RoleDescriptor* const reader = roles.Find(context.session.user_id());
   return reader != nullptr &&
          (roles.Inherits(reader->id, kReadAllStatsRole) || roles.Inherits(reader->id, role));
 }
 
 void FillActivity(const VirtualContext& context, RowMaker& row) {
   for (const BackendInfo& b : context.session.server().backends) {
-    const RoleDescriptor* const role = context.snapshot.roles->Find(b.user);
-    const DescriptorId role_id = role == nullptr ? 0 : role->id;
+    const Roles& roles = *context.snapshot.roles;
+    const DescriptorId role_id = RoleIdOf(b.user, roles);
+    if (const RoleDescriptor* const role = roles.Find(role_id)) row.Text("usename", role->name);
     if (!SeesSessionsOf(context, role_id)) {
       row.Int("datid", b.database_id)
           .Text("datname", b.database)
           .Int("pid", b.process_id)
           .Int("usesysid", role_id)
-          .Text("usename", b.user)
           .Text("application_name", b.application_name)
           .Text("query", "<insufficient privilege>")
           .Emit();
@@ -116,7 +117,6 @@ void FillActivity(const VirtualContext& context, RowMaker& row) {
         .Text("datname", b.database)
         .Int("pid", b.process_id)
         .Int("usesysid", role_id)
-        .Text("usename", b.user)
         .Text("application_name", b.application_name)
         .Text("client_addr", b.client_address)
         .Int("client_port", b.client_port)
@@ -139,8 +139,7 @@ bool BeginProgress(const VirtualContext& context, const ProgressInfo& command, R
   row.Int("pid", command.process_id)
       .Int("datid", command.database_id)
       .Text("datname", command.database);
-  const RoleDescriptor* const role = context.snapshot.roles->Find(command.user);
-  if (!SeesSessionsOf(context, role == nullptr ? 0 : role->id)) return false;
+  if (!SeesSessionsOf(context, RoleIdOf(command.user, *context.snapshot.roles))) return false;
   row.Int("relid", command.relation);
   return true;
 }

@@ -1,6 +1,7 @@
 // pg_stat_database, pg_stat_user_tables, pg_stat_statements, ...: what the nodes have counted.
 #include <cmath>
 
+#include "sql/catalog/access/session_role.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 
@@ -33,7 +34,7 @@ void FillDatabaseStats(const VirtualContext& context, RowMaker& row) {
 class StatisticsReader {
  public:
   explicit StatisticsReader(const VirtualContext& context)
-      : roles_(*context.snapshot.roles), self_(roles_.Find(context.session.current_user())) {}
+      : roles_(*context.snapshot.roles), self_(roles_.Find(context.session.user_id())) {}
   bool Sees(DescriptorId role) const {
     return self_ != nullptr &&
            (roles_.Inherits(self_->id, kReadAllStatsRole) || roles_.Inherits(self_->id, role));
@@ -47,9 +48,8 @@ class StatisticsReader {
 void FillEncryption(const VirtualContext& context, RowMaker& row) {
   const StatisticsReader reader(context);
   for (const BackendInfo& b : context.session.server().backends) {
-    const RoleDescriptor* const role = context.snapshot.roles->Find(std::string_view(b.user));
     row.Int("pid", b.process_id);
-    if (reader.Sees(role == nullptr ? 0 : role->id)) {
+    if (reader.Sees(RoleIdOf(b.user, *context.snapshot.roles))) {
       row.Bool("ssl", !b.tls_version.empty());
       if (!b.tls_version.empty()) {
         row.Text("version", b.tls_version).Text("cipher", b.tls_cipher).Int("bits", b.tls_bits);

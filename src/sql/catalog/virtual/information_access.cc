@@ -163,7 +163,7 @@ void HideInaccessibleRows(const VirtualTable& table, const VirtualContext& conte
                           std::vector<Row>* rows) {
   if (table.schema_id != kInformationSchemaId) return;
   const auto* const rule = std::ranges::find(kListingRules, table.name, &ListingRule::view);
-  const RoleDescriptor* const role = context.snapshot.roles->Find(context.session.current_user());
+  const RoleDescriptor* const role = context.snapshot.roles->Find(context.session.user_id());
   if (rule == std::end(kListingRules) || (role != nullptr && role->superuser)) return;
   const auto position = [&](std::string_view column) {
     return static_cast<size_t>(std::ranges::find(table.columns, column, &VirtualColumn::name) -

@@ -233,7 +233,7 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
   const monitor::Tables& tables = context.session.server().monitor;
   const auto found = tables.find(std::string(table.name));
   const Roles& roles = *context.snapshot.roles;
-  const RoleDescriptor* const reader = roles.Find(context.session.current_user());
+  const RoleDescriptor* const reader = roles.Find(context.session.user_id());
   if (found == tables.end() || reader == nullptr) return;
   const bool sees_all = roles.Inherits(reader->id, kReadAllStatsRole);
   const bool has_key = monitor::FindTableSpec(table.name)->has_key();

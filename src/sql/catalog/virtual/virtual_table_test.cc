@@ -13,8 +13,9 @@ class FakeSession final : public FunctionHost {
  public:
   std::string database() const override { return kDefaultDatabase; }
   uint32_t database_id() const override { return kDefaultDatabaseId; }
-  std::string current_user() const override { return kRootRole; }
-  std::string session_user() const override { return kRootRole; }
+  uint32_t user_id() const override { return kRootRoleId; }
+  SqlResult<std::string> current_user() const override { return kRootRole; }
+  SqlResult<std::string> session_user() const override { return kRootRole; }
   std::vector<std::string> search_path() const override { return {"public"}; }
   int32_t process_id() const override { return 1; }
   int64_t transaction_time() const override { return 0; }

@@ -48,8 +48,9 @@ class SessionTape final : public FunctionHost {
 
   std::string database() const override { return session_.database(); }
   uint32_t database_id() const override { return session_.database_id(); }
-  std::string current_user() const override { return session_.current_user(); }
-  std::string session_user() const override { return session_.session_user(); }
+  uint32_t user_id() const override { return session_.user_id(); }
+  SqlResult<std::string> current_user() const override { return session_.current_user(); }
+  SqlResult<std::string> session_user() const override { return session_.session_user(); }
   std::vector<std::string> search_path() const override { return session_.search_path(); }
   int32_t process_id() const override { return session_.process_id(); }
   int64_t transaction_time() const override { return session_.transaction_time(); }

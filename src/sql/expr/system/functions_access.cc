@@ -108,8 +108,7 @@ Datum HasParameterPrivilege(CallFrame& f) {
     return f.Fail(
         errors::InvalidParameterValue(fmt::format("unrecognized privilege type: \"{}\"", written)));
   }
-  const SqlResult<uint32_t> role =
-      f.size > 2 ? RoleOf(f, 0) : catalog->RoleOid(f.context.session->current_user()).value_or(0);
+  const SqlResult<uint32_t> role = f.size > 2 ? RoleOf(f, 0) : f.context.session->user_id();
   if (!role.has_value()) return f.Fail(role.error());
   return Datum::Bool(catalog->relation_facts()->IsSuperuser(*role));
 }

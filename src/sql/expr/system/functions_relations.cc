@@ -143,8 +143,7 @@ Datum RowSecurityActive(CallFrame& f, const RelationFacts& facts) {
                                       ? FirstOid(f)
                                       : catalog.OidOf(kRegClass, f.arg(0).as_string());
   if (!oid.has_value()) return f.Fail(oid.error());
-  return Datum::Bool(
-      facts.HasRowSecurity(*oid, catalog.RoleOid(f.context.session->current_user()).value_or(0)));
+  return Datum::Bool(facts.HasRowSecurity(*oid, f.context.session->user_id()));
 }
 
 Datum ServerStartTime(CallFrame& f) {

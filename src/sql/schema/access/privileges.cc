@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sql/catalog/access/languages.h"
+#include "sql/catalog/access/session_role.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
@@ -65,13 +66,16 @@ Task<SqlResult<RolesPtr>> RolesToChangePlace(DescriptorId place, SchemaContext* 
 
 SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
                                  const SchemaContext& context) {
-  if (name == "current_user" || name == "current_role") return context.scope.user;
-  DescriptorId id = context.session_user;
-  if (name != "session_user") {
+  DescriptorId id = context.scope.user;
+  if (name == "session_user") {
+    id = context.session_user;
+  } else if (name != "current_user" && name != "current_role") {
     const RoleDescriptor* const role = roles.Find(std::string_view(name));
     if (role == nullptr) return errors::UndefinedRole(name);
     id = role->id;
   }
+  // A session outlives the drop of its role.
+  if (roles.Find(id) == nullptr) return DroppedRole(id);
   context.named_roles.insert(id);
   return id;
 }

@@ -489,7 +489,9 @@ Task<SqlStatus> RenameRole(CatalogObject object, std::string name, SchemaContext
   RoleDescriptor role = *roles->Find(object.address.id);
   role.name = std::move(name);
   PutRole(context->txn, role);
-  co_return co_await ChangeRoles(RolesChange::kAdds, context);
+  // The role's sessions on other nodes learn the name when their plans fail.
+  std::set<DescriptorId> renamed = {role.id};
+  co_return co_await ChangePrivilegesOf(std::move(renamed), RolesChange::kAdds, context);
 }
 
 }  // namespace

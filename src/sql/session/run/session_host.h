@@ -22,8 +22,13 @@ class SessionHost final : public FunctionHost {
 
   std::string database() const override { return state_.database().name; }
   uint32_t database_id() const override { return state_.database().id; }
-  std::string current_user() const override { return state_.settings().user_name(); }
-  std::string session_user() const override { return state_.settings().session_user_name(); }
+  uint32_t user_id() const override { return state_.settings().user().id; }
+  SqlResult<std::string> current_user() const override {
+    return state_.identity().NameOf(user_id());
+  }
+  SqlResult<std::string> session_user() const override {
+    return state_.identity().NameOf(state_.settings().session_user().id);
+  }
   std::vector<std::string> search_path() const override;
   int32_t process_id() const override { return state_.options().process_id; }
   int64_t transaction_time() const override { return state_.txn().start_micros(); }

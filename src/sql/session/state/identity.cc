@@ -1,10 +1,46 @@
 #include "sql/session/state/identity.h"
 
+#include <fmt/format.h>
+
 #include <memory>
 
+#include "sql/catalog/access/session_role.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+
+bool Identity::FollowCachedRoles() {
+  if (txn_.changes().changed) return true;
+  uncommitted_ = nullptr;
+  // root cannot be renamed, dropped or demoted.
+  if (settings_.login_id() == kRootRoleId && settings_.session_user().id == kRootRoleId &&
+      settings_.user().id == kRootRoleId) {
+    return true;
+  }
+  RolesPtr roles = services_.catalog->CachedRolesUnlessOld();
+  if (roles == nullptr) return false;
+  Follow(std::move(roles));
+  return true;
+}
+
+void Identity::Follow(RolesPtr roles) {
+  // Verify has yet to compare what the statement has assumed with the current roles.
+  if (roles == followed_ || !is_verified_) return;
+  followed_ = std::move(roles);
+  settings_.UpdateRoles([this](DescriptorId role) {
+    return Settings::Actor{{role, followed_->IsSuperuser(role)}, followed_->NameOf(role)};
+  });
+}
+
+SqlResult<std::string> Identity::NameOf(DescriptorId role) const {
+  if (role == kRootRoleId) return std::string(kRootRole);
+  // Planning may have loaded newer roles since the statement began.
+  const bool is_own = uncommitted_ != nullptr && uncommitted_->Find(role) != nullptr;
+  const RolesPtr roles = is_own ? uncommitted_ : CachedRoles();
+  const RoleDescriptor* const found = roles->Find(role);
+  if (found == nullptr) return DroppedRole(role);
+  return found->name;
+}
 
 RolesPtr Identity::CachedRoles() const {
   RolesPtr roles = services_.catalog->CachedRoles();
@@ -23,6 +59,9 @@ Task<SqlResult<RolesPtr>> Identity::LoadRoles() {
   }
   SqlResult<RolesPtr> roles = co_await services_.catalog->LoadRoles(txn);
   if (beside != nullptr) co_await beside->Rollback();
+  CO_RETURN_IF_ERROR(roles);
+  uncommitted_ = beside == nullptr ? *roles : nullptr;
+  Follow(*roles);
   co_return roles;
 }
 
@@ -35,53 +74,63 @@ Task<SqlStatus> Identity::CheckSuperuser(std::string message, DescriptorId or_ro
 }
 
 Task<SqlResult<Settings::Actor>> Identity::FindActor(DescriptorId role) {
-  RolesPtr roles = CachedRoles();
+  if (role == kRootRoleId) co_return Settings::Actor{{}, kRootRole};
+  RolesPtr roles = services_.catalog->CachedRolesUnlessOld();
   // The cached roles may lack a new one.
-  if (roles->Find(role) == nullptr) {
+  if (roles == nullptr || roles->Find(role) == nullptr) {
     CO_ASSIGN_OR_RETURN(roles, co_await LoadRoles());
   }
   co_return Settings::Actor{{role, roles->IsSuperuser(role)}, roles->NameOf(role)};
 }
 
 SqlResult<Settings::Role> Identity::FindRole(std::string_view setting, const std::string& name) {
-  const RolesPtr current = std::exchange(current_roles_, nullptr);
-  if (current == nullptr) RequireVerification();
-  return CheckRole(current != nullptr ? *current : *CachedRoles(), setting, name);
-}
-
-SqlResult<Settings::Role> Identity::CheckRole(const Roles& roles, std::string_view setting,
-                                              const std::string& name) const {
-  const RoleDescriptor* const role = roles.Find(std::string_view(name));
+  RolesPtr roles = std::exchange(current_roles_, nullptr);
+  const bool is_current = roles != nullptr;
+  if (!is_current) {
+    const bool is_own =
+        uncommitted_ != nullptr && uncommitted_->Find(std::string_view(name)) != nullptr;
+    roles = is_own ? uncommitted_ : CachedRoles();
+  }
+  const RoleDescriptor* const role = roles->Find(std::string_view(name));
   if (role == nullptr) {
     return errors::InvalidParameterValue("role \"" + name + "\" does not exist");
   }
-  if (setting == "role") {
-    if (!roles.IsMember(settings_.session_user().id, role->id)) {
-      return errors::InsufficientPrivilege("permission denied to set role \"" + name + "\"");
-    }
-  } else {
-    const RoleDescriptor* const login = roles.Find(std::string_view(login_name_));
-    if (login == nullptr || !login->superuser) {
-      return errors::InsufficientPrivilege("permission denied to set session authorization \"" +
-                                           name + "\"");
-    }
-  }
+  RETURN_IF_ERROR(CheckRole(*roles, setting, role->id));
+  const DescriptorId own = setting == "role" ? settings_.session_user().id : settings_.login_id();
+  if (!is_current && role->id != own) RequireVerification();
   return Settings::Role{role->id, role->superuser};
 }
 
+SqlStatus Identity::CheckRole(const Roles& roles, std::string_view setting,
+                              DescriptorId role) const {
+  const bool is_role = setting == "role";
+  const DescriptorId own = is_role ? settings_.session_user().id : settings_.login_id();
+  if (role == own) return {};
+  if (roles.Find(role) == nullptr) {
+    return errors::InvalidParameterValue("role \"" + settings_.user_name() + "\" does not exist");
+  }
+  if (is_role ? roles.IsMember(own, role) : roles.IsSuperuser(own)) return {};
+  return errors::InsufficientPrivilege(fmt::format("permission denied to set {} \"{}\"",
+                                                   is_role ? "role" : "session authorization",
+                                                   roles.NameOf(role)));
+}
+
+SqlStatus Identity::CheckCurrentRoles(const Roles& roles) const {
+  RETURN_IF_ERROR(CheckRole(roles, "session_authorization", settings_.session_user().id));
+  RETURN_IF_ERROR(CheckRole(roles, "role", settings_.user().id));
+  if (settings_.user().superuser && !roles.IsSuperuser(settings_.user().id)) {
+    return errors::InsufficientPrivilege("role \"" + settings_.user_name() +
+                                         "\" is no superuser any more");
+  }
+  return {};
+}
+
 Task<SqlStatus> Identity::Verify() {
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await LoadRoles());
+  CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await LoadRoles());
   is_verified_ = true;
-  const std::string& session_user = settings_.session_user_name();
-  const std::string& user = settings_.user_name();
-  if (session_user != login_name_) {
-    CO_RETURN_IF_ERROR(CheckRole(*roles, "session_authorization", session_user));
-  }
-  if (user != session_user) CO_RETURN_IF_ERROR(CheckRole(*roles, "role", user));
-  if (settings_.user().superuser && !roles->IsSuperuser(settings_.user().id)) {
-    co_return errors::InsufficientPrivilege("role \"" + user + "\" is no superuser any more");
-  }
-  co_return SqlStatus();
+  SqlStatus verified = CheckCurrentRoles(*roles);
+  Follow(std::move(roles));
+  co_return verified;
 }
 
 }  // namespace steno::sql

@@ -1,4 +1,5 @@
 // Identity: checks which roles a session may act as, and the privileges that no plan checks.
+// A session holds its roles by id, and follows their names and attributes as this node learns them.
 // Thread-compatible.
 #pragma once
 
@@ -13,12 +14,13 @@ namespace steno::sql {
 class Identity {
  public:
   // All pointers outlive it.
-  Identity(const SessionServices* services, Settings* settings, Transaction* txn,
-           std::string login_name)
-      : services_(*services),
-        settings_(*settings),
-        txn_(*txn),
-        login_name_(std::move(login_name)) {}
+  Identity(const SessionServices* services, Settings* settings, Transaction* txn)
+      : services_(*services), settings_(*settings), txn_(*txn) {}
+
+  // Precedes each statement. Returns false if the cached roles are outdated: LoadRoles must follow.
+  bool FollowCachedRoles();
+  // Returns the role's latest known name. 42704 if it has been dropped.
+  SqlResult<std::string> NameOf(DescriptorId role) const;
 
   // Returns the roles that this node has cached, which may be stale.
   RolesPtr CachedRoles() const;
@@ -39,13 +41,16 @@ class Identity {
   Task<SqlStatus> Verify();
 
  private:
-  SqlResult<Settings::Role> CheckRole(const Roles& roles, std::string_view setting,
-                                      const std::string& name) const;
+  // 42501 unless `setting` may be set to the role.
+  SqlStatus CheckRole(const Roles& roles, std::string_view setting, DescriptorId role) const;
+  SqlStatus CheckCurrentRoles(const Roles& roles) const;
+  void Follow(RolesPtr roles);
 
   const SessionServices& services_;
   Settings& settings_;
   Transaction& txn_;
-  const std::string login_name_;
+  RolesPtr followed_;     // that the settings agree with
+  RolesPtr uncommitted_;  // with the transaction's own changes, if LoadRoles has read them
   RolesPtr current_roles_;
   bool is_verified_ = true;
 };

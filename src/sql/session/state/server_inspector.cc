@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/activity/cluster_view.h"
+#include "sql/catalog/access/session_role.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/services/statistics.h"
 #include "sql/types/errors.h"
@@ -108,8 +109,7 @@ SqlStatus ServerInspector::CheckMaySignal(const BackendInfo& target, bool termin
   if (user == kRootRoleId) return {};
   const RolesPtr roles = state_.identity().CachedRoles();
   if (roles->IsSuperuser(user)) return {};
-  // One that was made at another node may not be known here yet.
-  const RoleDescriptor* const owner = roles->Find(std::string_view(target.user));
+  const RoleDescriptor* const owner = roles->Find(RoleIdOf(target.user, *roles));
   if (owner != nullptr && owner->superuser) {
     return errors::InsufficientPrivilege(terminates
                                              ? "must be a superuser to terminate superuser process"

@@ -27,12 +27,12 @@ std::string LabelOf(const SessionOptions& options) {
 
 // The session as others see it, before its first statement.
 BackendInfo DescribeSession(const SessionOptions& options, const DatabaseDescriptor& database,
-                            int64_t now) {
+                            DescriptorId login, int64_t now) {
   BackendInfo info;
   info.process_id = options.process_id;
   info.database_id = database.id;
   info.database = database.name;
-  info.user = options.user;
+  info.user = {login, options.user};
   const auto name = options.settings.find("application_name");
   if (name != options.settings.end()) info.application_name = name->second;
   // 127.0.0.1:5433, or [::1]:5433
@@ -75,7 +75,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       settings_(options_.user, services->cluster_settings),
       temporary_(RowStorage{services->memory, services->spill}),
       txn_(services, &settings_, interrupt_, LabelOf(options_), std::move(callbacks.before_end)),
-      identity_(services, &settings_, &txn_, options_.user),
+      identity_(services, &settings_, &txn_),
       notices_(&settings_),
       row_ids_(services->row_ids),
       sequences_(services->sequences, services->catalog,
@@ -108,7 +108,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
           std::move(callbacks.new_replication)),
       tables_(services, &txn_, &settings_, interrupt_, options_.process_id),
       activity_(std::make_shared<Activity>(
-          DescribeSession(options_, database_, Now()),
+          DescribeSession(options_, database_, login.id, Now()),
           Activity::Controls{[interrupt = interrupt_] { interrupt->Cancel(); }, options_.terminate,
                              options_.cancel_key})) {
   settings_.SetLogin(login, [this](std::string_view setting, const std::string& name) {

@@ -1,0 +1,133 @@
+"""A session that outlives the drop or the rename of its role stays that role, as on PostgreSQL 15."""
+
+import unittest
+
+import logic_servers
+import wire
+from logic_servers import c as cluster
+
+DENIED = "42501"
+UNDEFINED = "42704"
+
+
+class RoleChanges:
+    """Cases for both servers. Root uses `admin_port`, and the other roles `port`."""
+
+    @classmethod
+    def use(cls, admin_port, port):
+        cls.port = port
+        cls.root = wire.Connection(admin_port, "root", "defaultdb")
+        cls.addClassCleanup(cls.root.close)
+
+    def administer(self, sql):
+        self.assertIsNone(self.root.simple(sql).error, sql)
+
+    def log_in(self, role):
+        connection = wire.Connection(self.port, role, "defaultdb")
+        self.addCleanup(connection.close)
+        return connection
+
+    def expect(self, expected, connection, sql):
+        """`expected` is a SQLSTATE, the values of the rows, or None for any error."""
+        result = connection.simple(sql)
+        if expected is None:
+            self.assertIsNotNone(result.error, sql)
+            return
+        values = [value for row in result.rows for value in row]
+        self.assertEqual(expected, result.error["C"] if result.error else values, sql)
+
+    def test_dropped_role_does_not_become_its_successor(self):
+        self.administer("CREATE USER bob")
+        bob = self.log_in("bob")
+        self.administer("DROP ROLE bob; CREATE USER bob SUPERUSER; CREATE TABLE private (i int)")
+        for sql in ("SET SESSION AUTHORIZATION root", "SET SESSION AUTHORIZATION bob", "SET ROLE bob",
+                    "SELECT set_config('session_authorization', 'root', false)", "TABLE private",
+                    "SELECT pg_create_logical_replication_slot('s', 'pgoutput')"):
+            self.expect(DENIED, bob, sql)
+        self.expect(["f", "f", "0"], bob, """
+            SELECT has_table_privilege('private', 'SELECT'), pg_has_role('root', 'MEMBER'),
+                (SELECT count(query_start) FROM pg_stat_activity WHERE usename = 'root')""")
+        self.expect(UNDEFINED, bob, "SELECT current_user")
+        self.expect(UNDEFINED, bob, "SELECT session_user")
+
+    def test_dropped_role_cannot_name_itself(self):
+        self.administer("CREATE USER gone CREATEROLE; CREATE ROLE club")
+        gone = self.log_in("gone")
+        self.administer("DROP ROLE gone")
+        for own in ("current_user", "current_role", "session_user"):
+            for sql in ("ALTER ROLE {} PASSWORD 'x'", "ALTER ROLE {} RENAME TO x", "GRANT club TO {}",
+                        "REVOKE club FROM {}", "ALTER ROLE {} SET work_mem = 100", "DROP ROLE {}",
+                        "CREATE SCHEMA AUTHORIZATION {}"):
+                self.expect(None, gone, sql.format(own))
+        self.expect(["1"], gone, "SELECT 1")
+
+    def test_renamed_role_has_its_new_name(self):
+        self.administer("""
+            CREATE USER ann; CREATE TABLE note AS SELECT unnest('{ann,former_ann}'::name[]) AS owner;
+            GRANT SELECT ON note TO PUBLIC; ALTER TABLE note ENABLE ROW LEVEL SECURITY;
+            CREATE POLICY own ON note USING (owner = current_user)""")
+        ann = self.log_in("ann")
+        self.expect([], ann, "PREPARE notes AS TABLE note")
+        self.expect(["ann"], ann, "EXECUTE notes")
+        self.administer("ALTER ROLE ann RENAME TO former_ann; CREATE ROLE ann REPLICATION BYPASSRLS")
+        self.expect(["former_ann"], ann, "EXECUTE notes")
+        self.expect(["former_ann", "former_ann", "t"], ann,
+                    "SELECT current_user, session_user, row_security_active('note')")
+        self.expect(DENIED, ann, "SELECT pg_create_logical_replication_slot('s', 'pgoutput')")
+        self.expect(DENIED, ann, "SET ROLE ann")
+        self.expect(["former_ann"], ann, "SET SESSION AUTHORIZATION former_ann; SELECT current_user")
+
+    def test_reset_and_rollback_return_to_the_same_role(self):
+        self.administer("CREATE ROLE team; CREATE USER kim SUPERUSER")
+        kim = self.log_in("kim")
+        self.expect([], kim, "SET ROLE team")
+        self.administer("ALTER ROLE team RENAME TO old_team; CREATE ROLE team;"
+                        "ALTER ROLE kim RENAME TO old_kim; CREATE ROLE kim")
+        self.expect([], kim, "BEGIN; SET ROLE team; ROLLBACK")
+        self.expect(["old_team"], kim, "SELECT current_user")
+        self.expect(["kim"], kim, "SET ROLE kim; SELECT current_user")
+        self.expect(["old_kim"], kim, "RESET SESSION AUTHORIZATION; RESET ROLE; SELECT current_user")
+
+    def test_role_of_the_same_transaction(self):
+        self.administer("CREATE USER maker SUPERUSER")
+        maker = self.log_in("maker")
+        self.expect(["made"], maker, "BEGIN; CREATE ROLE made; SET ROLE made; SELECT current_user")
+        self.expect(["made"], maker, "COMMIT; SELECT current_user")
+
+    def test_others_see_the_session_as_its_role(self):
+        self.administer("CREATE USER boss SUPERUSER; CREATE USER operator IN ROLE pg_signal_backend")
+        boss, operator = self.log_in("boss"), self.log_in("operator")
+        (pid,), = boss.simple("SELECT pg_backend_pid()").rows
+        self.administer("ALTER ROLE boss RENAME TO chief; CREATE USER boss CONNECTION LIMIT 1")
+        successor = self.log_in("boss")
+        for connection in (operator, successor):
+            self.expect(DENIED, connection, f"SELECT pg_terminate_backend({pid})")
+        activity = f"SELECT usename, query FROM pg_stat_activity WHERE pid = {pid}"
+        self.expect(["chief", "<insufficient privilege>"], successor, activity)
+        self.expect(["chief", "SELECT pg_backend_pid()"], self.root, activity)
+
+
+class PostgresTest(RoleChanges, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        port = cls.enterClassContext(logic_servers.PostgresServer("wal_level = logical\n")).port
+        cls.use(port, port)
+
+
+class SameNodeTest(RoleChanges, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        port = cls.enterClassContext(logic_servers.StenoServer()).port
+        cls.use(port, port)
+
+
+class OtherNodeTest(RoleChanges, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        nodes = cls.enterClassContext(cluster.Cluster(nodes=3))
+        nodes.start()
+        cls.use(nodes.nodes[0].sql_port, nodes.nodes[1].sql_port)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -261,6 +261,12 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
     std::from_chars(name.data(), name.data() + name.size(), id);
     return FindReadableRelation(id, this);
   }
+  // Another name for the built-in schema steno, which no user's schema can have.
+  if (schema == "pg_steno") {
+    const std::optional<Relation> builtin = FindStenoRelation(name);
+    if (!builtin.has_value()) return errors::UndefinedTable(Dotted(schema, name));
+    return *builtin;
+  }
   if (schema == kStenoSchema && FindStenoRelation(name).has_value()) {
     // Users may have a schema of that name, whose tables come first.
     const Loaded* const own = Look(schema, name);

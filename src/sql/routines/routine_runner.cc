@@ -12,6 +12,7 @@
 #include "sql/settings/acting_role.h"
 #include "sql/settings/audit_settings.h"
 #include "sql/settings/settings_table.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -44,6 +45,12 @@ bool SetsAuditing(const Routine& routine) {
   return std::ranges::any_of(routine.settings, [](const auto& setting) {
     return IsAuditSetting(CanonicalSettingName(setting.first));
   });
+}
+
+// See kRunAsOwner.
+bool IsConfined(const Routine& routine, const Settings& settings) {
+  return routine.owner != kRootRoleId && settings.user().superuser &&
+         settings.Show(kRunAsOwner.name) == kRunAsOwner.value;
 }
 
 // Any role can write an audit setting into a SET clause, so the function's owner must be allowed to
@@ -206,8 +213,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   OpenWriters& writers = state_.txn().writers();
   const bool is_volatile = routine.volatility == 'v';
   if (is_volatile && compiled->uses_tables) {
-    SqlStatus flushed = co_await writers.Flush();
-    CO_RETURN_IF_ERROR(flushed);
+    CO_RETURN_IF_ERROR(co_await writers.Flush());
   }
   std::optional<OpenWriters::Seal> seal;
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
@@ -216,11 +222,12 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   // The caller's plan does not tell whether this function calls a volatile one.
   const StatementSnapshot snapshot(&state_.txn(), !is_volatile);
   Settings::Actor owner;
-  if (routine.security_definer || SetsAuditing(routine)) {
+  if (routine.security_definer || SetsAuditing(routine) || IsConfined(routine, state_.settings())) {
     CO_ASSIGN_OR_RETURN(owner, co_await state_.identity().FindActor(routine.owner));
+    owner.restricted = !owner.role.superuser && IsConfined(routine, state_.settings());
   }
   std::optional<ActingRole> definer;
-  if (routine.security_definer) definer.emplace(&state_.settings(), owner);
+  if (routine.security_definer || owner.restricted) definer.emplace(&state_.settings(), owner);
   const auto acting_path = state_.function_path();
   const LoadedCatalogPtr catalog = state_.names();
   std::vector<std::pair<std::string, std::string>> before;

@@ -9,7 +9,9 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/write/bulk_writer.h"
+#include "sql/expr/function_host.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/schema/access/privileges.h"
 #include "sql/schema/index/index_expressions.h"
 #include "sql/schema/index/vector_build.h"
 #include "sql/schema/statements.h"
@@ -176,21 +178,10 @@ Task<SqlStatus> CheckNoNulls(const TableDescriptor* table, int ordinal, SchemaCo
   co_return co_await ForEachRow(table, context, std::move(visit));
 }
 
-Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
-                          SchemaContext* context) {
-  ExprPtr predicate;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(predicate, CheckOf(*check, *table, context->view));
-    return {};
-  };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  CO_RETURN_IF_ERROR(bound);
-  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(check->name, *table); };
-  co_return co_await TestRows(table, std::move(predicate), std::move(failure), context);
-}
+namespace {
 
-Task<SqlStatus> TestRows(const TableDescriptor* table, ExprPtr condition,
-                         std::function<SqlError()> failure, SchemaContext* context) {
+Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprPtr condition,
+                            std::function<SqlError()> failure, SchemaContext* context) {
   const bool calls = CallsRoutines(*condition);
   std::function<Task<SqlStatus>(std::vector<Row>)> visit =
       [&](std::vector<Row> rows) -> Task<SqlStatus> {
@@ -213,6 +204,48 @@ Task<SqlStatus> TestRows(const TableDescriptor* table, ExprPtr condition,
     co_return SqlStatus();
   };
   co_return co_await ForEachPage(table, context, std::move(visit));
+}
+
+Task<SqlStatus> BindAndTestRows(const TableDescriptor* table, const ConstraintDescriptor* check,
+                                SchemaContext* context) {
+  ExprPtr predicate;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    ASSIGN_OR_RETURN(predicate, CheckOf(*check, *table, context->view));
+    return {};
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  CO_RETURN_IF_ERROR(bound);
+  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(check->name, *table); };
+  co_return co_await TestEachRow(table, std::move(predicate), std::move(failure), context);
+}
+
+// A superuser's session with steno.run_as_owner validates a table as its owner.
+Task<SqlStatus> RunValidation(const TableDescriptor* table, std::function<Task<SqlStatus>()> work,
+                              SchemaContext* context) {
+  const FunctionHost* const session = context->eval == nullptr ? nullptr : context->eval->session;
+  if (session != nullptr && session->setting("steno.run_as_owner") == "on") {
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+    if (roles->IsSuperuser(context->scope.user)) {
+      co_return co_await RunAsOwner(table->owner, std::move(work), context);
+    }
+  }
+  co_return co_await work();
+}
+
+}  // namespace
+
+Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
+                          SchemaContext* context) {
+  std::function<Task<SqlStatus>()> work = [&] { return BindAndTestRows(table, check, context); };
+  co_return co_await RunValidation(table, std::move(work), context);
+}
+
+Task<SqlStatus> TestRows(const TableDescriptor* table, ExprPtr condition,
+                         std::function<SqlError()> failure, SchemaContext* context) {
+  std::function<Task<SqlStatus>()> work = [&] {
+    return TestEachRow(table, condition, failure, context);
+  };
+  co_return co_await RunValidation(table, std::move(work), context);
 }
 
 }  // namespace steno::sql

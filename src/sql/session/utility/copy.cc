@@ -1,11 +1,13 @@
 // COPY: plans it and takes its locks. sql/copy exchanges the rows with the client.
 #include <fmt/format.h>
 
+#include "sql/catalog/stored_query.h"
 #include "sql/copy/copy_plan.h"
 #include "sql/copy/copy_stream.h"
 #include "sql/services/statistics.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/session/utility/handlers.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -45,34 +47,49 @@ Task<SqlResult<PlanPtr>> PlanCopyTo(const ast::CopyStatement* copy, DescriptorId
   co_return plan;
 }
 
-}  // namespace
+struct CopyTarget {
+  ast::QualifiedName name;
+  std::optional<DescriptorId> owner;  // the role that loads the rows, if not the session's
+};
 
-Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
-                        SessionState* state, SessionCatalog* catalog, Portals* portals,
-                        QueryRunner* queries, Auditor* auditor) {
-  CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
-  CO_RETURN_IF_ERROR(RejectedRows::Of(*copy, format.binary, nullptr));
-  CopySource source;
-  CO_ASSIGN_OR_RETURN(const PlanPtr plan,
-                      co_await PlanCopyTo(copy, &source.relation, state, catalog));
-  for (const OutputColumn& column : plan->columns) source.columns.push_back(column.name);
-  CO_RETURN_IF_ERROR(PlaceForced(*copy, source.columns, &format));
-  if (plan->tag != StatementTag::kSelect)
-    CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
-  const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
-  CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution, co_await queries->Open(plan, {}));
-  source.settings = &state->format();
-  source.next = [&](Batch* batch) { return execution->Next(0, batch); };
-  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await CopyOut(std::move(source), std::move(format),
-                                                           call->out, &state->activity()));
-  auditor->NoteRows(rows);
-  call->out->OnComplete(fmt::format("COPY {}", rows));
-  co_return ExecuteOutcome::kComplete;
+// See kRunAsOwner. A partition has the expressions of its ancestors, so their owners count too.
+Task<SqlResult<CopyTarget>> ChooseCopyTarget(const ast::CopyStatement* copy, SessionState* state,
+                                             SessionCatalog* catalog) {
+  const ast::QualifiedName& name = *copy->table;
+  CopyTarget target{name, std::nullopt};
+  const Settings& settings = state->settings();
+  if (!settings.user().superuser || settings.Show(kRunAsOwner.name) != kRunAsOwner.value) {
+    co_return target;
+  }
+  std::vector<TablePtr> lineage;
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    view->BeginAttempt();
+    ASSIGN_OR_RETURN(TablePtr table, view->FindTable(name.catalog, name.schema, name.name));
+    lineage = {table};
+    while (table->partition_of != 0) {
+      ASSIGN_OR_RETURN(table, view->FindTable(table->partition_of));
+      lineage.push_back(table);
+    }
+    return {};
+  };
+  std::function<bool()> is_told = [] { return true; };
+  CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
+  for (const TablePtr& table : lineage) {
+    CO_ASSIGN_OR_RETURN(const Settings::Actor owner,
+                        co_await state->identity().FindActor(table->owner));
+    if (owner.role.superuser) continue;
+    target.owner = table->owner;
+    // By id, because the owner needs no privilege on the schema.
+    target.name.schema = kByIdSchema;
+    target.name.name = std::to_string(lineage[0]->id);
+    break;
+  }
+  co_return target;
 }
 
-Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* call,
-                          SessionState* state, SessionCatalog* catalog, Portals* portals,
-                          Auditor* auditor) {
+Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* target,
+                              const StatementCall* call, SessionState* state,
+                              SessionCatalog* catalog, Portals* portals, Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
   const auto notify = [&](const SqlError& notice) {
     state->notices().Send(call->out, "NOTICE", state->types().WithNames(notice));
@@ -81,7 +98,8 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
   PlannedCopy plan;
   ExprPtr condition;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    ASSIGN_OR_RETURN(plan, PlanCopyFrom(*copy->table, copy->columns, /*by_user=*/true, view));
+    const bool by_user = !target->owner.has_value();
+    ASSIGN_OR_RETURN(plan, PlanCopyFrom(target->name, copy->columns, by_user, view));
     if (format.default_marker.has_value()) RETURN_IF_ERROR(PlanFieldDefaults(&plan, view));
     if (copy->where == nullptr) return {};
     ASSIGN_OR_RETURN(condition,
@@ -122,6 +140,49 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
     state->services().statistics->NoteChanges(table, Statistics::Change::kInsert, rows);
   }
   call->out->OnComplete(fmt::format("COPY {}", rows));
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
+                        SessionState* state, SessionCatalog* catalog, Portals* portals,
+                        QueryRunner* queries, Auditor* auditor) {
+  CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  CO_RETURN_IF_ERROR(RejectedRows::Of(*copy, format.binary, nullptr));
+  CopySource source;
+  CO_ASSIGN_OR_RETURN(const PlanPtr plan,
+                      co_await PlanCopyTo(copy, &source.relation, state, catalog));
+  for (const OutputColumn& column : plan->columns) source.columns.push_back(column.name);
+  CO_RETURN_IF_ERROR(PlaceForced(*copy, source.columns, &format));
+  if (plan->tag != StatementTag::kSelect)
+    CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
+  const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
+  CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution, co_await queries->Open(plan, {}));
+  source.settings = &state->format();
+  source.next = [&](Batch* batch) { return execution->Next(0, batch); };
+  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await CopyOut(std::move(source), std::move(format),
+                                                           call->out, &state->activity()));
+  auditor->NoteRows(rows);
+  call->out->OnComplete(fmt::format("COPY {}", rows));
+  co_return ExecuteOutcome::kComplete;
+}
+
+Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* call,
+                          SessionState* state, SessionCatalog* catalog, Portals* portals,
+                          Auditor* auditor) {
+  CO_ASSIGN_OR_RETURN(const CopyTarget target, co_await ChooseCopyTarget(copy, state, catalog));
+  std::function<Task<SqlStatus>()> load = [&] {
+    return CopyIntoTable(copy, &target, call, state, catalog, portals, auditor);
+  };
+  SqlStatus loaded;
+  if (target.owner.has_value()) {
+    loaded = co_await state->routines().RunAs(*target.owner, RoutineHost::Purpose::kMaintenance,
+                                              std::move(load));
+  } else {
+    loaded = co_await load();
+  }
+  CO_RETURN_IF_ERROR(loaded);
   co_return ExecuteOutcome::kComplete;
 }
 

@@ -20,7 +20,7 @@ constexpr int64_t kRecentS = 600;
 
 Task<void> AddWorkloadProblems(Visit* visit, std::vector<Problem>* problems) {
   const Result more =
-      co_await visit->Query("SELECT * FROM steno.workload_problems ORDER BY 1", /*rows_max=*/20);
+      co_await visit->Query("SELECT * FROM pg_steno.workload_problems ORDER BY 1", /*rows_max=*/20);
   if (!more.error.empty()) {
     problems->push_back({Severity::kWarning, "The workload cannot be examined", more.error});
   }
@@ -166,7 +166,8 @@ Task<RangeNames> NameRanges(Visit* visit) {
   RangeNames names;
   if (!visit->has_sql()) co_return names;
   const Result ranges = co_await visit->Query(
-      "SELECT range_id, key FROM steno.ranges ORDER BY state = 'healthy', range_id", kRangesNamed);
+      "SELECT range_id, key FROM pg_steno.ranges ORDER BY state = 'healthy', range_id",
+      kRangesNamed);
   CheckResult(ranges, &visit->page());
   for (size_t i = 0; i < ranges.rows.size(); ++i) {
     if (ranges.Get(i, 0).empty()) names.uncovered.push_back(ranges.Get(i, 1));

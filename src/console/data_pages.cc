@@ -92,7 +92,7 @@ Task<void> AddTableDefinition(Visit* visit, uint32_t table) {
   AddSection("Indexes", WithBytes(indexes, {2}), {"", "code", "number"}, "It has no indexes.",
              &visit->page());
   const Result hints = co_await visit->Query(
-      fmt::format("SELECT DISTINCT statement FROM steno.index_hints WHERE relid = {} "
+      fmt::format("SELECT DISTINCT statement FROM pg_steno.index_hints WHERE relid = {} "
                   "AND statement <> '' AND time > now() - interval '10 min' ORDER BY 1",
                   table));
   if (!CheckResult(hints, &visit->page()) || hints.rows.empty()) co_return;
@@ -187,7 +187,8 @@ Task<void> ShowSlots(Visit* visit) {
            lag AS "Behind by", lost_in AS "Lost in",
            concat_ws(' ', 'session ' || s.pid, nullif(application_name, ''), client_addr)
              AS "Consumer"
-         FROM steno.slots s LEFT JOIN pg_stat_activity a ON a.pid = s.pid ORDER BY lag DESC, 1)");
+         FROM pg_steno.slots s LEFT JOIN pg_stat_activity a ON a.pid = s.pid
+         ORDER BY lag DESC, 1)");
   page.Heading("Replication slots");
   if (!CheckResult(slots, &page)) co_return;
   if (slots.rows.empty()) {

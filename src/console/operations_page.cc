@@ -60,7 +60,7 @@ Task<void> ShowOperations(Visit* visit) {
       const Result jobs = co_await visit->Query(
           R"(SELECT kind AS "Job", subject AS "Subject", concat_ws(' ', done, 'of ' || total, unit,
                '(' || 100 * done / total || '%)') AS "Progress",
-               date_trunc('second', started) AS "Started" FROM steno.jobs ORDER BY started)");
+               date_trunc('second', started) AS "Started" FROM pg_steno.jobs ORDER BY started)");
       AddSection("Running jobs", jobs, {"", "code", "number"}, "No jobs are running.", &page);
     }
     AddBackups(cluster->nodes, &page);
@@ -70,7 +70,8 @@ Task<void> ShowOperations(Visit* visit) {
   if (!visit->has_sql()) co_return;
   const Result settings = co_await visit->Query(
       R"(SELECT name AS "Setting", current_setting(name) AS "Value" FROM pg_settings
-         WHERE (name LIKE 'steno.%' AND context <> 'user') OR name = 'log_min_duration_statement'
+         WHERE (name LIKE 'steno.%' AND context NOT IN ('user', 'backend'))
+           OR name = 'log_min_duration_statement'
          ORDER BY name)");
   AddSection("Cluster settings", settings, {"code"}, "No setting is visible.", &page);
   page.Code("ALTER SYSTEM SET steno.gc_ttl = '2min';");

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "sql/activity/process_id.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/io.h"
 
 namespace steno::console {
@@ -66,8 +67,14 @@ Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::Open(std::string u
   sql::SessionOptions options;
   options.user = std::move(user);
   options.database = std::move(database);
+  for (const auto& [name, value] : sql::kToolSettings) options.settings.emplace(name, value);
+  for (const auto& [name, value] :
+       {sql::kNoTransactionTimeout, sql::kBuiltInNamesOnly, sql::kRunAsOwner}) {
+    options.settings.emplace(name, value);
+  }
+  options.settings["application_name"] = "steno console";
   // A page that takes longer helps nobody.
-  options.settings = {{"application_name", "steno console"}, {"statement_timeout", "5s"}};
+  options.settings["statement_timeout"] = "5s";
   options.process_id = static_cast<int32_t>(sessions_->ProcessIdBase() | number);
   options.client_address = std::move(peer);
   auto session = co_await sessions_->Open(std::move(options));

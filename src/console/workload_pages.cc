@@ -65,8 +65,8 @@ Task<void> ShowPlan(Visit* visit, int64_t query) {
   page.Code(totals.Get(0, 0));
   // Only of the plan that is shown below, because another node may remember an outdated one.
   const Result hint =
-      co_await visit->Query("SELECT min(statement) FROM steno.index_hints " + where +
-                            " AND time >= (SELECT max(time) FROM steno.plans " + where + ")");
+      co_await visit->Query("SELECT min(statement) FROM pg_steno.index_hints " + where +
+                            " AND time >= (SELECT max(time) FROM pg_steno.plans " + where + ")");
   if (CheckResult(hint, &page) && !hint.Get(0, 0).empty()) {
     page.Heading("Suggested index");
     page.Paragraph("The statement reads a whole table and discards most of its rows.");
@@ -74,7 +74,7 @@ Task<void> ShowPlan(Visit* visit, int64_t query) {
   }
   const Result run = co_await visit->Query(
       "SELECT plan, date_trunc('second', time), node, round(duration_ms::numeric, 2), round_trips, "
-      "round(waited_ms::numeric, 2), round(locking_ms::numeric, 2) FROM steno.plans " +
+      "round(waited_ms::numeric, 2), round(locking_ms::numeric, 2) FROM pg_steno.plans " +
       where + " ORDER BY time DESC LIMIT 1");
   page.Heading("The plan that ran");
   if (!CheckResult(run, &page)) co_return;
@@ -161,7 +161,7 @@ Task<void> ShowSessions(Visit* visit) {
       "THEN wait_event_type || ': ' || wait_event END, "
       "array_to_string(pg_blocking_pids(pid), ', '), "
       "date_trunc('second', clock_timestamp() - coalesce(xact_start, state_change)), query, "
-      "(SELECT ' on ' || min(w.key) FROM steno.lock_waits w WHERE w.pid = a.pid) "
+      "(SELECT ' on ' || min(w.key) FROM pg_steno.lock_waits w WHERE w.pid = a.pid) "
       "FROM pg_stat_activity a WHERE pid <> pg_backend_pid() "
       "ORDER BY cardinality(pg_blocking_pids(pid)) DESC, state = 'active' DESC, xact_start");
   if (!CheckResult(result, &page)) co_return;
@@ -202,7 +202,7 @@ Task<void> ShowKeys(Visit* visit) {
   visit->AutoRefresh();
   const Result load = co_await visit->Query(
       "SELECT concat(database, key, CASE WHEN NOT hot THEN ' r' || range_id END), hot, "
-      "extract(epoch FROM time), sum(requests) FROM steno.key_load "
+      "extract(epoch FROM time), sum(requests) FROM pg_steno.key_load "
       "WHERE time > now() - interval '10 min' AND table_name IS NOT NULL GROUP BY 1, 2, 3 ORDER BY "
       "1",
       kCellsMax);
@@ -217,7 +217,7 @@ Task<void> ShowKeys(Visit* visit) {
              co_await visit->Query(
                  "SELECT key AS \"Key\", database AS \"Database\", round(sum(requests) / 60, 1) AS "
                  "\"Requests/s\", "
-                 "round(sum(writes) / 60, 1) AS \"Writes/s\" FROM steno.key_load WHERE hot AND "
+                 "round(sum(writes) / 60, 1) AS \"Writes/s\" FROM pg_steno.key_load WHERE hot AND "
                  "table_name IS NOT NULL "
                  "AND time > now() - interval '1 min' GROUP BY 1, 2 ORDER BY 3 DESC LIMIT 10"),
              {"code", "", "number", "number"}, "No key is hot.", &page);
@@ -226,7 +226,7 @@ Task<void> ShowKeys(Visit* visit) {
       co_await visit->Query(
           "SELECT w.key AS \"Key\", w.pid AS \"Session\", a.query AS \"Waiting statement\", "
           "w.blocked_by AS \"Held by\", b.state AS \"Its state\", b.query AS \"Its statement\" "
-          "FROM steno.lock_waits w LEFT JOIN pg_stat_activity a ON a.pid = w.pid "
+          "FROM pg_steno.lock_waits w LEFT JOIN pg_stat_activity a ON a.pid = w.pid "
           "LEFT JOIN pg_stat_activity b ON b.pid = w.blocked_by ORDER BY 1, 2 LIMIT 50"),
       {"code", "number", "code", "number", "", "code"}, "No session is waiting.", &page);
   AddSection(
@@ -235,7 +235,7 @@ Task<void> ShowKeys(Visit* visit) {
           "SELECT key AS \"Key\", query AS \"Statement that lost\", sum(conflicts) AS \"Times\", "
           "max(reason) AS \"Reason\", max(other_session) AS \"Against\", max(time)::time AS "
           "\"Last\" "
-          "FROM steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC LIMIT 30"),
+          "FROM pg_steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC LIMIT 30"),
       {"code", "code", "number"}, "There were no conflicts.", &page);
 }
 

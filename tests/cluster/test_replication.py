@@ -325,6 +325,80 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "INSERT INTO t VALUES (1, 1), (2, 100000), (3, 3)")
         self.wait_for_error('INSERT into "public"."t" with key ("id")=(2)')
 
+    def check_stops(self, change: str, error: str) -> None:
+        before = r.contents(self.steno, "t")
+        r.rows(self.pg, change)
+        self.wait_for_error(error)
+        self.assertEqual(before, r.contents(self.steno, "t"))
+
+    def test_generated_key_column_in(self) -> None:
+        self.follow("CREATE TABLE t (tenant int, email text, "
+                    "folded text GENERATED ALWAYS AS (lower(email)) STORED, PRIMARY KEY (tenant, folded))")
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 'Ann'), (1, 'Bob'), (2, 'Cy');"
+                        "DELETE FROM t WHERE tenant = 2")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        self.check_stops("DELETE FROM t WHERE email = 'Ann'", "matches 2 rows")
+
+    def check_wider_key(self, identity: str) -> None:
+        r.rows(self.pg, f"CREATE TABLE t (id int PRIMARY KEY, v text); ALTER TABLE t {identity}")
+        r.rows(self.steno, "CREATE TABLE t (shop text DEFAULT 'new', id int, v text, PRIMARY KEY (shop, id))")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 'a'); UPDATE t SET v = 'b'")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT id, v FROM t)")
+        r.rows(self.steno, "INSERT INTO t VALUES ('another', 1, 'b')")
+        self.check_stops("UPDATE t SET v = 'c'", "matches 2 rows")
+        r.rows(self.steno, "DELETE FROM t WHERE shop = 'another'")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT id, v FROM t)")
+
+    def test_wider_key_in(self) -> None:
+        self.check_wider_key("REPLICA IDENTITY DEFAULT")
+
+    def test_wider_key_with_full_identity_in(self) -> None:
+        self.check_wider_key("REPLICA IDENTITY FULL")
+
+    def test_partition_with_another_identity_in(self) -> None:
+        self.follow("""CREATE TABLE t (id int NOT NULL, v int) PARTITION BY HASH (id);
+                       CREATE TABLE t0 PARTITION OF t (PRIMARY KEY (id))
+                         FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+                       ALTER TABLE t REPLICA IDENTITY FULL""",
+                    "FOR TABLE t WITH (publish_via_partition_root)")
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 1)")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        self.check_stops("UPDATE t SET v = 2", "sent no replica identity")
+
+    def test_equal_values_that_differ_in(self) -> None:
+        pairs = [("box", "(1,1),(0,0)", "(6,6),(5,5)"), ("circle", "<(0,0),1>", "<(5,5),1>"),
+                 ("path", "[(0,0),(1,1)]", "[(5,5),(6,6)]"), ("point", "(0,0)", "(5,5)"),
+                 ("circle[]", '{"<(0,0),1>"}', '{"<(5,5),1>"}'), ("json", "[1]", "[ 1]"),
+                 ("numeric", "1.0", "1.00"), ("numeric[]", "{1.0}", "{1.00}"), ("float8", "0", "-0"),
+                 ("interval", "1 day", "24:00:00"), ("jsonb", "1.0", "1.00"), ("bpchar", "a", "a "),
+                 ("citext", "a", "A"), ("text COLLATE blind", "a", "A"), ("pair", "(1.0,)", "(1.00,)"),
+                 ("positive", "1.0", "1.00"), ("numrange", "[1.0,2)", "[1.00,2)")]
+        self.follow("""CREATE EXTENSION citext; CREATE TYPE pair AS (a numeric, b text);
+            CREATE DOMAIN positive AS numeric CHECK (VALUE > 0);
+            CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level2', deterministic = false);"""
+                    + "".join(f"CREATE TABLE t{i} (v {kind}, n int); ALTER TABLE t{i} REPLICA IDENTITY FULL;"
+                              for i, (kind, _, _) in enumerate(pairs)))
+        # Both orders, because either row may be found first.
+        r.rows(self.pg, "".join(f"""
+            INSERT INTO t{i} VALUES ('{a}', 1), ('{b}', 1), ('{b}', 2), ('{a}', 2);
+            DELETE FROM t{i} WHERE ctid = '(0,2)'; UPDATE t{i} SET n = 3 WHERE ctid = '(0,4)';"""
+                                for i, (_, a, b) in enumerate(pairs)))
+        r.wait_until_equal(self.pg, self.steno, *(f"t{i}" for i in range(len(pairs))))
+
+    def test_duplicates_in_a_table_of_another_shape_in(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (part int, v numeric); ALTER TABLE t REPLICA IDENTITY FULL")
+        r.rows(self.steno, """CREATE TABLE t (id serial, part int, v numeric(5, 2)) PARTITION BY LIST (part);
+                              CREATE TABLE t1 PARTITION OF t (PRIMARY KEY (id)) FOR VALUES IN (1);
+                              CREATE TABLE t2 PARTITION OF t (PRIMARY KEY (id)) FOR VALUES IN (2)""")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.steno, "INSERT INTO t VALUES (1, 2, 7), (2, 2, 7)")
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 1.5), (1, 1.5); DELETE FROM t WHERE ctid = '(0,1)'")
+        c.wait_until(lambda: r.contents(self.steno, "(SELECT part, v FROM t)")
+                     == ["(1,1.50)", "(2,7.00)", "(2,7.00)"], r.WAIT_S, "one row of the publisher")
+
     def change_during_copy(self, url: str, sql: str) -> None:
         """Runs `sql` after the copy has its snapshot, and before it comes to the table b."""
         self.both("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int REFERENCES a, v int)")

@@ -218,18 +218,37 @@ class StreamApplier {
       co_return StreamViolation("a row does not match its relation");
     }
     if (message.type == 'I') co_return co_await Insert(table, std::move(message.new_row));
-    const bool updates = message.type == 'U';
-    SqlResult<int64_t> rows = co_await RunChange(updates ? table->Update(old_row, message.new_row)
-                                                         : table->Delete(old_row));
-    if (updates && rows.has_value() && *rows == 0 && table->has_fixed_column()) {
-      rows = co_await RunChange(table->Replace(old_row, message.new_row));
-    }
+    const SqlResult<int64_t> rows = co_await ChangeRow(table, &message);
     if (!rows.has_value()) {
-      change_ = (updates ? "UPDATE of " : "DELETE from ") + table->DescribeRow(old_row);
+      change_ = (message.type == 'U' ? "UPDATE of " : "DELETE from ") + table->DescribeRow(old_row);
       co_return rows.error();
     }
     if (*rows == 0) NoteMissingRow(*table);
     co_return SqlStatus();
+  }
+
+  // Applies an update or a delete. Returns 1, or 0 if the row is missing.
+  Task<SqlResult<int64_t>> ChangeRow(const TargetTable* table, const PgoutputMessage* message) {
+    if (!message->old_row.has_value() && table->needs_old_row()) {
+      co_return table->NoReplicaIdentity();
+    }
+    const RemoteRow& new_row = message->new_row;
+    const RemoteRow& old_row = message->old_row.has_value() ? *message->old_row : new_row;
+    const bool updates = message->type == 'U';
+    SqlResult<int64_t> rows =
+        co_await RunChange(updates ? table->Update(old_row, new_row) : table->Delete(old_row));
+    if (updates && rows.has_value() && *rows == 0 && table->has_fixed_column()) {
+      rows = co_await RunChange(table->Replace(old_row, new_row));
+    }
+    if (!rows.has_value() || *rows <= 1) co_return rows;
+    // The error ends the session, which rolls the statement back.
+    co_return errors::Make(
+        sqlstate::kCardinalityViolation,
+        fmt::format("the publisher changed one row, but the key that it sent matches {} rows of {}",
+                    *rows, table->name()))
+        .WithHint(
+            "The columns that the publisher sends of its replica identity must be unique here. "
+            "Before PostgreSQL 18, it does not send generated columns.");
   }
 
   Task<SqlResult<int64_t>> RunChange(SqlResult<BoundStatement> statement) {

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "sql/exec/calls/routines.h"
 #include "sql/expr/function.h"
 #include "sql/replication/source.h"
+#include "sql/types/compare.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -16,6 +18,19 @@ namespace {
 std::string AddParameter(const RemoteValue& value, BoundStatement* statement) {
   statement->parameters.push_back(value.text);
   return fmt::format("${}", statement->parameters.size());
+}
+
+// Returns a condition that holds if the column prints like the value. COALESCE gives the parameter
+// the column's type, so that the publisher's way of printing it does not matter.
+std::string SameText(const std::string& column, const RemoteValue& value,
+                     BoundStatement* statement) {
+  return fmt::format(R"(format('%L', {0}) COLLATE "C" = format('%L', coalesce({1}, {0})))", column,
+                     AddParameter(value, statement));
+}
+
+bool HasLiteralDefault(const ColumnDescriptor& column) {
+  const std::string& text = column.default_expr;
+  return !column.computed && !text.empty() && (text[0] == '\'' || absl::ascii_isdigit(text[0]));
 }
 
 }  // namespace
@@ -49,19 +64,26 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
       remote.full_identity && std::ranges::count_if(names, in_primary) == std::ssize(primary);
   TargetTable table;
   table.name_ = target.name;
-  table.key_is_unique_ = !remote.full_identity || by_primary;
+  table.full_identity_ = remote.full_identity;
   table.has_triggers_ = std::ranges::any_of(local.triggers, [](const TriggerDescriptor& trigger) {
     return std::ranges::any_of(std::string_view("iud"), [&](char event) {
       return FiresOn(trigger, event, /*replica=*/true);
     });
   });
+  // If the rest of the primary key is constant for the publisher's rows, then equal rows are not
+  // duplicates: all but one have come from elsewhere.
+  const bool rejects_duplicates = std::ranges::all_of(primary, [&](const IndexColumn& part) {
+    const ColumnDescriptor& column = local.columns[local.OrdinalOf(part.column_id)];
+    return !column.hidden && (std::ranges::count(names, column.name) > 0 ||
+                              (HasLiteralDefault(column) && !table.has_triggers_));
+  });
+  table.may_have_duplicates_ = remote.full_identity && !rejects_duplicates;
   for (const RemoteRelation::Column& column : remote.columns) {
     const ColumnDescriptor& own = *local.FindColumn(column.name);
-    const TypeId type = IsTrueArray(own.type.id) ? ElementOf(own.type.id) : own.type.id;
     table.columns_.push_back({.name = QuotedName(column.name),
                               .is_key = by_primary ? in_primary(column.name) : column.is_key,
                               .fixed = own.identity == 'a',
-                              .as_text = IsComposite(type) || EqualityOf(type) == nullptr});
+                              .equality = EqualityOfColumn(own)});
   }
   for (const ColumnDescriptor& column : local.columns) {
     const bool writable =
@@ -71,6 +93,17 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
     }
   }
   return table;
+}
+
+TargetTable::Equality TargetTable::EqualityOfColumn(const ColumnDescriptor& column) {
+  using enum TypeId;
+  const TypeId type = IsTrueArray(column.type.id) ? ElementOf(column.type.id) : column.type.id;
+  if (IsComposite(type) || !IsComparable(type) || EqualityOf(type) == nullptr) {
+    return Equality::kNone;
+  }
+  constexpr TypeId kExactTypes[] = {kBool, kInt2, kInt4, kInt8,      kText,       kVarchar,
+                                    kBytea, kUuid, kDate, kTimestamp, kTimestampTz};
+  return std::ranges::count(kExactTypes, type) > 0 ? Equality::kExact : Equality::kLoose;
 }
 
 bool TargetTable::has_fixed_column() const {
@@ -98,26 +131,43 @@ BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
 }
 
 SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* statement) const {
-  std::string condition;
+  std::vector<std::string> terms;
+  std::vector<std::string> preferences;
   for (size_t i = 0; i < columns_.size(); ++i) {
     const Column& column = columns_[i];
-    if (!column.is_key || old_row[i].unchanged) continue;
-    condition +=
-        (condition.empty() ? "" : " AND ") + column.name + (column.as_text ? "::text" : "");
-    condition += old_row[i].text.has_value() ? " = " + AddParameter(old_row[i], statement)
-                                             : std::string(" IS NULL");
+    const RemoteValue& value = old_row[i];
+    if (!column.is_key || value.unchanged) continue;
+    if (!value.text.has_value()) {
+      // A key has no NULLs. This is a partition whose replica identity is not that of its root.
+      if (!full_identity_) return NoReplicaIdentity();
+      terms.push_back(column.name + (column.equality == Equality::kNone ? "::text" : "") +
+                      " IS NULL");
+    } else if (column.equality == Equality::kNone) {
+      terms.push_back(SameText(column.name, value, statement));
+    } else {
+      terms.push_back(column.name + " = " + AddParameter(value, statement));
+      // Only a preference, because the local column may store the value in another form.
+      if (may_have_duplicates_ && column.equality == Equality::kLoose) {
+        preferences.push_back(SameText(column.name, value, statement) + " DESC");
+      }
+    }
   }
-  if (columns_.empty() && !key_is_unique_) condition = "true";
-  if (condition.empty()) {
-    return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                        "the publisher sent no replica identity for " + name_);
-  }
-  // Each of several equal rows has a message of its own.
+  if (columns_.empty() && may_have_duplicates_) terms.emplace_back("true");
+  if (terms.empty()) return NoReplicaIdentity();
+  const std::string condition = absl::StrJoin(terms, " AND ");
+  statement->sql += " WHERE " + condition;
+  if (!may_have_duplicates_) return {};
+  // Each of several equal rows has a message of its own. A ctid alone can match other rows too: it
+  // is derived from the key, and partitions have keys of their own.
   statement->sql +=
-      key_is_unique_
-          ? " WHERE " + condition
-          : fmt::format(" WHERE ctid = (SELECT ctid FROM {} WHERE {} LIMIT 1)", name_, condition);
+      fmt::format(" AND ctid = (SELECT ctid FROM {} WHERE {}{}{} LIMIT 1)", name_, condition,
+                  preferences.empty() ? "" : " ORDER BY ", absl::StrJoin(preferences, ", "));
   return {};
+}
+
+SqlError TargetTable::NoReplicaIdentity() const {
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "the publisher sent no replica identity for " + name_);
 }
 
 SqlResult<BoundStatement> TargetTable::Delete(const RemoteRow& old_row) const {

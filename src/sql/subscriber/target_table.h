@@ -33,13 +33,16 @@ class TargetTable {
 
   const std::string& name() const { return name_; }
   size_t width() const { return columns_.size(); }
+  // True if a change cannot find its row without the old values of all columns.
+  bool needs_old_row() const { return may_have_duplicates_; }
   bool has_triggers() const { return has_triggers_; }
   // True if the publisher sends a GENERATED ALWAYS identity column, which UPDATE cannot assign.
   bool has_fixed_column() const;
 
   // REQUIRES, here and below: the rows have width() values.
   BoundStatement Insert(std::span<const RemoteRow> rows) const;
-  // 55000 if the publisher sends no key.
+  // 55000 if the publisher sends no key. The key need not be unique here, so the caller has to roll
+  // back if one of these three statements changes several rows.
   SqlResult<BoundStatement> Delete(const RemoteRow& old_row) const;
   // The statement finds no row if a fixed column changes.
   SqlResult<BoundStatement> Update(const RemoteRow& old_row, const RemoteRow& new_row) const;
@@ -47,20 +50,29 @@ class TargetTable {
   SqlResult<BoundStatement> Replace(const RemoteRow& old_row, const RemoteRow& new_row) const;
   // Returns the table's name and the row's key, for error messages.
   std::string DescribeRow(const RemoteRow& row) const;
+  SqlError NoReplicaIdentity() const;
 
  private:
-  struct Column {
-    std::string name;      // quoted
-    bool is_key = false;   // it is used to find the row
-    bool fixed = false;    // UPDATE cannot assign it
-    bool as_text = false;  // its type has no equality
+  // What the operator = says about two values of a type.
+  enum class Equality {
+    kExact,
+    kLoose,  // different values can be equal, such as 1.0 and 1.00
+    kNone,   // it is missing, or compares something else, such as areas
   };
+  struct Column {
+    std::string name;     // quoted
+    bool is_key = false;  // it is used to find the row
+    bool fixed = false;   // UPDATE cannot assign it
+    Equality equality = Equality::kExact;
+  };
+  static Equality EqualityOfColumn(const ColumnDescriptor& column);
   SqlStatus AddCondition(const RemoteRow& old_row, BoundStatement* statement) const;
 
   std::string name_;
   std::vector<Column> columns_;
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
-  bool key_is_unique_ = true;
+  bool full_identity_ = false;
+  bool may_have_duplicates_ = false;  // the publisher's equal rows can all be here
   bool has_triggers_ = false;
 };
 

@@ -339,6 +339,11 @@ class ReplicationTest(unittest.TestCase):
         r.wait_until_equal(self.pg, self.steno, "t")
         self.check_stops("DELETE FROM t WHERE email = 'Ann'", "matches 2 rows")
 
+    def test_column_that_is_generated_only_here_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY, v int)")
+        r.rows(self.steno, "ALTER TABLE t DROP v; ALTER TABLE t ADD v int GENERATED ALWAYS AS (id) STORED")
+        self.check_stops("INSERT INTO t VALUES (1, 2)", 'missing replicated column "v"')
+
     def check_wider_key(self, identity: str) -> None:
         r.rows(self.pg, f"CREATE TABLE t (id int PRIMARY KEY, v text); ALTER TABLE t {identity}")
         r.rows(self.steno, "CREATE TABLE t (shop text DEFAULT 'new', id int, v text, PRIMARY KEY (shop, id))")

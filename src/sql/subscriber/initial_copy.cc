@@ -198,7 +198,7 @@ class InitialCopy {
         QuotedTexts(job_.subscription.publications), QuotedText(table->entry.schema),
         QuotedText(table->entry.name));
     std::string query = fmt::format(
-        "SELECT attname FROM pg_attribute WHERE "
+        "SELECT attname, attgenerated <> '' FROM pg_attribute WHERE "
         "attrelid = {}::regclass AND attnum > 0 AND NOT attisdropped {} {} ORDER BY attnum",
         QuotedText(name), sends_generated ? "" : "AND attgenerated = ''",
         has_filters ? "AND attname IN (SELECT unnest(attnames) " + published + ")" : "");
@@ -221,7 +221,9 @@ class InitialCopy {
     std::vector<std::string> names;
     std::string list;
     for (const auto& column : columns) {
-      names.push_back(column.at(0).value_or(""));
+      std::string column_name = column.at(0).value_or("");
+      if (column.at(1) == "t" && IsGeneratedColumn(*table->local.table, column_name)) continue;
+      names.push_back(std::move(column_name));
       list += (list.empty() ? "" : ", ") + QuotedName(names.back());
     }
     CO_RETURN_IF_ERROR(CheckTargetColumns(*table->local.table, names));

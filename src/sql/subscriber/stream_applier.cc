@@ -57,10 +57,11 @@ class StreamApplier {
     RemoteRelation remote;
     const Subscription::Table* entry = nullptr;  // null: not part of the subscription
     bool reported = false;
-    std::optional<TargetTable> table;  // set by the first change that is applied
-    LocalTable local = {};             // set with `table`
-    int64_t mapped_us = 0;             // when `entry` was looked up
-    uint64_t used_by = 0;              // the last transaction that changed it
+    std::optional<TargetTable> table;         // set by the first change that is applied
+    LocalTable local = {};                    // set with `table`
+    int64_t mapped_us = 0;                    // when `entry` was looked up
+    uint64_t used_by = 0;                     // the last transaction that changed it
+    std::vector<std::string> generated = {};  // at the publisher; read only if it matters
   };
 
   Task<SqlStatus> Start() {
@@ -179,6 +180,23 @@ class StreamApplier {
     co_return SqlStatus();
   }
 
+  // The stream does not say which columns are generated. If another one is generated here, its
+  // values would be lost.
+  Task<SqlStatus> ReadGeneratedColumns(uint32_t id, Target* target) {
+    const bool matters =
+        std::ranges::any_of(target->remote.columns, [target](const RemoteRelation::Column& column) {
+          return IsGeneratedColumn(*target->local.table, column.name);
+        });
+    if (!matters || !target->generated.empty()) co_return SqlStatus();
+    std::function<SqlStatus()> check = [this] { return job_.CheckStop(); };
+    CO_ASSIGN_OR_RETURN(const auto source, co_await job_.Connect(/*replication=*/false, check));
+    std::string query = fmt::format(
+        "SELECT attname FROM pg_attribute WHERE attrelid = {} AND attgenerated <> ''", id);
+    CO_ASSIGN_OR_RETURN(const SourceRows rows, co_await source->Query(std::move(query)));
+    for (const auto& row : rows) target->generated.push_back(row.at(0).value_or(""));
+    co_return SqlStatus();
+  }
+
   // Returns null if the current transaction's changes to the relation are not to be applied.
   Task<SqlResult<const TargetTable*>> FindTarget(uint32_t id) {
     const auto found = targets_.find(id);
@@ -193,7 +211,9 @@ class StreamApplier {
     if (target.entry == nullptr || commit_lsn_ < target.entry->copied_lsn) co_return table;
     if (!target.table.has_value()) {
       CO_ASSIGN_OR_RETURN(target.local, co_await job_.FindTable(*target.entry));
-      CO_ASSIGN_OR_RETURN(target.table, TargetTable::Make(target.remote, target.local));
+      CO_RETURN_IF_ERROR(co_await ReadGeneratedColumns(id, &target));
+      CO_ASSIGN_OR_RETURN(target.table,
+                          TargetTable::Make(target.remote, target.local, target.generated));
     }
     if (std::ranges::find(written_, target.local.table, &LocalTable::table) == written_.end())
       written_.push_back(target.local);

@@ -49,12 +49,22 @@ SqlStatus CheckTargetColumns(const TableDescriptor& local,
   return {};
 }
 
-SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const LocalTable& target) {
+bool IsGeneratedColumn(const TableDescriptor& local, const std::string& column) {
+  const ColumnDescriptor* const found = local.FindColumn(column);
+  return found != nullptr && found->computed;
+}
+
+SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const LocalTable& target,
+                                         const std::vector<std::string>& generated) {
   const TableDescriptor& local = *target.table;
   std::vector<std::string> names;
   names.reserve(remote.columns.size());
   for (const RemoteRelation::Column& column : remote.columns) names.push_back(column.name);
-  RETURN_IF_ERROR(CheckTargetColumns(local, names));
+  std::vector<std::string> assigned = names;
+  std::erase_if(assigned, [&](const std::string& name) {
+    return IsGeneratedColumn(local, name) && std::ranges::count(generated, name) > 0;
+  });
+  RETURN_IF_ERROR(CheckTargetColumns(local, assigned));
   const std::vector<IndexColumn>& primary = local.primary().columns;
   const auto in_primary = [&](const std::string& column) {
     return std::ranges::count(primary, local.FindColumn(column)->id, &IndexColumn::column_id) > 0;
@@ -80,8 +90,11 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
   table.may_have_duplicates_ = remote.full_identity && !rejects_duplicates;
   for (const RemoteRelation::Column& column : remote.columns) {
     const ColumnDescriptor& own = *local.FindColumn(column.name);
+    if (!own.computed) table.assigned_.push_back(table.columns_.size());
+    // In a whole row, a computed value adds nothing, and the two ends may disagree about it.
+    const bool identifies = column.is_key && !(own.computed && remote.full_identity);
     table.columns_.push_back({.name = QuotedName(column.name),
-                              .is_key = by_primary ? in_primary(column.name) : column.is_key,
+                              .is_key = by_primary ? in_primary(column.name) : identifies,
                               .fixed = own.identity == 'a',
                               .equality = EqualityOfColumn(own)});
   }
@@ -101,7 +114,7 @@ TargetTable::Equality TargetTable::EqualityOfColumn(const ColumnDescriptor& colu
   if (IsComposite(type) || !IsComparable(type) || EqualityOf(type) == nullptr) {
     return Equality::kNone;
   }
-  constexpr TypeId kExactTypes[] = {kBool, kInt2, kInt4, kInt8,      kText,       kVarchar,
+  constexpr TypeId kExactTypes[] = {kBool,  kInt2, kInt4, kInt8,      kText,       kVarchar,
                                     kBytea, kUuid, kDate, kTimestamp, kTimestampTz};
   return std::ranges::count(kExactTypes, type) > 0 ? Equality::kExact : Equality::kLoose;
 }
@@ -113,17 +126,16 @@ bool TargetTable::has_fixed_column() const {
 BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
   BoundStatement insert{"INSERT INTO " + name_, {}};
   std::string& sql = insert.sql;
-  if (columns_.empty()) {
+  if (assigned_.empty()) {
     sql += fmt::format(" SELECT FROM generate_series(1, {})", rows.size());
     return insert;
   }
-  for (const Column& column : columns_)
-    sql += (&column == columns_.data() ? " (" : ", ") + column.name;
+  for (const size_t i : assigned_) sql += (i == assigned_[0] ? " (" : ", ") + columns_[i].name;
   sql += ") OVERRIDING SYSTEM VALUE VALUES ";
   for (const RemoteRow& row : rows) {
     if (&row != rows.data()) sql += ", ";
-    for (const RemoteValue& value : row) {
-      sql += (&value == row.data() ? "(" : ", ") + AddParameter(value, &insert);
+    for (const size_t i : assigned_) {
+      sql += (i == assigned_[0] ? "(" : ", ") + AddParameter(row[i], &insert);
     }
     sql += ')';
   }
@@ -152,7 +164,7 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* st
       }
     }
   }
-  if (columns_.empty() && may_have_duplicates_) terms.emplace_back("true");
+  if (assigned_.empty() && may_have_duplicates_) terms.emplace_back("true");
   if (terms.empty()) return NoReplicaIdentity();
   const std::string condition = absl::StrJoin(terms, " AND ");
   statement->sql += " WHERE " + condition;
@@ -181,13 +193,14 @@ SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
   // Assigning a key costs more, so one that stays is left out unless the difference would show.
   const auto is_kept_key = [&](size_t i) { return columns_[i].is_key && old_row[i] == new_row[i]; };
   bool skips_keys = false;
-  for (size_t i = 0; i < columns_.size() && !has_triggers_; ++i) {
+  for (const size_t i : assigned_) {
+    if (has_triggers_) break;
     skips_keys = skips_keys || !(new_row[i].unchanged || columns_[i].fixed || is_kept_key(i));
   }
   BoundStatement update;
   std::string assignments;
   std::string guards;
-  for (size_t i = 0; i < columns_.size(); ++i) {
+  for (const size_t i : assigned_) {
     const Column& column = columns_[i];
     if (new_row[i].unchanged || (is_kept_key(i) && (skips_keys || column.fixed))) continue;
     const std::string equation = column.name + " = " + AddParameter(new_row[i], &update);
@@ -209,7 +222,7 @@ SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
   ASSIGN_OR_RETURN(BoundStatement replace, Delete(old_row));
   std::vector<std::string> names = local_columns_;
   std::vector<std::string> values = local_columns_;
-  for (size_t i = 0; i < columns_.size(); ++i) {
+  for (const size_t i : assigned_) {
     names.push_back(columns_[i].name);
     values.push_back(new_row[i].unchanged ? columns_[i].name : AddParameter(new_row[i], &replace));
   }

@@ -26,10 +26,14 @@ struct LocalTable {
 // 55000 unless `local` can take the columns.
 SqlStatus CheckTargetColumns(const TableDescriptor& local, const std::vector<std::string>& columns);
 
+bool IsGeneratedColumn(const TableDescriptor& local, const std::string& column);
+
 class TargetTable {
  public:
-  // 55000 if the local table lacks a column.
-  static SqlResult<TargetTable> Make(const RemoteRelation& remote, const LocalTable& target);
+  // `generated`: the publisher's generated columns. Those that are generated here too are computed
+  // again, and only serve as keys. 55000 if the local table cannot take one of the others.
+  static SqlResult<TargetTable> Make(const RemoteRelation& remote, const LocalTable& target,
+                                     const std::vector<std::string>& generated);
 
   const std::string& name() const { return name_; }
   size_t width() const { return columns_.size(); }
@@ -70,6 +74,7 @@ class TargetTable {
 
   std::string name_;
   std::vector<Column> columns_;
+  std::vector<size_t> assigned_;            // the positions of those that are not computed
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
   bool full_identity_ = false;
   bool may_have_duplicates_ = false;  // the publisher's equal rows can all be here

@@ -28,7 +28,9 @@ constexpr char kSessionSetup[] =
     "SELECT pg_catalog.set_config(name, setting, false) FROM (VALUES ('DateStyle', 'ISO'), "
     "('IntervalStyle', 'postgres'), ('extra_float_digits', '3'), ('TimeZone', 'UTC'), "
     "('bytea_output', 'hex'), ('search_path', ''), ('statement_timeout', '0'), "
-    "('idle_in_transaction_session_timeout', '0')) AS settings (name, setting)";
+    "('idle_in_transaction_session_timeout', '0'), ('idle_session_timeout', '0'), "
+    "('lock_timeout', '0'), ('transaction_timeout', '0')) AS settings (name, setting) "
+    "WHERE pg_catalog.current_setting(name, true) IS NOT NULL";
 
 std::string OneLine(const char* message) {
   return absl::StrReplaceAll(absl::StripAsciiWhitespace(message), {{"\n\t", " "}, {"\n", " "}});

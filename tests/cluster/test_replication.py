@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import socket
 import subprocess
 import threading
 import unittest
@@ -211,6 +212,14 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, "CREATE TABLE later (id int PRIMARY KEY)")
         r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
         r.wait_until_equal(self.pg, self.steno, "later")
+
+    def test_silent_first_host_in(self) -> None:
+        self.both("CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.pg, "INSERT INTO t VALUES (1)")
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        self.subscribe(f"host=127.0.0.1,127.0.0.1 port={silent.getsockname()[1]},{self.postgres.port} "
+                       f"user=root dbname={self.name} connect_timeout=2", self.steno)
+        r.wait_until_copied(self.steno)
 
     def follow(self, schema: str, publication: str = "FOR ALL TABLES") -> None:
         self.both(schema)

@@ -4,10 +4,15 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "sql/types/errors.h"
 
 namespace steno::pgclient {
@@ -36,16 +41,84 @@ std::string OneLine(const char* message) {
   return absl::StrReplaceAll(absl::StripAsciiWhitespace(message), {{"\n\t", " "}, {"\n", " "}});
 }
 
+using ConnectionOptions = std::map<std::string, std::string>;
+
+ConnectionOptions OptionsOf(PGconn* conn) {
+  ConnectionOptions values;
+  PQconninfoOption* const options = PQconninfo(conn);
+  for (const PQconninfoOption* one = options; one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->val != nullptr) values[one->keyword] = one->val;
+  }
+  PQconninfoFree(options);
+  return values;
+}
+
+PGconn* StartWith(const ConnectionOptions& options) {
+  std::vector<const char*> names;
+  std::vector<const char*> values;
+  for (const auto& [name, value] : options) {
+    names.push_back(name.c_str());
+    values.push_back(value.c_str());
+  }
+  names.push_back(nullptr);
+  values.push_back(nullptr);
+  return PQconnectStartParams(names.data(), values.data(), /*expand_dbname=*/0);
+}
+
+ConnectionOptions CurrentHostOf(const PGconn* conn) {
+  const auto text = [](const char* value) { return std::string(value == nullptr ? "" : value); };
+  return {{"host", text(PQhost(conn))},
+          {"hostaddr", text(PQhostaddr(conn))},
+          {"port", text(PQport(conn))}};
+}
+
+// Returns the options of `conn` without the host that it is trying, or nullopt if it has no other.
+std::optional<ConnectionOptions> OtherHostsOf(PGconn* conn) {
+  ConnectionOptions options = OptionsOf(conn);
+  std::map<std::string, std::vector<std::string>> lists;
+  for (const char* const name : {"host", "hostaddr", "port"}) {
+    std::vector<std::string> list = absl::StrSplit(options[name], ',');
+    // A single port applies to all hosts.
+    if (list.size() > 1) lists[name] = std::move(list);
+  }
+  const ConnectionOptions current = CurrentHostOf(conn);
+  for (size_t i = 0; !lists.empty() && i < lists.begin()->second.size(); ++i) {
+    const bool is_current = std::ranges::all_of(lists, [&](const auto& entry) {
+      const auto& [name, list] = entry;
+      return i < list.size() && (list[i].empty() || list[i] == current.at(name));
+    });
+    if (!is_current) continue;
+    for (auto& [name, list] : lists) {
+      list.erase(list.begin() + i);
+      options[name] = absl::StrJoin(list, ",");
+    }
+    return options;
+  }
+  return std::nullopt;
+}
+
+// How long to wait for a host before the next one is tried.
+int64_t HostTimeoutUs(PGconn* conn) {
+  constexpr int kSecondsMin = 2;  // as in libpq
+  int seconds = 0;
+  if (!absl::SimpleAtoi(OptionsOf(conn)["connect_timeout"], &seconds) || seconds <= 0) {
+    return kConnectUsMax;
+  }
+  return int64_t{std::max(seconds, kSecondsMin)} * 1'000'000;
+}
+
 class LibpqConnection final : public sql::SourceConnection {
  public:
   LibpqConnection(PGconn* conn, std::function<SqlStatus()> check_cancel)
-      : conn_(conn), check_cancel_(std::move(check_cancel)) {
-    PQsetNoticeReceiver(conn_, [](void*, const PGresult*) {}, nullptr);
+      : check_cancel_(std::move(check_cancel)) {
+    Adopt(conn);
   }
   LibpqConnection(const LibpqConnection&) = delete;
   ~LibpqConnection() override { PQfinish(conn_); }
 
+  // In non-blocking mode, libpq tries the next host after an error, but has no timeout.
   Task<SqlStatus> Establish() {
+    const int64_t timeout_us = HostTimeoutUs(conn_);
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
     for (int64_t waited_us = 0; state != PGRES_POLLING_OK;) {
       if (state == PGRES_POLLING_FAILED || PQstatus(conn_) == CONNECTION_BAD) {
@@ -54,10 +127,19 @@ class LibpqConnection final : public sql::SourceConnection {
       pollfd ready{PQsocket(conn_), state == PGRES_POLLING_READING ? short{POLLIN} : short{POLLOUT},
                    0};
       if (poll(&ready, 1, 0) > 0) {
+        const ConnectionOptions host = CurrentHostOf(conn_);
         state = PQconnectPoll(conn_);
+        if (CurrentHostOf(conn_) != host) waited_us = 0;
         continue;
       }
-      if (waited_us > kConnectUsMax) co_return Broken("timeout connecting to the publisher: ");
+      if (waited_us > timeout_us && TryOtherHosts()) {
+        state = PGRES_POLLING_WRITING;
+        waited_us = 0;
+        continue;
+      }
+      if (waited_us > std::max(timeout_us, kConnectUsMax)) {
+        co_return Broken("timeout connecting to the publisher: ");
+      }
       const SqlStatus goes_on = co_await Nap(&waited_us);
       CO_RETURN_IF_ERROR(goes_on);
     }
@@ -106,6 +188,17 @@ class LibpqConnection final : public sql::SourceConnection {
   }
 
  private:
+  void Adopt(PGconn* conn) {
+    PQfinish(std::exchange(conn_, conn));
+    PQsetNoticeReceiver(conn_, [](void*, const PGresult*) {}, nullptr);
+  }
+
+  bool TryOtherHosts() {
+    const std::optional<ConnectionOptions> others = OtherHostsOf(conn_);
+    if (others.has_value()) Adopt(StartWith(*others));
+    return others.has_value();
+  }
+
   SqlError Broken(const std::string& what = "lost the connection to the publisher: ") const {
     return sql::errors::Make(sql::sqlstate::kConnectionFailure,
                              what + OneLine(PQerrorMessage(conn_)));
@@ -170,7 +263,7 @@ class LibpqConnection final : public sql::SourceConnection {
     return rows;
   }
 
-  PGconn* const conn_;
+  PGconn* conn_ = nullptr;
   const std::function<SqlStatus()> check_cancel_;
   uint64_t received_ = 0;
 };

@@ -182,14 +182,45 @@ class ToolsTest(unittest.TestCase):
         self.assertIn("the virtual column public.t.twice is a stored one", steno(old, *restore, "--as=near"))
         self.assertEqual("s|2\n", kind("near", "t"))
 
+    def migrate(self, source: str, target: str, *flags: str, code: int = 0) -> str:
+        ran = subprocess.run([c.binary(), "migrate", f"--from={source}", f"--url={target}", *flags],
+                             env={**os.environ, "PATH": f"{logic_servers.PG_18_BIN}:{os.environ['PATH']}"},
+                             capture_output=True, text=True, timeout=120, check=False)
+        self.assertEqual(code, ran.returncode, ran.stdout + ran.stderr)
+        return ran.stdout
+
+    def databases(self, name: str) -> tuple[str, str]:
+        """Returns a new database in PostgreSQL, and one in Steno."""
+        psql(self.source, f"CREATE DATABASE {name}")
+        return url_of(self.postgres.port, name), self.database(name)
+
+    def test_migration_leaves_generated_identities_writable(self) -> None:
+        theirs, ours = self.databases("identities")
+        folded = "n int, v text, folded text GENERATED ALWAYS AS (lower(v))"
+        tables = ["keyed", "whole", "virtual"]
+        self.assertEqual("", psql(theirs, f"""
+            CREATE TABLE keyed ({folded} STORED PRIMARY KEY);
+            CREATE TABLE whole ({folded} STORED); ALTER TABLE whole REPLICA IDENTITY FULL;
+            CREATE TABLE virtual ({folded} VIRTUAL, PRIMARY KEY (v));
+            ALTER TABLE virtual REPLICA IDENTITY FULL;"""
+                                  + "".join(f"INSERT INTO {t} VALUES (1, 'A'), (1, 'B');" for t in tables)))
+        remedy = "ALTER TABLE public.virtual REPLICA IDENTITY DEFAULT"
+        for flags in (["--check"], []):
+            self.assertEqual([remedy], re.findall("ALTER TABLE .*", self.migrate(theirs, ours, *flags, code=1)))
+        psql(theirs, remedy)
+        self.migrate(theirs, ours)
+        for table in tables:
+            self.assertEqual("", psql(theirs, f"""INSERT INTO {table} VALUES (1, 'C');
+                UPDATE {table} SET n = 2 WHERE v = 'A'; UPDATE {table} SET v = 'D' WHERE v = 'B';
+                DELETE FROM {table} WHERE v = 'C'"""))
+        self.migrate(theirs, ours, "--cutover")
+        for table in tables:
+            self.assertEqual("1|D|d\n2|A|a\n", psql(ours, f"TABLE {table} ORDER BY 1"))
+
     def test_migration_takes_the_version(self) -> None:
         ours = self.database("migrated")
-        for step in ([], ["--cutover"]):
-            ran = subprocess.run([c.binary(), "migrate", f"--from={self.source}", f"--url={ours}", *step],
-                                 env={**os.environ,
-                                      "PATH": f"{logic_servers.PG_18_BIN}:{os.environ['PATH']}"},
-                                 capture_output=True, text=True, timeout=120, check=False)
-            self.assertEqual(0, ran.returncode, ran.stdout + ran.stderr)
+        self.migrate(self.source, ours)
+        self.migrate(self.source, ours, "--cutover")
         question = f"{SHOW}; TABLE event; TABLE tags; SELECT * FROM customer ORDER BY id"
         self.assertEqual(psql(self.source, question), psql(ours, question))
 

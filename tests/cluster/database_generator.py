@@ -25,9 +25,11 @@ SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, oid::regclass::te
 WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v', 'm', 'S')
 UNION SELECT 'ROUTINE', oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'public'::regnamespace
 UNION VALUES ('TYPE', 'mood'), ('DOMAIN', 'bounded'), ('SCHEMA', 'public') ORDER BY 1, 2"""
+# PostgreSQL 15 does not send a whole key that has a generated column.
 _KEYLESS = """
 SELECT oid::regclass FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
-AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p')"""
+AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p' AND NOT EXISTS (
+  SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY(conkey) AND attgenerated <> ''))"""
 
 
 class RandomDatabase:

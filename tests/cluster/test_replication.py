@@ -553,6 +553,41 @@ class ReplicationTest(unittest.TestCase):
         self.pg = self.pg.replace("root@", "copier@")
         self.assertIn("may not read sequence public.tickets", self.migrate(1, "--check"))
 
+    def test_migrate_refuses_a_key_that_is_not_sent(self) -> None:
+        folded = "email text, folded text GENERATED ALWAYS AS (lower(email)) STORED"
+        r.rows(self.pg, f"""CREATE TABLE t (tenant int, {folded}, PRIMARY KEY (tenant, folded));
+                            CREATE TABLE fine (id int UNIQUE, {folded}, PRIMARY KEY (id, folded));
+                            CREATE TABLE covering (id int, {folded}, PRIMARY KEY (id) INCLUDE (folded));
+                            INSERT INTO t VALUES (1, 'Ann'), (1, 'Bob')""")
+        for flags in (["--check"], []):
+            self.assertEqual(["ALTER TABLE public.t REPLICA IDENTITY FULL"],
+                             re.findall("ALTER TABLE .*", self.migrate(1, *flags)))
+        r.rows(self.pg, "ALTER TABLE t REPLICA IDENTITY FULL")
+        self.migrate(0)
+        r.rows(self.pg, "DELETE FROM t WHERE email = 'Ann'")
+        self.migrate(0, "--cutover")
+
+    def test_migrate_asks_the_source_before_it_publishes(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        # Blocks CREATE PUBLICATION, but not the report.
+        busy = self.begin_at_source("LOCK t IN SHARE UPDATE EXCLUSIVE MODE")
+        run = self.start_migrate()
+        waiting = "SELECT 1 FROM pg_locks WHERE NOT granted AND relation = 't'::regclass"
+        c.wait_until(lambda: r.rows(self.pg, waiting), r.WAIT_S, "the publication waits")
+        busy.cursor().execute("ALTER TABLE t REPLICA IDENTITY NOTHING")
+        busy.commit()
+        self.assertIn("publishing table public.t would make writes to it fail", self.finish(run, 1))
+        r.rows(self.pg, "DELETE FROM t")
+
+    def test_migrate_check_knows_the_role_of_rds(self) -> None:
+        r.rows(self.pg, f"""
+            CREATE ROLE rds_replication; CREATE ROLE master LOGIN; ALTER DATABASE {self.name} OWNER TO master;
+            CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t OWNER TO master""")
+        root, self.pg = self.pg, self.pg.replace("root@", "master@")
+        self.assertIn("GRANT rds_replication TO master", self.migrate(1, "--check"))
+        r.rows(root, "GRANT rds_replication TO master")
+        self.migrate(0, "--check")
+
     def test_migrate_notices_changes_in_steno(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, n int CONSTRAINT positive CHECK (n > 0))")
         self.migrate(0)

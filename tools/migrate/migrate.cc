@@ -12,6 +12,7 @@
 #include "migrate/cutover.h"
 #include "migrate/publication.h"
 #include "migrate/schema_report.h"
+#include "migrate/source_checks.h"
 
 namespace steno::migrate {
 namespace {
@@ -134,6 +135,15 @@ class Migration {
     }
   }
 
+  absl::StatusOr<std::vector<Finding>> FindSourceProblems() {
+    ASSIGN_OR_RETURN(auto problems, FindPublicationProblems(source_));
+    ASSIGN_OR_RETURN(const auto access, FindAccessProblems(source_, options_.from));
+    ASSIGN_OR_RETURN(const auto capacity, FindCapacityProblems(source_));
+    problems.insert(problems.end(), access.begin(), access.end());
+    problems.insert(problems.end(), capacity.begin(), capacity.end());
+    return problems;
+  }
+
   absl::Status Begin() {
     ASSIGN_OR_RETURN(const Rows existing, target_.Select(kSourceTables));
     if (!existing.empty()) {
@@ -141,7 +151,7 @@ class Migration {
                                            existing[0][0]);
     }
     publication_.state() = {};
-    ASSIGN_OR_RETURN(const auto problems, FindSourceProblems(source_));
+    ASSIGN_OR_RETURN(const auto problems, FindSourceProblems());
     // pg_dump would fail on tables that the role may not read.
     PrintFindings("The source needs these changes:", problems);
     ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
@@ -153,12 +163,18 @@ class Migration {
     RETURN_IF_ERROR(target_.Run("BEGIN"));
     ASSIGN_OR_RETURN(const auto unsupported, LoadAll(access.statements, statements));
     PrintFindings("These fail:", unsupported);
+    ASSIGN_OR_RETURN(const auto identities, FindIdentityProblems(source_, target_));
+    PrintFindings("These tables need another replica identity:", identities);
+    ASSIGN_OR_RETURN(const auto effects, FindSideEffects(source_));
+    PrintFindings("Warnings:", effects);
     ASSIGN_OR_RETURN(auto omitted, FindDatabaseSettings(source_));
     omitted.insert(omitted.end(), access.omitted.begin(), access.omitted.end());
     PrintFindings("These are not copied:", omitted);
     ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
     PrintFindings("These would allow more than at the source:", widened);
-    if (!problems.empty()) return absl::FailedPreconditionError("the source is not ready");
+    if (!problems.empty() || !identities.empty()) {
+      return absl::FailedPreconditionError("the source is not ready");
+    }
     if (!unsupported.empty() && !options_.skip_unsupported) {
       return absl::FailedPreconditionError(
           "the schema is not compatible. Change it, or leave those statements out with "
@@ -168,7 +184,7 @@ class Migration {
       return absl::FailedPreconditionError(
           "access would be widened. Change those objects at the source, or the roles in Steno");
     }
-    ASSIGN_OR_RETURN(const std::string tables, SharedTables());
+    ASSIGN_OR_RETURN(const auto tables, SharedTables());
     if (options_.check) return target_.Run("ROLLBACK");
     RETURN_IF_ERROR(FollowVersion());
     ASSIGN_OR_RETURN(const auto created, DescribeTarget(target_));
@@ -214,25 +230,25 @@ class Migration {
     return failed;
   }
 
-  // Returns the list of the tables that both ends have.
-  absl::StatusOr<std::string> SharedTables() {
+  // Returns the tables that both ends have.
+  absl::StatusOr<std::vector<std::string>> SharedTables() {
     ASSIGN_OR_RETURN(const Rows here, target_.Select(kSourceTables));
     ASSIGN_OR_RETURN(const Rows there, source_.Select(kSourceTables));
-    std::string list;
+    std::vector<std::string> list;
     for (const auto& table : there) {
       if (std::ranges::count(here, table) == 0) {
         fmt::print("Table {} is left out.\n", table[0]);
         publication_.state().left_out += table[0] + "\n";
         continue;
       }
-      list += (list.empty() ? "ONLY " : ", ONLY ") + table[0];
+      list.push_back(table[0]);
     }
     if (list.empty()) return absl::FailedPreconditionError("the source has no table to migrate");
     return list;
   }
 
   // The schema and the subscription commit together, so a failure leaves the target empty.
-  absl::Status Subscribe(const std::string& tables) {
+  absl::Status Subscribe(const std::vector<std::string>& tables) {
     publication_.state().phase = Phase::kSubscribing;
     absl::Status status = publication_.Create(tables);
     if (status.ok()) {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "base/checksum.h"
 #include "base/status_macros.h"
+#include "migrate/source_checks.h"
 
 namespace steno::migrate {
 namespace {
@@ -77,9 +78,35 @@ absl::Status Publication::Save() {
   return source_.Run(CommentStatement());
 }
 
-absl::Status Publication::Create(const std::string& tables) {
-  RETURN_IF_ERROR(source_.Run("CREATE PUBLICATION " + name_ + " FOR TABLE " + tables + "; " +
-                              CommentStatement()));
+// The report may be out of date, or not know a rule of this release. PostgreSQL checks a table's
+// publications when it starts a plan, also for EXPLAIN. The savepoint releases the plan's locks.
+absl::Status Publication::CheckWritable() {
+  ASSIGN_OR_RETURN(
+      const auto tables,
+      source_.Column("SELECT prrelid::regclass FROM pg_publication_rel JOIN pg_publication p ON "
+                     "p.oid = prpubid JOIN pg_class c ON c.oid = prrelid WHERE NOT relhasrules AND "
+                     "has_table_privilege(prrelid, 'DELETE') AND pubname = '" +
+                     name_ + "'"));
+  RETURN_IF_ERROR(source_.Run("SAVEPOINT probe"));
+  for (const std::string& table : tables) {
+    const absl::Status planned =
+        source_.Run("EXPLAIN DELETE FROM ONLY " + table + "; ROLLBACK TO probe");
+    if (planned.ok()) continue;
+    return absl::FailedPreconditionError(
+        fmt::format("publishing table {} would make writes to it fail: {}", table,
+                    std::string(planned.message())));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Publication::Create(const std::vector<std::string>& tables) {
+  ASSIGN_OR_RETURN(const bool with_generated, MustPublishGeneratedColumns(source_));
+  absl::Status published = source_.Run(fmt::format(
+      "BEGIN; CREATE PUBLICATION {} FOR TABLE ONLY {}{}; {}", name_, fmt::join(tables, ", ONLY "),
+      with_generated ? " WITH (publish_generated_columns = stored)" : "", CommentStatement()));
+  if (published.ok()) published = CheckWritable();
+  published.Update(source_.Run(published.ok() ? "COMMIT" : "ROLLBACK"));
+  RETURN_IF_ERROR(published);
   // Creating a slot waits for open transactions. If the command is interrupted meanwhile, a
   // temporary slot ends with its session instead of retaining the source's WAL.
   const std::string temporary = "'" + name_ + "_' || pg_backend_pid()";

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "migrate/database.h"
 
@@ -40,8 +41,8 @@ class Publication {
   // Reads state(). Returns false if there is no publication.
   absl::StatusOr<bool> Load();
   absl::Status Save();
-  // `tables`: a list for FOR TABLE.
-  absl::Status Create(const std::string& tables);
+  // Publishes nothing if the source would then refuse to update one of the tables.
+  absl::Status Create(const std::vector<std::string>& tables);
   // Drops whatever exists of the slot and the publication.
   absl::Status Drop();
 
@@ -50,6 +51,7 @@ class Publication {
 
  private:
   std::string CommentStatement();
+  absl::Status CheckWritable();
 
   Database& source_;
   const std::string name_;

@@ -15,9 +15,6 @@
 
 namespace steno::migrate {
 
-namespace {
-
-// `query` returns a problem and its detail in each row.
 absl::StatusOr<std::vector<Finding>> SelectFindings(Database& source, const std::string& query) {
   ASSIGN_OR_RETURN(const Rows rows, source.Select(query));
   std::vector<Finding> findings;
@@ -26,50 +23,10 @@ absl::StatusOr<std::vector<Finding>> SelectFindings(Database& source, const std:
   return findings;
 }
 
-}  // namespace
-
 void PrintFindings(std::string_view heading, const std::vector<Finding>& findings) {
   if (findings.empty()) return;
   fmt::print("{}\n", heading);
   for (const Finding& one : findings) fmt::print("  - {}\n      {}\n", one.problem, one.detail);
-}
-
-absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source) {
-  // Publishing a table without a replica identity would make its UPDATEs and DELETEs fail.
-  const std::string query = fmt::format(R"(
-      WITH t AS (SELECT c.*, name FROM ({}) s(name) JOIN pg_class c ON c.oid = name::regclass)
-      SELECT 'wal_level is ' || current_setting('wal_level'),
-             'ALTER SYSTEM SET wal_level = logical; then restart the source'
-        WHERE current_setting('wal_level') <> 'logical'
-      UNION ALL SELECT 'role ' || rolname || ' may not replicate',
-             'ALTER ROLE ' || quote_ident(rolname) || ' REPLICATION'
-        FROM pg_roles WHERE rolname = current_user AND NOT rolsuper AND NOT rolreplication
-      UNION ALL SELECT 'role ' || current_user || ' may not create a publication',
-             format('GRANT CREATE ON DATABASE %I TO %I', current_database(), current_user)
-        WHERE NOT has_database_privilege(current_database(), 'CREATE')
-      UNION ALL SELECT 'role ' || current_user || ' may not publish table ' || name,
-             format('GRANT %s TO %I', relowner::regrole, current_user)
-        FROM t WHERE NOT pg_has_role(relowner, 'USAGE')
-      UNION ALL SELECT 'role ' || current_user || ' may not read sequence ' || oid::regclass,
-             format('GRANT SELECT ON SEQUENCE %s TO %I', oid::regclass, current_user)
-        FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't'
-         AND NOT has_table_privilege(oid, 'SELECT')
-      UNION ALL SELECT 'row security hides rows of table ' || name,
-             format('ALTER ROLE %I BYPASSRLS', current_user)
-        FROM t WHERE row_security_active(oid)
-      UNION ALL SELECT 'fewer than two replication slots are free',
-             'Raise max_replication_slots; then restart the source'
-        WHERE (SELECT count(*) + 2 FROM pg_replication_slots)
-              > current_setting('max_replication_slots')::int
-      UNION ALL SELECT 'table ' || name || ' has no primary key or other replica identity',
-             'ALTER TABLE ' || name || ' REPLICA IDENTITY FULL'
-        FROM t WHERE relreplident <> 'f' AND pg_get_replica_identity_index(oid) IS NULL
-      UNION ALL SELECT 'table ' || name || ' is unlogged', 'ALTER TABLE ' || name || ' SET LOGGED'
-        FROM t WHERE relpersistence = 'u'
-      UNION ALL SELECT 'the database has large objects', 'Move them into bytea columns'
-        WHERE EXISTS (SELECT FROM pg_largeobject_metadata))",
-                                        kSourceTables);
-  return SelectFindings(source, query);
 }
 
 absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {

@@ -23,9 +23,9 @@ struct Finding {
 
 // Prints nothing if there are no findings.
 void PrintFindings(std::string_view heading, const std::vector<Finding>& findings);
+// `query` returns a problem and its detail in each row.
+absl::StatusOr<std::vector<Finding>> SelectFindings(Database& source, const std::string& query);
 
-// Returns what has to change at the source before it can publish all its data.
-absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source);
 // Returns the settings of the source's database and roles that are not copied, the objects that
 // DumpSchema leaves out, and the collation if that differs from Steno's.
 absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source);

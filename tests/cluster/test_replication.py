@@ -588,6 +588,12 @@ class ReplicationTest(unittest.TestCase):
         r.rows(root, "GRANT rds_replication TO master")
         self.migrate(0, "--check")
 
+    def test_migrate_from_a_source_that_was_made_read_only(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        self.migrate(0)
+        r.rows(self.pg, f"ALTER DATABASE {self.name} SET default_transaction_read_only = on")
+        self.migrate(0, "--cutover")
+
     def test_migrate_notices_changes_in_steno(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, n int CONSTRAINT positive CHECK (n > 0))")
         self.migrate(0)

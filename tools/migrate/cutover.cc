@@ -182,6 +182,11 @@ absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
   ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
   ASSIGN_OR_RETURN(auto there, DescribeSourceDatabase(source_));
+  // This setting is a common way to stop the application's writes.
+  std::erase_if(there, [this](const std::string& line) {
+    return line.starts_with("the database sets default_transaction_read_only=") &&
+           !publication_.state().schema.contains(FingerprintOf(line));
+  });
   there.insert(there.end(), statements.begin(), statements.end());
   const bool same_source = IsUnchanged("The source's", publication_.state().schema, there);
   const bool same_target = IsUnchanged("Steno's", publication_.state().target, here);

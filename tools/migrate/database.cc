@@ -38,7 +38,10 @@ absl::Status Database::Open(const shell::ConnectionOptions& options) {
   return Run(
       "SET DateStyle = ISO; SET IntervalStyle = postgres; SET TimeZone = 'UTC'; "
       "SET extra_float_digits = 3; SET bytea_output = hex; SET search_path = ''; "
-      "SET statement_timeout = 0; SET row_security = off; SET client_min_messages = error");
+      "SET statement_timeout = 0; SET row_security = off; SET client_min_messages = error; "
+      "SET default_transaction_read_only = off; SELECT set_config(name, '0', false) FROM "
+      "unnest(ARRAY['lock_timeout', 'transaction_timeout', 'idle_session_timeout', "
+      "'idle_in_transaction_session_timeout']) name WHERE current_setting(name, true) IS NOT NULL");
 }
 
 absl::Status Database::ErrorOfResult(const PGresult* result) {

@@ -7,6 +7,7 @@ import socket
 import subprocess
 import threading
 import unittest
+import unittest.mock
 
 import psycopg2
 
@@ -592,6 +593,15 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
         self.migrate(0)
         r.rows(self.pg, f"ALTER DATABASE {self.name} SET default_transaction_read_only = on")
+        self.migrate(0, "--cutover")
+
+    def test_migrate_passes_on_the_tls_settings_of_the_environment(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        with unittest.mock.patch.dict(os.environ, PGSSLMODE="allow", PGSSLROOTCERT="/etc/source-ca.crt"):
+            self.migrate(0)
+        (connection,), = r.rows(self.steno, "SELECT subconninfo FROM pg_subscription JOIN pg_database d "
+                                            "ON d.oid = subdbid WHERE datname = current_database()")
+        self.assertIn("sslmode='allow' sslrootcert='/etc/source-ca.crt'", connection)
         self.migrate(0, "--cutover")
 
     def test_migrate_notices_changes_in_steno(self) -> None:

@@ -21,6 +21,21 @@ void TakeOptions(PQconninfoOption* options, ConnectionValues* values) {
   PQconninfoFree(options);
 }
 
+// Adds how the connection is secured, if the environment or a service file has chosen that.
+void TakeSecurityOptions(PGconn* conn, bool with_password, ConnectionValues* values) {
+  PQconninfoOption* const options = PQconninfo(conn);
+  for (const PQconninfoOption* one = options; one != nullptr && one->keyword != nullptr; ++one) {
+    const std::string name = one->keyword;
+    const bool secures = name.starts_with("ssl") || name == "channel_binding" ||
+                         name == "gssencmode" || name == "require_auth";
+    if (!secures || one->val == nullptr || (name == "sslpassword" && !with_password)) continue;
+    if (one->compiled == nullptr || std::string_view(one->val) != one->compiled) {
+      (*values)[name] = one->val;
+    }
+  }
+  PQconninfoFree(options);
+}
+
 std::string JoinOptions(const ConnectionValues& values) {
   std::string text;
   for (const auto& [name, value] : values) {
@@ -99,6 +114,7 @@ std::string Database::ConnectionString(const std::string& url, bool with_passwor
                              {"port", PQport(conn)},
                              {"user", PQuser(conn)},
                              {"dbname", PQdb(conn)}};
+  TakeSecurityOptions(conn, with_password, &values);
   TakeOptions(PQconninfoParse(url.c_str(), nullptr), &values);
   values["password"] = with_password ? password() : "";
   return JoinOptions(values);

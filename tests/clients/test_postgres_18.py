@@ -206,7 +206,8 @@ class ToolsTest(unittest.TestCase):
                                   + "".join(f"INSERT INTO {t} VALUES (1, 'A'), (1, 'B');" for t in tables)))
         remedy = "ALTER TABLE public.virtual REPLICA IDENTITY DEFAULT"
         for flags in (["--check"], []):
-            self.assertEqual([remedy], re.findall("ALTER TABLE .*", self.migrate(theirs, ours, *flags, code=1)))
+            report = self.migrate(theirs, ours, *flags, code=1)
+            self.assertEqual([remedy], re.findall("ALTER TABLE .*", report))
         psql(theirs, remedy)
         self.migrate(theirs, ours)
         for table in tables:
@@ -216,6 +217,16 @@ class ToolsTest(unittest.TestCase):
         self.migrate(theirs, ours, "--cutover")
         for table in tables:
             self.assertEqual("1|D|d\n2|A|a\n", psql(ours, f"TABLE {table} ORDER BY 1"))
+
+    def test_migration_reports_other_stems(self) -> None:
+        theirs, ours = self.databases("stems")
+        self.assertEqual("", psql(theirs, """
+            CREATE TABLE doc (id int PRIMARY KEY, body text, kept tsvector,
+                              words tsvector GENERATED ALWAYS AS (to_tsvector('english', body)) STORED);
+            INSERT INTO doc VALUES (1, 'a page'), (2, 'we added a page')"""))
+        self.assertIn("column kept of table public.doc may have other stems", self.migrate(theirs, ours))
+        self.assertIn("column words differs in 1 row, first at (id)=(2)",
+                      self.migrate(theirs, ours, "--cutover"))
 
     def test_migration_takes_the_version(self) -> None:
         ours = self.database("migrated")

@@ -604,6 +604,23 @@ class ReplicationTest(unittest.TestCase):
         self.assertIn("sslmode='allow' sslrootcert='/etc/source-ca.crt'", connection)
         self.migrate(0, "--cutover")
 
+    def test_migrate_names_what_differs(self) -> None:
+        r.rows(self.pg, """
+            CREATE TABLE t (v text, id int PRIMARY KEY, w text, g text GENERATED ALWAYS AS (upper(v)) STORED);
+            INSERT INTO t SELECT E'a\\tb', n, 'c' FROM generate_series(1, 200) n;
+            CREATE TABLE log (n int, line text); ALTER TABLE log REPLICA IDENTITY FULL;
+            INSERT INTO log VALUES (1, 'a'), (1, 'a')""")
+        self.migrate(0)
+        r.rows(self.steno, """UPDATE t SET v = NULL WHERE id IN (9, 100); DELETE FROM t WHERE id = 7;
+                              UPDATE log SET line = 'b' WHERE ctid = (SELECT min(ctid) FROM log)""")
+        self.assertEqual(["column line differs", "only the source has 1 row, first at (n, line)=(1, a)",
+                          "only Steno has 1 row, first at (n, line)=(1, b)",
+                          "column v differs in 2 rows, first at (id)=(9)",
+                          "only the source has 1 row, first at (id)=(7)"],
+                         re.findall("(?m)^ +((?:column|only) .*)", self.migrate(1, "--cutover")))
+        (name,), = r.rows(self.pg, "SELECT pubname FROM pg_publication")
+        r.rows(self.steno, f"DROP SUBSCRIPTION {name}")
+
     def test_migrate_notices_changes_in_steno(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, n int CONSTRAINT positive CHECK (n > 0))")
         self.migrate(0)

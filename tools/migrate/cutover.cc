@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <future>
 #include <set>
 #include <string_view>
 #include <utility>
 
 #include "base/status_macros.h"
 #include "migrate/access.h"
+#include "migrate/compare_table.h"
 #include "migrate/schema_report.h"
 
 namespace steno::migrate {
@@ -81,28 +81,6 @@ absl::Status Cutover::CheckNoWriter() {
                  "Stop all writes, and run the cutover again");
 }
 
-// Returns whether the table is the same at both ends.
-absl::StatusOr<bool> Cutover::Compare(const std::string& table) {
-  ASSIGN_OR_RETURN(const std::string columns,
-                   source_.Value("SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) "
-                                 "FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND "
-                                 "attrelid = " +
-                                 source_.Literal(table) + "::regclass"));
-  const std::string query = "SELECT " + columns + " FROM ONLY " + table;
-  auto reading = std::async(std::launch::async, [&] { return source_.Checksum(query); });
-  const absl::StatusOr<TableChecksum> here = target_.Checksum(query);
-  ASSIGN_OR_RETURN(const TableChecksum there, reading.get());
-  if (!here.ok()) {
-    fmt::print("  {}: DIFFERS: {}\n", table, std::string(here.status().message()));
-    return false;
-  }
-  fmt::print("  {}: {}\n", table,
-             *here == there ? fmt::format("{} rows, checksum {:016x}", there.rows, there.sum)
-                            : fmt::format("DIFFERS: {} rows at the source, {} in Steno", there.rows,
-                                          here->rows));
-  return *here == there;
-}
-
 absl::StatusOr<bool> Cutover::CompareTables() {
   ASSIGN_OR_RETURN(const auto tables, source_.Column(kSourceTables));
   fmt::print("Comparing the tables:\n");
@@ -113,7 +91,7 @@ absl::StatusOr<bool> Cutover::CompareTables() {
       continue;
     }
     RETURN_IF_ERROR(CheckNoWriter());
-    ASSIGN_OR_RETURN(const bool same, Compare(table));
+    ASSIGN_OR_RETURN(const bool same, CompareTable(source_, target_, table));
     equal = equal && same;
   }
   return equal;

@@ -31,7 +31,6 @@ class Cutover {
  private:
   absl::Status Refusal(std::string_view reason, std::string_view advice) const;
   absl::Status CheckNoWriter();
-  absl::StatusOr<bool> Compare(const std::string& table);
   absl::StatusOr<bool> CompareTables();
   absl::Status AddDeferred(const std::vector<std::string>& statements);
   absl::Status CopySequences();

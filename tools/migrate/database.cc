@@ -5,7 +5,6 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
-#include "base/checksum.h"
 #include "base/status_macros.h"
 
 namespace steno::migrate {
@@ -95,17 +94,16 @@ absl::StatusOr<std::vector<std::string>> Database::Column(const std::string& sql
   return values;
 }
 
-absl::StatusOr<TableChecksum> Database::Checksum(const std::string& query) {
+absl::Status Database::CopyOut(const std::string& query,
+                               const std::function<void(std::string_view)>& on_line) {
   RETURN_IF_ERROR(Run("COPY (" + query + ") TO STDOUT"));
-  TableChecksum checksum;
   char* line = nullptr;
   for (int size = 0; (size = PQgetCopyData(connection_.raw(), &line, 0)) > 0; PQfreemem(line)) {
-    ++checksum.rows;
-    checksum.sum += steno::Checksum({line, static_cast<size_t>(size)});
+    on_line({line, static_cast<size_t>(size)});
   }
   const shell::Result end(PQgetResult(connection_.raw()));
   if (PQresultStatus(end.get()) != PGRES_COMMAND_OK) return ErrorOfResult(end.get());
-  return checksum;
+  return absl::OkStatus();
 }
 
 std::string Database::ConnectionString(const std::string& url, bool with_password) {

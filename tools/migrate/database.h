@@ -1,8 +1,9 @@
 // One end of a migration.
 #pragma once
 
-#include <cstdint>
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -11,13 +12,6 @@
 namespace steno::migrate {
 
 using Rows = std::vector<std::vector<std::string>>;  // NULL is ""
-
-// Independent of the order of the rows.
-struct TableChecksum {
-  int64_t rows = 0;
-  uint64_t sum = 0;
-  friend bool operator==(const TableChecksum&, const TableChecksum&) = default;
-};
 
 class Database {
  public:
@@ -32,7 +26,9 @@ class Database {
   absl::StatusOr<std::string> Value(const std::string& sql);
   // Returns the first value of each row.
   absl::StatusOr<std::vector<std::string>> Column(const std::string& sql);
-  absl::StatusOr<TableChecksum> Checksum(const std::string& query);
+  // Passes each row of the query to `on_line`, in COPY's text format.
+  absl::Status CopyOut(const std::string& query,
+                       const std::function<void(std::string_view)>& on_line);
   std::string Literal(const std::string& text) { return connection_.Literal(text); }
 
   // Returns a connection string for `url` that needs nothing from this process's environment.

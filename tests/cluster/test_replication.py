@@ -621,6 +621,29 @@ class ReplicationTest(unittest.TestCase):
         (name,), = r.rows(self.pg, "SELECT pubname FROM pg_publication")
         r.rows(self.steno, f"DROP SUBSCRIPTION {name}")
 
+    def test_migrate_large_objects(self) -> None:
+        r.rows(self.pg, """
+            CREATE ROLE "Up loader"; CREATE TABLE t (id int PRIMARY KEY); SELECT lo_create(3000000000);
+            SELECT lo_from_bytea(70000 + n, n::text::bytea) FROM generate_series(1, 150) n;
+            ALTER LARGE OBJECT 70001 OWNER TO "Up loader"; COMMENT ON LARGE OBJECT 70001 IS 'it''s';
+            GRANT SELECT ON LARGE OBJECT 70001 TO PUBLIC; REVOKE ALL ON LARGE OBJECT 70002 FROM root;
+            GRANT UPDATE ON LARGE OBJECT 70003 TO "Up loader" WITH GRANT OPTION""")
+        self.migrate(0)
+        r.rows(self.pg, "SELECT lo_from_bytea(80000, repeat('late', 300000)::bytea);"
+                        "CREATE ROLE latecomer; ALTER LARGE OBJECT 80000 OWNER TO latecomer")
+        r.rows(self.steno, "SELECT lo_create(90000)")
+        self.assertIn("large object 90000 that is not the source's", self.migrate(1, "--cutover"))
+        r.rows(self.steno, "SELECT lo_unlink(90000)")
+        self.assertIn('role "latecomer" does not exist', self.migrate(1, "--cutover"))
+        r.rows(self.steno, "CREATE ROLE latecomer")
+        r.rows(self.pg, "SELECT lo_unlink(70004), lo_put(70005, 0, 'changed')")
+        self.migrate(0, "--cutover")
+        objects = """(SELECT oid, md5(lo_get(oid)), pg_get_userbyid(lomowner),
+                             obj_description(oid, 'pg_largeobject'),
+                             ARRAY(SELECT a::text FROM unnest(lomacl) a ORDER BY 1)
+                        FROM pg_largeobject_metadata)"""
+        self.assertEqual(r.contents(self.pg, objects), r.contents(self.steno, objects))
+
     def test_migrate_notices_changes_in_steno(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, n int CONSTRAINT positive CHECK (n > 0))")
         self.migrate(0)

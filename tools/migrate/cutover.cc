@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "migrate/access.h"
 #include "migrate/compare_table.h"
+#include "migrate/large_objects.h"
 #include "migrate/schema_report.h"
 
 namespace steno::migrate {
@@ -107,6 +108,40 @@ absl::Status Cutover::AddDeferred(const std::vector<std::string>& statements) {
   return absl::OkStatus();
 }
 
+absl::Status Cutover::SyncLargeObjects() {
+  MigrationState& state = publication_.state();
+  ASSIGN_OR_RETURN(const LargeObjects there, ListLargeObjects(source_));
+  if (there.empty() && !state.has_large_objects) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const LargeObjects before, ListLargeObjects(target_));
+  if (!state.has_large_objects) {
+    if (const auto own = FindUnmatched(before, there); own.has_value()) {
+      return Refusal(fmt::format("Steno has a large object {} that is not the source's", *own),
+                     "Remove it with lo_unlink(), and run the cutover again");
+    }
+    state.has_large_objects = true;
+    RETURN_IF_ERROR(publication_.Save());
+  }
+  const absl::Status copied = CopyLargeObjects(source_, target_, there, before);
+  if (!copied.ok()) {
+    return Refusal(fmt::format("copying large objects has failed ({})", std::string(copied.message())),
+                   "Correct that, and run the cutover again");
+  }
+  ASSIGN_OR_RETURN(const LargeObjects here, ListLargeObjects(target_));
+  // No lock blocks writes to them.
+  ASSIGN_OR_RETURN(const LargeObjects there_now, ListLargeObjects(source_));
+  if (there_now != there) {
+    return Refusal("the source's large objects have changed during the cutover",
+                   "Stop all writes, and run the cutover again");
+  }
+  for (const auto oid : {FindUnmatched(there, here), FindUnmatched(here, there)}) {
+    if (!oid.has_value()) continue;
+    return Refusal(fmt::format("large object {} differs after its copy", *oid),
+                   "Stop all writes at both ends, and run the cutover again");
+  }
+  fmt::print("Large objects copied: {}.\n", there.size());
+  return absl::OkStatus();
+}
+
 absl::Status Cutover::CopySequences() {
   constexpr char kSequences[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S'";
   ASSIGN_OR_RETURN(const Rows sequences, target_.Select(kSequences));
@@ -180,6 +215,7 @@ absl::Status Cutover::Run() {
                    "Make the same changes at both ends, and run the cutover again with "
                    "--accept-schema-changes");
   }
+  RETURN_IF_ERROR(SyncLargeObjects());
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences());
   RETURN_IF_ERROR(RefreshViews());

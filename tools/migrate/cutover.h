@@ -33,6 +33,7 @@ class Cutover {
   absl::Status CheckNoWriter();
   absl::StatusOr<bool> CompareTables();
   absl::Status AddDeferred(const std::vector<std::string>& statements);
+  absl::Status SyncLargeObjects();
   absl::Status CopySequences();
   absl::Status RefreshViews();
 

@@ -28,8 +28,9 @@ std::string MigrationState::Encode() const {
   const char* const name = phase == Phase::kSubscribing ? "subscribing"
                            : phase == Phase::kVerified  ? "verified"
                                                         : "following";
-  return fmt::format("{}\nschema {}\ndeferred {}\ntarget {}\n{}{}", name, fmt::join(schema, " "),
-                     fmt::join(deferred, " "), fmt::join(target, " "), kLeftOutHeading, left_out);
+  return fmt::format("{}\nschema {}\ndeferred {}\ntarget {}\n{}{}{}", name, fmt::join(schema, " "),
+                     fmt::join(deferred, " "), fmt::join(target, " "),
+                     has_large_objects ? "large objects\n" : "", kLeftOutHeading, left_out);
 }
 
 MigrationState MigrationState::Decode(const std::string& comment) {
@@ -41,6 +42,7 @@ MigrationState MigrationState::Decode(const std::string& comment) {
   for (const std::string& line : lines) {
     if (line == "subscribing") state.phase = Phase::kSubscribing;
     if (line == "verified") state.phase = Phase::kVerified;
+    if (line == "large objects") state.has_large_objects = true;
     const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipEmpty());
     if (line.starts_with("schema ")) state.schema.insert(words.begin() + 1, words.end());
     if (line.starts_with("deferred ")) state.deferred.insert(words.begin() + 1, words.end());

@@ -20,6 +20,8 @@ struct MigrationState {
   std::set<std::string> deferred;
   // Fingerprints of DescribeTarget after the copy of the schema. Empty like `schema`.
   std::set<std::string> target;
+  // A cutover has begun to copy large objects, so the target's are copies of the source's.
+  bool has_large_objects = false;
   // The tables that the user agreed to leave out, each followed by a newline.
   std::string left_out;
 

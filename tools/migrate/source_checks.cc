@@ -60,8 +60,16 @@ absl::StatusOr<std::vector<Finding>> FindAccessProblems(Database& source, const 
       UNION ALL SELECT 'row security hides rows of table ' || name,
              format('ALTER ROLE %I BYPASSRLS', current_user)
         FROM t WHERE row_security_active(oid)
-      UNION ALL SELECT 'the database has large objects', 'Move them into bytea columns'
-        WHERE EXISTS (SELECT FROM pg_largeobject_metadata))")));
+      UNION ALL SELECT format('role %s may not read large object %s', current_user, min(oid::int8)),
+             format('GRANT %s TO %I, or grant SELECT on its large objects', lomowner::regrole,
+                    current_user)
+        FROM pg_largeobject_metadata
+       WHERE current_setting('is_superuser') = 'off'
+         AND current_setting('lo_compat_privileges') = 'off' AND NOT EXISTS (
+           SELECT FROM aclexplode(coalesce(lomacl, acldefault('L', lomowner)))
+            WHERE privilege_type = 'SELECT'
+              AND CASE grantee WHEN 0 THEN true ELSE pg_has_role(grantee, 'USAGE') END)
+       GROUP BY lomowner)")));
   findings.insert(findings.end(), unreadable.begin(), unreadable.end());
   return findings;
 }
@@ -140,6 +148,9 @@ absl::StatusOr<std::vector<Finding>> FindSideEffects(Database& source) {
       SELECT 'the subscription can become a synchronous standby, which commits wait for',
              'List the standbys by name in synchronous_standby_names, instead of *'
         WHERE strpos(current_setting('synchronous_standby_names'), '*') > 0
+      UNION ALL SELECT 'the database has large objects',
+             'The cutover copies them while writes are stopped'
+        WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
       UNION ALL SELECT format('column %I of table %s may have other stems than Steno computes',
                               attname, name),
              'PostgreSQL 18 stems some words differently. Recompute the column after the cutover'
@@ -149,8 +160,9 @@ absl::StatusOr<std::vector<Finding>> FindSideEffects(Database& source) {
 }
 
 absl::StatusOr<bool> MustPublishGeneratedColumns(Database& source) {
-  ASSIGN_OR_RETURN(const Rows rows, source.Select(WithSourceTables(
-                                        "SELECT FROM generated_identity WHERE version >= 180000")));
+  ASSIGN_OR_RETURN(
+      const Rows rows,
+      source.Select(WithSourceTables("SELECT FROM generated_identity WHERE version >= 180000")));
   return !rows.empty();
 }
 

@@ -644,6 +644,21 @@ class ReplicationTest(unittest.TestCase):
                         FROM pg_largeobject_metadata)"""
         self.assertEqual(r.contents(self.pg, objects), r.contents(self.steno, objects))
 
+    def test_migrate_repeats_its_checks(self) -> None:
+        r.rows(self.pg, f"""
+            CREATE ROLE porter LOGIN REPLICATION BYPASSRLS; ALTER DATABASE {self.name} OWNER TO porter;
+            CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t OWNER TO porter""")
+        root, self.pg = self.pg, self.pg.replace("root@", "porter@")
+        self.migrate(0)
+        r.rows(root, "SELECT lo_create(70000); CREATE ROLE newcomer")
+        report = self.migrate(1, "--cutover")
+        for text in ("may not read large object 70000", "CREATE ROLE newcomer"):
+            self.assertIn(text, report)
+        r.rows(root, "GRANT SELECT ON LARGE OBJECT 70000 TO porter; ALTER ROLE porter NOBYPASSRLS")
+        self.assertIn("bypasses row security, unlike at the source", self.migrate(1, "--cutover"))
+        r.rows(root, "ALTER ROLE porter BYPASSRLS")
+        self.assertIn("Large objects copied: 1", self.migrate(0, "--cutover"))
+
     def test_migrate_notices_changes_in_steno(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, n int CONSTRAINT positive CHECK (n > 0))")
         self.migrate(0)

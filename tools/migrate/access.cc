@@ -219,6 +219,17 @@ absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
   return lines;
 }
 
+absl::StatusOr<std::vector<Finding>> FindMissingRoles(Database& source, Database& target) {
+  ASSIGN_OR_RETURN(const auto names, target.Column("SELECT rolname FROM pg_roles"));
+  const std::set<std::string> existing(names.begin(), names.end());
+  ASSIGN_OR_RETURN(const Rows roles, source.Select(kRoles));
+  std::vector<Finding> findings;
+  for (const auto& role : roles) {
+    if (!existing.contains(role[0])) findings.push_back({"role " + role[0], role[1]});
+  }
+  return findings;
+}
+
 absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target) {
   ASSIGN_OR_RETURN(const Rows there, source.Select(kAllowed));
   ASSIGN_OR_RETURN(const Rows here, target.Select(kAllowed));

@@ -19,6 +19,7 @@ absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target);
 // Returns the part of that plan which concerns the database itself, and not the roles.
 absl::StatusOr<std::vector<std::string>> PlanDatabase(Database& source, Database& target);
 
+absl::StatusOr<std::vector<Finding>> FindMissingRoles(Database& source, Database& target);
 // Returns what the target allows and the source does not, on the objects that both have. This
 // catches a skipped statement that would have changed an owner or revoked a privilege.
 absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target);

@@ -12,6 +12,7 @@
 #include "migrate/compare_table.h"
 #include "migrate/large_objects.h"
 #include "migrate/schema_report.h"
+#include "migrate/source_checks.h"
 
 namespace steno::migrate {
 namespace {
@@ -39,6 +40,23 @@ bool IsUnchanged(std::string_view whose, const std::set<std::string>& copied,
 }
 
 }  // namespace
+
+absl::Status RecheckSource(const MigrateOptions& options, Database& source, Database& target) {
+  ASSIGN_OR_RETURN(auto problems, FindPublicationProblems(source));
+  ASSIGN_OR_RETURN(const auto identities, FindIdentityProblems(source, target));
+  problems.insert(problems.end(), identities.begin(), identities.end());
+  PrintFindings("These may have kept changes from reaching Steno:", problems);
+  ASSIGN_OR_RETURN(const auto effects, FindSideEffects(source));
+  PrintFindings("Warnings:", effects);
+  ASSIGN_OR_RETURN(auto omitted, FindDatabaseSettings(source));
+  ASSIGN_OR_RETURN(const auto roles, FindMissingRoles(source, target));
+  omitted.insert(omitted.end(), roles.begin(), roles.end());
+  PrintFindings("These are not copied:", omitted);
+  ASSIGN_OR_RETURN(const auto access, FindAccessProblems(source, options.from));
+  PrintFindings("The source needs these changes:", access);
+  if (access.empty()) return absl::OkStatus();
+  return absl::FailedPreconditionError("the source is not ready for the cutover");
+}
 
 absl::Status Cutover::BlockWrites(const shell::ConnectionOptions& from) {
   RETURN_IF_ERROR(locks_.Open(from));
@@ -123,8 +141,9 @@ absl::Status Cutover::SyncLargeObjects() {
   }
   const absl::Status copied = CopyLargeObjects(source_, target_, there, before);
   if (!copied.ok()) {
-    return Refusal(fmt::format("copying large objects has failed ({})", std::string(copied.message())),
-                   "Correct that, and run the cutover again");
+    return Refusal(
+        fmt::format("copying large objects has failed ({})", std::string(copied.message())),
+        "Correct that, and run the cutover again");
   }
   ASSIGN_OR_RETURN(const LargeObjects here, ListLargeObjects(target_));
   // No lock blocks writes to them.
@@ -203,6 +222,10 @@ absl::Status Cutover::Run() {
   there.insert(there.end(), statements.begin(), statements.end());
   const bool same_source = IsUnchanged("The source's", publication_.state().schema, there);
   const bool same_target = IsUnchanged("Steno's", publication_.state().target, here);
+  ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
+  PrintFindings("These allow more than at the source:", widened);
+  // Release 0.3 did not copy owners and privileges.
+  const bool same_access = widened.empty() || publication_.state().target.empty();
   if (!same_rows) {
     return Refusal("the databases differ",
                    is_following_ ? "Check that writes to the source have stopped, and that its "
@@ -210,7 +233,7 @@ absl::Status Cutover::Run() {
                                  : "Stop all writes, make the tables that differ equal, and run "
                                    "the cutover again");
   }
-  if (!(same_source && same_target) && !options_.accept_schema_changes) {
+  if (!(same_source && same_target && same_access) && !options_.accept_schema_changes) {
     return Refusal("the schemas differ",
                    "Make the same changes at both ends, and run the cutover again with "
                    "--accept-schema-changes");

@@ -10,6 +10,10 @@
 
 namespace steno::migrate {
 
+// Repeats the checks that the start made of the source, and fails if the role cannot read all data.
+// The other problems are only printed: if they have cost a change, the comparison finds that.
+absl::Status RecheckSource(const MigrateOptions& options, Database& source, Database& target);
+
 class Cutover {
  public:
   // The pointers outlive it. `is_following` is false if an earlier cutover has begun to drop the

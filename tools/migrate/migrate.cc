@@ -87,6 +87,7 @@ class Migration {
       if (published) RETURN_IF_ERROR(DropLeftovers());
       RETURN_IF_ERROR(BeginWithRetries());
     }
+    if (options_.cutover) RETURN_IF_ERROR(RecheckSource(options_, source_, target_));
     ASSIGN_OR_RETURN(const bool is_following, Follow());
     if (options_.cutover) {
       RETURN_IF_ERROR(CutOver(is_following));

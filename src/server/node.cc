@@ -1,6 +1,7 @@
 #include "server/node.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/log.h"
@@ -18,6 +19,7 @@
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/rows/changed_columns.h"
+#include "sql/services/row_ids.h"
 #include "sql/session/factory.h"
 #include "sql/subscriber/replication_service.h"
 
@@ -317,6 +319,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   store_->Start();
   messenger_->Start(std::move(handlers));
   txn::WatchSettings(db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_,
+                     std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids),
                      [this, noted = int64_t{0}]() mutable {
                        const int64_t format = cluster_settings_.Get(kv::kFormat);
                        if (format > noted && seams_.on_format && seams_.on_format(format).ok())

@@ -8,6 +8,7 @@
 #include "base/recent_log.h"
 #include "base/status_macros.h"
 #include "console/console.h"
+#include "kv/api/id_counters.h"
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "server/budget/machine_budget.h"
@@ -27,7 +28,7 @@ constexpr int64_t kRecoveryNsMax = 600'000'000'000;
 // The first node is 1, so what the counter gives out begins above it.
 Task<void> AllocateNodeId(kv::Db* db, std::string cluster_id,
                           rpc::AdminHandlers::Done<rpc::Identity> done) {
-  kv::KvResult<int64_t> id = co_await db->AllocateIds("node", 1);
+  kv::KvResult<int64_t> id = co_await db->AllocateIds(kv::kNodeIds.name, 1);
   if (!id.has_value()) {
     done(absl::UnavailableError(absl::StrCat("no node id can be given now: ", id.error().message)));
     co_return;

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "kv/api/id_counters.h"
 #include "kv/api/limits.h"
 #include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
@@ -32,6 +33,12 @@ void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::
     };
     return tasks_.Start(context_.executor,
                         kv::ServeNodeBatch(std::move(request), execute, std::move(done)));
+  }
+  if (refuses_ids_ && request.txn.label == kv::kIdAllocationLabel) {
+    kv::BatchResponse response;
+    response.result = kv::Refusal(kv::Unavailable{"the id counters are being recovered"});
+    response.read_ts = request.txn.read_ts;
+    return done(std::move(response));
   }
   if (kv::IsForwardedUpdate(request)) {
     admission_.CountForeground();

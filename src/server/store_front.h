@@ -2,8 +2,8 @@
 //
 // Most go straight through; some take two steps (compound_requests.h). Background requests are
 // paced (admission.h). For a long scan it reads page after page, runs the scan's program over them
-// (sql/exec/pushdown/scan_program.h), and answers once: the store's strand is held for one short page at a
-// time, and SQL runs on the worker pool.
+// (sql/exec/pushdown/scan_program.h), and answers once: the store's strand is held for
+// one short page at a time, and SQL runs on the worker pool.
 //
 // Thread-safe.
 #pragma once
@@ -36,6 +36,9 @@ class StoreFront {
   // `from`: the gateway, if it is another node.
   void Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from = {});
 
+  // While set, no ids are allocated from this store, because its counters may be behind.
+  void set_refuses_ids(bool refuses) { refuses_ids_ = refuses; }
+
   Admission& admission() { return admission_; }
   // Pages that a program has run over.
   int64_t pushed_down_pages() const { return pushed_down_pages_; }
@@ -52,6 +55,7 @@ class StoreFront {
   Admission admission_;
   std::atomic<int64_t> pushed_down_pages_ = 0;
   std::atomic<int64_t> forwarded_updates_ = 0;
+  std::atomic<bool> refuses_ids_ = false;
   TaskScope tasks_;
 };
 

@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 
+#include "absl/time/clock.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/cluster/recovery.h"
@@ -32,7 +33,7 @@ struct Survivors {
   std::vector<cluster::RecoveredRange> Plan() const {
     std::set<kv::NodeId> nodes;
     for (const auto& [node, address] : addresses) nodes.insert(node);
-    return cluster::PlanRecovery(replicas, nodes);
+    return cluster::PlanRecovery(replicas, nodes, absl::ToUnixMicros(absl::Now()));
   }
 };
 

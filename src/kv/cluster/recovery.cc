@@ -38,10 +38,10 @@ bool WasRecovered(const range::RangeDescriptor& descriptor) {
 }
 
 std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
-                                         const std::set<kv::NodeId>& survivors) {
+                                         const std::set<kv::NodeId>& survivors, int64_t now_us) {
   std::vector<const SurvivingReplica*> best_first;
   uint64_t generation = 0;
-  uint64_t range_id = kRecoveredRangeIdMin;
+  uint64_t range_id = std::max(kRecoveredRangeIdMin, static_cast<uint64_t>(now_us));
   for (const SurvivingReplica& replica : replicas) {
     best_first.push_back(&replica);
     generation = std::max(generation, replica.descriptor.generation + kUnseenChanges);

@@ -32,8 +32,9 @@ struct RecoveredRange {
 // thousand replica moves, which a cluster of one or two nodes does not make.
 bool WasRecovered(const range::RangeDescriptor& descriptor);
 
-// Returns the ranges to adopt, in the order in which to do so. `survivors` is not empty.
+// Returns the ranges to adopt, in the order in which to do so. `survivors` is not empty. New ranges
+// are numbered from `now_us`, because those of an earlier recovery may have left only tombstones.
 std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
-                                         const std::set<kv::NodeId>& survivors);
+                                         const std::set<kv::NodeId>& survivors, int64_t now_us);
 
 }  // namespace steno::cluster

@@ -13,6 +13,8 @@ namespace {
 
 using ::testing::ElementsAre;
 
+constexpr int64_t kRecoveredAtUs = 1'700'000'000'000'000;
+
 // An empty key stands for either end of the keyspace.
 SurvivingReplica Survivor(uint32_t node, uint64_t range, kv::Span span, uint64_t generation,
                           const std::vector<uint32_t>& voters, uint64_t last_index = 10) {
@@ -31,7 +33,8 @@ SurvivingReplica Survivor(uint32_t node, uint64_t range, kv::Span span, uint64_t
 // Nodes 1 and 2 survive.
 std::vector<std::string> Recovered(const std::vector<SurvivingReplica>& replicas) {
   std::vector<std::string> lines;
-  for (const auto& [descriptor, source] : PlanRecovery(replicas, {kv::NodeId(1), kv::NodeId(2)})) {
+  for (const auto& [descriptor, source] :
+       PlanRecovery(replicas, {kv::NodeId(1), kv::NodeId(2)}, kRecoveredAtUs)) {
     const bool keeps_id = source != nullptr && source->descriptor.id == descriptor.id;
     lines.push_back(absl::StrCat(source == nullptr ? "empty"
                                  : keeps_id        ? "same"
@@ -69,6 +72,13 @@ TEST(Recovery, FillsWhatANewerRangeLeavesFromAReplicaThatMissedTheSplits) {
 TEST(Recovery, MakesAnEmptyRangeWhereNothingSurvives) {
   EXPECT_THAT(Recovered({Survivor(1, 1, {"", "m"}, 2, {1, 2, 3})}),
               ElementsAre("empty from m on n1"));
+}
+
+TEST(Recovery, DoesNotReuseTheIdOfAnEarlierRecoverysRange) {
+  const std::vector<SurvivingReplica> replicas = {Survivor(1, 1, {"", "m"}, 2, {1})};
+  const auto first = PlanRecovery(replicas, {kv::NodeId(1)}, kRecoveredAtUs);
+  const auto second = PlanRecovery(replicas, {kv::NodeId(1)}, kRecoveredAtUs + 1'000'000);
+  EXPECT_GT(second.at(0).descriptor.id.value(), first.at(0).descriptor.id.value());
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include "base/check.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
-#include "kv/api/range_ids.h"
 #include "kv/api/txn_retries.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
@@ -19,8 +19,6 @@ namespace steno::txn {
 namespace {
 
 using kv::KvResult;
-
-constexpr int64_t kFirstId = 1;
 
 TxnContext ForEarlierRelease(TxnContext context) {
   context.overflow = nullptr;
@@ -88,7 +86,7 @@ std::unique_ptr<kv::Txn> GatewayDb::Begin(kv::TxnOptions options) {
 static Task<KvResult<int64_t>> AdvanceCounter(kv::Txn* txn, kv::Key key, int64_t count) {
   CO_ASSIGN_OR_RETURN(const kv::GetResult row,
                       co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive}));
-  int64_t next = kFirstId;
+  int64_t next = kv::kFirstCounterValue;
   if (row.value) {
     std::string_view bytes = *row.value;
     if (!DecodeInt64(&bytes, &next)) {
@@ -107,8 +105,9 @@ static Task<KvResult<int64_t>> AdvanceCounter(kv::Txn* txn, kv::Key key, int64_t
 
 Task<KvResult<int64_t>> GatewayDb::AllocateIds(std::string counter, int64_t count) {
   CHECK(count > 0);
+  CHECK(kv::IsIdCounter(counter)) << counter << " is not in kv::kIdCounters";
   // After an ambiguous commit ids may be lost, which is allowed; none is returned twice.
-  return kv::RunInTxn<int64_t>(this, {.label = "id allocation"}, {.repeats_ambiguous = true},
+  return kv::RunInTxn<int64_t>(this, {.label = kv::kIdAllocationLabel}, {.repeats_ambiguous = true},
                                [key = kv::keys::IdCounter(counter), count](kv::Txn* txn) {
                                  return AdvanceCounter(txn, key, count);
                                });
@@ -176,7 +175,7 @@ Task<KvResult<bool>> GatewayDb::SplitAt(kv::Key key) {
   // After a merge or a lease change, the range cannot tell whether the id was used, and refuses it.
   constexpr int kAttemptsMax = 5;
   for (int attempt = 1;; ++attempt) {
-    CO_ASSIGN_OR_RETURN(const int64_t id, co_await AllocateIds(kv::kRangeIdCounter, 1));
+    CO_ASSIGN_OR_RETURN(const int64_t id, co_await AllocateIds(kv::kRangeIds.name, 1));
     kv::Request split = kv::SplitRequest{key, kv::RangeId(static_cast<uint64_t>(id) + 1)};
     const KvResult<kv::Reply> reply = co_await AskRange(std::move(split));
     if (reply.has_value()) co_return true;

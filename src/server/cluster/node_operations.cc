@@ -1,47 +1,54 @@
 #include "server/cluster/node_operations.h"
 
-#include <memory>
+#include <functional>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/encoding.h"
+#include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "kv/api/txn_retries.h"
 #include "server/cluster/history_epoch.h"
+#include "server/cluster/id_repair.h"
 
 namespace steno::server {
 namespace {
 
-// More ids of one kind than a surviving replica of range 1 is likely to have missed.
-constexpr int64_t kSkippedIds = 1000;
+constexpr int64_t kRecoveryPollNs = 100'000'000;
 
-// Also skips ids: one that a lost node has handed out may be in use in a range that has survived.
-Task<kv::KvResult<bool>> RecordRecovery(kv::Db* db) {
-  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "recovery"});
-  BeginHistoryEpoch(txn.get(), db->Now());
-  std::vector<kv::Write> writes;
-  std::function<void(kv::KeyView, std::string_view)> skip = [&](kv::KeyView key,
-                                                                std::string_view value) {
-    int64_t next = 0;
-    if (!DecodeInt64(&value, &next)) return;  // its next use reports it
-    std::string encoded;
-    EncodeInt64(next + kSkippedIds, &encoded);
-    writes.push_back({kv::Key(key), std::move(encoded)});
-  };
-  kv::Span counters = kv::keys::IdCounters();
-  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn.get(), std::move(counters), std::move(skip)));
-  for (kv::Write& write : writes)
-    txn->Put(std::move(write.key), std::move(write.value).value_or(""));
-  CO_RETURN_IF_ERROR(co_await txn->Commit());
+Task<kv::KvResult<bool>> RecordRecovery(kv::Db* db, kv::Txn* txn) {
+  CO_RETURN_IF_ERROR(co_await SkipLostIds(txn, db->Now()));
+  BeginHistoryEpoch(txn, db->Now());
   co_return true;
+}
+
+// Clients can reach the range as soon as it is adopted, and must not get ids from its old counters.
+Task<void> AdoptCounters(Node* node, range::RangeDescriptor descriptor,
+                         std::function<void(absl::Status)> done) {
+  node->front().set_refuses_ids(true);
+  const Promise<absl::Status> adopted;
+  node->store().Adopt(std::move(descriptor),
+                      [adopted](absl::Status status) { adopted.Set(std::move(status)); });
+  const absl::Status status = co_await adopted.GetFuture();
+  done(status);
+  while (status.ok()) {
+    const kv::KvResult<bool> skipped = co_await SkipCounters(node->db());
+    if (skipped.has_value()) break;
+    LOG_WARN("recovery: cannot advance the id counters yet error={}", skipped.error().message);
+    co_await Sleep(10 * kRecoveryPollNs);
+  }
+  node->front().set_refuses_ids(false);
 }
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
                                          std::function<void(kv::NodeId)> forget) {
-  CO_RETURN_IF_ERROR(co_await RecordRecovery(node->db()));
+  Task<kv::KvResult<bool>> recorded =
+      kv::RunInTxn<bool>(node->db(), {.label = "recovery"}, {.repeats_ambiguous = true},
+                         std::bind_front(RecordRecovery, node->db()));
+  CO_RETURN_IF_ERROR(co_await std::move(recorded));
   // A node that was restarted without a quorum learns the cluster's format only now.
-  while (!node->registry().knows_format()) co_await Sleep(100'000'000);
+  while (!node->registry().knows_format()) co_await Sleep(kRecoveryPollNs);
   for (const kv::NodeId id : lost) {
     if (node->registry().enabled()) {
       CO_RETURN_IF_ERROR(co_await node->registry().ForceRemoved(id));
@@ -75,7 +82,11 @@ Task<void> RunRecoverStep(Node* node, rpc::RecoverStep step, std::function<void(
         co_await RemoveLostNodes(node, std::move(step.lost_nodes), std::move(forget));
     done(removed.has_value() ? absl::OkStatus() : absl::UnavailableError(removed.error().message));
   } else if (auto descriptor = range::RangeDescriptor::Decode(step.adopt)) {
-    node->store().Adopt(*std::move(descriptor), std::move(done));
+    if (descriptor->span.Overlaps(kv::keys::IdCounters())) {
+      co_await AdoptCounters(node, *std::move(descriptor), std::move(done));
+    } else {
+      node->store().Adopt(*std::move(descriptor), std::move(done));
+    }
   } else {
     done(absl::InvalidArgumentError("the descriptor cannot be decoded"));
   }

@@ -9,11 +9,9 @@
 #include "absl/strings/str_cat.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
-#include "coord/keys.h"
 #include "coord/records.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
-#include "kv/api/range_ids.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "server/cluster/history_epoch.h"
 #include "sql/catalog/catalog.h"
@@ -68,39 +66,25 @@ kv::Key LastBackupKey() {
   return kv::keys::Setting("last_backup");
 }
 
-// Catalog, settings, what is to be cleared, and counters of ids. Not what is about the nodes of a
-// cluster, and those that hold locks.
+// Catalog, settings, and what is to be cleared. Not what is about the nodes of a cluster, and those
+// that hold locks.
 bool IsRestored(kv::KeyView key) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) return true;
-  const kv::Key nodes = kv::keys::IdCounter("node");
-  const kv::Key ranges = kv::keys::IdCounter(kv::kRangeIdCounter);
-  if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey() ||
-      key == sql::BackedUpToKey() || key == txn::BackupFenceKey() || key == kv::HistoryEpochKey()) {
+  if (key == LastBackupKey() || key == sql::BackupHoldKey() || key == sql::BackedUpToKey() ||
+      key == txn::BackupFenceKey() || key == kv::HistoryEpochKey()) {
     return false;
   }
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
-         kv::keys::IdCounters().Contains(key) || kv::keys::DroppedSpans().Contains(key);
+         kv::keys::DroppedSpans().Contains(key);
 }
 
 // Who held a lease is gone, and so are the locks.
 bool IsLastingKey(const kv::KeyVersion& version) {
-  if (version.key == coord::RevisionsKey()) return true;
   if (!coord::AllKeyRows().Contains(version.key)) return false;
   const std::optional<coord::KeyRecord> record = coord::DecodeKey(version.key, *version.value);
   return record.has_value() && record->lease == 0;
-}
-
-// Revisions and tokens go on above those of both clusters. What was before is not known here.
-Task<absl::Status> GoOnAbove(kv::Txn* txn, std::string* revisions) {
-  const std::optional<coord::Revisions> backup = coord::DecodeRevisions(*revisions);
-  if (!backup.has_value()) co_return absl::DataLossError("the record of revisions is damaged");
-  const auto now = co_await coord::LockRevisions(txn);
-  if (!now.has_value()) co_return ToStatus(now.error());
-  const int64_t last = std::max(now->last, backup->last);
-  *revisions = coord::EncodeRevisions({.last = last, .compacted = last});
-  co_return absl::OkStatus();
 }
 
 // No table was ever made: nothing is in the way of the rows to come, or will be cleared there.
@@ -344,9 +328,10 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
     if (IsRow(version.key)) {
       last_table = std::max(last_table, TableOf(version.key));
       rows.Add(version.key, *version.value);
-    } else if (version.key == coord::RevisionsKey()) {
-      restoring->revisions = std::string(*version.value);
-    } else if (IsRestored(version.key) || IsLastingKey(version)) {
+      continue;
+    }
+    CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
+    if (!is_about_ids && (IsRestored(version.key) || IsLastingKey(version))) {
       restoring->txn->Put(kv::Key(version.key), std::string(*version.value));
     }
   }
@@ -378,7 +363,9 @@ Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
 
 Task<absl::Status> BackupService::FinishRestore(Restoring* restoring) {
   kv::Txn* const txn = restoring->txn.get();
-  // First, so that a table that somebody makes is found below, or fails the commit.
+  const auto reserved = co_await ReserveBackupIds(db_, &restoring->ids, max_offset_us_);
+  if (!reserved.has_value()) co_return ToStatus(reserved.error());
+  // Before the check, so that a table that somebody makes is found there, or fails the commit.
   CO_RETURN_IF_ERROR(co_await DeleteCatalog(txn));
   {
     // The backup's own tables would be in the way.
@@ -386,10 +373,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring) {
     CO_RETURN_IF_ERROR(co_await CheckNew(other.get()));
     co_await other->Rollback();
   }
-  if (restoring->revisions.has_value()) {
-    CO_RETURN_IF_ERROR(co_await GoOnAbove(txn, &*restoring->revisions));
-    txn->Put(coord::RevisionsKey(), *std::move(restoring->revisions));
-  }
+  const auto skipped = co_await SkipRevisions(txn, restoring->ids.revision, db_->Now());
+  if (!skipped.has_value()) co_return ToStatus(skipped.error());
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
   if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();

@@ -22,7 +22,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -35,6 +34,7 @@
 #include "net/rpc/rpc.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
+#include "server/cluster/id_repair.h"
 
 namespace steno::server {
 
@@ -79,8 +79,8 @@ class BackupService {
 
   // A restore under way.
   struct Restoring {
-    std::unique_ptr<kv::Txn> txn;          // writes what is seen at once
-    std::optional<std::string> revisions;  // of steno.kv, as the backup has it
+    std::unique_ptr<kv::Txn> txn;  // writes what is seen at once
+    BackupIds ids;
     int64_t used_ns = 0;
   };
   Task<absl::Status> BeginRestore() ABSL_LOCKS_EXCLUDED(mu_);

@@ -8,8 +8,8 @@
 #include "base/check.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
-#include "kv/api/range_ids.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/store/range_log.h"
 #include "kv/store/replicas/replica_reaper.h"
@@ -90,7 +90,7 @@ absl::Status BootstrapStore(storage::Engine* engine, storage::RaftLog* log, kv::
   if (!borders.empty()) {
     std::string next_id;
     EncodeInt64(static_cast<int64_t>(borders.size()) + 1, &next_id);
-    mvcc::Put(&batch, kv::keys::IdCounter(kv::kRangeIdCounter), at, next_id);
+    mvcc::Put(&batch, kv::kRangeIds.key(), at, next_id);
   }
   storage::LogBatch log_batch;
   const raft::ReplicaId replica(1);

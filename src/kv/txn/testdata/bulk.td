@@ -31,12 +31,12 @@ cleared
 j1=a k1=a end
 
 # Identifiers: each is given once, over transactions and lost answers.
-ids table 1
-ids table 10
-ids table 1
-ids other 5
+ids descriptor 1
+ids descriptor 10
+ids descriptor 1
+ids rowid 5
 fault next=(none lose-answer none)
-ids table 1
+ids descriptor 1
 ----
 1
 2

@@ -1,6 +1,7 @@
 // Administration half of Server: Admin calls and probes.
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -108,8 +109,9 @@ Task<void> NameKeys(const storage::Reader* store, std::vector<kv::Key> keys,
 }
 
 Task<void> RestoreVersions(BackupService* backups, std::string versions, bool last,
+                           std::shared_ptr<std::vector<std::string>> remarks,
                            std::function<void(absl::Status)> done) {
-  done(co_await backups->Restore(std::move(versions), last));
+  done(co_await backups->Restore(std::move(versions), last, remarks.get()));
 }
 
 }  // namespace
@@ -123,12 +125,16 @@ void Server::Impl::HandleExport(rpc::ExportQuery query,
 }
 
 void Server::Impl::HandleRestore(std::string versions, bool last,
-                                 std::function<void(absl::Status)> done) {
+                                 rpc::AdminHandlers::Done<std::vector<std::string>> done) {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
-  done = monitor_->TrackRestore(versions.size(), last, std::move(done));
-  tasks_.Spawn(executor_.get(),
-               RestoreVersions(&node_->backups(), std::move(versions), last, std::move(done)));
+  auto remarks = std::make_shared<std::vector<std::string>>();
+  auto answer = monitor_->TrackRestore(
+      versions.size(), last, [remarks, done = std::move(done)](const absl::Status& status) {
+        status.ok() ? done(*remarks) : done(status);
+      });
+  tasks_.Spawn(executor_.get(), RestoreVersions(&node_->backups(), std::move(versions), last,
+                                                std::move(remarks), std::move(answer)));
 }
 
 void Server::Impl::HandleNameKeys(std::vector<kv::Key> keys,

@@ -236,11 +236,13 @@ int Restore(const BackupFlags& flags) {
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
   if (!flags.database.empty()) return RestoreOneDatabase(flags, place->get(), *chain, &progress);
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
+  std::vector<std::string> remarks;
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,
-      [&](std::string versions, bool last) { return client.Restore(std::move(versions), last); },
+      [&](std::string versions, bool last) { return client.Restore(std::move(versions), last, &remarks); },
       [&](int64_t bytes) { progress.Add(bytes); });
   if (!status.ok()) return Fail(kCommand, status);
+  for (const std::string& remark : remarks) fmt::print(stderr, "steno restore: {}\n", remark);
   std::puts(fmt::format("restored as of {}", backup::FormatTime(chain->at)).c_str());
   return 0;
 }

@@ -157,14 +157,19 @@ absl::StatusOr<ExportAnswer> AdminClient::Export(const ExportQuery& query) {
   return answer;
 }
 
-absl::Status AdminClient::Restore(std::string versions, bool last) {
+absl::Status AdminClient::Restore(std::string versions, bool last,
+                                  std::vector<std::string>* remarks) {
   grpc::ClientContext context;
   rep_->SetDeadline(&context);
   v1::RestoreRequest request;
   request.set_versions(std::move(versions));
   request.set_last(last);
   v1::RestoreResponse response;
-  return Explain(rep_->stub->Restore(&context, request, &response));
+  const grpc::Status status = rep_->stub->Restore(&context, request, &response);
+  if (remarks != nullptr) {
+    remarks->insert(remarks->end(), response.remarks().begin(), response.remarks().end());
+  }
+  return Explain(status);
 }
 
 absl::StatusOr<StatusReport> AdminClient::Status() {

@@ -171,8 +171,8 @@ struct AdminHandlers {
   std::function<void(RecoverStep, std::function<void(absl::Status)>)> recover;
   std::function<void(std::vector<kv::Key>, Done<std::vector<std::string>>)> name_keys;
   std::function<void(ExportQuery, Done<ExportAnswer>)> export_page;
-  // `last`: the versions are those of the catalog and the settings.
-  std::function<void(std::string versions, bool last, std::function<void(absl::Status)>)> restore;
+  // `last`: the versions are those of the catalog and the settings. Answers with remarks.
+  std::function<void(std::string versions, bool last, Done<std::vector<std::string>>)> restore;
 };
 
 // Thread-safe. Frames flow once SetIdentity and SetHandler were called.
@@ -239,7 +239,9 @@ class AdminClient {
   absl::Status Recover(const RecoverStep& step);
   absl::StatusOr<std::vector<std::string>> NameKeys(const std::vector<kv::Key>& keys);
   absl::StatusOr<ExportAnswer> Export(const ExportQuery& query);
-  absl::Status Restore(std::string versions, bool last);
+  // Appends the remarks for the user to `remarks`, unless that is null.
+  absl::Status Restore(std::string versions, bool last,
+                       std::vector<std::string>* remarks = nullptr);
 
  private:
   struct Rep;

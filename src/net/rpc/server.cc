@@ -275,11 +275,16 @@ class AdminService : public v1::Admin::CallbackService {
   }
   grpc::ServerUnaryReactor* Restore(grpc::CallbackServerContext* context,
                                     const v1::RestoreRequest* request,
-                                    v1::RestoreResponse*) override {
+                                    v1::RestoreResponse* response) override {
     if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
     handlers_.restore(request->versions(), request->last(),
-                      [reactor](const absl::Status& status) { reactor->Finish(ToGrpc(status)); });
+                      [=](absl::StatusOr<std::vector<std::string>> remarks) {
+                        if (remarks.ok()) {
+                          for (const std::string& remark : *remarks) response->add_remarks(remark);
+                        }
+                        reactor->Finish(ToGrpc(remarks.status()));
+                      });
     return reactor;
   }
 

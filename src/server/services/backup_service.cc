@@ -7,6 +7,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
 #include "coord/records.h"
@@ -14,6 +15,8 @@
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "server/cluster/history_epoch.h"
+#include "server/services/restored_catalog.h"
+#include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -45,6 +48,10 @@ absl::Status ToStatus(const kv::Error& error) {
     default:
       return absl::InternalError(error.message);
   }
+}
+
+absl::Status ToStatus(const sql::SqlError& error) {
+  return absl::FailedPreconditionError(error.message);
 }
 
 // Rows are written ahead of the catalog, which makes them visible. Keys of steno.kv would be there
@@ -104,10 +111,14 @@ Task<absl::Status> CheckNew(kv::Txn* txn) {
   co_return absl::OkStatus();
 }
 
-// One that was cut off has left rows, which a backup of another time may lack.
+// One that was cut off has left rows, which a backup of another time may lack. The rows of a
+// database are its large objects, whose owners would become roles of the backup.
 Task<absl::Status> ClearRows(kv::Txn* txn) {
   const kv::Span rows{kv::keys::TableSpan(sql::kFirstUserId).start, kv::keys::kGlobalMax};
-  for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {
+  const std::vector<kv::Span> spans = {kv::keys::TableSpan(sql::LogTable()->id),
+                                       kv::keys::TableSpan(sql::kDefaultDatabaseId),
+                                       kv::keys::TableSpan(sql::kPostgresDatabaseId), rows};
+  for (const kv::Span& span : spans) {
     const auto page = co_await txn->Scan(span, {.max_rows = 1});
     if (!page.has_value()) co_return ToStatus(page.error());
     if (page->rows.rows.empty()) continue;
@@ -131,29 +142,6 @@ Task<absl::StatusOr<uint32_t>> ReserveTableIds(kv::Db* db, uint32_t count) {
   const auto recorded = co_await sql::RecordLoad(db, sql::kRestoreLoad, tables);
   if (!recorded.has_value()) co_return ToStatus(recorded.error());
   co_return *first;
-}
-
-bool IsOwn(const kv::Txn& txn, kv::KeyView key) {
-  kv::Span span{kv::Key(key), kv::Key(key)};
-  span.end.push_back('\0');
-  return txn.HasBufferedWriteIn(span);
-}
-
-// The catalog becomes the backup's, which the transaction has written already: a new cluster's
-// names may be others there. Who may do what is added to, so that whoever restores can go on.
-Task<absl::Status> DeleteCatalog(kv::Txn* txn) {
-  kv::Span catalog{kv::Key(1, kv::keys::kCatalogPrefix), kv::Key(1, kv::keys::kCatalogPrefix + 1)};
-  for (bool more = true; more;) {
-    const auto page = co_await txn->Scan(catalog, {});
-    if (!page.has_value()) co_return ToStatus(page.error());
-    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-      const kv::KeyView key = page->rows.key(i);
-      if (!kv::keys::AllAccess().Contains(key) && !IsOwn(*txn, key)) txn->Delete(kv::Key(key));
-    }
-    more = page->resume.has_value();
-    if (more) catalog.start = *page->resume;
-  }
-  co_return absl::OkStatus();
 }
 
 }  // namespace
@@ -286,7 +274,7 @@ Task<void> BackupService::LookForLast() {
   }
 }
 
-Task<absl::Status> BackupService::Restore(std::string versions, bool last) {
+Task<absl::Status> BackupService::Restore(std::string versions, bool last, std::vector<std::string>* remarks) {
   if (versions.empty() && !last) co_return co_await BeginRestore();
   std::unique_ptr<Restoring> restoring;
   {
@@ -297,7 +285,7 @@ Task<absl::Status> BackupService::Restore(std::string versions, bool last) {
     co_return absl::FailedPreconditionError("the restore was cut off: run it again");
   }
   CO_RETURN_IF_ERROR(co_await TakeVersions(std::move(versions), restoring.get()));
-  if (last) co_return co_await FinishRestore(restoring.get());
+  if (last) co_return co_await FinishRestore(restoring.get(), remarks);
   restoring->used_ns = clock_->MonotonicNs();
   absl::MutexLock lock(&mu_);
   restoring_ = std::move(restoring);
@@ -361,24 +349,33 @@ Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
   co_return absl::OkStatus();
 }
 
-Task<absl::Status> BackupService::FinishRestore(Restoring* restoring) {
+Task<absl::Status> BackupService::FinishRestore(Restoring* restoring, std::vector<std::string>* remarks) {
   kv::Txn* const txn = restoring->txn.get();
   const auto reserved = co_await ReserveBackupIds(db_, &restoring->ids, max_offset_us_);
   if (!reserved.has_value()) co_return ToStatus(reserved.error());
   // Before the check, so that a table that somebody makes is found there, or fails the commit.
-  CO_RETURN_IF_ERROR(co_await DeleteCatalog(txn));
+  const sql::SqlStatus deleted = co_await DeleteOwnCatalog(txn);
+  if (!deleted.has_value()) co_return ToStatus(deleted.error());
+  sql::SqlResult<std::vector<std::string>> roles = std::vector<std::string>();
   {
     // The backup's own tables would be in the way.
     const std::unique_ptr<kv::Txn> other = db_->Begin({.label = "restore", .read_only = true});
     CO_RETURN_IF_ERROR(co_await CheckNew(other.get()));
+    roles = co_await ReadCreatedRoles(other.get());
     co_await other->Rollback();
+    if (!roles.has_value()) co_return ToStatus(roles.error());
   }
   const auto skipped = co_await SkipRevisions(txn, restoring->ids.revision, db_->Now());
   if (!skipped.has_value()) co_return ToStatus(skipped.error());
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
   if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();
-  co_return committed.has_value() ? absl::OkStatus() : ToStatus(committed.error());
+  if (!committed.has_value()) co_return ToStatus(committed.error());
+  if (remarks != nullptr && !roles->empty()) {
+    remarks->push_back("the backup's roles have replaced those of this cluster: " +
+                       absl::StrJoin(*roles, ", "));
+  }
+  co_return absl::OkStatus();
 }
 
 }  // namespace steno::server

@@ -24,6 +24,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
@@ -63,8 +64,9 @@ class BackupService {
   // with all its files where they belong.
   Task<absl::StatusOr<rpc::ExportAnswer>> Export(rpc::ExportQuery query);
   // First no versions, then all in any order; with `last` they take effect. FailedPrecondition: the
-  // cluster is not new, or the restore was cut off.
-  Task<absl::Status> Restore(std::string versions, bool last) ABSL_LOCKS_EXCLUDED(mu_);
+  // cluster is not new, or the restore was cut off. `remarks`, unless null, receives what the user
+  // should know.
+  Task<absl::Status> Restore(std::string versions, bool last, std::vector<std::string>* remarks = nullptr) ABSL_LOCKS_EXCLUDED(mu_);
 
   // Begins to look, from time to time, when a backup was taken last, through whichever node.
   void Watch() { tasks_.Spawn(executor_, LookForLast()); }
@@ -85,7 +87,7 @@ class BackupService {
   };
   Task<absl::Status> BeginRestore() ABSL_LOCKS_EXCLUDED(mu_);
   Task<absl::Status> TakeVersions(std::string versions, Restoring* restoring);
-  Task<absl::Status> FinishRestore(Restoring* restoring);
+  Task<absl::Status> FinishRestore(Restoring* restoring, std::vector<std::string>* remarks);
   // No table that is made from now on gets an id up to this one.
   Task<absl::Status> KeepIdsFree(uint64_t table);
   void KeepExpiring() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);

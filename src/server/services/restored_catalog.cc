@@ -1,0 +1,85 @@
+#include "server/services/restored_catalog.h"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "base/status_macros.h"
+#include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/catalog_records.h"
+
+namespace steno::server {
+namespace {
+
+bool IsFromBackup(const kv::Txn& txn, kv::KeyView key) {
+  return txn.HasBufferedWriteIn(kv::Span::Point(kv::Key(key)));
+}
+
+// Returns what remains of one of the cluster's own records, if anything. Versions are written
+// again, which invalidates the roles and plans that nodes have cached.
+std::optional<std::string> RemainderOf(kv::KeyView key, std::string_view value) {
+  char kind = 0;
+  uint64_t id = 0;
+  if (!kv::keys::AllAccess().Contains(key) || !kv::keys::DecodeAccess(key, &kind, &id)) {
+    return std::nullopt;
+  }
+  if (kind == sql::catalog_records::kRolesVersion) {
+    const auto subject = sql::catalog_records::SubjectOfVersion(kind, id);
+    if (subject.value_or(0) < sql::kFirstUserId) return std::string(value);
+  }
+  if (kind != sql::catalog_records::kRole || id != sql::kRootRoleId) return std::nullopt;
+  std::optional<sql::RoleDescriptor> root = sql::DecodeRole(value);
+  if (!root.has_value()) return std::string(value);  // deleting it would remove the password
+  root->member_of.clear();
+  return sql::EncodeRole(*root);
+}
+
+Task<sql::SqlStatus> DeleteOwnInitialSettings(kv::Txn* txn) {
+  if (IsFromBackup(*txn, sql::InitialSettingsKey())) co_return sql::SqlStatus();
+  CO_ASSIGN_OR_RETURN(sql::InitialSettings settings,
+                      co_await sql::LoadInitialSettings(txn, /*to_change=*/true));
+  const size_t deleted = std::erase_if(settings.all, [](const auto& entry) {
+    return std::max(entry.first.role, entry.first.database) >= sql::kFirstUserId;
+  });
+  if (deleted > 0) sql::PutInitialSettings(txn, settings);
+  co_return sql::SqlStatus();
+}
+
+}  // namespace
+
+Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn) {
+  std::vector<kv::Write> writes;
+  std::function<void(kv::KeyView, std::string_view)> visit = [&](kv::KeyView key,
+                                                                 std::string_view value) {
+    if (!IsFromBackup(*txn, key)) writes.push_back({kv::Key(key), RemainderOf(key, value)});
+  };
+  const auto scanned = co_await kv::ScanAll(txn, sql::CatalogSpan(), std::move(visit));
+  if (!scanned.has_value()) co_return sql::FromKvError(scanned.error());
+  for (kv::Write& write : writes) {
+    if (write.value.has_value()) {
+      txn->Put(std::move(write.key), *std::move(write.value));
+    } else {
+      txn->Delete(std::move(write.key));
+    }
+  }
+  co_return co_await DeleteOwnInitialSettings(txn);
+}
+
+Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn) {
+  sql::Catalog catalog;
+  CO_ASSIGN_OR_RETURN(const sql::RolesPtr roles, co_await catalog.LoadRoles(txn));
+  std::vector<std::string> names;
+  for (const auto& [id, role] : roles->all()) {
+    if (id >= sql::kFirstUserId) names.push_back(role.name);
+  }
+  std::ranges::sort(names);
+  co_return names;
+}
+
+}  // namespace steno::server

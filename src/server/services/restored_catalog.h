@@ -1,0 +1,21 @@
+// Makes a backup's catalog the only one of the cluster that it is restored into. Both clusters have
+// numbered their roles from the same start, so no record that refers to a role may be left over.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "kv/api/txn.h"
+#include "runtime/task.h"
+#include "sql/types/sql_error.h"
+
+namespace steno::server {
+
+// Deletes the cluster's own catalog, where `txn` has not written the backup's over it. Root keeps
+// its password and settings if the backup has none.
+Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn);
+
+// Returns the names of the roles that users have created, in order.
+Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn);
+
+}  // namespace steno::server

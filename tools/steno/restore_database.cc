@@ -168,7 +168,7 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   // An interrupted run may have left it.
   const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
   RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
-  RETURN_IF_ERROR(cluster.Run("CREATE DATABASE " + temporary));
+  RETURN_IF_ERROR(cluster.Run("CREATE DATABASE " + temporary + " TEMPLATE template0"));
   absl::Status status = FillDatabase(restored, request.target, temporary, version);
   if (status.ok()) status = cluster.Run("ALTER DATABASE " + temporary + " RENAME TO " + quoted);
   if (status.ok()) return remarks;

@@ -98,17 +98,14 @@ bool IsLastingKey(const kv::KeyVersion& version) {
 Task<absl::Status> CheckNew(kv::Txn* txn) {
   const auto abandoned = co_await sql::IsLoadAbandoned(txn, sql::kRestoreLoad);
   if (!abandoned.has_value()) co_return ToStatus(abandoned.error());
-  for (const kv::Span& span :
-       {kv::Span{kv::keys::Descriptor(sql::kFirstUserId), kv::keys::Descriptors().end},
-        kv::keys::DroppedSpans()}) {
-    const auto page = co_await txn->Scan(span, {.max_rows = 1});
-    if (!page.has_value()) co_return ToStatus(page.error());
-    if (page->rows.rows.empty() && !*abandoned) continue;
-    co_return absl::FailedPreconditionError(
-        "there are tables in this cluster, or have been: a backup is restored into a new one "
-        "(steno init)");
-  }
-  co_return absl::OkStatus();
+  const auto is_used = co_await sql::HasUserObjects(txn);
+  if (!is_used.has_value()) co_return ToStatus(is_used.error());
+  const auto dropped = co_await txn->Scan(kv::keys::DroppedSpans(), {.max_rows = 1});
+  if (!dropped.has_value()) co_return ToStatus(dropped.error());
+  if (!*abandoned && !*is_used && dropped->rows.rows.empty()) co_return absl::OkStatus();
+  co_return absl::FailedPreconditionError(
+      "there are tables in this cluster, or have been: a backup is restored into a new one "
+      "(steno init)");
 }
 
 // One that was cut off has left rows, which a backup of another time may lack. The rows of a

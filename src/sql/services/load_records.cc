@@ -3,6 +3,7 @@
 #include <functional>
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "base/bytes.h"
 #include "base/encoding.h"
@@ -11,6 +12,7 @@
 #include "kv/api/load_keys.h"
 #include "kv/api/txn_retries.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/objects/templates.h"
 
 namespace steno::sql {
 namespace {
@@ -105,9 +107,8 @@ Task<kv::KvResult<std::vector<kv::Span>>> WriteLoadOutcome(std::string load, kv:
     co_return std::vector<kv::Span>();
   }
   if (load == kRestoreLoad) {
-    const kv::Span objects{kv::keys::Descriptor(kFirstUserId), kv::keys::Descriptors().end};
-    CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(objects, {.max_rows = 1}));
-    if (page.rows.rows.empty()) co_return std::vector<kv::Span>();
+    CO_ASSIGN_OR_RETURN(const bool is_used, co_await HasUserObjects(txn));
+    if (!is_used) co_return std::vector<kv::Span>();
   }
   txn->Put(key, kLoadAbandoned);
   co_return record.spans;
@@ -128,6 +129,28 @@ Task<kv::KvResult<T>> InLoadTxn(kv::Db* db, std::function<Task<kv::KvResult<T>>(
 
 kv::Span LoadRecords() {
   return {LoadRecordKey(""), PrefixEnd(LoadRecordKey(""))};
+}
+
+Task<kv::KvResult<bool>> HasUserObjects(kv::Txn* txn) {
+  kv::Span rest{kv::keys::Descriptor(kFirstUserId), kv::keys::Descriptors().end};
+  std::optional<DescriptorId> template_id;  // comes before its schemas
+  for (;;) {
+    CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(rest, {.max_rows = 3}));
+    for (size_t i = 0; i < page.rows.rows.size(); ++i) {
+      const std::optional<Descriptor> found = DecodeDescriptor(page.rows.value(i));
+      if (!found.has_value()) co_return true;
+      const auto* const database = std::get_if<DatabaseDescriptor>(&*found);
+      const auto* const schema = std::get_if<SchemaDescriptor>(&*found);
+      if (database != nullptr && database->name == kTemplateDatabase) {
+        template_id = database->id;
+      } else if (schema == nullptr || template_id != schema->database_id ||
+                 schema->name != "public") {
+        co_return true;
+      }
+    }
+    if (!page.resume.has_value()) co_return false;
+    rest.start = *page.resume;
+  }
 }
 
 Task<kv::KvResult<bool>> RecordLoad(kv::Db* db, std::string load, kv::Span span) {

@@ -36,6 +36,10 @@ inline constexpr char kRestoreLoad[] = "restore";
 
 kv::Span LoadRecords();
 
+// Whether users have created any object but roles. An empty template1 does not count, because a
+// login creates it.
+Task<kv::KvResult<bool>> HasUserObjects(kv::Txn* txn);
+
 // Adds `span` to the load's record, which it creates if needed.
 Task<kv::KvResult<bool>> RecordLoad(kv::Db* db, std::string load, kv::Span span);
 Task<kv::KvResult<bool>> RenewLoad(kv::Db* db, std::string load);

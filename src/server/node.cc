@@ -136,7 +136,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                                       seams_.clock->MonotonicNs(),
                                                                       messenger_->Peers());
                                    }},
-      seams_.clock, seams_.executor, options_.max_offset_us);
+      [this] { return access_->NotUpdated(); }, seams_.clock, seams_.executor, options_.max_offset_us);
   absl::MutexLock lock(&mu_);
   nodes_.insert(options_.id);
 }

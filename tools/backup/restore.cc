@@ -3,9 +3,13 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <utility>
 
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -31,8 +35,8 @@ Prefixes PrefixesOf(const sql::TableDescriptor& table) {
 
 class Restorer {
  public:
-  Restorer(const Target& target, const std::string& database)
-      : target_(target), database_(database) {}
+  Restorer(const Target& target, const std::string& database, int64_t format_max)
+      : target_(target), database_(database), format_max_(format_max) {}
 
   absl::Status Begin() { return target_(std::string(), /*last=*/false); }
 
@@ -40,6 +44,8 @@ class Restorer {
     // Keys are there at once, so they come with the catalog.
     if (keys_.Contains(version.key)) return AddToCatalog(version);
     if (!version.key.starts_with(kv::keys::kTablePrefix)) {
+      if (version.key == kv::keys::Setting(kv::kFormat.name))
+        RETURN_IF_ERROR(CheckFormat(*version.value));
       // Descriptors stand before the rows.
       const kv::Span descriptors = kv::keys::Descriptors();
       if (descriptors.Contains(version.key)) AddObject(version);
@@ -64,6 +70,17 @@ class Restorer {
   }
 
  private:
+  absl::Status CheckFormat(std::string_view text) const {
+    int64_t format = 0;
+    if (!absl::SimpleAtoi(std::string(text), &format)) {
+      return absl::DataLossError("the backup's steno.format is not a number");
+    }
+    if (format <= format_max_) return absl::OkStatus();
+    return absl::FailedPreconditionError(absl::StrCat(
+        "the backup has cluster format ", format, ", but a node of this cluster reads only format ",
+        format_max_, ": upgrade the cluster first"));
+  }
+
   // A database has a lower id than its tables, so it comes first.
   void AddObject(const kv::KeyVersion& version) {
     const std::optional<sql::Descriptor> decoded = sql::DecodeDescriptor(*version.value);
@@ -100,6 +117,7 @@ class Restorer {
 
   const Target& target_;
   const std::string& database_;  // empty: all
+  const int64_t format_max_;
   std::optional<sql::DescriptorId> database_id_;
   // Tables that have no descriptor in KV.
   const kv::Span keys_ = kv::keys::TableSpan(sql::KeysTable()->id);
@@ -115,8 +133,8 @@ class Restorer {
 
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
                            const std::function<void(int64_t)>& on_bytes,
-                           const std::string& database) {
-  Restorer restorer(target, database);
+                           const std::string& database, int64_t format_max) {
+  Restorer restorer(target, database, format_max);
   RETURN_IF_ERROR(restorer.Begin());
   RETURN_IF_ERROR(ReadChain(
       place, chain, [&](const kv::KeyVersion& version) { return restorer.Add(version); },

@@ -16,9 +16,10 @@ namespace steno::backup {
 using Target = std::function<absl::Status(std::string versions, bool last)>;
 
 // If `database` is not empty, the tables of all other databases stay empty; NotFound if the backup
-// does not have it.
+// does not have it. FailedPrecondition, before any rows are sent, if the backup's cluster format is
+// above `format_max`.
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
                            const std::function<void(int64_t bytes)>& on_bytes,
-                           const std::string& database = "");
+                           const std::string& database = "", int64_t format_max = INT64_MAX);
 
 }  // namespace steno::backup

@@ -1,6 +1,7 @@
 // steno backup, steno restore: a cluster's data at one time, kept elsewhere, and brought back.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -19,6 +20,7 @@
 #include "base/status_macros.h"
 #include "net/rpc/rpc.h"
 #include "shell/copy_data.h"
+#include "steno/cluster_view.h"
 #include "steno/command.h"
 #include "steno/duration.h"
 #include "steno/restore_database.h"
@@ -209,6 +211,22 @@ int RestoreOneDatabase(const BackupFlags& flags, backup::Place* place, const bac
   return 0;
 }
 
+// Returns the highest cluster format that all nodes read. Releases up to 0.4 would take any backup;
+// later ones check for themselves.
+absl::StatusOr<int64_t> AskFormatMax(const HostFlags& host) {
+  constexpr std::pair<std::string_view, int64_t> kReleases[] = {
+      {"0.1.", 1}, {"0.2.", 5}, {"0.3.", 6}, {"0.4.", 7}};
+  ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(host.host, host.certificates()));
+  int64_t format_max = INT64_MAX;
+  for (const NodeView& node : cluster.nodes) {
+    for (const auto& [release, format] : kReleases) {
+      if (node.report.ok() && node.report->version.starts_with(release))
+        format_max = std::min(format_max, format);
+    }
+  }
+  return format_max;
+}
+
 int Restore(const BackupFlags& flags) {
   constexpr char kCommand[] = "restore";
   std::optional<kv::Timestamp> at;
@@ -236,11 +254,15 @@ int Restore(const BackupFlags& flags) {
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
   if (!flags.database.empty()) return RestoreOneDatabase(flags, place->get(), *chain, &progress);
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
+  const auto format_max = AskFormatMax(flags.host);
+  if (!format_max.ok()) return Fail(kCommand, format_max.status());
   std::vector<std::string> remarks;
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,
-      [&](std::string versions, bool last) { return client.Restore(std::move(versions), last, &remarks); },
-      [&](int64_t bytes) { progress.Add(bytes); });
+      [&](std::string versions, bool last) {
+        return client.Restore(std::move(versions), last, &remarks);
+      },
+      [&](int64_t bytes) { progress.Add(bytes); }, /*database=*/"", *format_max);
   if (!status.ok()) return Fail(kCommand, status);
   for (const std::string& remark : remarks) fmt::print(stderr, "steno restore: {}\n", remark);
   std::puts(fmt::format("restored as of {}", backup::FormatTime(chain->at)).c_str());

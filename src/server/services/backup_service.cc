@@ -271,7 +271,8 @@ Task<void> BackupService::LookForLast() {
   }
 }
 
-Task<absl::Status> BackupService::Restore(std::string versions, bool last, std::vector<std::string>* remarks) {
+Task<absl::Status> BackupService::Restore(std::string versions, bool last,
+                                          std::vector<std::string>* remarks) {
   if (versions.empty() && !last) co_return co_await BeginRestore();
   std::unique_ptr<Restoring> restoring;
   {
@@ -316,7 +317,10 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
       continue;
     }
     CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
-    if (!is_about_ids && (IsRestored(version.key) || IsLastingKey(version))) {
+    if (is_about_ids) continue;
+    if (version.key == kv::keys::Setting(kv::kFormat.name)) {
+      CO_RETURN_IF_ERROR(co_await TakeFormat(std::string(*version.value), restoring->txn.get()));
+    } else if (IsRestored(version.key) || IsLastingKey(version)) {
       restoring->txn->Put(kv::Key(version.key), std::string(*version.value));
     }
   }
@@ -335,6 +339,32 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   co_return written.has_value() ? absl::OkStatus() : ToStatus(written.error());
 }
 
+Task<absl::Status> BackupService::TakeFormat(std::string text, kv::Txn* txn) {
+  int64_t format = 0;
+  if (!absl::SimpleAtoi(text, &format)) {
+    co_return absl::DataLossError("the backup's steno.format is not a number");
+  }
+  const std::string has = absl::StrCat("the backup has cluster format ", format);
+  if (format > kv::kFormat.highest) {
+    co_return absl::FailedPreconditionError(has + ", which needs a later release");
+  }
+  const kv::ClusterSettings unknown;
+  const auto reached = co_await sql::ReadHasFormat(db_, &unknown, kv::ClusterFormat{format});
+  if (!reached.has_value()) co_return ToStatus(reached.error());
+  if (*reached) co_return absl::OkStatus();
+  if (const std::vector<uint32_t> nodes = not_upgraded_(); !nodes.empty()) {
+    co_return absl::FailedPreconditionError(
+        absl::StrCat(has, ", but node ", nodes[0],
+                     " runs an earlier release or does not answer: upgrade it first"));
+  }
+  // The read fails the commit if the cluster is finalized meanwhile.
+  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
+  const auto read = co_await txn->Get(key, {});
+  if (!read.has_value()) co_return ToStatus(read.error());
+  txn->Put(key, std::move(text));
+  co_return absl::OkStatus();
+}
+
 Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
   if (table < sql::kFirstUserId || table <= ids_free_upto_.load()) co_return absl::OkStatus();
   CO_ASSIGN_OR_RETURN(const uint32_t next, co_await ReserveTableIds(db_, 1));
@@ -346,7 +376,8 @@ Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
   co_return absl::OkStatus();
 }
 
-Task<absl::Status> BackupService::FinishRestore(Restoring* restoring, std::vector<std::string>* remarks) {
+Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
+                                                std::vector<std::string>* remarks) {
   kv::Txn* const txn = restoring->txn.get();
   const auto reserved = co_await ReserveBackupIds(db_, &restoring->ids, max_offset_us_);
   if (!reserved.has_value()) co_return ToStatus(reserved.error());

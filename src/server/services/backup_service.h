@@ -50,12 +50,16 @@ class BackupService {
     std::function<kv::Timestamp()> of_reachable;
   };
 
+  // Returns the nodes that may not read the newest cluster format.
+  using NotUpgraded = std::function<std::vector<uint32_t>()>;
+
   // All pointers outlive it. It is destroyed the way a TaskScope is.
-  BackupService(kv::Db* db, kv::Exporter* exporter, OpenReads open_reads, const Clock* clock,
-                Executor* executor, int64_t max_offset_us)
+  BackupService(kv::Db* db, kv::Exporter* exporter, OpenReads open_reads, NotUpgraded not_upgraded,
+                const Clock* clock, Executor* executor, int64_t max_offset_us)
       : db_(db),
         exporter_(exporter),
         open_reads_(std::move(open_reads)),
+        not_upgraded_(std::move(not_upgraded)),
         clock_(clock),
         executor_(executor),
         max_offset_us_(max_offset_us) {}
@@ -66,7 +70,8 @@ class BackupService {
   // First no versions, then all in any order; with `last` they take effect. FailedPrecondition: the
   // cluster is not new, or the restore was cut off. `remarks`, unless null, receives what the user
   // should know.
-  Task<absl::Status> Restore(std::string versions, bool last, std::vector<std::string>* remarks = nullptr) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<absl::Status> Restore(std::string versions, bool last,
+                             std::vector<std::string>* remarks = nullptr) ABSL_LOCKS_EXCLUDED(mu_);
 
   // Begins to look, from time to time, when a backup was taken last, through whichever node.
   void Watch() { tasks_.Spawn(executor_, LookForLast()); }
@@ -88,6 +93,8 @@ class BackupService {
   Task<absl::Status> BeginRestore() ABSL_LOCKS_EXCLUDED(mu_);
   Task<absl::Status> TakeVersions(std::string versions, Restoring* restoring);
   Task<absl::Status> FinishRestore(Restoring* restoring, std::vector<std::string>* remarks);
+  // Raises the cluster's format to the backup's, if every node can read that. Never lowers it.
+  Task<absl::Status> TakeFormat(std::string text, kv::Txn* txn);
   // No table that is made from now on gets an id up to this one.
   Task<absl::Status> KeepIdsFree(uint64_t table);
   void KeepExpiring() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -107,6 +114,7 @@ class BackupService {
   kv::Db* const db_;
   kv::Exporter* const exporter_;
   const OpenReads open_reads_;
+  const NotUpgraded not_upgraded_;
   const Clock* const clock_;
   Executor* const executor_;
   const int64_t max_offset_us_;

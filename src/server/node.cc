@@ -136,7 +136,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                                       seams_.clock->MonotonicNs(),
                                                                       messenger_->Peers());
                                    }},
-      [this] { return access_->NotUpdated(); }, seams_.clock, seams_.executor, options_.max_offset_us);
+      [this] { return access_->NotUpdated(); }, seams_.clock, seams_.executor,
+      options_.max_offset_us);
   absl::MutexLock lock(&mu_);
   nodes_.insert(options_.id);
 }
@@ -322,6 +323,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
                      std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids),
                      [this, noted = int64_t{0}]() mutable {
                        const int64_t format = cluster_settings_.Get(kv::kFormat);
+                       messenger_->SetClusterFormat(format);
                        if (format > noted && seams_.on_format && seams_.on_format(format).ok())
                          noted = format;
                      });

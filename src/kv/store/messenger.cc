@@ -5,6 +5,8 @@
 
 #include "base/bytes.h"
 #include "base/log.h"
+#include "base/rng.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/api/codec.h"
 #include "kv/cluster/clock_monitor.h"
 #include "kv/raft/codec.h"
@@ -79,6 +81,12 @@ kv::BatchResponse Refused(std::string why) {
   return {.result = kv::Refusal(kv::Unavailable{std::move(why)})};
 }
 
+kv::ClusterFormat HighestFormatOf(uint8_t abilities) {
+  if ((abilities & kBoundRoutines) != 0) return kv::ClusterFormat::kBoundRoutines;
+  if ((abilities & kPlacement) != 0) return kv::ClusterFormat::kPlacement;
+  return (abilities & kTraces) != 0 ? kv::ClusterFormat::kTraces : kv::ClusterFormat::kFirst;
+}
+
 }  // namespace
 
 Messenger::Messenger(kv::NodeId self, kv::Transport* transport, Executor* executor,
@@ -126,6 +134,25 @@ void Messenger::SetReplicaNodes(std::vector<kv::NodeId> nodes) {
 
 bool Messenger::IsBanned(kv::NodeId peer) const {
   return std::ranges::find(banned_, peer) != banned_.end();
+}
+
+bool Messenger::IsOutdated(kv::NodeId peer) const {
+  if (!has_outdated_) return false;
+  absl::MutexLock lock(&mu_);
+  return std::ranges::count(outdated_, peer) > 0;
+}
+
+void Messenger::NoteFormat(kv::NodeId peer, int64_t highest_format) {
+  if (highest_format >= cluster_format_) {
+    std::erase(outdated_, peer);
+  } else if (std::ranges::count(outdated_, peer) == 0) {
+    outdated_.push_back(peer);
+    peers_[peer].last_heard_ns = 0;
+    LOG_WARN(
+        "messenger: a node's release is too old for this cluster; upgrade it node={} format={}",
+        peer.value(), cluster_format_.load());
+  }
+  has_outdated_ = !outdated_.empty();
 }
 
 bool Messenger::IsReply(std::string_view frame) {
@@ -282,6 +309,7 @@ void Messenger::OnFrame(kv::NodeId from, std::string bytes) {
 }
 
 bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
+  if (kind != kReadsFrom && IsOutdated(from)) return true;
   switch (kind) {
     case kRaft:
       return OnRaft(from, body);
@@ -446,6 +474,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   if (!in.empty() && !in.Varint(&load)) return false;
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
+  NoteFormat(from, static_cast<int64_t>(HighestFormatOf(abilities)));
   PeerStatus& peer = peers_[from];
   peer.reads_from = kv::Timestamp(reads_from);
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;

@@ -20,6 +20,7 @@
 // to those who say with their pongs that they read it.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -32,7 +33,6 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
 #include "absl/synchronization/mutex.h"
-#include "base/rng.h"
 #include "kv/api/messages.h"
 #include "kv/api/transport.h"
 #include "kv/cluster/leader_spread.h"
@@ -41,6 +41,10 @@
 #include "kv/store/served_requests.h"
 #include "runtime/executor.h"
 #include "runtime/task.h"
+
+namespace steno {
+class Rng;
+}
 
 namespace steno::cluster {
 class ClockMonitor;
@@ -152,6 +156,9 @@ class Messenger {
   void RemovePeer(kv::NodeId peer);
   // Like RemovePeer, but the node never becomes a peer again, even if it speaks.
   void BanPeer(kv::NodeId peer);
+  // Frames of a node whose release cannot read this format are dropped, so that it counts as down
+  // until it is upgraded. Joining cannot refuse it, because it does not tell its release there.
+  void SetClusterFormat(int64_t format) { cluster_format_ = format; }
   // The nodes that range descriptors name. Peers() reports them even if they were never added:
   // after a restart of all nodes, nothing else remembers one that stays down.
   void SetReplicaNodes(std::vector<kv::NodeId> nodes);
@@ -194,6 +201,8 @@ class Messenger {
   // Whoever made the call goes on, if he waits still.
   void EndCall(uint64_t id, CallResult result);
   bool IsBanned(kv::NodeId peer) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  bool IsOutdated(kv::NodeId peer) const;
+  void NoteFormat(kv::NodeId peer, int64_t highest_format) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool ReadsBundles(kv::NodeId peer) const;
   // Small frames do not wait behind large ones.
   bool SendSmallFirst(kv::NodeId to, std::string frame);
@@ -229,6 +238,9 @@ class Messenger {
   std::map<kv::NodeId, PeerStatus> peers_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> replica_nodes_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> banned_ ABSL_GUARDED_BY(mu_);
+  std::atomic<int64_t> cluster_format_ = 0;
+  std::vector<kv::NodeId> outdated_ ABSL_GUARDED_BY(mu_);
+  std::atomic<bool> has_outdated_ = false;  // saves each frame the lock
   uint64_t malformed_frames_ ABSL_GUARDED_BY(mu_) = 0;
 };
 

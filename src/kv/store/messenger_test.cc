@@ -235,5 +235,22 @@ TEST_F(MessengerTest, BundlesRaftMessagesForThoseWhoReadBundles) {
   EXPECT_EQ(frames_sent(), 3u);
 }
 
+TEST_F(MessengerTest, ANodeThatCannotReadTheClustersFormatIsNotServed) {
+  const auto announce = [this](char abilities) {
+    const std::string reads_from = "\x03\x09" + std::string(8, '\0');
+    serves_.transport.Arrive(kAsks, reads_from + abilities);
+  };
+  constexpr char kFormat6 = 31;
+  constexpr char kFormat7 = 63;
+  serves_.messenger.SetClusterFormat(7);
+  const std::string request = Ask();
+  announce(kFormat6);
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_TRUE(under_way_.empty());
+  announce(kFormat7);
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_EQ(under_way_.size(), 1u);
+}
+
 }  // namespace
 }  // namespace steno::store

@@ -29,6 +29,7 @@ void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
     if (std::abs(moved_us - passed_us) > max_offset_us_ / 2 + drift_us) {
       jumped_at_ns_ = std::max<int64_t>(monotonic_ns, 1);
       samples_.clear();  // they speak of the clock before the jump
+      confirmed_ = false;
       reason_ = absl::StrCat("the clock jumped by ", (moved_us - passed_us) / 1000, " ms");
     }
   }
@@ -97,7 +98,9 @@ bool ClockMonitor::PeersAgree(int64_t now_ns) {
       worst_us = std::max(worst_us, at_most_us);
     }
   }
-  if (2 * off <= fresh) return true;
+  const bool agree = 2 * off <= fresh;
+  if (fresh > 0 && confirmed() != agree) confirmed_ = agree;
+  if (agree) return true;
   reason_ =
       absl::StrCat("the clock is off by up to ", worst_us / 1000, " ms from ", off, " of ", fresh,
                    " peers; at most ", allowed_us / 1000, " ms, half of --max-offset, are allowed");

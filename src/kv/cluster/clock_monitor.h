@@ -25,6 +25,9 @@
 // the uncertainty interval of every reader, whose stale reads nobody would notice. (A clock that
 // was an hour ahead keeps its node from serving for an hour; the others serve meanwhile.)
 //
+// A clock that is accepted for lack of peers is not confirmed. It may serve what this node holds
+// alone, but must not extend a lease that other nodes inherit: they would wait for that time.
+//
 // Pure: times come in. Thread-safe.
 #pragma once
 
@@ -58,6 +61,9 @@ class ClockMonitor {
   // What the hybrid clock has given out up to this may be of a time when the clock was not good,
   // whoever looked at it then.
   kv::Timestamp distrusted_until() const;
+  // Whether the peers that answered last, since the start or the last jump, agreed with the clock.
+  // As of the last Check.
+  bool confirmed() const { return confirmed_.load(std::memory_order_relaxed); }
   // There are other nodes, which are pinged.
   void ExpectPeers();
   // A ping was answered.
@@ -94,6 +100,7 @@ class ClockMonitor {
   std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
   std::atomic<int64_t> nearest_us_ = 0;
   std::atomic<int64_t> farthest_us_ = 0;
+  std::atomic<bool> confirmed_ = false;
   bool started_ ABSL_GUARDED_BY(mu_) = false;
   int64_t started_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
   bool has_peers_ ABSL_GUARDED_BY(mu_) = false;

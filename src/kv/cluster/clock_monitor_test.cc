@@ -39,6 +39,23 @@ TEST(ClockMonitor, OffFromOneOfTwoPeersIsThePeersFault) {
   EXPECT_TRUE(clocks.Check(&monitor)) << clocks.Why(&monitor);
 }
 
+TEST(ClockMonitor, SilenceConfirmsNothing) {
+  ClockMonitor monitor(kOffsetUs);
+  Clocks clocks;
+  const auto is_confirmed_later = [&] {
+    clocks.Check(&monitor);
+    clocks.Pass(2 * ClockMonitor::kSampleLifeNs);
+    return clocks.Check(&monitor) && monitor.confirmed();
+  };
+  EXPECT_FALSE(is_confirmed_later());
+  monitor.Observe(kv::NodeId(2), 0, 1000, clocks.ns);
+  EXPECT_TRUE(is_confirmed_later());
+  clocks.wall_us += 900'000;
+  EXPECT_FALSE(is_confirmed_later());
+  monitor.Observe(kv::NodeId(2), -900'000, 1000, clocks.ns);
+  EXPECT_FALSE(is_confirmed_later());
+}
+
 TEST(ClockMonitor, OffFromBothPeersIsThisClock) {
   ClockMonitor monitor(kOffsetUs);
   Clocks clocks;

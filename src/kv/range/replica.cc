@@ -100,7 +100,9 @@ void Replica::Step(raft::Message message) {
 
 void Replica::Tick() {
   const int64_t now_ns = parts_.NowNs();
-  const bool may_serve = options_.host->CheckServing().ok();
+  // Other voters would inherit a lease_until that comes from a wrong clock.
+  const bool may_serve = options_.host->CheckServing().ok() &&
+                         (options_.host->IsClockConfirmed() || raft_.conf().voters.size() == 1);
   const bool may_lead = may_serve && !options_.host->Leaves();
   if (raft_.role() == raft::Role::kLeader) {
     if (may_serve) lease_.Extend();

@@ -100,6 +100,7 @@ class TestMember : public ReplicaHost {
   }
   void OnDiskFailure(const absl::Status& status) override { ADD_FAILURE() << status; }
   absl::Status CheckServing() override { return serving; }
+  bool IsClockConfirmed() override { return true; }
   absl::Status CheckWriting(Footprint footprint) override {
     return footprint == Footprint::kTakesSpace ? writing : freeing;
   }

@@ -51,6 +51,8 @@ class ReplicaHost {
   virtual void OnDiskFailure(const absl::Status& status) = 0;
   // OK if this node's clock can be relied on.
   virtual absl::Status CheckServing() = 0;
+  // Whether other nodes have confirmed the clock (cluster::ClockMonitor::confirmed).
+  virtual bool IsClockConfirmed() = 0;
   // OK if such commands may be written to this node's disk.
   virtual absl::Status CheckWriting(Footprint footprint) = 0;
   // Nobody will ever read the keys of `span` again, and what they take on disk may be given back.

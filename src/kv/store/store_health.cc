@@ -35,6 +35,10 @@ absl::Status StoreHealth::CheckServing() const {
   return clock_bound_.Check();
 }
 
+bool StoreHealth::IsClockConfirmed() const {
+  return options_.clock_monitor->confirmed();
+}
+
 absl::Status StoreHealth::CheckWriting(range::Footprint footprint) const {
   const bool frees = footprint == range::Footprint::kFreesSpace;
   if (frees ? !disk_space_.exhausted() : !disk_space_.full()) return absl::OkStatus();

@@ -15,8 +15,9 @@ class StoreHealth {
   // All outlive it.
   StoreHealth(const StoreOptions* options, Strand* strand, const ReplicaSet* replicas);
 
-  // See range::ReplicaHost for these two.
+  // See range::ReplicaHost for these three.
   absl::Status CheckServing() const;
+  bool IsClockConfirmed() const;
   absl::Status CheckWriting(range::Footprint footprint) const;
   void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.

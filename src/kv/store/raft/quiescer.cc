@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "kv/api/keys.h"
+
 namespace steno::store {
 namespace {
 
@@ -25,6 +27,13 @@ bool Releases(const Quiescence& quiescence, const raft::Message& message) {
   return message.type == MessageType::kTimeoutNow || message.sent_at_ns > quiescence.since_ns;
 }
 
+// A node that has restarted may know no peers yet, but its replicas name them.
+bool IsWholeCluster(const StoreParts& parts) {
+  const std::vector<range::Replica*>& all = parts.replicas.all();
+  return !all.empty() && all[0]->descriptor().span.start == kv::keys::kGlobalMin &&
+         all[0]->descriptor().replicas.size() == 1 && parts.options.messenger->Peers().empty();
+}
+
 }  // namespace
 
 Quiescer::Quiescer(const StoreParts& parts, Rng rng, std::function<bool(kv::RangeId)> has_work)
@@ -44,7 +53,9 @@ void Quiescer::Start() {
 
 bool Quiescer::MayLead() const {
   StoreHealth& health = parts_.health;
-  return health.CheckServing().ok() && !health.draining() && !health.disk_space().full();
+  if (!health.CheckServing().ok() || health.draining() || health.disk_space().full()) return false;
+  // After a restart every replica reports the store's lease_until with its votes.
+  return health.IsClockConfirmed() || IsWholeCluster(parts_);
 }
 
 bool Quiescer::IsIdle(const range::Replica& replica) const {

@@ -88,11 +88,18 @@ TEST(Quiescer, AFollowerKnowsUpToWhenItsLeaderServedAfterAPowerCut) {
   const kv::Timestamp served = group.Now(1);
   ASSERT_EQ(group.Get("first"), "row");
   for (int node = 1; node <= 3; ++node) group.CutPower(node);
+  group.time().Run(10'000);
   group.Start(2);
-  // Alone, it trusts its clock only after a while. Then it campaigns, which writes its hard state.
-  group.time().Run(2 * cluster::ClockMonitor::kAloneNs / kMs);
-  const RangeLog log(&group.log(2), kFirstRange, raft::ConfState());
-  EXPECT_GT(log.InitialState().hard_state.lease_until, served.raw());
+  group.Start(3);
+  const kv::Timestamp restarted = group.Now(2);
+  const auto hard_state = [&group] {
+    return RangeLog(&group.log(2), kFirstRange, raft::ConfState()).InitialState().hard_state;
+  };
+  // Its vote writes the hard state, before a new leader can extend the lease.
+  const auto term = hard_state().term;
+  ASSERT_TRUE(group.time().RunUntil(20'000, [&] { return hard_state().term > term; }));
+  EXPECT_GT(hard_state().lease_until, served.raw());
+  EXPECT_LT(hard_state().lease_until, restarted.raw());
 }
 
 }  // namespace

@@ -47,6 +47,7 @@ class StoreHost final : public range::ReplicaHost {
   void RunRead(Work blocking, Work done) override;
   void OnDiskFailure(const absl::Status& status) override { options().on_fatal(status); }
   absl::Status CheckServing() override { return health().CheckServing(); }
+  bool IsClockConfirmed() override { return health().IsClockConfirmed(); }
   absl::Status CheckWriting(range::Footprint footprint) override {
     return health().CheckWriting(footprint);
   }

@@ -22,10 +22,13 @@ namespace {
 constexpr int64_t kRecoverTimeoutMs = 20'000;
 constexpr int kRecoverAttemptsMax = 200;
 constexpr int64_t kRecoverPauseMs = 100;
+// Longer than nodes report a peer as alive after it has failed.
+constexpr absl::Duration kHeardAfterLoss = absl::Seconds(6);
 
 struct Survivors {
   std::map<kv::NodeId, std::string> addresses;
   std::set<kv::NodeId> lost;
+  std::set<kv::NodeId> heard;  // by a survivor
   std::vector<cluster::SurvivingReplica> replicas;
   bool is_applying = false;
   KeyNames keys;
@@ -64,6 +67,9 @@ absl::StatusOr<Survivors> AskSurvivors(const HostFlags& flags) {
     survivors.lost.insert(node.node);
     if (!node.report.ok()) continue;
     survivors.addresses[node.node] = node.address;
+    for (const rpc::PeerReport& peer : node.report->peers) {
+      if (peer.alive) survivors.heard.insert(peer.address.node);
+    }
     RETURN_IF_ERROR(AddReplicas(node.node, *node.report, &survivors));
   }
   for (const auto& [node, address] : survivors.addresses) survivors.lost.erase(node);
@@ -75,6 +81,24 @@ std::vector<uint32_t> NumbersOf(const std::set<kv::NodeId>& nodes) {
   numbers.reserve(nodes.size());
   for (const kv::NodeId node : nodes) numbers.push_back(node.value());
   return numbers;
+}
+
+// Fails if a node runs that this command cannot reach, because the recovery would remove it.
+absl::StatusOr<Survivors> AskUntilLossIsCertain(const HostFlags& flags) {
+  const absl::Time deadline = absl::Now() + kHeardAfterLoss;
+  for (;;) {
+    const bool is_last = absl::Now() > deadline;
+    ASSIGN_OR_RETURN(Survivors survivors, AskSurvivors(flags));
+    std::erase_if(survivors.heard, [&](kv::NodeId node) { return !survivors.lost.contains(node); });
+    if (survivors.heard.empty() || survivors.Plan().empty()) return survivors;
+    if (is_last) {
+      return absl::FailedPreconditionError(fmt::format(
+          "nodes {} are running, but this command cannot reach them; run it where it can reach "
+          "every node's advertised address",
+          fmt::join(NumbersOf(survivors.heard), ", ")));
+    }
+    Event().WaitMs(5 * kRecoverPauseMs);
+  }
 }
 
 void PrintPlan(const Survivors& survivors, const std::vector<cluster::RecoveredRange>& plan) {
@@ -123,7 +147,7 @@ absl::Status ApplyLogTails(const HostFlags& flags, Survivors* survivors) {
 }
 
 absl::Status Recover(const HostFlags& flags, bool applies) {
-  ASSIGN_OR_RETURN(Survivors survivors, AskSurvivors(flags));
+  ASSIGN_OR_RETURN(Survivors survivors, AskUntilLossIsCertain(flags));
   std::vector<cluster::RecoveredRange> plan = survivors.Plan();
   if (plan.empty()) {
     fmt::print("Every range has a quorum: there is nothing to recover.\n");

@@ -97,7 +97,8 @@ class ToolsTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.postgres = cls.enterClassContext(
-            logic_servers.PostgresServer("wal_level = logical\n", logic_servers.PG_18_BIN))
+            logic_servers.PostgresServer("wal_level = logical\nwal_retrieve_retry_interval = 200ms\n",
+                                         logic_servers.PG_18_BIN))
         cls.source = url_of(cls.postgres.port, "defaultdb")
         assert "ERROR" not in psql(cls.source, test_dump.SCHEMA + NEW_SCHEMA)
 
@@ -154,6 +155,29 @@ class ToolsTest(unittest.TestCase):
         self.assertEqual("1|2\n2|4\n", psql(ours, "TABLE sent; TABLE computed"))
         self.assertEqual("{id}\n", psql(ours, """CREATE PUBLICATION p FOR TABLE computed;
             SET steno.postgres_version = 18; SELECT attnames FROM pg_publication_tables"""))
+
+    def test_subscribes_at_every_reported_version(self) -> None:
+        schema = """CREATE TABLE t (id int PRIMARY KEY, two int GENERATED ALWAYS AS (id * 2) STORED, v text);
+                    CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
+                    CREATE TABLE part PARTITION OF parts DEFAULT;"""
+        for version in (15, 16, 17, 18):
+            name = f"follows_{version}"
+            theirs, ours = self.databases(name)
+            self.assertEqual("", psql(ours, f"""{schema} INSERT INTO t (id) VALUES (1);
+                INSERT INTO parts VALUES (1); ALTER DATABASE {name} SET steno.postgres_version = {version};
+                CREATE PUBLICATION root FOR ALL TABLES WITH (publish_via_partition_root);
+                CREATE PUBLICATION leaf FOR TABLE t {', part' if version > 15 else ''}"""))
+            self.assertNotIn("ERROR", psql(theirs, f"""{schema} CREATE SUBSCRIPTION {name}
+                CONNECTION '{ours}' PUBLICATION root, leaf WITH (failover = {version > 16})"""))
+            states = "SELECT srsubstate FROM pg_subscription_rel"
+            c.wait_until(lambda: psql(theirs, states) == "r\nr\n", 60, "the initial copy")
+            psql(ours, "UPDATE t SET v = 'new'; INSERT INTO parts VALUES (2)")
+            c.wait_until(lambda: psql(theirs, "TABLE t; TABLE parts") == "1|2|new\n1\n2\n", 60, "the changes")
+            if version > 16:
+                psql(theirs, f"ALTER SUBSCRIPTION {name} DISABLE")
+                alter = f"ALTER SUBSCRIPTION {name} SET (failover = false)"
+                c.wait_until(lambda: not psql(theirs, alter), 60, "the slot is altered")
+            self.assertNotIn("ERROR", psql(theirs, f"DROP SUBSCRIPTION {name}"))
 
     def test_restores_keep_virtual_columns(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))

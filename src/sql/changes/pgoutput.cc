@@ -1,10 +1,11 @@
 // The plugin pgoutput: PostgreSQL's logical replication message formats. Transactions are sent only
-// after their commit, so protocol versions 1 to 3 look the same.
+// after their commit, so protocol versions 1 to 4 look the same.
 #include <fmt/format.h>
 
 #include <map>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "sql/catalog/name_list.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/types/errors.h"
@@ -23,6 +24,13 @@ SqlResult<std::vector<std::string>> ParsePublicationNames(const std::string& lis
   std::optional<std::vector<std::string>> names = SplitNames(list);
   if (names.has_value() && !names->empty()) return *std::move(names);
   return errors::Make(sqlstate::kInvalidName, "invalid publication_names syntax");
+}
+
+// The log does not say which changes a subscription has made, so they cannot be left out.
+SqlStatus CheckOriginOption(const std::string& origin) {
+  if (origin == "any") return {};
+  if (origin == "none") return errors::FeatureNotSupported("origin \"none\" is not supported");
+  return errors::InvalidParameterValue(fmt::format("unrecognized origin value: \"{}\"", origin));
 }
 
 class Pgoutput final : public OutputPlugin {
@@ -185,19 +193,24 @@ SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& optio
   std::map<std::string, bool> switches = {
       {"binary", false}, {"messages", false}, {"streaming", false}, {"two_phase", false}};
   for (const auto& [name, value] : options) {
+    const std::string word = absl::AsciiStrToLower(value.value_or(""));
     if (name == "proto_version") {
       version = value.value_or("");
     } else if (name == "publication_names") {
       ASSIGN_OR_RETURN(publications, ParsePublicationNames(value.value_or("")));
+    } else if (name == "origin") {
+      RETURN_IF_ERROR(CheckOriginOption(word));
+    } else if (name == "streaming" && word == "parallel") {
+      switches[name] = true;
     } else if (switches.contains(name)) {
       ASSIGN_OR_RETURN(switches[name], PluginSwitch(name, value));
     } else {
       return errors::InvalidParameterValue("unrecognized pgoutput option: " + name);
     }
   }
-  if (version != "1" && version != "2" && version != "3") {
+  if (version != "1" && version != "2" && version != "3" && version != "4") {
     return errors::FeatureNotSupported(
-        fmt::format("proto_version \"{}\" is not supported: use 1, 2 or 3", version));
+        fmt::format("proto_version \"{}\" is not supported: use 1 to 4", version));
   }
   if (publications.empty()) {
     return errors::InvalidParameterValue("publication_names parameter missing");

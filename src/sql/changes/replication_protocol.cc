@@ -92,6 +92,13 @@ SqlError NoPhysicalReplication() {
   return errors::FeatureNotSupported("physical replication is not supported");
 }
 
+// Checks the option failover or two_phase. Every slot survives a failover.
+SqlStatus CheckSlotSwitch(const std::string& name, const std::optional<std::string>& value) {
+  ASSIGN_OR_RETURN(const bool wanted, PluginSwitch(name, value));
+  if (name == "failover" || !wanted) return {};
+  return errors::FeatureNotSupported("two-phase decoding is not supported");
+}
+
 SqlStatus ParseCreateSlot(CommandScanner& in, ReplicationCommand* command) {
   ASSIGN_OR_RETURN(command->slot, in.WordOrQuoted('"'));
   command->temporary = in.Take("temporary");
@@ -104,9 +111,8 @@ SqlStatus ParseCreateSlot(CommandScanner& in, ReplicationCommand* command) {
   if (in.Take("noexport_snapshot")) options.emplace_back("snapshot", "nothing");
   if (in.Take("two_phase")) options.emplace_back("two_phase", std::nullopt);
   for (const auto& [name, value] : options) {
-    if (name == "two_phase") {
-      ASSIGN_OR_RETURN(const bool wanted, PluginSwitch(name, value));
-      if (wanted) return errors::FeatureNotSupported("two-phase decoding is not supported");
+    if (name == "two_phase" || name == "failover") {
+      RETURN_IF_ERROR(CheckSlotSwitch(name, value));
     } else if (name == "snapshot" && (value == "export" || value == "use" || value == "nothing")) {
       command->snapshot = value == "export" ? SnapshotUse::kExport
                           : value == "use"  ? SnapshotUse::kUse
@@ -115,6 +121,20 @@ SqlStatus ParseCreateSlot(CommandScanner& in, ReplicationCommand* command) {
       return errors::InvalidParameterValue("invalid CREATE_REPLICATION_SLOT option \"" + name +
                                            "\"");
     }
+  }
+  return {};
+}
+
+SqlStatus ParseAlterSlot(CommandScanner& in, ReplicationCommand* command) {
+  ASSIGN_OR_RETURN(command->slot, in.WordOrQuoted('"'));
+  ASSIGN_OR_RETURN(const PluginOptions options, in.Options());
+  if (options.empty()) return in.Unexpected();
+  for (const auto& [name, value] : options) {
+    if (name != "two_phase" && name != "failover") {
+      return errors::InvalidParameterValue("invalid ALTER_REPLICATION_SLOT option \"" + name +
+                                           "\"");
+    }
+    RETURN_IF_ERROR(CheckSlotSwitch(name, value));
   }
   return {};
 }
@@ -132,9 +152,10 @@ SqlStatus ParseStart(CommandScanner& in, ReplicationCommand* command) {
 }  // namespace
 
 bool IsReplicationCommand(std::string_view text) {
-  constexpr std::string_view kCommands[] = {
-      "identify_system", "create_replication_slot", "drop_replication_slot", "start_replication",
-      "base_backup",     "read_replication_slot",   "timeline_history"};
+  constexpr std::string_view kCommands[] = {"identify_system",       "create_replication_slot",
+                                            "drop_replication_slot", "start_replication",
+                                            "base_backup",           "read_replication_slot",
+                                            "timeline_history",      "alter_replication_slot"};
   return std::ranges::count(kCommands, CommandScanner(text).Word()) > 0;
 }
 
@@ -144,6 +165,9 @@ SqlResult<ReplicationCommand> ParseReplicationCommand(std::string_view text) {
   if (in.Take("create_replication_slot")) {
     command.kind = CommandKind::kCreateSlot;
     RETURN_IF_ERROR(ParseCreateSlot(in, &command));
+  } else if (in.Take("alter_replication_slot")) {
+    command.kind = CommandKind::kAlterSlot;
+    RETURN_IF_ERROR(ParseAlterSlot(in, &command));
   } else if (in.Take("drop_replication_slot")) {
     command.kind = CommandKind::kDropSlot;
     ASSIGN_OR_RETURN(command.slot, in.WordOrQuoted('"'));

@@ -12,7 +12,7 @@
 namespace steno::sql {
 
 struct ReplicationCommand {
-  enum class Kind { kIdentifySystem, kCreateSlot, kDropSlot, kStart };
+  enum class Kind { kIdentifySystem, kCreateSlot, kAlterSlot, kDropSlot, kStart };
   enum class Snapshot { kExport, kUse, kNothing };
   Kind kind = Kind::kIdentifySystem;
   std::string slot;

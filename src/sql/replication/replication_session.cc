@@ -206,6 +206,11 @@ Task<SqlStatus> ReplicationSession::RunCommand(std::string text, ReplicationClie
   } else if (command.kind == Kind::kCreateSlot) {
     tag = "CREATE_REPLICATION_SLOT";
     status = co_await RunCreate(command, client);
+  } else if (command.kind == Kind::kAlterSlot) {
+    // No option changes how a slot behaves, but the slot has to exist and be free.
+    tag = "ALTER_REPLICATION_SLOT";
+    CO_ASSIGN_OR_RETURN(const SlotPtr slot, co_await Acquire(command.slot, /*wait=*/false));
+    status = co_await Release(slot, std::move(status));
   } else if (command.kind == Kind::kDropSlot) {
     tag = "DROP_REPLICATION_SLOT";
     status = co_await DropSlot(command.slot, command.wait);

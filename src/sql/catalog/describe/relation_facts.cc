@@ -17,6 +17,24 @@
 namespace steno::sql {
 namespace {
 
+// Returns none if all columns are published. Generated ones never are, and only this list tells a
+// subscriber of PostgreSQL 18 so.
+std::vector<Datum> PublishedColumnNumbers(const Coverage& covered) {
+  std::vector<Datum> numbers;
+  if (covered.entry != nullptr) {
+    for (const uint32_t id : covered.entry->columns) numbers.push_back(Datum::Int(id));
+  }
+  if (!numbers.empty()) return numbers;
+  bool has_generated = false;
+  for (const ColumnDescriptor& column : covered.published->columns) {
+    if (column.hidden || column.state != ElementState::kPublic) continue;
+    has_generated = has_generated || column.computed;
+    if (!column.computed) numbers.push_back(Datum::Int(column.id));
+  }
+  if (!has_generated) numbers.clear();
+  return numbers;
+}
+
 class SnapshotFacts final : public RelationFacts {
  public:
   SnapshotFacts(const CatalogSnapshot* snapshot, const SnapshotIndex* index, QueryTextsMaker texts)
@@ -30,12 +48,11 @@ class SnapshotFacts final : public RelationFacts {
     for (const Coverage& covered : PublishedTablesOf(snapshot_, database, *found)) {
       Row& row = rows.emplace_back(3);
       row[0] = Datum::Int(covered.published->id);
-      if (covered.entry == nullptr) continue;
-      std::vector<Datum> columns;
-      for (const uint32_t id : covered.entry->columns) columns.push_back(Datum::Int(id));
+      std::vector<Datum> columns = PublishedColumnNumbers(covered);
       if (!columns.empty()) {
         row[1] = Datum::FromArray(ArrayValue::Of(TypeId::kInt2, std::move(columns), 0));
       }
+      if (covered.entry == nullptr) continue;
       const std::string filter = FilterText(*covered.entry, *covered.published);
       if (!filter.empty()) row[2] = Datum::String(filter);
     }

@@ -116,6 +116,9 @@ void FillReplicationSlots(const VirtualContext& context, RowMaker& row) {
         .Set("confirmed_flush_lsn", FromLsn(slot.consumer.confirmed))
         .Text("wal_status", slot.lost ? "lost" : retained)
         .Bool("two_phase", false)
+        .Bool("conflicting", false)
+        .Bool("failover", !slot.temporary)
+        .Bool("synced", false)
         .Emit();
   }
 }

@@ -1,6 +1,7 @@
 // Functions on replication slots, publications and subscriptions. Those that wait are answered by
 // the session (sequence_calls.h).
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -123,15 +124,33 @@ const RelationFacts* FactsOrFail(CallFrame& f) {
   return nullptr;
 }
 
+// (publication...)
 std::unique_ptr<SetGenerator> PublicationTableRows(CallFrame& f) {
   const RelationFacts* const facts = FactsOrFail(f);
   if (facts == nullptr) return nullptr;
-  auto rows = facts->PublicationTables(f.context.session->database_id(), f.arg(0).as_string());
-  if (!rows.has_value()) {
-    f.Fail(errors::UndefinedObject("publication", f.arg(0).as_string()));
-    return nullptr;
+  std::vector<Row> rows;
+  std::set<int64_t> tables;
+  for (size_t i = 0; i < f.size; ++i) {
+    const std::string_view name = f.arg(i).as_string();
+    auto published = facts->PublicationTables(f.context.session->database_id(), name);
+    if (!published.has_value()) {
+      f.Fail(errors::UndefinedObject("publication", name));
+      return nullptr;
+    }
+    for (Row& row : *published) {
+      tables.insert(row[0].as_int());
+      rows.push_back(std::move(row));
+    }
   }
-  return GenerateRows(std::make_shared<const std::vector<Row>>(*std::move(rows)));
+  // If another publication has its root, a partition's changes are sent as the root's.
+  std::erase_if(rows, [&](const Row& row) {
+    auto place = facts->PlaceInTree(static_cast<uint32_t>(row[0].as_int()));
+    for (; place.has_value() && place->parent != 0; place = facts->PlaceInTree(place->parent)) {
+      if (tables.contains(place->parent)) return true;
+    }
+    return false;
+  });
+  return GenerateRows(std::make_shared<const std::vector<Row>>(std::move(rows)));
 }
 
 Datum ReplicaIdentityIndex(CallFrame& f) {
@@ -231,6 +250,7 @@ void AddReplicationFunctions(FunctionList* out) {
         Fn("pg_get_replica_identity_index", {kRegClass}, kRegClass, ReplicaIdentityIndex)}) {
     def.volatility = Volatility::kStable;
     def.needs_catalog = true;
+    def.variadic = def.set_kernel == PublicationTableRows;
     out->push_back(std::move(def));
   }
 }

@@ -63,6 +63,9 @@ struct GetOptions {
   // MultiGet may report the keys as absent without asking or locking. If one is present or locked,
   // the commit then fails with kRetry. REQUIRES: the caller writes the keys, and commits next.
   bool assume_absent = false;
+  // The caller has locked the keys' table against writers. MultiGet then omits `lock` if the commit
+  // would notice every change of the keys since the view's time, and otherwise takes it.
+  bool table_is_locked = false;
   // If set, the read ignores the transaction's own writes since this savepoint, except for bulk
   // writes. REQUIRES: the keys belong to tables.
   SavepointToken snapshot = 0;
@@ -240,8 +243,9 @@ class Txn {
   virtual Task<KvResult<bool>> ClearSpan(Span span) = 0;
 
   // For who has locked a table: what is read from now on is what has committed until now, unless
-  // something has changed that was read before (kRetry). At the weaker levels the commit fails if
-  // others have written to `kept` from now on. REQUIRES: `kept` is of the table's rows, or empty.
+  // something has changed that was read before: SERIALIZABLE then fails with kRetry, and REPEATABLE
+  // READ keeps its snapshot. At the weaker levels the commit fails if others have written to `kept`
+  // from now on. REQUIRES: `kept` is of the table's rows, or empty.
   virtual Task<KvResult<bool>> CatchUp(Span kept) = 0;
   // For a schema change. At the weaker levels its commit validates what it has read of the catalog,
   // and what it reads of `rows` in the current view.

@@ -173,6 +173,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   if (options.locks_max > 0) LimitSpares(*context_, &keys, &options);
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && locks_.AssumeAbsent(keys)) co_return results;
+  if (locks_.MayOmitRowLocks(keys, options)) options.lock = LockStrength::kNone;
   options = locks_.WithRoomForPresence(locks_.Limited(options, keys.size()), keys.size());
   if (options.columns == kv::kLockOnly && options.lock == LockStrength::kNone) co_return results;
   const bool at_once = locks_.MayLockAtOnce(keys, options);

@@ -24,6 +24,7 @@ struct LocksAt final : kv::LockMark {
   static constexpr int64_t kChecksMax = 64;
 
   uint64_t log = 0;
+  size_t kept = 0;  // ReadViews::kept_count
   // What constraints had read. None: too much, so later reads stay to be validated as well.
   std::optional<std::vector<kv::Span>> checks;
 };
@@ -106,6 +107,16 @@ kv::GetOptions TxnLocks::Limited(kv::GetOptions options, size_t keys) {
     options.lock = LockStrength::kNone;
   }
   return options;
+}
+
+bool TxnLocks::MayOmitRowLocks(const std::vector<Key>& keys, const kv::GetOptions& options) {
+  if (!options.table_is_locked) return false;
+  // The commit validates these reads by themselves.
+  if (!txn_.is_weak() || options.newest) return true;
+  // A snapshot that is older than the table lock lacks what was committed in between. Only the lock
+  // of a row reveals such a change.
+  views_.BeginTime();
+  return views_.AreKept(keys);
 }
 
 kv::GetOptions TxnLocks::WithRoomForPresence(kv::GetOptions options, size_t keys) const {
@@ -201,6 +212,7 @@ kv::LockMarkPtr TxnLocks::MarkLocks() {
   has_marks_ = true;
   auto mark = std::make_shared<LocksAt>();
   mark->log = log_.mark();
+  mark->kept = views_.kept_count();
   if (views_.checks() == nullptr) {
     mark->checks.emplace();
   } else if (views_.checks()->reads.size() <= LocksAt::kChecksMax) {
@@ -212,6 +224,7 @@ kv::LockMarkPtr TxnLocks::MarkLocks() {
 void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
   if (txn_.ended() || txn_.failed() || !context_->features->Has(kv::Feature::kPlacement)) return;
   const auto& then = static_cast<const LocksAt&>(mark);
+  views_.CutBackKept(then.kept);
   if (views_.checks() != nullptr && then.checks.has_value()) {
     views_.checks()->recent.Clear();
     views_.checks()->reads.Clear();

@@ -25,6 +25,8 @@ class TxnLocks {
   // Returns the options with the lock that is to be taken: one that all nodes know, and none where
   // the transaction has very many already.
   kv::GetOptions Limited(kv::GetOptions options, size_t keys);
+  // See GetOptions::table_is_locked.
+  bool MayOmitRowLocks(const std::vector<kv::Key>& keys, const kv::GetOptions& options);
   // Returns the options for reading `keys` more keys. If present_ has no room for them, their read
   // must be one that the commit validates.
   kv::GetOptions WithRoomForPresence(kv::GetOptions options, size_t keys) const;

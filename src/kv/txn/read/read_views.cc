@@ -67,7 +67,8 @@ Task<KvResult<bool>> ReadViews::MoveTo(ReadViewPtr view, Timestamp ts) {
 Task<KvResult<bool>> ReadViews::Refresh(kv::RefreshRequest reads, Timestamp to, ReadTime* time) {
   if (txn_.bulk().has_own()) {
     reads.spans = txn_.bulk().WithoutOwn(std::move(reads.spans));
-    if (reads.spans.empty()) co_return true;
+    if (reads.spans.empty() && reads.column_reads.empty() && reads.held.keys.empty())
+      co_return true;
   }
   kv::BatchRequest batch;
   batch.txn = Meta();
@@ -152,6 +153,8 @@ Task<KvResult<bool>> ReadViews::CatchUp(Span kept) {
     BeginTime(checks_.get());
     CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
     checks_->reads.Add(kept);
+    const auto is_same = [&kept](const Kept& other) { return other.rows.start == kept.start; };
+    if (std::ranges::none_of(kept_, is_same)) kept_.push_back({kept, checks_->time.read_ts()});
   }
   // Under READ COMMITTED the next statement has a view of its own; a schema change goes on in its.
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
@@ -166,6 +169,13 @@ Task<KvResult<bool>> ReadViews::CatchUp(Span kept) {
   }
   view_->time.MoveTo(now);
   co_return true;
+}
+
+bool ReadViews::AreKept(std::span<const kv::Key> keys) const {
+  return std::ranges::any_of(kept_, [&](const Kept& kept) {
+    const auto is_inside = [&kept](const kv::Key& key) { return kept.rows.Contains(key); };
+    return kept.since <= view_->time.read_ts() && std::ranges::all_of(keys, is_inside);
+  });
 }
 
 Task<KvResult<Timestamp>> ReadViews::FixReadTime() {

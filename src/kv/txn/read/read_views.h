@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <deque>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "kv/txn/read/prefetched_scans.h"
@@ -56,6 +57,12 @@ class ReadViews {
   Task<kv::KvResult<ReadViewPtr>> ViewForChecks();
   // Makes the next ViewForChecks move to the present, even within a statement.
   void RenewChecks() { checks_of_ = 0; }
+  // Whether the commit fails if one of the keys changes after the current view's time, because
+  // CatchUp was asked to keep them no later than that. REQUIRES: the view has begun.
+  bool AreKept(std::span<const kv::Key> keys) const;
+  size_t kept_count() const { return kept_.size(); }
+  // Forgets all but the first `count` spans, which a rollback to a savepoint leaves validated.
+  void CutBackKept(size_t count) { kept_.resize(std::min(count, kept_.size())); }
 
   Task<kv::KvResult<bool>> MoveTo(ReadViewPtr view, kv::Timestamp ts);
   // Proves that nothing of it has changed up to `to`.
@@ -86,6 +93,12 @@ class ReadViews {
     std::vector<PastReads> definitions;  // what schema changes have to prove
   };
 
+  // Rows of a locked table, which checks_ validates from `since` on.
+  struct Kept {
+    kv::Span rows;
+    kv::Timestamp since;
+  };
+
   // Moves the view to the present, and makes it see what has committed under clocks that are ahead.
   Task<kv::KvResult<bool>> MoveToNow(ReadViewPtr view);
   // The part of the view's reads that a schema change rests on.
@@ -104,6 +117,7 @@ class ReadViews {
   int64_t count_ = 1;
   ReadViewPtr checks_;
   int64_t checks_of_ = 0;  // count_ when it last moved
+  std::vector<Kept> kept_;
   PrefetchedScans prefetched_;
   kv::Timestamp began_;
   kv::Timestamp highest_read_;

@@ -79,7 +79,7 @@ bool SessionTxn::RowLocks::Count(const kv::Key& first, size_t keys, kv::GetOptio
       std::ranges::any_of(tables, [&](const kv::Span& table) { return table.Contains(first); });
   if (!counts) return true;
   if (covered) {
-    options->lock = kv::LockStrength::kNone;
+    options->table_is_locked = true;
     return true;
   }
   asked += static_cast<int64_t>(keys);

@@ -149,7 +149,7 @@ class SessionTxn final : public kv::Txn {
   // The locks that a statement takes on the rows of the table that it changes.
   struct RowLocks {
     std::vector<kv::Span> tables;  // the table, or its partitions; empty: nothing is counted
-    bool covered = false;          // the whole table is locked, so its rows need not be
+    bool covered = false;          // see kv::GetOptions::table_is_locked
     int64_t max = INT64_MAX;       // beyond that a read fails with kOldView
     int64_t asked = 0;
 

@@ -151,6 +151,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
 
   sql::SessionFactory* sessions() { return sessions_.get(); }
   kv::Db* db() { return db_.get(); }
+  const txn::CommitRouteCounts& commit_routes() const { return db_->commit_routes(); }
   coord::Coordination& coordination() { return *coordination_; }
   store::Store& store() { return *store_; }
   StoreFront& front() { return *front_; }

@@ -11,6 +11,7 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
+#include "kv/txn/commit/commit_route.h"
 #include "server/membership.h"
 #include "sql/replication/source.h"
 #include "sql/types/errors.h"
@@ -396,6 +397,11 @@ void SimCluster::CollectStats(int n) {
   const server::PlacementStats& placement = node(n).placement_stats();
   counters_["follower reads"] += node(n).store().follower_reads();
   counters_["quorums completed by gateways"] += node(n).remote_commits().completed();
+  for (size_t i = 0; i < txn::kCommitRoutes; ++i) {
+    const auto route = static_cast<txn::CommitRoute>(i);
+    counters_[fmt::format("commit route: {}", txn::RouteName(route))] +=
+        node(n).commit_routes().Of(route);
+  }
   counters_["planner orders"] += placement.orders;
   counters_["audits"] += placement.audits;
   counters_["audit differences"] += placement.audit_differences;

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "kv/txn/commit/commit_route.h"
 #include "sim/nemesis.h"
 #include "sim/run.h"
 
@@ -94,6 +95,10 @@ TEST(SimSeeds, DrawnFaults) {
   Counters counted;
   EXPECT_EQ(RunSeeds(1, 200, {"all"}, {"all"}, &counted), 0);
   for (const auto& [what, least] : SeenAtLeast()) EXPECT_GE(counted[what], least) << what;
+  for (size_t i = 0; i < txn::kCommitRoutes; ++i) {
+    const std::string route(txn::RouteName(static_cast<txn::CommitRoute>(i)));
+    EXPECT_GT(counted["commit route: " + route], 0U) << route;
+  }
   for (const std::string& fault : FaultNames()) {
     // It strikes once in a run at most.
     EXPECT_GE(counted["faults: " + fault], fault == "corrupt" ? 4U : 17U) << fault;

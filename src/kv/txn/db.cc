@@ -50,6 +50,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .open_reads = &open_reads_,
                .open_commits = &open_commits_,
                .commit_news = &commit_news_,
+               .commit_routes = &commit_routes_,
                .settle_together = &settle_together_,
                .loads = &loads_,
                .contended = &contended_,

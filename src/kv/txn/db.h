@@ -22,6 +22,7 @@
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/commit/clock_exchange.h"
 #include "kv/txn/commit/commit_news.h"
+#include "kv/txn/commit/commit_route.h"
 #include "kv/txn/commit/open_commits.h"
 #include "kv/txn/commit/settle_together.h"
 #include "kv/txn/lock/deadlock_watch.h"
@@ -83,6 +84,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   std::optional<kv::BatchResponse> Answer(const kv::BatchRequest& request);
   // No transaction reads below it, now or later.
   kv::Timestamp ReadsFrom() { return open_reads_.From(); }
+  const CommitRouteCounts& commit_routes() const { return commit_routes_; }
 
  private:
   kv::TxnId NewTxnId();
@@ -100,6 +102,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   OpenCommits open_commits_;
   ContendedSites contended_;
   CommitNews commit_news_;
+  CommitRouteCounts commit_routes_;
   SettleTogether settle_together_;
   ClockExchange clock_exchange_;
   const std::function<kv::Timestamp(int64_t)> stale_read_time_;

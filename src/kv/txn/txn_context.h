@@ -19,6 +19,7 @@ class ClusterFeatures;
 namespace steno::txn {
 
 class CommitNews;
+class CommitRouteCounts;
 class DeadlockWatch;
 class LoadSplitter;
 class OpenCommits;
@@ -34,6 +35,7 @@ struct TxnContext {
   OpenReads* open_reads = nullptr;
   OpenCommits* open_commits = nullptr;
   CommitNews* commit_news = nullptr;
+  CommitRouteCounts* commit_routes = nullptr;
   SettleTogether* settle_together = nullptr;
   LoadSplitter* loads = nullptr;
   ContendedSites* contended = nullptr;

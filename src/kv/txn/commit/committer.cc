@@ -62,8 +62,14 @@ std::vector<kv::Guard> Committer::TakeGuardsForCommit() {
   return can && !IsLarge() ? sender_.TakeReliedGuards() : std::vector<kv::Guard>();
 }
 
+Timestamp Committer::Counted(Timestamp committed_at) {
+  context_->commit_routes->Add(ChooseRoute(facts_));
+  return committed_at;
+}
+
 Task<KvResult<Timestamp>> Committer::Commit() {
-  if (!forwarded_at_.empty()) co_return forwarded_at_;
+  facts_ = {.was_forwarded = !forwarded_at_.empty(), .has_writes = !txn_.writes().empty()};
+  if (ChooseRoute(facts_) == CommitRoute::kForwarded) co_return Counted(forwarded_at_);
   txn_.BeginCommit();
   if (auto error = txn_.CheckUsable()) {
     Error failure = *std::move(error);
@@ -75,11 +81,11 @@ Task<KvResult<Timestamp>> Committer::Commit() {
     txn_.LetGo();
     co_return arrived.error();
   }
-  if (txn_.writes().empty()) {
+  if (ChooseRoute(facts_) == CommitRoute::kReadOnly) {
     const KvResult<bool> proven = co_await ProveLocks();
     txn_.LetGo();
     if (!proven.has_value()) co_return proven.error();
-    co_return std::max(views_.highest_read(), views_.current()->time.read_ts());
+    co_return Counted(std::max(views_.highest_read(), views_.current()->time.read_ts()));
   }
   const std::vector<kv::Guard> guards = TakeGuardsForCommit();
   if (const KvResult<bool> checked = co_await sender_.CheckPendingGuards(); !checked.has_value()) {
@@ -113,7 +119,8 @@ Task<KvResult<Timestamp>> Committer::Commit() {
   const Timestamp present_at =
       locks_.present_at().empty() ? batch.txn.read_ts : locks_.present_at();
   commit.present = locks_.TakePresent();
-  if (IsLarge()) {
+  facts_.is_large = IsLarge();
+  if (facts_.is_large) {
     batch.requests.emplace_back(std::move(commit));
     co_return co_await CommitLarge(std::move(batch), present_at);
   }
@@ -147,13 +154,14 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   if (ranged) {
     // Other held keys may have versions above the read timestamp.
     const bool may_stay = request.held.keys.size() == sender_.deferred().rows().size();
-    RangedCommit commit(context_, std::move(batch), views_.began(), present_at,
+    facts_.one_range_refused = true;
+    RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
                         sender_.known_guards());
     KvResult<Timestamp> committed = co_await commit.Run(response.maybe_executed, may_stay);
     if (commit.locks_lost()) {
       batch = std::move(commit).Unwritten();
       if (co_await LockAgain(&batch)) {
-        RangedCommit again(context_, std::move(batch), views_.began(), present_at,
+        RangedCommit again(context_, &facts_, std::move(batch), views_.began(), present_at,
                            sender_.known_guards());
         committed = co_await again.Run(/*maybe_committed=*/false, may_stay);
       }
@@ -161,8 +169,9 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
     } else {
       txn_.LetGo(committed.has_value() ? commit.staged() : std::span<const kv::Write>());
     }
-    if (committed.has_value()) (void)context_->clock->Update(*committed);
-    co_return committed;
+    if (!committed.has_value()) co_return committed;
+    (void)context_->clock->Update(*committed);
+    co_return Counted(*committed);
   }
   if (!response.ok()) {
     Error failure = ToError(response.refusal());
@@ -177,7 +186,7 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   // What this gateway begins next sees the commit, or is uncertain of it: a timestamp too far ahead
   // to be taken in is still within the uncertainty of healthy clocks.
   (void)context_->clock->Update(reply->commit_ts);
-  co_return reply->commit_ts;
+  co_return Counted(reply->commit_ts);
 }
 
 bool Committer::IsLarge() const {
@@ -199,8 +208,9 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
   }
   // Decided before anything is sent: point intents and span intents of one transaction would share
   // their keys, and resolving the span would drop the points.
-  if (context_->router->ranges().has_one() &&
-      !context_->features->Has(kv::Feature::kSeveralRanges)) {
+  facts_.has_span_intents =
+      !context_->router->ranges().has_one() || context_->features->Has(kv::Feature::kSeveralRanges);
+  if (ChooseRoute(facts_) != CommitRoute::kLarge) {
     if (writes->bytes() > kTxnBufferBytesMax) {
       txn_.LetGo();
       co_return BufferTooLarge(kTxnBufferBytesMax);
@@ -220,12 +230,13 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
   if (std::get<kv::CommitRequest>(batch.requests[0]).held.since.empty()) {
     co_await SplitAhead(context_->loads, writes.get(), txn_.given_up());
   }
-  RangedCommit commit(context_, std::move(batch), views_.began(), present_at,
+  RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
                       sender_.known_guards());
   const KvResult<Timestamp> committed = co_await commit.RunLarge(writes.get(), txn_.given_up());
   txn_.LetGo();
-  if (committed.has_value()) (void)context_->clock->Update(*committed);
-  co_return committed;
+  if (!committed.has_value()) co_return committed;
+  (void)context_->clock->Update(*committed);
+  co_return Counted(*committed);
 }
 
 Task<KvResult<std::vector<Span>>> Committer::ReadsToProve() {

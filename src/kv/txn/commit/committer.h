@@ -1,12 +1,11 @@
-// Committer: collects what a transaction's commit has to validate, and chooses how to send it.
+// Committer: collects what a transaction's commit has to validate, and sends it.
 //
 // Nothing is sent for writes until Commit, which carries them with all read spans. A transaction
 // without writes has read a consistent snapshot at its read timestamp: there is nothing to
 // validate, and nothing to send unless locks are to be released.
 //
-// Which ranges there are is the router's business, until the commit: one range that holds all that
-// was read and written validates and writes in one command. Where there is none, RangedCommit
-// (ranged_commit.h) takes over.
+// ChooseRoute (commit_route.h) picks the route. If one range holds all that was read and
+// written, it validates and writes in one command. Otherwise RangedCommit takes over.
 //
 // Thread-compatible.
 #pragma once
@@ -16,6 +15,7 @@
 #include <vector>
 
 #include "kv/txn/bulk/bulk_sender.h"
+#include "kv/txn/commit/commit_route.h"
 #include "kv/txn/read/read_sender.h"
 
 namespace steno::txn {
@@ -54,6 +54,8 @@ class Committer {
   // What has no place in memory, or would leave very many intents.
   bool IsLarge() const;
   Task<kv::KvResult<kv::Timestamp>> CommitLarge(kv::BatchRequest batch, kv::Timestamp present_at);
+  // Counts a successful commit, and returns its timestamp.
+  kv::Timestamp Counted(kv::Timestamp committed_at);
 
   const TxnContext* const context_;
   TxnState& txn_;
@@ -61,6 +63,7 @@ class Committer {
   TxnLocks& locks_;
   ReadSender& sender_;
   BulkSender& bulk_sender_;
+  CommitFacts facts_;           // as far as they are known
   kv::Timestamp forwarded_at_;  // when ForwardUpdate has committed, if it has
 };
 

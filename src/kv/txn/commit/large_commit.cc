@@ -123,7 +123,6 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
 Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
                                                    const std::atomic<bool>* given_up) {
   const OpenCommits::Mark under_way(context_->open_commits, batch_.txn.id);
-  staged_ = true;
   writes_.spans = writes->Spans();
   writes_.keys = writes_.spans.size();
   const int64_t expiry_us = kExpiryUs + (writes->bytes() >> 20) * kExpiryUsPerMib;

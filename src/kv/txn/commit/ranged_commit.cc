@@ -47,9 +47,10 @@ const RecordReply* RecordIn(const std::optional<kv::Reply>& reply) {
 
 }  // namespace
 
-RangedCommit::RangedCommit(const TxnContext* context, kv::BatchRequest batch, Timestamp began,
-                           Timestamp present_at, KnownGuards known)
+RangedCommit::RangedCommit(const TxnContext* context, CommitFacts* facts, kv::BatchRequest batch,
+                           Timestamp began, Timestamp present_at, KnownGuards known)
     : context_(context),
+      facts_(*facts),
       batch_(std::move(batch)),
       known_(std::move(known)),
       present_at_(present_at) {
@@ -63,13 +64,14 @@ RangedCommit::RangedCommit(const TxnContext* context, kv::BatchRequest batch, Ti
   ts_ = batch_.txn.read_ts;
   if (known_.until() < ts_) HoldKnown();
   owner_ = {.anchor = {}, .began = began, .expires_at = commit.expires_at};
+  facts_.mixes_factors = false;
   for (const kv::Write& write : commit.writes) OfferAnchor(write.key);
   writes_ = WriteSetOf(commit.writes, context->thresholds.record_spans);
 }
 
 void RangedCommit::OfferAnchor(const kv::Key& key) {
   const uint32_t factor = context_->factor_of ? context_->factor_of(key) : 1;
-  mixes_factors_ = mixes_factors_ || (anchor_factor_ != 0 && factor != anchor_factor_);
+  if (anchor_factor_ != 0 && factor != anchor_factor_) facts_.mixes_factors = true;
   if (factor <= anchor_factor_) return;
   anchor_factor_ = factor;
   owner_.anchor = key;
@@ -81,14 +83,13 @@ void RangedCommit::HoldKnown() {
 }
 
 void RangedCommit::BeginStaging() {
-  staged_ = true;
   news_ = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id);
   if (context_->features->Has(kv::Feature::kPlacement)) {
     batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
   }
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
   kv::StageRequest stage{.owner = owner_, .writes = std::move(commit.writes)};
-  if (!mixes_factors_) stage.record = writes_;
+  if (ChooseRoute(facts_) == CommitRoute::kStaged) stage.record = writes_;
   batch_.requests[0] = kv::Request(std::move(stage));
 }
 
@@ -111,28 +112,28 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
   const std::vector<kv::Write>& writes = std::get<kv::CommitRequest>(batch_.requests[0]).writes;
   const Timestamp lowest = kv::MustCommitAboveReads(writes) ? ts_.Next() : ts_;
   const Timestamp to = stays ? lowest : std::max(now, lowest);
-  const bool stages = !context_->router->ranges().InOneRange(writes);
+  facts_.writes_span_ranges = !context_->router->ranges().InOneRange(writes);
   std::vector<kv::BatchRequest> checks;
   // Lost locks can be taken again only while nothing is written.
-  if (stages && held_.since.empty()) {
+  if (stages() && held_.since.empty()) {
     checks = ChecksFor(to);
     ts_ = present_at_ = to;
   } else if (const std::optional<kv::Refusal> refusal = co_await Validate(to)) {
     locks_lost_ = std::holds_alternative<kv::RefreshFailed>(*refusal) && !held_.since.empty();
     co_return ToError(*refusal);
   }
-  if (stages) BeginStaging();
+  if (stages()) BeginStaging();
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     batch_.txn.read_ts = batch_.txn.uncertainty_limit = ts_;
     std::optional<Outcome> outcome;
-    if (staged_) {
+    if (stages()) {
       outcome = co_await TryStaged(std::exchange(checks, {}));
     } else {
       outcome = co_await TryExact();
     }
     if (outcome.has_value()) co_return *std::move(outcome);
   }
-  if (staged_) SettleBehind(RecordAction::kAbort);
+  if (stages()) SettleBehind(RecordAction::kAbort);
   co_return TooManyMoves();
 }
 
@@ -171,6 +172,7 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact() {
     co_return Outcome(commit->commit_ts);
   }
   if (std::holds_alternative<kv::WrongRange>(routed.refusal())) {
+    facts_.writes_span_ranges = true;
     BeginStaging();
     co_return std::nullopt;
   }
@@ -192,7 +194,9 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged(
   if (const auto* no_place = routed.ok() ? nullptr : std::get_if<kv::NoPlace>(&routed.refusal())) {
     co_return co_await AskAndMove(LaterThan(no_place->floor));
   }
-  if (!routed.ok() || !mixes_factors_) co_return co_await OnRecordStaged(std::move(routed));
+  if (!routed.ok() || ChooseRoute(facts_) == CommitRoute::kStaged) {
+    co_return co_await OnRecordStaged(std::move(routed));
+  }
   // Repeating this write changes nothing, but makes a leaseholder of release 0.3 latch the record.
   const std::vector<kv::Write>& writes = std::get<kv::StageRequest>(batch_.requests[0]).writes;
   std::vector<kv::Write> anchor_write(1,
@@ -203,7 +207,7 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged(
 // REQUIRES: all intents stand at `ts_`. Only the abort of the record can remove one.
 Task<RangedCommit::Outcome> RangedCommit::StageRecordLast(std::vector<kv::Write> anchor_write) {
   kv::StageRequest stage{.owner = owner_, .writes = std::move(anchor_write), .record = writes_};
-  if (mixes_factors_) stage.record->keys = 1;
+  if (facts_.mixes_factors) stage.record->keys = 1;
   kv::BatchRequest batch;
   batch.txn = batch_.txn;
   batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;

@@ -47,6 +47,7 @@
 
 #include "kv/api/txn.h"
 #include "kv/txn/commit/commit_news.h"
+#include "kv/txn/commit/commit_route.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {
@@ -61,9 +62,9 @@ class RangedCommit {
  public:
   // `batch` is a CommitRequest that no range could take, or not in time. `present_at`: when its
   // `present` keys were there. `known`: what else has to hold, and does up to its time. `context`
-  // outlives what goes on in the background.
-  RangedCommit(const TxnContext* context, kv::BatchRequest batch, kv::Timestamp began,
-               kv::Timestamp present_at, KnownGuards known);
+  // outlives what goes on in the background. It adds what it learns about the writes to `facts`.
+  RangedCommit(const TxnContext* context, CommitFacts* facts, kv::BatchRequest batch,
+               kv::Timestamp began, kv::Timestamp present_at, KnownGuards known);
 
   // Its timestamp. kAmbiguous alone leaves open whether it has committed. `maybe_committed`: a
   // range that had all of it may have executed the request, before it was split.
@@ -99,6 +100,7 @@ class RangedCommit {
   void OfferAnchor(const kv::Key& key);
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);
   Task<Outcome> GiveUp(kv::Error why);
+  bool stages() const { return ChooseRoute(facts_) != CommitRoute::kExact; }
   void BeginStaging();
   void HoldKnown();
   kv::Timestamp LaterThan(kv::Timestamp floor) const;
@@ -107,6 +109,7 @@ class RangedCommit {
   void SettleBehind(kv::RecordAction action);
 
   const TxnContext* const context_;
+  CommitFacts& facts_;
   kv::BatchRequest batch_;  // what is sent: a CommitRequest, then a StageRequest
   std::vector<kv::Span> reads_;
   std::vector<kv::ColumnRead> column_reads_;
@@ -117,9 +120,7 @@ class RangedCommit {
   kv::Timestamp ts_;  // T
   kv::StagedTxn owner_;
   kv::WriteSet writes_;
-  uint32_t anchor_factor_ = 0;  // 0: there is no anchor yet
-  bool mixes_factors_ = false;
-  bool staged_ = false;
+  uint32_t anchor_factor_ = 0;              // 0: there is no anchor yet
   std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
   bool locks_lost_ = false;
 };

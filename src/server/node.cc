@@ -158,6 +158,11 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
                 for (const auto& [peer, status] : messenger_->Peers()) peers.push_back(peer);
                 return peers;
               },
+          .peers_are_alive =
+              [this] {
+                return std::ranges::all_of(messenger_->Peers(),
+                                           [](const auto& peer) { return peer.second.alive; });
+              },
           .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
           .loads = {.range_max_bytes =
                         [this] {

@@ -145,6 +145,15 @@ class View {
 };
 using ViewPtr = std::shared_ptr<View>;
 
+enum class ViewTime : uint8_t {
+  // The view moves past uncertain versions as it meets them, and fails if its reads have changed.
+  kMovable,
+  // For a transaction that only reads. Before its next read the view moves past all that is
+  // uncertain, which costs a round trip to all nodes, so no write makes it fail later. It stays
+  // movable if a node does not answer, or if something that it has read has changed.
+  kFixedIfPossible,
+};
+
 // The locks that a transaction had at some moment.
 class LockMark {
  public:
@@ -209,8 +218,8 @@ class Txn {
   virtual void HideReads(bool /*hidden*/) {}
 
   // What is read from now on is what has committed until now. Only READ COMMITTED has more than one
-  // view; otherwise this changes nothing.
-  virtual ViewPtr BeginView() = 0;
+  // view; otherwise this returns the same one.
+  virtual ViewPtr BeginView(ViewTime time) = 0;
   // Goes back to a view that BeginView has given, for a reader that has begun in it.
   virtual void UseView(ViewPtr view) = 0;
 

@@ -71,8 +71,9 @@ Task<void> Coordinator::Rollback() {
   co_return;
 }
 
-kv::ViewPtr Coordinator::BeginView() {
+kv::ViewPtr Coordinator::BeginView(kv::ViewTime time) {
   if (views_.BeginStatement()) sender_.known_guards().EndStatement();
+  if (time == kv::ViewTime::kFixedIfPossible) views_.PreferFixedTime();
   return views_.current();
 }
 
@@ -124,6 +125,7 @@ Task<KvResult<ReadViewPtr>> Coordinator::ViewFor(kv::GetOptions options) {
 Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
+  if (views_.fix_is_due_for_key()) co_await views_.TryFixTime();
   options = locks_.WithRoomForPresence(locks_.Limited(options, 1), 1);
   locks_.LogLock(key, options);
   const kv::ColumnMask columns = ColumnsOf(options);
@@ -145,6 +147,10 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   std::vector<kv::Request> requests;
   requests.emplace_back(kv::GetRequest{key, options.lock, options.wait, columns});
   ReadViewPtr view = views_.current();
+  if (view->prefers_fixed && options.lock == LockStrength::kTableAccessShare) {
+    CO_RETURN_IF_ERROR(co_await sender_.LockOutsideView(std::move(requests)));
+    co_return GetResult{};  // the key of a table lock never has a value
+  }
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
   }
@@ -161,6 +167,7 @@ std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
                                         std::span<const kv::Guard> guards, std::string* value) {
   if (txn_.sites().NoteRead(key) || sender_.deferred().is_due())
     return std::nullopt;  // it may have to wait
+  if (views_.fix_is_due_for_key() && !views_.TryFixTimeAlone()) return std::nullopt;
   kv::LocalValue found{.bytes = value};
   if (!sender_.TryRead(key, ColumnsOf({.columns = columns}), guards, &found)) return std::nullopt;
   return found.found;
@@ -170,6 +177,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
                                                              kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
+  if (views_.fix_is_due()) co_await views_.TryFixTime();
   if (options.locks_max > 0) LimitSpares(*context_, &keys, &options);
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && locks_.AssumeAbsent(keys)) co_return results;
@@ -284,6 +292,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
                                                              kv::ScanOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
+  if (views_.fix_is_due()) co_await views_.TryFixTime();
   const auto count = static_cast<int64_t>(spans.size());
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;

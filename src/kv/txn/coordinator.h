@@ -42,7 +42,7 @@ class Coordinator final : public kv::Txn {
   }
   void NameStatement(uint64_t fingerprint, int64_t patience_us) override;
   void HideReads(bool hidden) override { sender_.deferred().Allow(hidden); }
-  kv::ViewPtr BeginView() override;
+  kv::ViewPtr BeginView(kv::ViewTime time) override;
   void UseView(kv::ViewPtr view) override {
     views_.SetView(std::static_pointer_cast<ReadView>(view));
   }

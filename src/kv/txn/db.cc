@@ -39,11 +39,16 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       contended_(&clock->clock()),
       commit_news_(router, executor, &background_, options.features),
       settle_together_(router, &clock->clock(), executor, &background_, options.features),
-      clock_exchange_(router, clock, executor, &background_, options.peers),
+      clock_exchange_(router, clock, executor, &background_, options.peers,
+                      [features = options.features, are_alive = options.peers_are_alive] {
+                        return features->Has(kv::Feature::kPlacement) &&
+                               (!are_alive || are_alive());
+                      }),
       stale_read_time_(options.stale_read_time),
       context_{.db = this,
                .router = router,
                .clock = clock,
+               .clocks = &clock_exchange_,
                .heartbeater = &heartbeater_,
                .deadlocks = &deadlocks_,
                .guard_holds = &guard_holds_,

@@ -18,6 +18,7 @@ class ClusterFeatures;
 }  // namespace steno::kv
 namespace steno::txn {
 
+class ClockExchange;
 class CommitNews;
 class CommitRouteCounts;
 class DeadlockWatch;
@@ -29,6 +30,7 @@ struct TxnContext {
   kv::Db* db = nullptr;
   Router* router = nullptr;
   hlc::HybridClock* clock = nullptr;
+  ClockExchange* clocks = nullptr;
   Heartbeater* heartbeater = nullptr;
   DeadlockWatch* deadlocks = nullptr;
   GuardHolds* guard_holds = nullptr;

@@ -298,7 +298,7 @@ class TxnRunner : public datadriven::Runner {
       return Wait(MultiScan(txn, c.WordsFrom(1), {.max_rows = c.IntArg("max", 0)}));
     }
     if (c.name == "view") {
-      kv::ViewPtr view = txn->BeginView();
+      kv::ViewPtr view = txn->BeginView(kv::ViewTime::kMovable);
       if (c.Has("keep")) views_[c.Arg("keep")] = std::move(view);
       return "";
     }

@@ -499,7 +499,7 @@ class TemporaryTxn final : public kv::Txn {
     txn_->NameStatement(fingerprint, patience_us);
   }
   void HideReads(bool hidden) override { txn_->HideReads(hidden); }
-  kv::ViewPtr BeginView() override { return txn_->BeginView(); }
+  kv::ViewPtr BeginView(kv::ViewTime time) override { return txn_->BeginView(time); }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }
   kv::ReadId last_read() const override { return reads_here_ ? 0 : txn_->last_read(); }
   void Use(kv::ReadId read, kv::UsedPart part) override {

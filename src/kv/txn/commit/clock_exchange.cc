@@ -19,15 +19,46 @@ void ClockExchange::Announce() {
   for (const kv::NodeId peer : peers) scope_->Start(executor_, Ask(peer, round));
 }
 
-Task<void> ClockExchange::Ask(kv::NodeId peer, std::shared_ptr<Round> round) {
+Task<std::optional<kv::Timestamp>> ClockExchange::ClockOf(kv::NodeId peer) {
   kv::BatchRequest batch{.txn = {.id = kNoTxn}};
   batch.requests.emplace_back(kv::WantsRequest{});
   const std::optional<kv::BatchResponse> response =
       co_await router_->AskOnce(peer, std::move(batch), clock_->max_offset_us() * 1000);
-  if (!response.has_value() || !response->ok()) co_return;
+  if (!response.has_value() || !response->ok()) co_return std::nullopt;
+  co_return response->observed_now;
+}
+
+Task<void> ClockExchange::Ask(kv::NodeId peer, std::shared_ptr<Round> round) {
+  const std::optional<kv::Timestamp> clock = co_await ClockOf(peer);
+  if (!clock.has_value()) co_return;
   absl::MutexLock lock(&mu_);
-  round->lowest = std::min(round->lowest, response->observed_now);
+  round->lowest = std::min(round->lowest, *clock);
   if (--round->missing == 0) OnAllPast(round->lowest);
+}
+
+Task<void> ClockExchange::AddToPoll(kv::NodeId peer, std::shared_ptr<Poll> poll) {
+  const std::optional<kv::Timestamp> clock = co_await ClockOf(peer);
+  if (!clock.has_value() || clock->empty()) {
+    poll->complete.Set(false);
+    co_return;
+  }
+  absl::MutexLock lock(&mu_);
+  poll->highest = std::max(poll->highest, *clock);
+  if (--poll->missing == 0) poll->complete.Set(true);
+}
+
+Task<std::optional<kv::Timestamp>> ClockExchange::Highest() {
+  if (!peers_) co_return std::nullopt;
+  const std::vector<kv::NodeId> peers = peers_();
+  if (peers.empty()) co_return clock_->Now();
+  if (all_answer_ && !all_answer_()) co_return std::nullopt;
+  const auto poll = std::make_shared<Poll>();
+  poll->missing = peers.size();
+  for (const kv::NodeId peer : peers) scope_->Start(executor_, AddToPoll(peer, poll));
+  const bool complete = co_await poll->complete.GetFuture();
+  // This clock refuses a time that is too far ahead.
+  if (!complete || !clock_->Update(poll->highest).ok()) co_return std::nullopt;
+  co_return clock_->Now();
 }
 
 void ClockExchange::OnAllPast(kv::Timestamp ts) {

@@ -86,7 +86,7 @@ Task<void> CommitAfterLosingLocks(kv::Db* db, int rows, int64_t pause_ms) {
   // At some pause the schema is known to hold at the last statement's time, but not for all who
   // begin then.
   co_await Sleep(pause_ms * kNsPerMs);
-  txn->BeginView();
+  txn->BeginView(kv::ViewTime::kMovable);
   (void)co_await txn->Get(GuardedRow(rows), kv::GetOptions());
   const auto split = co_await db->SplitAt(GuardedRow(1));
   EXPECT_TRUE(split.has_value());

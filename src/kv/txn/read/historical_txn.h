@@ -29,7 +29,7 @@ class HistoricalTxn final : public kv::Txn {
   void RelyOnGuards() override { relied_ = guards_.size(); }
 
   // There is one view, and nothing to validate or to undo.
-  kv::ViewPtr BeginView() override { return nullptr; }
+  kv::ViewPtr BeginView(kv::ViewTime /*time*/) override { return nullptr; }
   void UseView(kv::ViewPtr /*view*/) override {}
   kv::ReadId last_read() const override { return 0; }
   void Use(kv::ReadId /*read*/, kv::UsedPart /*part*/) override {}

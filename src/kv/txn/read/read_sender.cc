@@ -244,6 +244,17 @@ Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(
   co_return co_await SendReads(view, std::move(requests));
 }
 
+Task<KvResult<bool>> ReadSender::LockOutsideView(std::vector<kv::Request> requests) {
+  // These have to hold at the time of the current view.
+  const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
+  const std::vector<kv::Guard> relied = std::exchange(relied_, {});
+  const auto replies = co_await SendReads(views_.NewView(), std::move(requests));
+  guards_.insert(guards_.end(), fresh.begin(), fresh.end());
+  relied_.insert(relied_.end(), relied.begin(), relied.end());
+  if (!replies.has_value()) co_return replies.error();
+  co_return true;
+}
+
 // As Get, SendReads and AbsorbReply do it for a read that is sent.
 bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
                          kv::LocalValue* value) {

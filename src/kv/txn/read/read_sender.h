@@ -51,6 +51,8 @@ class ReadSender {
   // Like SendReads, but tries all ranges at once first, without waiting.
   Task<kv::KvResult<std::vector<kv::Reply>>> LockAtOnce(ReadViewPtr view,
                                                         std::vector<kv::Request> requests);
+  // Takes locks whose keys' versions do not matter, so the current view need not move past them.
+  Task<kv::KvResult<bool>> LockOutsideView(std::vector<kv::Request> requests);
   // Waits for others that have reserved the spans, and tries to move past their writes.
   Task<void> Reserve(std::vector<kv::Span> spans);
   // Takes in the answer to a locking read that the caller has sent itself, with GuardsToSend.

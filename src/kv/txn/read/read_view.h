@@ -50,10 +50,12 @@ struct ReadView final : kv::View {
     return {whole.ToSpans(), time.read_ts(), {}, columns.Outside(whole)};
   }
 
-  bool has_begun = false;     // its time is that of the first thing that is sent
-  bool asked_clocks = false;  // clock_round.h; once is enough
-  bool is_fixed = false;      // see kv::Txn::FixReadTime
-  bool is_long = false;       // a scan has read a large page, and has more to read
+  bool has_begun = false;      // its time is that of the first thing that is sent
+  bool asked_clocks = false;   // clock_round.h; once is enough
+  bool is_fixed = false;       // see kv::Txn::FixReadTime
+  bool prefers_fixed = false;  // see kv::ViewTime
+  bool fix_is_due = false;     // that has yet to be tried
+  bool is_long = false;        // a scan has read a large page, and has more to read
   // Whether a schema change reads in it, and the rows whose reads its commit validates.
   bool defines = false;
   std::vector<kv::Span> validated;

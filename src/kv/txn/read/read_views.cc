@@ -1,12 +1,14 @@
 #include "kv/txn/read/read_views.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <variant>
 
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/txn/commit/clock_exchange.h"
 #include "kv/txn/errors.h"
 
 namespace steno::txn {
@@ -16,6 +18,12 @@ using kv::Error;
 using kv::KvResult;
 using kv::Span;
 using kv::Timestamp;
+
+void EndUncertainty(ReadView* view) {
+  view->time = ReadTime(view->time.read_ts(), /*max_offset_us=*/0);
+  view->is_fixed = true;
+  view->fix_is_due = false;
+}
 
 }  // namespace
 
@@ -159,6 +167,12 @@ Task<KvResult<bool>> ReadViews::CatchUp(Span kept) {
   // Under READ COMMITTED the next statement has a view of its own; a schema change goes on in its.
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
   if (!view_->has_begun || (read_committed && !view_->defines)) co_return true;
+  if (view_->prefers_fixed && !read_committed) {
+    if (const std::optional<Timestamp> highest = co_await context_->clocks->Highest()) {
+      co_await FixIfUnchanged(view_, *highest);
+      co_return true;
+    }
+  }
   if (!txn_.is_weak() || read_committed) co_return co_await MoveToNow(view_);
   const Timestamp now = context_->clock->Now();
   if (now <= view_->time.read_ts()) co_return true;
@@ -187,9 +201,42 @@ Task<KvResult<Timestamp>> ReadViews::FixReadTime() {
   const Timestamp certain =
       std::min(context_->clock->Now(), view->time.uncertainty_limit(kv::RangeId()));
   if (certain > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, certain));
-  view->time = ReadTime(view->time.read_ts(), /*max_offset_us=*/0);
-  view->is_fixed = true;
+  EndUncertainty(view.get());
   co_return view->time.read_ts();
+}
+
+void ReadViews::PreferFixedTime() {
+  if (!std::exchange(view_->prefers_fixed, true)) view_->fix_is_due = !view_->is_fixed;
+}
+
+Task<void> ReadViews::TryFixTime() {
+  const ReadViewPtr view = view_;
+  view->fix_is_due = false;
+  BeginTime(view.get());
+  const Timestamp widest = view->time.uncertainty_limit(kv::RangeId());
+  std::optional<Timestamp> highest;
+  if (context_->clock->Now() < widest) highest = co_await context_->clocks->Highest();
+  // Once the uncertainty has passed, no answer is needed.
+  if (!highest.has_value() && context_->clock->Now() < widest) co_return;
+  co_await FixIfUnchanged(view, std::min(highest.value_or(widest), widest));
+}
+
+bool ReadViews::TryFixTimeAlone() {
+  if (view_->has_begun || !context_->clocks->IsAlone()) return false;
+  BeginTime();
+  EndUncertainty(view_.get());
+  return true;
+}
+
+Task<void> ReadViews::FixIfUnchanged(ReadViewPtr view, Timestamp ts) {
+  if (ts > view->time.read_ts() && view->has_reads()) {
+    // Any other failure is reported by the read that meets it again.
+    const KvResult<bool> same = co_await Refresh(view->ToRefresh(), ts, &view->time);
+    if (!same.has_value()) co_return;
+  }
+  view->time.MoveTo(ts);
+  EndUncertainty(view.get());
+  prefetched_.Clear();
 }
 
 void ReadViews::ValidateReadsIn(Span rows) {

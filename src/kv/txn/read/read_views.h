@@ -81,6 +81,19 @@ class ReadViews {
   void ValidateReadsIn(kv::Span rows);
   Task<kv::KvResult<kv::Timestamp>> FixReadTime();
 
+  // Applies kv::ViewTime::kFixedIfPossible to the current view.
+  void PreferFixedTime();
+  // Whether a read has to await TryFixTime first.
+  bool fix_is_due() const { return view_->fix_is_due; }
+  // The same for a read of one key. Under READ COMMITTED that is mostly a whole statement, which
+  // can be retried, so it saves the round trip.
+  bool fix_is_due_for_key() const {
+    return fix_is_due() && txn_.options().isolation != kv::Isolation::kReadCommitted;
+  }
+  Task<void> TryFixTime();
+  // Does the same without waiting, and returns true, if this is the only node.
+  bool TryFixTimeAlone();
+
  private:
   // What was read in views that nobody has any more.
   struct PastReads {
@@ -101,6 +114,9 @@ class ReadViews {
 
   // Moves the view to the present, and makes it see what has committed under clocks that are ahead.
   Task<kv::KvResult<bool>> MoveToNow(ReadViewPtr view);
+  // Fixes the view at `ts` or later, unless something that it has read has changed by then.
+  // REQUIRES: no commit that it has to see is above `ts`.
+  Task<void> FixIfUnchanged(ReadViewPtr view, kv::Timestamp ts);
   // The part of the view's reads that a schema change rests on.
   PastReads DefinitionReads(const ReadView& view) const;
   // The reads are still valid at `at`; gives them.

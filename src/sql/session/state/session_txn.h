@@ -82,7 +82,9 @@ class SessionTxn final : public kv::Txn {
   void HideReads(bool hidden) noexcept override {
     if (!abandoned_) txn_->HideReads(hidden);
   }
-  kv::ViewPtr BeginView() noexcept override { return abandoned_ ? nullptr : txn_->BeginView(); }
+  kv::ViewPtr BeginView(kv::ViewTime time) noexcept override {
+    return abandoned_ ? nullptr : txn_->BeginView(time);
+  }
   void UseView(kv::ViewPtr view) noexcept override {
     if (!abandoned_) txn_->UseView(std::move(view));
   }

@@ -98,7 +98,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     txn = parts_.temporary->Wrap(std::move(txn));
     kv_ = NewKv(std::move(txn));
     if (!other_time_.is_swapped) writers_.log().Begin(*kv_);
-    view_ = kv_->BeginView();
+    BeginStatement();
   }
   return kv_.get();
 }
@@ -194,7 +194,8 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapsho
 }
 
 void Transaction::BeginStatement() {
-  if (kv_ != nullptr) view_ = kv_->BeginView();
+  if (kv_ == nullptr) return;
+  view_ = kv_->BeginView(read_only() ? kv::ViewTime::kFixedIfPossible : kv::ViewTime::kMovable);
 }
 
 Task<void> Transaction::AlignIsolation() {

@@ -66,6 +66,9 @@ struct GetOptions {
   // The caller has locked the keys' table against writers. MultiGet then omits `lock` if the commit
   // would notice every change of the keys since the view's time, and otherwise takes it.
   bool table_is_locked = false;
+  // Only those who create these keys take their locks. So a key that has a value can change or go
+  // while it is locked, and counts as read without a lock.
+  bool locks_only_absence = false;
   // If set, the read ignores the transaction's own writes since this savepoint, except for bulk
   // writes. REQUIRES: the keys belong to tables.
   SavepointToken snapshot = 0;

@@ -96,7 +96,8 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   }
   // A deletion looks for rows that refer to the key next, which it may have waited for.
   if (options.lock == LockStrength::kKeyExclusive && options.newest) views_.RenewChecks();
-  if (txn_.is_weak() && options.lock != LockStrength::kNone && !key_share) {
+  const bool may_change = options.locks_only_absence && get->value.has_value();
+  if (txn_.is_weak() && options.lock != LockStrength::kNone && !key_share && !may_change) {
     locks_.held().Add(key, get->value.has_value() ? get->version : Timestamp(), options.lock);
     locks_.held().NoteLocking(view.time.read_ts());
   }
@@ -154,8 +155,9 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
   }
+  const ReadExtras extras{.locks_only_absence = options.locks_only_absence};
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
-                      co_await sender_.SendReads(view, std::move(requests)));
+                      co_await sender_.SendReads(view, std::move(requests), extras));
   bool counts = false;
   KvResult<GetResult> result = TakeGet(*view, key, options, &replies[0], &counts);
   if (txn_.writes().failure()) co_return txn_.Fail(*txn_.writes().failure());
@@ -242,10 +244,11 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
       requests.emplace_back(kv::GetRequest{keys[asked[i]], options.lock, options.wait, columns});
     }
     Task<KvResult<std::vector<Reply>>> send =
-        at_once ? sender_.LockAtOnce(view, std::move(requests))
+        at_once ? sender_.LockAtOnce(view, std::move(requests), options.locks_only_absence)
                 : sender_.SendReads(view, std::move(requests),
                                     {.value_bytes_max = is_limited ? bytes_left : 0,
-                                     .locks_max = options.locks_max});
+                                     .locks_max = options.locks_max,
+                                     .locks_only_absence = options.locks_only_absence});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     if (options.locks_max > 0) results->resize(replies.size());
     for (size_t i = begin; i < begin + replies.size(); ++i) {

@@ -37,6 +37,12 @@ SqlError AlreadyModified(bool deletes) {
           "other rows.");
 }
 
+// Whoever changes or deletes a row does not lock its entries in secondary indexes.
+template <typename Entry>
+bool HasSecondary(const std::vector<Entry>& entries) {
+  return std::ranges::any_of(entries, [](const Entry& entry) { return !entry.index->primary; });
+}
+
 }  // namespace
 
 RowWriter::RowWriter(const InsertNode& node, ExecContext* context)
@@ -172,9 +178,11 @@ Task<SqlResult<std::vector<bool>>> RowWriter::Exist(const std::vector<UniqueEntr
   std::vector<kv::Key> keys;
   keys.reserve(entries.size());
   for (const UniqueEntry& entry : entries) keys.push_back(entry.key);
-  auto got = co_await GetPresence(
-      context_->txn, std::move(keys),
-      {.lock = kv::LockStrength::kExclusive, .newest = newest, .assume_absent = assumes_unique_});
+  const kv::GetOptions options{.lock = kv::LockStrength::kExclusive,
+                               .newest = newest,
+                               .assume_absent = assumes_unique_,
+                               .locks_only_absence = HasSecondary(entries)};
+  auto got = co_await GetPresence(context_->txn, std::move(keys), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < entries.size(); ++i) exist[i] = (*got)[i].value.has_value();
   co_return exist;
@@ -347,9 +355,11 @@ Task<SqlStatus> RowWriter::LockForUpsert(std::span<const Row> rows,
   std::vector<kv::Key> keys;
   for (const UniqueEntry& entry : arbiters) keys.push_back(entry.key);
   const kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
+  kv::GetOptions of_entries = options;
+  of_entries.locks_only_absence = HasSecondary(arbiters);
   // The row behind a longer index entry is locked in its turn.
   constexpr size_t kEntryBytesMax = 4 << 10;
-  const auto got = co_await GetPresence(context_->txn, std::move(keys), options, kEntryBytesMax);
+  const auto got = co_await GetPresence(context_->txn, std::move(keys), of_entries, kEntryBytesMax);
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<kv::Key> primaries;
   std::vector<bool> exists(rows.size());

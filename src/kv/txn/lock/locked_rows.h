@@ -1,7 +1,9 @@
 // LockedRows: the rows that a transaction has locked exclusively at other nodes.
 //
 // Nobody else can change them, so reading or locking one again needs no round trip. If a lock was
-// lost with a lease, the commit notices, as it does for the first read. Thread-compatible.
+// lost with a lease, the commit notices, as it does for the first read. The exception is a value
+// that its lock does not protect (kv::GetOptions::locks_only_absence), which is known only for the
+// time at which it was read. Thread-compatible.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +19,16 @@ namespace steno::txn {
 class LockedRows {
  public:
   // Keeps the reply to `request`, if that was an exclusive lock, and while there is room.
-  void Add(const kv::Request& request, const kv::Reply& reply, kv::Timestamp read_ts) {
+  void Add(const kv::Request& request, const kv::Reply& reply, kv::Timestamp read_ts,
+           bool locks_only_absence = false) {
     const auto* get = std::get_if<kv::GetRequest>(&request);
     const auto* row = std::get_if<kv::GetReply>(&reply);
     if (get == nullptr || row == nullptr || row->skipped || bytes_ > kBytesMax) return;
     const bool of_key = get->lock == kv::LockStrength::kKeyExclusive;
     if (get->lock != kv::LockStrength::kExclusive && !of_key) return;
     bytes_ += sizeof(Row) + get->key.size() + (row->value.has_value() ? row->value->size() : 0);
-    rows_.insert_or_assign(get->key, Row{*row, read_ts, of_key});
+    const bool may_change = locks_only_absence && row->value.has_value();
+    rows_.insert_or_assign(get->key, Row{*row, read_ts, of_key, may_change});
   }
 
   // Returns the replies at `read_ts` if all requests are gets of these rows. With `same_time`,
@@ -38,7 +42,8 @@ class LockedRows {
       const auto row = get == nullptr ? rows_.end() : rows_.find(get->key);
       if (row == rows_.end() || row->second.reply.version > read_ts) return std::nullopt;
       if (get->lock == kv::LockStrength::kKeyExclusive && !row->second.of_key) return std::nullopt;
-      if (same_time && row->second.read_ts != read_ts) return std::nullopt;
+      if ((same_time || row->second.may_change) && row->second.read_ts != read_ts)
+        return std::nullopt;
       replies.emplace_back(row->second.reply);
     }
     return replies;
@@ -60,6 +65,7 @@ class LockedRows {
     kv::GetReply reply;
     kv::Timestamp read_ts;
     bool of_key = false;  // locked with kKeyExclusive
+    bool may_change = false;
   };
   absl::flat_hash_map<kv::Key, Row> rows_;
   size_t bytes_ = 0;

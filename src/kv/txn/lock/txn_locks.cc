@@ -73,14 +73,15 @@ bool TxnLocks::GivenUp(const std::vector<Key>& locks) {
 }
 
 void TxnLocks::KeepLockedRows(const std::vector<kv::Request>& requests,
-                              const std::vector<Reply>& replies, const ReadView& view) {
+                              const std::vector<Reply>& replies, const ReadView& view,
+                              bool locks_only_absence) {
   // Asking this node's own replica again is cheaper than copying every row.
   const auto* first = std::get_if<kv::GetRequest>(requests.data());
   if (first == nullptr || first->lock == LockStrength::kNone) return;
   RangeCache& ranges = context_->router->ranges();
   if (requests.size() == 1 && ranges.FindServedBy(context_->node, first->key)) return;
   for (size_t i = 0; i < replies.size(); ++i) {
-    locked_rows_.Add(requests[i], replies[i], view.time.read_ts());
+    locked_rows_.Add(requests[i], replies[i], view.time.read_ts(), locks_only_absence);
   }
 }
 

@@ -51,7 +51,8 @@ class TxnLocks {
   // asks to lock, and gives back.
   bool GivenUp(const std::vector<kv::Key>& locks);
   void KeepLockedRows(const std::vector<kv::Request>& requests,
-                      const std::vector<kv::Reply>& replies, const ReadView& view);
+                      const std::vector<kv::Reply>& replies, const ReadView& view,
+                      bool locks_only_absence);
   // Takes the answer to locks_rows off the replies, and keeps the rows if they were locked.
   void KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response);
   LockedRows& rows() { return locked_rows_; }

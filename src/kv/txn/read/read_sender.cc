@@ -111,7 +111,8 @@ Task<KvResult<bool>> ReadSender::AcceptLockedRow(const kv::BatchRequest& batch,
   guards_.clear();
   relied_.clear();
   locks_.NoteAnswer();
-  CO_RETURN_IF_ERROR(co_await AcceptReplies(views_.current(), batch, routed));
+  CO_RETURN_IF_ERROR(
+      co_await AcceptReplies(views_.current(), batch, routed, /*locks_only_absence=*/false));
   if (known_guards_.until() >= views_.current()->time.read_ts()) co_return true;
   co_return co_await CheckKnownGuards();
 }
@@ -137,13 +138,13 @@ bool ReadSender::MaySkip(const ReadView& view, const RoutedResponse& routed,
 }
 
 Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
-                                               RoutedResponse* routed) {
+                                               RoutedResponse* routed, bool locks_only_absence) {
   const Timestamp read_ts = routed->response.read_ts;
   if (batch.txn.can_pass_newer && read_ts > view->time.read_ts()) {
     CO_RETURN_IF_ERROR(co_await deferred_.MoveTo(view, read_ts));
   }
   AbsorbReply(view.get(), *routed, batch.guards);
-  locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view);
+  locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view, locks_only_absence);
   co_return true;
 }
 
@@ -195,8 +196,9 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
       if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
-      if (const auto accepted = co_await AcceptReplies(view, batch, &response);
-          !accepted.has_value()) {
+      const auto accepted =
+          co_await AcceptReplies(view, batch, &response, extras.locks_only_absence);
+      if (!accepted.has_value()) {
         keep();
         co_return accepted.error();
       }
@@ -228,8 +230,10 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   co_return txn_.Fail(TooManyMoves());
 }
 
-Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(
-    ReadViewPtr view, std::vector<kv::Request> requests) {
+Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(ReadViewPtr view,
+                                                                  std::vector<kv::Request> requests,
+                                                                  bool locks_only_absence) {
+  const ReadExtras extras{.locks_only_absence = locks_only_absence};
   std::vector<kv::Request> tries = requests;
   std::vector<kv::KeyModes> keys;
   for (kv::Request& request : tries) {
@@ -237,11 +241,11 @@ Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(
     get.wait = kv::WaitPolicy::kError;
     keys.push_back({get.key, kv::SetOf(get.lock)});
   }
-  kv::KvResult<std::vector<kv::Reply>> tried = co_await SendReads(view, std::move(tries));
+  kv::KvResult<std::vector<kv::Reply>> tried = co_await SendReads(view, std::move(tries), extras);
   if (tried.has_value() || tried.error().kind != kv::ErrorKind::kLockNotAvailable) co_return tried;
   // To wait for one key while holding a later one could deadlock with the same request of another.
   co_await locks_.Unlock(std::move(keys));
-  co_return co_await SendReads(view, std::move(requests));
+  co_return co_await SendReads(view, std::move(requests), extras);
 }
 
 Task<KvResult<bool>> ReadSender::LockOutsideView(std::vector<kv::Request> requests) {

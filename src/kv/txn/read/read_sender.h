@@ -33,6 +33,7 @@ struct ReadExtras {
   kv::LockStrength locks_rows = kv::LockStrength::kNone;
   int64_t value_bytes_max = 0;
   uint32_t locks_max = 0;
+  bool locks_only_absence = false;  // see kv::GetOptions; it is not sent
 };
 
 class ReadSender {
@@ -50,7 +51,8 @@ class ReadSender {
                                                        ReadExtras extras = {});
   // Like SendReads, but tries all ranges at once first, without waiting.
   Task<kv::KvResult<std::vector<kv::Reply>>> LockAtOnce(ReadViewPtr view,
-                                                        std::vector<kv::Request> requests);
+                                                        std::vector<kv::Request> requests,
+                                                        bool locks_only_absence);
   // Takes locks whose keys' versions do not matter, so the current view need not move past them.
   Task<kv::KvResult<bool>> LockOutsideView(std::vector<kv::Request> requests);
   // Waits for others that have reserved the spans, and tries to move past their writes.
@@ -73,7 +75,7 @@ class ReadSender {
 
   // Takes in a response with replies, and moves the view to the time that they were read at.
   Task<kv::KvResult<bool>> AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
-                                         RoutedResponse* routed);
+                                         RoutedResponse* routed, bool locks_only_absence);
   void AbsorbReply(ReadView* view, const RoutedResponse& routed,
                    const std::vector<kv::Guard>& guards);
   // Returns the error of a read that was refused for good. `relied`: the guards of earlier reads.

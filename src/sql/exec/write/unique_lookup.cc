@@ -15,7 +15,10 @@ SqlError DamagedRow() {
 Task<SqlResult<std::optional<Row>>> LockRowByUniqueKey(kv::Txn* txn, const TableDescriptor* table,
                                                        const IndexDescriptor* index, kv::Key key) {
   const kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
-  auto got = co_await txn->Get(key, options);
+  // Whoever changes or deletes a row locks the row, and not its index entries.
+  kv::GetOptions of_entry = options;
+  of_entry.locks_only_absence = !index->primary;
+  auto got = co_await txn->Get(key, of_entry);
   if (!got.has_value()) co_return FromKvError(got.error());
   if (!got->value.has_value()) co_return std::optional<Row>();
   kv::Key primary = key;

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <utility>
 
-#include "base/encoding.h"
-#include "kv/api/load_keys.h"
+#include "kv/api/keys.h"
 
 namespace steno::txn {
 namespace {
@@ -17,6 +17,14 @@ using kv::Span;
 size_t CommonPrefix(KeyView a, KeyView b) {
   const auto end = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
   return static_cast<size_t>(end.first - a.begin());
+}
+
+// The key's index, or its kind of system or catalog record. Empty outside of these.
+KeyView RegionOf(KeyView key) {
+  const bool is_known = key.starts_with(kv::keys::kTablePrefix) ||
+                        key.starts_with(kv::keys::kCatalogPrefix) ||
+                        key.starts_with(kv::keys::kSystemPrefix);
+  return is_known ? kv::keys::IndexPrefixOf(key) : KeyView();
 }
 
 // Whether [start, end) is `start` alone.
@@ -41,7 +49,7 @@ void SpanSet::Add(const Span& span) {
     it = spans_.erase(it);
   }
   spans_.emplace(std::move(start), std::move(end));
-  if (size() > spans_max_) Condense();
+  if (size() > condense_above_) Condense();
 }
 
 bool SpanSet::Contains(KeyView key) const {
@@ -50,28 +58,31 @@ bool SpanSet::Contains(KeyView key) const {
 }
 
 void SpanSet::Condense() {
-  std::vector<size_t> prefixes;
+  // For each gap, the common prefix of the spans beside it; none if it has to stay.
+  std::vector<std::optional<size_t>> gaps;
+  std::vector<size_t> sorted;
   for (auto it = std::next(spans_.begin()); it != spans_.end(); ++it) {
-    prefixes.push_back(CommonPrefix(std::prev(it)->first, it->first));
+    const Key& before = std::prev(it)->first;
+    gaps.emplace_back();
+    if (RegionOf(before) != RegionOf(it->first)) continue;
+    gaps.back() = sorted.emplace_back(CommonPrefix(before, it->first));
   }
-  std::vector<size_t> sorted = prefixes;
-  std::sort(sorted.begin(), sorted.end());
-  const size_t median = sorted[sorted.size() / 2];
+  std::ranges::sort(sorted);
+  const size_t median = sorted.empty() ? 0 : sorted[sorted.size() / 2];
   absl::btree_map<Key, Key> merged;
   auto last = merged.end();
   size_t gap = 0;
-  // A bulk load writes its record in a separate transaction. If the loader's reads grew over that
-  // key, each attempt would conflict with its own record.
-  const Key behind_loads = PrefixEnd(kv::LoadKeyPrefix());
   for (auto& [start, end] : spans_) {
-    if (last != merged.end() && prefixes[gap++] >= median &&
-        (last->second >= behind_loads || start < behind_loads)) {
+    if (last != merged.end() && gaps[gap++] >= median) {
       last->second = std::move(end);
     } else {
       last = merged.emplace_hint(merged.end(), start, std::move(end));
     }
   }
   spans_ = std::move(merged);
+  // Spans that cannot be merged must not make every Add try again.
+  const auto kept_gaps = std::ssize(gaps) - std::ssize(sorted);
+  condense_above_ = std::max(spans_max_, 2 * kept_gaps);
 }
 
 std::vector<Span> SpanSet::ToSpans() const {

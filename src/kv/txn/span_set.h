@@ -1,10 +1,12 @@
 // SpanSet: what a transaction has read, for refreshing and for validation at commit.
 //
 // Spans that touch are one. Beyond `spans_max` neighbours are merged, those first whose keys have
-// the longest prefix in common (rows of one table before rows of different tables). Merging makes
-// the set cover more than was read: that can fail a refresh without need, and never lets a change
-// slip by. The gap over the records of bulk loads is never closed, so the set may exceed
-// `spans_max` by one. Thread-compatible.
+// the longest prefix in common. Merging makes the set cover more than was read: that can fail a
+// refresh without need, and never lets a change slip by.
+//
+// Spans of different indexes, or of different kinds of records, are never merged. Between them lie
+// keys that side transactions write for this one: sequence values, id counters and the records of
+// bulk loads. So the set may grow to two spans for each index that was read. Thread-compatible.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +20,7 @@ namespace steno::txn {
 class SpanSet {
  public:
   // REQUIRES: spans_max >= 2.
-  explicit SpanSet(int64_t spans_max) : spans_max_(spans_max) {}
+  explicit SpanSet(int64_t spans_max) : spans_max_(spans_max), condense_above_(spans_max) {}
 
   void Add(const kv::Span& span);
   void Clear() { spans_.clear(); }
@@ -29,10 +31,11 @@ class SpanSet {
   std::vector<kv::Span> ToSpans() const;
 
  private:
-  // Half of the neighbours become one.
+  // Closes at least half of the gaps that may be closed.
   void Condense();
 
   const int64_t spans_max_;
+  int64_t condense_above_;
   // start -> exclusive end; the key k alone is [k, k\0).
   absl::btree_map<kv::Key, kv::Key> spans_;
 };

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "kv/api/keys.h"
 #include "kv/api/load_keys.h"
 #include "kv/txn/bulk/overflow_test_util.h"
 #include "kv/txn/span_set.h"
@@ -260,6 +261,20 @@ TEST(SpanSet, NeverGrowsOverTheRecordsOfLoads) {
   }
   EXPECT_EQ(set.size(), 2);
   EXPECT_FALSE(set.Contains(kv::LoadKeyPrefix() + "r"));
+}
+
+TEST(SpanSet, NeverGrowsOverOtherTables) {
+  SpanSet set(8);
+  for (uint64_t table = 100; table < 300; table += 2) {
+    for (const char* row : {"a", "c", "e", "g", "i"}) {
+      set.Add(kv::Span::Point(kv::keys::IndexPrefix(table, 1) + row));
+    }
+  }
+  EXPECT_LE(set.size(), 200);
+  for (uint64_t table = 100; table < 300; table += 2) {
+    EXPECT_TRUE(set.Contains(kv::keys::IndexPrefix(table, 1) + "e"));
+    EXPECT_FALSE(set.Contains(kv::keys::IndexPrefix(table + 1, 1)));
+  }
 }
 
 TEST(WriteBuffer, SpillsManySmallWrites) {

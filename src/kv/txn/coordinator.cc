@@ -84,6 +84,7 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   auto* get = std::get_if<kv::GetReply>(reply);
   if (get == nullptr) return txn_.Fail(ReplyOfWrongKind());
   if (get->skipped) return GetResult{.skipped = true};
+  if (!get->value.has_value() && locks_.ReliesOnPresence(key)) return txn_.Fail(ReadChanged(key));
   const bool key_share = txn_.is_weak() && options.lock == LockStrength::kKeyShare;
   const bool unlocked = options.only_presence && options.lock == LockStrength::kNone;
   if ((key_share || unlocked) && get->value.has_value()) {

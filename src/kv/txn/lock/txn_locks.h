@@ -2,6 +2,7 @@
 // them up before it ends. Thread-compatible.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -64,6 +65,9 @@ class TxnLocks {
   kv::HeldKeys KeysToProve() const;
   // The key was read for its presence alone.
   void NotePresent(const kv::Key& key, kv::Timestamp read_ts);
+  // Whether a read that finds the key absent contradicts one that found it present. The commit
+  // would not notice if the transaction went on to write the key.
+  bool ReliesOnPresence(kv::KeyView key) const { return !txn_.is_weak() && present_.contains(key); }
   // When the first of these was read; empty if there is none.
   kv::Timestamp present_at() const { return present_.empty() ? kv::Timestamp() : present_at_; }
   // The keys that must be present and are not written by the transaction itself.
@@ -86,7 +90,7 @@ class TxnLocks {
   bool answered_ = false;  // an answer has come to a request for locks
   bool has_marks_ = false;
   std::vector<Future<bool>> releases_;
-  std::set<kv::Key> present_;
+  std::set<kv::Key, std::less<>> present_;
   kv::Timestamp present_at_;
 };
 

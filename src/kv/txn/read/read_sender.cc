@@ -279,6 +279,8 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
                            .read_ts = read_ts,
                            .columns = columns};
   if (!context_->local->TryRead(read, value)) return false;
+  // The general path reports it.
+  if (!value->found && locks_.ReliesOnPresence(key)) return false;
   guards_.clear();
   relied_.clear();
   views_.current()->time.Observe(here->range, value->observed_now);

@@ -57,3 +57,18 @@ log
 1
 committed
 n1: commit child=z own=1, reads none;
+
+# Writing the key again does not undo that it was deleted after the check.
+other rows=(again=1)
+begin T
+get T again presence
+begin U
+get U again lock=exclusive
+del U again
+commit U
+get T again lock=exclusive
+----
+1
+1
+committed
+error: retry on again: another transaction changed what this one has read

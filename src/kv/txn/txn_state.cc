@@ -38,6 +38,12 @@ void TxnState::Rollback() {
   if (!commits_ && !ended_) LetGo();
 }
 
+void TxnState::PinBulkWrite(kv::Timestamp ts) {
+  if (bulk_pin_.has_value() && ts >= bulk_.oldest()) return;
+  // The pin of the writing view covers the moment between the two.
+  context_->open_reads->BeginAt(ts, &pins_, &bulk_pin_.emplace());
+}
+
 void TxnState::KeepLocksAlive(const kv::TxnMeta& meta, const std::vector<kv::Key>& keys) {
   // In this order, as a rollback may come in between.
   context_->heartbeater->Touch(meta, keys);

@@ -50,6 +50,9 @@ class TxnState {
 
   // Returns a read timestamp whose versions are kept until the pin or the transaction ends.
   kv::Timestamp Pin(OpenReads::Pin* pin) { return context_->open_reads->Begin(&pins_, pin); }
+  // Call it before a bulk write at `ts`. The transaction then counts as open since that time, also
+  // after the view has ended, so that no backup raises its fence above these rows (backup_fence.h).
+  void PinBulkWrite(kv::Timestamp ts);
   // Call it before a request that may lock these keys. Thread-safe.
   void KeepLocksAlive(const kv::TxnMeta& meta, const std::vector<kv::Key>& keys);
   bool may_hold_locks() const { return may_hold_locks_; }
@@ -71,6 +74,7 @@ class TxnState {
   const kv::TxnId id_;
   const kv::TxnOptions options_;
   OpenReads::Owner pins_;
+  std::optional<OpenReads::Pin> bulk_pin_;
   ReadSites sites_;
   WriteBuffer writes_;
   BulkWrites bulk_;

@@ -39,5 +39,24 @@ TEST(BackupFence, FailsOnlyLoadsThatBeganBehindIt) {
   }
 }
 
+// A backup raises the fence to just below the oldest transaction that the gateway reports.
+Task<void> LoadInEarlierStatement(GatewayDb* db) {
+  const std::unique_ptr<kv::Txn> txn =
+      db->Begin({.label = "load", .isolation = kv::Isolation::kReadCommitted});
+  kv::RowSorter rows;
+  rows.Add(kv::keys::IndexPrefix(60, 1) + "row", "value");
+  std::optional<kv::Key> duplicate;
+  EXPECT_TRUE((co_await txn->BulkWrite(rows.Sort(&duplicate), false)).has_value());
+  txn->Put(kv::keys::Descriptor(60), "table");
+  txn->BeginView(kv::ViewTime::kMovable);
+  EXPECT_TRUE((co_await RaiseBackupFence(db, db->ReadsFrom().Prev())).has_value());
+  EXPECT_TRUE((co_await txn->Commit()).has_value());
+}
+
+TEST(BackupFence, StaysBelowTheLoadOfAnEarlierStatement) {
+  StoreGateways cluster(kv::keys::IndexPrefix(52, 1));
+  cluster.Run(LoadInEarlierStatement(&cluster.db(11)));
+}
+
 }  // namespace
 }  // namespace steno::txn

@@ -73,6 +73,7 @@ Task<KvResult<bool>> BulkSender::SendChunk(kv::BulkWriteRequest chunk) {
   span.end.push_back('\0');
   views_.prefetched().Drop(span);
   batch.requests.emplace_back(std::move(chunk));
+  txn_.PinBulkWrite(batch.txn.read_ts);
   Promise<RoutedResponse> response = txn_.bulk().BeginChunk(std::move(span), batch.txn.read_ts);
   context_->background->Spawn(context_->executor,
                               send(context_->router, std::move(batch), std::move(response)));

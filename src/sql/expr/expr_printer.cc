@@ -346,6 +346,8 @@ void ExprPrinter::Routine(const Expr& e) {
     Print(*e.args[i], true);
   }
   out_ += ')';
+  // The binder's own calls take SQL with the catalog's private names, and no text has a zero byte.
+  if (IsRoutineCall(e) && RoutineOf(e) <= kPresentPolicyCall) std::erase(out_, '\0');
 }
 
 void ExprPrinter::Function(const Expr& e) {

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "sql/plpgsql/assign_part.h"
@@ -109,6 +110,10 @@ Task<Interpreter::Outcome> Interpreter::RunCaught(const Statement* s) {
 }
 
 Task<Interpreter::Outcome> Interpreter::Handle(const Statement* s, SqlError error) {
+  // The handler reads these as text, and a private name of the catalog in them has a zero byte.
+  for (std::string* field : {&error.message, &error.detail, &error.hint, &error.context}) {
+    std::erase(*field, '\0');
+  }
   // The last two variables of the block.
   const size_t count = s->variables.size();
   SlotOf(s->variables[count - 2]).value = Datum::String(error.sqlstate);

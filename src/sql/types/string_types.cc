@@ -25,8 +25,10 @@ std::string FirstByte(std::string_view text) {
   const auto octal = [&](size_t i) { return text[i] >= '0' && text[i] <= '7'; };
   const bool escape = text.size() == 4 && text[0] == '\\' && octal(1) && octal(2) && octal(3);
   if (!escape) return std::string(text.substr(0, 1));
-  return std::string(
-      1, static_cast<char>((text[1] - '0') << 6 | (text[2] - '0') << 3 | (text[3] - '0')));
+  const auto byte =
+      static_cast<char>((text[1] - '0') << 6 | (text[2] - '0') << 3 | (text[3] - '0'));
+  // The zero byte is held as an empty string, so that it gets into no text.
+  return byte == '\0' ? std::string() : std::string(1, byte);
 }
 
 }  // namespace

@@ -158,6 +158,7 @@ class Lexer {
                           "invalid input syntax for type jsonpath")
           .WithDetail(value.error().detail);
     }
+    RETURN_IF_ERROR(JsonStringAsText(value->string));
     token.text = value->string;
     return token;
   }

@@ -20,6 +20,14 @@ namespace {
 using JsonStep = JsonOptions::Step;
 using OnJsonEvent = ast::JsonBehavior::Type;
 
+// Whether ON ERROR handles it. The input of some types fails with a syntax error or an undefined
+// name. Other classes, such as a canceled statement, are no errors of the data.
+bool IsErrorOfData(const SqlError& error, bool in_conversion) {
+  if (error.sqlstate.starts_with("22")) return true;
+  if (!in_conversion || error.sqlstate == sqlstate::kInsufficientPrivilege) return false;
+  return error.sqlstate.starts_with("42") || error.sqlstate == sqlstate::kInvalidSchemaName;
+}
+
 // Evaluates the steps of one call. A step is named by the index of its first argument.
 class JsonSteps {
  public:
@@ -45,9 +53,8 @@ class JsonSteps {
                              : !found.status.has_value()        ? found.status.error()
                              : options.step == JsonStep::kValue ? Scalar(step, found.items)
                                                                 : Query(step, found.items);
-    // Other classes, such as a canceled statement, are no errors of the data.
     const bool handled = !value.has_value() && options.on_error != OnJsonEvent::kError &&
-                         value.error().sqlstate.starts_with("22");
+                         IsErrorOfData(value.error(), /*in_conversion=*/found.status.has_value());
     return handled ? Substitute(step, kStepOnError) : value;
   }
 

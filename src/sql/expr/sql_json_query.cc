@@ -3,8 +3,10 @@
 #include <set>
 #include <utility>
 
+#include "sql/expr/eval.h"
 #include "sql/expr/given_rows.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/expr/sql_json.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
@@ -211,11 +213,24 @@ class JsonSteps {
     return FromJson(type, value, settings_);
   }
 
+  // The argument was evaluated once for the call. In JSON_TABLE, each further row that takes a
+  // volatile default gets its own value.
+  SqlResult<Datum> DefaultAt(size_t argument) const {
+    const Expr& expr = *f_.call->args[argument];
+    const auto is_volatile = [](const Expr& e) {
+      if (IsRoutineCall(e)) return IsVolatileRoutineCall(e);
+      return e.kind == ExprKind::kFunction && e.function->volatility == Volatility::kVolatile;
+    };
+    if (!AnyNode(expr, is_volatile) || used_defaults_.insert(argument).second)
+      return f_.arg(argument);
+    return EvaluateConstant(expr, f_.context);
+  }
+
   // Returns what ON EMPTY or ON ERROR asks for.
   SqlResult<Datum> Substitute(size_t step, JsonStepArg event) const {
     const JsonOptions options = OptionsOf(step);
     const OnJsonEvent behavior = event == kStepOnEmpty ? options.on_empty : options.on_error;
-    if (behavior == OnJsonEvent::kDefault) return f_.arg(step + event);
+    if (behavior == OnJsonEvent::kDefault) return DefaultAt(step + event);
     if (behavior == OnJsonEvent::kNull || behavior == OnJsonEvent::kUnknown) return Datum::Null();
     SqlResult<Datum> value =
         options.step == JsonStep::kExists
@@ -232,6 +247,7 @@ class JsonSteps {
   const FormatSettings& settings_;
   Datum variables_;
   std::vector<std::string> datetimes_;
+  mutable std::set<size_t> used_defaults_;
 };
 
 SqlResult<Datum> EvaluateJsonQuery(const CallFrame& f) {

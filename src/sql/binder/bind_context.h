@@ -1,6 +1,7 @@
 // What all parts of binding one statement share. Internal to the module.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -106,7 +107,8 @@ struct BindContext {
   DescriptorId user;
   DescriptorId invoker;  // that of the statement: for views with security_invoker
   std::vector<RelationUse> uses;
-  std::vector<ColumnId> named;  // columns that a name stands for
+  std::vector<ColumnId> named;         // columns that a name stands for
+  std::vector<ColumnId> system_reads;  // the first columns of rows whose system columns are read
   // Policies with subqueries, by whom they are for and their text; what these subqueries use; and
   // the tables whose policies are being bound.
   std::map<std::pair<DescriptorId, std::string>, ExprPtr> policies;
@@ -116,6 +118,12 @@ struct BindContext {
   uint16_t server_topics = 0;  // see PlannedStatement
   bool cacheable = true;
   bool read_only = true;
+
+  // Whether what is bound so far names a column of the relation, or one of its system columns.
+  bool Reads(const RelationUse& use) const {
+    const auto is_own = [&use](ColumnId id) { return use.columns.contains(id); };
+    return std::ranges::any_of(named, is_own) || std::ranges::any_of(system_reads, is_own);
+  }
 };
 
 // While it lives nobody notes what is bound: a text of the binder's own, whose tree goes at once.

@@ -280,8 +280,7 @@ void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId
 
 bool ChangeTarget::IsRead(const BindContext& context) const {
   if (view.has_value() || instance.table->is_view || first_use == end_use) return true;
-  const RelationUse& use = context.uses[first_use];
-  return std::ranges::any_of(context.named, [&](ColumnId id) { return use.columns.contains(id); });
+  return context.Reads(context.uses[first_use]);
 }
 
 SqlStatus ChangeTarget::DropReadPolicies(BindContext* context, char command,

@@ -44,6 +44,7 @@ ExprList ExprBinder::FieldsOfRow(const ScopeTable& table, bool key) {
 
 SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string_view name,
                                             int position) {
+  if (table.stored != nullptr) context_.system_reads.push_back(table.first);
   ExprPtr value;
   if (name == "tableoid" && table.stored != nullptr && table.stored->tree != nullptr) {
     const auto ordinal = static_cast<ColumnId>(table.stored->tree->tableoid());

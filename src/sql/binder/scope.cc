@@ -59,6 +59,13 @@ void Scope::HideColumnsAfter(uint32_t number) {
   }
 }
 
+void Scope::SetAbsentWithout(ColumnId present) {
+  for (ScopeTable& table : tables_) {
+    if (table.present < 0 && !table.nullable) table.present = present;
+    table.nullable = true;
+  }
+}
+
 void Scope::SetJoined(bool nullable) {
   for (ScopeTable& table : tables_) {
     table.nullable = table.nullable || nullable;

@@ -71,6 +71,8 @@ class Scope {
   SqlResult<const ScopeTable*> TableOf(const ast::ColumnRef& ref) const;
   // Notes that these tables are a side of a join, which extends it with NULLs if `nullable`.
   void SetJoined(bool nullable);
+  // Notes that no table has a row where the column `present` is NULL.
+  void SetAbsentWithout(ColumnId present);
   // Sets ScopeTable::present of its only table.
   void SetPresent(ColumnId id) { tables_.back().present = id; }
   // ScopeTable::updated of the table that was added last.

@@ -135,6 +135,7 @@ class MergeBinder {
                                              AddRowColumns(&context_, *node_->table, node_->alias)};
     Scope scope;
     RETURN_IF_ERROR(scope.Append(source_));
+    if (has_source_ >= 0) scope.SetAbsentWithout(has_source_);
     target_.AddToScope(&context_, ids, &scope);
     RETURN_IF_ERROR(target_.AddRowVersions(&context_, statement_.returning,
                                            statement_.returning_names, versions, &scope));

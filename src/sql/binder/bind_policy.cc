@@ -6,6 +6,7 @@
 
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
+#include "sql/binder/coerce.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
@@ -151,7 +152,9 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const st
   }
   ConstraintDescriptor check;
   check.check_expr = ToParsable(WithOwnNames(stored, table));
-  return CheckOf(check, table, context->view);
+  ASSIGN_OR_RETURN(ExprPtr condition, CheckOf(check, table, context->view));
+  context->needs_system_catalog |= UsesSystemCatalog(*condition);
+  return condition;
 }
 
 SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,

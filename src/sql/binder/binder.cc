@@ -7,6 +7,7 @@
 #include "sql/binder/change/limit_errors.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
+#include "sql/binder/coerce.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/place_ctes.h"
@@ -52,6 +53,13 @@ SqlStatus CheckHeights(const LogicalStatement& statement) {
   return {};
 }
 
+// The checks and defaults of a change are bound apart from its statement.
+void NoteCatalogUses(const LogicalNode& change, BindContext* context) {
+  ForEachExpr(change, [context](const ExprPtr& e) {
+    context->needs_system_catalog |= UsesSystemCatalog(*e);
+  });
+}
+
 SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
                                    const std::vector<std::string>& names,
                                    const BindOptions& options) {
@@ -78,8 +86,11 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   if (options.checks_access) RETURN_IF_ERROR(CheckAccess(context));
   if (!context.read_only) {
     RETURN_IF_ERROR(LimitErrors(context, root.get()));
+    NoteCatalogUses(*root, &context);
     for (const LogicalCte& cte : context.ctes) {
-      if (cte.changes) RETURN_IF_ERROR(LimitErrors(context, cte.plan.get()));
+      if (!cte.changes) continue;
+      RETURN_IF_ERROR(LimitErrors(context, cte.plan.get()));
+      NoteCatalogUses(*cte.plan, &context);
     }
   }
   LogicalStatement out;

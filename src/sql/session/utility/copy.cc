@@ -1,6 +1,9 @@
 // COPY: plans it and takes its locks. sql/copy exchanges the rows with the client.
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "sql/binder/coerce.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/copy/copy_plan.h"
 #include "sql/copy/copy_stream.h"
@@ -87,6 +90,19 @@ Task<SqlResult<CopyTarget>> ChooseCopyTarget(const ast::CopyStatement* copy, Ses
   co_return target;
 }
 
+bool ChecksUseCatalog(const RowRules& rules) {
+  const auto uses = [](const CheckConstraint& check) {
+    return UsesSystemCatalog(*check.predicate);
+  };
+  return std::ranges::any_of(rules.checks, uses) ||
+         std::ranges::any_of(rules.leaves, ChecksUseCatalog);
+}
+
+bool CopyUsesCatalog(const PlannedCopy& plan) {
+  const auto uses = [](const Assignment& filled) { return UsesSystemCatalog(*filled.value); };
+  return ChecksUseCatalog(plan.insert->rules) || std::ranges::any_of(plan.defaults, uses);
+}
+
 Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* target,
                               const StatementCall* call, SessionState* state,
                               SessionCatalog* catalog, Portals* portals, Auditor* auditor) {
@@ -125,9 +141,12 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
   CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
   SqlStatus named = co_await catalog->LoadNamesFor(std::move(types));
   CO_RETURN_IF_ERROR(named);
+  const bool uses_catalog = CopyUsesCatalog(plan);
+  if (uses_catalog) CO_RETURN_IF_ERROR(co_await catalog->LoadNames());
   const LoadedCatalogPtr kept = state->names();  // triggers may load another
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);
+  if (uses_catalog) eval.catalog = kept->functions.get();
   ExecContext context;
   context.eval = &eval;
   state->PrepareExec(&context);

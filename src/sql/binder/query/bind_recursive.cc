@@ -1,5 +1,7 @@
 // WITH RECURSIVE: a first term, UNION [ALL], and a second one that refers to the whole. What the
 // reference reads is a work table: the rows that the last round gave (exec/recursive_union.cc).
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sql/binder/query/match_columns.h"
@@ -78,6 +80,21 @@ SqlStatus CheckClauses(const ast::Query& query) {
       .At(position);
 }
 
+// With SEARCH or CYCLE, the rows of each round differ in the added columns, so UNION does not end
+// the recursion. A member of WITH in the second term that hides the recursive query's name would
+// seem to lack those columns.
+SqlStatus CheckNameNotHidden(const ast::CommonTableExpr& definition, const ast::QueryBody& second) {
+  if (!definition.search.has_value() && !definition.cycle.has_value()) return {};
+  if (second.kind != ast::QueryBodyKind::kNested) return {};
+  const std::optional<ast::WithClause>& with = ast::As<ast::NestedQuery>(second).query->with;
+  if (!with.has_value() ||
+      std::ranges::count(with->ctes, definition.name, &ast::CommonTableExpr::name) == 0)
+    return {};
+  return errors::FeatureNotSupported(
+      "with a SEARCH or CYCLE clause, the recursive reference to WITH query \"" + definition.name +
+      "\" must be at the top level of its right-hand SELECT");
+}
+
 // Returns whether a column of the first term becomes a record, or an array of records, because the
 // second term has rows of another type.
 bool MakesRecords(const std::vector<Type>& first, const std::vector<Type>& shared) {
@@ -103,6 +120,7 @@ SqlResult<BoundQuery> QueryBinder::BindRecursive(const Cte& cte, const ast::Quer
                           definition.position);
   }
   RETURN_IF_ERROR(CheckClauses(query));
+  RETURN_IF_ERROR(CheckNameNotHidden(definition, *terms->right));
   const size_t self = ctes_.size();
   Cte open;
   open.definition = &definition;

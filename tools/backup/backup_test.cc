@@ -443,6 +443,26 @@ TEST_F(BackupTest, RetentionKeepsWhatRecentTimesNeed) {
   EXPECT_EQ(*Restore(80), cluster_.StateAt(80));
 }
 
+TEST_F(BackupTest, IncrementalsThatOvertakeAFullBackupStayRestorable) {
+  ASSERT_TRUE(Take(50, false).ok());
+  ASSERT_TRUE(Take(60, true).ok());
+  ASSERT_TRUE(Take(80, true).ok());
+  cluster_.open_from = At(55);
+  ASSERT_TRUE(Take(70, false).ok());
+  cluster_.open_from.reset();
+  cluster_.Put(Row(20000, 1), 85, "changed");
+  ASSERT_TRUE(Take(90, true).ok());
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(75)), 0);
+  for (const int64_t at : {70, 75, 90}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at)) << at;
+  const auto intact = [](const Manifest&) { return absl::OkStatus(); };
+  for (const absl::Status& status :
+       CheckChains(*ReadManifests(place_.get(), true, &damaged_), intact)) {
+    EXPECT_TRUE(status.ok()) << status;
+  }
+  ASSERT_TRUE(Take(100, false).ok());
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(100)), 5);
+}
+
 TEST_F(BackupTest, RetentionReadsTheBackupThatItKeeps) {
   ASSERT_TRUE(Take(50, false).ok());
   FlipBit(*Take(60, false));

@@ -71,15 +71,23 @@ absl::Status NotHeld(kv::Timestamp at, const std::string& what) {
   return absl::OutOfRangeError(fmt::format("{} cannot be restored: {}", FormatTime(at), what));
 }
 
-// Returns the first backup after `last` that holds `wanted`, or else the one that leads furthest.
-// So a chain skips a corrupt backup whose changes a later one has repeated.
-absl::StatusOr<const Manifest*> FindNext(const std::vector<Manifest>& finished,
-                                         const Manifest& last, kv::Timestamp wanted) {
+// How far a chain has come. Backups may overlap, so a later one may have an earlier `settled`.
+struct Reach {
+  kv::Timestamp start;    // the time of its full backup
+  kv::Timestamp settled;  // it has all changes up to here
+  kv::Timestamp upto;
+};
+
+// Returns the first backup that continues the chain and holds `wanted`, or else the one that leads
+// furthest. So a chain skips a corrupt backup whose changes a later one has repeated.
+absl::StatusOr<const Manifest*> FindNext(const std::vector<Manifest>& finished, const Reach& last,
+                                         kv::Timestamp wanted) {
   const Manifest* furthest = nullptr;
   const Manifest* inexact = nullptr;
   for (const Manifest& other : finished) {
     // One that was taken during a full one builds on what was there before, and reaches beyond it.
-    if (other.full() || other.after > last.settled || other.upto <= last.upto) continue;
+    if (other.full() || other.after > last.settled || other.upto <= last.start) continue;
+    if (other.upto <= last.upto && other.settled <= last.settled) continue;
     if (other.exact_from > wanted) {
       if (inexact == nullptr) inexact = &other;
     } else if (other.upto.wall_us() >= wanted.wall_us()) {
@@ -98,6 +106,20 @@ absl::StatusOr<const Manifest*> FindNext(const std::vector<Manifest>& finished,
                              FormatTime(last.upto), FormatTime(inexact->exact_from)));
 }
 
+absl::StatusOr<Chain> ChainFrom(const std::vector<Manifest>& finished, const Manifest& full,
+                                kv::Timestamp wanted) {
+  Chain chain{.backups = {full}, .at = wanted};
+  Reach reach{.start = full.upto, .settled = full.settled, .upto = full.upto};
+  // Times are named by microseconds, of which a backup may hold the beginning alone.
+  while (reach.upto.wall_us() < wanted.wall_us()) {
+    ASSIGN_OR_RETURN(const Manifest* const next, FindNext(finished, reach, wanted));
+    chain.backups.push_back(*next);
+    reach.settled = std::max(reach.settled, next->settled);
+    reach.upto = std::max(reach.upto, next->upto);
+  }
+  return chain;
+}
+
 }  // namespace
 
 kv::Timestamp RestorableSince(const std::vector<Manifest>& finished, const Manifest& manifest) {
@@ -112,21 +134,18 @@ absl::StatusOr<Chain> FindChain(const std::vector<Manifest>& finished,
                                 std::optional<kv::Timestamp> at) {
   if (finished.empty()) return absl::NotFoundError("there is no finished backup");
   const kv::Timestamp wanted = at.value_or(finished.back().upto);
-  Chain chain{.backups = {}, .at = wanted};
-  for (const Manifest& manifest : finished) {
-    if (manifest.full() && manifest.upto <= wanted) chain.backups = {manifest};
+  // Incremental backups that have overtaken a full one may continue only the chain before it.
+  absl::Status of_newest;
+  for (auto full = finished.rbegin(); full != finished.rend(); ++full) {
+    if (!full->full() || full->upto > wanted) continue;
+    absl::StatusOr<Chain> chain = ChainFrom(finished, *full, wanted);
+    if (chain.ok()) return chain;
+    of_newest.Update(chain.status());
   }
-  if (chain.backups.empty()) {
-    const auto first = std::ranges::find_if(finished, &Manifest::full);
-    if (first == finished.end()) return NotHeld(wanted, "there is no full backup");
-    return NotHeld(wanted, "the first backup is of " + FormatTime(first->upto));
-  }
-  // Times are named by microseconds, of which a backup may hold the beginning alone.
-  while (chain.backups.back().upto.wall_us() < wanted.wall_us()) {
-    ASSIGN_OR_RETURN(const Manifest* const next, FindNext(finished, chain.backups.back(), wanted));
-    chain.backups.push_back(*next);
-  }
-  return chain;
+  RETURN_IF_ERROR(of_newest);
+  const auto first = std::ranges::find_if(finished, &Manifest::full);
+  if (first == finished.end()) return NotHeld(wanted, "there is no full backup");
+  return NotHeld(wanted, "the first backup is of " + FormatTime(first->upto));
 }
 
 absl::Status ReadChain(Place* place, const Chain& chain,
@@ -164,16 +183,29 @@ std::vector<absl::Status> CheckChains(
     const std::vector<Manifest>& finished,
     const std::function<absl::Status(const Manifest&)>& check_files) {
   std::vector<absl::Status> results;
-  // The intact backups since the last full one hold all changes up to this time.
-  kv::Timestamp covered;
+  // For each full backup: up to when its chain has all changes, and up to when in intact files.
+  struct Covered {
+    kv::Timestamp listed;
+    kv::Timestamp intact;
+  };
+  std::vector<Covered> chains;
   for (const Manifest& manifest : finished) {
     absl::Status status = check_files(manifest);
     if (manifest.full()) {
-      covered = {};
-    } else if (status.ok() && manifest.after > covered) {
+      chains.push_back({manifest.settled, status.ok() ? manifest.settled : kv::Timestamp()});
+      results.push_back(std::move(status));
+      continue;
+    }
+    bool has_base = false;  // in the newest chain that it continues, which FindChain takes
+    for (Covered& chain : chains) {
+      if (manifest.after > chain.listed) continue;
+      has_base = manifest.after <= chain.intact;
+      chain.listed = std::max(chain.listed, manifest.settled);
+      if (has_base && status.ok()) chain.intact = std::max(chain.intact, manifest.settled);
+    }
+    if (status.ok() && !has_base) {
       status = absl::DataLossError(manifest.Name() + ": it builds on a missing or corrupt backup");
     }
-    if (status.ok()) covered = std::max(covered, manifest.settled);
     results.push_back(std::move(status));
   }
   return results;

@@ -38,6 +38,24 @@ absl::StatusOr<std::optional<Manifest>> FindNewestFull(Place* place,
   return std::nullopt;
 }
 
+// Returns the newest full backup up to `newest` before which no later backup needs anything.
+absl::StatusOr<Manifest> FindSufficientFull(Place* place, const Manifest& newest) {
+  std::vector<std::string> damaged;
+  ASSIGN_OR_RETURN(const std::vector<Manifest> all, ReadManifests(place, true, &damaged));
+  const auto unread = [](const Manifest&) { return absl::OkStatus(); };
+  const std::vector<absl::Status> now = CheckChains(all, unread);
+  for (auto full = all.end(); full != all.begin();) {
+    --full;
+    if (!full->full() || full->upto > newest.upto) continue;
+    const std::vector<absl::Status> then = CheckChains({full, all.end()}, unread);
+    const bool loses_none = std::equal(
+        then.rbegin(), then.rend(), now.rbegin(),
+        [](const auto& after, const auto& before) { return after.ok() || !before.ok(); });
+    if (loses_none) return *full;
+  }
+  return absl::AbortedError("nothing was deleted, because the backups have changed meanwhile");
+}
+
 }  // namespace
 
 absl::StatusOr<int64_t> RemoveOldBackups(Place* place, kv::Timestamp oldest) {
@@ -45,8 +63,9 @@ absl::StatusOr<int64_t> RemoveOldBackups(Place* place, kv::Timestamp oldest) {
   ASSIGN_OR_RETURN(std::vector<std::string> names,
                    place->ListBetween("", NameOfTime(oldest) + "0"));
   std::erase_if(names, [](const std::string& name) { return !IsPartOfBackup(name); });
-  ASSIGN_OR_RETURN(const std::optional<Manifest> kept, FindNewestFull(place, names));
-  if (!kept.has_value()) return 0;
+  ASSIGN_OR_RETURN(std::optional<Manifest> kept, FindNewestFull(place, names));
+  if (!kept.has_value() || names.front() >= kept->Name()) return 0;
+  ASSIGN_OR_RETURN(kept, FindSufficientFull(place, *kept));
   names.erase(std::ranges::lower_bound(names, kept->Name()), names.end());
   if (names.empty()) return 0;
   if (const absl::Status intact = VerifyBackup(place, *kept, [](int64_t) {}); !intact.ok()) {

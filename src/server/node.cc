@@ -8,12 +8,14 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/distance.h"
+#include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/store/node_features.h"
 #include "kv/store/policies/gc_horizon.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
+#include "server/services/backup_lags.h"
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
@@ -233,7 +235,8 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
   store.gc_ttl_us = [this](kv::Timestamp now) -> std::optional<int64_t> {
     if (!cluster_settings_.known()) return std::nullopt;
-    return kv::CollectableAgeUs(cluster_settings_, now.wall_us());
+    const int64_t age_us = kv::CollectableAgeUs(cluster_settings_, now.wall_us());
+    return std::min(age_us + backup_lag_us_, kv::kGcTtl.highest * 1000);
   };
   store.reads_from = [this] { return db_->ReadsFrom(); };
   // A shorter lag would close each timestamp that a remote commit tries before its writes arrive.
@@ -282,6 +285,13 @@ void Node::Answer(std::string question, std::function<void(std::string)> reply) 
                  AnswerInquiry(sessions_.get(), std::move(question), std::move(reply)));
 }
 
+bool Node::OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at) {
+  const std::optional<BackupLags> lags = BackupLags::Decode(stored);
+  if (!lags.has_value()) return false;
+  backup_lag_us_ = lags->LargestUs(read_at.wall_us() - cluster_settings_.Get(kv::kGcTtl) * 1000);
+  return true;
+}
+
 void Node::OnRemoved(kv::NodeId node) {
   if (node != options_.id) messenger_->BanPeer(node);
   RemovePeer(node);
@@ -324,9 +334,12 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.reads_from = [this] { return db_->ReadsFrom(); };
   store_->Start();
   messenger_->Start(std::move(handlers));
+  std::vector<txn::WatchedKey> watched = {
+      {kv::RowIdFloorKey(),
+       std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids)},
+      {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
   txn::WatchSettings(db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_,
-                     std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids),
-                     [this, noted = int64_t{0}]() mutable {
+                     std::move(watched), [this, noted = int64_t{0}]() mutable {
                        const int64_t format = cluster_settings_.Get(kv::kFormat);
                        messenger_->SetClusterFormat(format);
                        if (format > noted && seams_.on_format && seams_.on_format(format).ok())

@@ -192,6 +192,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   sql::DroppedRowsOptions MakeDroppedRowsOptions();
   store::StoreOptions MakeStoreOptions();
   void Answer(std::string question, std::function<void(std::string)> reply);
+  bool OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at);
   void OnRemoved(kv::NodeId node);
   std::optional<kv::Refusal> CheckGatewayClock(const kv::BatchRequest& request);
 
@@ -204,6 +205,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   NodeSeams seams_;
   std::atomic<bool> leaving_ = false;
   std::atomic<ClockSeen> clock_seen_ = ClockSeen::kNotYet;  // as logged
+  std::atomic<int64_t> backup_lag_us_ = 0;                  // see BackupLags
   hlc::HybridClock clock_;
   cluster::ClockMonitor clock_monitor_;
   Inquiries inquiries_;

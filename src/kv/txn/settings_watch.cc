@@ -7,7 +7,6 @@
 #include "absl/strings/numbers.h"
 #include "base/log.h"
 #include "base/status_macros.h"
-#include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
 
 namespace steno::txn {
@@ -33,14 +32,13 @@ Task<kv::KvResult<uint64_t>> ReadProtectedTime(kv::Txn* txn) {
 }
 
 Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                        const OnRowIdFloor* on_floor) {
+                        const std::vector<WatchedKey>* others) {
   std::vector<kv::Key> keys;
-  keys.reserve(std::size(kv::kClusterSettings) + 2);
+  keys.reserve(std::size(kv::kClusterSettings) + others->size() + 1);
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
     keys.push_back(kv::keys::Setting(setting->name));
   }
-  const size_t floor_index = keys.size();
-  keys.push_back(kv::RowIdFloorKey());
+  for (const WatchedKey& other : *others) keys.push_back(other.key);
   keys.push_back(ReplicationFactorsKey());
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "settings", .read_only = true});
   const auto read = co_await txn->MultiGet(std::move(keys), {});
@@ -62,20 +60,19 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFa
   if (!factors->Update(read->back().value.value_or(""))) {
     LOG_ERROR("settings: the replication factors are corrupt");
   }
-  int64_t floor = 0;
-  if (absl::SimpleAtoi((*read)[floor_index].value.value_or("0"), &floor)) {
-    (*on_floor)(floor, read_at);
-  } else {
-    LOG_ERROR("settings: the floor of the row ids is corrupt");
+  size_t index = std::size(kv::kClusterSettings);
+  for (const WatchedKey& other : *others) {
+    if (other.on_read((*read)[index++].value.value_or(""), read_at)) continue;
+    LOG_ERROR("settings: a corrupt value key={}", kv::keys::PrettyKey(other.key));
   }
   settings->SetReadAt(read_at);
   settings->SetKnown();
 }
 
 Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                 OnRowIdFloor on_floor, std::function<void()> then) {
+                 std::vector<WatchedKey> others, std::function<void()> then) {
   for (;;) {
-    co_await ReadSettings(db, settings, factors, &on_floor);
+    co_await ReadSettings(db, settings, factors, &others);
     then();
     co_await Sleep(kSettingsWatchNs);
   }
@@ -84,9 +81,9 @@ Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* 
 }  // namespace
 
 void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                   Executor* executor, TaskScope* scope, OnRowIdFloor on_floor,
+                   Executor* executor, TaskScope* scope, std::vector<WatchedKey> others,
                    std::function<void()> then) {
-  scope->Spawn(executor, Watch(db, settings, factors, std::move(on_floor), std::move(then)));
+  scope->Spawn(executor, Watch(db, settings, factors, std::move(others), std::move(then)));
 }
 
 }  // namespace steno::txn

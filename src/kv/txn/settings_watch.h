@@ -1,8 +1,9 @@
 // SettingsWatch: keeps a node's ClusterSettings and ReplicationFactors up to date.
 #pragma once
 
-#include <cstdint>
 #include <functional>
+#include <string>
+#include <vector>
 
 #include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
@@ -14,13 +15,17 @@ namespace steno::txn {
 
 inline constexpr int64_t kSettingsWatchNs = 1'000'000'000;
 
-// Receives the value of kv::RowIdFloorKey, or 0 if there is none.
-using OnRowIdFloor = std::function<void(int64_t floor, kv::Timestamp read_at)>;
+// A key that is read together with the settings.
+struct WatchedKey {
+  kv::Key key;
+  // Receives an empty value if there is none. Returns false if the value is corrupt.
+  std::function<bool(const std::string& value, kv::Timestamp read_at)> on_read;
+};
 
 // Reads them every kSettingsWatchNs until `scope` ends. All outlive that. What cannot be read now
 // stays as it was. `then`: after each time.
 void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                   Executor* executor, TaskScope* scope, OnRowIdFloor on_floor,
+                   Executor* executor, TaskScope* scope, std::vector<WatchedKey> others,
                    std::function<void()> then);
 
 }  // namespace steno::txn

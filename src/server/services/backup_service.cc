@@ -9,12 +9,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/encoding.h"
+#include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/records.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "server/cluster/history_epoch.h"
+#include "server/services/backup_lags.h"
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
@@ -78,7 +80,7 @@ kv::Key LastBackupKey() {
 bool IsRestored(kv::KeyView key) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) return true;
   if (key == LastBackupKey() || key == sql::BackupHoldKey() || key == sql::BackedUpToKey() ||
-      key == txn::BackupFenceKey() || key == kv::HistoryEpochKey()) {
+      key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;
   }
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
@@ -164,7 +166,12 @@ Task<kv::Timestamp> BackupService::Settle(kv::Timestamp upto) {
   if (settled.empty()) co_return settled;
   const kv::KvResult<bool> fenced = co_await txn::RaiseBackupFence(db_, settled);
   // A cluster that takes no writes, as with full disks, can still be backed up.
-  co_return fenced.has_value() ? settled : below(open_reads_.of_all());
+  if (!fenced.has_value()) co_return below(open_reads_.of_all());
+  const kv::KvResult<bool> recorded = co_await RecordBackupLag(db_, upto, settled);
+  if (!recorded.has_value()) {
+    LOG_WARN("backup: the next one may have to be a full one error={}", recorded.error().message);
+  }
+  co_return settled;
 }
 
 void BackupService::KeepExpiring() {

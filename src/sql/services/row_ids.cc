@@ -1,5 +1,6 @@
 #include "sql/services/row_ids.h"
 
+#include "absl/strings/numbers.h"
 #include "kv/api/id_counters.h"
 #include "sql/catalog/catalog.h"
 
@@ -31,13 +32,16 @@ Task<SqlResult<IdRun>> RowIds::Take(int64_t count) {
   co_return run;
 }
 
-void RowIds::OnFloorRead(int64_t floor, kv::Timestamp read_at) {
+bool RowIds::OnFloorRead(const std::string& stored, kv::Timestamp read_at) {
+  int64_t floor = 0;
+  if (!stored.empty() && !absl::SimpleAtoi(stored, &floor)) return false;
   absl::MutexLock lock(&mu_);
   if (block_.next <= floor) {
     block_ = {};
   } else {
     block_.checked_at = std::max(block_.checked_at, read_at);
   }
+  return true;
 }
 
 Task<SqlStatus> SessionRowIds::Reserve(int64_t count) {

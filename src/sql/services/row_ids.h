@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <string>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -39,8 +40,9 @@ class RowIds {
 
   // At least one and at most `count` ids, from the node's block if it has any left.
   Task<SqlResult<IdRun>> Take(int64_t count);
-  // Renews the node's block, or discards it.
-  void OnFloorRead(int64_t floor, kv::Timestamp read_at);
+  // Renews the node's block, or discards it. `stored` is the value of kv::RowIdFloorKey, or empty.
+  // Returns false if it is corrupt.
+  bool OnFloorRead(const std::string& stored, kv::Timestamp read_at);
   bool HasExpired(const IdRun& run) const {
     return db_->Now().wall_us() - run.checked_at.wall_us() >= kValidUs;
   }

@@ -90,7 +90,7 @@ absl::Status Session::Connect() {
   options.host = Turned(PartOf(options, options.host, "host"), options_.place);
   options.port = Turned(PartOf(options, options.port, "port"), options_.place);
   prepared_.clear();
-  connection_ = std::make_unique<shell::Connection>();
+  connection_ = std::make_unique<shell::Connection>(shell::Connection::Use::kUser);
   const std::string error = connection_->Open(options);
   if (!error.empty()) {
     connection_.reset();

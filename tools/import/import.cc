@@ -105,7 +105,7 @@ class Importer {
   tabular::Survey survey_;
   tabular::Proposal proposal_;
   std::vector<tabular::ExistingColumn> existing_;
-  shell::Connection connection_;
+  shell::Connection connection_{shell::Connection::Use::kUser};
   RefusedRows refused_{name_};
   tabular::LineMap lines_;
   tabular::Rewrites rewrites_{options_.append};
@@ -171,13 +171,16 @@ int Importer::Connect() {
 }
 
 std::string Importer::FindTable() {
-  const std::string name = connection_.Literal(sql::QuoteIdentifier(proposal_.table));
-  shell::Table columns;
+  std::string oid;
   std::string error;
+  if (!connection_.FindOid(sql::QuoteIdentifier(proposal_.table), "regclass", &oid, &error)) {
+    return error;
+  }
+  shell::Table columns;
   const std::string query = fmt::format(
       "SELECT attname, atttypid, atttypmod FROM pg_catalog.pg_attribute "
-      "WHERE attrelid = {}::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum",
-      name);
+      "WHERE attrelid = {} AND attnum > 0 AND NOT attisdropped ORDER BY attnum",
+      oid);
   if (!connection_.Select(query, &columns, &error)) return error;
   const auto number = [](const std::optional<std::string>& text) { return std::stoll(*text); };
   for (const auto& row : columns.rows) {

@@ -1,12 +1,18 @@
 #include "shell/connection.h"
 
+#include <fmt/format.h>
 #include <signal.h>
 #include <unistd.h>
 
 #include <cstdio>
 #include <cstdlib>
+#include <optional>
 #include <utility>
 #include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "sql/settings/tool_settings.h"
 
 namespace steno::shell {
 namespace {
@@ -43,6 +49,46 @@ bool IsNumber(Oid type) {
   }
 }
 
+std::optional<std::string> PartOfUrl(const std::string& url, std::string_view keyword) {
+  std::optional<std::string> value;
+  PQconninfoOption* const parts = PQconninfoParse(url.c_str(), nullptr);
+  for (const PQconninfoOption* one = parts; one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->keyword == keyword && one->val != nullptr) value = one->val;
+  }
+  PQconninfoFree(parts);
+  return value;
+}
+
+std::string ClientOptionsOf(const std::string& url) {
+  const char* const from_environment = std::getenv("PGOPTIONS");
+  return PartOfUrl(url, "options").value_or(from_environment == nullptr ? "" : from_environment);
+}
+
+std::string AsOption(const sql::ToolSetting& setting) {
+  return fmt::format("-c {}={} ", setting.name, setting.value);
+}
+
+std::string AsStatement(const sql::ToolSetting& setting) {
+  return fmt::format("SET {} = '{}';", setting.name, setting.value);
+}
+
+// PostgreSQL has it since version 14.
+constexpr char kIdleSessionTimeout[] = "idle_session_timeout";
+constexpr int kIdleSessionTimeoutVersion = 140000;
+
+// PgBouncer refuses all options.
+bool RefusesToolOptions(const char* error) {
+  return absl::StrContains(error, "unsupported startup") ||
+         absl::StrContains(error, kIdleSessionTimeout);
+}
+
+// The client's own options come last, so that they win.
+std::string ToolOptionsWith(const std::string& client_options) {
+  std::string options = AsOption(sql::kRunAsOwner);
+  for (const sql::ToolSetting& setting : sql::kToolSettings) options += AsOption(setting);
+  return options + client_options;
+}
+
 }  // namespace
 
 std::string UrlOrDefault(const std::string& url) {
@@ -61,14 +107,7 @@ Connection::~Connection() {
 
 // Who connects by the options.
 std::string UserOf(const ConnectionOptions& options) {
-  if (!options.user.empty()) return options.user;
-  std::string user = "root";
-  PQconninfoOption* const parts = PQconninfoParse(options.url.c_str(), nullptr);
-  for (const PQconninfoOption* one = parts; one != nullptr && one->keyword != nullptr; ++one) {
-    if (std::string_view(one->keyword) == "user" && one->val != nullptr) user = one->val;
-  }
-  PQconninfoFree(parts);
-  return user;
+  return options.user.empty() ? PartOfUrl(options.url, "user").value_or("root") : options.user;
 }
 
 std::string Connection::Open(const ConnectionOptions& options) {
@@ -95,14 +134,27 @@ std::string Connection::Open(const ConnectionOptions& options) {
     keywords.push_back(keyword);
     values.push_back(value.c_str());
   }
+  // Sent at the start, so that no inherited timeout can end the session before it is replaced.
+  client_options_ = ClientOptionsOf(options.url);
+  tool_options_ = ToolOptionsWith(client_options_);
+  bool sends_tool_options = use_ == Use::kTool;
   const auto connect = [&] {
     std::vector<const char*> names = keywords;
     std::vector<const char*> texts = values;
+    if (sends_tool_options) {
+      names.push_back("options");
+      texts.push_back(tool_options_.c_str());
+    }
     names.push_back(nullptr);
     texts.push_back(nullptr);
     return PQconnectdbParams(names.data(), texts.data(), /*expand_dbname=*/1);
   };
   PGconn* conn = connect();
+  if (sends_tool_options && RefusesToolOptions(PQerrorMessage(conn))) {
+    sends_tool_options = false;
+    PQfinish(conn);
+    conn = connect();
+  }
   if (PQstatus(conn) != CONNECTION_OK && PQconnectionNeedsPassword(conn) != 0 &&
       isatty(STDIN_FILENO) != 0) {
     const std::string prompt = std::string("Password for user ") + PQuser(conn) + ": ";
@@ -119,7 +171,40 @@ std::string Connection::Open(const ConnectionOptions& options) {
   PQsetNoticeProcessor(conn, &PrintNotice, nullptr);
   PQfinish(conn_);
   conn_ = conn;
-  return {};
+  return ApplyToolSettings();
+}
+
+// Repeats the options of the start, which a connection pooler may have dropped.
+std::string Connection::ApplyToolSettings() {
+  if (use_ != Use::kTool) return {};
+  const auto is_clients = [this](std::string_view name) {
+    return absl::StrContains(absl::AsciiStrToLower(client_options_),
+                             absl::AsciiStrToLower(fmt::format("{}=", name)));
+  };
+  std::string statements = AsStatement(sql::kBuiltInNamesOnly);
+  for (const sql::ToolSetting& setting : sql::kToolSettings) {
+    const bool is_known =
+        setting.name != kIdleSessionTimeout || PQserverVersion(conn_) >= kIdleSessionTimeoutVersion;
+    if (is_known && !is_clients(setting.name)) statements += AsStatement(setting);
+  }
+  Table role;
+  std::string error;
+  if (!Fetch(statements + "SHOW role", &role, &error)) return error;
+  // Only if needed, because SET ROLE reads the catalog, which fails without a quorum.
+  if (role.rows[0][0] != "none" && !is_clients("role")) error = Execute("SET ROLE NONE");
+  if (!error.empty() || is_clients(sql::kNoTransactionTimeout.name)) return error;
+  const Result result(PQexec(conn_, AsStatement(sql::kNoTransactionTimeout).c_str()));
+  if (PQresultStatus(result.get()) == PGRES_COMMAND_OK) {
+    tool_options_ = AsOption(sql::kNoTransactionTimeout) + ToolOptionsWith(client_options_);
+    return {};
+  }
+  constexpr std::string_view kUnknownSetting = "42704";
+  const char* const state = PQresultErrorField(result.get(), PG_DIAG_SQLSTATE);
+  return state != nullptr && state == kUnknownSetting ? "" : PQerrorMessage(conn_);
+}
+
+std::string Connection::UseBuiltInPath() {
+  return Execute(AsStatement(sql::kBuiltInNamesOnly));
 }
 
 std::string Connection::Reopen(ConnectionOptions options) {
@@ -153,7 +238,7 @@ void Connection::SetErrorDetail(std::string_view verbosity, std::string_view con
 
 bool Connection::Reset() {
   PQreset(conn_);
-  return !lost();
+  return !lost() && ApplyToolSettings().empty();
 }
 
 std::string Connection::database() const {
@@ -178,17 +263,62 @@ void Connection::Run(const std::string& sql, const std::function<void(const Resu
   }
 }
 
-bool Connection::Select(const std::string& sql, Table* table, std::string* error) {
+// Returns the rows of the last statement that has any.
+bool Connection::Fetch(const std::string& sql, Table* table, std::string* error) {
   bool ok = true;
   Run(sql, [&](const Result& result) {
-    if (PQresultStatus(result.get()) == PGRES_TUPLES_OK) {
+    const ExecStatusType status = PQresultStatus(result.get());
+    if (status == PGRES_TUPLES_OK) {
       *table = TableOf(result.get());
-    } else {
+    } else if (status != PGRES_COMMAND_OK) {
       *error = PQresultErrorMessage(result.get());
       ok = false;
     }
   });
   return ok;
+}
+
+std::string Connection::Execute(const std::string& sql) {
+  Table ignored;
+  std::string error;
+  if (Fetch(sql, &ignored, &error)) return {};
+  return error.empty() ? "the statement has failed\n" : error;
+}
+
+bool Connection::Select(const std::string& sql, Table* table, std::string* error) {
+  return use_ == Use::kTool ? Fetch(sql, table, error) : SelectInUsersSession(sql, table, error);
+}
+
+// A cursor separates the two steps: DECLARE resolves the query's names under the empty path, and
+// FETCH prints those of the result under the user's.
+bool Connection::SelectInUsersSession(const std::string& sql, Table* table, std::string* error) {
+  Table path;
+  if (!Fetch("SHOW search_path", &path, error)) return false;
+  const bool in_block = PQtransactionStatus(conn_) != PQTRANS_IDLE;
+  const char* const begin = in_block ? "SAVEPOINT steno_shell" : "BEGIN";
+  const char* const undo = in_block ? "ROLLBACK TO steno_shell; RELEASE steno_shell" : "ROLLBACK";
+  Table rows;
+  const bool ok = Fetch(
+      fmt::format("{}; SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = 0; "
+                  "SET LOCAL steno.max_staleness = 0; SET LOCAL search_path = '';\n"
+                  "DECLARE steno_shell NO SCROLL CURSOR FOR {};\n"
+                  "SELECT pg_catalog.set_config('search_path', {}, true); "
+                  "FETCH ALL FROM steno_shell; CLOSE steno_shell; {}",
+                  begin, sql, Literal(path.rows[0][0].value_or("")), in_block ? undo : "COMMIT"),
+      &rows, error);
+  if (ok) *table = std::move(rows);
+  if (PQtransactionStatus(conn_) == PQTRANS_INERROR) *error += Execute(undo);
+  return ok;
+}
+
+bool Connection::FindOid(std::string_view name, std::string_view type, std::string* oid,
+                         std::string* error) {
+  Table found;
+  const std::string sql =
+      fmt::format("SELECT {}::pg_catalog.{}::pg_catalog.oid", Literal(name), type);
+  if (!Fetch(sql, &found, error)) return false;
+  *oid = found.rows[0][0].value_or("0");
+  return true;
 }
 
 std::string Connection::Literal(std::string_view text) {

@@ -1,4 +1,8 @@
-// The shell's connection: libpq, with Ctrl-C.
+// A client's connection: libpq, with Ctrl-C.
+//
+// The SQL that a command writes itself resolves only built-in names, and does not depend on the
+// settings of the database or the role (sql/settings/tool_settings.h). Otherwise the owner of a
+// database could make root run her functions.
 //
 // While a statement runs, SIGINT sends a CancelRequest instead of ending the process. Not
 // thread-safe; one a process, because a signal handler cannot tell two apart.
@@ -40,7 +44,13 @@ struct ConnectionOptions {
 
 class Connection {
  public:
+  enum class Use {
+    kTool,  // the command writes all statements, so the whole session has the settings of tools
+    kUser,  // the statements and settings are the user's, and only Select is protected
+  };
+
   Connection() = default;
+  explicit Connection(Use use) : use_(use) {}
   ~Connection();
   Connection(const Connection&) = delete;
 
@@ -60,13 +70,31 @@ class Connection {
   // Sends `sql` as one Query, and gives its results one by one, COPY states included: the caller
   // finishes a COPY before it returns from `on_result`.
   void Run(const std::string& sql, const std::function<void(const Result&)>& on_result);
-  // Runs a query of the shell's own: its table, or the error.
+  // Runs statements whose rows do not matter. Returns the error, or an empty string.
+  std::string Execute(const std::string& sql);
+  // Runs a query of the command's own: its table, or the error. With Use::kUser, names in the
+  // result are printed as the user's search_path has them.
   bool Select(const std::string& sql, Table* table, std::string* error);
+  // Looks up a name that the user has typed. `type` is regclass or another OID alias type.
+  bool FindOid(std::string_view name, std::string_view type, std::string* oid, std::string* error);
+  // Use::kTool: the bodies of users' functions need the search_path of the database and the role.
+  // A statement that runs under it must qualify all names of its own. Both return as Execute does.
+  std::string UseInheritedPath() { return Execute("RESET search_path"); }
+  std::string UseBuiltInPath();
+  // Use::kTool: libpq's `options` that give another program these settings, except the path.
+  const std::string& tool_options() const { return tool_options_; }
   // 'text' for use within SQL.
   std::string Literal(std::string_view text);
 
  private:
+  std::string ApplyToolSettings();
+  bool Fetch(const std::string& sql, Table* table, std::string* error);
+  bool SelectInUsersSession(const std::string& sql, Table* table, std::string* error);
+
+  const Use use_ = Use::kTool;
   PGconn* conn_ = nullptr;
+  std::string client_options_;  // from the URL or PGOPTIONS
+  std::string tool_options_;
 };
 
 // While one lives, SIGINT cancels what runs on `conn`; `fired()` says whether it did.

@@ -85,8 +85,7 @@ class DefinitionReader {
 
   std::string Function() {
     const char* const type = wanted_.find('(') == std::string::npos ? "regproc" : "regprocedure";
-    return First(
-        fmt::format("SELECT pg_get_functiondef({}::{}::oid)", connection_.Literal(wanted_), type));
+    return First(fmt::format("SELECT pg_get_functiondef({}::oid)", WantedOid(type)));
   }
 
   std::string View() {
@@ -117,6 +116,11 @@ class DefinitionReader {
   }
 
  private:
+  std::string WantedOid(std::string_view type) {
+    std::string oid = "0";
+    if (error_.empty()) connection_.FindOid(wanted_, type, &oid, &error_);
+    return oid;
+  }
   Table Select(const std::string& sql) {
     Table table;
     if (error_.empty()) connection_.Select(sql, &table, &error_);
@@ -139,8 +143,8 @@ class DefinitionReader {
     const Table found = Select(
         fmt::format("SELECT c.oid, format('%I.%I', n.nspname, c.relname), c.relkind, "
                     "' WITH (' || array_to_string(c.reloptions, ', ') || ')' FROM pg_class c "
-                    "JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = {}::regclass",
-                    connection_.Literal(wanted_)));
+                    "JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = {}",
+                    WantedOid("regclass")));
     name_ = wanted_;
     if (found.rows.empty()) return;
     oid_ = found.rows[0][0].value_or("");

@@ -104,7 +104,7 @@ class ShellSession {
   void ShowTiming(double ms);
   void ShowNotifications();
 
-  Connection connection_;
+  Connection connection_{Connection::Use::kUser};
   PrintSettings print_;
   Variables variables_;
   const VariableLookup lookup_ = [this](std::string_view name) { return variables_.Find(name); };

@@ -21,11 +21,15 @@ void PrintCheckProgress(void* /*unused*/, const PGresult* notice) {
   std::fprintf(stderr, "%s\n", PQresultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY));
 }
 
+// CHECK calls the functions of indexes, and --table names a table as the database's users do.
+enum class CheckPath { kBuiltIn, kInherited };
+
 // Returns false after printing the error.
-bool AskServer(const shell::ConnectionOptions& options, const std::string& sql,
+bool AskServer(const shell::ConnectionOptions& options, CheckPath path, const std::string& sql,
                shell::Table* answer) {
   shell::Connection connection;
   std::string error = connection.Open(options);
+  if (error.empty() && path == CheckPath::kInherited) error = connection.UseInheritedPath();
   if (error.empty()) {
     PQsetNoticeReceiver(connection.raw(), &PrintCheckProgress, nullptr);
     const shell::CancelOnInterrupt cancel(connection.raw());
@@ -40,7 +44,7 @@ bool FindDatabasesToCheck(const CheckFlags& flags, std::vector<std::string>* dat
   const bool only_one = !flags.table.empty() || !flags.connection.database.empty();
   shell::Table names;
   const bool answered = AskServer(
-      flags.connection,
+      flags.connection, CheckPath::kBuiltIn,
       only_one ? "SELECT current_database()"
                : "SELECT datname FROM pg_database WHERE NOT datistemplate ORDER BY datname",
       &names);
@@ -61,7 +65,7 @@ int RunCheck(CheckFlags flags) {
     if (!flags.quiet) std::fprintf(stderr, "checking database %s\n", database.c_str());
     flags.connection.database = database;
     shell::Table findings;
-    complete = AskServer(flags.connection, sql, &findings) && complete;
+    complete = AskServer(flags.connection, CheckPath::kInherited, sql, &findings) && complete;
     for (const auto& row : findings.rows) {
       const auto text = [&](size_t column) { return row[column].value_or(""); };
       std::printf("database %s, table %s, %s: %s\n  found:  %s, for example %s\n  repair: %s\n",

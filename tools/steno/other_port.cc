@@ -6,6 +6,30 @@
 #include "sql/activity/process_id.h"
 
 namespace steno::tool {
+namespace {
+
+bool SelectOwnNode(shell::Connection* connection, shell::Table* nodes, std::string* error) {
+  const auto query = [](std::string_view schema) {
+    return fmt::format(
+        "SELECT inter_node_address FROM {}.nodes WHERE node & {} = pg_backend_pid() >> {} "
+        "ORDER BY node DESC",
+        schema, sql::kNodeMask, sql::kSessionBits);
+  };
+  if (connection->Select(query("pg_steno"), nodes, error)) return true;
+  // Release 0.4 has no pg_steno, and there a user's relation steno.nodes hides the built-in one.
+  shell::Table hiding;
+  if (!connection->Select("BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY; "
+                          "SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
+                          "WHERE nspname = 'steno' AND relname = 'nodes'",
+                          &hiding, error)) {
+    return false;
+  }
+  if (hiding.rows.empty()) return connection->Select(query("steno") + "; COMMIT", nodes, error);
+  *error = "a user's relation steno.nodes hides the built-in one in this database";
+  return false;
+}
+
+}  // namespace
 
 bool SpeaksSql(const std::string& host, const std::string& port) {
   const char* const keywords[] = {"host", "port", "user", "connect_timeout", nullptr};
@@ -22,14 +46,10 @@ std::optional<rpc::NodeAddress> ProbeNode(const std::string& address,
 }
 
 absl::StatusOr<std::string> AskNodeAddress(const shell::ConnectionOptions& options) {
-  const std::string query = fmt::format(
-      "SELECT inter_node_address FROM steno.nodes WHERE node & {} = pg_backend_pid() >> {} "
-      "ORDER BY node DESC",
-      sql::kNodeMask, sql::kSessionBits);
   shell::Connection connection;
   shell::Table nodes;
   std::string error = connection.Open(options);
-  if (error.empty() && connection.Select(query, &nodes, &error)) {
+  if (error.empty() && SelectOwnNode(&connection, &nodes, &error)) {
     if (!nodes.rows.empty() && nodes.rows[0][0].has_value()) return *nodes.rows[0][0];
     error = "the node is not listed in steno.nodes";
   }

@@ -1,16 +1,31 @@
 #include "backup/restore_table.h"
 
+#include <fmt/format.h>
+
 #include <memory>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "backup/table_definition.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "sql/parser/parser.h"
+#include "sql/settings/tool_settings.h"
 
 namespace steno::backup {
 namespace {
 
 constexpr size_t kCopyChunkBytes = 64 << 10;
+
+// {0}: the restored tables.
+constexpr char kRevokeDefaultPrivileges[] = R"(
+    SELECT DISTINCT format('REVOKE ALL ON %s %s FROM %s',
+             CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, c.oid::regclass,
+             CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+      FROM pg_class c, aclexplode(relacl)
+     WHERE grantee <> relowner AND (c.oid IN ({0})
+           OR relkind = 'S' AND c.oid IN (SELECT objid FROM pg_depend WHERE refobjid IN ({0}))))";
 
 class TableRestorer {
  public:
@@ -38,12 +53,15 @@ class TableRestorer {
   absl::StatusOr<RestoredTable> Finish() {
     if (tables_.empty()) RETURN_IF_ERROR(Begin());
     RETURN_IF_ERROR(EndCopy());
+    RETURN_IF_ERROR(StatusOf(connection_.UseBuiltInPath()));
+    for (const std::string& statement : back_to_root_) RETURN_IF_ERROR(Run(statement));
     result_.name = tables_[0]->name();
     for (const auto& table : tables_) {
       for (const std::string& statement : table->After()) RETURN_IF_ERROR(Run(statement));
       const std::string whose = table == tables_[0] ? "" : "partition " + table->name() + ": ";
       for (const std::string& remark : table->remarks()) result_.remarks.push_back(whose + remark);
     }
+    RETURN_IF_ERROR(RevokeDefaultPrivileges());
     RETURN_IF_ERROR(Run("COMMIT"));
     return result_;
   }
@@ -54,11 +72,64 @@ class TableRestorer {
     options_.database = tables_[0]->database();
     const std::string error = connection_.Open(options_);
     if (!error.empty()) return absl::UnavailableError(error);
-    RETURN_IF_ERROR(Run("BEGIN"));
+    RETURN_IF_ERROR(Run("BEGIN ISOLATION LEVEL SERIALIZABLE"));
     for (const auto& table : tables_) {
       for (const std::string& statement : table->before()) RETURN_IF_ERROR(Run(statement));
     }
+    RETURN_IF_ERROR(LendToFormerOwners());
+    // For the functions that checks, generated columns and indexes call.
+    return StatusOf(connection_.UseInheritedPath());
+  }
+
+  // COPY evaluates a table's expressions as its owner (sql::kRunAsOwner), which must be the role
+  // that wrote them. A new role without privileges stands in for one that the cluster lacks.
+  absl::Status LendToFormerOwners() {
+    std::optional<std::string> stand_in;
+    for (const auto& table : tables_) {
+      std::optional<std::string> owner = table->FormerOwner();
+      if (!owner.has_value()) continue;
+      if (back_to_root_.empty()) {
+        ASSIGN_OR_RETURN(const auto known, Column("SELECT 1 FROM pg_settings WHERE name = " +
+                                                  connection_.Literal(sql::kRunAsOwner.name)));
+        if (known.empty()) {
+          result_.remarks.emplace_back(kOlderNodeRemark);
+          return absl::OkStatus();
+        }
+      }
+      ASSIGN_OR_RETURN(const auto found, Column("SELECT 1 FROM pg_roles WHERE rolname = " +
+                                                connection_.Literal(*owner)));
+      if (found.empty() && !stand_in.has_value()) {
+        stand_in = fmt::format("steno_restore_{}", PQbackendPID(connection_.raw()));
+        RETURN_IF_ERROR(Run("CREATE ROLE " + *stand_in));
+      }
+      const std::string role = sql::QuoteIdentifier(found.empty() ? *stand_in : *owner);
+      RETURN_IF_ERROR(Run(fmt::format("ALTER TABLE {} OWNER TO {}", table->name(), role)));
+      back_to_root_.push_back(fmt::format("ALTER TABLE {} OWNER TO CURRENT_USER", table->name()));
+    }
+    if (stand_in.has_value()) back_to_root_.push_back("DROP ROLE " + *stand_in);
     return absl::OkStatus();
+  }
+
+  // Root's default privileges may grant what the original table did not.
+  absl::Status RevokeDefaultPrivileges() {
+    std::string oids;
+    for (const auto& table : tables_) {
+      oids += fmt::format("{}{}::regclass", oids.empty() ? "" : ", ",
+                          connection_.Literal(table->name()));
+    }
+    ASSIGN_OR_RETURN(const auto statements, Column(fmt::format(kRevokeDefaultPrivileges, oids)));
+    for (const std::string& statement : statements) RETURN_IF_ERROR(Run(statement));
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<std::vector<std::string>> Column(const std::string& sql) {
+    shell::Table table;
+    std::string error;
+    if (!connection_.Select(sql, &table, &error)) return Failed();
+    std::vector<std::string> values;
+    values.reserve(table.rows.size());
+    for (const auto& row : table.rows) values.push_back(row[0].value_or(""));
+    return values;
   }
 
   // `first` is the first key of an index, or the only key of a sequence. Cancelled: see Add.
@@ -114,6 +185,9 @@ class TableRestorer {
     return message;
   }
   absl::Status Failed() { return absl::FailedPreconditionError(Message()); }
+  absl::Status StatusOf(const std::string& error) {
+    return error.empty() ? absl::OkStatus() : Failed();
+  }
 
   const std::string& wanted_;
   const std::string& as_;
@@ -123,6 +197,7 @@ class TableRestorer {
   TableDefinition::Tree tables_;              // once the catalog has been read
   kv::Key prefix_;                            // of the last key
   const TableDefinition* copying_ = nullptr;  // the table whose COPY is open
+  std::vector<std::string> back_to_root_;     // statements that undo LendToFormerOwners
   std::string rows_;
   RestoredTable result_;
 };

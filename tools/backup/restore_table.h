@@ -13,6 +13,9 @@
 
 namespace steno::backup {
 
+inline constexpr char kOlderNodeRemark[] =
+    "the node runs an older release, so the expressions of other roles' tables have run as root";
+
 struct RestoredTable {
   std::string name;
   int64_t rows = 0;

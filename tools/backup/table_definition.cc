@@ -297,6 +297,10 @@ void TableDefinition::AddOptions() {
     if (!factor.has_value()) continue;
     before_.push_back(fmt::format("ALTER TABLE {} SET ({} = {})", name_, option, *factor));
   }
+  // Members of pg_read_all_data need no grant, and would see the rows that policies hid.
+  if (catalog_->AccessOf(table_->id).row_security) {
+    before_.push_back(fmt::format("ALTER TABLE {} ENABLE ROW LEVEL SECURITY", name_));
+  }
   const char identity = table_->replica_identity;
   if (identity == 'f' || identity == 'n') {
     before_.push_back(fmt::format("ALTER TABLE {} REPLICA IDENTITY {}", name_,
@@ -329,7 +333,9 @@ void TableDefinition::AddRemarks() {
     remarks_.push_back(fmt::format("the trigger {} is left out", QuoteIdentifier(trigger.name)));
   }
   const sql::RelationAccess& access = catalog_->AccessOf(table_->id);
-  if (access.row_security || !access.policies.empty()) {
+  if (access.row_security) {
+    remarks_.emplace_back("its policies are left out, so row security hides all rows from others");
+  } else if (!access.policies.empty()) {
     remarks_.push_back("row security is off, and its policies are left out");
   }
   const auto owner = names_->catalog().RoleName(table_->owner);
@@ -340,6 +346,11 @@ void TableDefinition::AddRemarks() {
                     QuoteIdentifier(owner.value_or("nobody")),
                     shared ? ", and others had rights (GRANT)" : ""));
   }
+}
+
+std::optional<std::string> TableDefinition::FormerOwner() const {
+  if (table_->owner == sql::kRootRoleId) return std::nullopt;
+  return names_->catalog().RoleName(table_->owner).value_or("");
 }
 
 std::string TableDefinition::Copy() const {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,6 +39,8 @@ class TableDefinition {
   const std::string& database() const { return database_; }
   // Its new name, as SQL writes it.
   const std::string& name() const { return name_; }
+  // The role that owned it, if that was not root.
+  std::optional<std::string> FormerOwner() const;
   // To be run before its rows are there; then COPY; then those of After().
   const std::vector<std::string>& before() const { return before_; }
   std::string Copy() const;

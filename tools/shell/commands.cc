@@ -58,7 +58,16 @@ const CommandEntry* FindVariant(std::string_view name) {
 
 bool RunBackslash(const BackslashCommand& command, ShellSession* session,
                   StatementSplitter* splitter) {
-  if (!session->restrict_key().empty() && command.name != "unrestrict") {
+  const bool refused = !session->restrict_key().empty() && command.name != "unrestrict";
+  if (command.name == "copy") {
+    const CopyCommand copy = ParseCopy(command.rest);
+    if (refused || !session->conditionals().active() || !copy.error.empty()) {
+      const bool has_data = copy.error.empty() ? copy.from && copy.file.empty()
+                                               : CountCopiesFromStdin("COPY " + command.rest) > 0;
+      session->SkipCopyData(has_data ? 1 : 0);
+    }
+  }
+  if (refused) {
     return session->Fail("backslash commands are restricted; only \\unrestrict is allowed");
   }
   const CommandEntry* entry = FindCommand(command.name);

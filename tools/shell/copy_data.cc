@@ -98,7 +98,7 @@ bool SendLines(PGconn* conn, LineSource* in, int* lines) {
   };
   for (std::string line; in->Next(&line);) {
     ++*lines;
-    if (line == "\\." || line == "\\.\r") break;
+    if (IsEndOfCopyData(line)) break;
     chunk += line;
     chunk += '\n';
     if (chunk.size() >= kChunkBytes) send();

@@ -24,7 +24,20 @@ int OpenTerminal() {
 
 }  // namespace
 
-bool StreamLines::Next(std::string* line) {
+bool IsEndOfCopyData(std::string_view line) {
+  return line == "\\." || line == "\\.\r";
+}
+
+bool LineSource::Next(std::string* line) {
+  while (Read(line)) {
+    if (copies_to_skip_ == 0) return true;
+    ++skipped_lines_;
+    if (IsEndOfCopyData(*line)) --copies_to_skip_;
+  }
+  return false;
+}
+
+bool StreamLines::Read(std::string* line) {
   if (!std::getline(*in_, *line)) return false;
   constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
   if (first_ && line->starts_with(kByteOrderMark)) line->erase(0, kByteOrderMark.size());
@@ -32,7 +45,7 @@ bool StreamLines::Next(std::string* line) {
   return true;
 }
 
-bool TerminalLines::Next(std::string* line) {
+bool TerminalLines::Read(std::string* line) {
   // An interrupt that comes just before poll() does not end it.
   constexpr int kLookMs = 100;
   static const int terminal = OpenTerminal();

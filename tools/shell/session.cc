@@ -90,6 +90,7 @@ bool ShellSession::RunLines(LineSource* in, const std::string& source) {
     return !stopped && !quit_;
   };
   for (std::string text; !stopped && !quit_ && in->Next(&text);) {
+    line_ += in->TakeSkippedLines();
     if (++line_ == 1 && IsUtf16(text)) {
       stopped = !Fail("the file is UTF-16: save it as UTF-8");
       break;
@@ -136,6 +137,7 @@ bool ShellSession::RunPiece(const Piece& piece, StatementSplitter* splitter) {
     return RunBackslash(ParseBackslash(piece.text, lookup_), this, splitter);
   }
   if (conditionals_.active()) return RunSql(piece.text);
+  SkipCopyData(CountCopiesFromStdin(piece.text));
   if (interactive_ && script_ == nullptr)
     Remark("query ignored; use \\endif to leave the \\if block");
   return true;
@@ -183,11 +185,13 @@ bool ShellSession::RunSql(const std::string& sql, const OnRows& on_rows) {
   last_sql_ = sql;
   last_tag_.clear();
   tag_hidden_ = false;
+  copies_read_ = 0;
   bool savepoint = false;
   bool ok = Prepare(sql, &savepoint);
   if (ok) {
     connection_.Run(sql, [&](const Result& result) { ok = ShowResult(result, on_rows) && ok; });
   }
+  if (!ok && copy_file_ == nullptr) SkipCopyData(CountCopiesFromStdin(sql) - copies_read_);
   if (savepoint) EndSavepoint();
   if (!ok && echo == "errors") Fail("STATEMENT:  " + sql);
   if (timing_) {
@@ -232,7 +236,14 @@ bool ShellSession::ShowResult(const Result& result, const OnRows& on_rows) {
   return Fail(message.empty() ? PQerrorMessage(connection_.raw()) : message.c_str());
 }
 
+void ShellSession::SkipCopyData(int copies) {
+  // At a terminal, the user waits for the prompt before typing the data.
+  if (copies <= 0 || (interactive_ && script_ == nullptr)) return;
+  (script_ != nullptr ? script_ : StandardInput())->SkipCopyData(copies);
+}
+
 bool ShellSession::TakeCopyIn() {
+  ++copies_read_;
   PGconn* const conn = connection_.raw();
   if (copy_file_ != nullptr) return SendFile(conn, copy_file_->file(), copy_file_->bytes());
   if (interactive_ && script_ == nullptr) {

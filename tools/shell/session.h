@@ -59,6 +59,9 @@ class ShellSession {
   bool RunSql(const std::string& sql, const OnRows& on_rows = {});
   // Runs \copy.
   bool RunCopy(const CopyCommand& copy);
+  // Drops the data that follows `copies` COPY .. FROM STDIN statements that have not read it. It
+  // would otherwise run as SQL.
+  void SkipCopyData(int copies);
   // Runs a file.
   bool Include(const std::string& path);
 
@@ -123,6 +126,7 @@ class ShellSession {
   bool lost_ = false;
   bool interactive_ = false;
   CopyFile* copy_file_ = nullptr;  // of the \copy that is running
+  int copies_read_ = 0;            // by the statements that RunSql has sent
   std::string last_tag_;           // of the result that was shown last
   bool tag_hidden_ = false;        // of a COPY whose data went where its tag would
 };

@@ -80,6 +80,7 @@ void StatementSplitter::StepPlain() {
 void StatementSplitter::NoteToken(std::string token) {
   const std::string before = std::exchange(last_token_, std::move(token));
   const std::string& word = last_token_;
+  NoteCopy(before, word);
   // After a dot or AS, even a reserved word is a name.
   if (paren_depth_ > 0 || before == "." || before == "as") return;
   if (body_depth_ > 0) {
@@ -88,6 +89,15 @@ void StatementSplitter::NoteToken(std::string token) {
     is_routine_ = is_routine_ || word == "function" || word == "procedure";
   } else if (is_routine_ && before == "begin" && word == "atomic") {
     body_depth_ = 1;
+  }
+}
+
+void StatementSplitter::NoteCopy(const std::string& before, const std::string& word) {
+  if (std::exchange(at_start_, word == ";" && body_depth_ == 0)) is_copy_ = word == "copy";
+  // The server takes STDOUT for STDIN here.
+  if (is_copy_ && paren_depth_ == 0 && before == "from" && (word == "stdin" || word == "stdout")) {
+    ++copies_from_stdin_;
+    is_copy_ = false;
   }
 }
 
@@ -227,6 +237,7 @@ std::string StatementSplitter::TakePending() {
   is_routine_ = false;
   body_depth_ = 0;
   significant_ = false;
+  at_start_ = true;
   return std::exchange(buffer_, {});
 }
 
@@ -240,6 +251,14 @@ void StatementSplitter::Reset() {
   line_.clear();
   at_ = 0;
   ready_.reset();
+}
+
+int CountCopiesFromStdin(std::string_view sql) {
+  StatementSplitter splitter;
+  splitter.AddLine(sql);
+  while (splitter.Next().has_value()) {
+  }
+  return splitter.copies_from_stdin();
 }
 
 }  // namespace steno::shell

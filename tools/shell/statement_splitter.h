@@ -41,6 +41,8 @@ class StatementSplitter {
   const std::string& pending() const { return buffer_; }
   // Whether pending holds more than blanks and comments.
   bool has_pending() const { return significant_; }
+  // How many COPY .. FROM STDIN statements it has seen.
+  int copies_from_stdin() const { return copies_from_stdin_; }
   // Gives what is pending, and forgets it.
   std::string TakePending();
   // Has `text` read before what is left of the line.
@@ -55,6 +57,7 @@ class StatementSplitter {
   void StepPlain();
   void StepInside();
   void NoteToken(std::string token);
+  void NoteCopy(const std::string& before, const std::string& word);
   bool StartQuote();
   bool StartComment();
   bool StartDollar();
@@ -74,7 +77,13 @@ class StatementSplitter {
   bool is_routine_ = false;  // the statement is CREATE FUNCTION or CREATE PROCEDURE
   int body_depth_ = 0;       // BEGIN ATOMIC, and each CASE in it, until their END
   bool significant_ = false;
+  bool at_start_ = true;  // no token of the statement has been seen
+  bool is_copy_ = false;
+  int copies_from_stdin_ = 0;
   std::optional<Piece> ready_;
 };
+
+// Returns how many blocks of data follow `sql` in a script.
+int CountCopiesFromStdin(std::string_view sql);
 
 }  // namespace steno::shell

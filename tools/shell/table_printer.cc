@@ -48,7 +48,30 @@ uint32_t TakeCharacter(std::string_view* text) {
 
 using Lines = std::vector<std::string>;
 
-Lines SplitLines(std::string_view text) {
+// Spells out control characters as psql does, since a terminal would obey them. Tabs and newlines
+// stay.
+std::string WithVisibleControls(std::string_view text) {
+  std::string out;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(text[i]);
+    const auto next = static_cast<unsigned char>(i + 1 < text.size() ? text[i + 1] : '\0');
+    if (byte == '\r') {
+      out += "\\r";
+    } else if ((byte < 0x20 && byte != '\t' && byte != '\n') || byte == 0x7f) {
+      out += fmt::format("\\x{:02X}", byte);
+    } else if (byte == 0xc2 && next >= 0x80 && next < 0xa0) {  // U+0080 to U+009F
+      out += fmt::format("\\u{:04X}", next);
+      ++i;
+    } else {
+      out += text[i];
+    }
+  }
+  return out;
+}
+
+Lines SplitLines(std::string_view raw) {
+  const std::string visible = WithVisibleControls(raw);
+  std::string_view text = visible;
   Lines lines;
   while (true) {
     const size_t end = text.find('\n');
@@ -139,9 +162,10 @@ std::string PrintAligned(const Table& table, const PrintOptions& options) {
     if (!table.title.empty()) {
       size_t total = table.columns.empty() ? 0 : table.columns.size() - 1;
       for (const size_t width : layout.widths) total += width + 2;
-      const size_t width = DisplayWidth(table.title);
+      const std::string title = WithVisibleControls(table.title);
+      const size_t width = DisplayWidth(title);
       if (width < total) Spaces((total - width) / 2, &out);
-      out += table.title + "\n";
+      out += title + "\n";
     }
     PrintCells(layout.names, layout.widths, table, /*header=*/true, &out);
     for (size_t i = 0; i < layout.widths.size(); ++i) {
@@ -167,7 +191,7 @@ std::string RecordLine(size_t record, size_t name_width, size_t value_width) {
 
 std::string PrintExpanded(const Table& table, const PrintOptions& options) {
   std::string out;
-  if (!options.tuples_only && !table.title.empty()) out += table.title + "\n";
+  if (!options.tuples_only && !table.title.empty()) out += WithVisibleControls(table.title) + "\n";
   if (table.rows.empty()) return options.tuples_only ? out : out + "(0 rows)\n";
   const Layout layout = LayOut(table, options, /*with_names=*/false);
   size_t name_width = 0;
@@ -229,7 +253,7 @@ std::string PrintTable(const Table& table, const PrintOptions& options) {
   if (options.format == PrintFormat::kCsv) return PrintCsv(table, chosen);
   if (options.format == PrintFormat::kUnaligned) return PrintUnaligned(table, footers, chosen);
   std::string out = expanded ? PrintExpanded(table, options) : PrintAligned(table, options);
-  for (const std::string& footer : footers) out += footer + "\n";
+  for (const std::string& footer : footers) out += WithVisibleControls(footer) + "\n";
   return out + '\n';
 }
 

@@ -11,6 +11,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/partition_bounds.h"
@@ -65,7 +66,11 @@ std::string SequenceOptions(const sql::SequenceDescriptor& s) {
 class TableDefinition::Names final : public sql::RegNames {
  public:
   Names(const sql::CatalogSnapshot* catalog, sql::DescriptorId database)
-      : session_(database), catalog_(sql::MakeSystemCatalog(catalog, &session_)) {}
+      : session_(database), catalog_(sql::MakeSystemCatalog(catalog, &session_)) {
+    for (const sql::TablePtr& table : catalog->tables)
+      row_types_[table->id] = sql::RowTypeOf(table);
+    for (const sql::ViewPtr& view : catalog->views) row_types_[view->id] = sql::RowTypeOf(view);
+  }
 
   void Rename(uint32_t oid, std::string name) { renamed_[oid] = std::move(name); }
   const sql::SystemCatalog& catalog() const { return *catalog_; }
@@ -81,7 +86,9 @@ class TableDefinition::Names final : public sql::RegNames {
     return catalog_->LabelsOf(type);
   }
   const std::vector<sql::TypeField>* FieldsOf(sql::TypeId type) const override {
-    return catalog_->FieldsOf(type);
+    // A stored row lacks the columns that its table has gained since.
+    const auto row_type = row_types_.find(sql::RelationOfRowType(static_cast<uint32_t>(type)));
+    return row_type == row_types_.end() ? catalog_->FieldsOf(type) : &row_type->second->fields;
   }
   std::string OwnTypeName(sql::TypeId type) const override { return catalog_->OwnTypeName(type); }
 
@@ -89,6 +96,7 @@ class TableDefinition::Names final : public sql::RegNames {
   sql::NoSession session_;
   const std::unique_ptr<sql::SystemCatalog> catalog_;
   std::map<uint32_t, std::string> renamed_;
+  std::map<sql::DescriptorId, sql::TypePtr> row_types_;  // by relation
 };
 
 TableDefinition::TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> catalog,
@@ -183,8 +191,9 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
     return sql::WithOwnNames(sql::FormatType(type), *names_, sql::MarkerContext::kMessage);
   };
   std::string out = QuoteIdentifier(column.name) + " ";
-  out +=
-      column.domain == 0 ? type_name(column.type) : names_->OwnTypeName(sql::TypeId{column.domain});
+  // As format_type() names it, which knows arrays of domains and the built-in domains.
+  out += column.domain == 0 ? type_name(column.type)
+                            : names_->NameOf(sql::TypeId::kRegType, column.domain).value_or("");
   // A domain brings its own.
   if (column.collation != 0 || (column.domain == 0 && sql::IsCollated(column.type.id))) {
     const sql::DescriptorId oid = sql::CollationOidOf(*catalog_, column.type.id, column.collation);

@@ -68,7 +68,9 @@ class TableRestorer {
 
  private:
   absl::Status Begin() {
-    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, wanted_, as_));
+    const std::string database =
+        options_.database.empty() ? sql::kDefaultDatabase : options_.database;
+    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_));
     options_.database = tables_[0]->database();
     const std::string error = connection_.Open(options_);
     if (!error.empty()) return absl::UnavailableError(error);

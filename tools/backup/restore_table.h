@@ -22,9 +22,9 @@ struct RestoredTable {
   std::vector<std::string> remarks;  // what was left out
 };
 
-// `table` and `as`: see TableDefinition::Find. `connection`: to a node, as root; the database is
-// the table's. AlreadyExists where there is something of that name. After an error all is as
-// before.
+// `table` and `as`: see TableDefinition::Find. `connection`: to a node, as root; its database is
+// the default for `table`. AlreadyExists where there is something of that name. After an error all
+// is as before.
 absl::StatusOr<RestoredTable> RestoreTable(Place* place, const Chain& chain,
                                            const std::string& table, const std::string& as,
                                            shell::ConnectionOptions connection,

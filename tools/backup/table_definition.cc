@@ -109,6 +109,7 @@ TableDefinition::TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> cat
 TableDefinition::~TableDefinition() = default;
 
 absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries& catalog,
+                                                            const std::string& default_database,
                                                             std::string_view table,
                                                             std::string_view as) {
   std::vector<std::string> from = sql::SplitRelationName(table);
@@ -125,7 +126,7 @@ absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries
   }
   const bool has_schema = to.size() > 1;
   if (from.size() < 2) from.insert(from.begin(), "public");
-  if (from.size() < kPartsMax) from.insert(from.begin(), sql::kDefaultDatabase);
+  if (from.size() < kPartsMax) from.insert(from.begin(), default_database);
   const auto snapshot = sql::SnapshotOf(catalog);
   if (!snapshot.has_value()) return absl::DataLossError(snapshot.error().message);
   for (const sql::TablePtr& one : (*snapshot)->tables) {

@@ -32,7 +32,8 @@ class TableDefinition {
   // Returns the table and all its partitions, each after its parent. If the table gets a new name,
   // the partitions' names begin with that.
   using Tree = std::vector<std::unique_ptr<TableDefinition>>;
-  static absl::StatusOr<Tree> Find(const CatalogEntries& catalog, std::string_view table,
+  static absl::StatusOr<Tree> Find(const CatalogEntries& catalog,
+                                   const std::string& default_database, std::string_view table,
                                    std::string_view as);
   ~TableDefinition();
 

@@ -49,16 +49,6 @@ bool IsNumber(Oid type) {
   }
 }
 
-std::optional<std::string> PartOfUrl(const std::string& url, std::string_view keyword) {
-  std::optional<std::string> value;
-  PQconninfoOption* const parts = PQconninfoParse(url.c_str(), nullptr);
-  for (const PQconninfoOption* one = parts; one != nullptr && one->keyword != nullptr; ++one) {
-    if (one->keyword == keyword && one->val != nullptr) value = one->val;
-  }
-  PQconninfoFree(parts);
-  return value;
-}
-
 std::string ClientOptionsOf(const std::string& url) {
   const char* const from_environment = std::getenv("PGOPTIONS");
   return PartOfUrl(url, "options").value_or(from_environment == nullptr ? "" : from_environment);
@@ -99,6 +89,16 @@ std::string UrlOrDefault(const std::string& url) {
 
 bool IsUrl(std::string_view text) {
   return text.starts_with("postgresql://") || text.starts_with("postgres://");
+}
+
+std::optional<std::string> PartOfUrl(const std::string& url, std::string_view keyword) {
+  std::optional<std::string> value;
+  PQconninfoOption* const parts = PQconninfoParse(url.c_str(), nullptr);
+  for (const PQconninfoOption* one = parts; one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->keyword == keyword && one->val != nullptr) value = one->val;
+  }
+  PQconninfoFree(parts);
+  return value;
 }
 
 Connection::~Connection() {

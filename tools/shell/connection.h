@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,8 @@ inline constexpr char kDefaultUrl[] = "postgresql://root@127.0.0.1:5433/defaultd
 std::string UrlOrDefault(const std::string& url);
 // Whether it is of libpq's form for URLs.
 bool IsUrl(std::string_view text);
+// Returns the value that `url` gives to a keyword of libpq.
+std::optional<std::string> PartOfUrl(const std::string& url, std::string_view keyword);
 
 // Where to connect: a URL or key=value string of libpq, and what replaces parts of it unless empty.
 struct ConnectionOptions {

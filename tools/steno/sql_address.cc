@@ -78,6 +78,7 @@ absl::StatusOr<shell::ConnectionOptions> SqlOf(const HostFlags& host, const std:
   options.host = address.host;
   options.port = address.port;
   options.user = "root";
+  options.database = shell::PartOfUrl(host.url, "dbname").value_or("");
   if (!host.insecure) options.certs_dir = host.certs_dir;
   options.program = program;
   return options;

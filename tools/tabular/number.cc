@@ -63,12 +63,42 @@ bool TakeExponent(std::string_view* text, std::string* out) {
   return !digits.empty();
 }
 
-bool TakeMinus(std::string_view* text) {
-  for (const std::string_view minus : {"-", "\u2212"}) {
+constexpr std::string_view kMinusSigns[] = {"-", "\u2212"};
+// People and typesetters use these for a minus too, but also for other things.
+constexpr std::string_view kDashes[] = {"\u2010", "\u2011", "\u2012", "\u2013",
+                                        "\u2014", "\ufe63", "\uff0d"};
+
+bool TakeLeadingMinus(std::string_view* text) {
+  for (const std::string_view minus : kMinusSigns) {
     if (!text->starts_with(minus)) continue;
     text->remove_prefix(minus.size());
     return true;
   }
+  return false;
+}
+
+bool TakeTrailingMinus(std::string_view* text) {
+  for (const std::string_view minus : kMinusSigns) {
+    if (!text->ends_with(minus)) continue;
+    text->remove_suffix(minus.size());
+    return true;
+  }
+  return false;
+}
+
+// Whether dropping `unit` might drop the number's sign. A hyphen before a letter is none: 10-year.
+bool MayHoldSign(std::string_view unit) {
+  const auto holds = [unit](std::string_view sign) {
+    const size_t at = unit.rfind(sign);
+    if (at == std::string_view::npos) return false;
+    const size_t next = at + sign.size();
+    return next == unit.size() || std::isalnum(static_cast<unsigned char>(unit[next])) == 0;
+  };
+  return std::ranges::any_of(kMinusSigns, holds) || std::ranges::any_of(kDashes, holds);
+}
+
+bool TakeMinus(std::string_view* text) {
+  if (TakeLeadingMinus(text)) return true;
   // Accounts have losses in parentheses.
   if (text->size() < 3 || !text->starts_with('(') || !text->ends_with(')')) return false;
   text->remove_prefix(1);
@@ -153,17 +183,12 @@ std::optional<Measure> SplitUnit(std::string_view text) {
   const auto* const last = std::find_if(text.rbegin(), text.rend(), IsDigit).base();
   std::string_view before(text.begin(), static_cast<size_t>(first - text.begin()));
   std::string_view behind(last, static_cast<size_t>(text.end() - last));
-  const bool minus = before.starts_with('-') || before.ends_with('-');  // -$5 or $-5
-  if (before.starts_with('-')) {
-    before.remove_prefix(1);
-  } else if (minus) {
-    before.remove_suffix(1);
-  }
+  const bool minus = TakeLeadingMinus(&before) || TakeTrailingMinus(&before);  // -$5 or $-5
   if (before.empty() == behind.empty()) return std::nullopt;
   std::string_view unit = before.empty() ? behind : before;
   while (unit.starts_with(' ')) unit.remove_prefix(1);
   while (unit.ends_with(' ')) unit.remove_suffix(1);
-  if (unit.empty() || unit.size() > kUnitBytesMax) return std::nullopt;
+  if (unit.empty() || unit.size() > kUnitBytesMax || MayHoldSign(unit)) return std::nullopt;
   // Several words make an address: 12 Main St.
   if (unit.find(' ') != std::string_view::npos) return std::nullopt;
   // Letters before digits make a code: A12.

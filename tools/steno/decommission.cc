@@ -8,8 +8,11 @@
 #include <set>
 
 #include "absl/strings/numbers.h"
+#include "base/status_macros.h"
 #include "runtime/event.h"
 #include "steno/cluster_view.h"
+#include "steno/other_port.h"
+#include "steno/sql_address.h"
 
 namespace steno::tool {
 namespace {
@@ -29,12 +32,40 @@ bool IsMember(const ClusterView& cluster, kv::NodeId node) {
 }
 
 // An address names every node that has had it.
-absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster,
-                                                const std::string& name) {
+std::set<kv::NodeId> NodesKnownAs(const ClusterView& cluster, const std::string& name) {
   std::set<kv::NodeId> found;
   for (const NodeView& node : cluster.nodes) {
     const std::string& address = node.report.ok() ? node.report->self.rpc : node.address;
-    if (name == address || name == std::to_string(node.node.value())) found.insert(node.node);
+    const bool serves_there =
+        node.report.ok() && (name == node.report->self.sql || name == node.report->self.http);
+    if (name == address || serves_there || name == std::to_string(node.node.value())) {
+      found.insert(node.node);
+    }
+  }
+  return found;
+}
+
+// Returns the inter-node address of the node that answers at `name`, or "" if none does.
+absl::StatusOr<std::string> AskWhoAnswers(const std::string& name, const HostFlags& flags) {
+  if (const auto node = ProbeNode(name, flags.certificates())) return node->rpc;
+  const HostAndPort address = SplitHost(name);
+  if (address.port.empty() || !SpeaksSql(address.host, address.port)) return "";
+  shell::ConnectionOptions sql;
+  sql.url = shell::kDefaultUrl;
+  sql.host = address.host;
+  sql.port = address.port;
+  sql.certs_dir = flags.certs_dir;
+  sql.program = "steno";
+  return AskNodeAddress(sql);
+}
+
+absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster, const std::string& name,
+                                                const HostFlags& flags) {
+  std::set<kv::NodeId> found = NodesKnownAs(cluster, name);
+  // A machine can have other names than the one that its node advertises.
+  if (found.empty() && name.find(':') != std::string::npos) {
+    ASSIGN_OR_RETURN(const std::string advertised, AskWhoAnswers(name, flags));
+    if (!advertised.empty()) found = NodesKnownAs(cluster, advertised);
   }
   const auto unknown = std::ranges::find(cluster.nodes, "", &NodeView::address);
   if (found.empty() && name.find(':') != std::string::npos && unknown != cluster.nodes.end()) {
@@ -114,7 +145,7 @@ int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
     return Refuse(fmt::format("{}: {}", flags.host, std::string(cluster.status().message())));
   std::set<kv::NodeId> nodes;
   for (const std::string& name : options.nodes) {
-    auto named = NodesNamed(*cluster, name);
+    auto named = NodesNamed(*cluster, name, flags);
     if (!named.ok()) return Refuse(std::string(named.status().message()));
     nodes.merge(*named);
   }

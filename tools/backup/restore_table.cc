@@ -11,7 +11,6 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/parser/parser.h"
-#include "sql/settings/tool_settings.h"
 
 namespace steno::backup {
 namespace {
@@ -91,8 +90,7 @@ class TableRestorer {
       std::optional<std::string> owner = table->FormerOwner();
       if (!owner.has_value()) continue;
       if (back_to_root_.empty()) {
-        ASSIGN_OR_RETURN(const auto known, Column("SELECT 1 FROM pg_settings WHERE name = " +
-                                                  connection_.Literal(sql::kRunAsOwner.name)));
+        ASSIGN_OR_RETURN(const auto known, Column(kCanRunAsOwner));
         if (known.empty()) {
           result_.remarks.emplace_back(kOlderNodeRemark);
           return absl::OkStatus();

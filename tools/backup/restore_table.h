@@ -13,6 +13,9 @@
 
 namespace steno::backup {
 
+// Returns a row if the node knows sql::kRunAsOwner.
+inline constexpr char kCanRunAsOwner[] =
+    "SELECT 1 FROM pg_settings WHERE name = 'steno.run_as_owner' AND vartype = 'bool'";
 inline constexpr char kOlderNodeRemark[] =
     "the node runs an older release, so the expressions of other roles' tables have run as root";
 

@@ -51,11 +51,8 @@ absl::Status Database::Open(const shell::ConnectionOptions& options) {
   if (!error.empty()) return absl::UnavailableError(absl::StripAsciiWhitespace(error));
   return Run(
       "SET DateStyle = ISO; SET IntervalStyle = postgres; SET TimeZone = 'UTC'; "
-      "SET extra_float_digits = 3; SET bytea_output = hex; SET search_path = ''; "
-      "SET statement_timeout = 0; SET row_security = off; SET client_min_messages = error; "
-      "SET default_transaction_read_only = off; SELECT set_config(name, '0', false) FROM "
-      "unnest(ARRAY['lock_timeout', 'transaction_timeout', 'idle_session_timeout', "
-      "'idle_in_transaction_session_timeout']) name WHERE current_setting(name, true) IS NOT NULL");
+      "SET extra_float_digits = 3; SET bytea_output = hex; SET statement_timeout = 0; "
+      "SET row_security = off; SET client_min_messages = error");
 }
 
 absl::Status Database::ErrorOfResult(const PGresult* result) {
@@ -94,6 +91,13 @@ absl::StatusOr<std::vector<std::string>> Database::Column(const std::string& sql
   return values;
 }
 
+absl::StatusOr<std::string> Database::InheritedPath() {
+  ASSIGN_OR_RETURN(std::string path, Value("RESET search_path; SHOW search_path"));
+  const std::string error = connection_.UseBuiltInPath();
+  if (!error.empty()) return absl::UnavailableError(absl::StripAsciiWhitespace(error));
+  return path;
+}
+
 absl::Status Database::CopyOut(const std::string& query,
                                const std::function<void(std::string_view)>& on_line) {
   RETURN_IF_ERROR(Run("COPY (" + query + ") TO STDOUT"));
@@ -118,10 +122,11 @@ std::string Database::ConnectionString(const std::string& url, bool with_passwor
   return JoinOptions(values);
 }
 
-std::string Database::CurrentConnectionString() {
+std::string Database::CurrentConnectionString(const std::string& more_options) {
   ConnectionValues values;
   TakeOptions(PQconninfo(connection_.raw()), &values);
   values.erase("password");
+  values["options"] = connection_.tool_options() + " " + more_options;
   return JoinOptions(values);
 }
 

@@ -34,7 +34,10 @@ class Database {
   // Returns a connection string for `url` that needs nothing from this process's environment.
   std::string ConnectionString(const std::string& url, bool with_password);
   // Returns all options of this connection but its password, for a program on this machine.
-  std::string CurrentConnectionString();
+  // The program gets the settings of tools, and then `more_options`.
+  std::string CurrentConnectionString(const std::string& more_options = "");
+  // Returns the search_path of the database and the role.
+  absl::StatusOr<std::string> InheritedPath();
   std::string password() { return PQpass(connection_.raw()); }
 
  private:

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "backup/restore.h"
+#include "backup/restore_table.h"
 #include "base/status_macros.h"
 #include "migrate/access.h"
 #include "migrate/publication.h"
@@ -35,6 +36,9 @@ constexpr char kSettingsOfDatabase[] = R"(
        AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%')
     UNION ALL SELECT 'the comment on the database is left out' FROM pg_database
      WHERE datname = current_database() AND shobj_description(oid, 'pg_database') IS NOT NULL)";
+
+constexpr char kTableOfAnotherRole[] =
+    "SELECT 1 FROM pg_class WHERE relkind = 'r' AND pg_get_userbyid(relowner) <> 'root' LIMIT 1";
 
 // The first version whose catalog and pg_dump tell virtual columns from stored ones.
 constexpr int kVirtualColumnsVersion = 18;
@@ -99,14 +103,13 @@ bool CopyScript(std::FILE* dump, std::FILE* load, const std::string& set_path) {
 
 absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int version,
                       std::string_view sections, const std::string& set_path) {
-  // Through the environment, so that the shell does not interpret them.
-  setenv("STENO_RESTORE_FROM", from.CurrentConnectionString().c_str(), 1);
-  setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
   // pg_dump refuses a server that reports a newer version than its own.
+  const std::string reported = fmt::format("-c steno.postgres_version={}", version);
+  // Through the environment, so that the shell does not interpret them.
+  setenv("STENO_RESTORE_FROM", from.CurrentConnectionString(reported).c_str(), 1);
+  setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
   const std::string command =
-      fmt::format(R"(PGOPTIONS='-c steno.postgres_version={}' )"
-                  R"(pg_dump --encoding=UTF8 {} --dbname="$STENO_RESTORE_FROM")",
-                  version, sections);
+      fmt::format(R"(pg_dump --encoding=UTF8 {} --dbname="$STENO_RESTORE_FROM")", sections);
   std::FILE* const dump = popen(command.c_str(), "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =
@@ -130,7 +133,7 @@ absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, cons
   RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
   // Checks, generated columns, indexes and materialized views call functions, whose bodies may name
   // other objects without a schema.
-  ASSIGN_OR_RETURN(const std::string path, from.Value("RESET search_path; SHOW search_path"));
+  ASSIGN_OR_RETURN(const std::string path, from.InheritedPath());
   return PipeDump(
       from, to, version, "--section=data --section=post-data",
       "SELECT pg_catalog.set_config('search_path', " + to.Literal(path) + ", false);\n");
@@ -164,6 +167,10 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
   ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
   ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
+
+  ASSIGN_OR_RETURN(const std::string confines, cluster.Value(backup::kCanRunAsOwner));
+  ASSIGN_OR_RETURN(const std::string others, restored.Value(kTableOfAnotherRole));
+  if (confines.empty() && !others.empty()) remarks.emplace_back(backup::kOlderNodeRemark);
 
   // An interrupted run may have left it.
   const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);

@@ -1,5 +1,7 @@
 #include "sql/results/result_buffer.h"
 
+#include <algorithm>
+
 #include "sql/exec/memory_account.h"
 
 namespace steno::sql {
@@ -111,6 +113,11 @@ Task<bool> ResultBuffer::PassThrough() {
   pass_through_ = true;
   sent_ = true;
   co_return open;
+}
+
+bool ResultBuffer::has_rows() const {
+  return std::ranges::any_of(
+      events_, [](const Event& event) { return std::holds_alternative<Batch>(event); });
 }
 
 bool ResultBuffer::CutBack(const Mark& mark) {

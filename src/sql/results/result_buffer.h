@@ -80,6 +80,7 @@ class ResultBuffer final : public ResultSink {
   // Takes back what came since; false if the client has got some of it.
   bool CutBack(const Mark& mark);
   bool empty() const { return events_.empty(); }
+  bool has_rows() const;
   // The tag that everything kept ends with, if it does.
   std::optional<std::string> TakeLastTag();
 

@@ -63,7 +63,9 @@ class SessionImpl final : public Session {
   std::vector<Notification> TakeNotifications() override {
     return state_.coordination().TakeNotifications();
   }
-  const FormatSettings& format_settings() const override { return state_.format(); }
+  const FormatSettings& format_settings() const override {
+    return state_.client_format().settings();
+  }
   void Cancel() override { state_.interrupt().Cancel(); }
   Task<void> Close() override;
 

@@ -69,7 +69,9 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
   }
   // Rows that wait are printed with the settings that they were made under.
   if (!state_.format_is_current()) co_await call.out->Flush();
+  state_.client_format().Hold(false);
   state_.RefreshFormat();
+  state_.client_format().Hold(call.out->has_rows());
   state_.routines().BeginStatement();
   txn_.ExpectQuery(call.is_cursor() ||
                    (row.Has(statement_rule::kMayBeQuery) && call.only_queries_follow));
@@ -84,6 +86,7 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
 
   Outcome outcome = co_await Dispatch(row, &call);
 
+  state_.client_format().Hold(true);
   std::get<SessionCatalog*>(parts_)->Unload();
   if (outcome.has_value() && !state_.identity().is_verified()) {
     const SqlStatus verified = co_await state_.identity().Verify();

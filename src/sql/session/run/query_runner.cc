@@ -401,6 +401,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;
     call->out->CutBack(output);
     txn_.Restore(checkpoint);
+    state_.RefreshFormat();
     if (failure == FailureKind::kStalePlan) {
       // A trigger or function has added the guard, and the plan does not list what it uses.
       if (!IsGuardOf(*plan, kv->error()->key)) services_.catalog->ForgetAll(services_.db->Now());

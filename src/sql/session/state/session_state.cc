@@ -55,6 +55,10 @@ BackendInfo DescribeSession(const SessionOptions& options, const DatabaseDescrip
   return info;
 }
 
+bool IsHiddenBy(const std::optional<FunctionPath>& path, std::string_view setting) {
+  return path.has_value() && CanonicalSettingName(std::string(setting)) == "search_path";
+}
+
 SqlError IsolationIsDecided() {
   return errors::Make(sqlstate::kActiveSqlTransaction,
                       "SET TRANSACTION ISOLATION LEVEL must be called before any query");
@@ -186,13 +190,14 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
   const bool privileged =
       setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
   if (privileged && settings_.user().id != kRootRoleId) identity_.RequireVerification();
-  if (IsFunctionPath(name)) {
+  if (IsHiddenBy(function_path_, name)) {
     ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));
     SetFunctionPath(std::move(text));
     // Only a plain SET outlasts the function.
     if (local) return {};
   }
   RETURN_IF_ERROR(settings_.Set(name, value, local));
+  RefreshFormat();
   if (std::optional<SqlError> warning = WarningIfIgnored(name, value)) {
     notices_.Warn(*std::move(warning));
   }
@@ -200,9 +205,10 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
 }
 
 SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
-  if (!IsFunctionPath(name)) return settings_.Reset(name, local);
   const size_t before = settings_.Mark();
   RETURN_IF_ERROR(settings_.Reset(name, local));
+  RefreshFormat();
+  if (!IsHiddenBy(function_path_, name)) return {};
   SetFunctionPath(settings_.Show(name).value_or(""));
   if (local) settings_.RollbackTo(before);
   return {};
@@ -210,16 +216,13 @@ SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
 
 void SessionState::ResetAllSettings() {
   settings_.ResetAll();
+  RefreshFormat();
   if (function_path_.has_value()) SetFunctionPath(settings_.Show("search_path").value_or(""));
 }
 
 std::optional<std::string> SessionState::ShowSetting(std::string_view name) const {
-  if (IsFunctionPath(name)) return function_path_->text;
+  if (IsHiddenBy(function_path_, name)) return function_path_->text;
   return settings_.Show(name);
-}
-
-bool SessionState::IsFunctionPath(std::string_view setting) const {
-  return function_path_.has_value() && CanonicalSettingName(std::string(setting)) == "search_path";
 }
 
 void SessionState::SetFunctionPath(std::string text) {
@@ -281,13 +284,14 @@ FormatSettings SessionState::PlanningFormat() const {
 
 void SessionState::RefreshFormat() {
   format_ = PlanningFormat();
-  format_epoch_ = settings_.plan_epoch();
   if (names_ != nullptr) format_.reg_names = names_->functions.get();
+  client_format_.Follow(format_, settings_.plan_epoch());
 }
 
 void SessionState::set_names(LoadedCatalogPtr names) {
   names_ = std::move(names);
   format_.reg_names = names_ == nullptr ? nullptr : names_->functions.get();
+  client_format_.set_names(format_.reg_names);
 }
 
 EvalContext SessionState::NewEval(const FormatSettings* format) {

@@ -13,6 +13,7 @@
 #include "sql/activity/activity.h"
 #include "sql/services/row_ids.h"
 #include "sql/services/sequences.h"
+#include "sql/session/state/client_format.h"
 #include "sql/session/state/function_path.h"
 #include "sql/session/state/identity.h"
 #include "sql/session/state/loaded_catalog.h"
@@ -98,10 +99,12 @@ class SessionState {
   CatalogScope Scope() const;
 
   // --- How values are read and printed ---
-  // As of the last RefreshFormat. Rows that wait for the client are printed with it.
+  // As of the last RefreshFormat, which follows each change of a setting.
   const FormatSettings& format() const { return format_; }
   void RefreshFormat();
-  bool format_is_current() const { return format_epoch_ == settings_.plan_epoch(); }
+  ClientFormat& client_format() { return client_format_; }
+  const ClientFormat& client_format() const { return client_format_; }
+  bool format_is_current() const { return client_format_.epoch() == settings_.plan_epoch(); }
   void set_format_time(int64_t micros) { format_.now_micros = micros; }
   // The settings of this moment, without the names of catalog objects.
   FormatSettings PlanningFormat() const;
@@ -123,8 +126,6 @@ class SessionState {
   // When transaction_timeout ends the transaction, or one that begins now; 0: never.
   int64_t TransactionEnd() const;
 
-  // Whether function_path() hides this setting.
-  bool IsFunctionPath(std::string_view setting) const;
   SqlStatus CheckTransactionSetting(std::string_view name, std::string_view value) const;
   void NoteLockWait(bool waits);
 
@@ -153,7 +154,7 @@ class SessionState {
   SessionRoutines* routines_ = nullptr;
   std::optional<FunctionPath> function_path_;
   FormatSettings format_;
-  uint64_t format_epoch_ = 0;
+  ClientFormat client_format_;
   LoadedCatalogPtr names_;
   int64_t statement_micros_ = 0;
 };

@@ -131,7 +131,6 @@ Task<SqlStatus> RunSet(const ast::SetStatement* set, const StatementCall* call,
     identity.set_current_roles(nullptr);
     CO_RETURN_IF_ERROR(changed);
   }
-  state->RefreshFormat();
   state->notices().SendWarnings(call->out);
   co_return SqlStatus();
 }

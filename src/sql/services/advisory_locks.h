@@ -128,8 +128,6 @@ class SessionLocks {
   Task<SqlStatus> GuardCommit(kv::Txn* txn) { return AdvisoryLocks::GuardCommit(txn, member_); }
   // Ends all marks.
   void ForgetCalls() { log_.clear(); }
-  // Whether a session-level lock was taken or released since ForgetCalls().
-  bool changed_session_locks() const { return !log_.empty(); }
 
  private:
   // How often, by the session and by its transaction.

@@ -26,12 +26,6 @@ Task<Outcome> AsOutcome(Task<SqlStatus> task) {
   co_return ExecuteOutcome::kComplete;
 }
 
-// Another attempt would repeat them: no rollback releases a session's advisory lock, moves a held
-// cursor back or removes a prepared statement.
-bool HasLastingEffects(SessionState* state) {
-  return state->locks().changed_session_locks() || state->txn().effects().changed_session();
-}
-
 SqlError ResultsDiffer() {
   return errors::SerializationFailure("a replayed statement has returned other results");
 }
@@ -133,6 +127,8 @@ void TxnDriver::Record(StatementCall call) {
     const bool is_whole = !call.is_cursor() && call.max_rows == 0;
     return is_whole && !call.out->sent() ? log_.AddUnanswered(std::move(call)) : DropLog();
   }
+  // Once dropped, the log stays incomplete until the transaction ends.
+  if (txn_.effects().has_lasting() && txn_.answered().data_statements > 0) return DropLog();
   const StatementRow row = RowOf(call);
   if (row.Has(statement_rule::kWithoutEffect)) return;
   if (txn_.answered().data_statements == 0) {
@@ -143,8 +139,7 @@ void TxnDriver::Record(StatementCall call) {
     replays_ = 0;
     return log_.Reset(began ? LogCoverage::kTransaction : LogCoverage::kKvTransaction);
   }
-  const bool replayable =
-      row.Has(statement_rule::kReplayable) && call.max_rows == 0 && !HasLastingEffects(&state_);
+  const bool replayable = row.Has(statement_rule::kReplayable) && call.max_rows == 0;
   if (!replayable) return DropLog();
   const AnswerChecksum checksum = call.totals->checksum;
   log_.AddAnswered(std::move(call), checksum);
@@ -176,7 +171,9 @@ Task<Outcome> TxnDriver::Repeat(size_t index, ResultBuffer* out) {
   ResultBuffer discarded(&sink, /*simple=*/false);
   co_await discarded.PassThrough();
   call.out = &discarded;
+  txn_.effects().set_replaying(true);
   Outcome outcome = co_await runner_.Run(std::move(call));
+  txn_.effects().set_replaying(false);
   if (!outcome.has_value() || totals.checksum.value() == *entry.answer) co_return outcome;
   txn_.BeginKvIfNeeded()->ForgetError();
   co_return ResultsDiffer();
@@ -204,7 +201,7 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
   for (size_t next = log_.entries().size();;) {
     const bool repeats = next < log_.entries().size();
     const RetryPhase phase = repeats ? RetryPhase::kStatement : step->phase;
-    // An implicit commit is retried although its deferred triggers have notified or taken a lock.
+    // An implicit commit is retried although its deferred triggers have waited for a lock.
     const bool was_irreversible = txn_.effects().irreversible();
     const auto commits = txn_.ended().commits;
     if (!repeats) {
@@ -223,7 +220,7 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
     RetryFacts facts = FactsOf(conflict ? FailureKind::kConflict : FailureKind::kOther, phase, out);
     facts.statement_results_sent = out != nullptr && out->SentSince(output);
     if (phase == RetryPhase::kCommit && !step->block.has_value()) {
-      facts.irreversible = was_irreversible || HasLastingEffects(&state_);
+      facts.irreversible = was_irreversible || txn_.effects().has_lasting();
     }
     const RetryDecision decision = DecideRetry(facts);
     SqlStatus restarted = outcome.error();

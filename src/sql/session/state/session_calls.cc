@@ -8,9 +8,75 @@
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+enum class CallEffect : uint8_t {
+  kNone,        // or a rollback undoes it
+  kObserves,    // it reads outside the transaction, and may wait
+  kIdempotent,  // it lasts, but a second call adds nothing
+  kLasting,
+};
+
+CallEffect EffectOfCall(ReplicationCall::Kind kind) {
+  using enum ReplicationCall::Kind;
+  switch (kind) {
+    case kControlCheckpoint:
+    case kEmitTransactionalMessage:
+      return CallEffect::kNone;
+    case kPeekChanges:
+    case kSubscriptionStatus:
+    case kControlSystem:
+      return CallEffect::kObserves;
+    case kAdvanceSlot:
+    case kAdvanceSubscription:
+      return CallEffect::kIdempotent;
+    case kCreateSlot:
+    case kCopySlot:
+    case kDropSlot:
+    case kGetChanges:
+    case kEmitMessage:
+      break;
+  }
+  return CallEffect::kLasting;
+}
+
+CallEffect EffectOfCall(CoordinationCall::Kind kind) {
+  using enum CoordinationCall::Kind;
+  switch (kind) {
+    case kNotify:
+    case kChannels:
+      return CallEffect::kNone;
+    case kLeader:
+    case kRead:
+    case kWatch:
+    case kRevision:
+    case kNotifications:
+      return CallEffect::kObserves;
+    case kLock:
+    case kShare:
+      return CallEffect::kIdempotent;
+    case kUnlock:
+    case kBreakLock:
+    case kAppend:
+      break;
+  }
+  return CallEffect::kLasting;
+}
+
+SqlStatus BeginCall(CallEffect effect, LastingEffects* effects) {
+  if (effect == CallEffect::kObserves) effects->NoteIrreversible();
+  if (effect == CallEffect::kNone || effect == CallEffect::kObserves) return {};
+  return effects->BeginLasting(effect == CallEffect::kIdempotent);
+}
+
+}  // namespace
 
 Task<SqlResult<int64_t>> SessionCalls::Lock(AdvisoryCall call) {
-  transaction_->effects().NoteIrreversible();
+  LastingEffects& effects = transaction_->effects();
+  effects.NoteIrreversible();
+  // Even an attempt that gets no lock counts: its replay could get it. SessionLocks keeps a retry
+  // of the statement from counting a lock twice.
+  if (!call.of_transaction) CO_RETURN_IF_ERROR(effects.BeginLasting(/*is_idempotent=*/true));
   const SqlResult<int64_t> answer = co_await locks_->Run(call);
   const bool unlocks = call.kind == AdvisoryCall::Kind::kUnlock;
   if (unlocks && answer.has_value() && *answer == 0) {
@@ -57,15 +123,12 @@ Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
         CO_ASSIGN_OR_RETURN(Datum result, co_await large_objects_.Run(&*call));
         rows_ = std::make_shared<const std::vector<Row>>(1, Row{std::move(result)});
       } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
-        // pg_current_wal_lsn() must not keep a transaction from being retried.
-        if (asked->kind != ReplicationCall::Kind::kControlCheckpoint) {
-          transaction_->effects().NoteIrreversible();
-        }
+        CO_RETURN_IF_ERROR(BeginCall(EffectOfCall(asked->kind), &transaction_->effects()));
         CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
         rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
       } else {
-        transaction_->effects().NoteIrreversible();
         CoordinationCall call = *calls[0].coordination.call;
+        CO_RETURN_IF_ERROR(BeginCall(EffectOfCall(call.kind), &transaction_->effects()));
         answer = co_await coordination_->Run(std::move(call));
       }
       // One that was not taken ends the statement: it is not asked again for the same place.

@@ -112,6 +112,33 @@ class Replays:
         self.assertTrue(self.run_sql("SELECT pg_advisory_unlock(32)"))
         self.assertFalse(self.run_sql("SELECT pg_advisory_unlock(32)"))
 
+    def test_a_replay_does_not_repeat_a_lasting_effect(self):
+        name = f"replayed_{self.extended}"
+        self.run_sql("BEGIN", "SELECT count(*) FROM log", f"SELECT steno.append('{name}', 'once') > 0")
+        with self.assertRaises(errors.SerializationFailure):
+            self.commit_by_replay()
+        self.assertEqual(1, self.run_sql("ROLLBACK", f"SELECT count(*) FROM steno.read('{name}', 0)"))
+
+    def test_a_replay_has_no_lasting_effect_of_its_own(self):
+        self.run_sql("BEGIN", "SELECT CASE WHEN v > 0 THEN steno.lock('replayed') END FROM hot")
+        with self.assertRaises(errors.SerializationFailure):
+            self.commit_by_replay()
+        self.assertFalse(self.run_sql("ROLLBACK", "SELECT steno.unlock('replayed')"))
+
+    def test_pg_notify_does_not_prevent_a_retry(self):
+        self.behind_a_writer("DO $$ BEGIN PERFORM pg_notify('replayed', v::text) FROM hot;"
+                             "UPDATE hot SET v = v + 1; END $$")
+        self.assertEqual(2, self.run_sql("SELECT v FROM hot"))
+
+    def test_a_replay_compares_notices(self):
+        self.run_sql("CREATE PROCEDURE report(tells_value boolean) LANGUAGE plpgsql AS $$ BEGIN "
+                     "RAISE NOTICE '%', (SELECT CASE WHEN tells_value THEN v END FROM hot); END $$",
+                     "BEGIN", "CALL report(false)")
+        self.commit_by_replay()
+        self.run_sql("BEGIN", "CALL report(true)")
+        with self.assertRaises(errors.SerializationFailure):
+            self.commit_by_replay()
+
     def session_changes(self) -> list[str]:
         """Defines change(sql), and returns statements that a second attempt must not repeat."""
         self.run_sql("DECLARE held CURSOR WITH HOLD FOR SELECT generate_series(1, 5)",

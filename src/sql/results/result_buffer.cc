@@ -1,6 +1,7 @@
 #include "sql/results/result_buffer.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "sql/exec/memory_account.h"
 
@@ -71,6 +72,12 @@ void ResultBuffer::GiveTags() {
 }
 
 void ResultBuffer::OnNotice(std::string_view severity, const SqlError& notice) {
+  constexpr uint64_t kOddFactor = 0x9e3779b97f4a7c15;
+  for (const std::string_view part :
+       {severity, std::string_view(notice.sqlstate), std::string_view(notice.message),
+        std::string_view(notice.detail), std::string_view(notice.hint)}) {
+    notice_sum_ = (notice_sum_ * kOddFactor) + std::hash<std::string_view>()(part);
+  }
   if (pass_through_) {
     GiveTags();
     ++given_;
@@ -124,6 +131,7 @@ bool ResultBuffer::CutBack(const Mark& mark) {
   if (SentSince(mark)) return false;
   events_.erase(events_.begin() + static_cast<ptrdiff_t>(mark.events), events_.end());
   bytes_ = mark.bytes;
+  notice_sum_ = mark.notice_sum;
   return true;
 }
 

@@ -73,12 +73,15 @@ class ResultBuffer final : public ResultSink {
     size_t events = 0;
     int64_t bytes = 0;
     uint64_t given = 0;
+    uint64_t notice_sum = 0;
   };
-  Mark mark() const { return {events_.size(), bytes_, given_}; }
+  Mark mark() const { return {events_.size(), bytes_, given_, notice_sum_}; }
   // Whether the client has got anything since the mark.
   bool SentSince(const Mark& mark) const { return given_ != mark.given; }
   // Takes back what came since; false if the client has got some of it.
   bool CutBack(const Mark& mark);
+  // Returns a checksum of the notices since the last call; 0 if there were none.
+  uint64_t TakeNoticeSum() { return std::exchange(notice_sum_, 0); }
   bool empty() const { return events_.empty(); }
   bool has_rows() const;
   // The tag that everything kept ends with, if it does.
@@ -107,6 +110,7 @@ class ResultBuffer final : public ResultSink {
   bool pass_through_ = false;
   bool sent_ = false;
   uint64_t given_ = 0;  // how often something was given to the client
+  uint64_t notice_sum_ = 0;
 };
 
 }  // namespace steno::sql

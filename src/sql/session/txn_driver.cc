@@ -1,5 +1,6 @@
 #include "sql/session/txn_driver.h"
 
+#include <string>
 #include <utility>
 
 #include "sql/types/errors.h"
@@ -24,6 +25,12 @@ class DiscardingSink final : public ResultSink {
 Task<Outcome> AsOutcome(Task<SqlStatus> task) {
   CO_RETURN_IF_ERROR(co_await task);
   co_return ExecuteOutcome::kComplete;
+}
+
+// The notices of a statement are part of its answer.
+void AddNotices(ResultBuffer* out, AnswerChecksum* checksum) {
+  const uint64_t sum = out->TakeNoticeSum();
+  if (sum != 0) checksum->Add(std::to_string(sum));
 }
 
 SqlError ResultsDiffer() {
@@ -69,6 +76,7 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
     }
   }
   Outcome outcome = co_await Drive(&step);
+  AddNotices(call.out, &totals.checksum);
   if (outcome.has_value()) {
     Record(std::move(call));
   } else if (txn_.state() == Transaction::State::kIdle) {
@@ -174,6 +182,7 @@ Task<Outcome> TxnDriver::Repeat(size_t index, ResultBuffer* out) {
   txn_.effects().set_replaying(true);
   Outcome outcome = co_await runner_.Run(std::move(call));
   txn_.effects().set_replaying(false);
+  AddNotices(&discarded, &totals.checksum);
   if (!outcome.has_value() || totals.checksum.value() == *entry.answer) co_return outcome;
   txn_.BeginKvIfNeeded()->ForgetError();
   co_return ResultsDiffer();
@@ -206,7 +215,10 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
     const auto commits = txn_.ended().commits;
     if (!repeats) {
       replay.reset();
-      if (out != nullptr) output = out->mark();
+      if (out != nullptr) {
+        out->TakeNoticeSum();  // they are of earlier attempts
+        output = out->mark();
+      }
     }
 
     Outcome outcome = co_await (repeats ? Repeat(next++, out) : Attempt(*step));

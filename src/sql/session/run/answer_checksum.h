@@ -9,7 +9,7 @@
 
 namespace steno::sql {
 
-// A checksum of a statement's rows and tag, as the client sees them.
+// A checksum of a statement's rows, tag and notices, as the client sees them.
 class AnswerChecksum {
  public:
   static constexpr int64_t kBytesMax = 64 << 10;

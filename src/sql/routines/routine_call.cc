@@ -140,6 +140,12 @@ bool HasObjectIds(const Slot& slot, const OwnTypes* own) {
   return slot.shape != nullptr && std::ranges::any_of(slot.shape->types, holds);
 }
 
+// Whether a value of the type may be, or contain, the name or the OID of an object.
+bool MayHoldName(const Type& type) {
+  const TypeId id = IsTrueArray(type.id) ? ElementOf(type.id) : type.id;
+  return id == TypeId::kUnknown || id == TypeId::kOid || IsStringType(id) || IsRowType(id);
+}
+
 // For how long a statement changes the part of the session that no Transaction::Checkpoint has.
 enum class SessionEffect : uint8_t { kNone, kInTransaction, kLasting };
 
@@ -303,6 +309,11 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
     // Also where there are none.
     if (!collector.rows.returns_rows) collector.OnColumns(statement->columns);
   }
+  // Rows of a loop or a cursor are converted after later statements, which may change the path.
+  const bool may_give_names = collector.rows.shape != nullptr
+                                  ? std::ranges::any_of(collector.rows.shape->types, MayHoldName)
+                                  : kind == Kind::kSet || kind == Kind::kReset;
+  if (may_give_names && MayReadNames()) CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
   collector.rows.plan = statement->plan;
   collector.rows.changes = changes;
   if (*outcome == ExecuteOutcome::kSuspended) {
@@ -312,6 +323,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
 }
 
 Task<SqlResult<Rows>> RoutineCall::Run(const Sql* sql, Frame* frame, int64_t most) {
+  frame_ = frame;
   SqlResult<Piece*> piece = Prepare(*sql);
   if (!piece.has_value()) co_return Placed(piece.error(), sql->text, 0, sql->is_expression);
   FunctionVariables* const variables = (*piece)->variables.get();
@@ -383,7 +395,34 @@ bool RoutineCall::IsUnchecked(const PlannedStatement& plan) const {
          !runner_.checks_.AreChecked(plan.dependencies, plan.name_guards);
 }
 
+bool RoutineCall::MayReadNames() const {
+  const OwnTypes* const own = &state_.types();
+  const auto holds = [own](const Type& type) { return HoldsObjectIds(type.id, own); };
+  const plpgsql::ResultSpec& result = compiled_.result;
+  if (holds(result.type)) return true;
+  if (result.row != nullptr && std::ranges::any_of(result.row->types, holds)) return true;
+  return frame_ != nullptr && std::ranges::any_of(frame_->slots, [own](const Slot& slot) {
+           return HasObjectIds(slot, own);
+         });
+}
+
+Task<SqlResult<Value>> RoutineCall::WithNames(Task<SqlResult<Value>> evaluation) {
+  CO_ASSIGN_OR_RETURN(Value value, co_await evaluation);
+  if (MayHoldName(value.type)) {
+    state_.txn().BeginKvIfNeeded();
+    state_.txn().UseView();
+    CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
+  }
+  co_return value;
+}
+
 Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
+  frame_ = frame;
+  if (MayReadNames()) return WithNames(EvaluateExpression(sql, frame));
+  return EvaluateExpression(sql, frame);
+}
+
+Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* frame) {
   if (const int variable = OnlyVariable(compiled_.function, *sql); variable >= 0) {
     const Slot& slot = frame->slots[static_cast<size_t>(variable)];
     if (HoldsSearchNames(slot.type.id))

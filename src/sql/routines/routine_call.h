@@ -48,6 +48,13 @@ class RoutineCall final : public plpgsql::Host {
                                               int64_t most);
   // What the columns of a CALL are of.
   Task<SqlResult<std::vector<plpgsql::Rows::Output>>> OutputsOf(PlanPtr plan);
+  Task<SqlResult<plpgsql::Value>> EvaluateExpression(const plpgsql::Sql* sql,
+                                                     plpgsql::Frame* frame);
+  // Whether the interpreter may convert a text to regclass or one of its kin. The names that it
+  // looks up are loaded after each statement and expression that can give it such a text, because
+  // earlier ones may be of another search path, or lack a new table.
+  bool MayReadNames() const;
+  Task<SqlResult<plpgsql::Value>> WithNames(Task<SqlResult<plpgsql::Value>> evaluation);
   SqlStatus CheckMayRun(const ast::Statement& statement) const;
   // Whether the plan is evaluated without guards, and its dependencies are still to be checked.
   bool IsUnchecked(const PlannedStatement& plan) const;
@@ -60,6 +67,7 @@ class RoutineCall final : public plpgsql::Host {
   SessionCatalog& catalog_;
   CompiledRoutine& compiled_;
   const TransitionTables* const tables_;
+  const plpgsql::Frame* frame_ = nullptr;                 // null until it has run a piece
   MemoryAccount memory_;                                  // for notices
   std::vector<std::optional<FunctionPath>> block_paths_;  // at the start of each open block
   bool may_commit_ = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/expr/object_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
@@ -39,6 +40,14 @@ Value RecordOf(const ShapePtr& shape, Row row) {
   slot.shape = shape;
   slot.values = std::move(row);
   return slot.Whole();
+}
+
+// RETURN of a variable converts it without an evaluation, which would load the names of objects.
+bool MayReturnByName(const plpgsql::ResultSpec& result, const Frame& frame, const OwnTypes* own) {
+  const auto holds = [own](const Type& type) { return HoldsObjectIds(type.id, own); };
+  if (result.row != nullptr) return std::ranges::any_of(result.row->types, holds);
+  return holds(result.type) ||
+         (IsStringType(result.type.id) && std::ranges::any_of(frame.slots, holds, &Slot::type));
 }
 
 bool SetsAuditing(const Routine& routine) {
@@ -138,6 +147,9 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
     co_return co_await RunStatements(compiled, frame, &host, &out->rows, &out->has_null_rows);
   }
   const plpgsql::ResultSpec* const result = &compiled->result;
+  if (!result->is_trigger && MayReturnByName(*result, *frame, &state_.types())) {
+    CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
+  }
   Interpreter interpreter(&compiled->function, compiled->name, result, frame, &host);
   running_.push_back(&interpreter);
   SqlStatus run = co_await interpreter.Run();

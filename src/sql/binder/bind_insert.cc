@@ -8,6 +8,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/project_sets.h"
+#include "sql/binder/query/select_parts.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
@@ -241,18 +242,20 @@ class InsertBinder {
     const ast::Expr* written = nullptr;
     ExprPtr value;  // null: not bound yet
   };
-  // `r.*` stands for the fields of a record.
-  static SqlResult<std::vector<Cell>> CellsOf(const ast::ExprList& row, ExprBinder* binder) {
+  // `r.*` and `(r).*` stand for the fields of a record. A stored body cannot have the latter.
+  SqlResult<std::vector<Cell>> CellsOf(const ast::ExprList& row, ExprBinder* binder) const {
+    const bool is_stored = context_.names != nullptr || context_.log != nullptr;
     std::vector<Cell> cells;
     for (const ast::ExprPtr& expr : row) {
       const bool star =
           expr->kind == ast::ExprKind::kColumnRef && ast::As<ast::ColumnRef>(*expr).star;
-      if (!star) {
+      if (!star && (is_stored || !ShowsAllFields(*expr))) {
         cells.push_back({expr.get(), nullptr});
         continue;
       }
       ASSIGN_OR_RETURN(std::vector<ExprBinder::NamedField> fields,
-                       binder->BindRecordFields(ast::As<ast::ColumnRef>(*expr)));
+                       star ? binder->BindRecordFields(ast::As<ast::ColumnRef>(*expr))
+                            : binder->BindAllFields(ast::As<ast::Indirection>(*expr)));
       for (ExprBinder::NamedField& field : fields) {
         cells.push_back({expr.get(), std::move(field.value)});
       }

@@ -28,7 +28,7 @@ int RowShape::Find(const std::string& name) const {
 
 Value Slot::Whole() const {
   if (!is_row) return {type, value};
-  Value whole{Type{TypeId::kRecord}, Datum::Null()};
+  Value whole{Type{TypeId::kRecord}, Datum::Null(), shape, type, row_of};
   if (values.empty()) return whole;
   RecordValue record;
   record.types = shape->types;
@@ -79,9 +79,7 @@ SqlStatus AssignRow(Slot* slot, const ShapePtr& shape, Row values, const FormatS
   return {};
 }
 
-namespace {
-
-ShapePtr ShapeOf(const RecordValue& record) {
+ShapePtr RowShape::Of(const RecordValue& record) {
   std::vector<std::string> names;
   for (size_t i = 0; i < record.types.size(); ++i) {
     names.push_back(record.names.is_null()
@@ -90,8 +88,6 @@ ShapePtr ShapeOf(const RecordValue& record) {
   }
   return RowShape::Of(std::move(names), record.types);
 }
-
-}  // namespace
 
 SqlStatus Assign(Slot* slot, Value value, const FormatSettings& settings) {
   if (!slot->is_row) {
@@ -111,7 +107,7 @@ SqlStatus Assign(Slot* slot, Value value, const FormatSettings& settings) {
   if (!slot->declared && IsComposite(value.type.id))
     value.value = WithFieldNames(value.value, value.type, settings);
   const RecordValue& record = value.value.as_record();
-  const ShapePtr shape = ShapeOf(record);
+  const ShapePtr shape = RowShape::Of(record);
   return AssignRow(slot, shape, Row(record.values.begin(), record.values.end()), settings);
 }
 

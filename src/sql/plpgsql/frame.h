@@ -16,11 +16,6 @@
 
 namespace steno::sql::plpgsql {
 
-struct Value {
-  Type type{TypeId::kUnknown};
-  Datum value;
-};
-
 // The fields of a row. Immutable and shared by rows.
 struct RowShape {
   std::vector<std::string> names;
@@ -29,9 +24,19 @@ struct RowShape {
 
   static std::shared_ptr<const RowShape> Of(std::vector<std::string> names,
                                             std::vector<Type> types);
+  static std::shared_ptr<const RowShape> Of(const RecordValue& record);
   int Find(const std::string& name) const;  // -1: there is none
 };
 using ShapePtr = std::shared_ptr<const RowShape>;
+
+struct Value {
+  Type type{TypeId::kUnknown};
+  Datum value;
+  // If it is the row of a variable, even a NULL one: what the Slot knows of its type.
+  ShapePtr shape = nullptr;
+  Type row_type = {};
+  uint32_t row_of = 0;
+};
 
 // What a variable holds: a value, or a row.
 struct Slot {

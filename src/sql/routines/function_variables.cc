@@ -1,6 +1,8 @@
 #include "sql/routines/function_variables.h"
 
 #include <algorithm>
+#include <memory>
+#include <utility>
 
 #include "sql/catalog/objects/definitions.h"
 
@@ -8,6 +10,27 @@ namespace steno::sql {
 
 using plpgsql::ShapePtr;
 using plpgsql::Slot;
+
+namespace {
+
+// A row of NULL fields is not NULL itself, so `is_null` tells.
+ExprPtr OptionalRow(const plpgsql::RowShape& shape, TypeId declared, ExprList fields,
+                    ExprPtr is_null) {
+  auto row = std::make_shared<Expr>();
+  row->kind = ExprKind::kRow;
+  row->type = Type{TypeId::kRecord};
+  row->value = shape.labels;
+  row->index = static_cast<int>(declared);
+  row->args = std::move(fields);
+  auto optional = std::make_shared<Expr>();
+  optional->kind = ExprKind::kCase;
+  optional->type = row->type;
+  optional->negated = true;
+  optional->args = {std::move(is_null), MakeNull(row->type), row};
+  return optional;
+}
+
+}  // namespace
 
 void FunctionVariables::Begin() {
   parameters_.clear();
@@ -69,21 +92,12 @@ ExprPtr FunctionVariables::Whole(int variable) {
   shapes_.emplace_back(variable, slot.shape);
   row_types_.emplace_back(variable, slot.type);
   if (slot.shape == nullptr) return MakeNull(Type{TypeId::kRecord});
-  auto row = std::make_shared<Expr>();
-  row->kind = ExprKind::kRow;
-  row->type = Type{TypeId::kRecord};
-  row->value = slot.shape->labels;
-  row->index = static_cast<int>(DeclaredType(slot.type, slot.row_of));
+  ExprList fields;
   for (size_t i = 0; i < slot.shape->types.size(); ++i) {
-    row->args.push_back(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}));
+    fields.push_back(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}));
   }
-  // A row of NULL fields is not NULL itself.
-  auto optional = std::make_shared<Expr>();
-  optional->kind = ExprKind::kCase;
-  optional->type = row->type;
-  optional->negated = true;
-  optional->args = {Use({variable, kRowIsNull, Type{TypeId::kBool}, ""}), MakeNull(row->type), row};
-  return optional;
+  return OptionalRow(*slot.shape, DeclaredType(slot.type, slot.row_of), std::move(fields),
+                     Use({variable, kRowIsNull, Type{TypeId::kBool}, ""}));
 }
 
 SqlResult<ExprPtr> FunctionVariables::Field(int variable, const std::string& name) {
@@ -138,7 +152,36 @@ std::optional<VariableNames::Rows> FunctionVariables::FindRows(const std::string
   return rows;
 }
 
+bool DynamicVariables::is_needed() const {
+  const auto is_row = [](const plpgsql::Value& value) { return value.type.id == TypeId::kRecord; };
+  return (tables_ != nullptr && !tables_->empty()) || std::ranges::any_of(*values_, is_row);
+}
+
+std::vector<Datum> DynamicVariables::Values() const {
+  std::vector<Datum> values;
+  values.reserve(values_->size());
+  for (const plpgsql::Value& value : *values_) values.push_back(value.value);
+  return values;
+}
+
+SqlResult<ExprPtr> DynamicVariables::FindParameter(int number) {
+  if (number < 1 || std::cmp_greater(number, values_->size())) return ExprPtr();
+  const plpgsql::Value& row = (*values_)[static_cast<size_t>(number - 1)];
+  const bool is_null = row.value.is_null();
+  if (row.type.id != TypeId::kRecord || (is_null && row.shape == nullptr)) return ExprPtr();
+  const ShapePtr shape =
+      row.shape != nullptr ? row.shape : plpgsql::RowShape::Of(row.value.as_record());
+  ExprList fields;
+  for (size_t i = 0; i < shape->types.size(); ++i) {
+    const Datum field = is_null ? Datum::Null() : row.value.as_record().values[i];
+    fields.push_back(MakeConstant(shape->types[i], field));
+  }
+  return OptionalRow(*shape, DeclaredType(row.row_type, row.row_of), std::move(fields),
+                     MakeBool(is_null));
+}
+
 std::optional<VariableNames::Rows> DynamicVariables::FindRows(const std::string& name) {
+  if (tables_ == nullptr) return std::nullopt;
   const auto found = tables_->find(name);
   if (found == tables_->end()) return std::nullopt;
   const TransitionTable& table = found->second;

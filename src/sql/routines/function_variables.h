@@ -68,18 +68,24 @@ class FunctionVariables final : public StatementVariables {
   std::vector<std::pair<int, Type>> row_types_;
 };
 
-// What the statement of an EXECUTE sees in a trigger: its USING values and the transition tables.
+// What the statement of an EXECUTE sees: its USING values, and a trigger's transition tables.
 class DynamicVariables final : public StatementVariables {
  public:
-  DynamicVariables(const std::vector<Datum>* values, const TransitionTables* tables)
+  // Both outlive it. `tables` may be null.
+  DynamicVariables(const std::vector<plpgsql::Value>* values, const TransitionTables* tables)
       : values_(values), tables_(tables) {}
 
-  std::vector<Datum> Values() const override { return *values_; }
+  // Whether there is more than a statement's declared parameters can tell.
+  bool is_needed() const;
+
+  std::vector<Datum> Values() const override;
   SqlResult<ExprPtr> Find(const ast::Names& /*names*/) override { return ExprPtr(); }
+  // Returns rows, with their fields. Other values are ordinary parameters.
+  SqlResult<ExprPtr> FindParameter(int number) override;
   std::optional<Rows> FindRows(const std::string& name) override;
 
  private:
-  const std::vector<Datum>* const values_;
+  const std::vector<plpgsql::Value>* const values_;
   const TransitionTables* const tables_;
 };
 

@@ -278,9 +278,9 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   const Kind kind = statement->statement()->kind;
   const bool changes = kind == Kind::kInsert || kind == Kind::kUpdate || kind == Kind::kDelete ||
                        kind == Kind::kMerge;
-  // Not through EXECUTE, whose statements have no variables.
+  // Not through EXECUTE, whose statements take parameters.
   call.may_commit =
-      may_commit_ && statement->variables != nullptr && (kind == Kind::kCall || kind == Kind::kDo);
+      may_commit_ && !statement->takes_parameters && (kind == Kind::kCall || kind == Kind::kDo);
   // What changes rows changes all of them, whoever looks at how many.
   if (planned && most > 0 && !changes && !call.may_commit) {
     portal.statement = statement;
@@ -512,16 +512,14 @@ Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> 
   auto parsed = ParseWithin(&statement->memory, text);
   if (!parsed.has_value()) co_return Placed(parsed.error(), text, 0, false);
   Rows last;
-  std::vector<Datum> parameters;
-  parameters.reserve(arguments.size());
-  for (const Value& argument : arguments) parameters.push_back(argument.value);
-  DynamicVariables variables(&parameters, tables_);
+  DynamicVariables variables(&arguments, tables_);
+  const std::vector<Datum> parameters = variables.Values();
   for (ParsedStatement& one : *parsed) {
     CO_RETURN_IF_ERROR(CheckMayRun(*one.statement));
     auto single = std::make_shared<PreparedStatement>();
     single->source = statement->source;
     single->parsed = std::move(one);
-    if (tables_ != nullptr && !tables_->empty()) single->variables = &variables;
+    if (variables.is_needed()) single->variables = &variables;
     for (const Value& argument : arguments) {
       single->declared.push_back(argument.type.id);
     }

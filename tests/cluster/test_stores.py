@@ -63,6 +63,21 @@ class StoresTest(unittest.TestCase):
         self.assertEqual("", self.node.sql("CHECK DATABASE"))
         self.assertEqual((STORES / "expected6.txt").read_text(), dump(self.node, "dump6.sql"))
 
+    def test_format_7_opens_whole(self) -> None:
+        """Three nodes of release 0.4, with vectors, large objects, operators and casts (content7.sql)."""
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        with tarfile.open(STORES / "format7.tar.xz") as archive:
+            archive.extractall(cluster.directory)
+        for number, node in enumerate(cluster.nodes, start=1):
+            (cluster.directory / f"n{number}").rename(node.store)
+            # It names the ports of the nodes that wrote the stores, which are not this test's.
+            (node.store / "PEERS").unlink()
+            node.start()
+        for node in cluster.nodes:
+            cluster.wait_serving(node)
+        self.assertEqual("7", cluster.sql("SHOW steno.format"))
+        self.assertEqual((STORES / "expected7.txt").read_text(), dump(cluster.nodes[0], "dump7.sql"))
+
     def test_definitions_that_release_0_3_cannot_use_wait_for_format_7(self) -> None:
         self.check_opens_whole("format6.tar.xz")
         definitions = [

@@ -1,0 +1,33 @@
+-- What format7.tar.xz holds: the stores of three nodes of release 0.4. dump7.sql prints it.
+CREATE EXTENSION vector; CREATE EXTENSION ltree; CREATE EXTENSION pgcrypto;
+CREATE ROLE reader;
+CREATE TABLE doc (id int PRIMARY KEY, topic int, v vector(8), h halfvec(4), path ltree, place point, area box, price money, twice int GENERATED ALWAYS AS (topic * 2) VIRTUAL);
+INSERT INTO doc SELECT g, g % 7, (SELECT array_agg(sin(g * d)) FROM generate_series(1, 8) d)::vector, ARRAY[g % 5, g % 3, 1, 2]::halfvec, ('top.a' || g % 4 || '.b' || g % 9)::ltree,
+  point(g, g % 10), box(point(0, 0), point(g % 6 + 1, 2)), (g * 1.25)::money FROM generate_series(1, 1500) g;
+CREATE INDEX doc_v ON doc USING hnsw (v vector_cosine_ops);
+ALTER TABLE doc SPLIT AT VALUES (500), (1000);
+CREATE TYPE span AS RANGE (subtype = float8);
+CREATE TABLE booking (id int PRIMARY KEY, during span, many span_multirange, note text CONSTRAINT has_note NOT NULL);
+INSERT INTO booking SELECT g, span(g, g + 1.5), span_multirange(span(g, g + 1), span(g + 5, g + 6)), 'n' || g FROM generate_series(1, 50) g;
+CREATE TYPE pair AS (a int, b text); CREATE TABLE typed OF pair (PRIMARY KEY (a)); INSERT INTO typed VALUES (1, 'one'), (2, 'two');
+CREATE FUNCTION near(a int, b int) RETURNS bool IMMUTABLE LANGUAGE sql RETURN abs(a - b) <= 1;
+CREATE OPERATOR ~= (LEFTARG = int, RIGHTARG = int, FUNCTION = near);
+CREATE FUNCTION first_of(pair) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1.a';
+CREATE CAST (pair AS int) WITH FUNCTION first_of(pair);
+CREATE TEXT SEARCH CONFIGURATION plain (COPY = english); ALTER TEXT SEARCH CONFIGURATION plain ALTER MAPPING FOR asciiword WITH simple;
+CREATE VIEW everything AS SELECT * FROM typed WHERE a ~= 1;
+CREATE VIEW items AS SELECT t.* FROM JSON_TABLE('[{"k": 1}, {"k": 2}]', '$[*]' COLUMNS (n FOR ORDINALITY, k int PATH '$.k')) t;
+CREATE TABLE secret (id int PRIMARY KEY, body bytea, blob oid);
+INSERT INTO secret VALUES (1, pgp_sym_encrypt('kept', 'word'), lo_from_bytea(0, convert_to(repeat('large object ', 2000), 'UTF8')));
+GRANT SELECT (id, topic) ON doc TO reader;
+CREATE DATABASE model IS_TEMPLATE true;
+CREATE TABLE note (id int PRIMARY KEY, body text);
+ALTER SYSTEM SET steno.slot_retention = '29d';
+ANALYZE;
+DELETE FROM doc WHERE id % 10 = 7;
+UPDATE doc SET topic = topic + 1 WHERE id % 4 = 0;
+ALTER TABLE booking ADD COLUMN extra int DEFAULT 3;
+SELECT lo_put(blob, 6, 'OBJECT') FROM secret;
+SELECT slot_name FROM pg_create_logical_replication_slot('feed', 'test_decoding');
+SELECT pg_sleep(12);
+BEGIN; INSERT INTO note VALUES (1, 'one'), (2, 'two'); UPDATE note SET body = 'uno' WHERE id = 1; DELETE FROM note WHERE id = 2; COMMIT;

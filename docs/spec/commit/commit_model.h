@@ -1,5 +1,5 @@
-// CommitModel: the commit of transactions over several ranges (kv/txn/commit/ranged_commit.h), to be
-// explored (explorer.h).
+// CommitModel: the commit of transactions over several ranges (kv/txn/commit/ranged_commit.h), to
+// be explored (explorer.h).
 //
 //   coordinators            ranges                        records, at the first written key
 //   read ► commit ► told    keys: versions, an intent,    none ► staged ► committed, aborted

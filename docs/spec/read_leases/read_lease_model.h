@@ -1,5 +1,5 @@
-// A model of read leases (kv/range/leases/read_leases.h): one range on three stores, with writes, lease
-// transfers, elections and restarts. Store 0 starts as the leader.
+// A model of read leases (kv/range/leases/read_leases.h): one range on three stores, with writes,
+// lease transfers, elections and restarts. Store 0 starts as the leader.
 //
 // Invariants:
 //   - A read that a follower may serve misses no write that has been acknowledged.

@@ -17,8 +17,8 @@
 // record of the transaction id, so that a CommitRequest that is sent again answers as the first.
 //
 // A transaction that has read elsewhere, too, names the commit timestamp itself (`exact`), and one
-// that writes in several ranges stages its writes first: kv/txn/commit/ranged_commit.h has the protocol.
-// What belongs to it carries the transaction's id, and the timestamp that is tried as
+// that writes in several ranges stages its writes first: kv/txn/commit/ranged_commit.h has the
+// protocol. What belongs to it carries the transaction's id, and the timestamp that is tried as
 // header.txn.read_ts, whoever sends it: a gateway that ends may leave its commit to others.
 #pragma once
 
@@ -50,7 +50,8 @@ struct TxnMeta {
   bool can_forward_read_ts = false;
   // Who holds what, for people: "pgbench (pid 71)". Not interpreted.
   std::string label;
-  // Part of a long job, which yields to transactions (server/budget/admission.h). Feature::kPlacement.
+  // Part of a long job, which yields to transactions (server/budget/admission.h).
+  // Feature::kPlacement.
   bool background = false;
   // If a locking read meets a newer version, the range may move read_ts just above it instead of
   // refusing. The gateway then refreshes its earlier reads. Feature::kPlacement.

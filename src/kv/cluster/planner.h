@@ -1,5 +1,6 @@
 // The planner: decides where replicas go and which ranges merge. A pure function of the cluster's
-// state, which the leaseholder of range 1 calls about once a second (server/cluster/placement_driver.h).
+// state, which the leaseholder of range 1 calls about once a second
+// (server/cluster/placement_driver.h).
 //
 // It keeps no queue. Moves in flight are read from the descriptors, so a new planner continues
 // where the last one stopped. In order of priority:

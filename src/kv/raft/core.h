@@ -61,9 +61,10 @@
 // are never two steps apart.
 //
 // Quiescence. The shell may stop ticking an idle group, and let one heartbeat between two stores
-// stand for those of all their groups (kv/store/raft/quiescer.h). It passes on what those heartbeats
-// established: ExtendPromise on a follower before anything else reaches it, and OnSupport on the
-// leader. The arguments above then hold as if the group had exchanged the heartbeats itself.
+// stand for those of all their groups (kv/store/raft/quiescer.h). It passes on what those
+// heartbeats established: ExtendPromise on a follower before anything else reaches it, and
+// OnSupport on the leader. The arguments above then hold as if the group had exchanged the
+// heartbeats itself.
 //
 // Thread-compatible. `now_ns` is the node's monotonic time; a smaller value than before counts as
 // no progress.

@@ -1,5 +1,5 @@
-// ReadLeaseBroker: asks for read leases (kv/range/leases/read_leases.h) on the ranges that this node's
-// gateway reads often, and carries their messages.
+// ReadLeaseBroker: asks for read leases (kv/range/leases/read_leases.h) on the ranges that this
+// node's gateway reads often, and carries their messages.
 #pragma once
 
 #include <cstdint>

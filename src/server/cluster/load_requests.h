@@ -1,5 +1,5 @@
-// LoadRequests: the ranges that gateways have split off ahead of a load (kv/txn/bulk/load_splitter.h),
-// as the node that runs the planner knows them.
+// LoadRequests: the ranges that gateways have split off ahead of a load
+// (kv/txn/bulk/load_splitter.h), as the node that runs the planner knows them.
 //
 // A gateway repeats its request until the range is placed, so nothing is handed over when another
 // node takes over the planner. Thread-safe.

@@ -1,6 +1,6 @@
 // OpenReads: the lowest time at which a transaction of this gateway reads, now or later. Whoever
-// collects old versions asks for it (kv/store/policies/gc_horizon.h), so that none is taken from under a
-// long transaction.
+// collects old versions asks for it (kv/store/policies/gc_horizon.h), so that none is taken from
+// under a long transaction.
 //
 // Begin adds a Pin at the clock's time. It lasts until it is destroyed or its Owner ends. From()
 // returns the time of the oldest pin, or else the clock's.

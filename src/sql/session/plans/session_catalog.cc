@@ -53,6 +53,7 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
     }
     SqlStatus loaded = co_await txn_.catalog()->Load(txn_.BeginKvIfNeeded(), &view);
     CO_RETURN_IF_ERROR(loaded);
+    CO_RETURN_IF_ERROR(state_.identity().CheckNotReplaced());
     CO_RETURN_IF_ERROR(co_await Catalog::LoadPast(services_.db, &view));
   }
   co_return errors::Internal("the catalog does not come to rest");

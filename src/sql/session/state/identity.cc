@@ -9,6 +9,29 @@
 
 namespace steno::sql {
 
+Identity::Identity(const SessionServices* services, Settings* settings, Transaction* txn)
+    : services_(*services),
+      settings_(*settings),
+      txn_(*txn),
+      secret_(CachedRoles()->stored().secret) {}
+
+SqlStatus Identity::CheckNotReplaced(const Roles& roles) const {
+  const bool is_same = secret_.empty() || roles.stored().secret == secret_;
+  if (is_same || settings_.login_id() == kRootRoleId) return {};
+  return errors::Make(sqlstate::kInvalidAuthorization,
+                      "a restore has replaced the role of this session")
+      .WithHint("Connect again.");
+}
+
+Task<SqlStatus> Identity::VerifyNotReplaced() {
+  if (settings_.login_id() == kRootRoleId) co_return SqlStatus();
+  const std::unique_ptr<kv::Txn> txn = services_.db->Begin({.label = "roles", .read_only = true});
+  const SqlResult<RolesPtr> roles = co_await services_.catalog->LoadRoles(txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(roles);
+  co_return CheckNotReplaced(**roles);
+}
+
 bool Identity::FollowCachedRoles() {
   if (txn_.changes().changed) return true;
   uncommitted_ = nullptr;
@@ -19,6 +42,7 @@ bool Identity::FollowCachedRoles() {
   }
   RolesPtr roles = services_.catalog->CachedRolesUnlessOld();
   if (roles == nullptr) return false;
+  if (roles != followed_ && !CheckNotReplaced(*roles).has_value()) return false;
   Follow(std::move(roles));
   return true;
 }
@@ -60,6 +84,7 @@ Task<SqlResult<RolesPtr>> Identity::LoadRoles() {
   SqlResult<RolesPtr> roles = co_await services_.catalog->LoadRoles(txn);
   if (beside != nullptr) co_await beside->Rollback();
   CO_RETURN_IF_ERROR(roles);
+  CO_RETURN_IF_ERROR(CheckNotReplaced(**roles));
   uncommitted_ = beside == nullptr ? *roles : nullptr;
   Follow(*roles);
   co_return roles;

@@ -14,11 +14,14 @@ namespace steno::sql {
 class Identity {
  public:
   // All pointers outlive it.
-  Identity(const SessionServices* services, Settings* settings, Transaction* txn)
-      : services_(*services), settings_(*settings), txn_(*txn) {}
+  Identity(const SessionServices* services, Settings* settings, Transaction* txn);
 
   // Precedes each statement. Returns false if the cached roles are outdated: LoadRoles must follow.
   bool FollowCachedRoles();
+  // 28000 if a restore has replaced the roles since the login, so that the session's ids now belong
+  // to other roles. The first asks this node's cache, and the second the cluster.
+  SqlStatus CheckNotReplaced() const { return CheckNotReplaced(*CachedRoles()); }
+  Task<SqlStatus> VerifyNotReplaced();
   // Returns the role's latest known name. 42704 if it has been dropped.
   SqlResult<std::string> NameOf(DescriptorId role) const;
 
@@ -44,13 +47,15 @@ class Identity {
   // 42501 unless `setting` may be set to the role.
   SqlStatus CheckRole(const Roles& roles, std::string_view setting, DescriptorId role) const;
   SqlStatus CheckCurrentRoles(const Roles& roles) const;
+  SqlStatus CheckNotReplaced(const Roles& roles) const;
   void Follow(RolesPtr roles);
 
   const SessionServices& services_;
   Settings& settings_;
   Transaction& txn_;
-  RolesPtr followed_;     // that the settings agree with
-  RolesPtr uncommitted_;  // with the transaction's own changes, if LoadRoles has read them
+  const std::string secret_;  // StoredRoles::secret at the login, which differs between clusters
+  RolesPtr followed_;         // that the settings agree with
+  RolesPtr uncommitted_;      // with the transaction's own changes, if LoadRoles has read them
   RolesPtr current_roles_;
   bool is_verified_ = true;
 };

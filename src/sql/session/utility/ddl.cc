@@ -176,6 +176,7 @@ Task<SqlStatus> TendCrowdedCells(CrowdedCells cells, SessionState* state) {
 Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
                      SessionState* state, SourceQueries* sources, ServerInspector* inspector,
                      PreparedStatements* statements) {
+  CO_RETURN_IF_ERROR(co_await state->identity().VerifyNotReplaced());
   const SessionServices& services = state->services();
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);

@@ -60,6 +60,17 @@ TEST_F(ReadOnlyTxn, KeepsItsSnapshotWhenItWaitsForATableLock) {
   EXPECT_EQ(Sql(0, "COMMIT"), "COMMIT");
 }
 
+TEST_F(ReadOnlyTxn, AQueryThatHasSentRowsKeepsItsSnapshot) {
+  Sql(0, "INSERT INTO a SELECT g, 0 FROM generate_series(2, 100) g");
+  const auto first = Start(0,
+                           "SELECT n, repeat('x', 10000) FROM a UNION ALL "
+                           "SELECT 0, pg_sleep(0.3)::text UNION ALL SELECT n, '' FROM b");
+  Wait(100 * kNsPerMs);
+  Increment();
+  while (first->empty()) scheduler_.RunNext();
+  EXPECT_EQ(*first, "0");
+}
+
 TEST_F(ReadOnlyTxn, DoesNotWaitForTheClockOffset) {
   const int64_t began_ns = scheduler_.now_ns();
   EXPECT_EQ(Sql(2, "BEGIN READ ONLY; SELECT sum(n) FROM a; COMMIT"), "0");

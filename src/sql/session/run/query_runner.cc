@@ -127,6 +127,19 @@ bool InsertsValuesOnly(const PlannedStatement& plan) {
          std::ranges::none_of(rows, [](const ExprList& row) { return Awaited::By(row).routines; });
 }
 
+// Whether a query may have sent rows of one table, so that it cannot be retried, before it reads
+// another. A smaller one is not worth the round trip that fixes its read time.
+bool MaySendBetweenTables(const PlannedStatement& plan) {
+  constexpr double kRowsMin = 64;
+  if (!plan.read_only || plan.root->rows < kRowsMin) return false;
+  const auto is_stored = [](const Dependency& used) {
+    const bool is_table =
+        used.kind == Dependency::Kind::kTable || used.kind == Dependency::Kind::kPartitionedTable;
+    return is_table && !IsTemporary(used.id);
+  };
+  return std::ranges::count_if(plan.dependencies, is_stored) > 1;
+}
+
 bool IsUpdateOnly(const PlannedStatement& plan) {
   return plan.root->kind == PhysicalKind::kUpdate && plan.ctes.empty() && plan.init_plans.empty();
 }
@@ -367,6 +380,10 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
       // A statement that is parsed for each run has no fingerprint yet.
       if (may_write) monitor_.CountsOf(statement);
       kv->NameStatement(may_write ? statement->fingerprint() : 0, INT64_MAX);
+    }
+    const bool has_own_view = !txn_.is_explicit() || txn_.looks_again();
+    if (has_own_view && MaySendBetweenTables(*plan) && !state_.routines().is_running()) {
+      txn_.BeginStatement(kv::ViewTime::kFixedIfPossible);
     }
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are undone, also those of the functions that a SELECT calls.

@@ -193,9 +193,9 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapsho
   co_return snapshot_;
 }
 
-void Transaction::BeginStatement() {
+void Transaction::BeginStatement(kv::ViewTime time) {
   if (kv_ == nullptr) return;
-  view_ = kv_->BeginView(read_only() ? kv::ViewTime::kFixedIfPossible : kv::ViewTime::kMovable);
+  view_ = kv_->BeginView(read_only() ? kv::ViewTime::kFixedIfPossible : time);
 }
 
 Task<void> Transaction::AlignIsolation() {

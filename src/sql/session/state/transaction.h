@@ -88,8 +88,9 @@ class Transaction {
   // where it meets rows that have changed since.
   bool looks_again() const { return isolation_ == kv::Isolation::kReadCommitted; }
   kv::Isolation isolation() const { return isolation_; }
-  // A statement begins, or begins again. REQUIRES: not idle.
-  void BeginStatement();
+  // A statement begins, or begins again. A READ ONLY transaction always prefers a fixed time.
+  // REQUIRES: not idle.
+  void BeginStatement(kv::ViewTime time = kv::ViewTime::kMovable);
   // The statement reads in its own view again, after others have gone on in theirs.
   void UseView() {
     if (kv_ != nullptr && view_ != nullptr) kv_->UseView(view_);

@@ -4,6 +4,7 @@
 #include "kv/api/history_epoch.h"
 #include "sql/activity/process_id.h"
 #include "sql/changes/output_plugin.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -122,6 +123,7 @@ Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
   options.subscription = work;
   options.terminate = [this] { Stop(); };
   options.settings = {{"application_name", "subscription " + subscription.name}};
+  options.settings.emplace(kRunAsOwner.name, kRunAsOwner.value);
   CO_ASSIGN_OR_RETURN(auto session, co_await sessions->Open(std::move(options)));
   auto local = std::make_unique<LocalSession>(std::move(session), std::move(id));
   // Whatever the role and the database have set for their clients.

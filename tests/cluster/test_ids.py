@@ -1,0 +1,223 @@
+"""A restore and a recovery keep ids unique, roles apart and the cluster format as it is."""
+
+import contextlib
+import socket
+import subprocess
+import tarfile
+import threading
+import time
+import unittest
+
+import cluster as c
+
+TIMEOUT_S = 120
+LINES = "SELECT line, count(*) FROM log GROUP BY 1 ORDER BY 1"
+
+
+def steno(node, *arguments):
+    return subprocess.run([c.binary(), *arguments, "--insecure", f"--host={node.rpc}"],
+                          capture_output=True, text=True, timeout=TIMEOUT_S)
+
+
+class Login:
+    """Stands for a node in c.Client."""
+
+    def __init__(self, node, user="root", database="defaultdb"):
+        self.url = f"postgresql://{user}@127.0.0.1:{node.sql_port}/{database}?sslmode=disable"
+
+
+class Relay:
+    """Forwards connections to a node. After refuse(), only those that are open go on."""
+
+    def __init__(self, node):
+        self.listener = socket.create_server(("127.0.0.1", *c.free_ports(1)))
+        self.address = "%s:%d" % self.listener.getsockname()
+        threading.Thread(target=self.accept, args=[node], daemon=True).start()
+
+    def accept(self, node):
+        with self.listener, contextlib.suppress(OSError):
+            while True:
+                near, _ = self.listener.accept()
+                threading.Thread(target=self.forward, args=[near, node], daemon=True).start()
+
+    def forward(self, near, node):
+        address = ("127.0.0.1", node.rpc_port)
+        with near, contextlib.suppress(OSError), socket.create_connection(address) as far:
+            threading.Thread(target=self.copy, args=[far, near], daemon=True).start()
+            self.copy(near, far)
+
+    def copy(self, source, target):
+        with contextlib.suppress(OSError):
+            while data := source.recv(1 << 16):
+                target.sendall(data)
+            target.shutdown(socket.SHUT_WR)
+
+    def refuse(self):
+        with contextlib.suppress(OSError):
+            self.listener.shutdown(socket.SHUT_RDWR)
+
+
+class RestoreTest(unittest.TestCase):
+    def start(self, nodes=1):
+        cluster = self.enterContext(c.Cluster(nodes=nodes))
+        cluster.start()
+        return cluster
+
+    def setUp(self):
+        self.old = self.start()
+        self.place = self.old.directory / "backups"
+
+    def back_up(self):
+        taken = steno(self.old.nodes[0], "backup", f"--to={self.place}")
+        self.assertEqual(0, taken.returncode, taken.stderr)
+
+    def restore(self, node, *flags):
+        restored = steno(node, "restore", f"--from={self.place}", *flags)
+        self.assertEqual(0, restored.returncode, restored.stderr)
+        return restored.stderr
+
+    def test_row_ids_and_tokens_are_not_issued_again(self):
+        self.old.sql("CREATE TABLE log AS SELECT 'old' line FROM generate_series(1, 1000)")
+        self.back_up()
+        token = max(int(self.old.sql(f"SELECT steno.lock('job {i}')")) for i in range(3))
+        new = self.start(2)
+        clients = [self.enterContext(c.Client(node)) for node in new.nodes]
+        for client in clients:
+            # Leaves ids both in the node's block and with the session.
+            client.run("SELECT CASE WHEN g < 0 THEN unique_rowid() END FROM generate_series(1, 50) g")
+        self.restore(new.nodes[0])
+        for client in clients:
+            self.assertEqual("", client.run("INSERT INTO log SELECT 'new' FROM generate_series(1, 100)"))
+        self.assertEqual("new|200\nold|1000", new.sql(LINES))
+        self.assertGreater(int(new.sql("SELECT steno.lock('job')")), token)
+
+    def test_the_clusters_own_roles_leave_nothing(self):
+        self.old.sql("CREATE ROLE payroll; CREATE ROLE app LOGIN; CREATE TABLE pay AS SELECT 5000;"
+                     "ALTER TABLE pay OWNER TO payroll; GRANT SELECT ON pay TO app")
+        self.back_up()
+        new = self.start()
+        node = new.nodes[0]
+        new.sql("CREATE ROLE dashboards LOGIN; CREATE ROLE grafana LOGIN IN ROLE dashboards;"
+                "CREATE ROLE monitor; CREATE ROLE x; CREATE ROLE app LOGIN IN ROLE dashboards;"
+                "GRANT CREATE ON DATABASE defaultdb TO grafana; ALTER ROLE grafana SET work_mem = '7MB';"
+                "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO grafana; ALTER ROLE root PASSWORD 'kept'")
+        sessions = [self.enterContext(c.Client(Login(node, "dashboards"))) for _ in range(3)]
+        for session in sessions:
+            self.assertEqual("t", session.run("SELECT lo_create(0) <> 0"))
+        self.assertIn(": app, dashboards, grafana, monitor, x\n", self.restore(node))
+        for session, sql in zip(sessions, ["DROP TABLE pay", "TABLE pay", "SELECT 1"]):
+            self.assertIn("28000", session.run(sql))
+        for sql in ["SELECT oid, rolname FROM pg_roles ORDER BY 1", "SELECT count(*) FROM pg_auth_members",
+                    "SELECT datname, datacl FROM pg_database ORDER BY 1", "TABLE pg_db_role_setting",
+                    "TABLE pg_default_acl", "TABLE pg_largeobject_metadata"]:
+            self.assertEqual(self.old.sql(sql), new.sql(sql), sql)
+        self.assertEqual("t", new.sql("SELECT rolpassword IS NOT NULL FROM pg_authid WHERE rolname = 'root'"))
+        with c.Client(Login(node, "app")) as app:
+            self.assertEqual("5000", app.run("TABLE pay"))
+
+    def test_template1_is_not_in_the_way(self):
+        with c.Client(Login(self.old.nodes[0], database="template1")) as template:
+            template.run("CREATE TABLE shared AS SELECT 1")
+        self.old.sql("CREATE DATABASE shop")
+        self.back_up()
+        self.restore(self.old.nodes[0], "--database=shop", "--as=again")
+        node = self.start().nodes[0]
+        with c.Client(Login(node, database="template1")) as template:
+            self.assertEqual("1", template.run("SELECT 1"))
+        self.restore(node)
+        with c.Client(Login(node, database="template1")) as template:
+            self.assertEqual("1", template.run("TABLE shared"))
+
+    def test_an_older_backup_does_not_lower_the_format(self):
+        self.old = self.enterContext(c.Cluster(nodes=1))
+        with tarfile.open(c.ROOT / "tests/stores/format6.tar.xz") as archive:
+            archive.extractall(self.old.nodes[0].store)
+        self.old.nodes[0].start()
+        self.old.wait_serving(self.old.nodes[0])
+        self.back_up()
+        new = self.start()
+        newest = new.sql("SHOW steno.format")
+        node = new.nodes[0]
+        self.restore(node)
+        node.kill()
+        node.start()
+        new.wait_serving(node)
+        self.assertEqual(newest, new.sql("SHOW steno.format"))
+
+    def test_a_long_transaction_costs_no_restore_points(self):
+        ttl_s = 10
+        node = self.old.nodes[0]
+        node.sql(f"ALTER SYSTEM SET steno.gc_ttl = '{ttl_s}s'")
+        node.sql("CREATE TABLE busy AS SELECT generate_series(1, 3000) n; CREATE TABLE small AS SELECT 1")
+        with c.Client(node) as report:
+            report.run("BEGIN; TABLE small")
+            time.sleep(1)
+            node.sql("UPDATE busy SET n = 0")
+            time.sleep(ttl_s)
+            began = time.monotonic()
+            self.back_up()
+            time.sleep(2)
+        time.sleep(3)
+        taken = steno(node, "backup", f"--to={self.place}", "--incremental")
+        if time.monotonic() - began < ttl_s:  # or else it is late
+            self.assertIn("any time since", taken.stdout, taken.stderr)
+
+
+class RecoveryTest(unittest.TestCase):
+    def test_ids_that_the_survivor_has_missed_are_skipped(self):
+        cluster = self.enterContext(c.Cluster(nodes=4))
+        cluster.start()
+        cluster.sql("CREATE TABLE log (line text) WITH (num_replicas = 4)")
+        cluster.sql("CREATE TABLE kept (id int) WITH (num_replicas = 4); CREATE SEQUENCE s")
+
+        def replicas(of=""):
+            first = cluster.sql(f"SHOW RANGES {of}").splitlines()[0]
+            return [cluster.node(int(n)) for n in first.split("|")[-1].strip("{}").split(",")]
+
+        tables = ["", "FROM TABLE log", "FROM TABLE kept"]
+        c.wait_until(lambda: [len(replicas(of)) for of in tables] == [3, 4, 4] and cluster.whole(),
+                     TIMEOUT_S, "the replicas are placed")
+        behind, *lost = replicas()
+        [spare] = set(cluster.nodes) - {behind, *lost}
+        behind.kill()
+        c.wait_until(lambda: spare.serves(), TIMEOUT_S, "the others go on")
+        spare.sql("INSERT INTO log SELECT 'old' FROM generate_series(1, 3000)")
+        spare.sql("INSERT INTO kept VALUES (1); CREATE INDEX lost ON kept (id)")
+        value = int(spare.sql("SELECT nextval('s')"))
+        token = int(spare.sql("SELECT steno.lock('job')"))
+        for node in lost:
+            node.kill()
+        behind.start()
+        c.wait_until(lambda: behind.health("/livez") == 200 and
+                     f"answer: {', '.join(map(str, sorted(n.number() for n in lost)))}\n"
+                     in steno(spare, "debug", "recover").stdout, TIMEOUT_S, "the survivors answer")
+        applied = steno(spare, "debug", "recover", "--apply")
+        self.assertEqual(0, applied.returncode, applied.stdout + applied.stderr)
+        cluster.wait_serving(behind)
+        behind.sql("INSERT INTO log SELECT 'new' FROM generate_series(1, 500)")
+        self.assertEqual("new|500\nold|3000", behind.sql(LINES))
+        self.assertGreater(int(behind.sql("SELECT steno.lock('job')")), token)
+        self.assertGreater(int(behind.sql("SELECT nextval('s')")), value + 1)
+        behind.sql("UPDATE kept SET id = 2; CREATE INDEX again ON kept (id)")
+        checked = steno(behind, "check")
+        self.assertEqual(0, checked.returncode, checked.stdout + checked.stderr)
+
+    def test_nodes_that_only_the_command_cannot_reach_are_not_removed(self):
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        first, *others = cluster.nodes
+        relays = [Relay(node) for node in others]
+        first.start()
+        for node, relay in zip(others, relays):
+            self.addCleanup(relay.refuse)
+            node.start(f"--advertise={relay.address}")
+        c.wait_until(cluster.init, TIMEOUT_S, "steno init")
+        c.wait_until(cluster.whole, TIMEOUT_S, "all ranges are replicated")
+        for relay in relays:
+            relay.refuse()
+        applied = steno(first, "debug", "recover", "--apply")
+        self.assertEqual(1, applied.returncode, applied.stdout)
+        self.assertIn("are running", applied.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

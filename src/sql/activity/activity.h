@@ -47,7 +47,8 @@ class Activity {
   struct Controls {
     std::function<void()> cancel;     // what it runs
     std::function<void()> terminate;  // the session
-    uint32_t cancel_key = 0;          // whoever has it may cancel
+    // Whoever has it may cancel. A session without a client has none.
+    std::optional<uint32_t> cancel_key = std::nullopt;
   };
   // What a session waits for that runs something. Locks on rows are known where the rows are.
   enum class Wait : uint8_t { kNone, kSleep, kCommit };
@@ -139,7 +140,7 @@ class Activities {
   // False: there is no such session.
   bool Cancel(int32_t process_id) const ABSL_LOCKS_EXCLUDED(mu_);
   bool Terminate(int32_t process_id) const ABSL_LOCKS_EXCLUDED(mu_);
-  // Nothing where the key is another.
+  // Does nothing unless the session has this key.
   void CancelByKey(int32_t process_id, uint32_t key) const ABSL_LOCKS_EXCLUDED(mu_);
 
  private:

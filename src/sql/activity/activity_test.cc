@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
 
 namespace steno::sql {
@@ -20,6 +21,20 @@ TEST(BeforePassword, LeavesColumnsOfThatName) {
                           "ALTER ROLE a PASSWORD NULL"}) {
     EXPECT_EQ(BeforePassword(sql), sql);
   }
+}
+
+TEST(Activities, CancelOnlyWithAKeyThatWasIssued) {
+  int cancelled = 0;
+  Activity::Controls controls{.cancel = [&] { ++cancelled; }, .terminate = [] {}};
+  Activities all;
+  all.Add(1, std::make_shared<Activity>(BackendInfo(), controls));
+  controls.cancel_key = 7;
+  all.Add(2, std::make_shared<Activity>(BackendInfo(), controls));
+  all.CancelByKey(1, 0);
+  all.CancelByKey(2, 0);
+  EXPECT_EQ(cancelled, 0);
+  all.CancelByKey(2, 7);
+  EXPECT_EQ(cancelled, 1);
 }
 
 }  // namespace

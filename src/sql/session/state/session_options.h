@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "sql/catalog/replication/subscription_work.h"
@@ -23,11 +24,11 @@ struct SessionOptions {
   std::string database;
   // The other startup parameters: application_name, client_encoding, options, settings.
   std::map<std::string, std::string> settings;
-  int32_t process_id = 0;      // as in BackendKeyData
-  uint32_t cancel_key = 0;     // likewise
-  std::string client_address;  // with the port
-  std::string server_address;  // likewise
-  std::string system_user;     // "method:identity"; empty without authentication
+  int32_t process_id = 0;              // as in BackendKeyData
+  std::optional<uint32_t> cancel_key;  // likewise; none without a client
+  std::string client_address;          // with the port
+  std::string server_address;          // likewise
+  std::string system_user;             // "method:identity"; empty without authentication
   Encryption encryption;
   bool replication = false;  // replication=database: Query also takes replication commands
   SubscriptionWork subscription = SubscriptionWork::kNone;

@@ -73,6 +73,31 @@ spdlog::logger& DefaultLogger() {
   return *logger;
 }
 
+// Returns the length of the character that `text` begins with if it could end a line or steer a
+// terminal, and otherwise 0.
+size_t ControlCharacterBytes(std::string_view text) {
+  const auto first = static_cast<unsigned char>(text[0]);
+  if (first < 0x80) return (first < ' ' && first != '\t') || first == 0x7F ? 1 : 0;
+  // U+0080 to U+009F.
+  if (first == 0xC2 && text.size() > 1 && static_cast<unsigned char>(text[1]) < 0xA0) return 2;
+  return text.starts_with("\u2028") || text.starts_with("\u2029") ? 3 : 0;
+}
+
+// Messages quote names and values of users, which must not be able to forge an entry.
+std::string EscapeControlCharacters(std::string_view message) {
+  std::string line;
+  line.reserve(message.size());
+  while (!message.empty()) {
+    const size_t control = ControlCharacterBytes(message);
+    if (control == 0) line += message[0];
+    for (const char c : message.substr(0, control)) {
+      line += c == '\n' ? "\\n" : fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
+    }
+    message.remove_prefix(std::max<size_t>(control, 1));
+  }
+  return line;
+}
+
 }  // namespace
 
 void InitLog(const LogOptions& options) {
@@ -113,7 +138,8 @@ std::string LogTail() {
 }
 
 void LogMessage(LogLevel level, std::string_view message) {
-  DefaultLogger().log(ToSpdlog(level), spdlog::string_view_t(message.data(), message.size()));
+  const std::string line = EscapeControlCharacters(message);
+  DefaultLogger().log(ToSpdlog(level), spdlog::string_view_t(line.data(), line.size()));
 }
 
 }  // namespace steno

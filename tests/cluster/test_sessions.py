@@ -131,6 +131,8 @@ with socket.create_connection(("127.0.0.1", {a.sql_port})) as s:
         c.wait_until(logged, 20, "the statement is logged")
         self.assertRegex(node.log_text(), r"sql: plan pid=\d+ waited_ms=\d+\.\d+ of_it_for_locks_ms=\S+ "
                                           r"plan=Index Scan using t_pkey on t ")
+        node.sql(r"SELECT n FROM t WHERE n::text = E'é\nforged\r\x1b[2J\u0085\u2028'")
+        self.assertIn(r"é\nforged\x0d\x1b[2J\xc2\x85\xe2\x80\xa8", node.log_text())
 
     def test_silent_nodes_are_named(self) -> None:
         a, b, _ = self.cluster.nodes

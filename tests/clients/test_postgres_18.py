@@ -84,6 +84,14 @@ class TransactionTimeoutTest(unittest.TestCase):
                                  input=f"SET transaction_timeout = 200; {script}", timeout=40, check=False)
             self.assertIn("terminating connection due to transaction timeout", ran.stderr, script)
 
+    def test_can_be_set_for_a_role_or_a_database(self) -> None:
+        with c.Client(node()) as client:
+            for whom in ("ROLE CURRENT_USER", "DATABASE defaultdb"):
+                self.assertEqual("", client.run(f"ALTER {whom} SET transaction_timeout = '1h'"))
+                shown = node().sql("SHOW transaction_timeout")
+                client.run(f"ALTER {whom} RESET transaction_timeout")
+                self.assertEqual("1h", shown)
+
     def test_counts_each_transaction_alone(self) -> None:
         with c.Client(node()) as client:
             client.run("SET transaction_timeout = '1h'; SET statement_timeout = 50")

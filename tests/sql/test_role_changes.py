@@ -106,6 +106,12 @@ class RoleChanges:
         self.expect(["chief", "<insufficient privilege>"], successor, activity)
         self.expect(["chief", "SELECT pg_backend_pid()"], self.root, activity)
 
+    def test_demoted_role_cannot_store_a_superuser_setting(self):
+        self.administer("CREATE USER demoted SUPERUSER")
+        demoted = self.log_in("demoted")
+        self.administer("ALTER ROLE demoted NOSUPERUSER")
+        self.expect(DENIED, demoted, "ALTER ROLE demoted SET lo_compat_privileges = on")
+
 
 class PostgresTest(RoleChanges, unittest.TestCase):
     @classmethod

@@ -56,10 +56,6 @@ SqlError NotForThisRole(const std::string& name) {
   return errors::InsufficientPrivilege("permission denied to set parameter \"" + name + "\"");
 }
 
-bool IsOfTransaction(std::string_view name) {
-  return name.starts_with("transaction_") && name != "transaction_timeout";
-}
-
 SqlResult<std::string> CheckEncoding(std::string_view value) {
   std::string plain;
   for (char c : value) {
@@ -208,6 +204,11 @@ SqlStatus CheckChangeable(const SettingDefinition& setting) {
 
 }  // namespace
 
+bool IsOfTransaction(std::string_view name) {
+  return name == "transaction_isolation" || name == "transaction_read_only" ||
+         name == "transaction_deferrable";
+}
+
 std::string JoinNames(const std::vector<std::string>& names) {
   std::string text;
   for (const std::string& name : names) {
@@ -266,6 +267,11 @@ void Settings::TakeIdentity() {
   Apply("search_path");  // for "$user"
 }
 
+SqlStatus Settings::CheckPrivilege(const SettingDefinition& setting) const {
+  if (setting.context != SettingDefinition::Context::kSuperuser || user().superuser) return {};
+  return NotForThisRole(setting.name);
+}
+
 SqlStatus Settings::CheckMayChangeRole(const std::string& name) const {
   if (actor_ == nullptr || !IsIdentity(name)) return {};
   return errors::InsufficientPrivilege(fmt::format(
@@ -311,9 +317,7 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
     RETURN_IF_ERROR(CheckChangeable(*setting));
   }
   RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
-  if (setting->context == SettingDefinition::Context::kSuperuser && !user().superuser) {
-    return NotForThisRole(setting->name);
-  }
+  RETURN_IF_ERROR(CheckPrivilege(*setting));
   ASSIGN_OR_RETURN(std::string kept, CanonicalSetting(*setting, value));
   if (setting->name == "DateStyle") {
     ASSIGN_OR_RETURN(kept, CheckDateStyle(kept, Show("DateStyle").value_or("ISO, MDY")));
@@ -382,7 +386,8 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   }
   RETURN_IF_ERROR(CheckChangeable(*setting));
   RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
-  RETURN_IF_ERROR(CheckMayReset(setting->name));
+  const bool has_value = session_.contains(setting->name) || local_.contains(setting->name);
+  RETURN_IF_ERROR(CheckMayReset(setting->name, has_value));
   if (local) {
     const auto startup = startup_.find(setting->name);
     const std::string& value = startup == startup_.end() ? setting->default_value : startup->second;
@@ -397,8 +402,10 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   return {};
 }
 
-SqlStatus Settings::CheckMayReset(const std::string& name) const {
-  return IsAuditSetting(name) && !user().superuser ? NotForThisRole(name) : SqlStatus();
+SqlStatus Settings::CheckMayReset(const std::string& name, bool has_value) const {
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  if (setting == nullptr || !(has_value || IsAuditSetting(name))) return {};
+  return CheckPrivilege(*setting);
 }
 
 void Settings::ResetAll() {
@@ -407,7 +414,9 @@ void Settings::ResetAll() {
   for (const auto& [name, value] : local_) names.push_back(name);
   for (const std::string& name : names) {
     // DISCARD and RESET ALL leave the transaction's settings and the user's identity alone.
-    if (IsOfTransaction(name) || IsIdentity(name) || !CheckMayReset(name).has_value()) continue;
+    if (IsOfTransaction(name) || IsIdentity(name)) continue;
+    // As in PostgreSQL, any role can return to the values that the session began with.
+    if (IsAuditSetting(name) && !user().superuser) continue;
     Put(true, name, std::nullopt);
     Put(false, name, std::nullopt);
     Apply(name);

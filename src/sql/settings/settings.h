@@ -75,8 +75,9 @@ class Settings {
   // As Set at startup: what RESET goes back to.
   SqlStatus SetStartup(std::string_view name, std::string_view value);
   SqlStatus Reset(std::string_view name, bool local = false);
-  // 42501 if the canonical name is that of an audit setting and the user is no superuser.
-  SqlStatus CheckMayReset(const std::string& name) const;
+  // 42501 unless the user may remove a value of the setting, which takes what setting it takes.
+  // `name` is canonical. Without a value nothing changes, and only audit settings are refused.
+  SqlStatus CheckMayReset(const std::string& name, bool has_value) const;
   void ResetAll();
   // Whether SET LOCAL, or the SET clause of a function, decides its value now.
   bool IsLocal(const std::string& name) const { return local_.contains(name); }
@@ -146,6 +147,8 @@ class Settings {
   // The name and value as they are kept.
   SqlResult<std::pair<std::string, std::string>> Canonical(std::string_view name,
                                                            std::string_view value, bool startup);
+  // 42501 if only superusers may change it, and the user is none.
+  SqlStatus CheckPrivilege(const SettingDefinition& setting) const;
   SqlStatus CheckMayChangeRole(const std::string& name) const;
   // Returns the key in roles_.
   std::string RememberRole(Role role, std::string name);
@@ -196,6 +199,9 @@ class Settings {
   std::vector<std::string> search_path_;
   uint64_t plan_epoch_ = 0;
 };
+
+// Whether the setting lasts for one transaction only. `name` is canonical.
+bool IsOfTransaction(std::string_view name);
 
 // Names of search_path and its kin as one text, quoted where needed.
 std::string JoinNames(const std::vector<std::string>& names);

@@ -36,32 +36,31 @@ SqlStatus CheckMayAlter(const Whom& whom, const ast::AlterSettingStatement& alte
   return errors::InsufficientPrivilege("must be owner of database " + alter.database);
 }
 
+SqlStatus RemoveInitial(const std::string& name, std::map<std::string, std::string>* values,
+                        const Settings& settings) {
+  RETURN_IF_ERROR(settings.CheckMayReset(name, values->contains(name)));
+  values->erase(name);
+  return {};
+}
+
 // `change` is a SET or RESET.
 SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std::string>* values,
                         SessionState* state) {
   if (change.kind == ast::StatementKind::kReset) {
     const std::string& name = ast::As<ast::ResetStatement>(change).name;
-    if (name.empty()) {
-      std::erase_if(*values, [&](const auto& one) {
-        return state->settings().CheckMayReset(one.first).has_value();
-      });
-    } else {
-      RETURN_IF_ERROR(state->settings().CheckMayReset(CanonicalSettingName(name)));
-      values->erase(CanonicalSettingName(name));
-    }
+    if (!name.empty()) return RemoveInitial(CanonicalSettingName(name), values, state->settings());
+    std::erase_if(*values, [&](const auto& one) {
+      return state->settings().CheckMayReset(one.first, /*has_value=*/true).has_value();
+    });
     return {};
   }
   const auto& set = ast::As<ast::SetStatement>(change);
   const std::string name = CanonicalSettingName(set.name);
-  if (name == "role" || name == "session_authorization" || name.starts_with("transaction_")) {
+  if (name == "role" || name == "session_authorization" || IsOfTransaction(name)) {
     return errors::FeatureNotSupported("sessions cannot begin with a value of parameter \"" + name +
                                        "\"");
   }
-  if (set.to_default) {
-    RETURN_IF_ERROR(state->settings().CheckMayReset(name));
-    values->erase(name);
-    return {};
-  }
+  if (set.to_default) return RemoveInitial(name, values, state->settings());
   ASSIGN_OR_RETURN(const std::string text, TextOfSetting(set, state->settings()));
   RETURN_IF_ERROR(state->settings().Check(name, text));
   if (std::optional<SqlError> warning = WarningIfIgnored(name, text)) {
@@ -75,6 +74,10 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
 
 Task<SqlStatus> RunAlterSetting(const ast::AlterSettingStatement* alter, const StatementCall* call,
                                 SessionState* state) {
+  // The session may have yet to learn that another node has demoted its role.
+  if (state->settings().user().id != kRootRoleId) {
+    CO_RETURN_IF_ERROR(co_await state->identity().LoadRoles());
+  }
   kv::Txn* const txn = state->txn().BeginKvIfNeeded();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->services().catalog->LoadRoles(txn));
   Whom whom;

@@ -19,6 +19,11 @@ namespace steno::console {
 namespace {
 
 constexpr int64_t kSecretNsMax = 1'000'000'000;
+// SQL clients hash their password themselves. For a browser, one of the node's threads does.
+constexpr int kIterationsMax = 2'000'000;
+constexpr size_t kSaltBytesMax = 1024;
+// Checks with more than the default iterations, at a time.
+constexpr size_t kCostlyChecksMax = 2;
 
 constexpr std::string_view kBundlePath = "/debug/bundle";
 
@@ -213,6 +218,29 @@ Task<bool> Console::IsLoggedIn(Login login) {
   co_return secret->why_not.empty() && auth::SameSecret(secret->verifier, login.verifier);
 }
 
+absl::StatusOr<bool> Console::Matches(const std::string& user, const std::string& password,
+                                      const auth::Verifier& verifier) {
+  if (verifier.iterations > kIterationsMax || verifier.salt.size() > kSaltBytesMax) {
+    return absl::FailedPreconditionError(fmt::format(
+        "The console cannot check a password with more than {} iterations or {} bytes of salt.",
+        kIterationsMax, kSaltBytesMax));
+  }
+  const bool is_costly = verifier.iterations > auth::kIterations;
+  if (is_costly) {
+    absl::MutexLock lock(&mu_);
+    if (costly_checks_.size() >= kCostlyChecksMax || !costly_checks_.insert(user).second) {
+      return absl::UnavailableError("Other passwords are being checked. Try again.");
+    }
+  }
+  const auth::Verifier made =
+      auth::MakeVerifier(auth::Prepare(password), verifier.salt, verifier.iterations);
+  if (is_costly) {
+    absl::MutexLock lock(&mu_);
+    costly_checks_.erase(user);
+  }
+  return auth::SameSecret(made.stored_key, verifier.stored_key);
+}
+
 Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::string password,
                                                         std::string peer, std::string* why) {
   const std::string who = HostOf(peer) + " " + user;
@@ -231,9 +259,9 @@ Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::s
   const auto verifier = auth::ParseVerifier(secret->verifier);
   bool right = false;
   if (verifier.has_value()) {
-    const auth::Verifier made =
-        auth::MakeVerifier(auth::Prepare(password), verifier->salt, verifier->iterations);
-    right = secret->why_not.empty() && auth::SameSecret(made.stored_key, verifier->stored_key);
+    const absl::StatusOr<bool> matches = Matches(user, password, *verifier);
+    if (!matches.ok()) *why = std::string(matches.status().message());
+    right = matches.value_or(false) && secret->why_not.empty();
   }
   absl::MutexLock lock(&mu_);
   if (right) {

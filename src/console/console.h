@@ -12,11 +12,14 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "absl/base/thread_annotations.h"
+#include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "auth/brake.h"
+#include "auth/verifier.h"
 #include "base/metrics.h"
 #include "console/logins.h"
 #include "console/node_report.h"
@@ -57,6 +60,9 @@ class Console {
   // Gives the verifier that the password is right by. Where none can be checked, `why` says so.
   Task<std::optional<std::string>> CheckPassword(std::string user, std::string password,
                                                  std::string peer, std::string* why);
+  // Fails instead of computing if the verifier, which a role can choose, would take too much.
+  absl::StatusOr<bool> Matches(const std::string& user, const std::string& password,
+                               const auth::Verifier& verifier) ABSL_LOCKS_EXCLUDED(mu_);
   // The login with a database that the user may connect to; an error where there is none.
   Task<sql::SqlStatus> FindDatabase(Login* login, std::string peer);
   // Whether the password is still the one that it was.
@@ -74,6 +80,7 @@ class Console {
   QuerySessions sessions_;
   absl::Mutex mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(mu_);
+  std::set<std::string> costly_checks_ ABSL_GUARDED_BY(mu_);  // by role
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   TaskScope scope_;
 };

@@ -297,6 +297,11 @@ class Console(unittest.TestCase):
                 self.assertIn("only root", subprocess.run(bundle, cwd=other, capture_output=True, text=True,
                                                           timeout=60).stderr)
             self.assertIn("login refused user=root", node.log_text())
+            key = "A" * 43 + "="
+            for iterations, complaint in ((2**31 - 1, "cannot check"), (5000, "Wrong"), (5000, "Wrong")):
+                node.sql("DROP ROLE IF EXISTS costly; CREATE ROLE costly LOGIN "
+                         f"PASSWORD 'SCRAM-SHA-256${iterations}:{key}${key}:{key}'")
+                self.assertIn(complaint, browser.ask("/login", {"user": "costly", "password": "x"})[1])
             # Logins end with the password, and with the role.
             node.sql("CREATE ROLE ann LOGIN PASSWORD 'one'")
             ann = Browser(node, f"{node.certs}/ca.crt")

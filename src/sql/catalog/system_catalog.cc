@@ -350,7 +350,8 @@ class SnapshotCatalog final : public SystemCatalog {
         const Language* const language =
             question.object.empty() ? FindLanguage(question.oid) : FindLanguage(question.object);
         if (language != nullptr) {
-          return any(roles.HeldBy(role, kRootRoleId, roles.AclOfPlace(language->oid)));
+          const DescriptorId place = LanguagePlace(language->oid, session_.database_id());
+          return any(roles.HeldBy(role, kRootRoleId, roles.AclOfPlace(place)));
         }
         if (question.object.empty()) return std::optional<bool>();
         return errors::Make(sqlstate::kUndefinedObject,

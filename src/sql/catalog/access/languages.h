@@ -1,5 +1,8 @@
 // The languages that functions are written in. What roles may do with them is kept where that of
-// schemas and databases is (Roles::PlaceOf), under their OIDs, which are PostgreSQL's.
+// schemas and databases is (Roles::PlaceOf), under LanguagePlace.
+//
+// Releases up to 0.4 kept one list for all databases, under the language's OID. That list applies
+// in each database that has none of its own.
 #pragma once
 
 #include <string_view>
@@ -32,6 +35,24 @@ constexpr const Language* FindLanguage(std::string_view name) {
     if (language.name == name) return &language;
   }
   return nullptr;
+}
+
+// Above the ids of all descriptors, temporary ones included.
+inline constexpr DescriptorId kFirstLanguagePlace = 0x8000'0000;
+
+// Where the privileges on the language in that database are. Untrusted languages never have any.
+constexpr DescriptorId LanguagePlace(DescriptorId language, DescriptorId database) {
+  if (language != kSqlLanguage && language != kPlpgsqlLanguage) return language;
+  return kFirstLanguagePlace + database * 2 + (language == kPlpgsqlLanguage ? 1 : 0);
+}
+// Null if the place is a schema or a database.
+constexpr const Language* LanguageOfPlace(DescriptorId place) {
+  if (place < kFirstLanguagePlace) return FindLanguage(place);
+  return FindLanguage(place % 2 == 1 ? kPlpgsqlLanguage : kSqlLanguage);
+}
+// REQUIRES: place >= kFirstLanguagePlace.
+constexpr DescriptorId DatabaseOfLanguagePlace(DescriptorId place) {
+  return (place - kFirstLanguagePlace) / 2;
 }
 
 }  // namespace steno::sql

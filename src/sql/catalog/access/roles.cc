@@ -157,6 +157,11 @@ PlaceAccess Roles::PlaceOf(DescriptorId id) const {
   const auto stored = stored_.places.find(id);
   if (stored != stored_.places.end()) return stored->second;
   PlaceAccess place;
+  if (id >= kFirstLanguagePlace) {
+    place = PlaceOf(LanguageOfPlace(id)->oid);
+    place.database = DatabaseOfLanguagePlace(id);
+    return place;
+  }
   if (!IsPublicSchema(id)) return place;
   place.database = id == kPublicSchemaId ? kDefaultDatabaseId : kPostgresDatabaseId;
   place.owner = kDatabaseOwnerRole;
@@ -174,7 +179,7 @@ Acl Roles::AclOfPlace(DescriptorId id) const {
   const PlaceAccess place = PlaceOf(id);
   if (place.acl.has_value()) return *place.acl;
   // Languages have the rights of types.
-  if (FindLanguage(id) != nullptr) return DefaultAcl(ObjectClass::kType, place.owner);
+  if (LanguageOfPlace(id) != nullptr) return DefaultAcl(ObjectClass::kType, place.owner);
   const bool stored = stored_.places.contains(id) && place.database == 0;
   const bool database = stored || id == kDefaultDatabaseId || id == kPostgresDatabaseId;
   return DefaultAcl(database ? ObjectClass::kDatabase : ObjectClass::kSchema, place.owner);
@@ -182,7 +187,7 @@ Acl Roles::AclOfPlace(DescriptorId id) const {
 
 bool Roles::MayUse(DescriptorId role, DescriptorId place, Privileges what) const {
   if (role == kRootRoleId || place == kPgCatalogId || place == kInformationSchemaId) return true;
-  const bool reads_all = what == privilege::kUsage && FindLanguage(place) == nullptr &&
+  const bool reads_all = what == privilege::kUsage && LanguageOfPlace(place) == nullptr &&
                          (Inherits(role, kReadAllDataRole) || Inherits(role, kWriteAllDataRole));
   const Acl acl = WithOwner(AclOfPlace(place), kDatabaseOwnerRole, OwnerOfDatabaseOf(place));
   return reads_all || (HeldBy(role, PlaceOf(place).owner, acl).granted & what) == what;

@@ -244,7 +244,8 @@ void FillAm(const VirtualContext& context, RowMaker& row) {
 
 void FillLanguage(const VirtualContext& context, RowMaker& row) {
   for (const Language& language : kLanguages) {
-    const Datum acl = AclDatum(context.snapshot, context.snapshot.roles->PlaceOf(language.oid).acl);
+    const DescriptorId place = LanguagePlace(language.oid, context.database_id);
+    const Datum acl = AclDatum(context.snapshot, context.snapshot.roles->PlaceOf(place).acl);
     row.Int("oid", language.oid)
         .Text("lanname", language.name)
         .Int("lanowner", kRootRoleId)

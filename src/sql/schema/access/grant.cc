@@ -278,8 +278,9 @@ Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement
               "GRANT and REVOKE are not allowed on untrusted languages, because only superusers "
               "can use untrusted languages.");
     }
-    SqlStatus done =
-        co_await GrantOnPlace(change, language->oid, 0, "language", name.name, context);
+    const DescriptorId database = context->scope.database_id;
+    SqlStatus done = co_await GrantOnPlace(change, LanguagePlace(language->oid, database), database,
+                                           "language", name.name, context);
     CO_RETURN_IF_ERROR(done);
   }
   co_return SqlStatus();

@@ -220,7 +220,8 @@ Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context) {
 
 Task<SqlStatus> CheckMayUseLanguage(DescriptorId language, SchemaContext* context) {
   std::string what = "language " + std::string(FindLanguage(language)->name);
-  co_return co_await CheckPlace(language, std::move(what), privilege::kUsage, context);
+  const DescriptorId place = LanguagePlace(language, context->scope.database_id);
+  co_return co_await CheckPlace(place, std::move(what), privilege::kUsage, context);
 }
 
 AskedTypes AskedTypesOf(const Relation& relation) {

@@ -329,7 +329,12 @@ class Leftovers {
       Add(database.id, "database " + database.name);
     }
     for (const Language& language : kLanguages) {
-      Add(language.oid, "language " + std::string(language.name));
+      for (const DatabaseDescriptor& database : catalog_.databases) {
+        const Acl acl = roles.AclOfPlace(LanguagePlace(language.oid, database.id));
+        if (!Mentions(acl, role_)) continue;
+        Line(
+            fmt::format("privileges for language {} in database {}", language.name, database.name));
+      }
     }
     for (const DefaultPrivileges& one : roles.stored().defaults) {
       if (one.role != role_ && !Mentions(one.acl, role_)) continue;
@@ -398,6 +403,18 @@ SqlStatus MayDrop(const RoleDescriptor& role, const Roles& roles, const SchemaCo
       fmt::format("cannot drop role {} because it is required by the database system", role.name));
 }
 
+// New databases would inherit the role's entries in the lists of release 0.4: see languages.h.
+void RemoveFromSharedLanguages(DescriptorId role, const Roles& roles, kv::Txn* txn) {
+  for (const Language& language : kLanguages) {
+    PlaceAccess place = roles.PlaceOf(language.oid);
+    if (!place.acl.has_value() || !Mentions(*place.acl, role)) continue;
+    std::erase_if(*place.acl, [role](const AclItem& item) {
+      return item.grantee == role || item.grantor == role;
+    });
+    PutPlace(txn, language.oid, place);
+  }
+}
+
 Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
   const Roles& roles = *catalog->roles;
@@ -426,6 +443,7 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
     PutRole(context->txn, member);
     changes_plans = true;
   }
+  RemoveFromSharedLanguages(id, roles, context->txn);
   DeleteRole(context->txn, id);
   PutComment(context->txn, {id}, std::nullopt);
   SqlStatus forgotten = co_await DropInitialSettings(context->txn, id);

@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/sorted_rows.h"
 #include "sql/catalog/access/default_privileges.h"
+#include "sql/catalog/access/languages.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/extensions.h"
@@ -88,6 +89,7 @@ class DatabaseCopy {
     CO_RETURN_IF_ERROR(co_await CopyLargeObjects());
     NameDefinitionsOfDatabase();
     CopyExtensions();
+    CopyLanguagePrivileges();
     CopyDefaultPrivileges();
     const auto arrived = co_await txn_->BulkWrite({}, /*must_be_absent=*/false);
     if (!arrived.has_value()) co_return FromKvError(arrived.error());
@@ -271,6 +273,15 @@ class DatabaseCopy {
       const auto mark = catalog_.comments.find(MarkOf(extension, source_));
       if (mark == catalog_.comments.end()) continue;
       PutComment(txn_, MarkOf(extension, ids_.PlaceId(source_)), mark->second);
+    }
+  }
+
+  void CopyLanguagePrivileges() {
+    for (const Language& language : kLanguages) {
+      PlaceAccess access = catalog_.roles->PlaceOf(LanguagePlace(language.oid, source_));
+      if (!access.acl.has_value()) continue;
+      access.database = ids_.PlaceId(source_);
+      PutPlace(txn_, LanguagePlace(language.oid, access.database), access);
     }
   }
 

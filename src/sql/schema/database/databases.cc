@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/access/languages.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
@@ -337,6 +338,9 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   DeleteNamespaceEntry(context->txn, 0, name);
   DeleteDescriptor(context->txn, id);
   DeletePlace(context->txn, id);
+  for (const Language& language : kLanguages) {
+    if (language.trusted) DeletePlace(context->txn, LanguagePlace(language.oid, id));
+  }
   if (context->format >= ClusterFormat::kBoundRoutines) DeletePrivilegeVersion(context->txn, id);
   context->changes->changed = true;
   if (drop->force) context->changes->left_database = id;

@@ -29,8 +29,8 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
                           Auditor* auditor);
 
 // --- Routines ---
-Task<SqlStatus> RunDo(const ast::DoStatement* block, const StatementCall* call, Settings* settings,
-                      Identity* identity, RoutineRunner* routines);
+Task<SqlStatus> RunDo(const ast::DoStatement* block, const StatementCall* call, SessionState* state,
+                      RoutineRunner* routines);
 Task<Outcome> RunCall(const ast::Statement* tree, const StatementCall* call, SessionState* state,
                       SessionCatalog* catalog, SessionPlanner* planner, QueryRunner* queries,
                       RoutineRunner* routines);

@@ -41,12 +41,13 @@ Task<SqlResult<std::vector<Datum>>> ArgumentsOfCall(const StatementCall* call,
 
 }  // namespace
 
-Task<SqlStatus> RunDo(const ast::DoStatement* block, const StatementCall* call, Settings* settings,
-                      Identity* identity, RoutineRunner* routines) {
-  const DescriptorId user = settings->user().id;
+Task<SqlStatus> RunDo(const ast::DoStatement* block, const StatementCall* call, SessionState* state,
+                      RoutineRunner* routines) {
+  const DescriptorId user = state->settings().user().id;
   if (user != kRootRoleId) {
-    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await identity->LoadRoles());
-    if (!roles->MayUse(user, kPlpgsqlLanguage, privilege::kUsage)) {
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->identity().LoadRoles());
+    const DescriptorId language = LanguagePlace(kPlpgsqlLanguage, state->database().id);
+    if (!roles->MayUse(user, language, privilege::kUsage)) {
       co_return errors::InsufficientPrivilege("permission denied for language plpgsql");
     }
   }

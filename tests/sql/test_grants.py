@@ -1,0 +1,40 @@
+"""Where a GRANT or REVOKE takes effect, and that it warns if it takes none."""
+
+import unittest
+
+import logic_servers
+import wire
+
+
+class GrantsTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.port = cls.enterClassContext(logic_servers.StenoServer()).port
+
+    def run_in(self, database, *statements, role="root"):
+        """Returns the SQLSTATEs of the warnings and errors."""
+        connection = wire.Connection(self.port, role, database)
+        try:
+            results = [connection.simple(sql) for sql in statements]
+        finally:
+            connection.close()
+        return [one["C"] for result in results for one in (*result.notices, result.error) if one]
+
+    def test_languages_belong_to_one_database(self):
+        def may_use(database):
+            return not self.run_in(database, "DO 'BEGIN END'", role="ann")
+
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER ann", "CREATE DATABASE closed"))
+        self.assertEqual([], self.run_in("closed", "REVOKE USAGE ON LANGUAGE plpgsql FROM PUBLIC"))
+        self.assertTrue(may_use("defaultdb"))
+        self.assertEqual([], self.run_in("defaultdb", "GRANT USAGE ON LANGUAGE plpgsql TO PUBLIC",
+                                         "CREATE DATABASE copy TEMPLATE closed"))
+        self.assertEqual([False, False], [may_use("closed"), may_use("copy")])
+        self.assertEqual([], self.run_in("copy", "GRANT USAGE ON LANGUAGE plpgsql TO ann"))
+        self.assertEqual([False, True], [may_use("closed"), may_use("copy")])
+        self.assertEqual(["2BP01"], self.run_in("defaultdb", "DROP OWNED BY ann", "DROP ROLE ann"))
+        self.assertEqual([], self.run_in("defaultdb", "DROP DATABASE copy", "DROP ROLE ann"))
+
+
+if __name__ == "__main__":
+    unittest.main()

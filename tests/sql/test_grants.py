@@ -35,6 +35,27 @@ class GrantsTest(unittest.TestCase):
         self.assertEqual(["2BP01"], self.run_in("defaultdb", "DROP OWNED BY ann", "DROP ROLE ann"))
         self.assertEqual([], self.run_in("defaultdb", "DROP DATABASE copy", "DROP ROLE ann"))
 
+    def test_built_in_objects(self):
+        self.assertEqual([], self.run_in("defaultdb", "CREATE ROLE bob", "CREATE SEQUENCE s"))
+        for expected, sql in (
+                (["01006"], "REVOKE ALL ON ALL FUNCTIONS IN SCHEMA pg_catalog FROM PUBLIC"),
+                (["01006"], "REVOKE SELECT ON ALL TABLES IN SCHEMA information_schema FROM bob, PUBLIC"),
+                (["01006"], "REVOKE USAGE ON SCHEMA information_schema FROM PUBLIC"),
+                (["01007"], "GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO bob"),
+                (["01007"], "GRANT CREATE ON SCHEMA pg_catalog TO bob"),
+                (["0LP01"], "GRANT INSERT ON TABLE s TO bob"),
+                ([], "GRANT USAGE ON SCHEMA pg_catalog TO bob"),
+                ([], "REVOKE CREATE ON SCHEMA pg_catalog FROM PUBLIC"),
+                ([], "REVOKE ALL ON ALL FUNCTIONS IN SCHEMA public FROM PUBLIC"),
+                ([], "CREATE EXTENSION pgcrypto"),
+                (["01006"], "REVOKE ALL ON ALL ROUTINES IN SCHEMA public FROM PUBLIC"),
+                ([], "REVOKE ALL ON ALL TABLES IN SCHEMA public FROM PUBLIC"),
+                ([], "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO bob"),
+                (["0A000"], "REVOKE ALL ON FUNCTION lo_create(oid) FROM PUBLIC"),
+                (["0A000"], "REVOKE ALL ON FUNCTION pg_catalog.lo_create(oid) FROM PUBLIC"),
+                (["42883"], "REVOKE ALL ON FUNCTION missing(oid) FROM PUBLIC")):
+            self.assertEqual(expected, self.run_in("defaultdb", sql), sql)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -19,6 +19,11 @@
 #include "sql/types/string_types.h"
 
 namespace steno::sql {
+
+bool IsSystemSchema(std::string_view schema) {
+  return schema == "pg_catalog" || schema == "information_schema";
+}
+
 namespace {
 
 SqlStatus CheckDatabase(const ast::QualifiedName& name, const CatalogScope& scope) {
@@ -26,10 +31,6 @@ SqlStatus CheckDatabase(const ast::QualifiedName& name, const CatalogScope& scop
   return errors::FeatureNotSupported(
       fmt::format("cross-database references are not implemented: \"{}.{}.{}\"", name.catalog,
                   name.schema, name.name));
-}
-
-bool IsSystemSchema(std::string_view schema) {
-  return schema == "pg_catalog" || schema == "information_schema";
 }
 
 // The id of a schema; 0: there is none.

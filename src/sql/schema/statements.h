@@ -123,6 +123,7 @@ Task<SqlResult<std::string>> UnusedName(NameParts parts, DescriptorId schema_id,
 
 // --- Parts of tables ---
 SqlError Unsupported(std::string what);
+bool IsSystemSchema(std::string_view schema);
 // What the name of a column may be.
 SqlStatus CheckDefinition(const ast::ColumnDef& definition);
 // Gives the column, whose type is known, the collation; empty: its type's own. 42704, 42804.

@@ -7,6 +7,7 @@
 
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/access/languages.h"
+#include "sql/schema/access/builtin_privileges.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/routine/routines.h"
@@ -169,6 +170,14 @@ class RelationChange {
     const Privileges possible = AllPrivileges(sql::ClassOf(relation_));
     const Privileges wanted =
         change_.all && change_.whole != 0 ? possible : change_.whole & possible;
+    if (!change_.all && wanted != change_.whole) {
+      context_.notice(
+          "WARNING",
+          errors::Make(
+              kInvalidGrant,
+              fmt::format("sequence \"{}\" only supports USAGE, SELECT, and UPDATE privileges",
+                          NameOf(relation_))));
+    }
     if (wanted != 0) RETURN_IF_ERROR(ChangeWhole(wanted));
     for (const auto& [privileges, columns] : change_.columns) {
       for (const std::string& name : columns) RETURN_IF_ERROR(ChangeColumn(privileges, name));
@@ -304,10 +313,6 @@ Task<SqlStatus> GrantOnLargeObjects(const Change* change, const Roles* roles,
   co_return SqlStatus();
 }
 
-bool IsCatalogSchema(const std::string& name) {
-  return name == "pg_catalog" || name == "information_schema";
-}
-
 Task<SqlResult<DescriptorId>> FindSchemaOf(std::string name, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto schema,
                       co_await Catalog::FindSchema(context->txn, context->scope.database_id, name));
@@ -321,7 +326,8 @@ Task<SqlResult<std::vector<Relation>>> TargetsOf(const ast::GrantStatement* gran
   std::vector<Relation> targets;
   for (const ast::QualifiedName& name : grant->names) {
     if (grant->all_in_schema) {
-      if (IsCatalogSchema(name.name)) continue;
+      CO_RETURN_IF_ERROR(co_await WarnOfFixedObjects(grant, object, name.name, context));
+      if (IsSystemSchema(name.name)) continue;
       CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await FindSchemaOf(name.name, context));
       CO_RETURN_IF_ERROR(
           co_await CheckPlace(schema, "schema " + name.name, privilege::kUsage, context));
@@ -382,7 +388,10 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
     for (const ast::QualifiedName& name : grant->names) {
       DescriptorId id = 0;
       if (object == ObjectClass::kSchema) {
-        if (IsCatalogSchema(name.name)) continue;  // everybody may use them, and nobody else more
+        if (IsSystemSchema(name.name)) {
+          WarnOfFixedSchema(*grant, change.whole, name.name, context);
+          continue;
+        }
         CO_ASSIGN_OR_RETURN(id, co_await FindSchemaOf(name.name, context));
       } else {
         CO_ASSIGN_OR_RETURN(const auto found,

@@ -8,6 +8,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/expr/function.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
@@ -142,6 +143,10 @@ Task<SqlResult<std::string>> PrefixOf(DescriptorId schema, SchemaContext* contex
 
 Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* ref,
                                                          SchemaContext* context) {
+  if (IsSystemSchema(ref->name.schema)) {
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied: \"{}\" is a system catalog", ref->name.name));
+  }
   ast::QualifiedName key = ref->name;
   key.name = RoutineKey(ref->name.name);
   CO_ASSIGN_OR_RETURN(const auto entry, co_await FindRelation(key, context));
@@ -371,6 +376,13 @@ ObjectOperations RoutineOperations() {
           .comment = CommentedObject::Part::kRoutine};
 }
 
+// `error` is why no user-defined function of that name was found.
+static bool MeansBuiltinFunction(const ast::QualifiedName& name, const SqlError& error) {
+  const bool is_missing = error.sqlstate == sqlstate::kUndefinedFunction &&
+                          (name.schema.empty() || name.schema == "public");
+  return (is_missing || IsSystemSchema(name.schema)) && !FindFunctions(name.name).empty();
+}
+
 Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
                                         SchemaContext* context) {
   const bool alters = statement->op == Op::kAlter;
@@ -379,7 +391,11 @@ Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
                                      : ObjectCommand::Verb::kSetOwner};
   for (const ast::RoutineRef& routine : statement->routines) {
     const ObjectRef ref{ObjectKind::kRoutine, routine.name, {}, &routine, statement->object};
-    CO_ASSIGN_OR_RETURN(const auto object, co_await ResolveRoutine(&command, &ref, context));
+    ResolvedObject resolved = co_await ResolveRoutine(&command, &ref, context);
+    if (!alters && !resolved.has_value() && MeansBuiltinFunction(routine.name, resolved.error())) {
+      co_return Unsupported("changing the privileges on built-in function " + routine.name.name);
+    }
+    CO_ASSIGN_OR_RETURN(const auto object, std::move(resolved));
     if (!object.has_value()) continue;
     CO_ASSIGN_OR_RETURN(const FoundRoutine found, co_await LockRoutine(object->address, context));
     Task<SqlStatus> change =

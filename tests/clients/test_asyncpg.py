@@ -117,6 +117,18 @@ class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
                 rest = [row[0] for row in await cursor.fetch(5000)]
                 self.assertEqual(list(range(3, 3001)), rest)
 
+    async def test_portal_does_not_run_with_the_settings_of_a_function_that_writes(self):
+        await self.create("noted", "id INT")
+        await self.conn.execute("CREATE FUNCTION pg_temp.note() RETURNS void LANGUAGE sql "
+                                "SET app.tenant = 'other' AS 'INSERT INTO noted VALUES (1)';"
+                                "SET app.tenant = 'own'")
+        async with self.conn.transaction():
+            cursor = await self.conn.cursor(
+                "SELECT current_setting('app.' || t) FROM unnest(array_fill('tenant'::text, '{3000}')) t")
+            await cursor.fetch(1)
+            await self.conn.execute("SELECT pg_temp.note()")
+            self.assertEqual({"own"}, {row[0] for row in await cursor.fetch(3000)})
+
     async def test_portal_that_has_failed_does_not_go_on(self):
         async with self.conn.transaction():
             cursor = await self.conn.cursor(

@@ -7,6 +7,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"
+#include "sql/session/state/context_scope.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -199,7 +200,7 @@ Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
     };
     CO_RETURN_IF_ERROR(
         deferred.Add(DeferredTrigger{change.table, &trigger, change.event, copy(old_row),
-                                     copy(new_row), state_.settings().user().id}));
+                                     copy(new_row), CurrentContext(state_)}));
   }
   co_return SqlStatus();
 }
@@ -210,16 +211,13 @@ Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
                         state_.txn().deferred().TakeDue(&place, at_commit));
     if (!due.has_value()) break;
     CO_RETURN_IF_ERROR(state_.CheckGoOn());
-    std::function<Task<SqlStatus>()> fire = [&]() -> Task<SqlStatus> {
-      const ChangedRows change = {due->table, due->event, nullptr};
-      const Row* const old_row = due->old_row.has_value() ? &*due->old_row : nullptr;
-      const Row* const new_row = due->new_row.has_value() ? &*due->new_row : nullptr;
-      CO_RETURN_IF_ERROR(
-          co_await Fire(change, due->trigger, old_row, new_row, nullptr, TriggerParts::kFunction));
-      co_return SqlStatus();
-    };
-    SqlStatus fired = co_await RunAs(due->role, Purpose::kTrigger, std::move(fire));
-    CO_RETURN_IF_ERROR(fired);
+    ContextScope scope(&state_);
+    CO_RETURN_IF_ERROR(co_await scope.Enter(&due->context, ContextScope::Trigger::kRequest));
+    const ChangedRows change = {due->table, due->event, nullptr};
+    const Row* const old_row = due->old_row.has_value() ? &*due->old_row : nullptr;
+    const Row* const new_row = due->new_row.has_value() ? &*due->new_row : nullptr;
+    CO_RETURN_IF_ERROR(
+        co_await Fire(change, due->trigger, old_row, new_row, nullptr, TriggerParts::kFunction));
   }
   co_return SqlStatus();
 }

@@ -70,6 +70,16 @@ SqlStatus RoutineCursors::HandOver(bool succeeded) {
   return {};
 }
 
+void RoutineCursors::Hide() {
+  hidden_.push_back(std::exchange(running_.open, {}));
+}
+
+void RoutineCursors::Show() {
+  hidden_.back().merge(running_.open);
+  running_.open = std::move(hidden_.back());
+  hidden_.pop_back();
+}
+
 SqlStatus RoutineCursors::Lend(const std::string& variable, const plpgsql::Slot& slot) {
   const bool has_name = !slot.is_row && slot.value.kind() == Datum::Kind::kString;
   const std::string name = has_name ? std::string(slot.value.as_string()) : variable;
@@ -80,6 +90,7 @@ SqlStatus RoutineCursors::Lend(const std::string& variable, const plpgsql::Slot&
         "WHERE CURRENT OF with a variable is supported only for cursors of running functions");
   }
   ASSIGN_OR_RETURN(Portal portal, PortalAt(variable, cursor->second));
+  portal.spent = true;  // no code that the statement runs may fetch its row
   portals_.Add(std::move(portal));
   return {};
 }

@@ -2,7 +2,9 @@
 // their session. Thread-compatible.
 #pragma once
 
+#include <map>
 #include <string>
+#include <vector>
 
 #include "sql/plpgsql/cursors.h"
 #include "sql/session/plans/portals.h"
@@ -27,6 +29,9 @@ class RoutineCursors {
   bool IsOfThisStatement(const std::string& name) const;
   // Called when the outermost function ends. Its open cursors become the session's if it succeeded.
   SqlStatus HandOver(bool succeeded);
+  // See SessionRoutines::HideCursors.
+  void Hide();
+  void Show();
 
   // WHERE CURRENT OF looks for a portal with the name of the variable. This adds one, which is on
   // the same row as the variable's cursor, until TakeBack.
@@ -39,6 +44,7 @@ class RoutineCursors {
   SessionState& state_;
   Portals& portals_;
   plpgsql::Cursors running_;
+  std::vector<std::map<std::string, plpgsql::OpenCursor>> hidden_;
 };
 
 }  // namespace steno::sql

@@ -96,6 +96,8 @@ class RoutineRunner final : public SessionRoutines {
   bool NeedsValidation(const PlanPtr& plan) override {
     return committing_ > 0 && validated_plans_.insert(plan).second;
   }
+  void HideCursors() override { cursors_.Hide(); }
+  void ShowCursors() override { cursors_.Show(); }
   bool is_running() const override { return depth_ > 0; }
   int trigger_depth() const override { return trigger_depth_; }
 

@@ -52,7 +52,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
                     portals_.BeforeEnd(ends);
                   },
               .new_replication = [this] { return NewReplicationSession(&state_, this); }}),
-      portals_(&state_.txn(), &state_.interrupt()),
+      portals_(&state_),
       catalog_(&state_),
       planner_(&state_, &catalog_, &portals_),
       inspector_(&state_),

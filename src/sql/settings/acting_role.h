@@ -6,6 +6,7 @@
 //   SECURITY DEFINER function       the function's owner
 //   action of a foreign key         the owner of the referencing table
 //   deferred trigger                the role that has changed the row
+//   cursor or suspended portal      the role that has opened it
 //   REFRESH, index build or check   the table's owner, restricted
 //
 // Thread-compatible.
@@ -34,6 +35,8 @@ class ActingRole {
     settings_.actor_ = outer_;
   }
   ActingRole(const ActingRole&) = delete;
+
+  static bool IsInForce(const Settings& settings) { return settings.actor_ != nullptr; }
 
  private:
   Settings& settings_;

@@ -136,6 +136,7 @@ class Settings {
 
  private:
   friend class ActingRole;
+  friend class CarriedSettings;
   using Values = std::map<std::string, std::string>;  // by canonical name
   struct Change {
     bool local;

@@ -57,7 +57,7 @@ class RoutineHost {
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
   // build, the functions cannot leave anything behind in another role's session.
-  enum class Purpose { kCascade, kTrigger, kMaintenance };
+  enum class Purpose { kCascade, kMaintenance };
   virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                                 std::function<Task<SqlStatus>()> work) = 0;
 

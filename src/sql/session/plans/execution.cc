@@ -101,7 +101,6 @@ Task<SqlStatus> Execution::Finish() {
 }
 
 Task<SqlStatus> Execution::FinishAhead() {
-  if (running_ || failed_ || failure_.has_value()) co_return SqlStatus();
   SqlStatus gathered = co_await Gather();
   if (!gathered.has_value()) failure_ = gathered.error();
   Detach();

@@ -41,9 +41,10 @@ class Execution {
   // any more.
   Task<SqlStatus> Finish();
   // As Finish, for rows that nobody waits for yet: where it fails, Next gives the rows before the
-  // failure, and then the failure. Does nothing while it gives rows: then it is a function in it
-  // that changes something.
+  // failure, and then the failure. REQUIRES: can_run_ahead.
   Task<SqlStatus> FinishAhead();
+  // Whether FinishAhead has anything to do.
+  bool can_run_ahead() const { return cursor_ != nullptr && !running_ && !failed_; }
   // Whether it still reads, and has to do that in a StatementSnapshot.
   bool needs_snapshot() const { return cursor_ != nullptr && plan_->needs_snapshot; }
   // Called before `snapshot` ends while rows are left. Finishes if they must not see what has been

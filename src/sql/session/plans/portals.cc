@@ -19,10 +19,27 @@ Batch Portal::WithoutKeys(Batch batch) const {
   return shown;
 }
 
+void Portal::TakeContextOf(const SessionState& state) {
+  const size_t savepoints = context.savepoints;
+  context = CurrentContext(state);
+  context.savepoints = savepoints;
+}
+
 SqlStatus Portal::CheckRunnable() const {
   const bool failed = execution != nullptr && execution->failed();
   if (!spent && !failed) return {};
   return errors::Make("55000", "portal \"" + name + "\" cannot be run");
+}
+
+Task<SqlStatus> PortalRun::Begin(ContextScope::Trigger trigger) {
+  if (!portal_.execution->can_run_ahead()) co_return SqlStatus();  // no code is left to run
+  const RunContext& context = portal_.context;
+  // The rows that are read ahead later continue those that the client fetches now.
+  if (trigger == ContextScope::Trigger::kRequest && !state_.routines().is_running() &&
+      context.role == state_.settings().user().id) {
+    portal_.TakeContextOf(state_);
+  }
+  co_return co_await scope_.Enter(&context, trigger);
 }
 
 Portal* Portals::Find(const std::string& name) {
@@ -38,7 +55,7 @@ SqlResult<Portal*> Portals::Get(const std::string& name) {
 }
 
 void Portals::Add(Portal portal) {
-  portal.savepoints = txn_.savepoints();
+  portal.context.savepoints = txn_.savepoints();
   std::string name = portal.name;
   portals_.insert_or_assign(std::move(name), std::move(portal));
 }
@@ -65,15 +82,17 @@ std::vector<FunctionHost::CursorInfo> Portals::List(int64_t now) const {
 Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
   for (auto& [name, portal] : portals_) {
     if (&portal == running || portal.execution == nullptr || portal.active()) continue;
+    if (!portal.execution->can_run_ahead()) continue;
     const auto active = portal.Activate();
-    const StatementSnapshot snapshot(&txn_, portal.execution->needs_snapshot());
+    PortalRun run(&state_, &portal);
+    CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
     const int64_t written = txn_.BeginKvIfNeeded()->written_bytes();
     SqlStatus finished = co_await portal.execution->FinishAhead();
     if (txn_.BeginKvIfNeeded()->written_bytes() != written) {
       portal.execution->NoteWritesAhead(txn_.savepoints());
     }
     if (finished.has_value()) continue;
-    CO_RETURN_IF_ERROR(interrupt_.Check());
+    CO_RETURN_IF_ERROR(state_.interrupt().Check());
     if (txn_.BeginKvIfNeeded()->error().has_value()) co_return finished;
   }
   txn_.UseView();
@@ -86,13 +105,14 @@ Task<SqlStatus> Portals::Hold() {
     if (portal.execution != nullptr) {
       if (portal.execution->failed()) continue;  // it ends with the transaction
       const auto active = portal.Activate();
-      const StatementSnapshot snapshot(&txn_, portal.execution->needs_snapshot());
+      PortalRun run(&state_, &portal);
+      CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
       SqlStatus finished = co_await portal.execution->Finish();
       CO_RETURN_IF_ERROR(finished);
     }
     portal.held = true;
     portal.holding = true;
-    portal.savepoints = 0;
+    portal.context.savepoints = 0;
   }
   co_return SqlStatus();
 }
@@ -117,7 +137,7 @@ void Portals::BeforeEnd(Transaction::Ends ends) {
 
 void Portals::AfterRelease() {
   for (auto& [name, portal] : portals_) {
-    portal.savepoints = std::min(portal.savepoints, txn_.savepoints());
+    portal.context.savepoints = std::min(portal.context.savepoints, txn_.savepoints());
     if (Execution* const execution = portal.execution.get()) {
       execution->NoteWritesAhead(std::min(execution->written_ahead_in(), txn_.savepoints()));
     }
@@ -126,7 +146,7 @@ void Portals::AfterRelease() {
 
 void Portals::AfterRollbackTo(size_t savepoints) {
   std::erase_if(portals_, [&](const auto& entry) {
-    return !entry.second.held && entry.second.savepoints >= savepoints;
+    return !entry.second.held && entry.second.context.savepoints >= savepoints;
   });
   // The remaining rows would be returned without what their functions wrote.
   for (auto& [name, portal] : portals_) {

@@ -9,8 +9,7 @@
 
 #include "sql/session/plans/execution.h"
 #include "sql/session/plans/prepared_statement.h"
-#include "sql/session/state/interrupt.h"
-#include "sql/session/state/transaction.h"
+#include "sql/session/state/context_scope.h"
 
 namespace steno::sql {
 
@@ -21,9 +20,9 @@ struct Portal {
   std::vector<Datum> parameters;
   std::unique_ptr<Execution> execution;  // null: has not begun, or has ended
   bool ended = false;
-  bool spent = false;     // failed, or done with nothing to give: cannot be run again
-  int64_t rows = 0;       // given so far
-  size_t savepoints = 0;  // open when it was made: those rolled back to take it with them
+  bool spent = false;  // failed, or done with nothing to give: cannot be run again
+  int64_t rows = 0;    // given so far
+  RunContext context;  // only its savepoints are set until there is an execution
   bool is_cursor = false;
   // WITH HOLD: it outlives the transaction that commits it, and then needs none.
   bool hold = false;
@@ -53,6 +52,8 @@ struct Portal {
     activation = token;
     return token;
   }
+  // Gives it the session's current role and settings. It stays in its savepoint.
+  void TakeContextOf(const SessionState& state);
   // 55000 if it has failed: it must neither continue after the lost rows nor begin again.
   SqlStatus CheckRunnable() const;
   bool active() const { return !activation.expired(); }
@@ -66,11 +67,31 @@ struct Portal {
   }
 };
 
+// While it lives, a portal's execution may go on: in the portal's context, and in a snapshot.
+class PortalRun {
+ public:
+  // Both outlive it. `portal` has an execution.
+  PortalRun(SessionState* state, Portal* portal)
+      : state_(*state),
+        portal_(*portal),
+        scope_(state),
+        snapshot_(&state->txn(), portal->execution->needs_snapshot()) {}
+
+  Task<SqlStatus> Begin(ContextScope::Trigger trigger);
+  const StatementSnapshot* snapshot() const { return &snapshot_; }
+
+ private:
+  SessionState& state_;
+  Portal& portal_;
+  ContextScope scope_;
+  const StatementSnapshot snapshot_;
+};
+
 // Thread-compatible.
 class Portals {
  public:
-  // Both outlive it.
-  Portals(Transaction* txn, const Interrupt* interrupt) : txn_(*txn), interrupt_(*interrupt) {}
+  // `state` outlives it.
+  explicit Portals(SessionState* state) : state_(*state), txn_(state->txn()) {}
 
   // Returns null if there is none. The pointer is valid until the portal is closed.
   Portal* Find(const std::string& name);
@@ -100,8 +121,8 @@ class Portals {
   void AfterRollbackTo(size_t savepoints);
 
  private:
+  SessionState& state_;
   Transaction& txn_;
-  const Interrupt& interrupt_;
   std::map<std::string, Portal> portals_;
 };
 

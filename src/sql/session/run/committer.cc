@@ -44,16 +44,19 @@ Task<SqlStatus> Committer::CheckDeferred(bool at_commit) {
 }
 
 Task<SqlStatus> Committer::Prepare() {
-  if (txn_.deferred().has_triggers()) {
-    txn_.BeginStatement();
-    state_.routines().BeginStatement();
-    SqlStatus fired = co_await state_.routines().FireDeferred(/*at_commit=*/true);
-    if (!fired.has_value()) co_return state_.ErrorForClient(std::move(fired).error());
-  }
+  // The functions of a cursor WITH HOLD may write, and so defer more triggers and checks.
+  do {
+    if (txn_.deferred().has_triggers()) {
+      txn_.BeginStatement();
+      state_.routines().BeginStatement();
+      SqlStatus fired = co_await state_.routines().FireDeferred(/*at_commit=*/true);
+      if (!fired.has_value()) co_return state_.ErrorForClient(std::move(fired).error());
+    }
+    SqlStatus held = co_await portals_.Hold();
+    CO_RETURN_IF_ERROR(held);
+  } while (txn_.deferred().has_triggers());
   SqlStatus checked = co_await CheckDeferred(/*at_commit=*/true);
   CO_RETURN_IF_ERROR(checked);
-  SqlStatus held = co_await portals_.Hold();
-  CO_RETURN_IF_ERROR(held);
   const bool writes = txn_.has_kv() && txn_.BeginKvIfNeeded()->buffered_bytes() > 0;
   if (state_.locks().empty() || !writes) co_return SqlStatus();
   co_return co_await state_.locks().GuardCommit(txn_.BeginKvIfNeeded());

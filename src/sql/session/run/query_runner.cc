@@ -316,8 +316,9 @@ Task<Outcome> QueryRunner::Resume(const StatementCall* call) {
     call->out->OnComplete(TagOf(*call->statement, *portal->plan, 0));
     co_return ExecuteOutcome::kComplete;
   }
-  const StatementSnapshot snapshot(&txn_, portal->execution->needs_snapshot());
-  Outcome outcome = co_await Drain(portal->execution.get(), call, &snapshot);
+  PortalRun run(&state_, portal);
+  CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kRequest));
+  Outcome outcome = co_await Drain(portal->execution.get(), call, run.snapshot());
   if (outcome.has_value() && *outcome == ExecuteOutcome::kComplete) {
     portal->execution.reset();
     portal->ended = true;
@@ -338,6 +339,9 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
   StatementCounts* const counts = counted ? monitor_.CountsOf(statement) : nullptr;
   if (changes && counts != nullptr) txn_.set_last_write(statement->counts);
   PlanSampler sampler(services_.cluster_view->monitor(), counts, *kv, began_micros);
+  // A function does not come back for the other rows of its statement.
+  const bool may_suspend = call->max_rows > 0 && call->totals != nullptr;
+  if (may_suspend) call->portal->TakeContextOf(state_);
   StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
   auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());
   Outcome outcome = execution.has_value() ? Outcome() : execution.error();

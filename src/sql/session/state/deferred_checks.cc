@@ -48,7 +48,9 @@ void DeferredChecks::SetAll(bool deferred) {
 
 int64_t DeferredChecks::BytesOfKinds() const {
   constexpr int64_t kKindBytes = 224;
-  return kKindBytes * (std::ssize(check_kinds_.list) + std::ssize(trigger_kinds_.list));
+  constexpr int64_t kContextBytes = 1024;
+  return kKindBytes * std::ssize(check_kinds_.list) +
+         (kKindBytes + kContextBytes) * std::ssize(trigger_kinds_.list);
 }
 
 SqlStatus DeferredChecks::Append(Row row, RowBuffer* rows) {
@@ -70,7 +72,7 @@ SqlStatus DeferredChecks::Add(DeferredTrigger trigger) {
   const int64_t old_width = std::ssize(row);
   row.insert(row.end(), new_row.begin(), new_row.end());
   row.push_back(Datum::Int(old_width));
-  const TriggerKey key(trigger.trigger, trigger.event, trigger.role);
+  const TriggerKey key(trigger.trigger, trigger.event, trigger.context);
   row.push_back(trigger_kinds_.Intern(key, std::move(trigger), triggers_.size()));
   return Append(std::move(row), &triggers_);
 }

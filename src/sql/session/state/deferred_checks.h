@@ -13,6 +13,7 @@
 
 #include "base/memory_pool.h"
 #include "sql/exec/write/references.h"
+#include "sql/session/state/run_context.h"
 #include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
@@ -24,7 +25,7 @@ struct DeferredTrigger {
   char event = 'i';
   std::optional<Row> old_row;
   std::optional<Row> new_row;
-  DescriptorId role = kNoRole;  // that has changed the row, and that the trigger runs as
+  RunContext context;  // in which the row was changed
 };
 
 class DeferredChecks {
@@ -90,7 +91,7 @@ class DeferredChecks {
     std::map<Key, size_t> numbers;
   };
   using CheckKey = std::tuple<const ForeignKeys*, const TableDescriptor*, size_t, bool, bool>;
-  using TriggerKey = std::tuple<const TriggerDescriptor*, char, DescriptorId>;
+  using TriggerKey = std::tuple<const TriggerDescriptor*, char, RunContext>;
 
   bool IsDeferred(DescriptorId oid, bool initially) const;
   int64_t BytesOfKinds() const;

@@ -17,6 +17,9 @@ class SessionRoutines : public RoutineHost {
   // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.
   // Returns true if such a procedure is running, and its transaction has not used the plan before.
   virtual bool NeedsValidation(const PlanPtr& plan) = 0;
+  // Between these two, the cursors that running functions have opened so far cannot be named.
+  virtual void HideCursors() = 0;
+  virtual void ShowCursors() = 0;
   virtual bool is_running() const = 0;
   // How many triggers run, one in the other.
   virtual int trigger_depth() const = 0;

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "sql/exec/write/change_queue.h"
 #include "sql/session/utility/handlers.h"
@@ -145,6 +146,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   portal.statement = statement;
   portal.is_cursor = true;
   portal.hold = declare->hold;
+  portal.TakeContextOf(*state);
   const RowStorage storage{.memory = state->services().memory, .spill = state->services().spill};
   if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{.rows = RowBuffer(storage)};
   if (!declare->scroll.has_value() && statement->plan->read_only) portal.history.emplace(storage);
@@ -164,7 +166,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
 }
 
 Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* call,
-                       Transaction* txn, Portals* portals) {
+                       SessionState* state, Portals* portals) {
   using Direction = ast::FetchStatement::Direction;
   Portal* const found = portals->Find(fetch->cursor);
   if (found == nullptr) co_return errors::UndefinedCursor(fetch->cursor);
@@ -183,16 +185,21 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
   if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
   co_await call->out->PassThrough();
   if (!fetch->move) call->out->OnColumns(cursor.columns());
-  const bool needs_snapshot = cursor.execution != nullptr && cursor.execution->needs_snapshot();
-  const StatementSnapshot snapshot(txn, needs_snapshot);
+  std::optional<PortalRun> run;
+  if (cursor.execution != nullptr) {
+    run.emplace(state, &cursor);
+    CO_RETURN_IF_ERROR(co_await run->Begin(ContextScope::Trigger::kRequest));
+  }
   int64_t given = 0;
   if (cursor.scroll.has_value()) {
     CO_ASSIGN_OR_RETURN(given, co_await FetchScrolled(fetch, &cursor, call->out));
   } else {
     CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, &cursor, call->out));
   }
-  if (cursor.execution != nullptr)
-    CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(&snapshot, txn->savepoints()));
+  if (run.has_value()) {
+    const size_t savepoints = state->txn().savepoints();
+    CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(run->snapshot(), savepoints));
+  }
   call->out->OnComplete(fmt::format("{} {}", fetch->move ? "MOVE" : "FETCH", given));
   co_return ExecuteOutcome::kComplete;
 }

@@ -497,18 +497,18 @@ Task<SqlStatus> SessionCoordination::Listen(std::string channel) {
     const std::string replay = host_.settings->Show("steno.listen_from").value_or("");
     if (absl::SimpleAtoi(replay, &from) && from > 0) listen_after_ = std::min(from, last->last);
   }
-  if (!wanted_.has_value()) wanted_ = channels_;
-  wanted_->insert(std::move(channel));
+  listen_changes_.push_back({.listens = true, .channel = std::move(channel)});
   co_return SqlStatus();
 }
 
 void SessionCoordination::Unlisten(std::optional<std::string> channel) {
-  if (!wanted_.has_value()) wanted_ = channels_;
-  if (channel.has_value()) {
-    wanted_->erase(*channel);
-  } else {
-    wanted_->clear();
-  }
+  listen_changes_.push_back({.listens = false, .channel = std::move(channel)});
+}
+
+void SessionCoordination::RollbackTo(size_t mark) {
+  if (mark >= listen_changes_.size()) return;
+  listen_changes_.resize(mark);
+  if (std::ranges::none_of(listen_changes_, &ListenChange::listens)) listen_after_.reset();
 }
 
 Task<void> SessionCoordination::CatchUp() {
@@ -602,10 +602,18 @@ void SessionCoordination::AfterEnd(bool committed) {
   if (committed && changed_ != 0) host_.coordination->hub.NoteOwn(changed_);
   changed_ = placed_ = 0;
   next_number_ = 1;
-  std::optional<std::set<std::string>> wanted = std::exchange(wanted_, std::nullopt);
+  const std::vector<ListenChange> changes = std::exchange(listen_changes_, {});
   const int64_t after = std::exchange(listen_after_, std::nullopt).value_or(0);
-  if (!committed || !wanted.has_value()) return;
-  channels_ = *std::move(wanted);
+  if (!committed || changes.empty()) return;
+  for (const auto& [listens, channel] : changes) {
+    if (!channel.has_value()) {
+      channels_.clear();
+    } else if (listens) {
+      channels_.insert(*channel);
+    } else {
+      channels_.erase(*channel);
+    }
+  }
   coord::Notifications* const notifications =
       host_.coordination == nullptr ? nullptr : &host_.coordination->notifications;
   if (channels_.empty()) {

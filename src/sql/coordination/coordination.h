@@ -76,6 +76,8 @@ class SessionCoordination final : public CommitHooks {
   bool has_fences() const;
 
   // --- CommitHooks ---
+  size_t Mark() const override { return listen_changes_.size(); }
+  void RollbackTo(size_t mark) override;
   Task<SqlStatus> BeforeCommit(kv::Txn* txn) override;
   SqlError Explain(SqlError error, const kv::Error& failure) override;
   void AfterEnd(bool committed) override;
@@ -88,6 +90,10 @@ class SessionCoordination final : public CommitHooks {
     std::shared_ptr<std::atomic<bool>> ended;
   };
   struct Inbox;
+  struct ListenChange {
+    bool listens = false;
+    std::optional<std::string> channel;  // none: all
+  };
 
   Task<SqlResult<int64_t>> Lock(CoordinationCall call);
   // Until the lock is held. False: no time is left.
@@ -116,7 +122,7 @@ class SessionCoordination final : public CommitHooks {
   std::map<kv::Key, std::string> names_;   // of the locks that the last commit relied on
 
   std::set<std::string> channels_;
-  std::optional<std::set<std::string>> wanted_;  // once the transaction commits
+  std::vector<ListenChange> listen_changes_;  // they apply when the transaction commits
   std::optional<int64_t> listen_after_;
   std::shared_ptr<Inbox> inbox_;  // null: it does not listen
   uint64_t listener_ = 0;

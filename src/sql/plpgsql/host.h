@@ -63,7 +63,7 @@ class Host {
   // Undoes what was done in the block, if `wanted`, and gives the error the names that handlers
   // see. False: it is not caught, or may not be, as the transaction is over or the statement is to
   // end.
-  virtual bool UndoBlock(size_t block, SqlError* error, bool wanted) = 0;
+  virtual Task<bool> UndoBlock(size_t block, SqlError* error, bool wanted) = 0;
 };
 
 }  // namespace steno::sql::plpgsql

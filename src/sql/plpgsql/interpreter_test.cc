@@ -84,9 +84,9 @@ class LittleHost final : public Host {
   std::string OuterContext() const override { return ""; }
   size_t BeginBlock() override { return ++blocks_; }
   void EndBlock(size_t block) override { log += "end block " + std::to_string(block) + "\n"; }
-  bool UndoBlock(size_t block, SqlError* error, bool wanted) override {
+  Task<bool> UndoBlock(size_t block, SqlError* error, bool wanted) override {
     log += (wanted ? "undo block " : "leave block ") + std::to_string(block) + "\n";
-    return wanted && error->sqlstate != sqlstate::kSerializationFailure;
+    co_return wanted && error->sqlstate != sqlstate::kSerializationFailure;
   }
 
   std::string log;

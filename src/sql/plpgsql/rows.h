@@ -23,6 +23,7 @@ struct Rows {
   int64_t affected = 0;                          // rows that it has changed, or given
   bool changes = false;                          // it is an INSERT, UPDATE, DELETE or MERGE
   std::shared_ptr<const PlannedStatement> plan;  // for WHERE CURRENT OF
+  size_t savepoints = 0;  // that were open when they were read, and still are
 
   // The procedure's parameter that a column of CALL is of.
   struct Output {

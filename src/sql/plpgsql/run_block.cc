@@ -101,7 +101,8 @@ Task<Interpreter::Outcome> Interpreter::RunCaught(const Statement* s) {
   SqlError error = std::move(outcome).error();
   const bool caught = std::ranges::any_of(
       s->branches, [&](const Branch& handler) { return Matches(handler, error); });
-  if (!host_.UndoBlock(block, &error, caught)) co_return error;
+  const bool undone = co_await host_.UndoBlock(block, &error, caught);
+  if (!undone) co_return error;
   AddContext(Where(), &error.context);
   const std::string outer = host_.OuterContext();
   if (!outer.empty()) AddContext(outer, &error.context);

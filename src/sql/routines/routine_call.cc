@@ -316,6 +316,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   if (may_give_names && MayReadNames()) CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
   collector.rows.plan = statement->plan;
   collector.rows.changes = changes;
+  collector.rows.savepoints = state_.txn().savepoints();
   if (*outcome == ExecuteOutcome::kSuspended) {
     collector.rows.affected = static_cast<int64_t>(collector.rows.rows.size());
   }
@@ -531,7 +532,10 @@ Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> 
 }
 
 Task<SqlResult<Rows>> RoutineCall::RunOnCursor(std::string command, std::string name) {
-  if (!runner_.cursors_.IsInSession(name)) co_return errors::UndefinedCursor(name);
+  if (!runner_.cursors_.IsInSession(name)) {
+    if (command == "CLOSE" && runner_.cursors_.ForgetRolledBack(name)) co_return Rows();
+    co_return errors::UndefinedCursor(name);
+  }
   co_return co_await RunText(command + " " + QuoteIdentifier(name), {}, 0);
 }
 
@@ -597,20 +601,23 @@ size_t RoutineCall::BeginBlock() {
 
 void RoutineCall::EndBlock(size_t block) {
   block_paths_.pop_back();
-  state_.txn().CloseBlock(block, /*undo=*/false);
+  runner_.subtransactions_.Release(block);
 }
 
-bool RoutineCall::UndoBlock(size_t block, SqlError* error, bool wanted) {
+Task<bool> RoutineCall::UndoBlock(size_t block, SqlError* error, bool wanted) {
   const bool over = error->sqlstate == sqlstate::kSerializationFailure ||
                     error->sqlstate == sqlstate::kDeadlockDetected ||
                     state_.interrupt().reason() != Interrupt::Reason::kNone ||
                     state_.txn().CanRestart();
-  const bool undo = wanted && !over;
-  if (undo) *error = state_.types().WithNames(state_.txn().WithNames(std::move(*error)));
-  if (undo) catalog_.Unload();
-  if (undo) state_.function_path() = std::move(block_paths_.back());
-  block_paths_.pop_back();
-  return state_.txn().CloseBlock(block, undo) && undo;
+  bool undone = false;
+  if (wanted && !over) {
+    *error = state_.types().WithNames(state_.txn().WithNames(std::move(*error)));
+    state_.function_path() = std::move(block_paths_.back());
+    const SqlStatus rolled_back = co_await runner_.subtransactions_.RollbackTo(block);
+    undone = rolled_back.has_value();
+  }
+  EndBlock(block);
+  co_return undone;
 }
 
 // --- Declarations ---

@@ -38,7 +38,7 @@ class RoutineCall final : public plpgsql::Host {
   bool ChecksAsserts() const override;
   size_t BeginBlock() override;
   void EndBlock(size_t block) override;
-  bool UndoBlock(size_t block, SqlError* error, bool wanted) override;
+  Task<bool> UndoBlock(size_t block, SqlError* error, bool wanted) override;
 
  private:
   using Piece = CompiledRoutine::Piece;

@@ -1,5 +1,6 @@
 #include "sql/routines/routine_cursors.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -60,6 +61,7 @@ SqlResult<Portal> RoutineCursors::PortalAt(const std::string& name,
 
 SqlStatus RoutineCursors::HandOver(bool succeeded) {
   auto open = std::exchange(running_.open, {});
+  rolled_back_.clear();
   if (!succeeded) return {};
   for (auto& [name, cursor] : open) {
     ASSIGN_OR_RETURN(Portal portal, PortalAt(name, cursor));
@@ -68,6 +70,20 @@ SqlStatus RoutineCursors::HandOver(bool succeeded) {
     portals_.Add(std::move(portal));
   }
   return {};
+}
+
+void RoutineCursors::AfterRelease() {
+  for (auto& [name, cursor] : running_.open) {
+    cursor.rows.savepoints = std::min(cursor.rows.savepoints, state_.txn().savepoints());
+  }
+}
+
+void RoutineCursors::AfterRollbackTo(size_t level) {
+  std::erase_if(running_.open, [&](const auto& entry) {
+    if (entry.second.rows.savepoints < level) return false;
+    rolled_back_.insert(entry.first);
+    return true;
+  });
 }
 
 void RoutineCursors::Hide() {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,11 @@ class RoutineCursors {
   bool IsOfThisStatement(const std::string& name) const;
   // Called when the outermost function ends. Its open cursors become the session's if it succeeded.
   SqlStatus HandOver(bool succeeded);
+  void AfterRelease();
+  void AfterRollbackTo(size_t level);
+  // Returns true, once, if a rollback has closed that cursor. Earlier releases keep it open, so an
+  // exception handler may still try to close it.
+  bool ForgetRolledBack(const std::string& name) { return rolled_back_.erase(name) > 0; }
   // See SessionRoutines::HideCursors.
   void Hide();
   void Show();
@@ -44,6 +50,7 @@ class RoutineCursors {
   SessionState& state_;
   Portals& portals_;
   plpgsql::Cursors running_;
+  std::set<std::string> rolled_back_;
   std::vector<std::map<std::string, plpgsql::OpenCursor>> hidden_;
 };
 

@@ -24,6 +24,7 @@
 #include "sql/routines/routine_cursors.h"
 #include "sql/routines/schema_checks.h"
 #include "sql/session/plans/session_planner.h"
+#include "sql/session/plans/subtransactions.h"
 #include "sql/session/run/auditor.h"
 #include "sql/session/run/committer.h"
 #include "sql/session/run/statement_call.h"
@@ -68,6 +69,7 @@ class RoutineRunner final : public SessionRoutines {
         committer_(*committer),
         statements_(*statements),
         auditor_(*auditor),
+        subtransactions_(state, catalog, portals),
         cursors_(state, portals),
         checks_(&state->txn(), catalog, planner) {}
 
@@ -96,6 +98,8 @@ class RoutineRunner final : public SessionRoutines {
   bool NeedsValidation(const PlanPtr& plan) override {
     return committing_ > 0 && validated_plans_.insert(plan).second;
   }
+  void AfterRelease() override { cursors_.AfterRelease(); }
+  void AfterRollbackTo(size_t level) override { cursors_.AfterRollbackTo(level); }
   void HideCursors() override { cursors_.Hide(); }
   void ShowCursors() override { cursors_.Show(); }
   bool is_running() const override { return depth_ > 0; }
@@ -163,6 +167,7 @@ class RoutineRunner final : public SessionRoutines {
   Committer& committer_;
   NestedRunner& statements_;
   Auditor& auditor_;
+  Subtransactions subtransactions_;
   RoutineCursors cursors_;
   SchemaChecks checks_;
   // By the function's OID, the table of a trigger, whose privileges count, and the search_path of

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstddef>
+
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 #include "sql/types/sql_error.h"
@@ -10,6 +12,9 @@ namespace steno::sql {
 class CommitHooks {
  public:
   virtual ~CommitHooks() = default;
+  // For savepoints and retries: RollbackTo undoes what the transaction has asked for since Mark.
+  virtual size_t Mark() const = 0;
+  virtual void RollbackTo(size_t mark) = 0;
   // Writes what goes with the transaction's writes, or says why they may not be committed.
   virtual Task<SqlStatus> BeforeCommit(kv::Txn* txn) = 0;
   // The error of a commit that has failed with `failure`.

@@ -107,9 +107,8 @@ Task<SqlStatus> Execution::FinishAhead() {
   co_return gathered;
 }
 
-Task<SqlStatus> Execution::Suspend(const StatementSnapshot* snapshot, size_t savepoints) {
+Task<SqlStatus> Execution::Suspend(const StatementSnapshot* snapshot) {
   if (!needs_snapshot() || !snapshot->hides_writes()) co_return SqlStatus();
-  NoteWritesAhead(savepoints);
   co_return co_await Finish();
 }
 

@@ -48,8 +48,8 @@ class Execution {
   // Whether it still reads, and has to do that in a StatementSnapshot.
   bool needs_snapshot() const { return cursor_ != nullptr && plan_->needs_snapshot; }
   // Called before `snapshot` ends while rows are left. Finishes if they must not see what has been
-  // written in it. `savepoints`: how many are open.
-  Task<SqlStatus> Suspend(const StatementSnapshot* snapshot, size_t savepoints);
+  // written in it.
+  Task<SqlStatus> Suspend(const StatementSnapshot* snapshot);
   // Its functions have written for rows that it has not given yet, inside so many savepoints.
   void NoteWritesAhead(size_t savepoints) { written_ahead_in_ = savepoints; }
   size_t written_ahead_in() const { return written_ahead_in_; }

@@ -31,6 +31,38 @@ SqlStatus Portal::CheckRunnable() const {
   return errors::Make("55000", "portal \"" + name + "\" cannot be run");
 }
 
+bool Portal::has_rows_ahead() const {
+  if (execution == nullptr) return false;
+  return execution->has_rows_left() ||
+         (scroll.has_value() && std::cmp_less(scroll->at, scroll->rows.size()));
+}
+
+WorkAhead::WorkAhead(SessionState* state, Portal* portal)
+    : state_(*state),
+      portal_(*portal),
+      reads_(portal->execution == nullptr || portal->execution->can_run_ahead()) {
+  if (!reads_) return;
+  written_bytes_ = state_.txn().BeginKvIfNeeded()->written_bytes();
+  inner_statements_ = state_.txn().inner_statements();
+  session_locks_ = state_.locks().Mark();
+  advisory_locks_ = state_.locks().SaveCounts();
+}
+
+WorkAhead::~WorkAhead() {
+  Transaction& txn = state_.txn();
+  if (!reads_ || !portal_.has_rows_ahead()) return;
+  const bool has_written = txn.BeginKvIfNeeded()->written_bytes() != written_bytes_;
+  if (has_written) portal_.execution->NoteWritesAhead(txn.savepoints());
+  // A retry of the calling statement would undo the work as well.
+  if (state_.routines().is_running() && (has_written || state_.locks().Mark() != session_locks_)) {
+    txn.effects().NoteSessionChange(/*lasts=*/false);
+  }
+  if (txn.savepoints() <= portal_.context.savepoints) return;
+  const bool may_lock_rows =
+      !portal_.execution->plan().read_only || txn.inner_statements() != inner_statements_;
+  txn.KeepLocks(portal_.context.savepoints, advisory_locks_, may_lock_rows);
+}
+
 Task<SqlStatus> PortalRun::Begin(ContextScope::Trigger trigger) {
   if (!portal_.execution->can_run_ahead()) co_return SqlStatus();  // no code is left to run
   const RunContext& context = portal_.context;
@@ -86,11 +118,7 @@ Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
     const auto active = portal.Activate();
     PortalRun run(&state_, &portal);
     CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
-    const int64_t written = txn_.BeginKvIfNeeded()->written_bytes();
     SqlStatus finished = co_await portal.execution->FinishAhead();
-    if (txn_.BeginKvIfNeeded()->written_bytes() != written) {
-      portal.execution->NoteWritesAhead(txn_.savepoints());
-    }
     if (finished.has_value()) continue;
     CO_RETURN_IF_ERROR(state_.interrupt().Check());
     if (txn_.BeginKvIfNeeded()->error().has_value()) co_return finished;
@@ -150,9 +178,8 @@ void Portals::AfterRollbackTo(size_t savepoints) {
   });
   // The remaining rows would be returned without what their functions wrote.
   for (auto& [name, portal] : portals_) {
-    const Execution* const execution = portal.execution.get();
-    if (portal.held || execution == nullptr || !execution->has_rows_left()) continue;
-    portal.spent = portal.spent || execution->written_ahead_in() >= savepoints;
+    if (portal.held || !portal.has_rows_ahead()) continue;
+    portal.spent = portal.spent || portal.execution->written_ahead_in() >= savepoints;
   }
 }
 

@@ -56,6 +56,8 @@ struct Portal {
   void TakeContextOf(const SessionState& state);
   // 55000 if it has failed: it must neither continue after the lost rows nor begin again.
   SqlStatus CheckRunnable() const;
+  // Whether it has computed rows that it has not returned yet.
+  bool has_rows_ahead() const;
   bool active() const { return !activation.expired(); }
   const std::vector<ResultColumn>& columns() const {
     return named_columns.has_value() ? *named_columns : statement->columns;
@@ -67,6 +69,26 @@ struct Portal {
   }
 };
 
+// A portal may run inside savepoints that are younger than it, and compute rows there that it
+// returns only after a rollback to them. Their locks must then survive the rollback. Their writes
+// cannot, so the portal must fail.
+class WorkAhead {
+ public:
+  // Called before the portal runs. Both outlive it.
+  WorkAhead(SessionState* state, Portal* portal);
+  ~WorkAhead();
+  WorkAhead(const WorkAhead&) = delete;
+
+ private:
+  SessionState& state_;
+  Portal& portal_;
+  const bool reads_;  // the execution is not finished yet
+  int64_t written_bytes_ = 0;
+  int64_t inner_statements_ = 0;
+  size_t session_locks_ = 0;
+  SessionLocks::TransactionCounts advisory_locks_;
+};
+
 // While it lives, a portal's execution may go on: in the portal's context, and in a snapshot.
 class PortalRun {
  public:
@@ -74,6 +96,7 @@ class PortalRun {
   PortalRun(SessionState* state, Portal* portal)
       : state_(*state),
         portal_(*portal),
+        ahead_(state, portal),
         scope_(state),
         snapshot_(&state->txn(), portal->execution->needs_snapshot()) {}
 
@@ -83,6 +106,7 @@ class PortalRun {
  private:
   SessionState& state_;
   Portal& portal_;
+  const WorkAhead ahead_;
   ContextScope scope_;
   const StatementSnapshot snapshot_;
 };

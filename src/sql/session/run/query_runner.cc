@@ -1,6 +1,7 @@
 #include "sql/session/run/query_runner.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -258,7 +259,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
     if (call->max_rows > 0 && given == call->max_rows) {
       // A function does not come back for the other rows of its statement.
       const bool may_resume = call->totals != nullptr;
-      if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot, txn_.savepoints()));
+      if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot));
       call->portal->rows += given;
       auditor_.NoteRows(given);
       co_return ExecuteOutcome::kSuspended;
@@ -340,8 +341,11 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
   if (changes && counts != nullptr) txn_.set_last_write(statement->counts);
   PlanSampler sampler(services_.cluster_view->monitor(), counts, *kv, began_micros);
   // A function does not come back for the other rows of its statement.
-  const bool may_suspend = call->max_rows > 0 && call->totals != nullptr;
-  if (may_suspend) call->portal->TakeContextOf(state_);
+  std::optional<WorkAhead> ahead;
+  if (call->max_rows > 0 && call->totals != nullptr) {
+    call->portal->TakeContextOf(state_);
+    ahead.emplace(&state_, call->portal);
+  }
   StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
   auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());
   Outcome outcome = execution.has_value() ? Outcome() : execution.error();

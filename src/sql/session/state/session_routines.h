@@ -17,6 +17,9 @@ class SessionRoutines : public RoutineHost {
   // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.
   // Returns true if such a procedure is running, and its transaction has not used the plan before.
   virtual bool NeedsValidation(const PlanPtr& plan) = 0;
+  // As those of Portals, for the cursors of running functions.
+  virtual void AfterRelease() = 0;
+  virtual void AfterRollbackTo(size_t level) = 0;
   // Between these two, the cursors that running functions have opened so far cannot be named.
   virtual void HideCursors() = 0;
   virtual void ShowCursors() = 0;

@@ -221,7 +221,8 @@ bool Transaction::CanRestart() const {
 
 Transaction::Checkpoint Transaction::Save() {
   return {settings_->Mark(),    deferred_.mark(),           parts_.sequences->Mark(),
-          parts_.locks->Mark(), effects_.session_changes(), large_objects_};
+          parts_.locks->Mark(), effects_.session_changes(), large_objects_,
+          parts_.hooks->Mark()};
 }
 
 bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
@@ -235,6 +236,7 @@ void Transaction::Restore(const Checkpoint& checkpoint) {
   settings_->RollbackTo(checkpoint.settings);
   deferred_.CutBack(checkpoint.deferred);
   large_objects_ = checkpoint.large_objects;
+  parts_.hooks->RollbackTo(checkpoint.hooks);
 }
 
 void Transaction::EndMessage() {
@@ -245,7 +247,8 @@ void Transaction::EndMessage() {
 void Transaction::MarkRestart() {
   if (answered_.data_statements > 0) return;
   // Sequences go back to where the session has settled them, which outlasts a failed commit.
-  restart_ = {.settings = settings_->Mark(), .deferred = deferred_.mark()};
+  restart_ = {
+      .settings = settings_->Mark(), .deferred = deferred_.mark(), .hooks = parts_.hooks->Mark()};
 }
 
 Task<void> Transaction::Restart() {
@@ -402,7 +405,7 @@ void Transaction::Savepoint(std::string name) {
   const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
   savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark(),
                          kv_->MarkLocks(), parts_.table_uses->Save(), parts_.locks->SaveCounts(),
-                         large_objects_.opened});
+                         large_objects_.opened, parts_.hooks->Mark()});
   kv_->set_has_savepoint(true);
 }
 
@@ -411,17 +414,34 @@ void Transaction::KeepSavepoints(size_t count) {
   kv_->set_has_savepoint(count > 0);
 }
 
-SqlStatus Transaction::Release(const std::string& name) {
-  for (size_t i = savepoints_.size(); i-- > 0;) {
-    if (savepoints_[i].name != name) continue;
-    BeginKvIfNeeded()->Release(savepoints_[i].token);
-    KeepSavepoints(i);
-    return {};
+SqlResult<size_t> Transaction::FindSavepoint(const std::string& name) const {
+  for (size_t level = savepoints_.size(); level > 0; --level) {
+    if (savepoints_[level - 1].name == name) return level;
   }
   return errors::UndefinedSavepoint(name);
 }
 
-void Transaction::GoBackTo(const SavepointState& savepoint) {
+void Transaction::KeepLocks(size_t level, const SessionLocks::TransactionCounts& before,
+                            bool rows) {
+  const kv::LockMarkPtr row_locks = rows ? kv_->MarkLocks() : nullptr;
+  const SessionLocks::TransactionCounts now = parts_.locks->SaveCounts();
+  for (size_t i = level; i < savepoints_.size(); ++i) {
+    if (rows) savepoints_[i].row_locks = row_locks;
+    for (const auto& [lock, count] : now) {
+      const auto held = before.find(lock);
+      savepoints_[i].advisory_locks[lock] += count - (held == before.end() ? 0 : held->second);
+    }
+  }
+}
+
+void Transaction::Release(size_t level) {
+  if (!kv_->dead()) kv_->Release(savepoints_[level - 1].token);
+  KeepSavepoints(level - 1);
+}
+
+void Transaction::RollbackTo(size_t level) {
+  KeepSavepoints(level);
+  const SavepointState& savepoint = savepoints_.back();
   kv_->ForgetError();
   kv_->RollbackTo(savepoint.token);
   if (savepoint.row_locks != nullptr) kv_->ReleaseLocksSince(*savepoint.row_locks);
@@ -437,30 +457,8 @@ void Transaction::GoBackTo(const SavepointState& savepoint) {
   changes_.changed = changed;
   deferred_.CutBack(savepoint.deferred);
   large_objects_.CloseSince(savepoint.large_objects_opened);
-}
-
-bool Transaction::CloseBlock(size_t block, bool undo) {
-  CHECK(block == savepoints_.size());
-  const bool alive = !kv_->dead();
-  if (alive && undo) GoBackTo(savepoints_.back());
-  if (alive) kv_->Release(savepoints_.back().token);
-  KeepSavepoints(block - 1);
-  return alive;
-}
-
-SqlResult<size_t> Transaction::RollbackTo(const std::string& name) {
-  for (size_t i = savepoints_.size(); i-- > 0;) {
-    if (savepoints_[i].name != name) continue;
-    if (kv_->dead()) {
-      return errors::SerializationFailure("the transaction cannot go on after this failure")
-          .WithHint("The transaction might succeed if retried.");
-    }
-    GoBackTo(savepoints_[i]);
-    KeepSavepoints(i + 1);
-    state_ = State::kExplicit;
-    return i + 1;
-  }
-  return errors::UndefinedSavepoint(name);
+  parts_.hooks->RollbackTo(savepoint.hooks);
+  if (state_ == State::kFailed) state_ = State::kExplicit;
 }
 
 }  // namespace steno::sql

@@ -179,6 +179,7 @@ class Transaction {
     size_t locks = 0;
     int64_t session_changes = 0;
     OpenLargeObjects large_objects = {};
+    size_t hooks = 0;
   };
   Checkpoint Save();
   // Returns false if something was done since that cannot be taken back.
@@ -207,14 +208,15 @@ class Transaction {
   void MarkFailed();
 
   // --- Savepoints ---
+  // The level of a savepoint is the value of savepoints() while it is the innermost.
   void Savepoint(std::string name);
-  SqlStatus Release(const std::string& name);
-  // Gives how many savepoints are left, the named one included.
-  SqlResult<size_t> RollbackTo(const std::string& name);
   size_t savepoints() const { return savepoints_.size(); }
-  // Ends the innermost savepoint, that of a PL/pgSQL block. `block`: the value of savepoints() with
-  // it. Returns false if the transaction is over, so that nothing could be undone.
-  bool CloseBlock(size_t block, bool undo);
+  // Returns the level of the innermost one of that name. 3B001.
+  SqlResult<size_t> FindSavepoint(const std::string& name) const;
+  // For work that belongs outside the savepoints above `level`, but has just run inside them: a
+  // rollback to them keeps the advisory locks that were taken since `before`, and with `rows` all
+  // row locks.
+  void KeepLocks(size_t level, const SessionLocks::TransactionCounts& before, bool rows);
 
   // ExecContext::is_private.
   bool IsPrivate(DescriptorId table, uint32_t index) const {
@@ -226,6 +228,9 @@ class Transaction {
   bool has_failed_since_commit() const { return has_failed_since_commit_; }
 
  private:
+  // It ends savepoints, together with what the rest of the session has done in them.
+  friend class Subtransactions;
+
   struct SavepointState {
     std::string name;
     kv::SavepointToken token;
@@ -236,6 +241,7 @@ class Transaction {
     TableUses::Mark table_locks;
     SessionLocks::TransactionCounts advisory_locks;
     int64_t large_objects_opened;
+    size_t hooks;
   };
 
   // What InPresent exchanges with the members of the same names.
@@ -254,8 +260,10 @@ class Transaction {
   void End();
   // Keeps the first `count` savepoints.
   void KeepSavepoints(size_t count);
-  // Undoes what was done since the savepoint.
-  void GoBackTo(const SavepointState& savepoint);
+  // Ends the savepoint and those inside it.
+  void Release(size_t level);
+  // Undoes what was done since the savepoint, which stays. REQUIRES: the KV transaction is alive.
+  void RollbackTo(size_t level);
   void DropKv();
   // Drops cached descriptors and plans if the KV transaction has failed on a schema version check.
   void ForgetOldCatalog();

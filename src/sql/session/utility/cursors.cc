@@ -154,7 +154,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   auto execution =
       co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));
   CO_RETURN_IF_ERROR(execution);
-  CO_RETURN_IF_ERROR(co_await (*execution)->Suspend(&snapshot, state->txn().savepoints()));
+  CO_RETURN_IF_ERROR(co_await (*execution)->Suspend(&snapshot));
   // What it shows is decided now, though it may be read much later.
   if (state->txn().looks_again() && co_await catalog->IsOutdated(statement->plan.get())) {
     co_return FromKvError(*state->txn().BeginKvIfNeeded()->error());
@@ -196,10 +196,7 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
   } else {
     CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, &cursor, call->out));
   }
-  if (run.has_value()) {
-    const size_t savepoints = state->txn().savepoints();
-    CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(run->snapshot(), savepoints));
-  }
+  if (run.has_value()) CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(run->snapshot()));
   call->out->OnComplete(fmt::format("{} {}", fetch->move ? "MOVE" : "FETCH", given));
   co_return ExecuteOutcome::kComplete;
 }

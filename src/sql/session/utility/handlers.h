@@ -47,9 +47,9 @@ Task<SqlStatus> RefuseTwoPhaseCommit(const ast::TransactionStatement* statement,
 SqlStatus RunSavepoint(const ast::TransactionStatement* savepoint, const StatementCall* call,
                        Transaction* txn);
 SqlStatus RunRelease(const ast::TransactionStatement* savepoint, const StatementCall* call,
-                     Transaction* txn, Portals* portals);
+                     SessionState* state, SessionCatalog* catalog, Portals* portals);
 Task<SqlStatus> RunRollbackTo(const ast::TransactionStatement* savepoint, const StatementCall* call,
-                              Transaction* txn, Portals* portals, SessionLocks* locks);
+                              SessionState* state, SessionCatalog* catalog, Portals* portals);
 Task<SqlStatus> RunSetConstraints(const ast::SetConstraintsStatement* set,
                                   const StatementCall* call, SessionState* state,
                                   SessionCatalog* catalog, Committer* committer);

@@ -1,6 +1,7 @@
 // BEGIN, COMMIT, ROLLBACK and savepoints.
 #include <algorithm>
 
+#include "sql/session/plans/subtransactions.h"
 #include "sql/session/plans/system_time.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"
@@ -131,20 +132,19 @@ SqlStatus RunSavepoint(const ast::TransactionStatement* savepoint, const Stateme
 }
 
 SqlStatus RunRelease(const ast::TransactionStatement* savepoint, const StatementCall* call,
-                     Transaction* txn, Portals* portals) {
-  if (!txn->is_explicit()) return OnlyInBlock("RELEASE SAVEPOINT");
-  RETURN_IF_ERROR(txn->Release(savepoint->name));
-  portals->AfterRelease();
+                     SessionState* state, SessionCatalog* catalog, Portals* portals) {
+  if (!state->txn().is_explicit()) return OnlyInBlock("RELEASE SAVEPOINT");
+  ASSIGN_OR_RETURN(const size_t level, state->txn().FindSavepoint(savepoint->name));
+  Subtransactions(state, catalog, portals).Release(level);
   return {};
 }
 
 Task<SqlStatus> RunRollbackTo(const ast::TransactionStatement* savepoint, const StatementCall* call,
-                              Transaction* txn, Portals* portals, SessionLocks* locks) {
-  if (!txn->is_explicit()) co_return OnlyInBlock("ROLLBACK TO SAVEPOINT");
-  CO_ASSIGN_OR_RETURN(const size_t left, txn->RollbackTo(savepoint->name));
-  portals->AfterRollbackTo(left);
-  co_await locks->ReleaseUncounted();
-  co_return SqlStatus();
+                              SessionState* state, SessionCatalog* catalog, Portals* portals) {
+  if (!state->txn().is_explicit()) co_return OnlyInBlock("ROLLBACK TO SAVEPOINT");
+  CO_ASSIGN_OR_RETURN(const size_t level, state->txn().FindSavepoint(savepoint->name));
+  Subtransactions subtransactions(state, catalog, portals);
+  co_return co_await subtransactions.RollbackTo(level);
 }
 
 }  // namespace steno::sql

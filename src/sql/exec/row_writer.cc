@@ -449,7 +449,7 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     CO_ASSIGN_OR_RETURN(completed, co_await AsStored(old_rows, /*deletes=*/false));
     old_rows = completed;
   }
-  registration_.NoteChange();
+  registration_.NoteChange(*table_, old_rows, new_rows);
   for (size_t i = 0; i < new_rows.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, new_rows[i], old_rows[i]));
   }
@@ -616,7 +616,7 @@ Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<cons
 }
 
 Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {
-  registration_.NoteChange();
+  registration_.NoteChange(*table_, rows, {});
   std::vector<OpenEntry> open;
   RowLog log(context_);
   for (size_t i = 0; i < rows.size(); ++i) {

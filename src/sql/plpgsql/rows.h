@@ -11,6 +11,7 @@
 
 namespace steno::sql {
 struct PlannedStatement;
+struct RowWatch;
 }  // namespace steno::sql
 
 namespace steno::sql::plpgsql {
@@ -23,6 +24,7 @@ struct Rows {
   int64_t affected = 0;                          // rows that it has changed, or given
   bool changes = false;                          // it is an INSERT, UPDATE, DELETE or MERGE
   std::shared_ptr<const PlannedStatement> plan;  // for WHERE CURRENT OF
+  std::shared_ptr<const RowWatch> watch;         // likewise
   size_t savepoints = 0;  // that were open when they were read, and still are
 
   // The procedure's parameter that a column of CALL is of.

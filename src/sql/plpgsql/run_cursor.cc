@@ -111,6 +111,7 @@ SqlResult<std::string> Interpreter::AddCursor(int variable, Rows rows, bool of_l
     RETURN_IF_ERROR(AvoidCursorInUse(variable, name, of_loop));
     ASSIGN_OR_RETURN(name, CursorNameIn(slot, VariableOf(variable)));
   }
+  rows.watch = host_.WatchRows();
   host_.cursors().open[name] = {.rows = std::move(rows),
                                 .owner = this,
                                 .variable = of_loop ? -1 : variable,

@@ -25,6 +25,9 @@ class RoutineCall final : public plpgsql::Host {
   Task<SqlResult<plpgsql::Value>> ApplyUserCast(plpgsql::Value value, TypeId type) override;
   Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
   plpgsql::Cursors& cursors() override { return runner_.cursors_.running(); }
+  std::shared_ptr<const RowWatch> WatchRows() override {
+    return state_.txn().writers().moves().Watch();
+  }
   bool SessionHasCursor(const std::string& name) override { return runner_.cursors_.IsTaken(name); }
   bool IsLeftByFunction(const std::string& name) override {
     return runner_.cursors_.IsLeftByFunction(name);

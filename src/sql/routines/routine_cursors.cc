@@ -43,6 +43,7 @@ SqlResult<Portal> RoutineCursors::PortalAt(const std::string& name,
   portal.is_cursor = true;
   portal.ended = true;
   portal.plan = cursor.rows.plan;
+  portal.watch = cursor.rows.watch;
   portal.statement = std::make_shared<PreparedStatement>();
   portal.statement->source = std::make_shared<const std::string>();
   portal.statement->made_micros = state_.statement_micros();

@@ -11,7 +11,9 @@ namespace steno::sql {
 OpenWriters::Writer::Writer(OpenWriters* all, DescriptorId table, const PartitionTree* tree,
                             Step publish)
     : all_(all), table_(table), tree_(tree), publish_(std::move(publish)) {
-  if (all_ != nullptr) all_->writers_.push_back(this);
+  if (all_ == nullptr) return;
+  all_->writers_.push_back(this);
+  serial_ = ++all_->last_serial_;
 }
 
 OpenWriters::Writer::~Writer() {
@@ -22,8 +24,10 @@ void OpenWriters::Writer::Close() {
   if (all_ != nullptr) std::erase(all_->writers_, this);
 }
 
-void OpenWriters::Writer::NoteChange() {
+void OpenWriters::Writer::NoteChange(const TableDescriptor& table, std::span<const Row> old_rows,
+                                     std::span<const Row> new_rows) {
   if (all_ == nullptr) return;
+  if (all_->moves_.is_watched()) all_->moves_.Note(table, old_rows, new_rows, serial_);
   for (Writer* const other : all_->writers_) {
     if (other != this && other->table_ == table_) other->disturbed_ = true;
   }

@@ -15,6 +15,7 @@
 #include "runtime/task.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/exec/write/operation_log.h"
+#include "sql/exec/write/row_moves.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -36,8 +37,10 @@ class OpenWriters {
 
     // Ends the registration early, once all rows are written.
     void Close();
-    // Tells the other writers of the table that rows which they have read may be out of date.
-    void NoteChange();
+    // Tells the other writers of the table that rows which they have read may be out of date, and
+    // the open cursors where their rows go. `new_rows` is empty if the rows are deleted.
+    void NoteChange(const TableDescriptor& table, std::span<const Row> old_rows,
+                    std::span<const Row> new_rows);
     // Returns whether another writer has updated or deleted rows of the table meanwhile.
     bool disturbed() const { return disturbed_; }
 
@@ -47,6 +50,7 @@ class OpenWriters {
     const DescriptorId table_;
     const PartitionTree* const tree_;
     const Step publish_;
+    uint64_t serial_ = 0;
     bool disturbed_ = false;
   };
 
@@ -84,9 +88,12 @@ class OpenWriters {
   bool IsChanging(DescriptorId table) const;
   // All writers share it, which orders their operations.
   OperationLog& log() { return log_; }
+  RowMoves& moves() { return moves_; }
 
  private:
   OperationLog log_;
+  RowMoves moves_;
+  uint64_t last_serial_ = 0;
   std::vector<Writer*> writers_;
   std::vector<Buffer*> buffers_;
   int level_ = 0;

@@ -2,24 +2,43 @@
 // condition on the row's key.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "sql/binder/routine/variables.h"
 #include "sql/parser/parser.h"
-#include "sql/plan/physical.h"
-#include "sql/types/batch.h"
-#include "sql/types/format_settings.h"
+#include "sql/session/plans/portals.h"
 
 namespace steno::sql {
 
 // The cursor that the statement names; null: none.
 const std::string* CursorOf(const ast::Statement& statement);
 
-// `plan` and `row` are the cursor's; the row is empty where it is on none. The primary key has to
-// be among its columns: 0A000. 24000.
-SqlResult<std::vector<ParsedStatement>> WithCurrentRow(const ast::Statement& statement,
-                                                       const PlannedStatement& plan,
-                                                       const Batch& row,
-                                                       const FormatSettings& settings);
+// The key's values reach the binder as variables that no text can name, and are compared by the
+// built-in operator. So neither settings nor a user's objects decide which row is meant.
+class CurrentRow final : public VariableNames {
+ public:
+  // `variables`: those of the statement's function, or null. They outlive it.
+  explicit CurrentRow(VariableNames* variables) : variables_(variables) {}
+
+  // Returns the statement with the condition; it lives as long as this. 0A000 unless the primary
+  // key is among the cursor's columns. 24000.
+  SqlResult<const ast::Statement*> Rewrite(const ast::Statement& statement, const Portal& cursor,
+                                           const RowMoves& moves);
+
+  void Begin() override;
+  SqlResult<ExprPtr> Find(const ast::Names& names) override;
+  SqlResult<ExprPtr> FindParameter(int number) override;
+  std::optional<Rows> FindRows(const std::string& name) override;
+  Conflict conflict() const override;
+
+ private:
+  ast::ExprPtr Equal(const std::string& table, std::string column, ExprPtr value);
+
+  VariableNames* const variables_;
+  std::vector<ParsedStatement> rewritten_;
+  ExprList values_;  // of the parameters -1, -2 and so on
+};
 
 }  // namespace steno::sql

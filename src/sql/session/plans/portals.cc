@@ -138,6 +138,7 @@ Task<SqlStatus> Portals::Hold() {
       SqlStatus finished = co_await portal.execution->Finish();
       CO_RETURN_IF_ERROR(finished);
     }
+    portal.watch = nullptr;
     portal.held = true;
     portal.holding = true;
     portal.context.savepoints = 0;

@@ -30,6 +30,8 @@ struct Portal {
   bool holding = false;  // held, if the commit in progress succeeds
   PlanPtr plan;          // once it has begun
   Batch current;         // of a cursor: the row that it is on; empty: none
+  // Of a cursor, for WHERE CURRENT OF.
+  std::shared_ptr<const RowWatch> watch;
   // SCROLL: the rows that were read so far, and where the cursor is among them.
   struct Scroll {
     RowBuffer rows;

@@ -9,6 +9,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/exec/quick_point.h"
 #include "sql/parser/literals.h"
+#include "sql/plan/partition_pruning.h"
 #include "sql/services/plan_cache.h"
 #include "sql/services/statistics.h"
 #include "sql/session/plans/current_of.h"
@@ -213,12 +214,12 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   const ast::Statement* tree = PlannedPart(statement->statement());
   // Parse begins the KV transaction, if it has to read the catalog.
   if (tells) txn_.ExpectQuery(statement->statement()->kind == ast::StatementKind::kSelect);
-  std::vector<ParsedStatement> at_cursor;
+  CurrentRow current_row(statement->variables);
   if (const std::string* const name = CursorOf(*tree)) {
     const Portal* const cursor = portals_.Find(*name);
     if (cursor == nullptr || cursor->plan == nullptr) co_return errors::UndefinedCursor(*name);
-    CO_ASSIGN_OR_RETURN(at_cursor, WithCurrentRow(*tree, *cursor->plan, cursor->current, settings));
-    tree = at_cursor[0].statement.get();
+    CO_ASSIGN_OR_RETURN(tree, current_row.Rewrite(*tree, *cursor, txn_.writers().moves()));
+    options.variables = &current_row;
   }
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     ASSIGN_OR_RETURN(plan, PlanTree(*tree, options, view));

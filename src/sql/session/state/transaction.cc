@@ -169,6 +169,7 @@ kv::Txn* Transaction::KvAt(kv::Timestamp at) {
 
 void Transaction::DropKv() {
   past_kvs_.clear();
+  writers_.moves().CutBack(0);
   large_objects_ = {};
   other_time_ = {};
   is_stale_ = false;
@@ -222,7 +223,7 @@ bool Transaction::CanRestart() const {
 Transaction::Checkpoint Transaction::Save() {
   return {settings_->Mark(),    deferred_.mark(),           parts_.sequences->Mark(),
           parts_.locks->Mark(), effects_.session_changes(), large_objects_,
-          parts_.hooks->Mark()};
+          parts_.hooks->Mark(), writers_.moves().Mark()};
 }
 
 bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
@@ -237,6 +238,7 @@ void Transaction::Restore(const Checkpoint& checkpoint) {
   deferred_.CutBack(checkpoint.deferred);
   large_objects_ = checkpoint.large_objects;
   parts_.hooks->RollbackTo(checkpoint.hooks);
+  writers_.moves().CutBack(checkpoint.row_moves);
 }
 
 void Transaction::EndMessage() {
@@ -405,7 +407,7 @@ void Transaction::Savepoint(std::string name) {
   const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
   savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark(),
                          kv_->MarkLocks(), parts_.table_uses->Save(), parts_.locks->SaveCounts(),
-                         large_objects_.opened, parts_.hooks->Mark()});
+                         large_objects_.opened, parts_.hooks->Mark(), writers_.moves().Mark()});
   kv_->set_has_savepoint(true);
 }
 
@@ -458,6 +460,7 @@ void Transaction::RollbackTo(size_t level) {
   deferred_.CutBack(savepoint.deferred);
   large_objects_.CloseSince(savepoint.large_objects_opened);
   parts_.hooks->RollbackTo(savepoint.hooks);
+  writers_.moves().CutBack(savepoint.row_moves);
   if (state_ == State::kFailed) state_ = State::kExplicit;
 }
 

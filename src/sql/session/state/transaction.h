@@ -180,6 +180,7 @@ class Transaction {
     int64_t session_changes = 0;
     OpenLargeObjects large_objects = {};
     size_t hooks = 0;
+    uint64_t row_moves = 0;
   };
   Checkpoint Save();
   // Returns false if something was done since that cannot be taken back.
@@ -242,6 +243,7 @@ class Transaction {
     SessionLocks::TransactionCounts advisory_locks;
     int64_t large_objects_opened;
     size_t hooks;
+    uint64_t row_moves;
   };
 
   // What InPresent exchanges with the members of the same names.

@@ -147,6 +147,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   portal.is_cursor = true;
   portal.hold = declare->hold;
   portal.TakeContextOf(*state);
+  portal.watch = state->txn().writers().moves().Watch();
   const RowStorage storage{.memory = state->services().memory, .spill = state->services().spill};
   if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{.rows = RowBuffer(storage)};
   if (!declare->scroll.has_value() && statement->plan->read_only) portal.history.emplace(storage);

@@ -86,7 +86,8 @@ Server::Impl::Impl(ServerOptions options)
 rpc::Certificates Server::Impl::certificates() const {
   if (options_.insecure) return {};
   tls::Files files = tls::FilesOfNode(options_.certs_dir);
-  return {std::move(files.authorities), std::move(files.certificate), std::move(files.key)};
+  return {std::move(files.authorities), std::move(files.certificate), std::move(files.key),
+          [this] { return credentials_.get(); }};
 }
 
 bool Server::Impl::IsOpenToAll() const {

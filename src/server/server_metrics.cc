@@ -303,6 +303,11 @@ void Server::Impl::AddProcessMetrics() {
         return credentials_ == nullptr ? 0
                                        : static_cast<double>(credentials_->AuthorityExpiresAtS());
       });
+  metrics_.AddCallback("steno_certificate_file_unusable",
+                       "1 if a certificate file cannot be used, so that its previous version is.",
+                       [this]() -> double {
+                         return credentials_ != nullptr && credentials_->HasUnusableFile() ? 1 : 0;
+                       });
   metrics_.AddCallback(
       "steno_client_certificate_expiry_timestamp_seconds",
       "The earliest expiry of a client certificate used in the past week; 0 if there is none.",

@@ -11,6 +11,7 @@ import ssl
 import statistics
 import struct
 import subprocess
+import tempfile
 import time
 import unittest
 
@@ -248,6 +249,90 @@ class CertificatesTest(unittest.TestCase):
         last.start()
         self.cluster.wait_serving(last)
         self.assertEqual("1", last.sql("SELECT a FROM t"))
+
+
+class EveryPortTest(unittest.TestCase):
+    """All ports agree on each certificate, also while one of the node's files is unusable."""
+
+    def setUp(self) -> None:
+        self.cluster = self.enterContext(SecureCluster(nodes=1))
+        self.certs = self.cluster.certs
+        self.node = self.cluster.nodes[0]
+        self.own = self.node.certs = self.cluster.directory / "own"
+        shutil.copytree(self.certs, self.own)
+        self.cluster.start()
+
+    def issue(self, name: str, issuer: pathlib.Path | None, is_authority: bool = False) -> pathlib.Path:
+        """Returns the path, without a suffix, of a certificate in a directory of its own."""
+        stem = self.cluster.directory / name / ("ca" if is_authority else "client.root")
+        stem.parent.mkdir()
+        shutil.copy(self.certs / "ca.crt", stem.parent)
+        subprocess.run(["openssl", "req", "-x509", "-config", "/dev/null", "-newkey", "ec", "-pkeyopt",
+                        "ec_paramgen_curve:P-256", "-nodes", "-days", "90", "-keyout", f"{stem}.key",
+                        "-subj", f"/CN={name if is_authority else 'root'}", "-out", f"{stem}.crt",
+                        *(("-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key") if issuer else ()),
+                        f"-addext=basicConstraints=critical,CA:{str(is_authority).upper()}"],
+                       check=True, capture_output=True)
+        return stem
+
+    def revoke(self, stem: pathlib.Path, issuer: pathlib.Path) -> None:
+        result = steno("cert", "revoke", f"{stem}.crt", f"--certs-dir={issuer.parent}")
+        self.assertEqual(0, result.returncode, result.stderr)
+        shutil.copy(f"{issuer}.crl", self.own)
+
+    def expect(self, accepted: bool, stem: pathlib.Path) -> None:
+        certs, node = f"--certs-dir={stem.parent}", self.node
+        for words in (("sql", f"--url={node.url_as('root', stem.parent)}", "-c", "SELECT 1"),
+                      ("node", "ls", certs, f"--host={node.rpc}"),
+                      ("debug", "bundle", certs, f"--http=127.0.0.1:{node.http_port}")):
+            def agrees() -> bool:
+                with tempfile.TemporaryDirectory() as scratch:
+                    return accepted == (0 == subprocess.run(
+                        [c.binary(), *words], cwd=scratch, stdin=subprocess.DEVNULL, capture_output=True,
+                        timeout=90).returncode)
+            c.wait_until(agrees, 20, f"steno {words[0]} with {stem.parent.name}: accepted={accepted}")
+
+    def expect_unusable_file(self, unusable: bool) -> None:
+        c.wait_until(lambda: self.node.metric("steno_certificate_file_unusable") == unusable, 20,
+                     "the metric")
+
+    def test_revocations_apply_beside_a_broken_file(self) -> None:
+        ca, root = self.certs / "ca", self.certs / "client.root"
+        other = make_certificates(self.cluster.directory / "other")
+        for name, file, spoil in (
+                ("readable", "node.key", lambda path: path.chmod(0o644)),
+                ("half", "node.crt", lambda path: shutil.copy(other / "node.crt", path)),
+                ("missing", "node.key", pathlib.Path.unlink),
+                ("empty", "ca.crt", lambda path: path.write_text(""))):
+            leaked = self.issue(name, ca)
+            self.expect(True, leaked)
+            spoil(self.own / file)
+            self.revoke(leaked, ca)
+            self.expect(False, leaked)
+            self.expect_unusable_file(True)
+            self.expect(True, root)
+            shutil.copy(self.certs / file, self.own)
+            self.expect_unusable_file(False)
+        (self.own / "ca.crl").write_text("")
+        self.expect_unusable_file(True)
+        self.expect(False, leaked)
+        self.expect(True, root)
+
+    def test_revoked_and_removed_authorities(self) -> None:
+        company = self.issue("company", None, is_authority=True)
+        branch = self.issue("branch", company, is_authority=True)
+        foreign, leaf = self.issue("foreign", company), self.issue("leaf", branch)
+        self.expect(False, foreign)
+        for path, more in ((f"{leaf}.crt", branch), (self.own / "ca.crt", company)):
+            with open(path, "a") as file:
+                file.write(more.with_suffix(".crt").read_text())
+        self.expect(True, leaf)
+        self.revoke(branch, company)
+        self.expect(False, leaf)
+        self.expect(True, foreign)
+        (self.own / "node.key").chmod(0o644)
+        shutil.copy(self.certs / "ca.crt", self.own)
+        self.expect(False, foreign)
 
 
 if __name__ == "__main__":

@@ -32,6 +32,9 @@
 namespace steno {
 class AsioExecutor;
 }
+namespace steno::tls {
+class Credentials;
+}
 namespace steno::tcp {
 class Socket;
 }
@@ -57,6 +60,8 @@ struct Certificates {
   std::string authorities;
   std::string certificate;
   std::string key;
+  // In a node, which must have it to serve: returns the reader of these files for all ports.
+  std::function<tls::Credentials*()> credentials = nullptr;
   bool empty() const { return certificate.empty(); }
 };
 // Whose client certificate may administer a cluster.

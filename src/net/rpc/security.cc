@@ -1,5 +1,7 @@
 #include "net/rpc/security.h"
 
+#include <grpc/grpc.h>
+#include <grpc/grpc_security.h>
 #include <grpc/support/log.h>
 #include <grpc/support/time.h>
 #include <grpcpp/security/tls_certificate_provider.h>
@@ -8,25 +10,25 @@
 
 #include <algorithm>
 #include <atomic>
-#include <fstream>
 #include <map>
-#include <sstream>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/synchronization/mutex.h"
+#include "base/check.h"
 #include "base/log.h"
-#include "net/tls/inspect.h"
+#include "net/rpc/convert.h"
+#include "net/tls/credentials.h"
 
 namespace steno::rpc {
 namespace {
 
-namespace tls = grpc::experimental;
+namespace grpc_tls = grpc::experimental;
 
 // By which a node's certificate says that it is one (net/tls/issue.h).
 constexpr char kNodeUri[] = "steno:node";
-constexpr unsigned kLookEveryS = 5;
 constexpr int64_t kTellAgainS = 3600;
 
 std::atomic<bool> g_serves = false;
@@ -51,41 +53,77 @@ void TakeLogLine(gpr_log_func_args* line) {
   LOG_WARN("rpc: {}", line->message);
 }
 
-std::string ReadFile(const std::string& path) {
-  std::stringstream out;
-  out << std::ifstream(path).rdbuf();
-  return out.str();
-}
-
-grpc::Status CheckNotRevoked(grpc::string_ref pem, const std::string& authorities) {
-  const auto facts =
-      steno::tls::Inspect({pem.data(), pem.size()}, steno::tls::RevocationListOf(authorities));
-  if (!facts.ok())
-    return {grpc::StatusCode::UNAUTHENTICATED, std::string(facts.status().message())};
-  if (facts->revoked) return {grpc::StatusCode::PERMISSION_DENIED, "the certificate is revoked"};
-  steno::tls::NoteClientCertificate(*facts, gpr_now(GPR_CLOCK_REALTIME).tv_sec);
-  return grpc::Status::OK;
+std::string_view ViewOf(grpc::string_ref text) {
+  return {text.data(), text.size()};
 }
 
 // Names change, and proxies have others: the authorities and the URI are what counts.
-class IsNode : public tls::ExternalCertificateVerifier {
+class IsNode : public grpc_tls::ExternalCertificateVerifier {
  public:
-  explicit IsNode(std::string authorities) : authorities_(std::move(authorities)) {}
-  bool Verify(tls::TlsCustomVerificationCheckRequest* request, std::function<void(grpc::Status)>,
-              grpc::Status* status) override {
+  explicit IsNode(absl::StatusOr<tls::Trust> trust) : trust_(std::move(trust)) {}
+  bool Verify(grpc_tls::TlsCustomVerificationCheckRequest* request,
+              std::function<void(grpc::Status)>, grpc::Status* status) override {
     const std::vector<grpc::string_ref> uris = request->uri_names();
     if (std::ranges::find(uris, grpc::string_ref(kNodeUri)) == uris.end()) {
       *status = grpc::Status(grpc::StatusCode::UNAUTHENTICATED, "it is no node's certificate");
+    } else if (!trust_.ok()) {
+      *status = ToGrpc(trust_.status());
     } else {
-      *status = CheckNotRevoked(request->peer_cert(), authorities_);
+      *status = ToGrpc(
+          trust_->CheckPeer(ViewOf(request->peer_cert()), ViewOf(request->peer_cert_full_chain())));
     }
     return true;
   }
-  void Cancel(tls::TlsCustomVerificationCheckRequest*) override {}
+  void Cancel(grpc_tls::TlsCustomVerificationCheckRequest*) override {}
 
  private:
-  const std::string authorities_;
+  const absl::StatusOr<tls::Trust> trust_;
 };
+
+// gRPC's C++ credentials are either fixed, or read the files themselves and without our checks. Its
+// C API can ask for them before each handshake.
+class NodeServerCredentials final : public grpc::ServerCredentials {
+ public:
+  // `credentials` outlives the server.
+  explicit NodeServerCredentials(tls::Credentials* credentials) : credentials_(*credentials) {}
+
+  void SetAuthMetadataProcessor(const std::shared_ptr<grpc::AuthMetadataProcessor>&) override {
+    CHECK(false) << "callers are checked by their certificates";
+  }
+
+ private:
+  int AddPortToServer(const std::string& address, grpc_server* server) override {
+    grpc_server_credentials* const fetching = grpc_ssl_server_credentials_create_with_options(
+        grpc_ssl_server_credentials_create_options_using_config_fetcher(
+            GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY, &Fetch, this));
+    const int port = grpc_server_add_http2_port(server, address.c_str(), fetching);
+    grpc_server_credentials_release(fetching);
+    return port;
+  }
+
+  static grpc_ssl_certificate_config_reload_status Fetch(
+      void* self, grpc_ssl_server_certificate_config** config) {
+    auto& own = *static_cast<NodeServerCredentials*>(self);
+    const std::shared_ptr<const tls::CredentialSet> latest = own.credentials_.Latest();
+    absl::MutexLock lock(&own.mu_);
+    if (std::exchange(own.fetched_, latest) == latest)
+      return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_UNCHANGED;
+    const tls::PemFiles& files = latest->files;
+    const grpc_ssl_pem_key_cert_pair pair{files.key.text.c_str(), files.certificate.text.c_str()};
+    *config = grpc_ssl_server_certificate_config_create(files.authorities.text.c_str(), &pair, 1);
+    return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_NEW;
+  }
+
+  tls::Credentials& credentials_;
+  absl::Mutex mu_;
+  std::shared_ptr<const tls::CredentialSet> fetched_ ABSL_GUARDED_BY(mu_);
+};
+
+// Empty if the caller has no such property.
+std::string_view PropertyOf(const grpc::AuthContext& context, const char* property) {
+  const std::vector<grpc::string_ref> values = context.FindPropertyValues(property);
+  return values.empty() ? std::string_view() : ViewOf(values.front());
+}
 
 bool HasValue(const grpc::AuthContext& context, const char* property, const std::string& value) {
   return std::ranges::any_of(context.FindPropertyValues(property),
@@ -97,39 +135,39 @@ bool HasValue(const grpc::AuthContext& context, const char* property, const std:
 std::shared_ptr<grpc::ChannelCredentials> CredentialsForCalls(const Certificates& certificates) {
   gpr_set_log_function(&TakeLogLine);
   if (certificates.empty()) return grpc::InsecureChannelCredentials();
-  const std::vector<tls::IdentityKeyCertPair> own = {
-      {ReadFile(certificates.key), ReadFile(certificates.certificate)}};
-  tls::TlsChannelCredentialsOptions options;
-  options.set_certificate_provider(std::make_shared<tls::StaticDataCertificateProvider>(
-      ReadFile(certificates.authorities), own));
+  const tls::PemFiles files =
+      certificates.credentials != nullptr
+          ? certificates.credentials()->Latest()->files
+          : tls::PemFiles::Read(
+                {certificates.authorities, certificates.certificate, certificates.key});
+  const std::vector<grpc_tls::IdentityKeyCertPair> own = {{files.key.text, files.certificate.text}};
+  grpc_tls::TlsChannelCredentialsOptions options;
+  options.set_certificate_provider(
+      std::make_shared<grpc_tls::StaticDataCertificateProvider>(files.authorities.text, own));
   options.watch_root_certs();
   options.watch_identity_key_cert_pairs();
-  options.set_certificate_verifier(
-      tls::ExternalCertificateVerifier::Create<IsNode>(certificates.authorities));
+  options.set_certificate_verifier(grpc_tls::ExternalCertificateVerifier::Create<IsNode>(
+      tls::Trust::Parse(files.authorities, files.revocations)));
   options.set_check_call_host(false);
-  return tls::TlsCredentials(options);
+  return grpc_tls::TlsCredentials(options);
 }
 
 std::shared_ptr<grpc::ServerCredentials> CredentialsForServing(const Certificates& certificates) {
   g_serves = true;
   gpr_set_log_function(&TakeLogLine);
   if (certificates.empty()) return grpc::InsecureServerCredentials();
-  tls::TlsServerCredentialsOptions options(std::make_shared<tls::FileWatcherCertificateProvider>(
-      certificates.key, certificates.certificate, certificates.authorities, kLookEveryS));
-  options.watch_root_certs();
-  options.watch_identity_key_cert_pairs();
-  options.set_cert_request_type(GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);
-  return tls::TlsServerCredentials(options);
+  CHECK(certificates.credentials != nullptr);
+  return std::make_shared<NodeServerCredentials>(certificates.credentials());
 }
 
 grpc::Status CheckCaller(const grpc::CallbackServerContext& context,
                          const Certificates& certificates, Callers allowed) {
   if (certificates.empty()) return grpc::Status::OK;
   const std::shared_ptr<const grpc::AuthContext> caller = context.auth_context();
-  for (const grpc::string_ref& pem : caller->FindPropertyValues(GRPC_X509_PEM_CERT_PROPERTY_NAME)) {
-    if (grpc::Status status = CheckNotRevoked(pem, certificates.authorities); !status.ok())
-      return status;
-  }
+  const absl::Status trusted = certificates.credentials()->Latest()->trust.CheckPeer(
+      PropertyOf(*caller, GRPC_X509_PEM_CERT_PROPERTY_NAME),
+      PropertyOf(*caller, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME));
+  if (!trusted.ok()) return ToGrpc(trusted);
   if (HasValue(*caller, GRPC_PEER_URI_PROPERTY_NAME, kNodeUri)) return grpc::Status::OK;
   if (allowed == Callers::kNodes) {
     return {grpc::StatusCode::PERMISSION_DENIED, "only nodes may ask for that"};

@@ -11,9 +11,9 @@
 
 namespace steno::rpc {
 
-// For one connection: the files are read now. Where they cannot be, the connection fails.
+// For one connection. Outside a node the files are read now; if that fails, so does the connection.
 std::shared_ptr<grpc::ChannelCredentials> CredentialsForCalls(const Certificates& certificates);
-// The files are looked at again while the server runs.
+// Each handshake uses the node's current credentials.
 std::shared_ptr<grpc::ServerCredentials> CredentialsForServing(const Certificates& certificates);
 
 enum class Callers { kNodes, kAdministrators };  // nodes are administrators, too

@@ -4,7 +4,6 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <ctime>
 #include <limits>
 #include <utility>
 
@@ -20,47 +19,32 @@ namespace {
 constexpr int64_t kLookEveryNs = 1'000'000'000;
 constexpr unsigned char kProtocol[] = "\x0apostgresql";
 
-using OwnedStoreContext = std::unique_ptr<X509_STORE_CTX, Freed<X509_STORE_CTX_free>>;
-
 bool Exists(const std::string& path) {
   struct stat found{};
   return ::stat(path.c_str(), &found) == 0;
 }
 
-// Differs once a file is another one, or was written to.
-std::string StateOf(const Files& paths) {
-  std::string out;
-  for (const std::string& path :
-       {paths.authorities, paths.certificate, paths.key, RevocationListOf(paths.authorities)}) {
-    struct stat found{};
-    if (::stat(path.c_str(), &found) != 0) found = {};
-    absl::StrAppend(&out, path, " ", found.st_ino, " ", found.st_size, " ", found.st_mtim.tv_sec,
-                    ".", found.st_mtim.tv_nsec, "\n");
-  }
-  return out;
-}
-
-absl::Status Wrong(const std::string& path, const std::string& what) {
-  return absl::InvalidArgumentError(absl::StrCat(path, ": ", what));
-}
-
-absl::Status CheckKeyFile(const std::string& path) {
+// A key that others can read counts as unreadable.
+PemFiles ReadFilesOfNode(const std::string& dir) {
+  PemFiles files = PemFiles::Read(FilesOfNode(dir));
   struct stat found{};
-  if (::stat(path.c_str(), &found) != 0) return absl::OkStatus();  // reading it says why
-  if ((found.st_mode & S_IRWXO) == 0) return absl::OkStatus();
-  return Wrong(path, "everybody on this machine can read the key: chmod o= it");
+  if (::stat(files.key.path.c_str(), &found) == 0 && (found.st_mode & S_IRWXO) != 0) {
+    files.key.status =
+        absl::PermissionDeniedError("everybody on this machine can read the key: chmod o= it");
+  }
+  return files;
 }
 
 // Whether clients that know the authorities believe the certificate, but for the time: that passes
 // while a node runs, too, and who does not check it is served still. Returns when the first
 // authority of the chain expires.
-absl::StatusOr<int64_t> CheckChain(SSL_CTX* context, const Files& paths) {
+absl::StatusOr<int64_t> CheckChain(SSL_CTX* context, const PemFiles& files) {
   const OwnedStoreContext check(X509_STORE_CTX_new());
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, &chain);
   if (X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context),
                           SSL_CTX_get0_certificate(context), chain) != 1) {
-    return Wrong(paths.certificate, TakeReason());
+    return files.certificate.Error(TakeReason());
   }
   X509_STORE_CTX_set_default(check.get(), "ssl_server");
   X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
@@ -74,32 +58,9 @@ absl::StatusOr<int64_t> CheckChain(SSL_CTX* context, const Files& paths) {
     return expires_at_s;
   }
   ERR_clear_error();
-  return Wrong(paths.certificate,
-               absl::StrCat("clients that trust ", paths.authorities, " do not trust it: ",
-                            X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()))));
-}
-
-// OpenSSL's own revocation check refuses every certificate if its authority has no list, or an
-// outdated one. Here a list only adds refusals, so that a forgotten one cannot stop the cluster.
-int VerifyPeer(X509_STORE_CTX* check, void*) {
-  if (X509_verify_cert(check) != 1) return 0;
-  STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(check);
-  bool revoked = false;
-  for (int i = 0; i < sk_X509_num(chain); ++i) {
-    X509* const certificate = sk_X509_value(chain, i);
-    STACK_OF(X509_CRL)* const lists =
-        X509_STORE_CTX_get1_crls(check, X509_get_issuer_name(certificate));
-    for (int j = 0; j < sk_X509_CRL_num(lists); ++j) {
-      revoked = revoked || Revokes(sk_X509_CRL_value(lists, j), certificate);
-    }
-    sk_X509_CRL_pop_free(lists, X509_CRL_free);
-  }
-  if (revoked) {
-    X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
-    return 0;
-  }
-  NoteClientCertificate(FactsOf(sk_X509_value(chain, 0)), std::time(nullptr));
-  return 1;
+  return files.certificate.Error(absl::StrCat(
+      "clients that trust ", files.authorities.path,
+      " do not trust it: ", X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()))));
 }
 
 int AskAdministratorsForCertificate(SSL* ssl, int*, void*) {
@@ -137,8 +98,6 @@ void SetCommonOptions(SSL_CTX* context) {
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   // One call takes a record with its header.
   SSL_CTX_set_read_ahead(context, 1);
-  SSL_CTX_set_default_passwd_cb(context, NoPassword);
-  SSL_CTX_set_cert_verify_callback(context, VerifyPeer, nullptr);
 }
 
 void SetOptions(SSL_CTX* context) {
@@ -159,22 +118,93 @@ void SetOptionsForNodes(SSL_CTX* context) {
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
 }
 
-absl::Status UseFiles(const Files& paths, SSL_CTX* context) {
-  if (SSL_CTX_load_verify_file(context, paths.authorities.c_str()) != 1) {
-    return Wrong(paths.authorities, TakeReason());
+absl::StatusOr<std::shared_ptr<SSL_CTX>> NewContext(const SSL_METHOD* method, const PemFiles& files,
+                                                    const Trust& trust) {
+  RETURN_IF_ERROR(CheckReadable(files.certificate));
+  RETURN_IF_ERROR(CheckReadable(files.key));
+  std::shared_ptr<SSL_CTX> context(SSL_CTX_new(method), SSL_CTX_free);
+  if (context == nullptr) return absl::InternalError(TakeReason());
+  trust.Install(context.get());
+  const auto chain = ParseCertificates(files.certificate.text);
+  if (!chain.ok()) return files.certificate.Error(std::string(chain.status().message()));
+  if (chain->empty()) return files.certificate.Error("no certificate in PEM found");
+  bool is_used = SSL_CTX_use_certificate(context.get(), chain->front().get()) == 1;
+  for (size_t i = 1; is_used && i < chain->size(); ++i) {
+    is_used = SSL_CTX_add1_chain_cert(context.get(), (*chain)[i].get()) == 1;
   }
-  if (SSL_CTX_use_certificate_chain_file(context, paths.certificate.c_str()) != 1) {
-    return Wrong(paths.certificate, TakeReason());
+  if (!is_used) return files.certificate.Error(TakeReason());
+  const OwnedKey key(
+      PEM_read_bio_PrivateKey(BioOf(files.key.text).get(), nullptr, NoPassword, nullptr));
+  if (key == nullptr || X509_check_private_key(chain->front().get(), key.get()) != 1 ||
+      SSL_CTX_use_PrivateKey(context.get(), key.get()) != 1) {
+    return files.key.Error(absl::StrCat("no key of ", files.certificate.path, ": ", TakeReason()));
   }
-  if (SSL_CTX_use_PrivateKey_file(context, paths.key.c_str(), SSL_FILETYPE_PEM) != 1) {
-    return Wrong(paths.key, absl::StrCat("no key of ", paths.certificate, ": ", TakeReason()));
+  return context;
+}
+
+// Leaves authority_expires_at_s 0: the authorities need not know the node's certificate.
+absl::StatusOr<CredentialSet> NewCredentialSet(PemFiles files) {
+  ERR_clear_error();
+  CredentialSet set;
+  ASSIGN_OR_RETURN(set.trust, Trust::Parse(files.authorities, files.revocations));
+  ASSIGN_OR_RETURN(set.context, NewContext(TLS_server_method(), files, set.trust));
+  SetOptions(set.context.get());
+  ASSIGN_OR_RETURN(const auto authorities, ParseCertificates(files.authorities.text));
+  for (const OwnedCertificate& authority : authorities) {
+    SSL_CTX_add_client_CA(set.context.get(), authority.get());
   }
-  ASSIGN_OR_RETURN(const auto lists, ReadRevocationLists(RevocationListOf(paths.authorities)));
-  for (const OwnedRevocationList& list : lists) {
-    if (X509_STORE_add_crl(SSL_CTX_get_cert_store(context), list.get()) == 1) continue;
-    return Wrong(RevocationListOf(paths.authorities), TakeReason());
+  ASSIGN_OR_RETURN(set.for_nodes, NewContext(TLS_method(), files, set.trust));
+  SetOptionsForNodes(set.for_nodes.get());
+  set.expires_at_s = FactsOf(SSL_CTX_get0_certificate(set.context.get())).expires_at_s;
+  set.files = std::move(files);
+  return set;
+}
+
+// Fails unless all files fit together.
+absl::StatusOr<CredentialSet> NewConsistentSet(PemFiles files) {
+  ASSIGN_OR_RETURN(CredentialSet set, NewCredentialSet(std::move(files)));
+  ASSIGN_OR_RETURN(set.authority_expires_at_s, CheckChain(set.context.get(), set.files));
+  return set;
+}
+
+void WarnIfPeersRefuse(const CredentialSet& set) {
+  const PemFile& own = set.files.certificate;
+  if (!FactsOf(SSL_CTX_get0_certificate(set.context.get())).is_node) {
+    LOG_WARN(
+        "tls: other nodes will refuse this node, because its certificate lacks the subject "
+        "alternative name URI:steno:node file={}",
+        own.path);
+  } else if (absl::IsPermissionDenied(set.trust.CheckPeer(own.text, own.text))) {
+    LOG_WARN("tls: the node's certificate is revoked file={}", own.path);
   }
-  return absl::OkStatus();
+}
+
+// Returns a set with the usable parts of `files`, and the others of `before`.
+absl::StatusOr<CredentialSet> MergeUsableParts(PemFiles files, const CredentialSet& before,
+                                               bool* has_unusable) {
+  *has_unusable = false;
+  const auto keep = [has_unusable](std::string_view part, const absl::Status& why) {
+    *has_unusable = true;
+    LOG_WARN("tls: the new {} cannot be used, the old one stays error={}", part,
+             std::string(why.message()));
+  };
+  if (const absl::Status usable = Trust::CheckAuthorities(files.authorities); !usable.ok()) {
+    keep("CA certificate", usable);
+    files.authorities = before.files.authorities;
+  }
+  if (const absl::Status usable = Trust::CheckRevocations(files.revocations); !usable.ok()) {
+    keep("revocation list", usable);
+    files.revocations = before.files.revocations;
+  }
+  absl::StatusOr<CredentialSet> set = NewConsistentSet(files);
+  if (set.ok()) return set;
+  keep("certificate", set.status());
+  files.certificate = before.files.certificate;
+  files.key = before.files.key;
+  // An authority that was removed stays removed, even if it has issued the node's certificate.
+  set = NewCredentialSet(std::move(files));
+  if (set.ok()) set->authority_expires_at_s = before.authority_expires_at_s;
+  return set;
 }
 
 }  // namespace
@@ -192,48 +222,26 @@ Files FilesOfClient(const std::string& dir, const std::string& role) {
           absl::StrCat(dir, "/client.", role, ".key")};
 }
 
-absl::StatusOr<Credentials::Loaded> Credentials::Read(const std::string& dir) {
-  const Files paths = FilesOfNode(dir);
-  for (const std::string& path : {paths.authorities, paths.certificate, paths.key}) {
-    if (!Exists(path)) return Wrong(path, "there is no such file; steno cert makes it");
-  }
-  RETURN_IF_ERROR(CheckKeyFile(paths.key));
-  ERR_clear_error();
-  const std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
-  if (context == nullptr) return absl::InternalError(TakeReason());
-  SetOptions(context.get());
-  RETURN_IF_ERROR(UseFiles(paths, context.get()));
-  SSL_CTX_set_client_CA_list(context.get(), SSL_load_client_CA_file(paths.authorities.c_str()));
-  ASSIGN_OR_RETURN(const int64_t authority_expires_at_s, CheckChain(context.get(), paths));
-  const std::shared_ptr<SSL_CTX> for_nodes(SSL_CTX_new(TLS_method()), SSL_CTX_free);
-  if (for_nodes == nullptr) return absl::InternalError(TakeReason());
-  SetOptionsForNodes(for_nodes.get());
-  RETURN_IF_ERROR(UseFiles(paths, for_nodes.get()));
-  ASSIGN_OR_RETURN(const CertificateFacts own,
-                   InspectFile(paths.certificate, RevocationListOf(paths.authorities)));
-  if (!own.is_node) {
-    LOG_WARN(
-        "tls: other nodes will refuse this node, because its certificate lacks the subject "
-        "alternative name URI:steno:node file={}",
-        paths.certificate);
-  }
-  if (own.revoked) LOG_WARN("tls: the node's certificate is revoked file={}", paths.certificate);
-  return Loaded{context, for_nodes, own.expires_at_s, authority_expires_at_s};
+PemFiles PemFiles::Read(const Files& paths) {
+  return {PemFile::Read(paths.authorities), PemFile::Read(RevocationListOf(paths.authorities)),
+          PemFile::Read(paths.certificate), PemFile::Read(paths.key)};
 }
 
 absl::StatusOr<std::unique_ptr<Credentials>> Credentials::Load(std::string dir,
                                                                const Clock* clock) {
   std::unique_ptr<Credentials> out(new Credentials(std::move(dir), clock));
   absl::MutexLock lock(&out->mu_);
-  out->seen_ = StateOf(FilesOfNode(out->dir_));
-  ASSIGN_OR_RETURN(out->loaded_, Read(out->dir_));
+  out->seen_ = ReadFilesOfNode(out->dir_);
+  ASSIGN_OR_RETURN(CredentialSet set, NewConsistentSet(out->seen_));
+  WarnIfPeersRefuse(set);
+  out->loaded_ = std::make_shared<const CredentialSet>(std::move(set));
   out->looked_ns_ = clock->MonotonicNs();
-  if (const int64_t left_s = out->loaded_.expires_at_s - clock->WallUs() / 1'000'000;
+  if (const int64_t left_s = out->loaded_->expires_at_s - clock->WallUs() / 1'000'000;
       left_s < kExpiryWarningS) {
     LOG_WARN("tls: the certificate expires soon, or has expired dir={} days={}", out->dir_,
              left_s / 86'400);
   }
-  if (const int64_t left_s = out->loaded_.authority_expires_at_s - clock->WallUs() / 1'000'000;
+  if (const int64_t left_s = out->loaded_->authority_expires_at_s - clock->WallUs() / 1'000'000;
       left_s < kExpiryWarningS) {
     LOG_WARN("tls: the CA certificate expires soon, or has expired days={}", left_s / 86'400);
   }
@@ -241,44 +249,60 @@ absl::StatusOr<std::unique_ptr<Credentials>> Credentials::Load(std::string dir,
 }
 
 void Credentials::Look() {
-  if (clock_.MonotonicNs() - looked_ns_ < kLookEveryNs) return;
+  if (clock_.MonotonicNs() - looked_ns_ >= kLookEveryNs) Reload();
+}
+
+void Credentials::Reload() {
   looked_ns_ = clock_.MonotonicNs();
-  std::string state = StateOf(FilesOfNode(dir_));
-  if (state == seen_) return;
-  // As it was before the files are read: what changes meanwhile is seen next time.
-  seen_ = std::move(state);
-  auto loaded = Read(dir_);
-  if (!loaded.ok()) {
-    LOG_WARN("tls: the new certificate cannot be used, the old one stays error={}",
-             std::string(loaded.status().message()));
+  PemFiles files = ReadFilesOfNode(dir_);
+  if (files == seen_) return;
+  seen_ = std::move(files);
+  absl::StatusOr<CredentialSet> set = MergeUsableParts(seen_, *loaded_, &has_unusable_file_);
+  if (!set.ok()) {
+    LOG_ERROR("tls: cannot reload the certificates error={}", std::string(set.status().message()));
+    seen_ = {};  // so that the next look retries
     return;
   }
-  loaded_ = *std::move(loaded);
-  LOG_INFO("tls: the certificate was renewed dir={} expires_at_s={}", dir_, loaded_.expires_at_s);
+  if (set->files == loaded_->files) return;
+  WarnIfPeersRefuse(*set);
+  loaded_ = std::make_shared<const CredentialSet>(*std::move(set));
+  LOG_INFO("tls: the certificate was renewed dir={} expires_at_s={}", dir_, loaded_->expires_at_s);
+}
+
+std::shared_ptr<const CredentialSet> Credentials::Latest() {
+  absl::MutexLock lock(&mu_);
+  Reload();
+  return loaded_;
+}
+
+bool Credentials::HasUnusableFile() {
+  absl::MutexLock lock(&mu_);
+  Look();
+  return has_unusable_file_;
 }
 
 std::shared_ptr<ssl_ctx_st> Credentials::Current() {
   absl::MutexLock lock(&mu_);
   Look();
-  return loaded_.context;
+  return loaded_->context;
 }
 
 std::shared_ptr<ssl_ctx_st> Credentials::CurrentForNodes() {
   absl::MutexLock lock(&mu_);
   Look();
-  return loaded_.for_nodes;
+  return loaded_->for_nodes;
 }
 
 int64_t Credentials::ExpiresAtS() {
   absl::MutexLock lock(&mu_);
   Look();
-  return loaded_.expires_at_s;
+  return loaded_->expires_at_s;
 }
 
 int64_t Credentials::AuthorityExpiresAtS() {
   absl::MutexLock lock(&mu_);
   Look();
-  return loaded_.authority_expires_at_s;
+  return loaded_->authority_expires_at_s;
 }
 
 bool Credentials::IsFor(const std::string& host) {

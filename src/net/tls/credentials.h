@@ -6,9 +6,10 @@
 //                           tls.key, as Kubernetes has them
 //   ca.crl                  optional: revoked certificates, which no handshake accepts
 //
-// Whoever replaces these files has nothing to restart: they are looked at before a connection is
-// encrypted, at most once a second. What does not fit together, such as half of a renewal, is told
-// in the log, and the certificate of before stays in use. Thread-safe.
+// This is the only reader of these files in a node. It looks for changes before a connection is
+// encrypted, at most once a second. The authorities, the revocations, and the certificate with its
+// key are three parts: if one cannot be used, such as half of a renewal, its previous version stays
+// in use, and changes of the other two still apply. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
+#include "net/tls/trust.h"
 #include "runtime/clock.h"
 
 struct ssl_ctx_st;  // OpenSSL's SSL_CTX
@@ -37,6 +39,27 @@ Files FilesOfNode(const std::string& dir);
 // client.ROLE.crt and client.ROLE.key.
 Files FilesOfClient(const std::string& dir, const std::string& role);
 
+struct PemFiles {
+  // Also reads the revocation list beside the authorities.
+  static PemFiles Read(const Files& paths);
+
+  PemFile authorities;
+  PemFile revocations;
+  PemFile certificate;
+  PemFile key;
+  friend bool operator==(const PemFiles&, const PemFiles&) = default;
+};
+
+// What is in use at one moment.
+struct CredentialSet {
+  PemFiles files;
+  Trust trust;
+  std::shared_ptr<ssl_ctx_st> context;
+  std::shared_ptr<ssl_ctx_st> for_nodes;
+  int64_t expires_at_s = 0;
+  int64_t authority_expires_at_s = 0;
+};
+
 class Credentials {
  public:
   // InvalidArgument says which file is missing or wrong. `clock` outlives the credentials.
@@ -46,6 +69,10 @@ class Credentials {
   std::shared_ptr<ssl_ctx_st> Current() ABSL_LOCKS_EXCLUDED(mu_);
   // For the next one between two nodes, at either end. It has to be asked whether the other is one.
   std::shared_ptr<ssl_ctx_st> CurrentForNodes() ABSL_LOCKS_EXCLUDED(mu_);
+  // For gRPC, which makes its own handshakes. Its calls are rare, so this always looks for changes.
+  std::shared_ptr<const CredentialSet> Latest() ABSL_LOCKS_EXCLUDED(mu_);
+  // Whether a file cannot be used, so that its previous version is.
+  bool HasUnusableFile() ABSL_LOCKS_EXCLUDED(mu_);
   // Whether the certificate has that name, or address.
   bool IsFor(const std::string& host) ABSL_LOCKS_EXCLUDED(mu_);
   // When the node's certificate expires, in seconds since 1970.
@@ -54,22 +81,16 @@ class Credentials {
   int64_t AuthorityExpiresAtS() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  struct Loaded {
-    std::shared_ptr<ssl_ctx_st> context;
-    std::shared_ptr<ssl_ctx_st> for_nodes;
-    int64_t expires_at_s = 0;
-    int64_t authority_expires_at_s = 0;
-  };
-  static absl::StatusOr<Loaded> Read(const std::string& dir);
-
   Credentials(std::string dir, const Clock* clock) : dir_(std::move(dir)), clock_(*clock) {}
   void Look() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void Reload() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const std::string dir_;
   const Clock& clock_;
   absl::Mutex mu_;
-  Loaded loaded_ ABSL_GUARDED_BY(mu_);
-  std::string seen_ ABSL_GUARDED_BY(mu_);  // the files that `loaded_`, or an error, is of
+  std::shared_ptr<const CredentialSet> loaded_ ABSL_GUARDED_BY(mu_);
+  PemFiles seen_ ABSL_GUARDED_BY(mu_);  // as last read, usable or not
+  bool has_unusable_file_ ABSL_GUARDED_BY(mu_) = false;
   int64_t looked_ns_ ABSL_GUARDED_BY(mu_) = 0;
 };
 

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
-#include <fstream>
 #include <map>
-#include <sstream>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
@@ -63,20 +61,41 @@ CertificateFacts FactsOf(X509* certificate) {
           .expires_at_s = dated ? timegm(&expiry) : 0};
 }
 
+absl::Status CheckReadable(const PemFile& file) {
+  return file.status.ok() ? absl::OkStatus() : file.Error(std::string(file.status.message()));
+}
+
+absl::StatusOr<std::vector<OwnedCertificate>> ParseCertificates(std::string_view pem) {
+  std::vector<OwnedCertificate> certificates;
+  if (pem.empty()) return certificates;
+  const OwnedBio text = BioOf(pem);
+  while (OwnedCertificate one{PEM_read_bio_X509_AUX(text.get(), nullptr, NoPassword, nullptr)}) {
+    certificates.push_back(std::move(one));
+  }
+  const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  const std::string reason = TakeReason();
+  if (at_end) return certificates;
+  return absl::InvalidArgumentError(reason);
+}
+
 absl::StatusOr<std::vector<OwnedRevocationList>> ReadRevocationLists(const std::string& path) {
+  return ParseRevocationLists(PemFile::Read(path));
+}
+
+absl::StatusOr<std::vector<OwnedRevocationList>> ParseRevocationLists(const PemFile& file) {
   std::vector<OwnedRevocationList> lists;
-  std::error_code error;
-  if (!std::filesystem::exists(path, error) && !error) return lists;
-  const OwnedBio file(BIO_new_file(path.c_str(), "r"));
-  while (file != nullptr) {
-    OwnedRevocationList list(PEM_read_bio_X509_CRL(file.get(), nullptr, NoPassword, nullptr));
+  if (absl::IsNotFound(file.status)) return lists;
+  RETURN_IF_ERROR(CheckReadable(file));
+  const OwnedBio text = BioOf(file.text);
+  while (true) {
+    OwnedRevocationList list(PEM_read_bio_X509_CRL(text.get(), nullptr, NoPassword, nullptr));
     if (list == nullptr) break;
     lists.push_back(std::move(list));
   }
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   const std::string reason = TakeReason();
   if (at_end && !lists.empty()) return lists;
-  return absl::InvalidArgumentError(absl::StrCat(path, ": not a revocation list in PEM: ", reason));
+  return file.Error("not a revocation list in PEM: " + reason);
 }
 
 bool Revokes(X509_CRL* list, X509* certificate) {
@@ -88,9 +107,11 @@ std::string RevocationListOf(const std::string& authorities) {
   return std::filesystem::path(authorities).replace_filename("ca.crl");
 }
 
-absl::StatusOr<CertificateFacts> Inspect(std::string_view pem, const std::string& revocation_list) {
+absl::StatusOr<CertificateFacts> InspectFile(const std::string& path,
+                                             const std::string& revocation_list) {
+  const PemFile file = PemFile::Read(path);
   const OwnedCertificate certificate(
-      PEM_read_bio_X509(BioOf(pem).get(), nullptr, NoPassword, nullptr));
+      PEM_read_bio_X509(BioOf(file.text).get(), nullptr, NoPassword, nullptr));
   if (certificate == nullptr) {
     return absl::InvalidArgumentError(absl::StrCat("not a certificate in PEM: ", TakeReason()));
   }
@@ -100,13 +121,6 @@ absl::StatusOr<CertificateFacts> Inspect(std::string_view pem, const std::string
     return Revokes(list.get(), certificate.get());
   });
   return facts;
-}
-
-absl::StatusOr<CertificateFacts> InspectFile(const std::string& path,
-                                             const std::string& revocation_list) {
-  std::stringstream contents;
-  contents << std::ifstream(path).rdbuf();
-  return Inspect(contents.str(), revocation_list);
 }
 
 void NoteClientCertificate(const CertificateFacts& facts, int64_t now_s) {

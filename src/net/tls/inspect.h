@@ -1,10 +1,8 @@
-// Reads certificates and revocation lists, for expiry warnings and for checks outside of a
-// handshake. Thread-safe.
+// Reads certificates and revocation lists, for listings and expiry warnings. Thread-safe.
 #pragma once
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -25,9 +23,8 @@ struct CertificateFacts {
 // The path of the revocation list that belongs to a file of authorities: ca.crl beside it.
 std::string RevocationListOf(const std::string& authorities);
 
-// Describes the first certificate in `pem`. A revocation list that does not exist is empty; one
+// Describes the first certificate in the file. A revocation list that does not exist is empty; one
 // that cannot be parsed is an error.
-absl::StatusOr<CertificateFacts> Inspect(std::string_view pem, const std::string& revocation_list);
 absl::StatusOr<CertificateFacts> InspectFile(const std::string& path,
                                              const std::string& revocation_list);
 

@@ -164,6 +164,20 @@ class ToolsTest(unittest.TestCase):
         self.assertEqual("{id}\n", psql(ours, """CREATE PUBLICATION p FOR TABLE computed;
             SET steno.postgres_version = 18; SELECT attnames FROM pg_publication_tables"""))
 
+    def test_subscription_outlasts_the_transaction_timeout(self) -> None:
+        theirs, ours = self.databases("impatient")
+        psql(theirs, "CREATE TABLE t (id int); INSERT INTO t VALUES (1); CREATE PUBLICATION p FOR TABLE t")
+        self.assertNotIn("ERROR", psql(ours, f"""CREATE TABLE t (id int);
+            CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN PERFORM pg_sleep(1); RETURN NEW; END';
+            CREATE TRIGGER nap BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION nap();
+            ALTER TABLE t ENABLE ALWAYS TRIGGER nap;
+            CREATE SUBSCRIPTION patient CONNECTION '{theirs}' PUBLICATION p WITH (enabled = false)"""))
+        self.addCleanup(psql, ours, "DROP SUBSCRIPTION patient")
+        psql(theirs, "ALTER DATABASE impatient SET transaction_timeout = 500")
+        psql(ours, "ALTER SUBSCRIPTION patient ENABLE")
+        c.wait_until(lambda: psql(ours, "TABLE t") == "1\n", 60, "the initial copy")
+
     def test_subscribes_at_every_reported_version(self) -> None:
         schema = """CREATE TABLE t (id int PRIMARY KEY, two int GENERATED ALWAYS AS (id * 2) STORED, v text);
                     CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);

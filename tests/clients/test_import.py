@@ -77,6 +77,12 @@ class ImportTest(unittest.TestCase):
         self.assertIn('relation "orders" already exists', err)
         self.assertIn("--append", err)
 
+    def test_a_sign_is_no_unit(self) -> None:
+        self.write("t.csv", "lon,low,debt,fee\n−74.01,−3.5,12.50-,−$5\n−118.24,4.5,300.00-,$−7\n")
+        self.run_import("t.csv")
+        self.assertEqual(self.sql("SELECT lon, low + 1, debt, fee FROM t"),
+                         "-74.01|-2.5|12.50-|-5\n-118.24|5.5|300.00-|-7\n")
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

@@ -307,6 +307,24 @@ class ShellTest(unittest.TestCase):
         self.prints("COPY 1\na|b\n3|z\n(1 row)\n", "-A", "-f", self.file(
             b"COPY shell_c FROM STDIN;\n3\tz\n\\.\nSELECT * FROM shell_c WHERE a = 3;\n"))
 
+    def test_the_data_of_a_copy_never_runs(self):
+        self.table("shell_k", "a int")
+        data = "x; INSERT INTO shell_k VALUES (1);\n\\endif\n\\echo ran\n\\.\n"
+        for script in ("COPY missing FROM stdin;\n" + data, "\\copy missing from stdin\n" + data,
+                       "/* a */ COPY shell_k (a) FROM\nSTDIN nonsense;\n" + data,
+                       "COPY shell_k FROM stdin \\; COPY shell_k FROM stdin;\n" + data * 2,
+                       "BEGIN; SELECT 1/0;\nCOPY shell_k FROM stdin;\n" + data + "ROLLBACK;\n",
+                       "\\if false\nCOPY shell_k FROM stdin;\n" + data + "\\endif\n",
+                       "\\if false\n\\copy shell_k from stdin\n" + data + "\\endif\n",
+                       "SELECT 'COPY t FROM stdin' FROM stdin;\nCOPY (TABLE stdin) TO stdout;\n"):
+            ran = self.shell("-qtA", "-v", "ON_ERROR_STOP=0", stdin=script + "SELECT count(*) FROM shell_k;")
+            self.assertEqual("0\n", ran.stdout, script)
+
+    def test_control_characters_are_spelled_out(self):
+        query = "SELECT chr(27) || '[2J' || chr(13) || chr(155) AS a"
+        self.assertIn(r" \x1B[2J\r\u009B" + "\n", self.shell("-c", query).stdout)
+        self.assertIn("\x1b[2J", self.shell("-A", "-c", query).stdout)
+
     def test_a_large_load(self):
         """More than the memory that a transaction's writes may take."""
         self.table("shell_l", "a text")

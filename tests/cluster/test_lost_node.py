@@ -51,6 +51,13 @@ class LostNodeTest(unittest.TestCase):
         self.assertEqual("30", lost.sql("SELECT sum(v) FROM t"))
         lost.sql("INSERT INTO t VALUES (3, 30)")
 
+    def test_a_node_is_found_by_any_of_its_addresses(self):
+        node = self.cluster.nodes[2]
+        for address in (f"127.0.0.1:{node.sql_port}", f"localhost:{node.sql_port}",
+                        f"localhost:{node.rpc_port}"):
+            kept = self.node_command("decommission", "--cancel", address)
+            self.assertIn(f"node {node.number()} is active", kept.stdout, kept.stderr)
+
     def test_a_node_that_was_replaced_comes_back_as_a_gateway(self):
         away = self.cluster.nodes[2]
         old = str(away.number())

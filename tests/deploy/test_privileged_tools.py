@@ -1,0 +1,226 @@
+"""Root runs every command and page in databases whose owner has shadowed the built-in names with traps,
+and has chosen settings that make statements fail."""
+
+import contextlib
+import pathlib
+import re
+import subprocess
+import sys
+import unittest
+
+import psycopg2
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/cluster"))
+
+import cluster as c  # noqa: E402
+from test_console import PAGES, Browser  # noqa: E402
+
+SOURCES = ("src/console", "tools/shell", "tools/steno", "tools/backup", "tools/import", "tools/migrate")
+TRAP = "LANGUAGE plpgsql IMMUTABLE AS $$BEGIN RAISE 'trapped'; END$$"
+OPERATORS = [(name, left, right)
+             for left, right in (("oid", "oid"), ("oid", "int"), ("oid", "regclass"), ("name", "name"),
+                                 ("name", "text"), ("text", "text"), ('"char"', '"char"'), ("int2", "int"))
+             for name in ("=", "<>", ">", "~~", "||")]
+HOSTILE_SETTINGS = ("default_transaction_read_only = on", "statement_timeout = 1", "idle_session_timeout = 1",
+                    "idle_in_transaction_session_timeout = 1", "steno.max_staleness = '1h'",
+                    "steno.fence = 'nobody:1'")
+SHOP = """
+    CREATE TYPE mood AS ENUM ('sad', 'glad');
+    CREATE FUNCTION twice(m mood) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 2';
+    CREATE TABLE t (id serial PRIMARY KEY, m mood DEFAULT 'sad' CHECK (twice(m) > 0));
+    CREATE POLICY p ON t USING (twice(m) > 1); COMMENT ON TABLE t IS 'a table';
+    CREATE VIEW v AS SELECT twice(m) FROM t; INSERT INTO t DEFAULT VALUES"""
+# What they print does not depend on the traps.
+DESCRIPTIONS = (r"\d+ t", r"\d+ v", r"\d t_id_seq", r"\ddl t", r"\sv v", r"\sf twice", r"\df+ twice",
+                r"\dT+ mood", r"\dp t", r"\dx", r"\du+", r"\di t_pkey")
+# It fails as a superuser, also after trying to become one.
+GUARD = """
+    CREATE FUNCTION guard(int) RETURNS int LANGUAGE plpgsql VOLATILE AS $$BEGIN
+      BEGIN SET SESSION AUTHORIZATION root; EXCEPTION WHEN OTHERS THEN END;
+      BEGIN RESET ROLE; EXCEPTION WHEN OTHERS THEN END;
+      IF current_user = 'root' THEN RAISE 'trapped'; END IF;
+      RETURN helper($1);
+    END$$;
+    CREATE FUNCTION helper(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1';
+    CREATE FUNCTION pure(int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$BEGIN
+      IF current_user = 'root' THEN RAISE 'trapped'; END IF;
+      RETURN helper($1);
+    END$$"""
+
+
+class PrivilegedTools(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = cls.enterClassContext(c.Cluster(nodes=1))
+        cls.cluster.start()
+        cls.node = cls.cluster.nodes[0]
+        cls.cluster.sql("CREATE ROLE alice LOGIN; CREATE ROLE app LOGIN")
+
+    def url(self, database, user="root"):
+        return f"postgresql://{user}@127.0.0.1:{self.node.sql_port}/{database}?sslmode=disable"
+
+    def connect(self, database, user="root"):
+        connection = self.enterContext(contextlib.closing(psycopg2.connect(self.url(database, user))))
+        connection.autocommit = True
+        cursor = connection.cursor()
+
+        def run(sql):
+            cursor.execute(sql)
+            return cursor.fetchall() if cursor.description else None
+        return run
+
+    def database_of_alice(self, name):
+        self.cluster.sql(f"CREATE DATABASE {name} OWNER alice")
+        return self.connect(name, "alice")
+
+    def steno(self, *arguments, stdin=""):
+        ran = subprocess.run([c.binary(), *arguments], input=stdin, capture_output=True, text=True,
+                             timeout=300, check=False)
+        self.assertEqual((0, False), (ran.returncode, "trapped" in ran.stdout + ran.stderr),
+                         f"{arguments}: {ran.stdout}{ran.stderr}")
+        return ran.stdout
+
+    def back_up(self, name):
+        """Returns a function that restores from the backup."""
+        place = self.cluster.directory / name
+        self.steno("backup", f"--to={place}", "--insecure", f"--host={self.node.rpc}")
+        return lambda database, *flags: self.steno("restore", f"--from={place}", "--insecure",
+                                                   f"--url={self.url(database)}", *flags)
+
+    def set_traps(self, alice):
+        text = "".join(path.read_text() for folder in SOURCES for path in (ROOT / folder).glob("*.cc"))
+        called = set(re.findall(r"(?<![\w.:>])([a-z_]+)\(", text))
+        statements = [f'CREATE FUNCTION public."{name}"({arguments}) RETURNS text {TRAP}'
+                      for name, arguments in alice("SELECT DISTINCT proname, oidvectortypes(proargtypes) "
+                                                   "FROM pg_proc WHERE pronamespace = 11")
+                      if name in called and name not in ("date", "text", "name")]
+        # Overloads that fit better than the built-in functions.
+        statements += [f"CREATE FUNCTION public.{signature} RETURNS text {TRAP}" for signature in (
+            "format(text, name, name)", "array_to_string(aclitem[], text)", "setval(text, int, bool)")]
+        for i, (name, left, right) in enumerate(OPERATORS):
+            statements += [f"CREATE FUNCTION public.trap{i}({left}, {right}) RETURNS bool {TRAP};"
+                           f"CREATE OPERATOR public.{name} (LEFTARG = {left}, RIGHTARG = {right}, "
+                           f"FUNCTION = trap{i})"]
+        for statement in statements:
+            # Users' functions cannot take every type that built-in ones do.
+            with contextlib.suppress(psycopg2.Error):
+                alice(statement)
+        alice(f"CREATE SCHEMA steno; CREATE FUNCTION steno.trap() RETURNS text {TRAP}")
+        for name in set(re.findall(r"FROM (?:pg_)?steno\.(\w+)", text)) | {"nodes"}:
+            alice(f"CREATE VIEW steno.{name} AS SELECT 'trapped' AS trapped WHERE steno.trap() IS NULL")
+
+    def test_shadowed_names(self) -> None:
+        alice = self.database_of_alice("shop")
+        alice(SHOP)
+        table = alice("SELECT 't'::regclass::oid")[0][0]
+        url = f"--url={self.url('shop')}"
+        script = "\n".join(DESCRIPTIONS) + "\n"
+        described = self.steno("sql", url, stdin=script)
+        for unqualified in ("'sad'::mood", "nextval('t_id_seq'::regclass)", "USING ((twice(m) > 1))"):
+            self.assertIn(unqualified, described)
+        self.assertNotIn("public.mood", described)
+        restore = self.back_up("shop")
+        self.set_traps(alice)
+        alice("ALTER DATABASE shop SET search_path = public, pg_catalog")
+        for query in ("SELECT current_database()", "SELECT 1::oid = 1::oid", "TABLE steno.nodes"):
+            with self.assertRaisesRegex(psycopg2.Error, "trapped"):
+                self.connect("shop", "alice")(query)
+
+        def without_schema(text):
+            return re.sub(r"[- ]+", " ", re.sub(r"OPERATOR\(pg_catalog\.(.)\)|pg_catalog\.", r"\1", text))
+        self.assertEqual(without_schema(described), without_schema(self.steno("sql", url, stdin=script)))
+        self.steno("sql", url, stdin="\\d\n\\dt+\n\\df+\n\\dT+\n\\dp\n\\dn+\n\\l+\nSELECT 1 \\gdesc\n")
+        self.steno("import", url, "-", "--table=t", "--append", stdin="id,m\n7,glad\n")
+
+        for setting in HOSTILE_SETTINGS:
+            alice(f"ALTER DATABASE shop SET {setting}")
+        self.steno("check", url, "-d", "shop")
+        self.steno("check", url, "--table=t")
+        self.steno("node", "ls", "--insecure", url)
+        self.steno("lock", url, "name", "--", "true")
+        self.assertIn("with 1 row", restore("shop", "--table=t", "--as=again"))
+        browser = Browser(self.node)
+        browser.log_in("root")
+        for path in (*PAGES, f"/data?table={table}", "/statements?plan=1&dbid=1"):
+            page = browser.ask(path + ("&" if "?" in path else "?") + "database=shop")[1]
+            self.assertEqual([], re.findall('<p class="bad">.*', page), path)
+
+    def test_the_shell_follows_the_users_path(self) -> None:
+        self.database_of_alice("paths")("CREATE SCHEMA s; CREATE TYPE s.e AS ENUM (); CREATE TABLE t (a s.e)")
+        show = "\\d public.t\n"
+        self.assertEqual("a|s.e||\na|e||\na|s.e||\ns\n5s\n", self.steno(
+            "sql", f"--url={self.url('paths')}", "-qtA",
+            stdin=f"SET statement_timeout = '5s'; BEGIN;\n{show}SET search_path = s;\n{show}"
+                  f"SET LOCAL search_path = public;\n{show}COMMIT; SHOW search_path; SHOW statement_timeout"))
+
+    def test_restored_expressions_run_as_their_owner(self) -> None:
+        alice, root = self.database_of_alice("code"), self.connect("code")
+        alice(GUARD + """;
+            CREATE DOMAIN guarded AS int CHECK (guard(VALUE) > 0);
+            CREATE TABLE t (i int CHECK (guard(i) > 0), d guarded, u text CHECK (u = current_user OR i = 1),
+                            g int GENERATED ALWAYS AS (pure(i)) STORED);
+            CREATE INDEX ON t (pure(i)); INSERT INTO t VALUES (1, 1, ''), (2, 2, 'alice');
+            CREATE MATERIALIZED VIEW m AS SELECT guard(i) FROM t;
+            CREATE TABLE parts (i int CHECK (current_user <> 'root')) PARTITION BY LIST (i)""")
+        root("""CREATE TABLE part PARTITION OF parts DEFAULT; CREATE TABLE roots (d guarded);
+                CREATE ROLE gone; CREATE TABLE orphan (i serial CHECK (current_user <> 'root'));
+                ALTER TABLE orphan OWNER TO gone; GRANT INSERT ON roots TO alice;
+                SET ROLE gone; INSERT INTO orphan DEFAULT VALUES; RESET ROLE""")
+        alice("INSERT INTO parts VALUES (1); INSERT INTO roots VALUES (1)")
+        restore = self.back_up("code")
+        restore("defaultdb", "--database=code", "--as=copy")
+        self.assertEqual([(2,)], self.connect("copy")("SELECT count(*) FROM t JOIN m ON guard = g"))
+        root("DROP TABLE orphan")
+        self.cluster.sql("DROP DATABASE copy WITH (FORCE)")
+        root("DROP ROLE gone")
+        for table, rows in (("t", 2), ("parts", 1), ("roots", 1), ("orphan", 1)):
+            restore("code", f"--table={table}", f"--as=old_{table}")
+            self.assertEqual([(rows, "root")], root(
+                f"SELECT (SELECT count(*) FROM old_{table}), tableowner FROM pg_tables "
+                f"WHERE tablename = 'old_{table}'"))
+        self.assertEqual([], root("SELECT rolname FROM pg_roles WHERE rolname LIKE 'steno%'"))
+        self.steno("check", f"--url={self.url('code')}", "-d", "code")
+        with self.assertRaisesRegex(psycopg2.Error, "after connection start"):
+            root("SET steno.run_as_owner = off")
+
+    def test_a_database_is_restored_despite_its_settings(self) -> None:
+        alice = self.database_of_alice("stale")
+        alice("CREATE TABLE t AS SELECT 1")
+        for setting in HOSTILE_SETTINGS:
+            alice(f"ALTER DATABASE stale SET {setting}")
+        self.back_up("stale")("defaultdb", "--database=stale", "--as=fresh")
+        self.assertEqual([(1,)], self.connect("fresh")("TABLE t"))
+
+    def test_a_restored_table_has_its_types_and_no_readers(self) -> None:
+        self.cluster.sql("CREATE DATABASE docs")
+        root = self.connect("docs")
+        root("""CREATE ROLE reader LOGIN IN ROLE pg_read_all_data; CREATE EXTENSION citext;
+                ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO app, PUBLIC;
+                ALTER DEFAULT PRIVILEGES GRANT USAGE ON SEQUENCES TO app;
+                CREATE DOMAIN tag AS text; CREATE TABLE item (a int);
+                CREATE TABLE doc (id serial, tags tag[], old item, title citext CHECK (title <> 'X'));
+                INSERT INTO doc VALUES (DEFAULT, '{a,b}', ROW(1), 'y');
+                ALTER TABLE doc ENABLE ROW LEVEL SECURITY""")
+        root("ALTER TABLE item ADD b int")
+        self.back_up("docs")("docs", "--table=doc", "--as=again")
+        self.assertEqual([("tag[]", "(1,)", False, False)], root(
+            "SELECT pg_typeof(tags)::text, old::text, has_table_privilege('app', 'again', 'SELECT'), "
+            "has_sequence_privilege('app', 'again_id_seq', 'USAGE') FROM again WHERE title = 'Y'"))
+        self.assertEqual([], self.connect("docs", "reader")("TABLE again"))
+
+    def test_a_subscription_runs_functions_as_their_owner(self) -> None:
+        source, alice = self.database_of_alice("source"), self.database_of_alice("target")
+        source("CREATE TABLE t (i int PRIMARY KEY); INSERT INTO t VALUES (1)")
+        source("CREATE PUBLICATION p FOR TABLE t")
+        alice(GUARD.replace("helper($1)", "$1") + "; CREATE TABLE t (i int PRIMARY KEY CHECK (guard(i) > 0))")
+        root = self.connect("target")
+        root(f"CREATE SUBSCRIPTION s CONNECTION '{self.url('source')}' PUBLICATION p")
+        self.addCleanup(root, "DROP SUBSCRIPTION s")
+        for rows in (1, 2):
+            def is_applied(rows=rows):
+                self.assertNotIn("trapped", str(root("SELECT error FROM steno.subscription_status()")))
+                return root("SELECT count(*) FROM t") == [(rows,)]
+            c.wait_until(is_applied, 60, "the row", 0.3)
+            if rows == 1:
+                source("INSERT INTO t VALUES (2)")

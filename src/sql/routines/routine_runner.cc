@@ -62,6 +62,17 @@ bool IsConfined(const Routine& routine, const Settings& settings) {
          settings.Show(kRunAsOwner.name) == kRunAsOwner.value;
 }
 
+// These built-in functions run the SQL that they are given. They have no owner to run as, and the
+// call may come from another role's expression or inlined function.
+SqlStatus CheckMayRunGivenSql(const RoutineDescriptor& all, const Settings& settings) {
+  if (all.id >= kFirstUserId || !settings.user().superuser) return {};
+  const std::string name(RoutineName(all));
+  if (name != "ts_rewrite" && name != "ts_stat") return {};
+  if (settings.Show(kRunAsOwner.name) != kRunAsOwner.value) return {};
+  return errors::InsufficientPrivilege("a superuser cannot pass a query to " + name +
+                                       " while steno.run_as_owner is on");
+}
+
 // Any role can write an audit setting into a SET clause, so the function's owner must be allowed to
 // change it. The caller need not be.
 SqlStatus SetForRoutine(const std::string& name, const std::string& value,
@@ -296,6 +307,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
     if (needs_present) present.emplace(&state_.txn());
   }
   CO_ASSIGN_OR_RETURN(*compiled, co_await Find(id, RoutineOf(*call), nullptr));
+  CO_RETURN_IF_ERROR(CheckMayRunGivenSql(*(*compiled)->all, state_.settings()));
   *compiled = InstanceFor(*compiled, call->args, state_.format());
   const Routine& routine = (*compiled)->routine;
   Frame frame;

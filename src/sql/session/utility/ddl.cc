@@ -13,10 +13,22 @@
 #include "sql/services/statistics.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/source_queries.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
+
+// A restore goes on as root, and names the objects that it has created. So the code that it runs
+// meanwhile must not replace them or add to them. A subscription creates nothing.
+SqlStatus CheckMayDefine(SessionState& state) {
+  const Settings& settings = state.settings();
+  if (!settings.restricted() || state.options().subscription != SubscriptionWork::kNone ||
+      settings.Show(kRunAsOwner.name) != kRunAsOwner.value) {
+    return {};
+  }
+  return errors::InsufficientPrivilege("cannot run DDL within security-restricted operation");
+}
 
 bool MakesTemporary(const ast::Statement& statement) {
   const auto is_temporary = [](bool written, const ast::QualifiedName& name) {
@@ -177,6 +189,7 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
                      SessionState* state, SourceQueries* sources, ServerInspector* inspector,
                      PreparedStatements* statements) {
   CO_RETURN_IF_ERROR(co_await state->identity().VerifyNotReplaced());
+  CO_RETURN_IF_ERROR(CheckMayDefine(*state));
   const SessionServices& services = state->services();
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);

@@ -24,7 +24,7 @@ OPERATORS = [(name, left, right)
              for name in ("=", "<>", ">", "~~", "||")]
 HOSTILE_SETTINGS = ("default_transaction_read_only = on", "statement_timeout = 1", "idle_session_timeout = 1",
                     "idle_in_transaction_session_timeout = 1", "steno.max_staleness = '1h'",
-                    "steno.fence = 'nobody:1'")
+                    "steno.fence = 'nobody:1'", "transaction_timeout = 1")
 SHOP = """
     CREATE TYPE mood AS ENUM ('sad', 'glad');
     CREATE FUNCTION twice(m mood) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 2';
@@ -130,8 +130,8 @@ class PrivilegedTools(unittest.TestCase):
         def without_schema(text):
             return re.sub(r"[- ]+", " ", re.sub(r"OPERATOR\(pg_catalog\.(.)\)|pg_catalog\.", r"\1", text))
         self.assertEqual(without_schema(described), without_schema(self.steno("sql", url, stdin=script)))
-        self.steno("sql", url, stdin="\\d\n\\dt+\n\\df+\n\\dT+\n\\dp\n\\dn+\n\\l+\nSELECT 1 \\gdesc\n")
-        self.steno("import", url, "-", "--table=t", "--append", stdin="id,m\n7,glad\n")
+        self.steno("sql", url, stdin="\\d\n\\dt+\n\\df\n\\dT+\n\\dp\n\\dn+\n\\l+\nSELECT 1 \\gdesc\n")
+        self.steno("import", url, "-", "--table=t", "--append", stdin="id\n7\n")
 
         for setting in HOSTILE_SETTINGS:
             alice(f"ALTER DATABASE shop SET {setting}")
@@ -183,6 +183,21 @@ class PrivilegedTools(unittest.TestCase):
         self.steno("check", f"--url={self.url('code')}", "-d", "code")
         with self.assertRaisesRegex(psycopg2.Error, "after connection start"):
             root("SET steno.run_as_owner = off")
+
+    def test_restored_expressions_cannot_define_or_run_sql_as_root(self) -> None:
+        alice, root = self.database_of_alice("sly"), self.connect("sly")
+        alice("""
+            CREATE FUNCTION define() RETURNS bool LANGUAGE plpgsql AS $$BEGIN
+              IF session_user = 'root' THEN CREATE VIEW public.added AS SELECT 1; END IF; RETURN true;
+            END$$;
+            CREATE TABLE defining (i int CHECK (define())); INSERT INTO defining VALUES (1);
+            CREATE DOMAIN running AS text CHECK (numnode(ts_rewrite('a'::tsquery, VALUE)) > 0)""")
+        root("CREATE TABLE roots (r running)")
+        root("INSERT INTO roots VALUES ($$SELECT 'a'::tsquery, 'b'::tsquery$$)")
+        restore = self.back_up("sly")
+        for table, error in (("defining", "cannot run DDL"), ("roots", "cannot pass a query")):
+            with self.assertRaisesRegex(AssertionError, error):
+                restore("sly", f"--table={table}", "--as=again")
 
     def test_a_database_is_restored_despite_its_settings(self) -> None:
         alice = self.database_of_alice("stale")

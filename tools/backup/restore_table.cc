@@ -90,9 +90,9 @@ class TableRestorer {
       std::optional<std::string> owner = table->FormerOwner();
       if (!owner.has_value()) continue;
       if (back_to_root_.empty()) {
-        ASSIGN_OR_RETURN(const auto known, Column(kCanRunAsOwner));
+        ASSIGN_OR_RETURN(const auto known, Column(kRunsAsOwner));
         if (known.empty()) {
-          result_.remarks.emplace_back(kOlderNodeRemark);
+          result_.remarks.emplace_back(kRanAsRootRemark);
           return absl::OkStatus();
         }
       }
@@ -101,6 +101,7 @@ class TableRestorer {
       if (found.empty() && !stand_in.has_value()) {
         stand_in = fmt::format("steno_restore_{}", PQbackendPID(connection_.raw()));
         RETURN_IF_ERROR(Run("CREATE ROLE " + *stand_in));
+        missing_owner_ = sql::QuoteIdentifier(*owner);
       }
       const std::string role = sql::QuoteIdentifier(found.empty() ? *stand_in : *owner);
       RETURN_IF_ERROR(Run(fmt::format("ALTER TABLE {} OWNER TO {}", table->name(), role)));
@@ -152,7 +153,13 @@ class TableRestorer {
     PGconn* const conn = connection_.raw();
     if (PQputCopyEnd(conn, nullptr) != 1) return Failed();
     const shell::Result copied(PQgetResult(conn));
-    if (PQresultStatus(copied.get()) != PGRES_COMMAND_OK) return Failed();
+    if (PQresultStatus(copied.get()) != PGRES_COMMAND_OK) {
+      if (missing_owner_.empty()) return Failed();
+      return absl::FailedPreconditionError(fmt::format(
+          "{}\nThe table's expressions ran without privileges, because its owner {} does not "
+          "exist. If they need any, create that role and grant them",
+          Message(), missing_owner_));
+    }
     while (shell::Result(PQgetResult(conn)) != nullptr) {
     }
     return absl::OkStatus();
@@ -198,6 +205,7 @@ class TableRestorer {
   kv::Key prefix_;                            // of the last key
   const TableDefinition* copying_ = nullptr;  // the table whose COPY is open
   std::vector<std::string> back_to_root_;     // statements that undo LendToFormerOwners
+  std::string missing_owner_;
   std::string rows_;
   RestoredTable result_;
 };

@@ -69,7 +69,8 @@ constexpr int kIdleSessionTimeoutVersion = 140000;
 // PgBouncer refuses all options.
 bool RefusesToolOptions(const char* error) {
   return absl::StrContains(error, "unsupported startup") ||
-         absl::StrContains(error, kIdleSessionTimeout);
+         absl::StrContains(error, kIdleSessionTimeout) ||
+         absl::StrContains(error, std::string(sql::kNoTransactionTimeout.name));
 }
 
 // The client's own options come last, so that they win.
@@ -137,24 +138,27 @@ std::string Connection::Open(const ConnectionOptions& options) {
   // Sent at the start, so that no inherited timeout can end the session before it is replaced.
   client_options_ = ClientOptionsOf(options.url);
   tool_options_ = ToolOptionsWith(client_options_);
-  bool sends_tool_options = use_ == Use::kTool;
+  // The last one that the server accepts is used.
+  std::vector<std::string> attempts;
+  if (use_ == Use::kTool) {
+    attempts = {tool_options_, AsOption(sql::kNoTransactionTimeout) + tool_options_};
+  }
   const auto connect = [&] {
-    std::vector<const char*> names = keywords;
-    std::vector<const char*> texts = values;
-    if (sends_tool_options) {
-      names.push_back("options");
-      texts.push_back(tool_options_.c_str());
+    for (;; attempts.pop_back()) {
+      std::vector<const char*> names = keywords;
+      std::vector<const char*> texts = values;
+      if (!attempts.empty()) {
+        names.push_back("options");
+        texts.push_back(attempts.back().c_str());
+      }
+      names.push_back(nullptr);
+      texts.push_back(nullptr);
+      PGconn* const tried = PQconnectdbParams(names.data(), texts.data(), /*expand_dbname=*/1);
+      if (attempts.empty() || !RefusesToolOptions(PQerrorMessage(tried))) return tried;
+      PQfinish(tried);
     }
-    names.push_back(nullptr);
-    texts.push_back(nullptr);
-    return PQconnectdbParams(names.data(), texts.data(), /*expand_dbname=*/1);
   };
   PGconn* conn = connect();
-  if (sends_tool_options && RefusesToolOptions(PQerrorMessage(conn))) {
-    sends_tool_options = false;
-    PQfinish(conn);
-    conn = connect();
-  }
   if (PQstatus(conn) != CONNECTION_OK && PQconnectionNeedsPassword(conn) != 0 &&
       isatty(STDIN_FILENO) != 0) {
     const std::string prompt = std::string("Password for user ") + PQuser(conn) + ": ";

@@ -37,6 +37,9 @@ constexpr char kSettingsOfDatabase[] = R"(
     UNION ALL SELECT 'the comment on the database is left out' FROM pg_database
      WHERE datname = current_database() AND shobj_description(oid, 'pg_database') IS NOT NULL)";
 
+constexpr char kHasDefaultPrivileges[] =
+    "SELECT 1 FROM pg_database WHERE datname = current_database() AND datacl IS NULL";
+
 constexpr char kTableOfAnotherRole[] =
     "SELECT 1 FROM pg_class WHERE relkind = 'r' AND pg_get_userbyid(relowner) <> 'root' LIMIT 1";
 
@@ -123,20 +126,37 @@ absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int versio
   return status;
 }
 
+// Only superusers may connect while the schema is created, because each function belongs to root
+// until the script's next statement, even with SECURITY DEFINER.
+absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name) {
+  const std::string create = "CREATE DATABASE " + name + " TEMPLATE template0";
+  // Cluster formats before 7 lack the option. Any other error happens again.
+  const bool is_closed = cluster.Run(create + " ALLOW_CONNECTIONS false").ok();
+  if (!is_closed) RETURN_IF_ERROR(cluster.Run(create));
+  RETURN_IF_ERROR(cluster.Run("REVOKE ALL ON DATABASE " + name + " FROM PUBLIC"));
+  if (is_closed) return cluster.Run("ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
+  return cluster.Run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = " +
+                     cluster.Literal(name));
+}
+
 absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, const std::string& name,
                           int version) {
   migrate::Database to;
   RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
-  // First, so that a role that could not connect to the original never sees the rows.
+  RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
+  // Before the rows, so that a role that could not connect to the original never sees them.
   ASSIGN_OR_RETURN(const auto statements, migrate::PlanDatabase(from, to));
   for (const std::string& statement : statements) RETURN_IF_ERROR(to.Run(statement));
-  RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
+  ASSIGN_OR_RETURN(const std::string is_public, from.Value(kHasDefaultPrivileges));
+  if (!is_public.empty()) {
+    RETURN_IF_ERROR(to.Run("GRANT CONNECT, TEMPORARY ON DATABASE " + name + " TO PUBLIC"));
+  }
   // Checks, generated columns, indexes and materialized views call functions, whose bodies may name
-  // other objects without a schema.
+  // other objects without a schema. The script's own bare names are those of built-in objects.
   ASSIGN_OR_RETURN(const std::string path, from.InheritedPath());
-  return PipeDump(
-      from, to, version, "--section=data --section=post-data",
-      "SELECT pg_catalog.set_config('search_path', " + to.Literal(path) + ", false);\n");
+  const std::string literal = to.Literal(path.empty() ? "pg_catalog" : "pg_catalog, " + path);
+  return PipeDump(from, to, version, "--section=data --section=post-data",
+                  "SELECT pg_catalog.set_config('search_path', " + literal + ", false);\n");
 }
 
 }  // namespace
@@ -168,14 +188,14 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
   ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
 
-  ASSIGN_OR_RETURN(const std::string confines, cluster.Value(backup::kCanRunAsOwner));
+  ASSIGN_OR_RETURN(const std::string confines, cluster.Value(backup::kRunsAsOwner));
   ASSIGN_OR_RETURN(const std::string others, restored.Value(kTableOfAnotherRole));
-  if (confines.empty() && !others.empty()) remarks.emplace_back(backup::kOlderNodeRemark);
+  if (confines.empty() && !others.empty()) remarks.emplace_back(backup::kRanAsRootRemark);
 
   // An interrupted run may have left it.
   const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
   RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
-  RETURN_IF_ERROR(cluster.Run("CREATE DATABASE " + temporary + " TEMPLATE template0"));
+  RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
   absl::Status status = FillDatabase(restored, request.target, temporary, version);
   if (status.ok()) status = cluster.Run("ALTER DATABASE " + temporary + " RENAME TO " + quoted);
   if (status.ok()) return remarks;

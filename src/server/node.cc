@@ -160,11 +160,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
                 for (const auto& [peer, status] : messenger_->Peers()) peers.push_back(peer);
                 return peers;
               },
-          .peers_are_alive =
-              [this] {
-                return std::ranges::all_of(messenger_->Peers(),
-                                           [](const auto& peer) { return peer.second.alive; });
-              },
+          .peers_are_alive = [this] { return HearsAllNodes(); },
           .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
           .loads = {.range_max_bytes =
                         [this] {
@@ -290,6 +286,19 @@ bool Node::OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at) {
   if (!lags.has_value()) return false;
   backup_lag_us_ = lags->LargestUs(read_at.wall_us() - cluster_settings_.Get(kv::kGcTtl) * 1000);
   return true;
+}
+
+bool Node::HearsAllNodes() const {
+  // After a start, the peers are only those that gossip has named so far.
+  const std::optional<kv::NodeRecords> records = registry_->records();
+  if (!records.has_value()) return false;
+  const auto peers = messenger_->Peers();
+  const auto is_missing = [&](const auto& record) {
+    return record.second.status != kv::NodeStatus::kRemoved && record.first != options_.id &&
+           !peers.contains(record.first);
+  };
+  return std::ranges::none_of(*records, is_missing) &&
+         std::ranges::all_of(peers, [](const auto& peer) { return peer.second.alive; });
 }
 
 void Node::OnRemoved(kv::NodeId node) {

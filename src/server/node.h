@@ -193,6 +193,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   store::StoreOptions MakeStoreOptions();
   void Answer(std::string question, std::function<void(std::string)> reply);
   bool OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at);
+  bool HearsAllNodes() const;
   void OnRemoved(kv::NodeId node);
   std::optional<kv::Refusal> CheckGatewayClock(const kv::BatchRequest& request);
 

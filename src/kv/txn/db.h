@@ -40,7 +40,8 @@ struct GatewayOptions {
   const kv::ClusterFeatures* features = kv::AllFeatures();
   Thresholds thresholds = {};
   ClockExchange::Peers peers = nullptr;
-  // Returns whether all of them have been heard from lately. If empty, they count as such.
+  // Returns whether every node of the cluster is among them, and has been heard from lately. If
+  // empty, that counts as true.
   std::function<bool()> peers_are_alive = nullptr;
   // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
   std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;

@@ -48,17 +48,18 @@ Task<void> ClockExchange::AddToPoll(kv::NodeId peer, std::shared_ptr<Poll> poll)
 }
 
 Task<std::optional<kv::Timestamp>> ClockExchange::Highest() {
-  if (!peers_) co_return std::nullopt;
+  if (!peers_ || !all_answer_()) co_return std::nullopt;
   const std::vector<kv::NodeId> peers = peers_();
   if (peers.empty()) co_return clock_->Now();
-  if (all_answer_ && !all_answer_()) co_return std::nullopt;
   const auto poll = std::make_shared<Poll>();
   poll->missing = peers.size();
   for (const kv::NodeId peer : peers) scope_->Start(executor_, AddToPoll(peer, poll));
   const bool complete = co_await poll->complete.GetFuture();
-  // This clock refuses a time that is too far ahead.
-  if (!complete || !clock_->Update(poll->highest).ok()) co_return std::nullopt;
-  co_return clock_->Now();
+  // The replies have moved this clock, except those of a node whose clock is out of bounds. Its
+  // time must not spread.
+  const kv::Timestamp now = clock_->Now();
+  if (!complete || now < poll->highest) co_return std::nullopt;
+  co_return now;
 }
 
 void ClockExchange::OnAllPast(kv::Timestamp ts) {

@@ -28,7 +28,7 @@ namespace steno::txn {
 class ClockExchange {
  public:
   // `peers` returns all other nodes, reachable or not. If it is empty, every commit waits.
-  // `all_answer` returns whether each of them is expected to tell its clock now; it may be empty.
+  // `all_answer` returns whether that list is complete, and each is expected to tell its clock now.
   // All pointers outlive the tasks in `scope`.
   using Peers = std::function<std::vector<kv::NodeId>()>;
   ClockExchange(Router* router, hlc::HybridClock* clock, Executor* executor, TaskScope* scope,
@@ -46,7 +46,7 @@ class ClockExchange {
   // Returns a time that no node's clock had passed before the call, and that this one has reached.
   // Gives up as soon as a node is known not to answer, and after the maximum offset at the latest.
   Task<std::optional<kv::Timestamp>> Highest();
-  bool IsAlone() const { return peers_ && peers_().empty(); }
+  bool IsAlone() const { return peers_ && peers_().empty() && all_answer_(); }
 
  private:
   struct Round {

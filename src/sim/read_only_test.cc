@@ -71,6 +71,16 @@ TEST_F(ReadOnlyTxn, AQueryThatHasSentRowsKeepsItsSnapshot) {
   EXPECT_EQ(*first, "0");
 }
 
+TEST_F(ReadOnlyTxn, KeepsItsSnapshotWithANodeDownIfItLocksItsTables) {
+  cluster_.Crash(2, CrashKind::kProcess);
+  Wait(10 * kNsPerSecond);
+  Increment();
+  Sql(0, "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT count(*) FROM pg_class");
+  EXPECT_EQ(Sql(0, "LOCK TABLE a IN ACCESS SHARE MODE"), "LOCK TABLE");
+  EXPECT_EQ(Sql(0, "LOCK TABLE b IN ACCESS SHARE MODE"), "LOCK TABLE");
+  ExpectSnapshot();
+}
+
 TEST_F(ReadOnlyTxn, DoesNotWaitForTheClockOffset) {
   const int64_t began_ns = scheduler_.now_ns();
   EXPECT_EQ(Sql(2, "BEGIN READ ONLY; SELECT sum(n) FROM a; COMMIT"), "0");

@@ -197,7 +197,10 @@ Task<KvResult<Timestamp>> ReadViews::FixReadTime() {
   const ReadViewPtr view = view_;
   BeginTime(view.get());
   // The answers move this node's clock past all others, and so past every acknowledged commit.
-  co_await context_->db->AwaitClocksPast(context_->clock->Now());
+  // A view without uncertainty is above those already.
+  const Timestamp read_ts = view->time.read_ts();
+  const bool is_certain = view->time.uncertainty_limit(kv::RangeId()) == read_ts;
+  co_await context_->db->AwaitClocksPast(is_certain ? read_ts : context_->clock->Now());
   const Timestamp certain =
       std::min(context_->clock->Now(), view->time.uncertainty_limit(kv::RangeId()));
   if (certain > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, certain));

@@ -201,6 +201,13 @@ Task<SqlStatus> SessionTables::Lock(const TableDescriptor* table, LockStrength m
     if (!got.has_value()) co_return FromKvError(got.error());
   }
   uses_->Note(txn->shared(), table->id, mode);
+  // A reader that locks its tables, as pg_dump does, is long. If a node is down, it can afford to
+  // wait once for the clock offset, after which no write can make it fail.
+  const bool has_snapshot = !txn_.looks_again() && txn_.answered().data_statements > 0;
+  if (!strong && txn_.read_only() && has_snapshot && !txn_.reads_past()) {
+    const auto fixed = co_await txn->FixReadTime();
+    if (!fixed.has_value()) co_return FromKvError(fixed.error());
+  }
   if (!strong) co_return SqlStatus();
   // Should the lock get lost with its range's leader, two who had it cannot both commit.
   if (kv::LocksConflict(mode, mode)) txn->Delete(TableLockKey(table->id));

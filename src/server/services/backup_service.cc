@@ -110,14 +110,10 @@ Task<absl::Status> CheckNew(kv::Txn* txn) {
       "(steno init)");
 }
 
-// One that was cut off has left rows, which a backup of another time may lack. The rows of a
-// database are its large objects, whose owners would become roles of the backup.
+// One that was cut off has left rows, which a backup of another time may lack.
 Task<absl::Status> ClearRows(kv::Txn* txn) {
   const kv::Span rows{kv::keys::TableSpan(sql::kFirstUserId).start, kv::keys::kGlobalMax};
-  const std::vector<kv::Span> spans = {kv::keys::TableSpan(sql::LogTable()->id),
-                                       kv::keys::TableSpan(sql::kDefaultDatabaseId),
-                                       kv::keys::TableSpan(sql::kPostgresDatabaseId), rows};
-  for (const kv::Span& span : spans) {
+  for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {
     const auto page = co_await txn->Scan(span, {.max_rows = 1});
     if (!page.has_value()) co_return ToStatus(page.error());
     if (page->rows.rows.empty()) continue;
@@ -301,9 +297,12 @@ Task<absl::Status> BackupService::Restore(std::string versions, bool last,
 Task<absl::Status> BackupService::BeginRestore() {
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
   CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
+  auto large_objects = co_await FindOwnLargeObjects(txn.get());
+  if (!large_objects.has_value()) co_return ToStatus(large_objects.error());
   CO_RETURN_IF_ERROR(co_await ClearRows(txn.get()));
   co_await txn->Rollback();
   auto restoring = std::make_unique<Restoring>();
+  restoring->own_large_objects = *std::move(large_objects);
   restoring->txn = db_->Begin({.label = "restore"});
   restoring->used_ns = clock_->MonotonicNs();
   absl::MutexLock lock(&mu_);
@@ -321,6 +320,9 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
     if (IsRow(version.key)) {
       last_table = std::max(last_table, TableOf(version.key));
       rows.Add(version.key, *version.value);
+      if (!restoring->own_large_objects.empty()) {
+        restoring->own_large_objects.erase(kv::Key(version.key));
+      }
       continue;
     }
     CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
@@ -391,6 +393,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   // Before the check, so that a table that somebody makes is found there, or fails the commit.
   const sql::SqlStatus deleted = co_await DeleteOwnCatalog(txn);
   if (!deleted.has_value()) co_return ToStatus(deleted.error());
+  const sql::SqlStatus given = co_await GiveLargeObjectsToRoot(txn, &restoring->own_large_objects);
+  if (!given.has_value()) co_return ToStatus(given.error());
   sql::SqlResult<std::vector<std::string>> roles = std::vector<std::string>();
   {
     // The backup's own tables would be in the way.

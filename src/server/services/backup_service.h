@@ -22,6 +22,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -88,6 +89,7 @@ class BackupService {
   struct Restoring {
     std::unique_ptr<kv::Txn> txn;  // writes what is seen at once
     BackupIds ids;
+    std::set<kv::Key> own_large_objects;  // without those that the backup has too
     int64_t used_ns = 0;
   };
   Task<absl::Status> BeginRestore() ABSL_LOCKS_EXCLUDED(mu_);

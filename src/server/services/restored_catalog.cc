@@ -11,8 +11,12 @@
 #include "kv/api/placement_records.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/catalog_records.h"
+#include "sql/catalog/objects/large_objects.h"
+#include "sql/catalog/objects/templates.h"
+#include "sql/types/errors.h"
 
 namespace steno::server {
 namespace {
@@ -51,6 +55,26 @@ Task<sql::SqlStatus> DeleteOwnInitialSettings(kv::Txn* txn) {
   co_return sql::SqlStatus();
 }
 
+kv::Span LargeObjectRecords(sql::DescriptorId database) {
+  return kv::keys::IndexSpan(database, sql::kLargeObjectsIndex);
+}
+
+Task<sql::SqlStatus> CheckTemplateHasNoLargeObjects(kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const std::optional<sql::DatabaseDescriptor> database,
+                      co_await sql::Catalog::FindDatabase(txn, sql::kTemplateDatabase));
+  if (!database.has_value()) co_return sql::SqlStatus();
+  const kv::Span records = LargeObjectRecords(database->id);
+  const auto page = co_await txn->Scan(records, {.max_rows = 1});
+  if (!page.has_value()) co_return sql::FromKvError(page.error());
+  // An interrupted restore may have left the rows of a table with the same id.
+  if (page->rows.rows.empty() ||
+      !sql::DecodeLargeObject(page->rows.key(0), page->rows.value(0)).has_value()) {
+    co_return sql::SqlStatus();
+  }
+  co_return sql::errors::Make(
+      "55000", "template1 has large objects: a backup is restored into a new cluster (steno init)");
+}
+
 }  // namespace
 
 Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn) {
@@ -80,6 +104,35 @@ Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn) {
   }
   std::ranges::sort(names);
   co_return names;
+}
+
+Task<sql::SqlResult<std::set<kv::Key>>> FindOwnLargeObjects(kv::Txn* txn) {
+  CO_RETURN_IF_ERROR(co_await CheckTemplateHasNoLargeObjects(txn));
+  std::set<kv::Key> keys;
+  const std::function<void(kv::KeyView, std::string_view)> add =
+      [&keys](kv::KeyView key, std::string_view) { keys.emplace(key); };
+  const std::vector<sql::DescriptorId> databases = {sql::kDefaultDatabaseId,
+                                                    sql::kPostgresDatabaseId};
+  for (const sql::DescriptorId database : databases) {
+    const auto scanned = co_await kv::ScanAll(txn, LargeObjectRecords(database), add);
+    if (!scanned.has_value()) co_return sql::FromKvError(scanned.error());
+  }
+  co_return keys;
+}
+
+Task<sql::SqlStatus> GiveLargeObjectsToRoot(kv::Txn* txn, const std::set<kv::Key>* keys) {
+  for (const kv::Key& key : *keys) {
+    const auto read = co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive});
+    if (!read.has_value()) co_return sql::FromKvError(read.error());
+    if (!read->value.has_value()) continue;
+    CO_ASSIGN_OR_RETURN(sql::LargeObject object, sql::DecodeLargeObject(key, *read->value));
+    object.owner = sql::kRootRoleId;
+    object.acl.reset();
+    const bool is_default = LargeObjectRecords(sql::kDefaultDatabaseId).Contains(key);
+    sql::LargeObjects(txn, is_default ? sql::kDefaultDatabaseId : sql::kPostgresDatabaseId)
+        .Put(object);
+  }
+  co_return sql::SqlStatus();
 }
 
 }  // namespace steno::server

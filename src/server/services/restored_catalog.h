@@ -2,6 +2,7 @@
 // numbered their roles from the same start, so no record that refers to a role may be left over.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,5 +18,11 @@ Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn);
 
 // Returns the names of the roles that users have created, in order.
 Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn);
+
+// Returns the keys of the large objects' first records. Fails if template1 has any, because the
+// backup's rows need the keys of that database.
+Task<sql::SqlResult<std::set<kv::Key>>> FindOwnLargeObjects(kv::Txn* txn);
+// Their owners and privileges would otherwise refer to unrelated roles of the backup.
+Task<sql::SqlStatus> GiveLargeObjectsToRoot(kv::Txn* txn, const std::set<kv::Key>* keys);
 
 }  // namespace steno::server

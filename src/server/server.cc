@@ -25,6 +25,7 @@
 #include "server/budget/allocator_slack.h"
 #include "server/budget/machine_budget.h"
 #include "server/cluster/advertise.h"
+#include "server/cluster/pending_recovery.h"
 #include "server/disk/copied_store.h"
 #include "server/disk/disk_failure.h"
 #include "server/disk/node_store.h"
@@ -345,6 +346,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                                               [store = &node_->store()] { return store->turns(); }),
                                     DieOfDisk);
   node_->backups().Watch();
+  tasks_.Spawn(executor_.get(), ResumePendingRecovery(node_->db()));
   sessions_.Set(node_->sessions());
   rpc::NodeAddress self{.node = identity.node,
                         .rpc = advertised_.rpc,

@@ -29,6 +29,18 @@ namespace {
 constexpr int64_t kSkippedSequenceValues = 1'000'000;
 constexpr int64_t kSkippedSequenceFraction = 16;
 
+template <typename T>
+Task<kv::KvResult<T>> ReadForRepair(kv::Db* db,
+                                    std::function<Task<kv::KvResult<T>>(kv::Txn*)> body) {
+  return kv::RunInTxn<T>(db, {.label = "recovery", .read_only = true}, {}, std::move(body));
+}
+
+Task<kv::KvResult<bool>> WriteRepair(kv::Db* db,
+                                     std::function<Task<kv::KvResult<bool>>(kv::Txn*)> body) {
+  return kv::RunInTxn<bool>(db, {.label = "recovery"}, {.repeats_ambiguous = true},
+                            std::move(body));
+}
+
 Task<kv::KvResult<int64_t>> LockCounter(kv::Txn* txn, const kv::IdCounter* counter) {
   const kv::Key key = counter->key();
   CO_ASSIGN_OR_RETURN(const kv::GetResult read,
@@ -80,7 +92,7 @@ struct IndexOfRow {
 };
 
 // Returns zeros if the span, which is within the tables, has no rows.
-Task<kv::KvResult<IndexOfRow>> FindLastRow(kv::Txn* txn, kv::Span span) {
+Task<kv::KvResult<IndexOfRow>> ScanLastRow(kv::Span span, kv::Txn* txn) {
   const kv::ScanOptions last{.reverse = true, .max_rows = 1};
   for (IndexOfRow found;;) {
     CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(span, last));
@@ -96,22 +108,51 @@ Task<kv::KvResult<IndexOfRow>> FindLastRow(kv::Txn* txn, kv::Span span) {
   }
 }
 
-// The rows of a lost CREATE INDEX, TRUNCATE or rewrite would appear in the next one.
-Task<kv::KvResult<bool>> SkipIndexIds(kv::Txn* txn, sql::TableDescriptor table) {
-  kv::Span unused{kv::keys::IndexPrefix(table.id, table.next_index_id),
-                  kv::keys::TableSpan(table.id).end};
-  CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(txn, std::move(unused)));
-  if (last.index < table.next_index_id) co_return true;
-  table.next_index_id = static_cast<uint32_t>(last.index + 1);
-  ++table.version;
-  sql::PutDescriptor(txn, table);
+Task<kv::KvResult<IndexOfRow>> FindLastRow(kv::Db* db, kv::Span span) {
+  return ReadForRepair<IndexOfRow>(db, std::bind_front(ScanLastRow, std::move(span)));
+}
+
+// Returns nothing if the relation has been dropped.
+template <typename T>
+Task<kv::KvResult<std::optional<T>>> ReadRelationAgain(kv::Txn* txn, sql::DescriptorId id,
+                                                       kv::LockStrength lock) {
+  const kv::Key key = kv::keys::Descriptor(id);
+  CO_ASSIGN_OR_RETURN(const kv::GetResult read, co_await txn->Get(key, {.lock = lock}));
+  if (!read.value.has_value()) co_return std::optional<T>();
+  const std::optional<sql::Descriptor> found = sql::DecodeDescriptor(*read.value);
+  if (!found.has_value() || !std::holds_alternative<T>(*found)) co_return std::optional<T>();
+  co_return std::optional<T>(std::get<T>(*found));
+}
+
+Task<kv::KvResult<bool>> RaiseNextIndexId(sql::DescriptorId id, uint64_t used, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(
+      std::optional<sql::TableDescriptor> table,
+      co_await ReadRelationAgain<sql::TableDescriptor>(txn, id, kv::LockStrength::kExclusive));
+  if (!table.has_value() || used < table->next_index_id) co_return true;
+  table->next_index_id = static_cast<uint32_t>(used + 1);
+  ++table->version;
+  sql::PutDescriptor(txn, *table);
   co_return true;
 }
 
-Task<kv::KvResult<bool>> SkipSequenceValues(kv::Txn* txn, sql::SequenceDescriptor sequence) {
-  if (sequence.cycle) co_return true;
+// The rows of a lost CREATE INDEX, TRUNCATE or rewrite would appear in the next one.
+Task<kv::KvResult<bool>> SkipIndexIds(kv::Db* db, const sql::TableDescriptor* table) {
+  kv::Span unused{kv::keys::IndexPrefix(table->id, table->next_index_id),
+                  kv::keys::TableSpan(table->id).end};
+  CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(db, std::move(unused)));
+  if (last.index < table->next_index_id) co_return true;
+  co_return co_await WriteRepair(db, std::bind_front(RaiseNextIndexId, table->id, last.index));
+}
+
+Task<kv::KvResult<bool>> SkipSequenceValues(sql::DescriptorId id, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(
+      const std::optional<sql::SequenceDescriptor> found,
+      co_await ReadRelationAgain<sql::SequenceDescriptor>(txn, id, kv::LockStrength::kNone));
+  if (!found.has_value() || found->cycle) co_return true;
+  const sql::SequenceDescriptor& sequence = *found;
   const kv::Key key = sql::SequenceKey(sequence);
-  CO_ASSIGN_OR_RETURN(const kv::GetResult read, co_await txn->Get(key, {}));
+  CO_ASSIGN_OR_RETURN(const kv::GetResult read,
+                      co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive}));
   std::optional<sql::SequenceValue> value = sql::FirstValueOf(sequence);
   if (read.value.has_value()) value = sql::DecodeSequenceValue(*read.value);
   if (!value.has_value()) co_return true;  // nextval() reports it
@@ -126,7 +167,7 @@ Task<kv::KvResult<bool>> SkipSequenceValues(kv::Txn* txn, sql::SequenceDescripto
   co_return true;
 }
 
-Task<kv::KvResult<bool>> SkipIdsOfRelations(kv::Txn* txn) {
+Task<kv::KvResult<std::vector<sql::Descriptor>>> ReadDescriptorsToRepair(kv::Txn* txn) {
   std::vector<sql::Descriptor> descriptors;
   std::function<void(kv::KeyView, std::string_view)> add = [&](kv::KeyView,
                                                                std::string_view value) {
@@ -135,11 +176,19 @@ Task<kv::KvResult<bool>> SkipIdsOfRelations(kv::Txn* txn) {
   };
   kv::Span all = kv::keys::Descriptors();
   CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, std::move(all), std::move(add)));
-  for (sql::Descriptor& descriptor : descriptors) {
-    if (auto* table = std::get_if<sql::TableDescriptor>(&descriptor)) {
-      CO_RETURN_IF_ERROR(co_await SkipIndexIds(txn, std::move(*table)));
-    } else if (auto* sequence = std::get_if<sql::SequenceDescriptor>(&descriptor)) {
-      CO_RETURN_IF_ERROR(co_await SkipSequenceValues(txn, std::move(*sequence)));
+  co_return descriptors;
+}
+
+Task<kv::KvResult<bool>> SkipIdsOfRelations(kv::Db* db) {
+  CO_ASSIGN_OR_RETURN(
+      const std::vector<sql::Descriptor> descriptors,
+      co_await ReadForRepair<std::vector<sql::Descriptor>>(db, ReadDescriptorsToRepair));
+  for (const sql::Descriptor& descriptor : descriptors) {
+    if (const auto* table = std::get_if<sql::TableDescriptor>(&descriptor)) {
+      CO_RETURN_IF_ERROR(co_await SkipIndexIds(db, table));
+    } else if (const auto* sequence = std::get_if<sql::SequenceDescriptor>(&descriptor)) {
+      CO_RETURN_IF_ERROR(
+          co_await WriteRepair(db, std::bind_front(SkipSequenceValues, sequence->id)));
     }
   }
   co_return true;
@@ -180,17 +229,20 @@ Task<kv::KvResult<bool>> SkipRevisions(kv::Txn* txn, int64_t used, kv::Timestamp
 }
 
 Task<kv::KvResult<bool>> SkipCounters(kv::Db* db) {
-  return kv::RunInTxn<bool>(db, {.label = "recovery"}, {.repeats_ambiguous = true},
-                            std::bind_front(SkipEachCounter, db->Now(), uint64_t{0}));
+  return WriteRepair(db, std::bind_front(SkipEachCounter, db->Now(), uint64_t{0}));
 }
 
-Task<kv::KvResult<bool>> SkipLostIds(kv::Txn* txn, kv::Timestamp now) {
+Task<kv::KvResult<bool>> SkipLostRevisions(kv::Db* db) {
+  return WriteRepair(db, [db](kv::Txn* txn) { return SkipRevisions(txn, /*used=*/0, db->Now()); });
+}
+
+Task<kv::KvResult<bool>> SkipLostIds(kv::Db* db) {
+  CO_RETURN_IF_ERROR(co_await SkipLostRevisions(db));
+  CO_RETURN_IF_ERROR(co_await SkipIdsOfRelations(db));
   kv::Span tables{kv::keys::TableSpan(sql::kFirstUserId).start,
                   kv::keys::TableSpan(sql::kFirstTemporaryId).start};
-  CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(txn, std::move(tables)));
-  CO_RETURN_IF_ERROR(co_await SkipIdsOfRelations(txn));
-  CO_RETURN_IF_ERROR(co_await SkipEachCounter(now, last.table, txn));
-  co_return co_await SkipRevisions(txn, /*used=*/0, now);
+  CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(db, std::move(tables)));
+  co_return co_await WriteRepair(db, std::bind_front(SkipEachCounter, db->Now(), last.table));
 }
 
 }  // namespace steno::server

@@ -46,7 +46,10 @@ Task<kv::KvResult<bool>> SkipRevisions(kv::Txn* txn, int64_t used, kv::Timestamp
 
 // The first part of a recovery, which needs only the range with the counters.
 Task<kv::KvResult<bool>> SkipCounters(kv::Db* db);
-// All of a recovery. It needs every range.
-Task<kv::KvResult<bool>> SkipLostIds(kv::Txn* txn, kv::Timestamp now);
+// Likewise for the range with the revisions.
+Task<kv::KvResult<bool>> SkipLostRevisions(kv::Db* db);
+// All of a recovery. It needs every range, and may be repeated. Its transactions are small, so that
+// clients' writes cannot keep it from finishing.
+Task<kv::KvResult<bool>> SkipLostIds(kv::Db* db);
 
 }  // namespace steno::server

@@ -7,46 +7,50 @@
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "coord/records.h"
 #include "kv/api/keys.h"
-#include "kv/api/txn_retries.h"
-#include "server/cluster/history_epoch.h"
 #include "server/cluster/id_repair.h"
+#include "server/cluster/pending_recovery.h"
 
 namespace steno::server {
 namespace {
 
 constexpr int64_t kRecoveryPollNs = 100'000'000;
 
-Task<kv::KvResult<bool>> RecordRecovery(kv::Db* db, kv::Txn* txn) {
-  CO_RETURN_IF_ERROR(co_await SkipLostIds(txn, db->Now()));
-  BeginHistoryEpoch(txn, db->Now());
-  co_return true;
+Task<void> SkipUntilDone(kv::Db* db, Task<kv::KvResult<bool>> (*skip)(kv::Db*)) {
+  for (;;) {
+    const kv::KvResult<bool> skipped = co_await skip(db);
+    if (skipped.has_value()) co_return;
+    LOG_WARN("recovery: cannot advance the counters yet error={}", skipped.error().message);
+    co_await Sleep(10 * kRecoveryPollNs);
+  }
 }
 
 // Clients can reach the range as soon as it is adopted, and must not get ids from its old counters.
-Task<void> AdoptCounters(Node* node, range::RangeDescriptor descriptor,
-                         std::function<void(absl::Status)> done) {
-  node->front().set_refuses_ids(true);
+Task<void> AdoptRange(Node* node, range::RangeDescriptor descriptor,
+                      std::function<void(absl::Status)> done) {
+  const bool has_counters = descriptor.span.Overlaps(kv::keys::IdCounters());
+  const bool has_revisions = descriptor.span.Contains(coord::RevisionsKey());
+  if (has_counters) node->front().set_refuses_ids(true);
   const Promise<absl::Status> adopted;
   node->store().Adopt(std::move(descriptor),
                       [adopted](absl::Status status) { adopted.Set(std::move(status)); });
   const absl::Status status = co_await adopted.GetFuture();
+  const kv::Timestamp adopted_at = node->db()->Now();
+  // What follows may need ranges that the command has yet to recover.
   done(status);
-  while (status.ok()) {
-    const kv::KvResult<bool> skipped = co_await SkipCounters(node->db());
-    if (skipped.has_value()) break;
-    LOG_WARN("recovery: cannot advance the id counters yet error={}", skipped.error().message);
-    co_await Sleep(10 * kRecoveryPollNs);
+  if (has_counters) {
+    if (status.ok()) co_await SkipUntilDone(node->db(), SkipCounters);
+    node->front().set_refuses_ids(false);
   }
-  node->front().set_refuses_ids(false);
+  if (!status.ok()) co_return;
+  if (has_revisions) co_await SkipUntilDone(node->db(), SkipLostRevisions);
+  co_await FinishRecoveryAfterAdoption(node->db(), adopted_at);
 }
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
                                          std::function<void(kv::NodeId)> forget) {
-  Task<kv::KvResult<bool>> recorded =
-      kv::RunInTxn<bool>(node->db(), {.label = "recovery"}, {.repeats_ambiguous = true},
-                         std::bind_front(RecordRecovery, node->db()));
-  CO_RETURN_IF_ERROR(co_await std::move(recorded));
+  CO_RETURN_IF_ERROR(co_await FinishRecovery(node->db()));
   // A node that was restarted without a quorum learns the cluster's format only now.
   while (!node->registry().knows_format()) co_await Sleep(kRecoveryPollNs);
   for (const kv::NodeId id : lost) {
@@ -82,11 +86,7 @@ Task<void> RunRecoverStep(Node* node, rpc::RecoverStep step, std::function<void(
         co_await RemoveLostNodes(node, std::move(step.lost_nodes), std::move(forget));
     done(removed.has_value() ? absl::OkStatus() : absl::UnavailableError(removed.error().message));
   } else if (auto descriptor = range::RangeDescriptor::Decode(step.adopt)) {
-    if (descriptor->span.Overlaps(kv::keys::IdCounters())) {
-      co_await AdoptCounters(node, *std::move(descriptor), std::move(done));
-    } else {
-      node->store().Adopt(*std::move(descriptor), std::move(done));
-    }
+    co_await AdoptRange(node, *std::move(descriptor), std::move(done));
   } else {
     done(absl::InvalidArgumentError("the descriptor cannot be decoded"));
   }

@@ -16,6 +16,7 @@
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "server/cluster/history_epoch.h"
+#include "server/cluster/pending_recovery.h"
 #include "server/services/backup_lags.h"
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
@@ -83,6 +84,7 @@ bool IsRestored(kv::KeyView key) {
       key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;
   }
+  if (key == PendingRecoveryKey()) return false;
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||

@@ -29,7 +29,9 @@ class Login:
 class Relay:
     """Forwards connections to a node. After refuse(), only those that are open go on."""
 
-    def __init__(self, node):
+    def __init__(self, node, stop_at=None):
+        self.stop_at = stop_at  # a connection that carries these bytes goes no further
+        self.stopped = threading.Event()
         self.listener = socket.create_server(("127.0.0.1", *c.free_ports(1)))
         self.address = "%s:%d" % self.listener.getsockname()
         threading.Thread(target=self.accept, args=[node], daemon=True).start()
@@ -49,6 +51,9 @@ class Relay:
     def copy(self, source, target):
         with contextlib.suppress(OSError):
             while data := source.recv(1 << 16):
+                if self.stop_at and self.stop_at in data:
+                    self.stopped.set()
+                    break
                 target.sendall(data)
             target.shutdown(socket.SHUT_WR)
 
@@ -100,7 +105,8 @@ class RestoreTest(unittest.TestCase):
         new.sql("CREATE ROLE dashboards LOGIN; CREATE ROLE grafana LOGIN IN ROLE dashboards;"
                 "CREATE ROLE monitor; CREATE ROLE x; CREATE ROLE app LOGIN IN ROLE dashboards;"
                 "GRANT CREATE ON DATABASE defaultdb TO grafana; ALTER ROLE grafana SET work_mem = '7MB';"
-                "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO grafana; ALTER ROLE root PASSWORD 'kept'")
+                "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO grafana;"
+                "ALTER ROLE root PASSWORD 'kept' VALID UNTIL 'infinity'")
         sessions = [self.enterContext(c.Client(Login(node, "dashboards"))) for _ in range(3)]
         for session in sessions:
             self.assertEqual("t", session.run("SELECT lo_create(0) <> 0"))
@@ -109,11 +115,29 @@ class RestoreTest(unittest.TestCase):
             self.assertIn("28000", session.run(sql))
         for sql in ["SELECT oid, rolname FROM pg_roles ORDER BY 1", "SELECT count(*) FROM pg_auth_members",
                     "SELECT datname, datacl FROM pg_database ORDER BY 1", "TABLE pg_db_role_setting",
-                    "TABLE pg_default_acl", "TABLE pg_largeobject_metadata"]:
+                    "TABLE pg_default_acl"]:
             self.assertEqual(self.old.sql(sql), new.sql(sql), sql)
-        self.assertEqual("t", new.sql("SELECT rolpassword IS NOT NULL FROM pg_authid WHERE rolname = 'root'"))
+        self.assertEqual("root|3", new.sql(
+            "SELECT lomowner::regrole, count(*) FROM pg_largeobject_metadata GROUP BY 1"))
+        # No view shows a password, but it is stored together with its expiry.
+        self.assertEqual("infinity", new.sql("SELECT rolvaliduntil FROM pg_roles WHERE rolname = 'root'"))
         with c.Client(Login(node, "app")) as app:
             self.assertEqual("5000", app.run("TABLE pay"))
+
+    def test_the_clusters_own_large_objects_are_kept(self):
+        self.old.sql("CREATE ROLE app; SELECT lo_from_bytea(1, 'old'); ALTER LARGE OBJECT 1 OWNER TO app")
+        self.back_up()
+        new = self.start()
+        new.sql("SELECT lo_from_bytea(2, 'new')")
+        with c.Client(Login(new.nodes[0], database="template1")) as template:
+            template.run("SELECT lo_create(3)")
+            refused = steno(new.nodes[0], "restore", f"--from={self.place}")
+            self.assertIn("template1 has large objects", refused.stderr)
+            self.assertEqual("1", template.run("SELECT lo_unlink(3)"))
+        self.restore(new.nodes[0])
+        self.assertEqual("app|old\nroot|new", new.sql(
+            "SELECT lomowner::regrole, encode(lo_get(oid), 'escape') FROM pg_largeobject_metadata "
+            "ORDER BY oid"))
 
     def test_template1_is_not_in_the_way(self):
         with c.Client(Login(self.old.nodes[0], database="template1")) as template:
@@ -201,6 +225,28 @@ class RecoveryTest(unittest.TestCase):
         behind.sql("UPDATE kept SET id = 2; CREATE INDEX again ON kept (id)")
         checked = steno(behind, "check")
         self.assertEqual(0, checked.returncode, checked.stdout + checked.stderr)
+
+    def test_a_node_finishes_if_the_command_is_interrupted(self):
+        cluster = self.enterContext(c.Cluster(nodes=4))
+        cluster.start()
+        c.wait_until(cluster.whole, TIMEOUT_S, "all ranges are replicated")
+        cluster.sql("CREATE SEQUENCE s")
+        voters = cluster.sql("SHOW RANGES").splitlines()[0].split("|")[-1].strip("{}").split(",")
+        survivor, *lost = [cluster.node(int(n)) for n in voters]
+        [spare] = set(cluster.nodes) - {survivor, *lost}
+        for node in lost:
+            node.kill()
+        # The spare has no replica, so it is asked only for the last step.
+        relay = Relay(spare, stop_at=b"/Recover")
+        self.addCleanup(relay.refuse)
+        with subprocess.Popen([c.binary(), "debug", "recover", "--apply", "--insecure",
+                               f"--host={relay.address}"], stdout=subprocess.DEVNULL) as command:
+            stopped = relay.stopped.wait(TIMEOUT_S)
+            command.kill()
+        self.assertTrue(stopped)
+        cluster.wait_serving(survivor)
+        c.wait_until(lambda: int(survivor.sql("SELECT nextval('s')")) > 1_000_000, 30, "the sequence skips")
+        self.assertGreater(int(survivor.sql("SELECT steno.lock('job')")), 10**15)
 
     def test_nodes_that_only_the_command_cannot_reach_are_not_removed(self):
         cluster = self.enterContext(c.Cluster(nodes=3))

@@ -120,6 +120,14 @@ class StoresTest(unittest.TestCase):
         create("to_bin")
         self.node.sql("SET ROLE maker; CREATE DOMAIN circle AS text")
         self.assertEqual("own|x", self.node.sql("SELECT to_bin(8), 'x'::circle"))
+        other = self.enterContext(c.Cluster(nodes=1))
+        other.start()
+        place = self.cluster.directory / "backups"
+        for node, command in ((self.node, ["backup", f"--to={place}"]),
+                              (other.nodes[0], ["restore", f"--from={place}"])):
+            subprocess.run([c.binary(), *command, "--insecure", f"--host={node.rpc}"],
+                           capture_output=True, timeout=120, check=True)
+        self.assertEqual("own|x", other.sql("SELECT to_bin(8), 'x'::circle"))
         finalize()
         create("to_bin")
         create("to_oct")

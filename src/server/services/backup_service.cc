@@ -330,7 +330,9 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
     CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
     if (is_about_ids) continue;
     if (version.key == kv::keys::Setting(kv::kFormat.name)) {
-      CO_RETURN_IF_ERROR(co_await TakeFormat(std::string(*version.value), restoring->txn.get()));
+      const std::string format(*version.value);
+      CO_RETURN_IF_ERROR(co_await TakeFormat(format, restoring->txn.get()));
+      CHECK(absl::SimpleAtoi(format, &restoring->format));
     } else if (IsRestored(version.key) || IsLastingKey(version)) {
       restoring->txn->Put(kv::Key(version.key), std::string(*version.value));
     }
@@ -408,6 +410,14 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   }
   const auto skipped = co_await SkipRevisions(txn, restoring->ids.revision, db_->Now());
   if (!skipped.has_value()) co_return ToStatus(skipped.error());
+  if (!kv::HasFormat(restoring->format, kv::ClusterFormat::kBoundRoutines)) {
+    // The backup's names are older than the built-in ones of that format, which the catalog tells
+    // by comparing their versions with that of the setting.
+    const kv::Key key = kv::keys::Setting(kv::kFormat.name);
+    const auto format = co_await txn->Get(key, {});
+    if (!format.has_value()) co_return ToStatus(format.error());
+    if (format->value.has_value()) txn->Put(key, *format->value);
+  }
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
   if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();

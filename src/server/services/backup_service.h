@@ -31,6 +31,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/export.h"
 #include "kv/api/txn.h"
 #include "net/rpc/rpc.h"
@@ -87,7 +88,8 @@ class BackupService {
 
   // A restore under way.
   struct Restoring {
-    std::unique_ptr<kv::Txn> txn;  // writes what is seen at once
+    int64_t format = kv::kFormat.default_value;  // of the backup
+    std::unique_ptr<kv::Txn> txn;                // writes what is seen at once
     BackupIds ids;
     std::set<kv::Key> own_large_objects;  // without those that the backup has too
     int64_t used_ns = 0;

@@ -139,9 +139,9 @@ Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, CatalogView::NameInS
   if (setting.value.has_value() && !absl::SimpleAtoi(*setting.value, &format)) {
     co_return errors::DataCorrupted("the setting steno.format is not a number");
   }
-  // The transaction's own write has no version.
+  // The transaction's own write has no version. The restore of an older backup writes both keys.
   const kv::Timestamp named_at = (*read)[1].version;
-  const bool is_older = !named_at.empty() && named_at < setting.version;
+  const bool is_older = !named_at.empty() && named_at <= setting.version;
   co_return static_cast<ClusterFormat>(is_older ? format - 1 : format);
 }
 

@@ -77,8 +77,11 @@ class SnapshotCatalog final : public SystemCatalog {
         if (name.empty()) return std::nullopt;
         return QuoteIdentifier(name);
       }
-      case TypeId::kRegRole:
-        return RoleName(oid);
+      case TypeId::kRegRole: {
+        const std::optional<std::string> name = RoleName(oid);
+        if (!name.has_value()) return std::nullopt;
+        return QuoteIdentifier(*name);
+      }
       case TypeId::kRegType:
         return TypeNameOf(TypeId{oid});
       case TypeId::kRegProc:

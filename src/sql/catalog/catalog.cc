@@ -126,12 +126,14 @@ Task<SqlResult<std::vector<CatalogView::Loaded>>> ReadRelations(kv::Txn* txn,
 }
 
 // See CatalogView::needed_name_formats. The version of a name's key is the time of the CREATE or
-// RENAME, and that of the setting is the time when the cluster was created or finalized.
+// RENAME, and that of the setting is the time when the cluster was created or finalized. An
+// id without a name asks about the last change of that descriptor.
 Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, CatalogView::NameInSchema name) {
   static_assert(kNewestFormat == ClusterFormat::kBoundRoutines,
                 "finalizing overwrites the time of format 7, so keep it for its built-in names");
   std::vector<kv::Key> keys = {kv::keys::Setting(kv::kFormat.name),
-                               kv::keys::Namespace(name.first, name.second)};
+                               name.second.empty() ? kv::keys::Descriptor(name.first)
+                                                   : kv::keys::Namespace(name.first, name.second)};
   const auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
   if (!read.has_value()) co_return FromKvError(read.error());
   const kv::GetResult& setting = (*read)[0];

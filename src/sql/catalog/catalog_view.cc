@@ -190,6 +190,12 @@ SqlResult<bool> CatalogView::HidesBuiltIn(const Relation& object, DescriptorId o
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(owner)) return true;
   NameInSchema name(SchemaOf(object), NameOf(object));
+  // Overloads share a name, and the first got it first. Those of other owners are known to be old
+  // only if no overload has been added or changed since.
+  if (const RoutinePtr all = AsRoutine(object);
+      all != nullptr && !all->routines.empty() && all->routines.front().owner != owner) {
+    name = {all->id, ""};
+  }
   const auto known = name_formats_.find(name);
   if (known != name_formats_.end()) return known->second < added_in;
   needed_name_formats_.insert(std::move(name));

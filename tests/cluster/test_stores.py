@@ -120,14 +120,7 @@ class StoresTest(unittest.TestCase):
         create("to_bin")
         self.node.sql("SET ROLE maker; CREATE DOMAIN circle AS text")
         self.assertEqual("own|x", self.node.sql("SELECT to_bin(8), 'x'::circle"))
-        other = self.enterContext(c.Cluster(nodes=1))
-        other.start()
-        place = self.cluster.directory / "backups"
-        for node, command in ((self.node, ["backup", f"--to={place}"]),
-                              (other.nodes[0], ["restore", f"--from={place}"])):
-            subprocess.run([c.binary(), *command, "--insecure", f"--host={node.rpc}"],
-                           capture_output=True, timeout=120, check=True)
-        self.assertEqual("own|x", other.sql("SELECT to_bin(8), 'x'::circle"))
+        self.assertEqual("own|x", self.restored_copy(self.node).sql("SELECT to_bin(8), 'x'::circle"))
         finalize()
         create("to_bin")
         create("to_oct")
@@ -136,6 +129,42 @@ class StoresTest(unittest.TestCase):
         query = "SELECT to_bin(8), 'x'::circle, to_oct(8), '1'::money"
         self.assertEqual("own|x|10|$1.00", self.node.sql(query))
         self.assertEqual("own|x|own|1", self.node.sql(f"SET ROLE maker; {query}"))
+
+    def test_overloads_and_restored_names_keep_their_age(self) -> None:
+        def create(role: str, function: str) -> None:
+            self.node.sql(f"SET ROLE {role}; CREATE FUNCTION {function} RETURNS text "
+                          "LANGUAGE sql AS $$ SELECT 'own' $$")
+
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("CREATE ROLE maker; CREATE ROLE other; GRANT CREATE ON SCHEMA public TO maker, other")
+        create("maker", "to_bin(date)")
+        create("other", "to_bin(int)")
+        create("maker", "to_oct(date)")
+        self.node.sql("SET ROLE maker; CREATE DOMAIN circle AS text")
+        self.node.sql("ALTER SYSTEM SET steno.format = 7")
+        create("other", "to_oct(int)")
+        self.node.sql("SET ROLE maker; CREATE DOMAIN money AS text")
+        copy = self.restored_copy(self.node)
+        nodes = {"upgraded": self.node, "restored": copy, "restored twice": self.restored_copy(copy)}
+        for name, node in nodes.items():
+            for query, expected in {
+                "to_bin(8), to_oct(current_date), 'x'::circle": "own|own|x",
+                "'1'::money": "$1.00",
+                "pg_catalog.to_oct(8) = to_oct(8)": "t",
+                "'circle'::regtype = 'public.circle'::regtype, 'money'::regtype::oid": "t|790",
+            }.items():
+                with self.subTest(name, query=query):
+                    self.assertEqual(expected, node.sql(f"SELECT {query}"))
+
+    def restored_copy(self, source: c.Node) -> c.Node:
+        other = self.enterContext(c.Cluster(nodes=1))
+        other.start()
+        place = other.directory / "backups"
+        for node, command in ((source, ["backup", f"--to={place}"]),
+                              (other.nodes[0], ["restore", f"--from={place}"])):
+            subprocess.run([c.binary(), *command, "--insecure", f"--host={node.rpc}"],
+                           capture_output=True, timeout=120, check=True)
+        return other.nodes[0]
 
     def check_opens_whole(self, name: str) -> None:
         self.unpack(name)

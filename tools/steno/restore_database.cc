@@ -37,6 +37,20 @@ constexpr char kSettingsOfDatabase[] = R"(
     UNION ALL SELECT 'the comment on the database is left out' FROM pg_database
      WHERE datname = current_database() AND shobj_description(oid, 'pg_database') IS NOT NULL)";
 
+// The copy's objects are new, however old those in the backup are.
+constexpr char kObjectsWithBuiltInNames[] = R"(
+    SELECT DISTINCT format('roles other than its owner may get a built-in %s instead of %I.%I',
+                           kind, nspname, name)
+      FROM (SELECT 'function', proname, pronamespace, proowner FROM pg_proc
+             WHERE proname IN (SELECT proname FROM pg_proc WHERE oid < 16384)
+                OR proname IN ('json_value', 'json_query', 'json_exists', 'json_array',
+                               'json_scalar', 'json_serialize', 'json_arrayagg', 'json_objectagg')
+            UNION ALL SELECT 'type', typname, typnamespace, typowner FROM pg_type
+             WHERE typelem = 0 AND typname IN (SELECT typname FROM pg_type WHERE oid < 16384)
+           ) o (kind, name, schema_id, owner_id)
+      JOIN pg_namespace n ON n.oid = schema_id JOIN pg_roles r ON r.oid = owner_id
+     WHERE NOT rolsuper ORDER BY 1)";
+
 constexpr char kHasDefaultPrivileges[] =
     "SELECT 1 FROM pg_database WHERE datname = current_database() AND datacl IS NULL";
 
@@ -186,6 +200,8 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
   ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
+  ASSIGN_OR_RETURN(const std::vector<std::string> named, restored.Column(kObjectsWithBuiltInNames));
+  remarks.insert(remarks.end(), named.begin(), named.end());
   ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
 
   ASSIGN_OR_RETURN(const std::string confines, cluster.Value(backup::kRunsAsOwner));

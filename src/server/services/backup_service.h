@@ -41,6 +41,8 @@
 
 namespace steno::server {
 
+class NameAges;
+
 class BackupService {
  public:
   static constexpr int64_t kIdleNsMax = 60'000'000'000;
@@ -91,6 +93,7 @@ class BackupService {
     int64_t format = kv::kFormat.default_value;  // of the backup
     std::unique_ptr<kv::Txn> txn;                // writes what is seen at once
     BackupIds ids;
+    std::shared_ptr<NameAges> ages;
     std::set<kv::Key> own_large_objects;  // without those that the backup has too
     int64_t used_ns = 0;
   };

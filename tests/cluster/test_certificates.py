@@ -318,6 +318,18 @@ class EveryPortTest(unittest.TestCase):
         self.expect(False, leaked)
         self.expect(True, root)
 
+    def test_revocations_outlast_the_directory(self) -> None:
+        leaked = self.issue("leaked", self.certs / "ca")
+        self.revoke(leaked, self.certs / "ca")
+        self.expect(False, leaked)
+        away = self.own.rename(self.own.with_name("away"))
+        self.expect_unusable_file(True)
+        self.expect(False, leaked)
+        self.expect(True, self.certs / "client.root")
+        (away / "ca.crl").unlink()
+        away.rename(self.own)
+        self.expect(True, leaked)
+
     def test_revoked_and_removed_authorities(self) -> None:
         company = self.issue("company", None, is_authority=True)
         branch = self.issue("branch", company, is_authority=True)

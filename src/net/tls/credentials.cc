@@ -191,6 +191,8 @@ absl::StatusOr<CredentialSet> MergeUsableParts(PemFiles files, const CredentialS
   if (const absl::Status usable = Trust::CheckAuthorities(files.authorities); !usable.ok()) {
     keep("CA certificate", usable);
     files.authorities = before.files.authorities;
+    // The whole directory may be gone, which lifts no revocation.
+    if (absl::IsNotFound(files.revocations.status)) files.revocations = before.files.revocations;
   }
   if (const absl::Status usable = Trust::CheckRevocations(files.revocations); !usable.ok()) {
     keep("revocation list", usable);

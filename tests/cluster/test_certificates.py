@@ -330,6 +330,24 @@ class EveryPortTest(unittest.TestCase):
         away.rename(self.own)
         self.expect(True, leaked)
 
+    def test_revoked_authority_with_an_expired_predecessor(self) -> None:
+        ca = self.issue("company", None, is_authority=True)
+        with open(self.own / "ca.crt", "a") as file:
+            file.write(ca.with_suffix(".crt").read_text())
+        branch = self.issue("branch", ca, is_authority=True)
+        leaf = self.issue("leaf", branch)
+        request = subprocess.run(["openssl", "req", "-new", "-config", "/dev/null", "-key", f"{branch}.key",
+                                  "-subj", "/CN=branch", "-addext=basicConstraints=critical,CA:TRUE"],
+                                 check=True, capture_output=True, text=True).stdout
+        expired = subprocess.run(["openssl", "x509", "-req", "-CA", f"{ca}.crt", "-CAkey", f"{ca}.key",
+                                  "-copy_extensions", "copy", "-set_serial", "7", "-days", "0"],
+                                 input=request, check=True, capture_output=True, text=True).stdout
+        with open(f"{leaf}.crt", "a") as file:
+            file.write(expired + branch.with_suffix(".crt").read_text())
+        self.expect(True, leaf)
+        self.revoke(branch, ca)
+        self.expect(False, leaf)
+
     def test_revoked_and_removed_authorities(self) -> None:
         company = self.issue("company", None, is_authority=True)
         branch = self.issue("branch", company, is_authority=True)

@@ -46,6 +46,15 @@ int VerifyPeer(X509_STORE_CTX* check, void*) {
   return 1;
 }
 
+// X509_V_FLAG_NO_CHECK_TIME would also end OpenSSL's preference for issuers that are valid now.
+// An expired certificate with the same key could then stand in for a revoked issuer.
+int AcceptAnyDates(int is_valid, X509_STORE_CTX* check) {
+  const int error = X509_STORE_CTX_get_error(check);
+  const bool is_about_dates =
+      error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID;
+  return is_about_dates ? 1 : is_valid;
+}
+
 absl::Status AddAuthorities(const PemFile& file, X509_STORE* store) {
   RETURN_IF_ERROR(CheckReadable(file));
   const std::unique_ptr<STACK_OF(X509_INFO), Freed<FreeEntries>> entries(
@@ -125,7 +134,7 @@ absl::Status Trust::CheckPeer(std::string_view certificate, std::string_view cha
     return absl::InternalError(TakeReason());
   }
   // As on the other ports, an open connection outlives the expiry of its certificate.
-  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
+  X509_STORE_CTX_set_verify_cb(check.get(), AcceptAnyDates);
   if (VerifyPeer(check.get(), nullptr) == 1) return absl::OkStatus();
   ERR_clear_error();
   const int error = X509_STORE_CTX_get_error(check.get());

@@ -372,6 +372,71 @@ class ReplicationTest(unittest.TestCase):
     def test_wider_key_with_full_identity_in(self) -> None:
         self.check_wider_key("REPLICA IDENTITY FULL")
 
+    def follow_into(self, local: str, identity: str = "DEFAULT", key: str = "PRIMARY KEY") -> None:
+        r.rows(self.pg, f"CREATE TABLE t (id int {key}, v text); ALTER TABLE t REPLICA IDENTITY {identity}")
+        r.rows(self.steno, local)
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 'a'); UPDATE t SET v = 'b'")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT id, v FROM t)")
+
+    def check_row_of_another_shop(self, change: str) -> None:
+        r.rows(self.steno, "UPDATE t SET shop = 'old'")
+        self.check_stops(change, "may have come from elsewhere")
+        r.rows(self.steno, "UPDATE t SET shop = DEFAULT")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT id, v FROM t)")
+
+    def test_row_of_another_shop_in(self) -> None:
+        self.follow_into("CREATE TABLE t (shop text DEFAULT 'new', id int, v text, PRIMARY KEY (shop, id))")
+        self.check_row_of_another_shop("UPDATE t SET v = 'c'")
+
+    def test_row_of_another_shop_under_a_unique_key_in(self) -> None:
+        self.follow_into("""CREATE TYPE shop AS ENUM ('old', 'new');
+                            CREATE TABLE t (n serial PRIMARY KEY, shop shop NOT NULL DEFAULT 'new',
+                                            id int NOT NULL, v text, UNIQUE (shop, id))""", "FULL")
+        self.check_row_of_another_shop("DELETE FROM t")
+
+    def test_local_keys_that_keep_working_in(self) -> None:
+        keys = ["serial PRIMARY KEY", "int GENERATED ALWAYS AS IDENTITY, PRIMARY KEY (k, id)",
+                "timestamptz DEFAULT now(), PRIMARY KEY (k, id)", "int DEFAULT -1, PRIMARY KEY (k, id)",
+                "char(5) DEFAULT 'it''s', PRIMARY KEY (k, id)",
+                "date DEFAULT '2020-02-03', PRIMARY KEY (k, id)",
+                "numeric(3, 1) DEFAULT 0.25, PRIMARY KEY (k, id)", "real DEFAULT 0.1, PRIMARY KEY (k, id)",
+                "int DEFAULT 1, PRIMARY KEY (k, id), UNIQUE (id)"]
+        tables = [f"t{i}" for i in range(len(keys))]
+        r.rows(self.pg, "".join(f"CREATE TABLE {t} (id int PRIMARY KEY, v text);"
+                                f"INSERT INTO {t} VALUES (1, 'a'), (2, 'a');" for t in tables))
+        r.rows(self.steno, "".join(f"CREATE TABLE {t} (id int, v text, k {k});"
+                                   for t, k in zip(tables, keys)))
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.steno, f"UPDATE {tables[-1]} SET k = 2")
+        r.rows(self.pg, "".join(f"UPDATE {t} SET v = 'b'; DELETE FROM {t} WHERE id = 2;" for t in tables))
+        r.wait_until_equal(self.pg, self.steno, *(f"(SELECT id, v FROM {t})" for t in tables))
+
+    def test_equal_rows_of_two_shops_in(self) -> None:
+        self.follow_into("CREATE TABLE t (ours bool DEFAULT true, id int, v text, PRIMARY KEY (ours, id))",
+                         "FULL")
+        r.rows(self.steno, "INSERT INTO t VALUES (false, 1, 'b')")
+        self.check_stops("DELETE FROM t", "matches 2 rows")
+
+    def test_equal_rows_of_two_shops_with_a_trigger_in(self) -> None:
+        self.follow_into("""
+            CREATE TABLE t (shop text DEFAULT 'none', id int, v text, PRIMARY KEY (shop, id));
+            CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS
+              $$ BEGIN NEW.shop = 'new'; RETURN NEW; END $$;
+            CREATE TRIGGER mark BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION mark();
+            ALTER TABLE t ENABLE REPLICA TRIGGER mark""", "FULL")
+        r.rows(self.steno, "INSERT INTO t VALUES ('another', 1, 'b')")
+        self.check_stops("DELETE FROM t", "matches 2 rows")
+
+    def test_duplicates_under_a_random_key_in(self) -> None:
+        self.follow_into("CREATE TABLE t (k uuid PRIMARY KEY DEFAULT gen_random_uuid(), id int, v text)",
+                         "FULL", key="")
+        r.rows(self.pg, "INSERT INTO t VALUES (2, 'a'), (2, 'a');"
+                        "DELETE FROM t WHERE ctid = (SELECT max(ctid) FROM t)")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT id, v FROM t)")
+
     def test_partition_with_another_identity_in(self) -> None:
         self.follow("""CREATE TABLE t (id int NOT NULL, v int) PARTITION BY HASH (id);
                        CREATE TABLE t0 PARTITION OF t (PRIMARY KEY (id))

@@ -24,6 +24,17 @@ SqlError StreamViolation(std::string message) {
   return errors::Make(sqlstate::kProtocolViolation, std::move(message));
 }
 
+// The row may also be the publisher's, from before a change of the default, so it is not skipped.
+SqlError ForeignRowMatches(const TargetTable& table) {
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      fmt::format("the key that the publisher sent matches a row of {} that may "
+                                  "have come from elsewhere",
+                                  table.name()))
+      .WithHint(
+          "A key column that the publisher does not send differs from its default. Correct the "
+          "row or the default, or add a unique index on the publisher's key.");
+}
+
 // `error` is the text of the previous worker's. Classes 22 and 23 are about a row's values.
 bool IsRowError(std::string_view error) {
   return error.starts_with("22") || error.starts_with("23");
@@ -254,14 +265,19 @@ class StreamApplier {
     }
     const RemoteRow& new_row = message->new_row;
     const RemoteRow& old_row = message->old_row.has_value() ? *message->old_row : new_row;
+    int64_t foreign_rows = 0;
+    if (table->can_tell_foreign_rows()) {
+      CO_ASSIGN_OR_RETURN(foreign_rows, co_await RunChange(table->SelectForeignRows(old_row)));
+    }
     const bool updates = message->type == 'U';
     SqlResult<int64_t> rows =
         co_await RunChange(updates ? table->Update(old_row, new_row) : table->Delete(old_row));
     if (updates && rows.has_value() && *rows == 0 && table->has_fixed_column()) {
       rows = co_await RunChange(table->Replace(old_row, new_row));
     }
-    if (!rows.has_value() || *rows <= 1) co_return rows;
-    // The error ends the session, which rolls the statement back.
+    if (!rows.has_value() || (*rows <= 1 && foreign_rows == 0)) co_return rows;
+    // An error ends the session, which rolls the statement back.
+    if (*rows <= 1) co_return ForeignRowMatches(*table);
     co_return errors::Make(
         sqlstate::kCardinalityViolation,
         fmt::format("the publisher changed one row, but the key that it sent matches {} rows of {}",

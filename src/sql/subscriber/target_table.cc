@@ -4,13 +4,15 @@
 
 #include <algorithm>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "sql/binder/standalone.h"
 #include "sql/exec/calls/routines.h"
+#include "sql/expr/eval.h"
 #include "sql/expr/function.h"
 #include "sql/replication/source.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
+#include "sql/types/io.h"
 
 namespace steno::sql {
 namespace {
@@ -28,9 +30,47 @@ std::string SameText(const std::string& column, const RemoteValue& value,
                      AddParameter(value, statement));
 }
 
-bool HasLiteralDefault(const ColumnDescriptor& column) {
-  const std::string& text = column.default_expr;
-  return !column.computed && !text.empty() && (text[0] == '\'' || absl::ascii_isdigit(text[0]));
+// What the publisher's rows get in a column that it does not send.
+struct LocalValue {
+  bool differs_by_row = false;
+  std::optional<std::string> constant = {};  // its text, if it is known
+};
+
+LocalValue LocalValueOf(const ColumnDescriptor& column) {
+  if (column.hidden || column.identity != 0 || column.computed ||
+      column.default_expr.find("nextval('") != std::string::npos) {
+    return {.differs_by_row = true};
+  }
+  if (column.default_expr.empty()) return {};
+  // Without a catalog, this fails for the functions that users have made.
+  const SqlResult<ExprPtr> expr = DefaultOf(column, /*view=*/nullptr);
+  if (!expr.has_value()) return {};
+  const Volatility volatility = VolatilityOf(**expr);
+  if (volatility != Volatility::kImmutable) {
+    return {.differs_by_row = volatility == Volatility::kVolatile};
+  }
+  // A default that fails, or is NULL, has filled no row's key.
+  EvalContext context;
+  const SqlResult<Datum> value = EvaluateConstant(**expr, context);
+  if (!value.has_value() || value->is_null()) return {};
+  const SqlResult<std::string> text = TextOut(column.type, *value);
+  if (!text.has_value()) return {};
+  return {.constant = *text};
+}
+
+// Returns the columns of each index that no two rows can agree in.
+std::vector<std::vector<const ColumnDescriptor*>> LocalKeysOf(const TableDescriptor& local) {
+  std::vector<std::vector<const ColumnDescriptor*>> keys;
+  for (const IndexDescriptor& index : local.indexes) {
+    std::vector<const ColumnDescriptor*> key;
+    key.reserve(index.columns.size());
+    for (const IndexColumn& part : index.columns) {
+      key.push_back(&local.columns[local.OrdinalOf(part.column_id)]);
+    }
+    const bool is_unique = index.unique && !index.partial() && index.state == ElementState::kPublic;
+    if (index.primary || is_unique) keys.push_back(std::move(key));
+  }
+  return keys;
 }
 
 }  // namespace
@@ -80,14 +120,7 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
       return FiresOn(trigger, event, /*replica=*/true);
     });
   });
-  // If the rest of the primary key is constant for the publisher's rows, then equal rows are not
-  // duplicates: all but one have come from elsewhere.
-  const bool rejects_duplicates = std::ranges::all_of(primary, [&](const IndexColumn& part) {
-    const ColumnDescriptor& column = local.columns[local.OrdinalOf(part.column_id)];
-    return !column.hidden && (std::ranges::count(names, column.name) > 0 ||
-                              (HasLiteralDefault(column) && !table.has_triggers_));
-  });
-  table.may_have_duplicates_ = remote.full_identity && !rejects_duplicates;
+  table.ExamineLocalKeys(remote, local);
   for (const RemoteRelation::Column& column : remote.columns) {
     const ColumnDescriptor& own = *local.FindColumn(column.name);
     if (!own.computed) table.assigned_.push_back(table.columns_.size());
@@ -106,6 +139,47 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
     }
   }
   return table;
+}
+
+void TargetTable::ExamineLocalKeys(const RemoteRelation& remote, const TableDescriptor& local) {
+  const auto is_sent = [&](const ColumnDescriptor* column) {
+    return std::ranges::count(remote.columns, column->name, &RemoteRelation::Column::name) > 0;
+  };
+  const auto identifies = [&](const ColumnDescriptor* column) {
+    return std::ranges::any_of(remote.columns, [&](const RemoteRelation::Column& sent) {
+      return sent.is_key && sent.name == column->name;
+    });
+  };
+  const bool triggers_assign = std::ranges::any_of(local.triggers, [](const TriggerDescriptor& t) {
+    return t.timing == 'b' && t.each_row &&
+           (FiresOn(t, 'i', /*replica=*/true) || FiresOn(t, 'u', /*replica=*/true));
+  });
+  bool matches_one_row = false;
+  may_have_duplicates_ = remote.full_identity;
+  for (const auto& key : LocalKeysOf(local)) {
+    const bool has_nulls = std::ranges::any_of(
+        key, [](const ColumnDescriptor* column) { return !column->not_null && !column->hidden; });
+    // Only under FULL identity can the values that are sent as a key be NULL.
+    if (std::ranges::all_of(key, identifies) && !(has_nulls && remote.full_identity)) {
+      matches_one_row = true;
+    }
+    if (has_nulls) continue;
+    // A key like (shop, id) says that rows of several origins share the table.
+    const bool tells_origin = std::ranges::any_of(key, identifies) && !triggers_assign;
+    bool admits_duplicates = false;
+    for (const ColumnDescriptor* const column : key) {
+      if (is_sent(column)) continue;
+      const LocalValue value = LocalValueOf(*column);
+      admits_duplicates = admits_duplicates || value.differs_by_row;
+      if (tells_origin && value.constant.has_value() &&
+          EqualityOfColumn(*column) != Equality::kNone) {
+        own_values_[QuotedName(column->name)] = *value.constant;
+      }
+    }
+    // Equal rows are then no duplicates: all but one have come from elsewhere.
+    if (!admits_duplicates) may_have_duplicates_ = false;
+  }
+  if (matches_one_row) own_values_.clear();
 }
 
 TargetTable::Equality TargetTable::EqualityOfColumn(const ColumnDescriptor& column) {
@@ -142,7 +216,8 @@ BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
   return insert;
 }
 
-SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* statement) const {
+SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, bool picks_one,
+                                    BoundStatement* statement) const {
   std::vector<std::string> terms;
   std::vector<std::string> preferences;
   for (size_t i = 0; i < columns_.size(); ++i) {
@@ -159,7 +234,7 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* st
     } else {
       terms.push_back(column.name + " = " + AddParameter(value, statement));
       // Only a preference, because the local column may store the value in another form.
-      if (may_have_duplicates_ && column.equality == Equality::kLoose) {
+      if (picks_one && column.equality == Equality::kLoose) {
         preferences.push_back(SameText(column.name, value, statement) + " DESC");
       }
     }
@@ -168,7 +243,7 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* st
   if (terms.empty()) return NoReplicaIdentity();
   const std::string condition = absl::StrJoin(terms, " AND ");
   statement->sql += " WHERE " + condition;
-  if (!may_have_duplicates_) return {};
+  if (!picks_one) return {};
   // Each of several equal rows has a message of its own. A ctid alone can match other rows too: it
   // is derived from the key, and partitions have keys of their own.
   statement->sql +=
@@ -184,7 +259,7 @@ SqlError TargetTable::NoReplicaIdentity() const {
 
 SqlResult<BoundStatement> TargetTable::Delete(const RemoteRow& old_row) const {
   BoundStatement statement{"DELETE FROM " + name_, {}};
-  RETURN_IF_ERROR(AddCondition(old_row, &statement));
+  RETURN_IF_ERROR(AddCondition(old_row, may_have_duplicates_, &statement));
   return statement;
 }
 
@@ -212,7 +287,7 @@ SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
   }
   update.sql =
       assignments.empty() ? "SELECT FROM " + name_ : "UPDATE " + name_ + " SET " + assignments;
-  RETURN_IF_ERROR(AddCondition(old_row, &update));
+  RETURN_IF_ERROR(AddCondition(old_row, may_have_duplicates_, &update));
   update.sql += guards;
   return update;
 }
@@ -231,6 +306,19 @@ SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
       "INSERT INTO {} ({}) OVERRIDING SYSTEM VALUE SELECT {} FROM deleted",
       replace.sql, name_, absl::StrJoin(names, ", "), absl::StrJoin(values, ", "));
   return replace;
+}
+
+SqlResult<BoundStatement> TargetTable::SelectForeignRows(const RemoteRow& old_row) const {
+  BoundStatement select{"SELECT FROM " + name_, {}};
+  RETURN_IF_ERROR(AddCondition(old_row, /*picks_one=*/false, &select));
+  std::vector<std::string> terms;
+  terms.reserve(own_values_.size());
+  for (const auto& [column, text] : own_values_) {
+    select.parameters.emplace_back(text);
+    terms.push_back(fmt::format("{} = ${}", column, select.parameters.size()));
+  }
+  select.sql += fmt::format(" AND NOT ({})", absl::StrJoin(terms, " AND "));
+  return select;
 }
 
 std::string TargetTable::DescribeRow(const RemoteRow& row) const {

@@ -2,6 +2,7 @@
 // by name; values stay parameters. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -52,6 +53,11 @@ class TargetTable {
   SqlResult<BoundStatement> Update(const RemoteRow& old_row, const RemoteRow& new_row) const;
   // Deletes the row and inserts it again. It keeps the values that the publisher does not send.
   SqlResult<BoundStatement> Replace(const RemoteRow& old_row, const RemoteRow& new_row) const;
+  // True if a local key has further columns, in which the publisher's rows have known values.
+  bool can_tell_foreign_rows() const { return !own_values_.empty(); }
+  // Selects the rows that match the publisher's key, but have other values in those columns.
+  // REQUIRES: can_tell_foreign_rows().
+  SqlResult<BoundStatement> SelectForeignRows(const RemoteRow& old_row) const;
   // Returns the table's name and the row's key, for error messages.
   std::string DescribeRow(const RemoteRow& row) const;
   SqlError NoReplicaIdentity() const;
@@ -70,12 +76,16 @@ class TargetTable {
     Equality equality = Equality::kExact;
   };
   static Equality EqualityOfColumn(const ColumnDescriptor& column);
-  SqlStatus AddCondition(const RemoteRow& old_row, BoundStatement* statement) const;
+  void ExamineLocalKeys(const RemoteRelation& remote, const TableDescriptor& local);
+  // With `picks_one`, the condition holds for only one of several matching rows.
+  SqlStatus AddCondition(const RemoteRow& old_row, bool picks_one, BoundStatement* statement) const;
 
   std::string name_;
   std::vector<Column> columns_;
   std::vector<size_t> assigned_;            // the positions of those that are not computed
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
+  // What the publisher's rows have in the key columns that it does not send, by quoted name.
+  std::map<std::string, std::string> own_values_;
   bool full_identity_ = false;
   bool may_have_duplicates_ = false;  // the publisher's equal rows can all be here
   bool has_triggers_ = false;

@@ -274,6 +274,26 @@ class ToolsTest(unittest.TestCase):
         self.assertIn("column words differs in 1 row, first at (id)=(2)",
                       self.migrate(theirs, ours, "--cutover"))
 
+    def test_migration_refuses_generated_keys_that_differ(self) -> None:
+        theirs, ours = self.databases("stemmed_keys")
+        stems = "stems text GENERATED ALWAYS AS ((tsvector_to_array(to_tsvector('english', word)))[1]) STORED"
+        tables = ["keyed", "uniq", "indexed", "child"]
+        self.assertEqual("", psql(theirs, f"""
+            CREATE TABLE keyed (word text, {stems} PRIMARY KEY);
+            CREATE TABLE uniq (word text PRIMARY KEY, {stems} UNIQUE);
+            CREATE TABLE indexed (word text PRIMARY KEY, {stems});
+            CREATE UNIQUE INDEX ON indexed (upper(stems));
+            CREATE TABLE parent (stem text PRIMARY KEY); INSERT INTO parent VALUES ('ad'), ('add');
+            CREATE TABLE child (word text PRIMARY KEY, {stems} REFERENCES parent);
+            CREATE TABLE plain (word text PRIMARY KEY, {stems}); CREATE INDEX ON plain (stems);"""
+                                  + "".join(f"INSERT INTO {t} VALUES ('added');"
+                                            for t in (*tables, "plain"))))
+        self.migrate(theirs, ours)
+        report = self.migrate(theirs, ours, "--cutover", code=1)
+        self.assertCountEqual(tables, re.findall(r"(\w+): DIFFERS", report))
+        self.assertEqual("", psql(theirs, f"TRUNCATE {', '.join(tables)}"))
+        self.migrate(theirs, ours, "--cutover")
+
     def test_migration_takes_the_version(self) -> None:
         ours = self.database("migrated")
         self.migrate(self.source, ours)

@@ -15,6 +15,23 @@ namespace {
 
 constexpr int64_t kSampleRowsMax = 100'000;
 
+// Returns the columns that unique indexes and foreign keys use. Other values in them would change
+// which rows conflict or belong together.
+absl::StatusOr<std::vector<std::string>> ReadConstrainedColumns(Database& source,
+                                                                const std::string& table) {
+  return source.Column(fmt::format(R"(
+      SELECT attname FROM pg_attribute WHERE attrelid = {}::regclass AND (
+        EXISTS (SELECT FROM pg_constraint
+                 WHERE conrelid = attrelid AND contype = 'f' AND attnum = ANY(conkey))
+        OR EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indisunique AND (
+             attnum IN (SELECT indkey[n] FROM generate_series(0, indnkeyatts - 1) n)
+             OR (indexprs IS NOT NULL OR indpred IS NOT NULL) AND attnum IN (
+                  SELECT refobjsubid FROM pg_depend
+                   WHERE classid = 'pg_class'::regclass AND objid = indexrelid
+                     AND refclassid = classid AND refobjid = indrelid)))))",
+                                   source.Literal(table)));
+}
+
 // The key is the primary key, or else the index of the replica identity.
 absl::StatusOr<TableLayout> ReadLayout(Database& source, Database& target,
                                        const std::string& table) {
@@ -31,16 +48,15 @@ absl::StatusOr<TableLayout> ReadLayout(Database& source, Database& target,
                    target.Column("SELECT attname FROM pg_attribute WHERE attgenerated <> '' AND "
                                  "attrelid = to_regclass(" +
                                  target.Literal(table) + ")"));
+  ASSIGN_OR_RETURN(const auto constrained, ReadConstrainedColumns(source, table));
   TableLayout layout;
-  bool key_is_copied = true;
   for (const auto& row : columns) {
     const bool is_key = row[3] == "t";
-    const bool recomputed = row[2] == "t" && std::ranges::count(generated_here, row[0]) > 0;
+    const bool recomputed = row[2] == "t" && std::ranges::count(generated_here, row[0]) > 0 &&
+                            std::ranges::count(constrained, row[0]) == 0;
     layout.columns.push_back({row[1], is_key, recomputed});
     layout.has_key = layout.has_key || is_key;
-    key_is_copied = key_is_copied && !(is_key && recomputed);
   }
-  layout.has_key = layout.has_key && key_is_copied;
   if (layout.has_key) return layout;
   for (TableLayout::Column& column : layout.columns) column.is_key = !column.recomputed;
   return layout;

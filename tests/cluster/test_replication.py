@@ -709,6 +709,19 @@ class ReplicationTest(unittest.TestCase):
                         FROM pg_largeobject_metadata)"""
         self.assertEqual(r.contents(self.pg, objects), r.contents(self.steno, objects))
 
+    def test_migrate_notices_a_late_large_object(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); CREATE SEQUENCE tickets")
+        self.migrate(0)
+        # Holds the cutover after its copy of the large objects.
+        busy = self.begin_at_source("ALTER SEQUENCE tickets RENAME TO held")
+        run = self.start_migrate("--cutover")
+        waiting = "SELECT 1 FROM pg_locks WHERE NOT granted AND relation = 'tickets'::regclass"
+        c.wait_until(lambda: r.rows(self.pg, waiting), r.WAIT_S, "the cutover waits")
+        r.rows(self.pg, "SELECT lo_create(70000)")
+        busy.rollback()
+        self.assertIn("large objects have changed during the cutover", self.finish(run, 1))
+        self.assertIn("Large objects copied: 1", self.migrate(0, "--cutover"))
+
     def test_migrate_repeats_its_checks(self) -> None:
         r.rows(self.pg, f"""
             CREATE ROLE porter LOGIN REPLICATION BYPASSRLS; ALTER DATABASE {self.name} OWNER TO porter;

@@ -126,9 +126,16 @@ absl::Status Cutover::AddDeferred(const std::vector<std::string>& statements) {
   return absl::OkStatus();
 }
 
-absl::Status Cutover::SyncLargeObjects() {
+// No lock blocks writes to them.
+absl::Status Cutover::CheckLargeObjectsUnchanged(const LargeObjects& there) {
+  ASSIGN_OR_RETURN(const LargeObjects there_now, ListLargeObjects(source_));
+  if (there_now == there) return absl::OkStatus();
+  return Refusal("the source's large objects have changed during the cutover",
+                 "Stop all writes, and run the cutover again");
+}
+
+absl::Status Cutover::SyncLargeObjects(const LargeObjects& there) {
   MigrationState& state = publication_.state();
-  ASSIGN_OR_RETURN(const LargeObjects there, ListLargeObjects(source_));
   if (there.empty() && !state.has_large_objects) return absl::OkStatus();
   ASSIGN_OR_RETURN(const LargeObjects before, ListLargeObjects(target_));
   if (!state.has_large_objects) {
@@ -146,14 +153,9 @@ absl::Status Cutover::SyncLargeObjects() {
         "Correct that, and run the cutover again");
   }
   ASSIGN_OR_RETURN(const LargeObjects here, ListLargeObjects(target_));
-  // No lock blocks writes to them.
-  ASSIGN_OR_RETURN(const LargeObjects there_now, ListLargeObjects(source_));
-  if (there_now != there) {
-    return Refusal("the source's large objects have changed during the cutover",
-                   "Stop all writes, and run the cutover again");
-  }
   for (const auto oid : {FindUnmatched(there, here), FindUnmatched(here, there)}) {
     if (!oid.has_value()) continue;
+    RETURN_IF_ERROR(CheckLargeObjectsUnchanged(there));
     return Refusal(fmt::format("large object {} differs after its copy", *oid),
                    "Stop all writes at both ends, and run the cutover again");
   }
@@ -238,10 +240,12 @@ absl::Status Cutover::Run() {
                    "Make the same changes at both ends, and run the cutover again with "
                    "--accept-schema-changes");
   }
-  RETURN_IF_ERROR(SyncLargeObjects());
+  ASSIGN_OR_RETURN(const LargeObjects large_objects, ListLargeObjects(source_));
+  RETURN_IF_ERROR(SyncLargeObjects(large_objects));
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences());
   RETURN_IF_ERROR(RefreshViews());
+  RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects));
   return CheckNoWriter();
 }
 

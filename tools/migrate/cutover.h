@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "migrate/large_objects.h"
 #include "migrate/migrate.h"
 #include "migrate/publication.h"
 
@@ -37,7 +38,9 @@ class Cutover {
   absl::Status CheckNoWriter();
   absl::StatusOr<bool> CompareTables();
   absl::Status AddDeferred(const std::vector<std::string>& statements);
-  absl::Status SyncLargeObjects();
+  // `there`: the source's large objects, as they were listed before.
+  absl::Status SyncLargeObjects(const LargeObjects& there);
+  absl::Status CheckLargeObjectsUnchanged(const LargeObjects& there);
   absl::Status CopySequences();
   absl::Status RefreshViews();
 

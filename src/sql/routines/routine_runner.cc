@@ -82,6 +82,16 @@ SqlStatus SetForRoutine(const std::string& name, const std::string& value,
   return settings->Set(name, value, /*local=*/true);
 }
 
+void UndoSetClauses(const std::vector<std::pair<std::string, std::string>>& before,
+                    const Settings::Actor& owner, Settings* settings) {
+  for (const auto& [name, value] : before) {
+    // A plain SET in the function outlasts it.
+    if (!settings->IsLocal(CanonicalSettingName(name))) continue;
+    // It was valid before.
+    if (!SetForRoutine(name, value, owner, settings).has_value()) continue;
+  }
+}
+
 }  // namespace
 
 std::string RoutineRunner::OuterContext() const {
@@ -225,6 +235,24 @@ static Task<SqlStatus> CheckResultDomains(const CompiledRoutine* compiled, const
   co_return co_await host->CheckDomain(result.domain, Datum::Null());
 }
 
+// The function's first change would read the open cursors ahead, and their code would then be
+// restricted (ContextScope). Before the function begins, that code has nothing to interfere with.
+Task<SqlStatus> RoutineRunner::FinishCursorsBefore(CompiledRoutine* definer) {
+  if (!definer->changes_rows.has_value()) {
+    definer->changes_rows = ChangesRowsItself(definer->routine);
+  }
+  if (!*definer->changes_rows) co_return SqlStatus();
+  // It counts as a statement of the function, so that a retry of the caller knows of its effects.
+  kv::ViewPtr outer = state_.txn().BeginInner();
+  ++depth_;
+  SqlStatus finished = co_await portals_.FinishCalls(definer->routine.owner);
+  --depth_;
+  state_.txn().EndInner(std::move(outer));
+  if (depth_ > 0) co_return finished;
+  SqlStatus handed_over = cursors_.HandOver(finished.has_value());
+  co_return finished.has_value() ? handed_over : finished;
+}
+
 Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
   if (depth_ >= kDepthMax) co_return TooDeep();
@@ -244,6 +272,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (is_volatile) sees_all_writes.emplace(&state_.txn());
   // The caller's plan does not tell whether this function calls a volatile one.
   const StatementSnapshot snapshot(&state_.txn(), !is_volatile);
+  if (routine.security_definer && is_volatile && portals_.HasCallsLeft(routine.owner)) {
+    CO_RETURN_IF_ERROR(co_await FinishCursorsBefore(compiled.get()));
+  }
   Settings::Actor owner;
   if (routine.security_definer || SetsAuditing(routine) || IsConfined(routine, state_.settings())) {
     CO_ASSIGN_OR_RETURN(owner, co_await state_.identity().FindActor(routine.owner));
@@ -282,12 +313,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
     SqlStatus handed_over = cursors_.HandOver(run.has_value());
     if (run.has_value()) run = std::move(handed_over);
   }
-  for (const auto& [name, value] : before) {
-    // A plain SET in the function outlasts it.
-    if (!state_.settings().IsLocal(CanonicalSettingName(name))) continue;
-    // It was valid before.
-    if (!SetForRoutine(name, value, owner, &state_.settings()).has_value()) continue;
-  }
+  UndoSetClauses(before, owner, &state_.settings());
   // Names print as the caller's path has them.
   const bool other_path = has_path && state_.function_path() != acting_path;
   if (other_path) state_.set_names(catalog);

@@ -45,6 +45,7 @@ struct CompiledRoutine {
   plpgsql::Function function;
   std::vector<plpgsql::Sql> statements;  // of a function in SQL, whose `function` has no body
   std::optional<bool> may_commit;        // none: nobody has asked yet
+  std::optional<bool> changes_rows;      // see ChangesRowsItself; none: nobody has asked yet
   bool uses_tables = true;               // see MayUseTables
   plpgsql::ResultSpec result;
   RoutineResult gives;
@@ -69,6 +70,7 @@ class RoutineRunner final : public SessionRoutines {
         committer_(*committer),
         statements_(*statements),
         auditor_(*auditor),
+        portals_(*portals),
         subtransactions_(state, catalog, portals),
         cursors_(state, portals),
         checks_(&state->txn(), catalog, planner) {}
@@ -135,6 +137,7 @@ class RoutineRunner final : public SessionRoutines {
   Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
   CompiledPtr Guarded(CompiledPtr compiled);
   Task<SqlResult<bool>> IsCurrent(const CompiledRoutine* compiled);
+  Task<SqlStatus> FinishCursorsBefore(CompiledRoutine* definer);
   // Runs it over the parameters in the frame.
   Task<SqlStatus> Invoke(CompiledPtr compiled, plpgsql::Frame* frame,
                          const TransitionTables* tables, Output* out);
@@ -167,6 +170,7 @@ class RoutineRunner final : public SessionRoutines {
   Committer& committer_;
   NestedRunner& statements_;
   Auditor& auditor_;
+  Portals& portals_;
   Subtransactions subtransactions_;
   RoutineCursors cursors_;
   SchemaChecks checks_;

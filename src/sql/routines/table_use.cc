@@ -28,6 +28,18 @@ bool MayUseTables(const Routine& routine) {
   return false;
 }
 
+bool ChangesRowsItself(const Routine& routine) {
+  const SqlResult<std::vector<Token>> tokens = Tokenize(routine.source);
+  if (!tokens.has_value()) return false;
+  bool is_lock_mode = false;  // FOR UPDATE, FOR NO KEY UPDATE
+  for (const Token& token : *tokens) {
+    if (token.Is("insert") || token.Is("delete") || token.Is("merge")) return true;
+    if (token.Is("update") && !is_lock_mode) return true;
+    is_lock_mode = token.Is("for") || token.Is("key");
+  }
+  return false;
+}
+
 bool MayEndTransaction(const Routine& routine) {
   if (!routine.plpgsql || routine.security_definer || !routine.settings.empty()) return false;
   const SqlResult<std::vector<Token>> tokens = Tokenize(routine.source);

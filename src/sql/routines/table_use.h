@@ -8,6 +8,8 @@ namespace steno::sql {
 // Returns false only if the function itself does no more than compute, as its caller and within its
 // caller's savepoint. The functions that it calls are judged when they are called.
 bool MayUseTables(const Routine& routine);
+// Whether the function's own text has a statement that changes rows.
+bool ChangesRowsItself(const Routine& routine);
 // Returns false if the procedure surely runs no COMMIT or ROLLBACK, or is not allowed to.
 bool MayEndTransaction(const Routine& routine);
 

@@ -94,7 +94,9 @@ Task<SqlResult<bool>> Execution::Take(int64_t max_rows, Batch* out) {
 }
 
 Task<SqlStatus> Execution::Finish() {
+  running_ = true;
   SqlStatus gathered = co_await Gather();
+  running_ = false;
   failed_ = failed_ || !gathered.has_value();
   if (gathered.has_value()) Detach();
   co_return gathered;

@@ -9,6 +9,20 @@
 #include "sql/types/io.h"
 
 namespace steno::sql {
+namespace {
+
+bool CanReadAhead(const Portal& portal) {
+  return portal.execution != nullptr && !portal.active() && portal.execution->can_run_ahead();
+}
+
+bool HasCallsOfOtherRole(const Portal& portal, DescriptorId role) {
+  if (!CanReadAhead(portal) || portal.context.role == role) return false;
+  const PlannedStatement& plan = portal.execution->plan();
+  // Locking rows is a side effect too, but runs no code.
+  return plan.read_only ? plan.has_side_effects : plan.needs_snapshot;
+}
+
+}  // namespace
 
 Batch Portal::WithoutKeys(Batch batch) const {
   if (batch.columns() == columns().size()) return batch;
@@ -111,19 +125,39 @@ std::vector<FunctionHost::CursorInfo> Portals::List(int64_t now) const {
 
 // A portal that fails here has its failure told to whom fetches from it. What also ends the running
 // statement, an interrupt or a failure of the transaction, is given at once.
+Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
+  const auto active = portal->Activate();
+  PortalRun run(&state_, portal);
+  CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
+  SqlStatus finished = co_await portal->execution->FinishAhead();
+  if (finished.has_value()) co_return finished;
+  CO_RETURN_IF_ERROR(state_.interrupt().Check());
+  co_return txn_.BeginKvIfNeeded()->error().has_value() ? finished : SqlStatus();
+}
+
 Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
   for (auto& [name, portal] : portals_) {
-    if (&portal == running || portal.execution == nullptr || portal.active()) continue;
-    if (!portal.execution->can_run_ahead()) continue;
-    const auto active = portal.Activate();
-    PortalRun run(&state_, &portal);
-    CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
-    SqlStatus finished = co_await portal.execution->FinishAhead();
-    if (finished.has_value()) continue;
-    CO_RETURN_IF_ERROR(state_.interrupt().Check());
-    if (txn_.BeginKvIfNeeded()->error().has_value()) co_return finished;
+    if (&portal == running || !CanReadAhead(portal)) continue;
+    CO_RETURN_IF_ERROR(co_await ReadAhead(&portal));
   }
   txn_.UseView();
+  co_return SqlStatus();
+}
+
+bool Portals::HasCallsLeft(DescriptorId role) const {
+  return std::ranges::any_of(
+      portals_, [role](const auto& entry) { return HasCallsOfOtherRole(entry.second, role); });
+}
+
+Task<SqlStatus> Portals::FinishCalls(DescriptorId role) {
+  // The calls may open further cursors.
+  while (HasCallsLeft(role)) {
+    CO_RETURN_IF_ERROR(state_.CheckGoOn());
+    for (auto& [name, portal] : portals_) {
+      if (!HasCallsOfOtherRole(portal, role)) continue;
+      CO_RETURN_IF_ERROR(co_await ReadAhead(&portal));
+    }
+  }
   co_return SqlStatus();
 }
 

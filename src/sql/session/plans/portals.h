@@ -135,6 +135,10 @@ class Portals {
   // Called before a change. Reads all other open portals to their end, so that they return what was
   // there when they were opened, and not what the transaction writes afterwards.
   Task<SqlStatus> FinishOthers(const Portal* running);
+  // Whether a portal of another role than `role` has calls of volatile functions left to make.
+  bool HasCallsLeft(DescriptorId role) const;
+  // Reads those portals to their end.
+  Task<SqlStatus> FinishCalls(DescriptorId role);
   // Called before a commit. Reads cursors WITH HOLD to their end, so that they need no transaction.
   Task<SqlStatus> Hold();
   // Keeps newly held cursors if the commit succeeded, and drops them if it failed.
@@ -147,6 +151,8 @@ class Portals {
   void AfterRollbackTo(size_t savepoints);
 
  private:
+  Task<SqlStatus> ReadAhead(Portal* portal);
+
   SessionState& state_;
   Transaction& txn_;
   std::map<std::string, Portal> portals_;

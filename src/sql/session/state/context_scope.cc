@@ -22,6 +22,8 @@ Task<SqlStatus> ContextScope::Enter(const RunContext* context, Trigger trigger) 
   const bool is_isolated = is_other_role && ActingRole::IsInForce(settings);
   if (is_other_role) {
     CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(context->role));
+    // The interrupted code relies on its temporary tables, prepared statements and cursors.
+    actor.restricted = is_isolated;
     role_.emplace(&settings, std::move(actor));
     state_.routines().HideCursors();
   }

@@ -22,6 +22,16 @@ SqlError CannotBeRun(const Portal& portal) {
   return errors::Make("55000", "portal \"" + portal.name + "\" cannot be run");
 }
 
+// Restricted code runs in the middle of another role's work, whose rows it must not see or skip.
+SqlStatus CheckMayFetch(const Portal& cursor, const Settings& settings) {
+  // A cursor that a function has left to the session has no role.
+  const DescriptorId role =
+      cursor.context.role == kNoRole ? settings.login_id() : cursor.context.role;
+  if (!settings.restricted() || role == settings.user().id) return {};
+  return errors::InsufficientPrivilege(
+      "cannot fetch from another role's cursor within security-restricted operation");
+}
+
 Batch LastRow(const Batch& batch) {
   std::vector<Type> types;
   types.reserve(batch.columns());
@@ -172,6 +182,7 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
   Portal* const found = portals->Find(fetch->cursor);
   if (found == nullptr) co_return errors::UndefinedCursor(fetch->cursor);
   Portal& cursor = *found;
+  CO_RETURN_IF_ERROR(CheckMayFetch(cursor, state->settings()));
   if (cursor.execution == nullptr && !cursor.ended) {
     co_return errors::FeatureNotSupported("FETCH from a portal is not supported");
   }

@@ -129,7 +129,9 @@ Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
   const auto active = portal->Activate();
   PortalRun run(&state_, portal);
   CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
+  const SessionSequences::Current current = state_.sequences().current();
   SqlStatus finished = co_await portal->execution->FinishAhead();
+  state_.sequences().set_current(current);
   if (finished.has_value()) co_return finished;
   CO_RETURN_IF_ERROR(state_.interrupt().Check());
   co_return txn_.BeginKvIfNeeded()->error().has_value() ? finished : SqlStatus();

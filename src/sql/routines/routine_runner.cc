@@ -317,7 +317,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   // Names print as the caller's path has them.
   const bool other_path = has_path && state_.function_path() != acting_path;
   if (other_path) state_.set_names(catalog);
-  if (!before.empty() || other_path) state_.RefreshFormat();
+  definer.reset();  // undoes the settings of a restricted function
+  if (!before.empty() || other_path || owner.restricted) state_.RefreshFormat();
   if (has_path) state_.function_path() = acting_path;
   co_return run;
 }
@@ -450,11 +451,13 @@ Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
   }
   CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(owner));
   actor.restricted = is_maintenance;
-  const ActingRole acting(&state_.settings(), std::move(actor));
+  std::optional<ActingRole> acting(std::in_place, &state_.settings(), std::move(actor));
   const std::optional<FunctionPath> path = state_.function_path();
   SqlStatus done = co_await work();
-  // ActingRole undoes the other settings.
-  if (is_maintenance) state_.function_path() = path;
+  if (!is_maintenance) co_return done;
+  state_.function_path() = path;
+  acting.reset();  // undoes the other settings
+  state_.RefreshFormat();
   co_return done;
 }
 

@@ -8,6 +8,7 @@
 #include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"
 #include "sql/session/state/context_scope.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -48,6 +49,17 @@ bool IsFired(const TriggerDescriptor& trigger, const ChangedRows& change, char t
     const uint32_t column = change.table->columns[static_cast<size_t>(ordinal)].id;
     return std::ranges::count(trigger.columns, column) > 0;
   });
+}
+
+// Applications pass values to deferred triggers in custom settings, often just before the commit.
+void TakeCustomSettings(const Settings& settings, CarriedSettings::Values* values) {
+  const auto is_custom = [](const auto& entry) {
+    return FindSettingDefinition(entry.first) == nullptr;
+  };
+  std::erase_if(*values, is_custom);
+  for (const auto& entry : CarriedSettings::Of(settings)) {
+    if (is_custom(entry)) values->insert(entry);
+  }
 }
 
 }  // namespace
@@ -207,10 +219,14 @@ Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
 
 Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
   for (size_t place = 0;;) {
-    CO_ASSIGN_OR_RETURN(const std::optional<DeferredTrigger> due,
+    CO_ASSIGN_OR_RETURN(std::optional<DeferredTrigger> due,
                         state_.txn().deferred().TakeDue(&place, at_commit));
     if (!due.has_value()) break;
     CO_RETURN_IF_ERROR(state_.CheckGoOn());
+    // The settings of a function that runs as its owner are not the session's.
+    if (!ActingRole::IsInForce(state_.settings())) {
+      TakeCustomSettings(state_.settings(), &due->context.settings);
+    }
     ContextScope scope(&state_);
     CO_RETURN_IF_ERROR(co_await scope.Enter(&due->context, ContextScope::Trigger::kRequest));
     const ChangedRows change = {due->table, due->event, nullptr};

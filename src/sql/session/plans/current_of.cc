@@ -104,10 +104,17 @@ SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& state
                         fmt::format("cursor \"{}\" is not a simply updatable scan of table \"{}\"",
                                     name, target.table->name));
   }
+  table_ = table;
   ASSIGN_OR_RETURN(Row key, KeyAtCursor(cursor, name, *table));
   bool is_deleted = false;
   if (cursor.watch != nullptr && table->tree == nullptr) {
     std::optional<Row> moved = moves.Follow(*table, key, *cursor.watch);
+    if (moved.has_value() && moved->empty()) {
+      return errors::Make(sqlstate::kInvalidCursorState,
+                          fmt::format("cursor \"{}\" has lost track of its row", name))
+          .WithDetail("Too many rows were deleted or given another key while it was open.")
+          .WithHint("Name the row by its primary key.");
+    }
     is_deleted = !moved.has_value();
     if (moved.has_value()) key = *std::move(moved);
   }
@@ -124,6 +131,15 @@ SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& state
   }
   *target.where = std::move(all);
   return rewritten_[0].statement.get();
+}
+
+SqlStatus CurrentRow::CheckSameRows(CatalogView* view) const {
+  ASSIGN_OR_RETURN(const TablePtr now, view->FindTable(table_->id));
+  if (now->primary().id == table_->primary().id) return {};
+  return errors::Make(
+      sqlstate::kInvalidCursorState,
+      fmt::format("table \"{}\" was truncated or rewritten after the cursor was opened",
+                  table_->name));
 }
 
 void CurrentRow::Begin() {

@@ -27,6 +27,9 @@ class CurrentRow final : public VariableNames {
   SqlResult<const ast::Statement*> Rewrite(const ast::Statement& statement, const Portal& cursor,
                                            const RowMoves& moves);
 
+  // 24000 if the table's rows were replaced after the cursor had read them. Called after Rewrite.
+  SqlStatus CheckSameRows(CatalogView* view) const;
+
   void Begin() override;
   SqlResult<ExprPtr> Find(const ast::Names& names) override;
   SqlResult<ExprPtr> FindParameter(int number) override;
@@ -38,6 +41,7 @@ class CurrentRow final : public VariableNames {
 
   VariableNames* const variables_;
   std::vector<ParsedStatement> rewritten_;
+  TablePtr table_;   // as the cursor has read it
   ExprList values_;  // of the parameters -1, -2 and so on
 };
 

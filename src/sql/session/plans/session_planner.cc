@@ -223,7 +223,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   }
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     ASSIGN_OR_RETURN(plan, PlanTree(*tree, options, view));
-    return {};
+    return options.variables == &current_row ? current_row.CheckSameRows(view) : SqlStatus();
   };
   const bool explains = statement->statement()->kind == ast::StatementKind::kExplain;
   std::function<bool()> is_told = [&] { return tells && (plan->returns_rows || explains); };

@@ -10,7 +10,7 @@
 #include "sql/schema/database/template_database.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
-#include "sql/session/state/initial_settings_reader.h"
+#include "sql/session/state/lookups/initial_settings_reader.h"
 #include "sql/session/utility/ddl.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/epoch.h"

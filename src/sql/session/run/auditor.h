@@ -20,7 +20,7 @@
 #include "sql/audit/relations.h"
 #include "sql/session/plans/session_catalog.h"
 #include "sql/session/run/statement_call.h"
-#include "sql/session/state/initial_settings_reader.h"
+#include "sql/session/state/lookups/initial_settings_reader.h"
 
 namespace steno::sql {
 

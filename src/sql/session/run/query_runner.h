@@ -10,7 +10,7 @@
 #include "sql/session/run/auditor.h"
 #include "sql/session/run/statement_call.h"
 #include "sql/session/run/statement_monitor.h"
-#include "sql/session/state/server_inspector.h"
+#include "sql/session/state/lookups/server_inspector.h"
 
 namespace steno::sql {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/session/plans/portals.h"
-#include "sql/session/state/server_inspector.h"
+#include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/state/session_state.h"
 #include "sql/types/seeded_random.h"
 

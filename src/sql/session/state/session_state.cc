@@ -8,7 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "sql/catalog/name_list.h"
 #include "sql/services/statistics.h"
-#include "sql/session/state/find_sequence.h"
+#include "sql/session/state/lookups/find_sequence.h"
 #include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/epoch.h"

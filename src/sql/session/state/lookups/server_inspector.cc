@@ -1,4 +1,4 @@
-#include "sql/session/state/server_inspector.h"
+#include "sql/session/state/lookups/server_inspector.h"
 
 #include <fmt/format.h>
 

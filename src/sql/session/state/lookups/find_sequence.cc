@@ -1,4 +1,4 @@
-#include "sql/session/state/find_sequence.h"
+#include "sql/session/state/lookups/find_sequence.h"
 
 #include <memory>
 #include <utility>

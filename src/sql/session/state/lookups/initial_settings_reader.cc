@@ -1,4 +1,4 @@
-#include "sql/session/state/initial_settings_reader.h"
+#include "sql/session/state/lookups/initial_settings_reader.h"
 
 #include <memory>
 #include <utility>

@@ -36,23 +36,28 @@ class Rehearser:
         self._connection = connection
         self._sequences: list[str] | None = None
 
-    def rehearse(self, block: logic_file.Block, send: Callable[[], wire.Result]) -> list[wire.Result]:
+    def note(self, block: logic_file.Block) -> None:
+        """Call it after each statement of the file, which may have created or dropped sequences."""
+        if not _KEEPS_SCHEMA.match(block.sql):
+            self._sequences = None
+
+    def rehearse(self, block: logic_file.Block, send: Callable[[], wire.Result],
+                 times: int = REHEARSALS) -> list[wire.Result]:
         """Returns the results of the rehearsals; none if the statement can run only once."""
-        if not _KEEPS_SCHEMA.match(block.sql):
-            self._sequences = None
-        if not self._can_rehearse(block):
+        if not self.can_rehearse(block):
             return []
-        before = self._read_sequences()
+        before = self.read_sequences()
         results = []
-        for _ in range(REHEARSALS):
+        for _ in range(times):
             results.append(self._run_and_roll_back(send))
-            for name, (value, is_called) in before.items() - self._read_sequences().items():
-                self._as_root(f"SELECT pg_catalog.setval($name${name}$name$, {value}, '{is_called}')")
-        if not _KEEPS_SCHEMA.match(block.sql):
-            self._sequences = None
+            self.reset_sequences(before)
         return [r for r in results if not r.error or r.error["C"] not in _NEEDS_OWN_TRANSACTION]
 
-    def _can_rehearse(self, block: logic_file.Block) -> bool:
+    def reset_sequences(self, before: dict[str, tuple[str, str]]) -> None:
+        for name, (value, is_called) in before.items() - self.read_sequences().items():
+            self._as_root(f"SELECT pg_catalog.setval($name${name}$name$, {value}, '{is_called}')")
+
+    def can_rehearse(self, block: logic_file.Block) -> bool:
         return (bool(_PLANNED.match(block.sql)) and not _NOT_TRANSACTIONAL.search(block.sql)
                 and not block.once and not block.simple_only
                 and self._connection.transaction_status != wire.FAILED)
@@ -66,7 +71,7 @@ class Rehearser:
                 return deferred if deferred.error else result
             return result
 
-    def _read_sequences(self) -> dict[str, tuple[str, str]]:
+    def read_sequences(self) -> dict[str, tuple[str, str]]:
         if self._sequences is None:
             self._sequences = [name for name, in self._require(_SEQUENCES).rows]
         if not self._sequences:
@@ -88,8 +93,10 @@ class Rehearser:
     def _rolled_back(self) -> Iterator[None]:
         is_idle = self._connection.transaction_status == wire.IDLE
         self._require("BEGIN" if is_idle else "SAVEPOINT rehearsal")
-        yield
-        self._require("ROLLBACK" if is_idle else "ROLLBACK TO rehearsal; RELEASE rehearsal")
+        try:
+            yield
+        finally:
+            self._require("ROLLBACK" if is_idle else "ROLLBACK TO rehearsal; RELEASE rehearsal")
 
     def _require(self, sql: str) -> wire.Result:
         result = self._connection.simple(sql)

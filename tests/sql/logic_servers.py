@@ -49,6 +49,9 @@ class StenoServer:
     def log_text(self) -> str:
         return self._gateway.log_text()
 
+    def total(self, metric: str) -> int:
+        return int(sum(node.metric(metric) for node in self._cluster.nodes))
+
     def restart_if_dead(self) -> str:
         """Starts the node again where it has ended; the end of its log, else nothing."""
         node = self._gateway
@@ -77,9 +80,6 @@ class RemoteStenoServer(StenoServer):
         """Moves on to a node without the lease. Call it often: a lease follows its only gateway."""
         leaseholder = self._cluster.node(c.wait_until(self._cluster.leader, c.START_TIMEOUT_S, "a lease"))
         self._gateway = next(node for node in self._cluster.nodes if node not in (leaseholder, self._gateway))
-
-    def total(self, metric: str) -> int:
-        return int(sum(node.metric(metric) for node in self._cluster.nodes))
 
 
 class RunningServer:

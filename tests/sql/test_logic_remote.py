@@ -31,6 +31,7 @@ class RehearsalTest(unittest.TestCase):
         block, = logic_file.parse(text)
         results = self.rehearser.rehearse(block, lambda: self.connection.simple(block.sql))
         results.append(self.connection.simple(block.sql))
+        self.rehearser.note(block)
         self.assertFalse([result.error for result in results if result.error])
         return [result.rows for result in results]
 

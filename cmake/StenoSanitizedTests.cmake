@@ -28,7 +28,8 @@ foreach(module ${modules})
   endforeach()
   # Abseil changes the layout of its containers if it detects the sanitizer, and the other objects
   # would disagree. The macro hides the feature from Abseil's test, which expands its argument.
-  steno_precompile(${library} FLAGS -O1 ${sanitize} -D_GLIBCXX_ASSERTIONS -Daddress_sanitizer=hidden)
+  steno_precompile(${library} FLAGS -O1 -g1 ${sanitize} -D_GLIBCXX_ASSERTIONS
+                   -Daddress_sanitizer=hidden)
   list(APPEND sanitized_libraries ${library})
 endforeach()
 

@@ -14,6 +14,7 @@ enum class ClusterFormat : int64_t {
   kTraces = 5,         // of intents that others have settled
   kPlacement = 6,      // planned moves, merges and idle ranges; new kinds of tables and indexes
   kBoundRoutines = 7,  // RETURN and BEGIN ATOMIC bodies that name objects by their ids
+  kEighth = 8,         // what release 0.5 adds; docs/format.md lists it
 };
 inline constexpr ClusterFormat kNewestFormat = ClusterFormat::kBoundRoutines;
 

@@ -68,7 +68,7 @@ SqlStatus SetRoles(const ast::PolicyStatement& statement, const Roles& roles,
   return {};
 }
 
-SqlError Exists(const std::string& name, const std::string& table) {
+SqlError PolicyExists(const std::string& name, const std::string& table) {
   return errors::Make(sqlstate::kDuplicateObject,
                       fmt::format("policy \"{}\" for table \"{}\" already exists", name, table));
 }
@@ -83,7 +83,7 @@ Task<SqlStatus> ChangePolicies(const ast::PolicyStatement* statement, const Tabl
                                std::vector<Policy>* policies, SchemaContext* context) {
   const auto found = std::ranges::find(*policies, statement->name, &Policy::name);
   if (statement->op == PolicyOp::kCreate) {
-    if (found != policies->end()) co_return Exists(statement->name, table->name);
+    if (found != policies->end()) co_return PolicyExists(statement->name, table->name);
     Policy policy;
     policy.name = statement->name;
     policy.command = LetterOf(statement->command);
@@ -133,7 +133,7 @@ Task<SqlStatus> RenamePolicy(CatalogObject object, std::string name, SchemaConte
   CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(object.address.id, context));
   CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, table.id));
   if (std::ranges::count(access.policies, name, &Policy::name) > 0)
-    co_return Exists(name, table.name);
+    co_return PolicyExists(name, table.name);
   std::ranges::find(access.policies, object.address.part, &Policy::oid)->name = std::move(name);
   std::ranges::sort(access.policies, {}, &Policy::name);
   PutRelationAccess(context->txn, table.id, access);

@@ -16,6 +16,6 @@ enum class ClusterFormat : int64_t {
   kBoundRoutines = 7,  // RETURN and BEGIN ATOMIC bodies that name objects by their ids
   kEighth = 8,         // what release 0.5 adds; docs/format.md lists it
 };
-inline constexpr ClusterFormat kNewestFormat = ClusterFormat::kBoundRoutines;
+inline constexpr ClusterFormat kNewestFormat = ClusterFormat::kEighth;
 
 }  // namespace steno

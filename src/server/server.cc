@@ -55,8 +55,10 @@ std::string NewClusterId() {
 
 uint32_t StoreFormatOf(int64_t cluster_format) {
   using kv::ClusterFormat;
+  static_assert(kNewestFormat == ClusterFormat::kEighth, "each format needs its store format");
+  if (kv::HasFormat(cluster_format, ClusterFormat::kEighth)) return storage::kStoreFormatNewest;
   if (kv::HasFormat(cluster_format, ClusterFormat::kBoundRoutines))
-    return storage::kStoreFormatNewest;
+    return storage::kStoreFormatOfBoundRoutines;
   if (kv::HasFormat(cluster_format, ClusterFormat::kPlacement))
     return storage::kStoreFormatOfPlacement;
   if (kv::HasFormat(cluster_format, ClusterFormat::kTraces)) return storage::kStoreFormatOfTraces;

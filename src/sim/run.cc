@@ -57,8 +57,8 @@ bool Streams(const Drawn& drawn) {
       drawn.workloads, [](const std::string& name) { return name.starts_with("sql_stream"); });
 }
 
-// Slots and vector indexes are refused until the upgrade is finalized.
-bool NeedsNewestFormat(const Drawn& drawn) {
+// Slots and vector indexes are refused before format 7.
+bool NeedsFormat7(const Drawn& drawn) {
   return Streams(drawn) || Chosen(drawn.workloads, "sql_vector");
 }
 
@@ -94,7 +94,7 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
       rng->Chance(1, 2) ? kNsPerSecond : rng->Between(50, 300) * kNsPerMs;
   const bool all_faults = Chosen(options.faults, "all");
   // An upgraded cluster that is not finalized has no planner.
-  if (all_faults && rng->Chance(1, 8) && !NeedsNewestFormat(*drawn)) {
+  if (all_faults && rng->Chance(1, 8) && !NeedsFormat7(*drawn)) {
     cluster.format = static_cast<int64_t>(kv::ClusterFormat::kTraces);
     return;
   }
@@ -152,9 +152,11 @@ RegionRoundTripsUs DrawDistances(uint64_t seed, Rng* rng) {
 // DrawPlacement has chosen the runs that begin at format 5. Three upgrades in four are finalized.
 void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
   int64_t& format = drawn->cluster.format;
-  if (!Chosen(options.faults, "all") || NeedsNewestFormat(*drawn)) return;
-  if (format == kv::kFormat.highest && seed % 11 < 2) {
-    format = static_cast<int64_t>(kv::ClusterFormat::kPlacement);
+  if (!Chosen(options.faults, "all")) return;
+  if (format == kv::kFormat.highest && seed % 11 < 3) {
+    const bool is_sixth = seed % 11 < 2 && !NeedsFormat7(*drawn);
+    format = static_cast<int64_t>(is_sixth ? kv::ClusterFormat::kPlacement
+                                           : kv::ClusterFormat::kBoundRoutines);
   }
   if (format == kv::kFormat.highest || rng->Chance(1, 4)) return;
   drawn->finalize_at_ops_left = static_cast<int>(rng->Between(options.ops / 4, options.ops));

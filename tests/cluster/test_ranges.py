@@ -121,12 +121,12 @@ class RangesTest(unittest.TestCase):
         finalized = subprocess.run(
             [c.binary(), "cluster", "finalize", "--insecure", f"--host={node.rpc}"],
             capture_output=True, text=True, timeout=60, check=True).stdout
-        self.assertIn("the cluster writes format 7 from now on", finalized)
-        with self.assertRaisesRegex(c.SqlError, "can only be set to 7"):
+        self.assertIn("the cluster writes format 8 from now on", finalized)
+        with self.assertRaisesRegex(c.SqlError, "can only be set to 8"):
             node.sql("ALTER SYSTEM SET steno.format = 1")
         node.sql("ALTER SYSTEM RESET ALL")
-        self.assertEqual("7", node.sql("SHOW steno.format"))
-        c.wait_until(lambda: (node.store / "IDENTITY").read_bytes()[8] == 5, 30,
+        self.assertEqual("8", node.sql("SHOW steno.format"))
+        c.wait_until(lambda: (node.store / "IDENTITY").read_bytes()[8] == 6, 30,
                      "a store that earlier programs refuse")
         for table in tables:
             node.sql(f"ALTER TABLE {table} SPLIT AT VALUES (2), (100)")

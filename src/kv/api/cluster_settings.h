@@ -63,7 +63,7 @@ inline constexpr ClusterSetting kFormat = {
     .unit = "",
     .default_value = 1,
     .lowest = 1,
-    .highest = 7,
+    .highest = 8,
     .description = "The newest format that nodes may write; steno cluster finalize raises it."};
 
 inline constexpr ClusterSetting kReplaceAfter = {

@@ -22,10 +22,11 @@ inline constexpr uint32_t kStoreFormatVersion = 1;
 // The same for a store that has held a part of the keys only: programs that know of one range would
 // answer for all of them.
 inline constexpr uint32_t kStoreFormatOfRanges = 2;
-// The same once the cluster has format 5, 6 and 7 (kv/api/cluster_formats.h).
+// The same once the cluster has format 5, 6, 7 and 8 (kv/api/cluster_formats.h).
 inline constexpr uint32_t kStoreFormatOfTraces = 3;
 inline constexpr uint32_t kStoreFormatOfPlacement = 4;
-inline constexpr uint32_t kStoreFormatNewest = 5;
+inline constexpr uint32_t kStoreFormatOfBoundRoutines = 5;
+inline constexpr uint32_t kStoreFormatNewest = 6;
 
 struct StoreIdentity {
   std::string cluster_id;  // as text; not empty

@@ -81,6 +81,7 @@ kv::BatchResponse Refused(std::string why) {
   return {.result = kv::Refusal(kv::Unavailable{std::move(why)})};
 }
 
+// For releases up to 0.4. Later ones send the number.
 kv::ClusterFormat HighestFormatOf(uint8_t abilities) {
   if ((abilities & kBoundRoutines) != 0) return kv::ClusterFormat::kBoundRoutines;
   if ((abilities & kPlacement) != 0) return kv::ClusterFormat::kPlacement;
@@ -472,15 +473,18 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   const bool has_burden = !in.empty();
   if (has_burden && !in.Varint(&burden)) return false;
   if (!in.empty() && !in.Varint(&load)) return false;
+  auto format = static_cast<uint64_t>(HighestFormatOf(abilities));
+  if (!in.empty() && !in.Varint(&format)) return false;
+  format = std::min(format, static_cast<uint64_t>(kNewestFormat));
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
-  NoteFormat(from, static_cast<int64_t>(HighestFormatOf(abilities)));
+  NoteFormat(from, static_cast<int64_t>(format));
   PeerStatus& peer = peers_[from];
   peer.reads_from = kv::Timestamp(reads_from);
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
   peer.reads_commit_news = (abilities & kCommitNews) != 0;
-  peer.reads_newest_format = (abilities & kBoundRoutines) != 0;
+  peer.reads_newest_format = format == static_cast<uint64_t>(kNewestFormat);
   if (has_burden && burden >= load) {
     peer.leads = {.ranges = static_cast<uint32_t>((burden - load) / kRangeBurden),
                   .load = static_cast<uint32_t>(load)};
@@ -547,6 +551,7 @@ void Messenger::Heartbeat() {
       reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement | kBoundRoutines);
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
+      reads.Varint(static_cast<uint64_t>(kNewestFormat));
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

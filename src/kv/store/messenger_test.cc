@@ -252,5 +252,18 @@ TEST_F(MessengerTest, ANodeThatCannotReadTheClustersFormatIsNotServed) {
   EXPECT_EQ(under_way_.size(), 1u);
 }
 
+TEST_F(MessengerTest, FormatsAfterTheSeventhAreAnnouncedAsANumber) {
+  const std::string of_release_0_4 =
+      "\x03\x09" + std::string(8, '\0') + char{63} + std::string(2, '\0');
+  serves_.messenger.SetClusterFormat(8);
+  const std::string request = Ask();
+  serves_.transport.Arrive(kAsks, of_release_0_4);
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_TRUE(under_way_.empty());
+  serves_.transport.Arrive(kAsks, of_release_0_4 + char{9});
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_EQ(under_way_.size(), 1u);
+}
+
 }  // namespace
 }  // namespace steno::store

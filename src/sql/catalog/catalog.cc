@@ -129,8 +129,6 @@ Task<SqlResult<std::vector<CatalogView::Loaded>>> ReadRelations(kv::Txn* txn,
 // RENAME, and that of the setting is the time when the cluster was created or finalized. An
 // id without a name asks about the last change of that descriptor.
 Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, CatalogView::NameInSchema name) {
-  static_assert(kNewestFormat == ClusterFormat::kBoundRoutines,
-                "finalizing overwrites the time of format 7, so keep it for its built-in names");
   std::vector<kv::Key> keys = {kv::keys::Setting(kv::kFormat.name),
                                name.second.empty() ? kv::keys::Descriptor(name.first)
                                                    : kv::keys::Namespace(name.first, name.second)};

@@ -46,8 +46,8 @@ SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter)
   if (definition->cluster == nullptr) return NotOfTheCluster(definition->name);
   const std::string newest = std::to_string(kv::kFormat.highest);
   const std::string value = alter.values.size() == 1 ? alter.values[0].text : "";
-  // Scripts written for releases 0.2 and 0.3 name their formats.
-  const bool is_released = value == "5" || value == "6";
+  // Scripts written for releases 0.2 to 0.4 name their formats.
+  const bool is_released = value == "5" || value == "6" || value == "7";
   if (definition->cluster == &kv::kFormat && value != newest && !is_released) {
     // What is written already cannot be taken back.
     return errors::InvalidParameterValue(definition->name + " can only be set to " + newest);

@@ -7,27 +7,13 @@
 
 #include "sql/audit/entry.h"
 #include "sql/parser/ast.h"
+#include "sql/schema/ddl_table.h"
 
 namespace steno::sql {
 
 // `tag`: of the statement's row in the statement table.
 AuditEntry ClassifyStatement(const ast::Statement& statement, std::string_view tag);
 
-// What a DDL statement creates, changes or drops.
-struct DdlTarget {
-  enum class Lookup : uint8_t {
-    kNone,      // it belongs to no schema
-    kNew,       // in the first schema of the search path
-    kRelation,  // a table, view, sequence or index
-    kType,
-    kRoutine,
-  };
-  std::string type;  // "TABLE"
-  ast::QualifiedName name;
-  Lookup lookup = Lookup::kNone;
-  // An index, trigger or policy; `name` is then its table.
-  std::string part = {};
-};
 // Empty for statements without a named object, such as DROP OWNED.
 std::vector<DdlTarget> TargetsOfDdl(const ast::Statement& statement);
 

@@ -131,7 +131,7 @@ class SubscriptionChange {
     options.connection = subscription_.connection;
     options.application_name = subscription_.name;
     options.replication = true;
-    options.check_cancel = context_.check_cancel;
+    options.check_cancel = [host = context_.host] { return host->CheckCancel(); };
     CO_ASSIGN_OR_RETURN(source_, co_await env_.sources->Connect(std::move(options)));
     co_return SqlStatus();
   }

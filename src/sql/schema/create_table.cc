@@ -20,7 +20,8 @@ namespace {
 using Constraint = ast::Constraint;
 
 SqlStatus RefuseFeatures(const ast::CreateTableStatement& create, const SchemaContext& context) {
-  if (!context.set_on_commit && create.on_commit != ast::CreateTableStatement::OnCommit::kDefault) {
+  if (!context.host->creates_temporary() &&
+      create.on_commit != ast::CreateTableStatement::OnCommit::kDefault) {
     return errors::Make(sqlstate::kInvalidTableDefinition,
                         "ON COMMIT can only be used on temporary tables");
   }
@@ -338,7 +339,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
     SqlStatus copied = co_await CopyComments(&pattern, &table, context);
     CO_RETURN_IF_ERROR(copied);
   }
-  if (context->set_on_commit) context->set_on_commit(table.id, create->on_commit);
+  if (context->host->creates_temporary()) context->host->SetOnCommit(table.id, create->on_commit);
   const DescriptorId id = table.id;
   SqlStatus put = co_await PutAll(std::move(table), std::move(sequences), context);
   CO_RETURN_IF_ERROR(put);

@@ -49,7 +49,7 @@ std::string Dotted(const ast::QualifiedName& name) {
 
 Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaContext* context) {
   CO_RETURN_IF_ERROR(CheckDatabase(name, context->scope));
-  if (context->set_on_commit) {
+  if (context->host->creates_temporary()) {
     if (!name.schema.empty() && name.schema != kTemporarySchema) {
       co_return errors::Make(sqlstate::kInvalidTableDefinition,
                              "cannot create temporary relation in non-temporary schema")
@@ -233,7 +233,7 @@ SqlStatus CheckNotInUse(const TableDescriptor& table, std::string_view statement
 
 SqlStatus CheckNoPendingEvents(const TableDescriptor& table, std::string_view statement,
                                const SchemaContext& context) {
-  if (!context.has_deferred_checks || !context.has_deferred_checks(table.id)) return {};
+  if (!context.host->HasDeferredChecks(table.id)) return {};
   return errors::Make("55006", fmt::format("cannot {} \"{}\" because it has pending trigger events",
                                            statement, table.name));
 }

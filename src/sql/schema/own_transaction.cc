@@ -11,7 +11,7 @@
 namespace steno::sql {
 
 Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking locking) {
-  CO_RETURN_IF_ERROR(context->check_cancel());
+  CO_RETURN_IF_ERROR(context->host->CheckCancel());
   kv::TxnOptions options;
   options.background = true;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;

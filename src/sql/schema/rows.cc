@@ -25,7 +25,7 @@ constexpr size_t kRowsTogether = 256;
 
 // One page of rows; cuts *span to what is left, or clears it.
 Task<SqlResult<kv::ScanReply>> ReadPage(std::optional<kv::Span>* span, SchemaContext* context) {
-  CO_RETURN_IF_ERROR(context->check_cancel());
+  CO_RETURN_IF_ERROR(context->host->CheckCancel());
   kv::Span from = **span;
   auto page = co_await context->txn->Scan(std::move(from), kv::ScanOptions());
   if (!page.has_value()) co_return FromKvError(page.error());
@@ -120,7 +120,7 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
     CO_RETURN_IF_ERROR(page);
     const size_t count = page->rows.size();
     if (to->HasHiddenKey() && !from->HasHiddenKey()) {
-      SqlStatus reserved = co_await context->reserve_row_ids(static_cast<int64_t>(count));
+      SqlStatus reserved = co_await context->host->ReserveRowIds(static_cast<int64_t>(count));
       CO_RETURN_IF_ERROR(reserved);
     }
     for (size_t first = 0; first < count; first += step) {

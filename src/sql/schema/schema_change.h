@@ -30,6 +30,7 @@
 #include "sql/exec/calls/sequence_tape.h"
 #include "sql/expr/eval.h"
 #include "sql/parser/ast.h"
+#include "sql/schema/schema_host.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -52,7 +53,6 @@ struct SchemaChanges {
   void DropIndex(DescriptorId table, uint32_t index);
 };
 
-struct IndexBuild;  // online_index.h
 class TableLocker;  // table_locking.h
 
 // When a statement locks the tables that it changes.
@@ -63,6 +63,7 @@ enum class TableLocking : uint8_t {
 };
 
 struct SchemaContext {
+  SchemaHost* host = nullptr;
   kv::Db* db = nullptr;
   kv::Txn* txn = nullptr;
   Catalog* catalog = nullptr;
@@ -77,22 +78,7 @@ struct SchemaContext {
   EvalContext* eval = nullptr;
   SequenceSource* sequences = nullptr;  // for defaults of rows that are there
   RoutineHost* routines = nullptr;      // likewise, and for all else that is computed of rows
-  // The rows of a table, as its statistics have them; 0: nobody knows. May be empty.
-  std::function<int64_t(DescriptorId)> estimate_rows;
-  // Hears of an index that is filled while others write, now and then. May be empty.
-  std::function<void(const IndexBuild&)> tell_progress;
-  // Makes sure that eval->session has so many hidden keys to give.
-  std::function<Task<SqlStatus>(int64_t)> reserve_row_ids;
-  // What SELECT or EXECUTE gives, and its rows into a table that the transaction has made or
-  // cleared: their number. For CREATE TABLE AS and its kin.
-  std::function<Task<SqlResult<std::vector<ViewDescriptor::Column>>>(const ast::Statement*)>
-      describe_query;
-  std::function<Task<SqlResult<int64_t>>(const ast::Statement*, DescriptorId table)> insert_query;
   SchemaChanges* changes = nullptr;
-  // Sets the next one, and a `db` that gives ids: the statement makes a temporary relation.
-  std::function<void()> make_temporary;
-  // What COMMIT does to a temporary table. Empty: the statement makes none.
-  std::function<void(DescriptorId, ast::CreateTableStatement::OnCommit)> set_on_commit;
   // What expressions look names up in, through the transaction: see BindNames.
   CatalogView* view = nullptr;
   // Relations as the transaction has read or written them last.
@@ -103,31 +89,26 @@ struct SchemaContext {
   RolesPtr roles;
   // The roles that FindRole has resolved. They must still exist when the transaction commits.
   mutable std::set<DescriptorId> named_roles;
-  // Whether checks of the table's foreign keys wait for the commit. May be empty: none does.
-  std::function<bool(DescriptorId)> has_deferred_checks;
   // The statements around this one that are changing rows; null if there are none.
   OpenWriters* writers = nullptr;
-  // severity, notice
-  std::function<void(std::string_view, const SqlError&)> notice;
-  // Sends a line of progress to the client at once.
-  std::function<Task<SqlStatus>(std::string)> report;
-  std::function<SqlStatus()> check_cancel;
-  // How many other sessions a database has; `end`: after they were told to end. 42501. May be
-  // empty: there are none.
-  std::function<Task<SqlResult<int64_t>>(DescriptorId database, bool end)> count_sessions;
   TableLocker* locker = nullptr;  // null: tables are not locked
   TableLocking locking = TableLocking::kFirst;
   std::set<DescriptorId> met_tables;                       // those that it may still have to lock
   kv::Isolation isolation = kv::Isolation::kSerializable;  // of `txn`
-  // What CHECK returns: one text for each of kCheckColumns.
-  std::vector<std::vector<std::string>> result_rows;
+
+  void notice(std::string_view severity, const SqlError& text) const {
+    host->Notice(severity, text);
+  }
 };
 
 inline constexpr const char* kCheckColumns[] = {"table_name", "object",  "problem",
                                                 "count",      "example", "repair"};
 
-// Whether RunSchemaStatement runs the kind (or refuses it with 0A000).
-bool IsSchemaStatement(ast::StatementKind kind);
+// Whether the kind has a row in the DDL table (ddl_table.h).
+constexpr bool IsSchemaStatement(ast::StatementKind kind) {
+  using Kind = ast::StatementKind;
+  return kind == Kind::kTruncate || (kind >= Kind::kCreateTable && kind <= Kind::kRefresh);
+}
 // "CREATE TABLE", as command tags and 25006 name the statement.
 std::string SchemaStatementTag(const ast::Statement& statement);
 // Runs it and gives the tag. `statement` and `context` outlive the task.

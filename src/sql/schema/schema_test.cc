@@ -36,6 +36,42 @@ std::string Join(const std::vector<std::string>& parts) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+// Writes notices to a string, and refuses what needs a session.
+class HostWithoutSession final : public SchemaHost {
+ public:
+  explicit HostWithoutSession(std::string* out) : out_(*out) {}
+
+  void Notice(std::string_view severity, const SqlError& notice) override {
+    out_ += fmt::format("{}: {}", severity, Describe(notice));
+  }
+  Task<SqlStatus> Report(std::string) override { co_return SqlStatus(); }
+  void ReportBuild(const IndexBuild&) override {}
+  void AddResultRow(std::vector<std::string> row) override { out_ += Join(row) + "\n"; }
+  SqlStatus CheckCancel() override { return {}; }
+  void IgnoreCancel() override {}
+  int64_t EstimateRows(DescriptorId) override { return 0; }
+  Task<SqlStatus> ReserveRowIds(int64_t) override { co_return Unsupported("a hidden key"); }
+  Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(
+      const ast::Statement*) override {
+    co_return Unsupported("a query");
+  }
+  Task<SqlResult<int64_t>> InsertQuery(const ast::Statement*, DescriptorId) override {
+    co_return Unsupported("a query");
+  }
+  bool HasDeferredChecks(DescriptorId) override { return false; }
+  SqlResult<kv::Db*> BeginTemporary() override { return Unsupported("a temporary object"); }
+  bool creates_temporary() const override { return false; }
+  void SetOnCommit(DescriptorId, ast::CreateTableStatement::OnCommit) override {}
+  Task<SqlResult<int64_t>> CountSessions(DescriptorId, bool) override { co_return int64_t{0}; }
+  Task<SqlResult<std::string>> ChangeSubscription(const ast::SubscriptionStatement*,
+                                                  SchemaContext*) override {
+    co_return Unsupported("a subscription");
+  }
+
+ private:
+  std::string& out_;
+};
+
 class SchemaRunner final : public datadriven::Runner {
  public:
   SchemaRunner() {
@@ -83,10 +119,8 @@ class SchemaRunner final : public datadriven::Runner {
     CatalogView view(context.scope);
     view.ReadAnew();
     context.view = &view;
-    context.notice = [&out](std::string_view severity, const SqlError& notice) {
-      out += fmt::format("{}: {}", severity, Describe(notice));
-    };
-    context.check_cancel = [] { return SqlStatus(); };
+    HostWithoutSession host(&out);
+    context.host = &host;
     for (const ParsedStatement& statement : *parsed) {
       const SqlResult<std::string> tag =
           co_await RunSchemaStatement(statement.statement.get(), &context);

@@ -1,6 +1,6 @@
 #include "sql/schema/table_locking.h"
 
-#include <algorithm>
+#include <utility>
 
 #include "kv/api/keys.h"
 #include "sql/catalog/temporary.h"
@@ -18,38 +18,6 @@ bool MayHaveWriters(const Relation& relation, const SchemaContext& context) {
 }
 
 }  // namespace
-
-bool OnlyValidates(const ast::Statement& statement) {
-  if (statement.kind != ast::StatementKind::kAlterTable) return false;
-  const auto& alter = ast::As<ast::AlterTableStatement>(statement);
-  return alter.object == ast::ObjectType::kTable &&
-         std::ranges::all_of(alter.actions, [](const ast::AlterTableAction& action) {
-           return action.type == ast::AlterTableAction::Type::kValidateConstraint;
-         });
-}
-
-TableLocking LockingOf(const ast::Statement& statement, const SchemaContext& context) {
-  using Kind = ast::StatementKind;
-  // Writers enforce a constraint from the commit that adds it, so one snapshot proves it.
-  if (OnlyValidates(statement) && context.isolation != kv::Isolation::kSerializable &&
-      !context.txn->HasBufferedWriteIn(CatalogSpan())) {
-    return TableLocking::kOnline;
-  }
-  switch (statement.kind) {
-    case Kind::kCreateTable:
-      // A new partition takes rows from the default one.
-      return ast::As<ast::CreateTableStatement>(statement).partition_of.has_value()
-                 ? TableLocking::kFirst
-                 : TableLocking::kLast;
-    case Kind::kAlterTable:
-    case Kind::kCreateIndex:
-    case Kind::kTruncate:
-    case Kind::kRefresh:
-      return TableLocking::kFirst;
-    default:
-      return TableLocking::kLast;
-  }
-}
 
 Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context) {
   const DescriptorId id = IdOf(relation);

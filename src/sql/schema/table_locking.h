@@ -26,10 +26,6 @@ class TableLocker {
   virtual void EndStep() = 0;
 };
 
-TableLocking LockingOf(const ast::Statement& statement, const SchemaContext& context);
-// Whether it is an ALTER TABLE that only validates constraints.
-bool OnlyValidates(const ast::Statement& statement);
-
 // Called when the statement has locked the relation's descriptor, before it reads any rows.
 Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context);
 // Called at the end of a statement or step.

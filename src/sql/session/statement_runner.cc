@@ -5,6 +5,8 @@
 #include "absl/cleanup/cleanup.h"
 #include "sql/schema/schema_change.h"
 #include "sql/session/run/statement_scope.h"
+#include "sql/session/utility/session_schema_host.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -13,6 +15,13 @@ namespace {
 std::string NameInErrors(const StatementRow& row, const ast::Statement& statement) {
   if (IsSchemaStatement(statement.kind)) return SchemaStatementTag(statement);
   return std::string(row.name.empty() ? row.tag : row.name);
+}
+
+// Whether restricted code is running for one of Steno's tools. A subscription creates nothing.
+bool IsRestrictedByTool(const SessionState& state) {
+  const Settings& settings = state.settings();
+  return settings.restricted() && state.options().subscription == SubscriptionWork::kNone &&
+         settings.Show(kRunAsOwner.name) == kRunAsOwner.value;
 }
 
 }  // namespace
@@ -25,6 +34,10 @@ SqlStatus StatementRunner::CheckRules(const StatementRow& row, const StatementCa
                                          " within security-restricted operation");
   }
   if (row.Has(rule::kWrites) && txn_.read_only()) return errors::ReadOnlyTransaction(name());
+  if (row.Has(rule::kNotForTools) && IsRestrictedByTool(state_)) {
+    return errors::InsufficientPrivilege("cannot run DDL within security-restricted operation");
+  }
+  if (row.Has(rule::kCreatesTemporary)) RETURN_IF_ERROR(CheckMayCreateTemporary(state_.settings()));
   const bool outside = IsOutsideBlock(call, txn_);
   if (row.Has(rule::kOutsideBlock) && !outside) return errors::ActiveTransaction(name());
   if (row.Has(rule::kInsideBlock) && outside) {

@@ -2,6 +2,8 @@
 
 #include <type_traits>
 
+#include "sql/schema/ddl_table.h"
+
 namespace steno::sql {
 namespace {
 
@@ -115,6 +117,12 @@ StatementRow CloseRow(const ast::CloseCursorStatement& close) {
           kFlushes | kUnrestrictedOnly, "CLOSE"};
 }
 
+StatementRow DefinitionRow(const ast::Statement& statement) {
+  constexpr uint16_t kRules = kWrites | kNotForTools;
+  if (!DdlRowOf(statement).CreatesTemporary()) return {Call<RunDdl>, "", kRules};
+  return {Call<RunDdl>, "", kRules | kCreatesTemporary};
+}
+
 }  // namespace
 
 StatementRow RowOf(const ast::Statement& statement) {
@@ -185,7 +193,7 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kShowRanges:
       return {Call<RunShowRanges>, "SHOW"};
     case Kind::kCheck:
-      return {Call<RunDdl>, ""};
+      return {Call<RunDdl>, "", kNotForTools};
     case Kind::kTruncate:
     case Kind::kCreateTable:
     case Kind::kCreateTableAs:
@@ -224,7 +232,7 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kComment:
     case Kind::kReindex:
     case Kind::kRefresh:
-      return {Call<RunDdl>, "", kWrites};
+      return DefinitionRow(statement);
 
     case Kind::kUnsupported:
       break;

@@ -36,6 +36,11 @@ enum : uint16_t {
   kUsesSettings = 1 << 9,   // and nothing else
   kCommits = 1 << 10,
   kMayBeginBlock = 1 << 11,
+  // A restore goes on as root, and names the objects that it has created. So the code of other
+  // roles that a tool runs gets 42501: it must not replace those objects or add to them.
+  kNotForTools = 1 << 12,
+  // The new object could hide what the session's later statements name: 42501 in restricted code.
+  kCreatesTemporary = 1 << 13,
 };
 }  // namespace statement_rule
 

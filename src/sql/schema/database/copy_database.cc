@@ -109,7 +109,7 @@ class DatabaseCopy {
 
   Task<SqlStatus> Scan(kv::Span span, PageVisitor visit) {
     for (;;) {
-      CO_RETURN_IF_ERROR(context_.check_cancel());
+      CO_RETURN_IF_ERROR(context_.host->CheckCancel());
       auto page = co_await txn_->Scan(span, kv::ScanOptions());
       if (!page.has_value()) co_return FromKvError(page.error());
       CO_RETURN_IF_ERROR(co_await visit(&page->rows));

@@ -133,8 +133,7 @@ Task<SqlResult<DatabaseDescriptor>> LockDatabase(DescriptorId id, SchemaContext*
 // 55006 where others are connected to it.
 Task<SqlStatus> CheckNobodyThere(DescriptorId id, std::string name, bool end,
                                  SchemaContext* context) {
-  if (!context->count_sessions) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const int64_t others, co_await context->count_sessions(id, end));
+  CO_ASSIGN_OR_RETURN(const int64_t others, co_await context->host->CountSessions(id, end));
   if (others == 0) co_return SqlStatus();
   co_return errors::Make(sqlstate::kObjectInUse,
                          fmt::format("database \"{}\" is being accessed by other users", name))

@@ -154,7 +154,7 @@ class Filler {
       CO_RETURN_IF_ERROR(filled);
       rows_ = std::min(rows_ * 2, kMostRows);
       build_.rows_done += filled_;
-      if (context_.tell_progress) context_.tell_progress(build_);
+      context_.host->ReportBuild(build_);
       if (!next_.has_value()) co_return SqlStatus();
       build_.next = *next_;
       CO_RETURN_IF_ERROR(co_await NoteIfDue());
@@ -198,7 +198,7 @@ class Filler {
                                  const IndexDescriptor* partial) {
     int64_t count = 0;
     for (kv::Span span = kv::keys::IndexSpan(table->id, index->id);;) {
-      CO_RETURN_IF_ERROR(context_.check_cancel());
+      CO_RETURN_IF_ERROR(context_.host->CheckCancel());
       CO_RETURN_IF_ERROR(co_await NoteIfDue());
       auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
       if (!page.has_value()) co_return FromKvError(page.error());
@@ -300,7 +300,7 @@ class Filler {
     if (entries.empty()) co_return SqlStatus();
     std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(entries), kEntryChunkBytes);
     for (kv::SortedRows& chunk : chunks) {
-      CO_RETURN_IF_ERROR(context_.check_cancel());
+      CO_RETURN_IF_ERROR(context_.host->CheckCancel());
       const auto written =
           co_await context_.txn->BulkWrite(std::move(chunk), /*must_be_absent=*/false);
       if (!written.has_value()) co_return FromKvError(written.error());
@@ -315,7 +315,7 @@ class Filler {
     const int64_t until_us = context_.db->Now().wall_us() + kSnapshotReadUs;
     kv::RowSorter entries;
     for (bool more = true; more;) {
-      CO_RETURN_IF_ERROR(context_.check_cancel());
+      CO_RETURN_IF_ERROR(context_.host->CheckCancel());
       auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
       if (!page.has_value()) co_return FromKvError(page.error());
       next_ = page->resume;
@@ -336,7 +336,7 @@ class Filler {
       filled_ += std::ssize(rows);
       IndexBuild progress = build_;
       progress.rows_done += filled_;
-      if (context_.tell_progress) context_.tell_progress(progress);
+      context_.host->ReportBuild(progress);
     }
     std::optional<kv::Key> duplicate;
     kv::SortedRows sorted = entries.Sort(&duplicate);
@@ -417,7 +417,7 @@ class Filler {
 
 // Nothing of the build goes on. Only what CONCURRENTLY made stays, as it is.
 Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
-  context->check_cancel = [] { return SqlStatus(); };
+  context->host->IgnoreCancel();
   context->locker = nullptr;
   std::optional<kv::Span> span;
   Step leave = [&]() -> Task<SqlStatus> {
@@ -449,7 +449,7 @@ Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
 }
 
 Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context) {
-  if (context->tell_progress) context->tell_progress(build);
+  context->host->ReportBuild(build);
   Filler filler(&build, taken_over, context);
   SqlStatus built = co_await filler.Run();
   if (built.has_value()) {
@@ -541,7 +541,7 @@ Task<SqlStatus> BuildOnline(std::function<Task<SqlResult<IndexBuild>>()> add,
     build.user = context->scope.user;
     build.process_id = context->eval->session->process_id();
     build.seen_us = context->db->Now().wall_us();
-    if (context->estimate_rows) build.rows_total = context->estimate_rows(build.table);
+    build.rows_total = context->host->EstimateRows(build.table);
     context->txn->Put(KeyOf(build), Encode(build));
     co_return SqlStatus();
   };

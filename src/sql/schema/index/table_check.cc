@@ -13,7 +13,7 @@ namespace steno::sql {
 Task<SqlStatus> RunUpkeepStep(SchemaStep step, bool temporary, SchemaContext* context) {
   const bool beside = context->alone && !temporary && context->txn->buffered_bytes() == 0;
   if (beside) co_return co_await CommitAtLast(std::move(step), {}, context);
-  CO_RETURN_IF_ERROR(context->check_cancel());
+  CO_RETURN_IF_ERROR(context->host->CheckCancel());
   co_return co_await step();
 }
 

@@ -115,9 +115,9 @@ Task<SqlResult<TableCheck::Findings>> RunOnTable(const UpkeepTargets* targets, s
   constexpr int64_t kReportEveryUs = 2'000'000;
   const UpkeepTarget& target = targets->all[number];
   const auto report = [&](int64_t read, std::string_view when) {
-    return context->report(fmt::format("[{}/{}] {}: {} rows and index entries read{}", number + 1,
-                                       targets->all.size(), target.Name(target.table->name), read,
-                                       when));
+    return context->host->Report(fmt::format("[{}/{}] {}: {} rows and index entries read{}",
+                                             number + 1, targets->all.size(),
+                                             target.Name(target.table->name), read, when));
   };
   int64_t reported_us = context->db->Now().wall_us();
   TableCheck::Options options{.repairs = repairs, .index = target.index, .progress = {}};
@@ -182,8 +182,8 @@ Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* check, Schem
         co_await RunOnTable(&targets, i, /*repairs=*/false, check->verbose, context));
     for (const auto& [about, finding] : findings) {
       const auto [problem, repair] = ExplainDamage(target, about.first, about.second);
-      context->result_rows.push_back({target.Name(target.table->name), about.first, problem,
-                                      std::to_string(finding.count), finding.example, repair});
+      context->host->AddResultRow({target.Name(target.table->name), about.first, problem,
+                                   std::to_string(finding.count), finding.example, repair});
     }
   }
   co_return std::string("CHECK");

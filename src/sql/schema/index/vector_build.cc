@@ -50,7 +50,7 @@ Task<SqlStatus> VisitVectors(std::vector<Row> rows, const VectorIndex* index,
   for (Row& row : rows) row.resize(index->table().columns.size());
   CO_RETURN_IF_ERROR(co_await expressions->Compute(rows));
   for (size_t first = 0; first < rows.size(); first += kRowsAtOnce) {
-    CO_RETURN_IF_ERROR(context->check_cancel());
+    CO_RETURN_IF_ERROR(context->host->CheckCancel());
     VectorRows some;
     for (size_t i = first; i < std::min(first + kRowsAtOnce, rows.size()); ++i) {
       some.Add(*index, rows[i]);
@@ -124,7 +124,7 @@ bool CellTrainer::Step(const VectorIndex& index, const VectorCells& cells) {
 Task<SqlStatus> CellTrainer::Train(const VectorIndex* index, VectorCells cells,
                                    SchemaContext* context) {
   while (!Step(*index, cells)) {
-    CO_RETURN_IF_ERROR(context->check_cancel());
+    CO_RETURN_IF_ERROR(context->host->CheckCancel());
     co_await Yield();
   }
   co_return SqlStatus();
@@ -155,7 +155,7 @@ Task<SqlResult<bool>> OnlineVectorBuild::Train(const VectorIndex* index) {
   if (cells_.last() > 0) trainer_.reset();
   const int64_t until_us = context_.db->Now().wall_us() + kTrainingStepUs;
   while (trainer_.has_value() && context_.db->Now().wall_us() < until_us) {
-    CO_RETURN_IF_ERROR(context_.check_cancel());
+    CO_RETURN_IF_ERROR(context_.host->CheckCancel());
     if (unsampled_.has_value()) {
       CO_RETURN_IF_ERROR(co_await SamplePage(index));
     } else if (!trainer_->Step(*index, cells_)) {

@@ -133,7 +133,7 @@ Task<SqlStatus> CheckExclusion(const ConstraintDescriptor* constraint, const Tab
   ExecContext exec;
   exec.txn = context->txn;
   exec.eval = context->eval;
-  exec.check_cancel = context->check_cancel;
+  exec.check_cancel = [host = context->host] { return host->CheckCancel(); };
   Exclusions exclusions(std::make_shared<const TableDescriptor>(*table), nullptr, &exec);
   co_return co_await exclusions.CheckAll(constraint->index_id);
 }

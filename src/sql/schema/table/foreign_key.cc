@@ -339,7 +339,7 @@ static Task<SqlResult<std::shared_ptr<ForeignKeys>>> LoadOneKey(const TableDescr
 static void ReadThrough(const SchemaContext& context, ExecContext* exec) {
   exec->txn = context.txn;
   exec->eval = context.eval;
-  exec->check_cancel = context.check_cancel;
+  exec->check_cancel = [host = context.host] { return host->CheckCancel(); };
 }
 
 Task<SqlStatus> CheckNotReferenced(const TableDescriptor* table, DescriptorId constraint_oid,

@@ -105,11 +105,12 @@ SqlResult<std::vector<ParsedStatement>> RecursiveQuery(const ast::CreateViewStat
                TextOrigin::kInternal);
 }
 
-void MakeTemporary(const std::string& view, SchemaContext* context) {
+SqlStatus MakeTemporary(const std::string& view, SchemaContext* context) {
   const SqlError notice =
       errors::Make("00000", fmt::format("view \"{}\" will be a temporary view", view));
   context->notice("NOTICE", notice);
-  context->make_temporary();
+  ASSIGN_OR_RETURN(context->db, context->host->BeginTemporary());
+  return {};
 }
 
 Task<SqlResult<ViewDefinition>> Define(const ast::Query* query, ast::Names names,
@@ -228,8 +229,8 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
   CO_RETURN_IF_ERROR(co_await CheckMayUseDomains(query, context));
   view.query = std::move(definition.query);
   view.columns = std::move(definition.columns);
-  if (UsesTemporary(view.query) && !context->set_on_commit) {
-    MakeTemporary(view.name, context);
+  if (UsesTemporary(view.query) && !context->host->creates_temporary()) {
+    CO_RETURN_IF_ERROR(MakeTemporary(view.name, context));
     CO_ASSIGN_OR_RETURN(view.schema_id, co_await SchemaToCreateIn(create->name, context));
   }
   CO_ASSIGN_OR_RETURN(const auto taken, co_await Catalog::FindEntry(context->txn, view.schema_id,
@@ -304,7 +305,7 @@ Task<SqlStatus> CheckTypesExist(const TableDescriptor* table, SchemaContext* con
   for (const ColumnDescriptor& column : table->columns) {
     if (!IsOwnType(column.type.id)) continue;
     const DescriptorId rows_of = RelationOfRowType(static_cast<uint32_t>(column.type.id));
-    if (IsTemporary(rows_of) && !context->set_on_commit) {
+    if (IsTemporary(rows_of) && !context->host->creates_temporary()) {
       co_return Unsupported("a permanent column with the row type of a temporary table");
     }
     const auto id = rows_of != 0 ? rows_of : static_cast<DescriptorId>(EnumOf(column.type.id));
@@ -320,7 +321,7 @@ Task<SqlStatus> CheckTypesExist(const TableDescriptor* table, SchemaContext* con
 
 Task<SqlStatus> InsertRows(const ast::Statement* source, DescriptorId table, SchemaContext* context,
                            int64_t* rows) {
-  CO_ASSIGN_OR_RETURN(*rows, co_await context->insert_query(source, table));
+  CO_ASSIGN_OR_RETURN(*rows, co_await context->host->InsertQuery(source, table));
   co_return SqlStatus();
 }
 
@@ -372,7 +373,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
     table.populated = create->with_data;
     columns = std::move(definition.columns);
   } else {
-    CO_ASSIGN_OR_RETURN(columns, co_await context->describe_query(source));
+    CO_ASSIGN_OR_RETURN(columns, co_await context->host->DescribeQuery(source));
   }
   if (source->kind == ast::StatementKind::kSelect) {
     CO_RETURN_IF_ERROR(
@@ -384,7 +385,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   CO_ASSIGN_OR_RETURN(table.id, co_await AllocateDescriptorIds(context->db, 2));
   AddHiddenKey(&table, table.id + 1);
   const DescriptorId id = table.id;
-  if (context->set_on_commit) context->set_on_commit(id, create->on_commit);
+  if (context->host->creates_temporary()) context->host->SetOnCommit(id, create->on_commit);
   PutNewTable(table, context);
   const DescriptorId owner = table.owner;
   SqlStatus given =
@@ -393,8 +394,9 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   if (!create->with_data) co_return TagOf(*create, std::nullopt);
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   // The query of a table is the caller's own, and runs without restrictions.
-  Task<SqlResult<int64_t>> fill = create->materialized_view ? Populate(source, id, owner, context)
-                                                            : context->insert_query(source, id);
+  Task<SqlResult<int64_t>> fill = create->materialized_view
+                                      ? Populate(source, id, owner, context)
+                                      : context->host->InsertQuery(source, id);
   CO_ASSIGN_OR_RETURN(const int64_t rows, co_await fill);
   co_return TagOf(*create, rows);
 }

@@ -19,7 +19,7 @@ class SourceQueries {
         statements_(*statements),
         queries_(*queries) {}
 
-  // SchemaContext::describe_query and insert_query. `call` is that of the DDL statement.
+  // SchemaHost::DescribeQuery and InsertQuery. `call` is that of the DDL statement.
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> Describe(const StatementCall* call,
                                                                 const ast::Statement* statement);
   Task<SqlResult<int64_t>> Insert(const StatementCall* call, const ast::Statement* statement,

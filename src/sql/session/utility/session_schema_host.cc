@@ -1,0 +1,96 @@
+#include "sql/session/utility/session_schema_host.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "sql/replication/subscriptions.h"
+#include "sql/schema/index/online_index.h"
+#include "sql/services/statistics.h"
+#include "sql/session/utility/source_queries.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+SqlStatus CheckMayCreateTemporary(const Settings& settings) {
+  if (!settings.restricted()) return {};
+  return errors::InsufficientPrivilege(
+      "cannot create temporary table within security-restricted operation");
+}
+
+void SessionSchemaHost::Notice(std::string_view severity, const SqlError& notice) {
+  if (statement_.call == nullptr) return;
+  state_.notices().Send(statement_.call->out, severity, state_.types().WithNames(notice));
+}
+
+Task<SqlStatus> SessionSchemaHost::Report(std::string text) {
+  if (statement_.call == nullptr) co_return SqlStatus();
+  ResultBuffer* const out = statement_.call->out;
+  out->OnNotice("INFO", errors::Make("00000", std::move(text)));
+  if (co_await out->SendNow()) co_return SqlStatus();
+  co_return ClientGone();
+}
+
+void SessionSchemaHost::ReportBuild(const IndexBuild& build) {
+  if (!progress_.has_value()) {
+    progress_.emplace(&state_.activity(),
+                      std::make_shared<Progress>(ProgressInfo::Command::kCreateIndex, build.table));
+  }
+  Progress& progress = *progress_->operator->();
+  progress.Set(ProgressInfo::kIndexCommand, build.concurrently ? 2 : 1);
+  progress.Set(ProgressInfo::kIndexOid, build.index);
+  progress.Set(ProgressInfo::kIndexTuplesTotal, std::max(build.rows_total, build.rows_done));
+  progress.Set(ProgressInfo::kIndexTuplesDone, build.rows_done);
+}
+
+void SessionSchemaHost::AddResultRow(std::vector<std::string> row) {
+  result_rows_.push_back(std::move(row));
+}
+
+int64_t SessionSchemaHost::EstimateRows(DescriptorId table) {
+  const StatsPtr stats = state_.services().statistics->Find(table);
+  return stats == nullptr ? 0 : static_cast<int64_t>(stats->rows);
+}
+
+Task<SqlResult<std::vector<ViewDescriptor::Column>>> SessionSchemaHost::DescribeQuery(
+    const ast::Statement* query) {
+  return statement_.sources->Describe(statement_.call, query);
+}
+
+Task<SqlResult<int64_t>> SessionSchemaHost::InsertQuery(const ast::Statement* query,
+                                                        DescriptorId table) {
+  return statement_.sources->Insert(statement_.call, query, table);
+}
+
+bool SessionSchemaHost::HasDeferredChecks(DescriptorId table) {
+  // A subscription defers all checks. Those from before a TRUNCATE read the table's old indexes.
+  return state_.options().subscription == SubscriptionWork::kNone &&
+         state_.txn().deferred().Concern(table);
+}
+
+SqlResult<kv::Db*> SessionSchemaHost::BeginTemporary() {
+  // A view becomes temporary by what it reads, which the statement table cannot know.
+  RETURN_IF_ERROR(CheckMayCreateTemporary(state_.settings()));
+  state_.temporary().Open(state_.database().id);
+  creates_temporary_ = true;
+  return static_cast<kv::Db*>(&temporary_db_);
+}
+
+void SessionSchemaHost::SetOnCommit(DescriptorId table,
+                                    ast::CreateTableStatement::OnCommit action) {
+  using Written = ast::CreateTableStatement::OnCommit;
+  using Stored = TemporaryStore::OnCommit;
+  state_.temporary().SetOnCommit(table, action == Written::kDeleteRows ? Stored::kDeleteRows
+                                        : action == Written::kDrop     ? Stored::kDrop
+                                                                       : Stored::kKeep);
+}
+
+Task<SqlResult<int64_t>> SessionSchemaHost::CountSessions(DescriptorId database, bool end) {
+  return statement_.inspector->CountSessionsIn(database, end);
+}
+
+Task<SqlResult<std::string>> SessionSchemaHost::ChangeSubscription(
+    const ast::SubscriptionStatement* statement, SchemaContext* context) {
+  return RunSubscription(statement, context, ReplicationEnvOf(state_.services()));
+}
+
+}  // namespace steno::sql

@@ -156,6 +156,35 @@ class StoresTest(unittest.TestCase):
                 with self.subTest(name, query=query):
                     self.assertEqual(expected, node.sql(f"SELECT {query}"))
 
+    def test_finalizing_stores_the_age_of_each_name(self) -> None:
+        def run(sql: str, node: c.Node = self.node, database: str = "old") -> str:
+            url = f"postgresql://root@127.0.0.1:{node.sql_port}/{database}?sslmode=disable"
+            return subprocess.run([c.postgres_program("psql"), "-XqAt", "-d", url, "-c", sql],
+                                  stdout=subprocess.PIPE, text=True, timeout=60, check=True).stdout.strip()
+
+        def create(role: str, function: str) -> None:
+            run(f"SET ROLE {role}; CREATE FUNCTION {function} RETURNS text LANGUAGE sql AS $$SELECT 'own'$$")
+
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("CREATE DATABASE old")
+        run("CREATE ROLE maker; CREATE ROLE other; GRANT CREATE ON SCHEMA public TO maker, other")
+        for role, function in (("maker", "to_bin(date)"), ("other", "to_bin(int)"),
+                               ("maker", "to_oct(date)"), ("maker", "renamed(bigint)")):
+            create(role, function)
+        run("SET ROLE maker; CREATE DOMAIN circle AS text; CREATE DOMAIN moved AS text")
+        run("ALTER SYSTEM SET steno.format = 8")
+        create("maker", "to_bin(text)")
+        create("maker", "to_oct(int)")
+        run("ALTER FUNCTION renamed(bigint) RENAME TO to_oct; ALTER DOMAIN moved RENAME TO money")
+        query = """SELECT to_bin(8), to_oct(current_date), to_oct(8), to_oct(8::bigint), 'x'::circle,
+                          '1'::money, to_regtype('money')::oid, to_regtype('circle')::oid > 16384,
+                          obj_description('public.circle'::regtype) IS NULL"""
+        expected = "own|own|10|10|x|$1.00|790|t|t"
+        self.assertEqual(expected, run(query))
+        self.assertEqual(expected, run(query, self.restored_copy(self.node)))
+        self.node.sql("CREATE DATABASE copied TEMPLATE old")
+        self.assertEqual(expected, run(query, database="copied"))
+
     def restored_copy(self, source: c.Node) -> c.Node:
         other = self.enterContext(c.Cluster(nodes=1))
         other.start()

@@ -329,8 +329,10 @@ void TableDefinition::AddRemarks() {
       remarks_.push_back("it is not added to the publication " + QuoteIdentifier(publication.name));
     }
   }
-  if (std::ranges::any_of(catalog_->comments,
-                          [this](const auto& one) { return one.first.object == table_->id; })) {
+  if (std::ranges::any_of(catalog_->comments, [this](const auto& one) {
+        return one.first.object == table_->id &&
+               one.first.part != sql::CommentedObject::Part::kNameFormat;
+      })) {
     remarks_.emplace_back("its comments are left out");
   }
   for (const sql::ConstraintDescriptor& constraint : table_->constraints) {

@@ -304,7 +304,6 @@ Task<absl::Status> BackupService::BeginRestore() {
   CO_RETURN_IF_ERROR(co_await ClearRows(txn.get()));
   co_await txn->Rollback();
   auto restoring = std::make_unique<Restoring>();
-  restoring->ages = std::make_shared<NameAges>();
   restoring->own_large_objects = *std::move(large_objects);
   restoring->txn = db_->Begin({.label = "restore"});
   restoring->used_ns = clock_->MonotonicNs();
@@ -330,11 +329,10 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
     }
     CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
     if (is_about_ids) continue;
-    restoring->ages->Take(version);
+    restoring->names.Take(version.key, *version.value, version.ts);
     if (version.key == kv::keys::Setting(kv::kFormat.name)) {
       const std::string format(*version.value);
       CO_RETURN_IF_ERROR(co_await TakeFormat(format, restoring->txn.get()));
-      CHECK(absl::SimpleAtoi(format, &restoring->format));
     } else if (IsRestored(version.key) || IsLastingKey(version)) {
       restoring->txn->Put(kv::Key(version.key), std::string(*version.value));
     }
@@ -412,29 +410,16 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   }
   const auto skipped = co_await SkipRevisions(txn, restoring->ids.revision, db_->Now());
   if (!skipped.has_value()) co_return ToStatus(skipped.error());
-  const bool all_older = !kv::HasFormat(restoring->format, kv::ClusterFormat::kBoundRoutines);
-  std::vector<kv::Key> newer;
-  if (all_older || restoring->ages->HasOlder()) {
-    // Names that are written with the setting count as older than the built-in ones of its format.
-    // The others are written again after the commit.
-    if (!all_older) newer = restoring->ages->Newer();
-    const kv::Key key = kv::keys::Setting(kv::kFormat.name);
-    const auto format = co_await txn->Get(key, {});
-    if (!format.has_value()) co_return ToStatus(format.error());
-    if (format->value.has_value()) txn->Put(key, *format->value);
-  }
+  const auto keeps_names = co_await KeepNameFormats(txn, &restoring->names);
+  if (!keeps_names.has_value()) co_return ToStatus(keeps_names.error());
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
   if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return ToStatus(committed.error());
-  const sql::SqlStatus renewed = co_await WriteAgain(db_, std::move(newer));
-  if (!renewed.has_value()) {
-    std::string remark =
-        "objects that were created after the upgrade to release 0.4 now hide built-in ones of "
-        "their names for all roles: " +
-        renewed.error().message;
-    LOG_WARN("restore: {}", remark);
-    if (remarks != nullptr) remarks->push_back(std::move(remark));
+  if (remarks != nullptr && !*keeps_names) {
+    remarks->emplace_back(
+        "this cluster is not finalized, so objects from before release 0.4 hide the built-in ones "
+        "of that release only for their owners");
   }
   if (remarks != nullptr && !roles->empty()) {
     remarks->push_back("the backup's roles have replaced those of this cluster: " +

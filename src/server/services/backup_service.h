@@ -31,17 +31,15 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/cluster_settings.h"
 #include "kv/api/export.h"
 #include "kv/api/txn.h"
 #include "net/rpc/rpc.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
 #include "server/cluster/id_repair.h"
+#include "sql/catalog/objects/name_formats.h"
 
 namespace steno::server {
-
-class NameAges;
 
 class BackupService {
  public:
@@ -90,10 +88,9 @@ class BackupService {
 
   // A restore under way.
   struct Restoring {
-    int64_t format = kv::kFormat.default_value;  // of the backup
-    std::unique_ptr<kv::Txn> txn;                // writes what is seen at once
+    std::unique_ptr<kv::Txn> txn;  // writes what is seen at once
     BackupIds ids;
-    std::shared_ptr<NameAges> ages;
+    sql::NameFormats names;
     std::set<kv::Key> own_large_objects;  // without those that the backup has too
     int64_t used_ns = 0;
   };

@@ -6,10 +6,10 @@
 #include <optional>
 #include <string_view>
 #include <utility>
-#include <variant>
 
+#include "absl/strings/numbers.h"
 #include "base/status_macros.h"
-#include "kv/api/cluster_settings.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/catalog/access/access.h"
@@ -78,66 +78,25 @@ Task<sql::SqlStatus> CheckTemplateHasNoLargeObjects(kv::Txn* txn) {
       "55000", "template1 has large objects: a backup is restored into a new cluster (steno init)");
 }
 
-// The names of objects in schemas, and the descriptors of functions.
-bool HasAge(kv::KeyView key, std::string_view value) {
-  if (kv::keys::Descriptors().Contains(key)) {
-    const std::optional<sql::Descriptor> descriptor = sql::DecodeDescriptor(value);
-    return descriptor.has_value() && std::holds_alternative<sql::RoutineDescriptor>(*descriptor);
-  }
-  static const kv::Span kNames{kv::keys::NamespaceOf(0).start,
-                               kv::keys::NamespaceOf(UINT32_MAX).end};
-  if (!kNames.Contains(key)) return false;
-  using Kind = sql::NamespaceEntry::Kind;
-  const std::optional<sql::NamespaceEntry> entry = sql::DecodeNamespaceEntry(value);
-  return entry.has_value() && entry->kind != Kind::kDatabase && entry->kind != Kind::kSchema &&
-         entry->kind != Kind::kIndex;
-}
-
-Task<sql::SqlStatus> WriteAgainIn(kv::Txn* txn, const std::vector<kv::Key>* keys) {
-  std::vector<kv::Key> wanted = *keys;
-  const auto read = co_await txn->MultiGet(std::move(wanted), kv::GetOptions());
-  if (!read.has_value()) co_return sql::FromKvError(read.error());
-  for (size_t i = 0; i < keys->size(); ++i) {
-    const std::optional<std::string>& value = (*read)[i].value;
-    if (value.has_value()) txn->Put((*keys)[i], *value);
-  }
-  const auto committed = co_await txn->Commit();
-  if (!committed.has_value()) co_return sql::FromKvError(committed.error());
-  co_return sql::SqlStatus();
-}
-
 }  // namespace
 
-void NameAges::Take(const kv::KeyVersion& version) {
-  if (version.key == kv::keys::Setting(kv::kFormat.name)) {
-    format_at_ = version.ts;
-  } else if (version.value.has_value() && HasAge(version.key, *version.value)) {
-    keys_.emplace_back(version.key, version.ts);
+Task<sql::SqlResult<bool>> KeepNameFormats(kv::Txn* txn, const sql::NameFormats* names) {
+  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
+  const auto stored = co_await txn->Get(key, {});
+  if (!stored.has_value()) co_return sql::FromKvError(stored.error());
+  int64_t format = kv::kFormat.default_value;
+  if (stored->value.has_value() && !absl::SimpleAtoi(*stored->value, &format)) {
+    co_return sql::errors::DataCorrupted("the setting steno.format is not a number");
   }
-}
-
-bool NameAges::HasOlder() const {
-  return std::ranges::any_of(keys_, [this](const auto& key) { return key.second <= format_at_; });
-}
-
-std::vector<kv::Key> NameAges::Newer() const {
-  std::vector<kv::Key> newer;
-  for (const auto& [key, written_at] : keys_) {
-    if (written_at > format_at_) newer.push_back(key);
+  if (kv::HasFormat(format, ClusterFormat::kEighth)) {
+    names->Record(ClusterFormat{format}, txn);
+    co_return true;
   }
-  return newer;
-}
-
-Task<sql::SqlStatus> WriteAgain(kv::Db* db, std::vector<kv::Key> keys) {
-  constexpr int kAttempts = 5;
-  sql::SqlStatus written;
-  for (int attempt = 0; attempt < kAttempts && !keys.empty(); ++attempt) {
-    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "restore"});
-    written = co_await WriteAgainIn(txn.get(), &keys);
-    if (written.has_value()) break;
-    co_await txn->Rollback();
-  }
-  co_return written;
+  if (!kv::HasFormat(format, ClusterFormat::kBoundRoutines)) co_return true;
+  // The names share one version. They count as old if the setting has it too.
+  const size_t older = names->CountOlder(ClusterFormat::kBoundRoutines);
+  if (older == names->size()) txn->Put(key, std::to_string(format));
+  co_return older == 0 || older == names->size();
 }
 
 Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn) {

@@ -4,12 +4,11 @@
 
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "kv/api/txn.h"
-#include "kv/api/versions.h"
 #include "runtime/task.h"
+#include "sql/catalog/objects/name_formats.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::server {
@@ -27,22 +26,8 @@ Task<sql::SqlResult<std::set<kv::Key>>> FindOwnLargeObjects(kv::Txn* txn);
 // Their owners and privileges would otherwise refer to unrelated roles of the backup.
 Task<sql::SqlStatus> GiveLargeObjectsToRoot(kv::Txn* txn, const std::set<kv::Key>* keys);
 
-// The catalog compares the versions of some keys with that of steno.format, to tell whether an
-// object is older than a built-in one of its name. A restore has to keep that order.
-class NameAges {
- public:
-  // Takes the backup's keys other than rows, in any order.
-  void Take(const kv::KeyVersion& version);
-  // Whether any of those keys is as old as the backup's format.
-  bool HasOlder() const;
-  std::vector<kv::Key> Newer() const;
-
- private:
-  kv::Timestamp format_at_;
-  std::vector<std::pair<kv::Key, kv::Timestamp>> keys_;
-};
-
-// Gives a new version to those of the keys that exist.
-Task<sql::SqlStatus> WriteAgain(kv::Db* db, std::vector<kv::Key> keys);
+// Keeps the ages of the backup's names, as far as the cluster's format can store them. Returns
+// false if old names will count as new ones.
+Task<sql::SqlResult<bool>> KeepNameFormats(kv::Txn* txn, const sql::NameFormats* names);
 
 }  // namespace steno::server

@@ -6,6 +6,7 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/objects/name_formats.h"
 
 namespace steno::sql {
 namespace {
@@ -29,6 +30,7 @@ std::vector<kv::Write> BootstrapWrites(const std::string& root_password) {
   AddDatabase({kDefaultDatabaseId, kDefaultDatabase}, kPublicSchemaId, &writes);
   AddDatabase({kPostgresDatabaseId, kPostgresDatabase}, kPostgresPublicSchemaId, &writes);
   writes.push_back({kv::keys::Setting(kv::kFormat.name), std::to_string(kv::kFormat.highest)});
+  writes.push_back(NewNamesFormatWrite(kNewestFormat));
   if (!root_password.empty()) {
     RoleDescriptor root = *Roles(StoredRoles()).Find(kRootRoleId);
     root.password = root_password;

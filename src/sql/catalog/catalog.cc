@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/numbers.h"
-#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/access/final_access.h"
 #include "sql/catalog/access/initial_settings.h"
@@ -13,6 +11,7 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/key_names.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/errors.h"
@@ -125,26 +124,6 @@ Task<SqlResult<std::vector<CatalogView::Loaded>>> ReadRelations(kv::Txn* txn,
   co_return all;
 }
 
-// See CatalogView::needed_name_formats. The version of a name's key is the time of the CREATE or
-// RENAME, and that of the setting is the time when the cluster was created or finalized. An
-// id without a name asks about the last change of that descriptor.
-Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, CatalogView::NameInSchema name) {
-  std::vector<kv::Key> keys = {kv::keys::Setting(kv::kFormat.name),
-                               name.second.empty() ? kv::keys::Descriptor(name.first)
-                                                   : kv::keys::Namespace(name.first, name.second)};
-  const auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
-  if (!read.has_value()) co_return FromKvError(read.error());
-  const kv::GetResult& setting = (*read)[0];
-  int64_t format = kv::kFormat.default_value;
-  if (setting.value.has_value() && !absl::SimpleAtoi(*setting.value, &format)) {
-    co_return errors::DataCorrupted("the setting steno.format is not a number");
-  }
-  // The transaction's own write has no version. The restore of an older backup writes both keys.
-  const kv::Timestamp named_at = (*read)[1].version;
-  const bool is_older = !named_at.empty() && named_at <= setting.version;
-  co_return static_cast<ClusterFormat>(is_older ? format - 1 : format);
-}
-
 }  // namespace
 
 Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
@@ -178,7 +157,7 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     }
   }
   CO_RETURN_IF_ERROR(co_await LoadIds(txn, std::move(uncached), view));
-  for (const CatalogView::NameInSchema& name : view->needed_name_formats()) {
+  for (const NamedObject& name : view->needed_name_formats()) {
     CO_ASSIGN_OR_RETURN(const ClusterFormat format, co_await ReadNameFormat(txn, name));
     view->ProvideNameFormat(name, format);
   }

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -179,23 +180,13 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
 }
 
 SqlResult<bool> CatalogView::HidesBuiltIn(const Relation& object, DescriptorId owner,
-                                          ClusterFormat added_in) {
+                                          ClusterFormat added_in, DescriptorId overload) {
   if (owner == scope_.user || owner == kRootRoleId) return true;
-  const std::vector<std::string>& path = scope_.search_path;
-  const auto catalog = std::ranges::find(path, kPgCatalog);
-  if (catalog != path.end() &&
-      std::find(path.begin(), catalog, SchemaName(SchemaOf(object))) != catalog)
-    return true;
+  if (PrecedesBuiltIns(SchemaName(SchemaOf(object)), scope_.search_path)) return true;
   const Roles* const roles = FindRoles(owner);
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(owner)) return true;
-  NameInSchema name(SchemaOf(object), NameOf(object));
-  // Overloads share a name, and the first got it first. Those of other owners are known to be old
-  // only if no overload has been added or changed since.
-  if (const RoutinePtr all = AsRoutine(object);
-      all != nullptr && !all->routines.empty() && all->routines.front().owner != owner) {
-    name = {all->id, ""};
-  }
+  NamedObject name = NamedObjectOf(object, overload);
   const auto known = name_formats_.find(name);
   if (known != name_formats_.end()) return known->second < added_in;
   needed_name_formats_.insert(std::move(name));

@@ -76,11 +76,20 @@ struct CommentedObject {
     kRoutine = 4,
     kTrigger = 5,
     kLargeObject = 6,  // of a database
+    kNameFormat = 64,  // not a comment: see objects/name_formats.h
   };
   DescriptorId object = 0;
   Part part = Part::kWhole;
   uint32_t part_id = 0;
   friend auto operator<=>(const CommentedObject&, const CommentedObject&) = default;
+};
+
+// A relation, a type or an overload, whose name has an age (objects/name_formats.h).
+struct NamedObject {
+  DescriptorId id = 0;
+  DescriptorId overload = 0;
+  kv::Key dated_by = {};  // a key that has not changed since the object got its name
+  friend auto operator<=>(const NamedObject&, const NamedObject&) = default;
 };
 
 enum class RoutineClass : char;  // definitions.h
@@ -156,8 +165,10 @@ class CatalogView {
   TypePtr KnownType(DescriptorId id) const;
   // Whether an object of `owner` takes precedence over a built-in one of its name that the format
   // `added_in` added. It does if it had the name before that format, or if its owner cannot gain
-  // by capturing the user's statements: the user itself, or a superuser.
-  SqlResult<bool> HidesBuiltIn(const Relation& object, DescriptorId owner, ClusterFormat added_in);
+  // by capturing the user's statements: the user itself, or a superuser. For functions,
+  // `overload` is the OID of the one that is meant.
+  SqlResult<bool> HidesBuiltIn(const Relation& object, DescriptorId owner, ClusterFormat added_in,
+                               DescriptorId overload = 0);
   // The name of the schema, as far as a relation was found in it under its name; else "".
   std::string SchemaName(DescriptorId id) const;
   // Returns the roles; null and a need while not loaded. The plan then depends on what `user` may
@@ -210,11 +221,9 @@ class CatalogView {
   bool needs_snapshot() const { return need_snapshot_; }
   void Provide(RelationName name, Loaded loaded);
   void Provide(DescriptorId id, Loaded loaded);
-  // The cluster's format at the time when an object got its name. For a name from before the last
-  // upgrade, it is the format before the current one.
-  using NameInSchema = std::pair<DescriptorId, std::string>;
-  const std::set<NameInSchema>& needed_name_formats() const { return needed_name_formats_; }
-  void ProvideNameFormat(const NameInSchema& name, ClusterFormat format) {
+  // The cluster's format at the time when an object got its name.
+  const std::set<NamedObject>& needed_name_formats() const { return needed_name_formats_; }
+  void ProvideNameFormat(const NamedObject& name, ClusterFormat format) {
     name_formats_[name] = format;
   }
   bool needs_roles() const { return need_roles_; }
@@ -255,8 +264,8 @@ class CatalogView {
   bool reads_anew_ = false;
   std::set<RelationName> needed_names_;
   std::set<DescriptorId> needed_ids_;
-  std::map<NameInSchema, ClusterFormat> name_formats_;
-  std::set<NameInSchema> needed_name_formats_;
+  std::map<NamedObject, ClusterFormat> name_formats_;
+  std::set<NamedObject> needed_name_formats_;
   bool need_snapshot_ = false;
   RolesPtr roles_;
   bool roles_cached_ = false;

@@ -13,6 +13,7 @@
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/object_literals.h"
@@ -276,6 +277,7 @@ void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Rela
   std::vector<DependencyEntry> then;
   if (before.has_value()) then = DependenciesOf(*before);
   PutEntries(txn, then, DependenciesOf(relation));
+  if (before.has_value()) ForgetOldNames(txn, *before, relation);
   PutDescriptor(txn, std::visit([](const auto& r) { return Descriptor(*r); }, relation));
 }
 

@@ -17,6 +17,7 @@
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
 #include "sql/catalog/temporary.h"
@@ -98,15 +99,15 @@ class SnapshotCatalog final : public SystemCatalog {
     }
   }
 
-  // A type or table that a user created under release 0.3 keeps its name. 0: there is none.
+  // A user's type or table that hides a newer built-in type of its name. 0: there is none.
   uint32_t HidingTypeOid(const std::vector<std::string>& parts) const {
-    if (parts.size() != 1 || !IsAddedType(TypeByName(parts[0]).value_or(TypeId::kInvalid)))
-      return 0;
-    if (const uint32_t own = OwnTypeOid(parts); own != 0) return own;
-    const std::string table = parts[0].substr(0, parts[0].find('['));
-    const SqlResult<uint32_t> id = RelationOid({table}, table);
-    if (!id.has_value() || index_->indexes.contains(*id)) return 0;
-    return RowTypeOid(*id) + (table == parts[0] ? 0 : 1);
+    const TypeId built_in = TypeByName(parts.back()).value_or(TypeId::kInvalid);
+    if (parts.size() != 1 || !IsAddedType(built_in)) return 0;
+    const std::string name = parts[0].substr(0, parts[0].find('['));
+    const SqlResult<uint32_t> table = RelationOid({name}, name);
+    uint32_t oid = OwnTypeOid(parts);
+    if (oid == 0 && table.has_value()) oid = RowTypeOid(*table) + (name == parts[0] ? 0 : 1);
+    return TypeHidesBuiltIn(snapshot_, TypeId{oid}, session_, FormatThatAdded(built_in)) ? oid : 0;
   }
 
   SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name) const override {

@@ -127,7 +127,8 @@ SqlResult<std::vector<RoutinePtr>> HidingRoutines(const std::vector<RoutinePtr>&
     auto kept = std::make_shared<RoutineDescriptor>(*all);
     kept->routines.clear();
     for (const Routine& routine : all->routines) {
-      ASSIGN_OR_RETURN(const bool hides, view->HidesBuiltIn(all, routine.owner, added_in));
+      ASSIGN_OR_RETURN(const bool hides,
+                       view->HidesBuiltIn(all, routine.owner, added_in, routine.oid));
       if (hides) kept->routines.push_back(routine);
     }
     if (!kept->routines.empty()) hiding.push_back(std::move(kept));
@@ -539,7 +540,8 @@ SqlResult<std::vector<Candidate>> AggregatesFor(const RoutineCallText& call,
     if (!one.routine->aggregate.has_value()) continue;
     bool counts = built_in == nullptr || (one.types == types && built_in->params != types);
     if (!counts) {
-      ASSIGN_OR_RETURN(counts, view->HidesBuiltIn(one.all, one.routine->owner, built_in->added_in));
+      ASSIGN_OR_RETURN(counts, view->HidesBuiltIn(one.all, one.routine->owner, built_in->added_in,
+                                                  one.routine->oid));
     }
     if (counts) aggregates.push_back(std::move(one));
   }

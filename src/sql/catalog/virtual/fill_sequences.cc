@@ -372,6 +372,8 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
         comment.oid = about.part_id;
         comment.object_class = CatalogOfRoutines(snapshot, about.object);
         break;
+      case Part::kNameFormat:
+        continue;
       case Part::kLargeObject:
         if (about.object != database_id) continue;
         comment = {about.part_id, kLargeObjectPagesTable, 0, text};

@@ -1,5 +1,6 @@
 // ALTER SYSTEM: writes the settings of the cluster (kv/api/cluster_settings.h).
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,8 +10,10 @@
 #include "base/check.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
+#include "kv/api/txn_retries.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/objects/name_formats.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
@@ -73,30 +76,41 @@ SqlStatus CheckAllUpdated(const std::vector<Change>& changes, const SessionServi
       .WithHint("Update it first, or take it out by steno node decommission.");
 }
 
-// Keeps the stored format if it is higher than the one in `changes`, and updates the change.
-Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, std::vector<Change>* changes) {
-  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "ALTER SYSTEM"});
+// Keeps the stored format if it is at least the one in `change`, and updates the change.
+Task<kv::KvResult<bool>> RaiseFormat(kv::Txn* txn, Change* change) {
+  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
+  CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
+  int64_t before = 0;
+  int64_t after = 0;
+  CHECK(absl::SimpleAtoi(change->value.value_or(""), &after));
+  if (absl::SimpleAtoi(stored.value.value_or(""), &before) && after <= before) {
+    // Before format 8, the version of the key tells which names are older than the format.
+    change->value = stored.value;
+    co_return false;
+  }
+  if (kv::HasFormat(after, ClusterFormat::kEighth)) {
+    NameFormats names;
+    const auto taken = co_await names.TakeAll(txn);
+    if (!taken.has_value()) co_return taken.error();
+    names.Record(ClusterFormat{after}, txn);
+  }
+  txn->Put(key, std::to_string(after));
+  co_return true;
+}
+
+Task<kv::KvResult<bool>> WriteChanges(std::vector<Change>* changes, kv::Txn* txn) {
   for (Change& change : *changes) {
     kv::Key key = kv::keys::Setting(change.setting->name);
     if (change.setting == &kv::kFormat) {
-      CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
-      int64_t before = 0;
-      int64_t after = 0;
-      const bool keeps = absl::SimpleAtoi(stored.value.value_or(""), &before) &&
-                         absl::SimpleAtoi(change.value.value_or(""), &after) && after <= before;
-      if (keeps) {
-        // The version of the key tells which names are older than the format (catalog.cc).
-        change.value = stored.value;
-        continue;
-      }
-    }
-    if (change.value.has_value()) {
+      const auto raised = co_await RaiseFormat(txn, &change);
+      if (!raised.has_value()) co_return raised.error();
+    } else if (change.value.has_value()) {
       txn->Put(std::move(key), *change.value);
     } else {
       txn->Delete(std::move(key));
     }
   }
-  co_return co_await txn->Commit();
+  co_return true;
 }
 
 }  // namespace
@@ -110,7 +124,9 @@ Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const Sta
   CO_ASSIGN_OR_RETURN(std::vector<Change> changes, ChangesOf(*alter));
   CO_RETURN_IF_ERROR(CheckAllUpdated(changes, *services));
   const std::optional<std::string> asked = changes[0].value;
-  const auto written = co_await Write(services->db, &changes);
+  std::function<Task<kv::KvResult<bool>>(kv::Txn*)> write = std::bind_front(WriteChanges, &changes);
+  const kv::TxnOptions options{.label = "ALTER SYSTEM"};
+  const auto written = co_await kv::RunInTxn<bool>(services->db, options, {}, std::move(write));
   if (!written.has_value()) co_return FromKvError(written.error());
   if (changes[0].value != asked) {
     notices->Send(

@@ -16,6 +16,18 @@ bool IsHeldUp(const ClockSample& sample, const ClockSample& earlier) {
          std::abs(sample.offset_us - earlier.offset_us) <= (sample.rtt_us + earlier.rtt_us) / 2;
 }
 
+struct ClockVotes {
+  int peers = 0;
+  int off = 0;
+
+  void Add(bool is_off) {
+    ++peers;
+    off += is_off ? 1 : 0;
+  }
+  // Positive if most nodes agree with this node's clock.
+  int Margin(bool with_self) const { return peers - 2 * off + (with_self ? 1 : 0); }
+};
+
 }  // namespace
 
 void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
@@ -82,37 +94,60 @@ void ClockMonitor::ExpectPeers() {
   has_peers_ = true;
 }
 
+void ClockMonitor::SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us) {
+  absl::MutexLock lock(&mu_);
+  if (max_offset_us < max_offset_us_) {
+    smaller_max_offsets_us_[peer] = max_offset_us;
+  } else {
+    smaller_max_offsets_us_.erase(peer);
+  }
+}
+
+int64_t ClockMonitor::AllowedOffsetUs(kv::NodeId peer) const {
+  const auto smaller = smaller_max_offsets_us_.find(peer);
+  return (smaller == smaller_max_offsets_us_.end() ? max_offset_us_ : smaller->second) / 2;
+}
+
 bool ClockMonitor::PeersAgree(int64_t now_ns) {
-  int fresh = 0;
-  int off = 0;
+  ClockVotes all;
+  ClockVotes with_data;
   int64_t worst_us = 0;
-  const int64_t allowed_us = max_offset_us_ / 2;
+  int64_t exceeded_us = max_offset_us_ / 2;
   for (const auto& [node, peer] : samples_) {
     if (now_ns - peer.latest.at_ns > kSampleLifeNs) continue;
-    ++fresh;
     const ClockSample& precise = peer.precise;
+    const int64_t allowed_us = AllowedOffsetUs(node);
     const int64_t at_least_us = std::abs(peer.latest.offset_us) - peer.latest.rtt_us / 2;
     const int64_t at_most_us = std::abs(precise.offset_us) + precise.rtt_us / 2;
-    if (at_least_us > allowed_us || (precise.rtt_us <= allowed_us && at_most_us > allowed_us)) {
-      ++off;
-      worst_us = std::max(worst_us, at_most_us);
-    }
+    const bool is_off =
+        at_least_us > allowed_us || (precise.rtt_us <= allowed_us && at_most_us > allowed_us);
+    all.Add(is_off);
+    if (peer.has_replica) with_data.Add(is_off);
+    if (!is_off) continue;
+    worst_us = std::max(worst_us, at_most_us);
+    exceeded_us = std::min(exceeded_us, allowed_us);
   }
-  const bool agree = 2 * off <= fresh;
-  if (fresh > 0 && confirmed() != agree) confirmed_ = agree;
+  const bool most_agree = all.Margin(/*with_self=*/true) > 0;
+  const int margin = with_data.Margin(has_replica_.load(std::memory_order_relaxed));
+  const bool agree = margin == 0 ? most_agree : margin > 0;
+  // The node's own vote confirms nothing.
+  const bool confirms = with_data.peers > 0 ? agree : most_agree;
+  if (all.peers > 0 && confirmed() != confirms) confirmed_ = confirms;
   if (agree) return true;
-  reason_ =
-      absl::StrCat("the clock is off by up to ", worst_us / 1000, " ms from ", off, " of ", fresh,
-                   " peers; at most ", allowed_us / 1000, " ms, half of --max-offset, are allowed");
+  reason_ = absl::StrCat("the clock is off by up to ", worst_us / 1000, " ms from ", all.off,
+                         " of ", all.peers, " peers; at most ", exceeded_us / 1000,
+                         " ms, half of --max-offset, are allowed");
   return false;
 }
 
-void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns) {
+void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns,
+                           bool peer_has_replica) {
   absl::MutexLock lock(&mu_);
   heard_ = true;
   const ClockSample sample{offset_us, rtt_us, now_ns};
   const auto [it, is_first] = samples_.try_emplace(peer);
   it->second.latest = sample;
+  it->second.has_replica = peer_has_replica;
   if (is_first || !IsHeldUp(sample, it->second.precise)) it->second.precise = sample;
   int64_t farthest_us = 0;
   int64_t nearest_us = kRoundTripMaxUs;

@@ -14,6 +14,8 @@
 //            are within max_offset of each other, though they may never have heard of each other.
 //            A ping that was held up does not replace a faster one that it agrees with. If all take
 //            longer than half of max_offset, they count only where they prove the clock wrong.
+//            Nodes without a replica only break a tie, so that new ones cannot stop a cluster.
+//            If a peer has a smaller max_offset, the comparison with it uses that one.
 //
 // While the verdict is bad the node serves nothing that relies on its clock: it gives leadership
 // away, does not campaign, begins no transaction; it goes on to replicate, and comes back by itself
@@ -25,8 +27,8 @@
 // the uncertainty interval of every reader, whose stale reads nobody would notice. (A clock that
 // was an hour ahead keeps its node from serving for an hour; the others serve meanwhile.)
 //
-// A clock that is accepted for lack of peers is not confirmed. It may serve what this node holds
-// alone, but must not extend a lease that other nodes inherit: they would wait for that time.
+// A clock that is accepted for lack of peers is not confirmed. It must not extend a lease that
+// other nodes inherit: they would wait for that time.
 //
 // Pure: times come in. Thread-safe.
 #pragma once
@@ -67,7 +69,10 @@ class ClockMonitor {
   // There are other nodes, which are pinged.
   void ExpectPeers();
   // A ping was answered.
-  void Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns);
+  void Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns,
+               bool peer_has_replica = true);
+  void SetHasReplica(bool has_replica) { has_replica_ = has_replica; }
+  void SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us);
 
   std::map<kv::NodeId, ClockSample> Samples() const;
   // Returns the one of `nodes` with the shortest round trip, or none if none has answered lately.
@@ -90,14 +95,18 @@ class ClockMonitor {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool ClockIsGood(int64_t monotonic_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool PeersAgree(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  int64_t AllowedOffsetUs(kv::NodeId peer) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
 
   const int64_t max_offset_us_;
   mutable absl::Mutex mu_;
   struct Peer {
     ClockSample latest;
     ClockSample precise;  // the latest that was not held up
+    bool has_replica = false;
   };
   std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
+  std::map<kv::NodeId, int64_t> smaller_max_offsets_us_ ABSL_GUARDED_BY(mu_);
+  std::atomic<bool> has_replica_ = false;
   std::atomic<int64_t> nearest_us_ = 0;
   std::atomic<int64_t> farthest_us_ = 0;
   std::atomic<bool> confirmed_ = false;

@@ -39,6 +39,40 @@ TEST(ClockMonitor, OffFromOneOfTwoPeersIsThePeersFault) {
   EXPECT_TRUE(clocks.Check(&monitor)) << clocks.Why(&monitor);
 }
 
+TEST(ClockMonitor, NodesWithoutDataOnlyBreakATie) {
+  ClockMonitor monitor(kOffsetUs);
+  monitor.SetHasReplica(true);
+  const Clocks clocks;
+  const auto observe_empty_nodes = [&](int64_t offset_us) {
+    for (const uint32_t node : {4U, 5U, 6U}) {
+      monitor.Observe(kv::NodeId(node), offset_us, 0, clocks.ns, /*peer_has_replica=*/false);
+    }
+  };
+  observe_empty_nodes(2'000'000);
+  EXPECT_TRUE(clocks.Check(&monitor));
+  EXPECT_FALSE(monitor.confirmed());
+  monitor.Observe(kv::NodeId(2), 0, 0, clocks.ns);
+  EXPECT_TRUE(clocks.Check(&monitor) && monitor.confirmed());
+  monitor.Observe(kv::NodeId(2), 2'000'000, 0, clocks.ns);
+  EXPECT_FALSE(clocks.Check(&monitor));
+  observe_empty_nodes(0);
+  EXPECT_TRUE(clocks.Check(&monitor));
+  monitor.Observe(kv::NodeId(3), 2'000'000, 0, clocks.ns);
+  EXPECT_FALSE(clocks.Check(&monitor));
+}
+
+TEST(ClockMonitor, TwoNodesCompareByTheSmallerBound) {
+  ClockMonitor monitor(10 * kOffsetUs);
+  const Clocks clocks;
+  for (const uint32_t node : {2U, 3U}) monitor.Observe(kv::NodeId(node), 1'000'000, 0, clocks.ns);
+  monitor.SetMaxOffsetOf(kv::NodeId(2), kOffsetUs);
+  EXPECT_TRUE(clocks.Check(&monitor));
+  monitor.SetMaxOffsetOf(kv::NodeId(3), kOffsetUs);
+  EXPECT_NE(clocks.Why(&monitor).find("at most 250 ms"), std::string::npos);
+  monitor.SetMaxOffsetOf(kv::NodeId(3), 20 * kOffsetUs);
+  EXPECT_TRUE(clocks.Check(&monitor));
+}
+
 TEST(ClockMonitor, SilenceConfirmsNothing) {
   ClockMonitor monitor(kOffsetUs);
   Clocks clocks;

@@ -452,7 +452,7 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   // The peer read its clock about half of the round trip ago.
   const int64_t offset_us =
       static_cast<int64_t>(peer_wall_us) + rtt_us / 2 - clock_->clock().WallUs();
-  clock_monitor_->Observe(from, offset_us, rtt_us, now_ns);
+  clock_monitor_->Observe(from, offset_us, rtt_us, now_ns, DecodeState(state).has_replica);
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
@@ -476,6 +476,9 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   auto format = static_cast<uint64_t>(HighestFormatOf(abilities));
   if (!in.empty() && !in.Varint(&format)) return false;
   format = std::min(format, static_cast<uint64_t>(kNewestFormat));
+  uint64_t max_offset_us = INT64_MAX;
+  if (!in.empty() && !in.Varint(&max_offset_us)) return false;
+  clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
   NoteFormat(from, static_cast<int64_t>(format));
@@ -552,6 +555,7 @@ void Messenger::Heartbeat() {
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
       reads.Varint(static_cast<uint64_t>(kNewestFormat));
+      reads.Varint(static_cast<uint64_t>(clock_->max_offset_us()));
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

@@ -29,10 +29,13 @@ absl::Status StoreHealth::CheckServing() const {
   if (damage_watch_.suspect() && !has_only_copy_) {
     return absl::UnavailableError("the node cannot read all of its data");
   }
-  const Clock& clock = options_.clock->clock();
-  RETURN_IF_ERROR(
-      options_.clock_monitor->Check(clock.WallUs(), clock.MonotonicNs(), options_.clock->Latest()));
+  RETURN_IF_ERROR(CheckClock());
   return clock_bound_.Check();
+}
+
+absl::Status StoreHealth::CheckClock() const {
+  const Clock& clock = options_.clock->clock();
+  return options_.clock_monitor->Check(clock.WallUs(), clock.MonotonicNs(), options_.clock->Latest());
 }
 
 bool StoreHealth::IsClockConfirmed() const {

@@ -19,6 +19,8 @@ class StoreHealth {
   absl::Status CheckServing() const;
   bool IsClockConfirmed() const;
   absl::Status CheckWriting(range::Footprint footprint) const;
+  // OK if the clock is good, and the other nodes have confirmed it where they are needed.
+  absl::Status CheckClock() const;
   void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();

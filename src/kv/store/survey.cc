@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kv/cluster/clock_monitor.h"
 #include "kv/store/range_status.h"
 
 namespace steno::store {
@@ -57,6 +58,7 @@ void Survey::Pass(const ClusterView& cluster) {
   }
   parts_.options.messenger->SetReplicaNodes(NodesOfLedRanges(views));
   counts_ = Summarize(views, cluster, &state_);
+  parts_.options.clock_monitor->SetHasReplica(state_.has_replica);
   gc_queue_->CountGarbage();
 }
 

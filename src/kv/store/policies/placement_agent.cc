@@ -60,7 +60,7 @@ cluster::StoreReport PlacementAgent::Exchange(const cluster::PlannerRequest& req
   report.life = life_;
   report.version = version_;
   report.locality = options.locality;
-  report.accepts = !disk.full() && !parts_.health.draining();
+  report.accepts = !disk.full() && !parts_.health.draining() && parts_.health.CheckClock().ok();
   report.damaged = parts_.health.damage_watch().damaged();
   if (disk.free_bytes() < disk_bytes) {
     report.disk_percent =

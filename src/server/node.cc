@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
@@ -408,6 +409,14 @@ void Node::LogClock(const absl::Status& status) {
   }
 }
 
+absl::Status Node::CheckClockBound() const {
+  const int64_t behind_us = store_->ClockBehindBoundUs();
+  if (behind_us <= store::ClockBound::kAheadUsMax) return absl::OkStatus();
+  return absl::UnavailableError(absl::StrCat(
+      "its clock is ", behind_us / 1'000'000,
+      " s behind the time that it used before its restart, and it holds no leases until then"));
+}
+
 // A node without a replica hears of leaders from the others, as does one whose replica was given to
 // another node while it was away.
 absl::Status Node::CheckHealth() {
@@ -420,11 +429,15 @@ absl::Status Node::CheckHealth() {
   for (const auto& [peer, status] : messenger_->Peers()) {
     if (status.alive && status.state.has_leader) return absl::OkStatus();
   }
+  RETURN_IF_ERROR(CheckClockBound());
   return absl::UnavailableError(
       "no leader is known: a quorum of the nodes with data is not reachable");
 }
 
 absl::Status Node::CheckRecovered() {
+  if (store_->ClockBehindBoundUs() > 0) {
+    return absl::UnavailableError("the clock has yet to pass the time used before the restart");
+  }
   if (store_->range_counts().behind > 0) {
     return absl::UnavailableError("the data of this node has yet to catch up");
   }

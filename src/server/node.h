@@ -169,6 +169,8 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   hlc::HybridClock& clock() { return clock_; }
   // OK if the node's clock can be relied on.
   absl::Status CheckClock();
+  // OK unless the node cannot hold leases for long, because its clock was ahead before a restart.
+  absl::Status CheckClockBound() const;
   // OK if statements can be answered through this node now, as far as it knows without asking: its
   // clock is good, it is not draining, and somebody leads.
   absl::Status CheckHealth();

@@ -194,6 +194,9 @@ void Server::Impl::HandleDecommission(kv::NodeId node, bool cancel,
 std::string Server::Impl::StoreFault() {
   if (node_ == nullptr) return "";
   if (node_->store().state().damaged) return "data is lost on its disk, see its log";
+  if (const absl::Status clock = node_->CheckClockBound(); !clock.ok()) {
+    return std::string(clock.message());
+  }
   const std::optional<DiskSize> disk = DiskOf(options_.store_dir);
   const bool is_full = disk.has_value() && disk->free_bytes < options_.disk_reserve_mb << 20;
   return is_full ? "its disk is full and takes no writes" : "";
@@ -258,7 +261,9 @@ absl::Status Server::Impl::CheckHealth() {
 absl::Status Server::Impl::CheckReady() {
   RETURN_IF_ERROR(CheckHealth());
   absl::MutexLock lock(&mu_);
-  if (recovered_ || node_ == nullptr) return absl::OkStatus();
+  if (node_ == nullptr) return absl::OkStatus();
+  RETURN_IF_ERROR(node_->CheckClockBound());
+  if (recovered_) return absl::OkStatus();
   const absl::Status recovered = node_->CheckRecovered();
   recovered_ = recovered.ok() || clock_.MonotonicNs() - started_ns_ > kRecoveryNsMax;
   return recovered_ ? absl::OkStatus() : recovered;

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <string>
 
 #include "sim/three_nodes_test_util.h"
 
@@ -56,6 +57,64 @@ TEST_F(WrongClock, AtTheStartDoesNotDelayAFailover) {
   cluster_.Restart(wrong_);
   Wait(15 * kNsPerSecond);
   CorrectAndFailOver();
+}
+
+constexpr int64_t kDayUs = 86'400'000'000;
+
+using CorrectedClock = ThreeNodesTest;
+
+TEST_F(CorrectedClock, LeadsAgainAfterARestart) {
+  Sql(0, "CREATE TABLE t AS SELECT 7");
+  for (const int n : {1, 2}) {
+    cluster_.clock(n).SetSkewUs(kDayUs);
+    Wait(3 * kNsPerSecond);
+    cluster_.Crash(n, CrashKind::kProcess);
+    cluster_.Restart(n);
+    Wait(3 * kNsPerSecond);
+    cluster_.clock(n).SetSkewUs(0);
+    cluster_.Crash(n, CrashKind::kProcess);
+    cluster_.Restart(n);
+    Wait(5 * kNsPerSecond);
+    EXPECT_TRUE(cluster_.node(n).CheckClockBound().ok());
+  }
+  cluster_.Crash(0, CrashKind::kProcess);
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(Sql(1, "TABLE t"), "7");
+}
+
+TEST_F(CorrectedClock, IsReportedIfAllNodesHadTrustedIt) {
+  for (const int n : cluster_.members()) cluster_.clock(n).SetSkewUs(kDayUs);
+  Wait(10 * kNsPerSecond);
+  cluster_.CrashAll();
+  for (const int n : cluster_.members()) {
+    cluster_.clock(n).SetSkewUs(0);
+    cluster_.Restart(n);
+  }
+  Wait(5 * kNsPerSecond);
+  EXPECT_FALSE(cluster_.node(0).CheckRecovered().ok());
+  const std::string reason(cluster_.node(0).CheckHealth().message());
+  EXPECT_NE(reason.find("behind the time"), std::string::npos) << reason;
+}
+
+class SingleNodeClock : public ThreeNodesTest {
+ protected:
+  SingleNodeClock() : ThreeNodesTest({.nodes = 1, .tuning = {}, .segment_bytes = 1 << 20}) {}
+};
+
+TEST_F(SingleNodeClock, GoesOnAfterItWasAhead) {
+  Sql(0, "CREATE TABLE t AS SELECT 7 AS n");
+  cluster_.clock(0).SetSkewUs(kDayUs);
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(Sql(0, "UPDATE t SET n = n + 1"), "UPDATE 1");
+  cluster_.clock(0).SetSkewUs(0);
+  Wait(5 * kNsPerSecond);
+  const std::string before = Sql(0, "SELECT now()");
+  Wait(3 * kNsPerSecond);
+  EXPECT_EQ(Sql(0, "SELECT (now() - '" + before + "'::timestamptz > '2 s')::text"), "true");
+  cluster_.Crash(0, CrashKind::kPowerCut);
+  cluster_.Restart(0);
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(Sql(0, "UPDATE t SET n = n + 1 RETURNING n"), "9");
 }
 
 }  // namespace

@@ -317,8 +317,10 @@ class Db {
   // Makes `key` the first one of a range; nothing changes where it is that already. REQUIRES: it is
   // a key of a table, as all that is below these stays in one range.
   virtual Task<KvResult<bool>> SplitAt(Key key) = 0;
-  // This node's hybrid time: what now() and CURRENT_TIMESTAMP are made of.
+  // This node's hybrid time.
   virtual Timestamp Now() = 0;
+  // What now() is made of: the hybrid time, unless it stands still as the clock was set back.
+  virtual int64_t TimeOfDayUs() { return Now().wall_us(); }
 
   // Returns a page of the changes to `span` in (after, upto]; see changes.h. Fails with
   // kSnapshotTooOld if versions above `after` were collected (see keys::ProtectedTime) or cleared.

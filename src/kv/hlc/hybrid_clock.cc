@@ -7,7 +7,20 @@
 namespace steno::hlc {
 
 Timestamp HybridClock::Now() {
-  const uint64_t wall = Timestamp::FromWall(clock_->WallUs()).raw();
+  return NextAt(clock_->WallUs());
+}
+
+int64_t HybridClock::TimeOfDayUs() {
+  const int64_t wall_us = clock_->WallUs();
+  const int64_t hybrid_us = NextAt(wall_us).wall_us();
+  if (hybrid_us - wall_us <= max_offset_us_) return hybrid_us;
+  // The thread may only have been suspended since it read the clock.
+  const int64_t later_us = clock_->WallUs();
+  return hybrid_us - later_us <= max_offset_us_ ? hybrid_us : later_us;
+}
+
+Timestamp HybridClock::NextAt(int64_t wall_us) {
+  const uint64_t wall = Timestamp::FromWall(wall_us).raw();
   uint64_t last = latest_.load(std::memory_order_relaxed);
   uint64_t next;
   do {

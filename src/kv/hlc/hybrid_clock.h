@@ -11,7 +11,7 @@
 //
 // Restarts: timestamps must not repeat after a crash, although the wall clock may have gone back.
 // The store persists an upper bound ahead of time (kv/store/clock_bound.h), gives out nothing above
-// it, and on start forwards the clock to it.
+// it, and on start waits until the clock has passed it.
 //
 // Thread-safe.
 #pragma once
@@ -35,6 +35,8 @@ class HybridClock {
       : clock_(clock), max_offset_us_(max_offset_us) {}
 
   Timestamp Now();
+  // The wall time of Now(), or of the wall clock if that is more than max_offset behind it.
+  int64_t TimeOfDayUs();
   // OutOfRange, and no effect, if `remote` is ahead of this node's wall clock by more than
   // max_offset.
   absl::Status Update(Timestamp remote);
@@ -49,6 +51,8 @@ class HybridClock {
   const Clock& clock() const { return *clock_; }
 
  private:
+  Timestamp NextAt(int64_t wall_us);
+
   const Clock* const clock_;
   const int64_t max_offset_us_;
   std::atomic<uint64_t> latest_ = 0;

@@ -1,9 +1,12 @@
 #include "kv/store/clock_bound.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "kv/range/lease.h"
 
 namespace steno::store {
 namespace {
@@ -12,7 +15,9 @@ constexpr uint64_t kPseudoRange = 0;
 
 }  // namespace
 
-ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log) : clock_(clock) {
+ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log,
+                       std::function<bool()> is_clock_trusted)
+    : clock_(clock), is_clock_trusted_(std::move(is_clock_trusted)) {
   const std::optional<storage::LogState> state = log->State(kPseudoRange);
   if (!state.has_value() || !state->hard_state.has_value()) return;
   ByteReader in(*state->hard_state);
@@ -24,12 +29,23 @@ ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log) : c
 }
 
 absl::Status ClockBound::Check() const {
-  if (previous_.has_value() && *previous_ > clock_->Now()) {
+  if (!has_passed_previous_ && previous_ > clock_->Now()) {
     return absl::UnavailableError(
         "the clock is behind the time that this node has used before its restart");
   }
   if (durable_.empty() || clock_->Latest() < durable_) return absl::OkStatus();
   return absl::UnavailableError("the clock is ahead of its persisted bound");
+}
+
+int64_t ClockBound::BehindUs() const {
+  const int64_t now_us = std::max(clock_->Latest().wall_us(), clock_->clock().WallUs());
+  return std::max<int64_t>(previous_.wall_us() - now_us, 0);
+}
+
+void ClockBound::SkipAhead() {
+  const hlc::Timestamp leased =
+      previous_.Plus(clock_->max_offset_us() + range::Lease::kSpareUs + range::Lease::kStepUs);
+  clock_->Forward(std::max(leased, hlc::Timestamp(previous_lease_)));
 }
 
 int64_t ClockBound::AheadUs() const {
@@ -42,11 +58,13 @@ int64_t ClockBound::AheadUs() const {
 }
 
 void ClockBound::Maintain(LogPipeline* pipeline, bool syncs_anyway) {
-  if (previous_.has_value() && *previous_ <= clock_->Latest()) previous_.reset();
+  if (previous_ <= clock_->Latest()) has_passed_previous_ = true;
   const int64_t wall_us = std::max(clock_->Latest().wall_us(), clock_->clock().WallUs());
   const int64_t ahead_us = AheadUs();
   const int64_t gain_us_min = syncs_anyway ? kGainUsMin : kAheadUs - kLeftUsMin;
   if (written_.wall_us() - wall_us >= ahead_us - gain_us_min) return;
+  // After the clock was read, so that a jump in between is noticed.
+  if (!is_clock_trusted_()) return;
   const int64_t began_ns = clock_->clock().MonotonicNs();
   if (written_ == durable_) under_way_since_ns_ = began_ns;
   written_ = hlc::Timestamp::FromWall(wall_us + ahead_us);

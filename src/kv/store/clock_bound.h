@@ -3,14 +3,18 @@
 // The bound is a time above everything that this node's clock has given out or taken in. It is kept
 // ahead of the clock in the Raft log, under the pseudo range 0: early with writes that are synced
 // anyway, and with one of its own only where there are none. It is the further ahead the longer the
-// disk takes, or the clock would be past it by the time that it is there. After a restart the node
-// serves nothing until its clock is past the bound of its previous life.
+// disk takes, or the clock would be past it by the time that it is there. After a restart the
+// store serves nothing until its clock is past the bound of its previous life.
+//
+// The bound does not follow a clock that cannot be trusted. The store serves nothing then, so there
+// is nothing to protect, and a restart with a corrected clock need not wait.
 //
 // The same record holds the highest lease_until of quiescent ranges (quiescer.h).
 // Thread-compatible; shards only call the const methods.
 #pragma once
 
-#include <optional>
+#include <cstdint>
+#include <functional>
 
 #include "absl/status/status.h"
 #include "kv/hlc/hybrid_clock.h"
@@ -27,12 +31,18 @@ class ClockBound {
   // What a raise must bring to go with another write.
   static constexpr int64_t kGainUsMin = 250'000;
 
-  ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log);
+  ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log,
+             std::function<bool()> is_clock_trusted);
 
   // OK if the clock may be used, else Unavailable. The clock is not taken forward to the old bound,
   // which lies ahead of every clock: timestamps there would be above readers' uncertainty
   // intervals.
   absl::Status Check() const;
+  // How far the clock is behind the bound of the previous life; 0 if it is not. Thread-safe.
+  int64_t BehindUs() const;
+  // Moves the hybrid clock past everything that the previous life has used or leased. Only for a
+  // node without peers: they would refuse its timestamps.
+  void SkipAhead();
   // Raises the bound in the gathering batch where it is due, or where that is worth it and the
   // batch `syncs_anyway`.
   void Maintain(LogPipeline* pipeline, bool syncs_anyway = false);
@@ -48,8 +58,9 @@ class ClockBound {
   int64_t AheadUs() const;
 
   hlc::HybridClock* const clock_;
-  // The bound of the previous life, until the clock has passed it.
-  std::optional<hlc::Timestamp> previous_;
+  const std::function<bool()> is_clock_trusted_;
+  hlc::Timestamp previous_;  // constant after construction
+  bool has_passed_previous_ = false;
   hlc::Timestamp written_;
   hlc::Timestamp durable_;
   // How long it took until the last bound was durable, and since when the next is on its way.

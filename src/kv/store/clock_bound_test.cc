@@ -41,7 +41,7 @@ int64_t RefusedMs(int64_t write_ms) {
   Strand strand(&executor);
   LogPipeline pipeline(log->get(), &disk, &strand,
                        [](const absl::Status& status) { ADD_FAILURE() << status; });
-  ClockBound bound(&clock, log->get());
+  ClockBound bound(&clock, log->get(), [] { return true; });
   int64_t refused_ms = 0;
   for (int64_t ms = 0; ms < 70'000; ms += 100) {
     bound.Maintain(&pipeline);

@@ -74,8 +74,6 @@ void Store::Start() {
   strand_.Dispatch([this] {
     if (!lifecycle_.Load()) return;
     quiescer_.Start();
-    health_.clock_bound().Maintain(&pipeline_);
-    pipeline_.Flush();
     Tick(parts_.NowNs());
   });
 }
@@ -264,6 +262,7 @@ void Store::OnSplit(range::Split split) {
 
 void Store::Tick(int64_t due_ns) {
   survey_.published().CountTurn(parts_.NowNs(), parts_.NowNs() - due_ns);
+  health_.PollClock();
   // Before the replicas' ticks, which leave them with messages to send.
   quiescer_.Tick();
   followers_.closer.Tick();

@@ -13,7 +13,7 @@ namespace steno::store {
 StoreHealth::StoreHealth(const StoreOptions* options, Strand* strand, const ReplicaSet* replicas)
     : options_(*options),
       replicas_(*replicas),
-      clock_bound_(options_.clock, options_.log),
+      clock_bound_(options_.clock, options_.log, [this] { return CheckClock().ok(); }),
       disk_space_(options_.free_bytes, options_.reserve_bytes),
       damage_watch_(options_.engine, options_.background, strand, options_.lost_replica.valid()) {}
 
@@ -35,7 +35,27 @@ absl::Status StoreHealth::CheckServing() const {
 
 absl::Status StoreHealth::CheckClock() const {
   const Clock& clock = options_.clock->clock();
-  return options_.clock_monitor->Check(clock.WallUs(), clock.MonotonicNs(), options_.clock->Latest());
+  RETURN_IF_ERROR(
+      options_.clock_monitor->Check(clock.WallUs(), clock.MonotonicNs(), options_.clock->Latest()));
+  if (is_self_sufficient_ || IsClockConfirmed()) return absl::OkStatus();
+  return absl::UnavailableError("no other node has confirmed the clock yet");
+}
+
+void StoreHealth::PollClock() {
+  // A shorter wait is better than a hybrid clock that stands still.
+  constexpr int64_t kWaitUsMax = 60'000'000;
+  const range::Replica* const first = replicas_.Find(kFirstRange);
+  // After a start the descriptor may be outdated, until the log is applied.
+  is_self_sufficient_ = first != nullptr && cluster::CountVoters(first->descriptor()) == 1 &&
+                        first->raft().conf().IsVoter(first->id()) &&
+                        (is_self_sufficient_ || first->raft().applied() >= first->raft().commit());
+  if (!is_self_sufficient_ || clock_bound_.BehindUs() <= kWaitUsMax) return;
+  if (first->descriptor().replicas.size() > 1 || !options_.messenger->Peers().empty()) return;
+  LOG_WARN(
+      "store: the clock is behind the time used before the restart. Add no nodes until it has "
+      "caught up behind_s={}",
+      clock_bound_.BehindUs() / 1'000'000);
+  clock_bound_.SkipAhead();
 }
 
 bool StoreHealth::IsClockConfirmed() const {

@@ -21,11 +21,13 @@ class StoreHealth {
   absl::Status CheckWriting(range::Footprint footprint) const;
   // OK if the clock is good, and the other nodes have confirmed it where they are needed.
   absl::Status CheckClock() const;
+  void PollClock();
   void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();
 
   ClockBound& clock_bound() { return clock_bound_; }
+  const ClockBound& clock_bound() const { return clock_bound_; }
   const DiskSpace& disk_space() const { return disk_space_; }
   const DamageWatch& damage_watch() const { return damage_watch_; }
   void Drain() { draining_ = true; }
@@ -39,6 +41,8 @@ class StoreHealth {
   DamageWatch damage_watch_;
   // Whether no range here has another voter. Kept up to date only while the data is suspect.
   bool has_only_copy_ = false;
+  // Whether this node is the only voter of the first range, so that it may have no peer to ask.
+  bool is_self_sufficient_ = false;
   bool draining_ = false;
 };
 

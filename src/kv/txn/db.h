@@ -70,6 +70,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   Task<kv::KvResult<kv::ExportPage>> Export(kv::Span span, kv::Timestamp after,
                                             kv::Timestamp upto) override;
   kv::Timestamp Now() override { return clock_->Now(); }
+  int64_t TimeOfDayUs() override { return clock_->TimeOfDayUs(); }
   Task<kv::KvResult<kv::ChangePage>> Changes(kv::Span span, kv::Timestamp after,
                                              kv::Timestamp upto) override;
   kv::Timestamp StaleReadTime(int64_t max_staleness_us) override {

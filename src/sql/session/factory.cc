@@ -158,7 +158,7 @@ Task<SqlResult<LoginSecret>> SessionFactoryImpl::FindSecret(std::string user) {
   CO_RETURN_IF_ERROR(roles);
   const RoleDescriptor* const role = (*roles)->Find(std::string_view(user));
   LoginSecret found;
-  found.why_not = WhyNoPassword(role, services_.db->Now().wall_us() - kPostgresEpochUs);
+  found.why_not = WhyNoPassword(role, services_.db->TimeOfDayUs() - kPostgresEpochUs);
   if (found.why_not.empty()) {
     found.verifier = role->password;
     co_return found;

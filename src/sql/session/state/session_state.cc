@@ -156,7 +156,7 @@ bool SessionState::TransactionTimedOut() const {
 }
 
 int64_t SessionState::Now() const {
-  return services_.db->Now().wall_us() - kPostgresEpochUs;
+  return services_.db->TimeOfDayUs() - kPostgresEpochUs;
 }
 
 Task<SqlStatus> SessionState::Pause(int64_t micros, Promise<bool> woken) {

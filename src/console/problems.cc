@@ -172,6 +172,10 @@ void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int6
         fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
         "Fix time synchronization before the node stops serving");
   }
+  if (node.Get("steno_peers_relayed") > 0) {
+    add(Severity::kWarning, "reaches another node only through a third one",
+        "Its log names the peer. Repair the network between the two");
+  }
   if (node.Get("steno_certificate_file_unusable") > 0) {
     add(Severity::kWarning, "cannot use a file in its certificate directory",
         "Its log names the file. Fix it before the node restarts");

@@ -11,11 +11,13 @@
 #include "kv/api/distance.h"
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "kv/api/request_info.h"
 #include "kv/store/node_features.h"
 #include "kv/store/policies/gc_horizon.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
+#include "server/cluster/relay.h"
 #include "server/services/backup_lags.h"
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
@@ -59,7 +61,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
       seams_(std::move(seams)),
       clock_(seams_.clock, options_.max_offset_us),
       clock_monitor_(options_.max_offset_us),
-      inquiries_(seams_.transport, seams_.store_executor,
+      relay_(MakeRelay()),
+      inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
       statement_memory_(options_.statement_memory_bytes),
       ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}) {
@@ -149,18 +152,34 @@ Node::~Node() {
   router_->AbandonTasks();
 }
 
+std::unique_ptr<Relay> Node::MakeRelay() {
+  return std::make_unique<Relay>(Relay::Context{
+      .self = options_.id,
+      .transport = seams_.transport,
+      .executor = seams_.store_executor,
+      .clock = seams_.clock,
+      .peers = [this] { return PeerIds(); },
+      .is_allowed =
+          [this] { return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kEighth); }});
+}
+
+size_t Node::relayed_peers() const {
+  return relay_->detours();
+}
+
+std::vector<kv::NodeId> Node::PeerIds() const {
+  std::vector<kv::NodeId> peers;
+  for (const auto& [peer, status] : messenger_->Peers()) peers.push_back(peer);
+  return peers;
+}
+
 txn::GatewayOptions Node::MakeGatewayOptions() {
   return {.node = options_.id,
           .overflow = txn_overflow_.get(),
           .local = this,
           .features = features_.get(),
           .thresholds = options_.thresholds,
-          .peers =
-              [this] {
-                std::vector<kv::NodeId> peers;
-                for (const auto& [peer, status] : messenger_->Peers()) peers.push_back(peer);
-                return peers;
-              },
+          .peers = [this] { return PeerIds(); },
           .peers_are_alive = [this] { return HearsAllNodes(); },
           .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
           .loads = {.range_max_bytes =
@@ -344,17 +363,20 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.reads_from = [this] { return db_->ReadsFrom(); };
   store_->Start();
   messenger_->Start(std::move(handlers));
+  relay_->Start();
   std::vector<txn::WatchedKey> watched = {
       {kv::RowIdFloorKey(),
        std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids)},
       {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
-  txn::WatchSettings(db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_,
-                     std::move(watched), [this, noted = int64_t{0}]() mutable {
-                       const int64_t format = cluster_settings_.Get(kv::kFormat);
-                       messenger_->SetClusterFormat(format);
-                       if (format > noted && seams_.on_format && seams_.on_format(format).ok())
-                         noted = format;
-                     });
+  txn::WatchSettings(
+      db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_, std::move(watched),
+      [this, noted = int64_t{0}, read_at = kv::Timestamp()]() mutable {
+        if (std::exchange(read_at, cluster_settings_.read_at()) != cluster_settings_.read_at())
+          served_ns_ = seams_.clock->MonotonicNs();
+        const int64_t format = cluster_settings_.Get(kv::kFormat);
+        messenger_->SetClusterFormat(format);
+        if (format > noted && seams_.on_format && seams_.on_format(format).ok()) noted = format;
+      });
   watches_.Spawn(seams_.executor, registry_->Watch());
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();
@@ -419,19 +441,31 @@ absl::Status Node::CheckClockBound() const {
 
 // A node without a replica hears of leaders from the others, as does one whose replica was given to
 // another node while it was away.
+bool Node::KnowsLeader() const {
+  return store_->state().has_leader ||
+         std::ranges::any_of(messenger_->Peers(), [](const auto& peer) {
+           return peer.second.alive && peer.second.state.has_leader;
+         });
+}
+
 absl::Status Node::CheckHealth() {
+  // By then a client's request has failed too.
+  constexpr int64_t kUnservedNsMax = kRequestTimeoutMs * 1'000'000 + 2 * txn::kSettingsWatchNs;
   RETURN_IF_ERROR(CheckClock());
-  const store::NodeState own = store_->state();
-  if (own.draining || leaving_.load()) {
+  if (store_->state().draining || leaving_.load()) {
     return absl::UnavailableError("the node is shutting down");
   }
-  if (own.has_leader) return absl::OkStatus();
-  for (const auto& [peer, status] : messenger_->Peers()) {
-    if (status.alive && status.state.has_leader) return absl::OkStatus();
-  }
+  const bool knows_leader = KnowsLeader();
+  const int64_t unserved_ns = seams_.clock->MonotonicNs() - served_ns_;
+  if (knows_leader && unserved_ns <= kUnservedNsMax) return absl::OkStatus();
   RETURN_IF_ERROR(CheckClockBound());
+  if (!knows_leader) {
+    return absl::UnavailableError(
+        "no leader is known: a quorum of the nodes with data is not reachable");
+  }
   return absl::UnavailableError(
-      "no leader is known: a quorum of the nodes with data is not reachable");
+      absl::StrCat("it has not been able to read range 1 for ", unserved_ns / 1'000'000'000,
+                   " s: check the network between it and the leaseholder"));
 }
 
 absl::Status Node::CheckRecovered() {

@@ -63,6 +63,8 @@ class ReplicationService;
 }
 namespace steno::server {
 
+class Relay;
+
 // What a node is made of. All outlive it.
 struct NodeSeams {
   const Clock* clock = nullptr;
@@ -167,12 +169,13 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   store::Messenger& messenger() { return *messenger_; }
   cluster::ClockMonitor& clock_monitor() { return clock_monitor_; }
   hlc::HybridClock& clock() { return clock_; }
+  size_t relayed_peers() const;
   // OK if the node's clock can be relied on.
   absl::Status CheckClock();
   // OK unless the node cannot hold leases for long, because its clock was ahead before a restart.
   absl::Status CheckClockBound() const;
   // OK if statements can be answered through this node now, as far as it knows without asking: its
-  // clock is good, it is not draining, and somebody leads.
+  // clock is good, it is not draining, somebody leads, and it has lately read the first range.
   absl::Status CheckHealth();
   // OK if, as far as is known, this node's replicas have caught up and no range lacks a voter:
   // another node may go now.
@@ -190,12 +193,15 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   }
 
  private:
+  std::unique_ptr<Relay> MakeRelay();
+  std::vector<kv::NodeId> PeerIds() const;
   txn::GatewayOptions MakeGatewayOptions();
   sql::DroppedRowsOptions MakeDroppedRowsOptions();
   store::StoreOptions MakeStoreOptions();
   void Answer(std::string question, std::function<void(std::string)> reply);
   bool OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at);
   bool HearsAllNodes() const;
+  bool KnowsLeader() const;
   void OnRemoved(kv::NodeId node);
   std::optional<kv::Refusal> CheckGatewayClock(const kv::BatchRequest& request);
 
@@ -209,8 +215,11 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::atomic<bool> leaving_ = false;
   std::atomic<ClockSeen> clock_seen_ = ClockSeen::kNotYet;  // as logged
   std::atomic<int64_t> backup_lag_us_ = 0;                  // see BackupLags
+  // When the settings were last read, or else when the node started.
+  std::atomic<int64_t> served_ns_ = seams_.clock->MonotonicNs();
   hlc::HybridClock clock_;
   cluster::ClockMonitor clock_monitor_;
+  const std::unique_ptr<Relay> relay_;
   Inquiries inquiries_;
   kv::ClusterSettings cluster_settings_;
   txn::ReplicationFactors factors_{cluster::kReplicationFactor};

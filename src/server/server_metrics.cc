@@ -233,6 +233,12 @@ void Server::Impl::AddClusterMetrics() {
                          absl::MutexLock lock(&mu_);
                          return node_ != nullptr && node_->store().state().damaged ? 1 : 0;
                        });
+  metrics_.AddCallback("steno_peers_relayed",
+                       "Peers that the node reaches only through a third node.",
+                       [this]() -> double {
+                         absl::MutexLock lock(&mu_);
+                         return node_ == nullptr ? 0 : static_cast<double>(node_->relayed_peers());
+                       });
   metrics_.AddCallback("steno_range_replicas", "Ranges of which the node has a replica.",
                        ranges(&RangeCounts::replicas));
   metrics_.AddCallback("steno_ranges_led", "Ranges that the node leads.",

@@ -50,7 +50,7 @@ class QuorumLossTest(unittest.TestCase):
         self.assertEqual(200, self.cluster.nodes[0].health("/livez"))
         self.cluster.nodes[1].start()
         self.assert_recovers()
-        self.assertEqual(200, self.cluster.nodes[0].health())
+        c.wait_until(lambda: self.cluster.nodes[0].health() == 200, RECOVERY_TIMEOUT_S, "health")
         self.cluster.nodes[2].start()
         self.cluster.wait_serving(self.cluster.nodes[2])
         self.assertEqual("30", self.cluster.nodes[2].sql("SELECT v FROM t WHERE id = 3"))

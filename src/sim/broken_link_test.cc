@@ -1,0 +1,85 @@
+// A gateway that cannot reach the leaseholder serves through a third node, or says that it cannot.
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "base/cluster_format.h"
+#include "sim/three_nodes_test_util.h"
+
+namespace steno::sim {
+namespace {
+
+class BrokenLink : public ThreeNodesTest {
+ protected:
+  explicit BrokenLink(ClusterFormat format = kNewestFormat)
+      : ThreeNodesTest({.tuning = {}, .format = static_cast<int64_t>(format)}) {
+    Sql(0, "CREATE TABLE t AS SELECT 0 AS n");
+    Wait(5 * kNsPerSecond);
+    leaseholder_ = Leaseholder();
+    gateway_ = (leaseholder_ + 1) % cluster_.size();
+  }
+
+  void Cut(int from, int to) { network_.Cut(SimCluster::id(from), SimCluster::id(to)); }
+  void CutBothWays() {
+    Cut(gateway_, leaseholder_);
+    Cut(leaseholder_, gateway_);
+  }
+  void ExpectAllNodesServe(size_t detours) {
+    Wait(15 * kNsPerSecond);
+    for (const int n : cluster_.members()) {
+      EXPECT_EQ(Sql(n, "UPDATE t SET n = n + 1"), "UPDATE 1") << n;
+      EXPECT_TRUE(cluster_.node(n).CheckHealth().ok()) << n;
+    }
+    EXPECT_EQ(cluster_.node(gateway_).relayed_peers(), detours);
+  }
+
+  int leaseholder_ = 0;
+  int gateway_ = 0;
+};
+
+TEST_F(BrokenLink, IsBypassedUntilItWorksAgain) {
+  CutBothWays();
+  ExpectAllNodesServe(1);
+  network_.MendAll();
+  ExpectAllNodesServe(0);
+}
+
+TEST_F(BrokenLink, IsBypassedIfItWorksOneWay) {
+  Cut(gateway_, leaseholder_);
+  ExpectAllNodesServe(1);
+  network_.MendAll();
+  Cut(leaseholder_, gateway_);
+  ExpectAllNodesServe(1);
+}
+
+TEST_F(BrokenLink, IsBypassedAfterARestart) {
+  CutBothWays();
+  cluster_.Crash(gateway_, CrashKind::kProcess);
+  cluster_.Restart(gateway_);
+  ExpectAllNodesServe(1);
+}
+
+TEST_F(BrokenLink, IsNotAssumedIfANodeStops) {
+  cluster_.Crash(leaseholder_, CrashKind::kProcess);
+  for (int i = 0; i < 100; ++i) {
+    Wait(100 * kNsPerMs);
+    ASSERT_EQ(cluster_.node(gateway_).relayed_peers(), 0U);
+  }
+}
+
+class BrokenLinkBeforeFormat8 : public BrokenLink {
+ protected:
+  BrokenLinkBeforeFormat8() : BrokenLink(ClusterFormat::kBoundRoutines) {}
+};
+
+TEST_F(BrokenLinkBeforeFormat8, FailsTheHealthCheck) {
+  CutBothWays();
+  Wait(20 * kNsPerSecond);
+  EXPECT_NE(Sql(gateway_, "UPDATE t SET n = n + 1"), "UPDATE 1");
+  EXPECT_FALSE(cluster_.node(gateway_).CheckHealth().ok());
+  network_.MendAll();
+  ExpectAllNodesServe(0);
+}
+
+}  // namespace
+}  // namespace steno::sim

@@ -6,7 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
+#include "base/status_macros.h"
 #include "net/tcp/address.h"
+#include "net/tcp/name_lookup.h"
 #include "runtime/clock.h"
 
 namespace steno::server {
@@ -16,13 +18,26 @@ namespace {
 std::vector<std::string> AddressesOf(const std::string& join) {
   const auto parsed = tcp::ParseHostPort(join);
   if (!parsed.ok()) return {join};
-  const auto resolved = tcp::Resolve(parsed->host);
+  const auto resolved = tcp::NameLookup(parsed->host).Wait();
   if (!resolved.ok() || resolved->addresses.size() < 2) return {join};
   std::vector<std::string> out;
   for (const std::string& host : resolved->addresses) {
     out.push_back(tcp::FormatHostPort(host, parsed->port));
   }
   return out;
+}
+
+// gRPC looks a name up for each new connection, and those lookups can queue behind a slow one. So
+// it gets the name only if that has just been resolved in time.
+absl::StatusOr<std::unique_ptr<rpc::AdminClient>> ClientFor(const std::string& address,
+                                                            int64_t timeout_ms,
+                                                            const rpc::Certificates& certificates) {
+  ASSIGN_OR_RETURN(const tcp::HostPort parsed, tcp::ParseHostPort(address));
+  ASSIGN_OR_RETURN(const tcp::Resolved resolved, tcp::NameLookup(parsed.host).Wait());
+  const std::string target = resolved.is_remembered && !resolved.addresses.empty()
+                                 ? tcp::FormatHostPort(resolved.addresses[0], parsed.port)
+                                 : address;
+  return std::make_unique<rpc::AdminClient>(target, timeout_ms, certificates);
 }
 
 // About ten minutes.
@@ -96,8 +111,9 @@ void Membership::TryJoin() {
   for (const std::string& name : join_) {
     for (const std::string& address : AddressesOf(name)) {
       if (stop_.WaitMs(0)) return;
-      rpc::AdminClient client(address, 5 * kCallTimeoutMs, certificates_);
-      const absl::StatusOr<rpc::Identity> identity = client.Join();
+      const auto client = ClientFor(address, 5 * kCallTimeoutMs, certificates_);
+      const auto identity =
+          client.ok() ? (*client)->Join() : absl::StatusOr<rpc::Identity>(client.status());
       LogAnswer(address, identity.status());
       if (!identity.ok()) continue;
       bool taken;
@@ -164,12 +180,15 @@ void Membership::GossipWithFormerPeers(const std::set<std::string>& peers) {
 
 bool Membership::GossipWith(const std::string& address) {
   if (stop_.WaitMs(0)) return false;
-  Line& line = lines_[address];
-  if (line.client == nullptr) {
-    line = {std::make_unique<rpc::AdminClient>(address, kCallTimeoutMs, certificates_),
-            SystemClock().MonotonicNs()};
+  if (!lines_.contains(address)) {
+    auto client = ClientFor(address, kCallTimeoutMs, certificates_);
+    if (!client.ok()) {
+      LogAnswer(address, client.status());
+      return false;
+    }
+    lines_[address] = {*std::move(client), SystemClock().MonotonicNs()};
   }
-  const absl::StatusOr<rpc::GossipReport> report = line.client->Gossip(Report());
+  const absl::StatusOr<rpc::GossipReport> report = lines_[address].client->Gossip(Report());
   // gRPC would wait longer and longer before it connects again.
   if (!report.ok()) lines_.erase(address);
   LogAnswer(address, report.status());

@@ -275,6 +275,14 @@ class Cluster:
         for node in self.nodes:
             self.wait_serving(node)
 
+    def fake_names(self) -> None:
+        """Nodes that start from now on resolve names as fake_names.c says."""
+        library = self.directory / "fake_names.so"
+        subprocess.run([shutil.which("clang-19") or "cc", "-shared", "-fPIC", "-o", library,
+                        pathlib.Path(__file__).with_name("fake_names.c")], check=True)
+        for node in self.nodes:
+            node.environment |= {"LD_PRELOAD": str(library), "GRPC_DNS_RESOLVER": "native"}
+
     def init(self) -> bool:
         for node in self.nodes:
             assert node.alive(), f"{node.name} ended: {node.log_text()[-2000:]}"

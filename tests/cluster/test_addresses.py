@@ -44,6 +44,22 @@ class AddressesTest(unittest.TestCase):
         self.assertEqual([(f"host{i}:26257", f"host{i}:5433", f"host{i}:8080") for i in (1, 2, 3)],
                          sorted(re.findall(r"(host\S+) +(host\S+) +(host\S+) +yes", listed)), listed)
 
+    def test_slow_name_of_a_dead_node(self):
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.fake_names()
+        for node in cluster.nodes:
+            node.environment["STENO_ADVERTISE"] = f"{node.name}.test"
+        cluster.start()
+        dead, other, restarted = cluster.nodes
+        c.wait_until(lambda: re.search(r"\{\d+,\d+,\d+\}", other.sql("SHOW RANGES")), 60, "replicas")
+        c.wait_until(lambda: all(node.health("/ready") == 200 for node in cluster.nodes), 60, "readiness")
+        dead.kill()
+        restarted.kill()
+        restarted.environment["SLOW_NAME"] = f"{dead.name}.test"
+        restarted.start()
+        cluster.wait_serving(restarted)
+        restarted.sql("CREATE TABLE t (a int)")
+
 
 if __name__ == "__main__":
     unittest.main()

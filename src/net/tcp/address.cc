@@ -82,7 +82,9 @@ absl::StatusOr<Resolved> Resolve(const std::string& host) {
   addrinfo* found = nullptr;
   const int error = getaddrinfo(host.c_str(), nullptr, &hints, &found);
   if (error != 0) {
-    return absl::NotFoundError(fmt::format("cannot resolve \"{}\": {}", host, gai_strerror(error)));
+    const std::string why = fmt::format("cannot resolve \"{}\": {}", host, gai_strerror(error));
+    const bool passes = error == EAI_AGAIN || error == EAI_SYSTEM;
+    return passes ? absl::UnavailableError(why) : absl::NotFoundError(why);
   }
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, freeaddrinfo);
   Resolved out;

@@ -31,11 +31,13 @@ bool IsWildcard(const std::string& host);
 // Whether `host` is the machine itself by its text alone: 127.0.0.0/8, ::1, localhost.
 bool IsLoopback(const std::string& host);
 
-// The addresses of a name, as numbers. Waits for the name service.
+// The addresses of a name, as numbers. Waits for the name service: Unavailable if that fails,
+// NotFound if it does not know the name.
 struct Resolved {
   std::vector<std::string> addresses;
   // How many machines they may be: one with an address of each family counts once.
   size_t machines = 1;
+  bool is_remembered = false;  // from an earlier lookup; see name_lookup.h
 };
 absl::StatusOr<Resolved> Resolve(const std::string& host);
 

@@ -1,22 +1,23 @@
 #include <chrono>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
-#include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "net/tcp/name_lookup.h"
 #include "net/tcp/socket_impl.h"
 #include "runtime/asio_executor.h"
 
 namespace steno::tcp {
 
-using Results = asio::ip::tcp::resolver::results_type;
-
 // Lives on the thread of the executor's context; what comes of it is posted to the others.
 struct Connector::Impl : std::enable_shared_from_this<Impl> {
   explicit Impl(AsioExecutor* on)
-      : executor(on), context(on->context()), resolver(context), socket(context), timer(context) {}
+      : executor(on), context(on->context()), socket(context), timer(context), step(context) {}
 
   void Begin() {
     const absl::StatusOr<HostPort> to = ParsePeerAddress(awaiter->address_);
@@ -25,27 +26,43 @@ struct Connector::Impl : std::enable_shared_from_this<Impl> {
     timer.async_wait([self = shared_from_this()](error_code error) {
       if (!error) self->End(absl::UnavailableError("no answer in time"));
     });
-    Resolve(*to);
+    port = to->port;
+    AwaitAddresses(NameLookup(to->host));
   }
 
-  void Resolve(const HostPort& to) {
-    error_code not_numeric;
-    const asio::ip::address address = asio::ip::make_address(to.host, not_numeric);
-    if (!not_numeric) {
-      return Connect(Results::create(asio::ip::tcp::endpoint(address, to.port), to.host, ""));
-    }
-    resolver.async_resolve(to.host, std::to_string(to.port),
-                           [self = shared_from_this()](error_code error, const Results& found) {
-                             if (error) return self->End(error);
-                             self->Connect(found);
-                           });
-  }
-
-  void Connect(const Results& endpoints) {
+  void AwaitAddresses(const NameLookup& lookup) {
     if (ended) return;
-    asio::async_connect(
-        socket, endpoints,
-        [self = shared_from_this()](error_code error, const auto&) { self->End(error); });
+    const std::optional<NameLookup::Answer> answer = lookup.Poll();
+    if (!answer.has_value()) {
+      step.expires_after(std::chrono::milliseconds(NameLookup::kPollMs));
+      step.async_wait(
+          [self = shared_from_this(), lookup](error_code) { self->AwaitAddresses(lookup); });
+      return;
+    }
+    if (!answer->ok()) return End(absl::UnavailableError(answer->status().message()));
+    addresses = (*answer)->addresses;
+    TryNextAddress(asio::error::host_not_found);
+  }
+
+  // The addresses share the time, so that one that drops packets leaves some for the others.
+  void TryNextAddress(error_code last_error) {
+    if (tried == addresses.size()) return End(last_error);
+    const auto left = static_cast<int64_t>(addresses.size() - tried);
+    error_code error;
+    socket.close(error);
+    const asio::ip::address address = asio::ip::make_address(addresses[tried++], error);
+    if (error) return TryNextAddress(error);
+    socket.async_connect({address, port},
+                         [self = shared_from_this(), number = tried](error_code result) {
+                           if (self->ended || self->tried != number) return;
+                           result ? self->TryNextAddress(result) : self->End(result);
+                         });
+    if (left == 1) return;
+    step.expires_after((timer.expiry() - asio::steady_timer::clock_type::now()) / left);
+    step.async_wait([self = shared_from_this(), number = tried](error_code cancelled) {
+      if (cancelled || self->ended || self->tried != number) return;
+      self->TryNextAddress(asio::error::timed_out);
+    });
   }
 
   void End(error_code error) {
@@ -60,7 +77,7 @@ struct Connector::Impl : std::enable_shared_from_this<Impl> {
   void End(const absl::Status& status) {
     if (std::exchange(ended, true)) return;
     timer.cancel();
-    resolver.cancel();
+    step.cancel();
     if (status.ok()) {
       awaiter->result_ =
           std::make_unique<Socket>(std::make_unique<Socket::Impl>(executor, std::move(socket)));
@@ -74,9 +91,12 @@ struct Connector::Impl : std::enable_shared_from_this<Impl> {
 
   AsioExecutor* const executor;
   asio::io_context& context;
-  asio::ip::tcp::resolver resolver;
   asio::ip::tcp::socket socket;
-  asio::steady_timer timer;
+  asio::steady_timer timer;  // of the whole attempt
+  asio::steady_timer step;   // until the next poll of the lookup, or the next address
+  uint16_t port = 0;
+  std::vector<std::string> addresses;
+  size_t tried = 0;
   ConnectAwaiter* awaiter = nullptr;
   std::coroutine_handle<> waiter;
   bool ended = false;

@@ -57,6 +57,7 @@ ControlGroupLimits ReadControlGroups(const std::string& membership, const std::s
   ControlGroupLimits limits;
   const auto version2 = [&](const std::string& dir) {
     LimitMemory(dir + "/memory.max", &limits);
+    LimitMemory(dir + "/memory.high", &limits);
     const std::vector<int64_t> cpu = NumbersIn(dir + "/cpu.max");
     if (cpu.size() == 2) LimitCpus({cpu[0]}, {cpu[1]}, &limits);
   };

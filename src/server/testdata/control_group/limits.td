@@ -17,6 +17,14 @@ limits
 ----
 memory=1073741824 cpus=1.5
 
+# MemoryHigh= throttles the process below MemoryMax=.
+member 0::/throttled
+group throttled/memory.max 3000
+group throttled/memory.high 2000
+limits
+----
+memory=2000 cpus=any
+
 # A parent has less than its child.
 member 0::/a/b/c
 group a/b/c/memory.max 3000

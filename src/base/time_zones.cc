@@ -4,12 +4,14 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <map>
 #include <memory>
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/internal/cctz/include/cctz/zone_info_source.h"
 
@@ -34,16 +36,39 @@ void AddZoneFiles(const std::filesystem::path& directory, const std::string& pre
   }
 }
 
-// By their names in lower case.
-const std::map<std::string, std::string>& ZoneFiles() {
-  static const auto* const files = [] {
-    const char* const directory = std::getenv("TZDIR");
-    auto* const names = new std::map<std::string, std::string>();
-    AddZoneFiles(directory != nullptr && *directory != '\0' ? directory : "/usr/share/zoneinfo", "",
-                 0, names);
-    return names;
+struct ZoneIndex {
+  std::map<std::string, std::string> names;  // by their spelling in lower case
+  std::map<std::string, std::string> links;  // from a name without a file to its zone
+};
+
+// Some systems have no files for old names such as Asia/Calcutta, but still list them.
+void AddZoneLinks(const std::filesystem::path& list, ZoneIndex* index) {
+  std::ifstream file(list);
+  for (std::string line; std::getline(file, line);) {
+    if (!line.starts_with("L ")) continue;
+    const std::vector<std::string> words = absl::StrSplit(line, ' ');
+    if (words.size() != 3 || !index->names.contains(absl::AsciiStrToLower(words[1]))) continue;
+    if (index->names.emplace(absl::AsciiStrToLower(words[2]), words[2]).second) {
+      index->links.emplace(words[2], words[1]);
+    }
+  }
+}
+
+const ZoneIndex& AllZones() {
+  static const auto* const all = [] {
+    const char* const chosen = std::getenv("TZDIR");
+    const std::filesystem::path directory =
+        chosen != nullptr && *chosen != '\0' ? chosen : "/usr/share/zoneinfo";
+    auto* const index = new ZoneIndex();
+    AddZoneFiles(directory, "", 0, &index->names);
+    AddZoneLinks(directory / "tzdata.zi", index);
+    return index;
   }();
-  return *files;
+  return *all;
+}
+
+const std::map<std::string, std::string>& ZoneFiles() {
+  return AllZones().names;
 }
 
 constexpr std::string_view kRulePrefix = "posix-rule:";
@@ -108,7 +133,10 @@ ZoneFilePtr OpenZoneFile(const std::string& name,
         Transitions{{0, 3 * kHour}, {1301180400, 4 * kHour}, {1414274400, 3 * kHour}}, "MSK",
         "MSK-3");
   }
-  if (!name.starts_with(kRulePrefix)) return from_disk(name);
+  if (!name.starts_with(kRulePrefix)) {
+    const auto link = AllZones().links.find(name);
+    return from_disk(link == AllZones().links.end() ? name : link->second);
+  }
   // A rule needs a transition to follow. Before 1902 such a zone is UTC.
   return std::make_unique<MemoryZoneFile>(Transitions{{INT32_MIN, 0}}, "UTC",
                                           std::string_view(name).substr(kRulePrefix.size()));

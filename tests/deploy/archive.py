@@ -88,6 +88,13 @@ class Archive(unittest.TestCase):
         self.assertEqual("2020-07-01 21:00:00",
                          self.sql("SELECT timestamptz '2020-07-01 12:00Z' AT TIME ZONE 'Europe/London'"))
 
+    def test_old_time_zone_names_without_files(self):
+        self.provide("usr/share/zoneinfo/Europe/London",
+                     (self.home / "share/zoneinfo/Asia/Tokyo").read_bytes())
+        self.provide("usr/share/zoneinfo/tzdata.zi", b"L Europe/London Europe/Belfast\n")
+        self.assertEqual("2020-07-01 21:00:00",
+                         self.sql("SELECT timestamptz '2020-07-01 12:00Z' AT TIME ZONE 'europe/belfast'"))
+
     def test_import_converts_a_character_set(self):
         self.provide("tmp/city.csv", "id,name\n1,東京\n".encode("shift_jis"))
         self.assertEqual("東京", self.shell(f"""{NODE}

@@ -318,6 +318,26 @@ class EveryPortTest(unittest.TestCase):
         self.expect(False, leaked)
         self.expect(True, root)
 
+    def test_refused_certificate_is_a_failed_login(self) -> None:
+        leaked = self.issue("leaked", self.certs / "ca")
+        self.revoke(leaked, self.certs / "ca")
+        self.expect(False, leaked)
+        c.wait_until(lambda: self.node.metric("steno_auth_failures_total") > 0, 20, "the metric")
+        self.assertRegex(self.node.log_text(), "login refused user=root .*certificate revoked")
+
+    def test_channel_binding_with_rsa_pss(self) -> None:
+        self.node.sql("CREATE ROLE ann LOGIN PASSWORD 'one'")
+        self.node.stop()
+        subprocess.run("openssl req -x509 -config /dev/null -newkey rsa:2048 -nodes -subj /CN=localhost "
+                       "-sigopt rsa_padding_mode:pss -sha384 -addext subjectAltName=URI:steno:node "
+                       "-keyout node.key -out node.crt".split(),
+                       cwd=self.own, check=True, capture_output=True)
+        shutil.copy(self.own / "node.crt", self.own / "ca.crt")
+        self.node.start()
+        url = (f"postgresql://ann:one@localhost:{self.node.sql_port}/defaultdb?sslmode=require"
+               "&channel_binding=require")
+        c.wait_until(lambda: steno("sql", f"--url={url}", "-tAc", "SELECT 1").stdout == "1\n", 60, "a login")
+
     def test_revocations_outlast_the_directory(self) -> None:
         leaked = self.issue("leaked", self.certs / "ca")
         self.revoke(leaked, self.certs / "ca")

@@ -55,6 +55,13 @@ Task<bool> Connection::Encrypt(std::string received) {
   auto stream = std::make_unique<tls::Stream>(host_->credentials()->Current(), socket_);
   const absl::Status status = co_await stream->Accept(std::move(received));
   if (!status.ok()) {
+    if (std::optional<std::string> name = stream->RefusedName()) {
+      host_->NoteLogin({.user = *std::move(name),
+                        .peer = socket_->peer(),
+                        .method = "certificate",
+                        .why_not = std::string(status.message())});
+      co_return false;
+    }
     LOG_INFO("pgwire: no encryption agreed with a client peer={} reason={}", socket_->peer(),
              std::string(status.message()));
     co_return false;

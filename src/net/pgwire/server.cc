@@ -30,7 +30,7 @@ constexpr int64_t kDrainPollNs = 10'000'000;
 // For clients that the end of a drain has found busy to be told why they are disconnected.
 constexpr int64_t kTerminateNs = 500'000'000;
 constexpr int64_t kNsPerMs = 1'000'000;
-// Lines about logins, and as many about what was denied, a second.
+// Lines about refused logins, and as many about what was denied, a second.
 constexpr int kLogLinesMax = 100;
 constexpr size_t kNameBytesMax = 64;
 
@@ -163,8 +163,10 @@ class Server::Impl : public ConnectionHost {
     brake_.Fail(who, clock_.MonotonicNs());
   }
   void NoteLogin(const Login& login) override {
-    if (!login.why_not.empty()) login_failures_->Increment();
-    if (!MayLog(&login_lines_)) return;
+    if (!login.why_not.empty()) {
+      login_failures_->Increment();
+      if (!MayLog(&login_lines_)) return;
+    }
     const std::string user = absl::CEscape(login.user.substr(0, kNameBytesMax));
     if (login.why_not.empty()) {
       LOG_INFO("pgwire: login user={} peer={} method={}", user, login.peer, login.method);
@@ -342,7 +344,7 @@ class Server::Impl : public ConnectionHost {
   std::atomic<int> admitted_ = 0;
   absl::Mutex login_mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(login_mu_);
-  Lines login_lines_{.what = "logins"};  // what they have counted is guarded by login_mu_
+  Lines login_lines_{.what = "refused logins"};  // their counts are guarded by login_mu_
   Lines denial_lines_{.what = "denials"};
   const std::shared_ptr<Watched> watched_ = std::make_shared<Watched>();
   absl::Mutex mu_;                                              // taken before a Connection's own

@@ -23,6 +23,34 @@ bool WantsMore(const SSL* ssl) {
   return SSL_want(ssl) == SSL_READING;
 }
 
+// Empty unless the subject has exactly one.
+std::string SoleCommonName(const X509* certificate) {
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return "";
+  unsigned char* text = nullptr;
+  const int size =
+      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+  if (size < 0) return "";
+  std::string name(reinterpret_cast<const char*>(text), static_cast<size_t>(size));
+  OPENSSL_free(text);
+  return name;
+}
+
+int ShownNameIndex() {
+  static const int index = SSL_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
+  return index;
+}
+
+// OpenSSL keeps nothing of a certificate that it refuses.
+int NoteShownName(int is_valid, X509_STORE_CTX* check) {
+  const auto* const ssl =
+      static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  *static_cast<std::string*>(SSL_get_ex_data(ssl, ShownNameIndex())) =
+      SoleCommonName(X509_STORE_CTX_get0_cert(check));
+  return is_valid;
+}
+
 }  // namespace
 
 Stream::Stream(std::shared_ptr<ssl_ctx_st> context, tcp::Socket* socket, Protocol protocol)
@@ -31,6 +59,8 @@ Stream::Stream(std::shared_ptr<ssl_ctx_st> context, tcp::Socket* socket, Protoco
       ssl_(SSL_new(context.get()), SSL_free) {  // keeps the context
   CHECK(ssl_ != nullptr);
   wire_->Connect(ssl_.get());
+  CHECK(SSL_set_ex_data(ssl_.get(), ShownNameIndex(), &shown_name_) == 1);
+  SSL_set_verify(ssl_.get(), SSL_get_verify_mode(ssl_.get()), NoteShownName);
   if (protocol == Protocol::kPostgres || protocol == Protocol::kNodes) return;
   const bool calls = protocol == Protocol::kCalls;
   SSL_set_verify(ssl_.get(),
@@ -72,7 +102,11 @@ Task<absl::Status> Stream::ShakeHands(int (*step)(ssl_st*)) {
     ERR_clear_error();  // the reason is that of the handshake
     if (step(ssl_.get()) == 1) break;
     if (!WantsMore(ssl_.get())) {
-      absl::Status refusal = absl::UnauthenticatedError(TakeReason());
+      std::string reason = TakeReason();
+      if (const long verdict = SSL_get_verify_result(ssl_.get()); verdict != X509_V_OK) {
+        reason.append(": ").append(X509_verify_cert_error_string(verdict));
+      }
+      absl::Status refusal = absl::UnauthenticatedError(reason);
       co_await Send();
       co_return refusal;
     }
@@ -181,17 +215,12 @@ Task<void> Stream::Close() {
 std::optional<std::string> Stream::ClientName() const {
   const X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
   if (certificate == nullptr) return std::nullopt;
-  const X509_NAME* const subject = X509_get_subject_name(certificate);
-  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
-  // Which of two would it be?
-  if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return "";
-  unsigned char* text = nullptr;
-  const int size =
-      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-  if (size < 0) return "";
-  std::string name(reinterpret_cast<const char*>(text), static_cast<size_t>(size));
-  OPENSSL_free(text);
-  return name;
+  return SoleCommonName(certificate);
+}
+
+std::optional<std::string> Stream::RefusedName() const {
+  if (SSL_get_verify_result(ssl_.get()) == X509_V_OK) return std::nullopt;
+  return shown_name_;
 }
 
 bool Stream::ClientIsNode() const {
@@ -207,11 +236,10 @@ bool Stream::ProtocolAgreed() const {
 }
 
 std::string Stream::ServerEndPoint() const {
-  const X509* const certificate = SSL_get_certificate(ssl_.get());
+  X509* const certificate = SSL_get_certificate(ssl_.get());
   int digest = NID_undef;
-  const bool known =
-      certificate != nullptr &&
-      OBJ_find_sigid_algs(X509_get_signature_nid(certificate), &digest, nullptr) == 1;
+  const bool known = certificate != nullptr &&
+                     X509_get_signature_info(certificate, &digest, nullptr, nullptr, nullptr) == 1;
   if (!known || digest == NID_undef) return "";
   if (digest == NID_md5 || digest == NID_sha1) digest = NID_sha256;
   const EVP_MD* const method = EVP_get_digestbynid(digest);

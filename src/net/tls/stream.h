@@ -59,7 +59,9 @@ class Stream {
 
   // Whom the client's certificate was issued to; none if it has shown none.
   std::optional<std::string> ClientName() const;
-  // Whether that is the certificate of a node; of a server's, too.
+  // After a failed handshake: the name in the peer's certificate, if that was the reason.
+  std::optional<std::string> RefusedName() const;
+  // Whether the client's certificate is that of a node; of a server's, too.
   bool ClientIsNode() const;
   // Whether the client has said that it means PostgreSQL's protocol.
   bool ProtocolAgreed() const;
@@ -90,6 +92,7 @@ class Stream {
 
   tcp::Socket* const socket_;
   const std::unique_ptr<Wire> wire_;
+  std::string shown_name_;  // in the peer's certificate, accepted or not
   const std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
   // SendSome's: bytes that are encrypted and not yet sent; the beginning of what is given next.
   size_t ahead_ = 0;

@@ -23,8 +23,9 @@ std::string_view BeforeSecret(std::string_view text, std::string_view word) {
       return absl::ascii_isspace(static_cast<unsigned char>(c));
     });
     const std::string_view rest(value, text.end());
-    // A comment may stand between the two.
-    const bool hidden = rest.starts_with('\'') || rest.starts_with('$') ||
+    // A comment may stand between the two. In dynamic SQL, format() may fill in one
+    // of the arguments that follow.
+    const bool hidden = rest.starts_with('\'') || rest.starts_with('$') || rest.starts_with('%') ||
                         rest.substr(0, 2).ends_with('\'') || rest.substr(0, 3).ends_with("&'") ||
                         rest.starts_with("--") || rest.starts_with("/*");
     if (hidden) return {text.begin(), from};

@@ -9,7 +9,8 @@ namespace steno::sql {
 namespace {
 
 TEST(BeforePassword, EndsWhereASecretBegins) {
-  for (const char* secret : {"'x'", " 'x'", " E'x'", " U&'x'", " $$x$$", "/* */ 'x'", " --\n'x'"}) {
+  for (const char* secret : {"'x'", " 'x'", " E'x'", " U&'x'", " $$x$$", "/* */ 'x'", " --\n'x'",
+                             " %L', 'x')", " %2$L', a, 'x')"}) {
     EXPECT_EQ(BeforePassword("ALTER ROLE a Password" + std::string(secret)),
               "ALTER ROLE a Password")
         << secret;

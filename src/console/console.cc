@@ -98,6 +98,10 @@ Task<void> ReadSecret(sql::SessionFactory* sessions, std::string user,
   read.Set(std::move(found));
 }
 
+bool Admits(const sql::LoginSecret& secret, const std::string& verifier) {
+  return secret.why_not.empty() && auth::SameSecret(secret.verifier, verifier);
+}
+
 void Protect(http::Response* response) {
   const bool is_page = response->content_type.starts_with("text/html");
   for (const auto& [name, value] : std::initializer_list<std::pair<const char*, const char*>>{
@@ -215,7 +219,7 @@ Task<bool> Console::IsLoggedIn(Login login) {
   const std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(std::move(login.user));
   // Who comes to see why nothing can be read gets what can be told without.
   if (!secret.has_value()) co_return true;
-  co_return secret->why_not.empty() && auth::SameSecret(secret->verifier, login.verifier);
+  co_return Admits(*secret, login.verifier);
 }
 
 absl::StatusOr<bool> Console::Matches(const std::string& user, const std::string& password,
@@ -272,20 +276,64 @@ Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::s
   co_return std::nullopt;
 }
 
+Task<std::optional<std::string>> Console::AnyDatabaseOf(std::string user, std::string peer) {
+  const std::string sql = fmt::format(
+      "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND NOT datistemplate "
+      "AND pg_catalog.has_database_privilege({}, datname::text, 'CONNECT') ORDER BY 1 LIMIT 1",
+      SqlLiteral(user));
+  for (const char* const database : {"defaultdb", "postgres", "template1"}) {
+    auto queries = co_await sessions_.Open("root", database, peer);
+    if (!queries.has_value()) continue;
+    const Result found = co_await (*queries)->Run(sql);
+    co_await sessions_.Close(*std::move(queries));
+    if (!found.rows.empty()) co_return found.Get(0, 0);
+    break;
+  }
+  co_return std::nullopt;
+}
+
 Task<sql::SqlStatus> Console::FindDatabase(Login* login, std::string peer) {
-  for (const char* database : {"defaultdb", "postgres"}) {
-    auto queries = co_await sessions_.Open(login->user, database, peer);
+  std::vector<std::string> databases = {"defaultdb", "postgres"};
+  const size_t usual = databases.size();
+  for (size_t i = 0;; ++i) {
+    auto queries = co_await sessions_.Open(login->user, databases[i], peer);
     if (queries.has_value()) {
       co_await sessions_.Close(*std::move(queries));
-      login->database = database;
+      login->database = databases[i];
       co_return sql::SqlStatus();
     }
-    const bool last = std::string_view(database) == "postgres";
-    if (last || queries.error().sqlstate != sql::sqlstate::kInsufficientPrivilege) {
-      co_return queries.error();
+    const bool depends_on_database =
+        queries.error().sqlstate == sql::sqlstate::kInsufficientPrivilege ||
+        queries.error().sqlstate == sql::sqlstate::kInvalidCatalogName;
+    if (depends_on_database && i + 1 == usual) {
+      std::optional<std::string> other = co_await AnyDatabaseOf(login->user, peer);
+      if (other.has_value()) databases.push_back(*std::move(other));
+    }
+    if (!depends_on_database || i + 1 == databases.size()) co_return queries.error();
+  }
+}
+
+Task<void> Console::WatchPasswords() {
+  // Stop waits for the nap.
+  constexpr int64_t kNapNs = 200'000'000;
+  constexpr int kNapsPerCheck = 25;
+  for (int naps = 1;; ++naps) {
+    co_await Sleep(kNapNs);
+    {
+      absl::MutexLock lock(&mu_);
+      if (stopped_) co_return;
+    }
+    if (naps < kNapsPerCheck) continue;
+    naps = 0;
+    const auto passwords = logins_.Passwords(options_.clock->MonotonicNs());
+    for (const auto& password : passwords) {
+      const std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(password.first);
+      if (!secret.has_value()) break;
+      if (Admits(*secret, password.second)) continue;
+      logins_.EndAllWith(password.second, password.first);
+      LOG_INFO("console: logins ended user={}", absl::CEscape(password.first));
     }
   }
-  co_return sql::SqlStatus();
 }
 
 Task<http::Response> Console::LogIn(http::Request request) {
@@ -311,6 +359,13 @@ Task<http::Response> Console::LogIn(http::Request request) {
     co_return LoginPage(why);
   }
   LOG_INFO("console: login user={} peer={}", shown, request.peer);
+  if (!login.verifier.empty()) {
+    Executor* const executor = co_await CurrentExecutor{};
+    absl::MutexLock lock(&mu_);
+    if (!stopped_ && !std::exchange(watches_passwords_, true)) {
+      scope_.Spawn(executor, WatchPasswords());
+    }
+  }
   const std::string id = logins_.Begin(std::move(login), options_.clock->MonotonicNs());
   http::Response response = Redirect("/");
   constexpr int64_t kHourS = 3600;

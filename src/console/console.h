@@ -65,6 +65,10 @@ class Console {
                                const auth::Verifier& verifier) ABSL_LOCKS_EXCLUDED(mu_);
   // The login with a database that the user may connect to; an error where there is none.
   Task<sql::SqlStatus> FindDatabase(Login* login, std::string peer);
+  // Returns a database that `user` may connect to, if there is one.
+  Task<std::optional<std::string>> AnyDatabaseOf(std::string user, std::string peer);
+  // Ends the logins whose password has changed, so that they are gone if the quorum is lost later.
+  Task<void> WatchPasswords();
   // Whether the password is still the one that it was.
   Task<bool> IsLoggedIn(Login login) ABSL_LOCKS_EXCLUDED(mu_);
   // nullopt: nobody can tell soon.
@@ -81,6 +85,7 @@ class Console {
   absl::Mutex mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(mu_);
   std::set<std::string> costly_checks_ ABSL_GUARDED_BY(mu_);  // by role
+  bool watches_passwords_ ABSL_GUARDED_BY(mu_) = false;
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   TaskScope scope_;
 };

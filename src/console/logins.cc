@@ -45,6 +45,24 @@ void Logins::End(std::string_view id) {
   if (found != all_.end()) all_.erase(found);
 }
 
+std::set<std::pair<std::string, std::string>> Logins::Passwords(int64_t now_ns) const {
+  std::set<std::pair<std::string, std::string>> passwords;
+  absl::MutexLock lock(&mu_);
+  for (const auto& [id, login] : all_) {
+    if (login.ends_ns > now_ns && !login.verifier.empty()) {
+      passwords.emplace(login.user, login.verifier);
+    }
+  }
+  return passwords;
+}
+
+void Logins::EndAllWith(const std::string& verifier, const std::string& user) {
+  absl::MutexLock lock(&mu_);
+  std::erase_if(all_, [&](const auto& entry) {
+    return entry.second.user == user && entry.second.verifier == verifier;
+  });
+}
+
 std::string CookieOf(std::string_view header, std::string_view name) {
   while (!header.empty()) {
     const size_t end = std::min(header.find(';'), header.size());

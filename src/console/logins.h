@@ -6,8 +6,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -32,6 +34,10 @@ class Logins {
   std::string Begin(Login login, int64_t now_ns) ABSL_LOCKS_EXCLUDED(mu_);
   std::optional<Login> Find(std::string_view id, int64_t now_ns) const ABSL_LOCKS_EXCLUDED(mu_);
   void End(std::string_view id) ABSL_LOCKS_EXCLUDED(mu_);
+  // The roles and verifiers of the logins that were made with a password.
+  std::set<std::pair<std::string, std::string>> Passwords(int64_t now_ns) const
+      ABSL_LOCKS_EXCLUDED(mu_);
+  void EndAllWith(const std::string& verifier, const std::string& user) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
   mutable absl::Mutex mu_;

@@ -313,6 +313,12 @@ class Console(unittest.TestCase):
                     node.sql(change)
                     self.assertEqual((303, "/login"), (ann.ask("/data")[0], ann.headers["location"]))
             self.assertEqual(200, browser.ask("/")[0])
+            node.sql("CREATE DATABASE shop OWNER ann")
+            node.sql("REVOKE CONNECT ON DATABASE defaultdb, postgres FROM PUBLIC")
+            self.assertEqual((303, 200), (ann.log_in("ann", "one"), ann.ask("/data")[0]))
+            # A login also ends while it is not used: without a quorum it could not be checked.
+            node.sql("ALTER ROLE ann PASSWORD 'two'")
+            c.wait_until(lambda: "console: logins ended user=ann" in node.log_text(), 30, "its end")
 
 
 if __name__ == "__main__":

@@ -111,6 +111,7 @@ Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
     finished.refused = KeysError{Problem::kNoSuchLease, "there is no such lease"};
     co_return finished;
   }
+  CO_RETURN_IF_ERROR(co_await KeepReplaced(db, &changes, revisions.compacted, txn));
   for (const KeyChange& change : changes) Write(change, revision, now_us, txn);
   PlaceNotifications(sent, revision, now_us, txn);
   finished.notifies = !sent.empty();

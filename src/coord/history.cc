@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "coord/keys.h"
 #include "coord/range_selector.h"
+#include "kv/api/limits.h"
 
 namespace steno::coord {
 namespace {
@@ -76,6 +77,37 @@ Task<KeysResult<Revisions>> ReadLast(kv::Txn* txn) {
 
 }  // namespace
 
+Task<kv::KvResult<bool>> KeepReplaced(kv::Db* db, const std::vector<KeyChange>* changes,
+                                      int64_t compacted, kv::Txn* txn) {
+  // More could make the commit too large. Reads that need the rest fail as compacted.
+  constexpr int64_t kBufferedBytesMax = kTxnBufferBytesMax / 2;
+  std::vector<const KeyRecord*> old;
+  std::vector<kv::Key> rows;
+  for (const KeyChange& change : *changes) {
+    if (change.before == nullptr || change.before->mod_revision > compacted) continue;
+    old.push_back(change.before.get());
+    rows.push_back(EventRow(change.before->mod_revision, change.before->key));
+  }
+  if (old.empty()) co_return true;
+  // `txn` would read its own changes, and a change may lack the value that it replaces.
+  const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
+  CO_ASSIGN_OR_RETURN(const auto events,
+                      co_await reader->MultiGet(std::move(rows), {.only_presence = true}));
+  const int64_t now_us = db->Now().wall_us();
+  for (size_t i = 0; i < old.size() && txn->buffered_bytes() < kBufferedBytesMax; ++i) {
+    if (events[i].value.has_value()) continue;
+    const kv::Key row = KeyRow(old[i]->key);
+    CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await reader->Get(row, {}));
+    if (!stored.value.has_value()) continue;
+    const std::optional<KeyRecord> record = DecodeKey(row, *stored.value);
+    if (!record.has_value() || record->mod_revision != old[i]->mod_revision) continue;
+    kv::Write event = ChangeTo(*record, /*deleted=*/false, /*previous_revision=*/0, now_us);
+    txn->Put(std::move(event.key), *std::move(event.value));
+  }
+  co_await reader->Rollback();
+  co_return true;
+}
+
 Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "keys", .read_only = true});
   CO_ASSIGN_OR_RETURN(const Revisions revisions, co_await ReadLast(txn.get()));
@@ -117,7 +149,8 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
     }
     CO_ASSIGN_OR_RETURN(const auto records, co_await ReadChanges(txn.get(), std::move(some)));
     for (const std::optional<KeyRecord>& record : records) {
-      if (record.has_value()) selector.Add(*record);
+      if (!record.has_value()) co_return Compacted(revisions);
+      selector.Add(*record);
     }
   }
   co_await txn->Rollback();

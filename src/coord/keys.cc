@@ -438,6 +438,7 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
   std::vector<KeysResult<TxnAnswer>> answers;
   answers.reserve(orders->size());
   for (const Order& order : *orders) answers.push_back(EvaluateOnce(order, &round));
+  CO_RETURN_IF_ERROR(co_await KeepReplaced(db_, &round.changes, before.compacted, txn.get()));
   WriteMade(round);
   const bool changes = round.revisions.last != before.last;
   if (changes) txn->Put(RevisionsKey(), EncodeRevisions(round.revisions));

@@ -195,6 +195,10 @@ Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* stat
 // Calls `visit` for each record of a range that is not a single key, or for the first `max`.
 Task<kv::KvResult<bool>> ScanKeys(kv::Txn* txn, const KeyRange* range, KeyState* state,
                                   std::function<void(KeyRecord)> visit, int64_t max = kAllRows);
+// A restore brings keys without their history. Buffers what the changes replace of such keys, for
+// reads at a revision and for watches. REQUIRES: `txn` validates the record of the revisions.
+Task<kv::KvResult<bool>> KeepReplaced(kv::Db* db, const std::vector<KeyChange>* changes,
+                                      int64_t compacted, kv::Txn* txn);
 // Buffers the change, its history, and what its lease has of it.
 void Write(const KeyChange& change, int64_t revision, int64_t now_us, kv::Txn* txn);
 

@@ -61,7 +61,7 @@ class WatchStream final : public coord::Feed::Listener {
       const std::optional<Promise<bool>> heard = self->Say(*std::move(message));
       if (heard.has_value()) co_await heard->GetFuture();
     }
-    // A client that says no more wants no more either, once it was answered.
+    // Its watches go on.
     self->said_all_.store(true);
     self->Wake();
   }
@@ -389,7 +389,7 @@ class WatchStream final : public coord::Feed::Listener {
       }
       if (good && !co_await Tick(all)) co_return NoLeader();
       if (!co_await call_->Drained()) break;
-      if (good && said_all_.load() && HasHeardAll()) break;
+      if (good && watches_.empty() && said_all_.load() && HasHeardAll()) break;
       const int64_t wait_ns = good && !progress_at_.has_value() ? kWaitNs : kAgainNs;
       const TimerId timer = all->executor->PostAfter(wait_ns, [woken] { woken.Set(false); });
       co_await woken.GetFuture();

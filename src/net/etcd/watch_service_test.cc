@@ -51,7 +51,7 @@ namespace {
 class Client final : public h2::Call {
  public:
   Task<std::optional<std::string>> Read() override {
-    if (commands_.empty()) co_await left_.GetFuture();
+    if (commands_.empty() && !half_closes) co_await left_.GetFuture();
     if (commands_.empty()) co_return std::nullopt;
     std::optional<std::string> command = std::move(commands_.front());
     commands_.pop_front();
@@ -88,6 +88,7 @@ class Client final : public h2::Call {
   void Leave() { left_.Set(true); }
 
   std::optional<Promise<bool>> asleep;
+  bool half_closes = false;
   int messages = 0;
   std::map<int64_t, std::vector<int64_t>> seen;  // revisions, by watch
 
@@ -143,6 +144,18 @@ TEST_F(WatchTest, TenThousandCostLittle) {
   // The change itself takes two or three, and reading it for all who watch as many.
   EXPECT_LE(requests_, 800);
   for (const auto& client : clients) client->Leave();
+}
+
+TEST_F(WatchTest, OutlastsTheEndOfTheRequests) {
+  const auto client = std::make_shared<Client>();
+  client->half_closes = true;
+  client->Watch("a");
+  Begin(client);
+  time_.Run(1000);
+  const int64_t revision = Wait(all_.keys.Run(Puts({{"a", "x"}})))->revision;
+  time_.Run(1000);
+  EXPECT_EQ(client->seen[0], std::vector<int64_t>(1, revision));
+  client->Leave();
 }
 
 // What it is told meanwhile is not kept for ever, and not lost either.

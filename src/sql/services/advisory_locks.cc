@@ -69,38 +69,39 @@ uint64_t AdvisoryLocks::member() const {
   return member_;
 }
 
-Task<kv::KvResult<bool>> AdvisoryLocks::Renew(bool is_new) {
-  const uint64_t self = member();
+Task<kv::KvResult<bool>> AdvisoryLocks::Renew(uint64_t member, bool is_new) {
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "advisory locks"});
   const int64_t now = db_->Now().wall_us();
-  const auto record = co_await txn->Get(MemberKey(self), {});
+  const auto record = co_await txn->Get(MemberKey(member), {});
   if (!record.has_value()) co_return record.error();
   if (!record->value.has_value() && !is_new) {
     co_await txn->Rollback();
     co_return false;
   }
   if (is_new) co_await BuryOld(txn.get(), now);
-  txn->Put(MemberKey(self), EncodeAliveUntil(now + kAliveMicros));
+  txn->Put(MemberKey(member), EncodeAliveUntil(now + kAliveMicros));
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return committed.error();
   absl::MutexLock lock(&mu_);
-  if (member_ == self) alive_until_ = std::max(alive_until_, now + kAliveMicros);
+  if (member_ == member) alive_until_ = std::max(alive_until_, now + kAliveMicros);
   co_return true;
 }
 
 // Before a lock is taken: others must not find this node dead right after.
-Task<SqlStatus> AdvisoryLocks::StayAlive() {
+Task<SqlResult<uint64_t>> AdvisoryLocks::StayAlive() {
   for (kv::TxnRetries retries(kLockRetries);;) {
     bool is_new = false;
+    uint64_t member = 0;
     {
       absl::MutexLock lock(&mu_);
+      member = member_;
       is_new = alive_until_ == 0;
       const int64_t left = alive_until_ - db_->Now().wall_us();
-      if (left > kAliveMicros - kRenewEveryMicros - kMarginMicros) co_return SqlStatus();
+      if (left > kAliveMicros - kRenewEveryMicros - kMarginMicros) co_return member;
     }
-    const auto renewed = co_await Renew(is_new);
+    const auto renewed = co_await Renew(member, is_new);
     if (renewed.has_value() && !*renewed) {
-      Lose();
+      Lose(member);
     } else if (!renewed.has_value() && !co_await retries.After(renewed.error().kind)) {
       co_return FromKvError(renewed.error());
     }
@@ -110,7 +111,8 @@ Task<SqlStatus> AdvisoryLocks::StayAlive() {
 Task<void> AdvisoryLocks::RenewWhileHeld() {
   for (;;) {
     co_await Sleep(kRenewEveryMicros * 1000);
-    std::set<Hold> late;
+    std::map<Hold, uint64_t> late;
+    uint64_t member = 0;
     {
       absl::MutexLock lock(&mu_);
       if (held_.empty() && to_release_.empty()) {
@@ -118,30 +120,32 @@ Task<void> AdvisoryLocks::RenewWhileHeld() {
         co_return;
       }
       late = to_release_;
+      member = member_;
     }
-    const auto renewed = co_await Renew(/*is_new=*/false);
+    const auto renewed = co_await Renew(member, /*is_new=*/false);
     bool lost = renewed.has_value() && !*renewed;
     if (!renewed.has_value()) {
       absl::MutexLock lock(&mu_);
       lost = db_->Now().wall_us() > alive_until_ - kMarginMicros;
     }
     if (lost) {
-      Lose();
+      Lose(member);
       continue;
     }
-    for (const Hold& hold : late) {
-      if (!co_await TryRelease(hold)) continue;
+    for (const auto& [hold, ticket] : late) {
+      if (!co_await TryRelease(hold, ticket)) continue;
       absl::MutexLock lock(&mu_);
-      to_release_.erase(hold);
+      if (IsToRelease(hold, ticket)) to_release_.erase(hold);
     }
   }
 }
 
 // The sessions end, and a new member begins: what the old one holds is nobody's.
-void AdvisoryLocks::Lose() {
+void AdvisoryLocks::Lose(uint64_t member) {
   std::set<int32_t> sessions;
   {
     absl::MutexLock lock(&mu_);
+    if (member != member_) return;
     for (const Hold& hold : held_) sessions.insert(hold.process);
     held_.clear();
     to_release_.clear();
@@ -188,16 +192,17 @@ Task<kv::KvResult<bool>> AdvisoryLocks::TryTake(Hold hold, uint64_t member) {
 
 Task<SqlResult<uint64_t>> AdvisoryLocks::Take(AdvisoryLock lock, int32_t process, bool shared) {
   const Hold hold{lock, process, shared};
-  SqlStatus alive = co_await StayAlive();
-  CO_RETURN_IF_ERROR(alive);
   uint64_t member = 0;
   bool start = false;
-  {
+  for (;;) {
+    CO_ASSIGN_OR_RETURN(member, co_await StayAlive());
     absl::MutexLock guard(&mu_);
-    member = member_;
+    // A new member has no record yet, so others would take it for dead.
+    if (member != member_) continue;
     held_.insert(hold);
     to_release_.erase(hold);
     start = !std::exchange(renewing_, true);
+    break;
   }
   if (start) scope_->Spawn(executor_, RenewWhileHeld());
   const auto taken =
@@ -206,18 +211,29 @@ Task<SqlResult<uint64_t>> AdvisoryLocks::Take(AdvisoryLock lock, int32_t process
   absl::MutexLock guard(&mu_);
   held_.erase(hold);
   if (taken.has_value()) co_return 0;
-  to_release_.insert(hold);
+  if (member == member_) to_release_[hold] = ++last_ticket_;
   co_return FromKvError(taken.error());
 }
 
-// True: it is not held any more.
-Task<bool> AdvisoryLocks::TryRelease(Hold hold) {
+bool AdvisoryLocks::IsToRelease(const Hold& hold, uint64_t ticket) const {
+  const auto found = to_release_.find(hold);
+  return found != to_release_.end() && found->second == ticket;
+}
+
+// True: nothing is left to do.
+Task<bool> AdvisoryLocks::TryRelease(Hold hold, std::optional<uint64_t> ticket) {
   const AdvisoryHolder holder{member(), hold.process, hold.shared};
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "advisory lock"});
   const auto record = co_await txn->Get(AdvisoryLockKey(hold.lock), {});
   if (!record.has_value()) co_return false;
   AdvisoryHolders holders = HoldersIn(*record);
-  if (std::erase(holders, holder) == 0) {
+  bool is_taken_again = false;
+  if (ticket.has_value()) {
+    // After the read: a later Take writes the record, so it fails this commit or follows it.
+    absl::MutexLock guard(&mu_);
+    is_taken_again = !IsToRelease(hold, *ticket);
+  }
+  if (is_taken_again || std::erase(holders, holder) == 0) {
     co_await txn->Rollback();
     co_return true;
   }
@@ -238,13 +254,15 @@ Task<void> AdvisoryLocks::Release(AdvisoryLock lock, int32_t process, bool share
     released = co_await TryRelease(hold);
   }
   absl::MutexLock guard(&mu_);
-  if (held_.erase(hold) > 0 && !released) to_release_.insert(hold);
+  if (held_.erase(hold) > 0 && !released) to_release_[hold] = ++last_ticket_;
 }
 
 Task<SqlStatus> AdvisoryLocks::GuardCommit(kv::Txn* txn, uint64_t member) {
-  // A locking read sees what has come since the transaction began, as the record may have.
-  const auto record = co_await txn->Get(MemberKey(member),
-                                        {.lock = kv::LockStrength::kShared, .only_presence = true});
+  // A locking read sees what has come since the transaction began, as the record may have. With
+  // `newest`, its renewals do not move the snapshot of the weaker levels.
+  const auto record =
+      co_await txn->Get(MemberKey(member),
+                        {.lock = kv::LockStrength::kShared, .only_presence = true, .newest = true});
   if (!record.has_value()) co_return FromKvError(record.error());
   if (!record->value.has_value()) co_return LocksLost();
   co_return SqlStatus();
@@ -265,17 +283,20 @@ std::vector<FunctionHost::LockInfo> AdvisoryLocks::List() const {
 Task<SqlResult<int64_t>> SessionLocks::Take(AdvisoryCall call, AdvisoryLock lock) {
   const bool is_held = held_.contains({lock, call.shared});
   for (int64_t micros = kFirstPauseMicros; !is_held;) {
-    CO_ASSIGN_OR_RETURN(const uint64_t member, co_await locks_->Take(lock, process_, call.shared));
+    const SqlResult<uint64_t> member = co_await locks_->Take(lock, process_, call.shared);
     const bool waited = micros > kFirstPauseMicros;
-    if (member != 0) {
-      if (held_.empty()) member_ = member;
+    if (!member.has_value() || *member != 0) {
       if (waited) on_wait_(false);
+      CO_RETURN_IF_ERROR(member);
+      if (held_.empty()) member_ = *member;
       break;
     }
     if (call.kind == AdvisoryCall::Kind::kTryLock) co_return 0;
     wanted_ = {lock, call.shared};
     if (!waited) on_wait_(true);
     SqlStatus paused = co_await pause_(micros);
+    // An exception block cannot catch the timeout while it still interrupts the statement.
+    if (!paused.has_value()) on_wait_(false);
     CO_RETURN_IF_ERROR(paused);
     micros = std::min(2 * micros, kPauseMaxMicros);
   }

@@ -67,12 +67,16 @@ class AdvisoryLocks {
   uint64_t member() const ABSL_LOCKS_EXCLUDED(mu_);
   // One attempt for `member`.
   Task<kv::KvResult<bool>> TryTake(Hold hold, uint64_t member);
-  Task<bool> TryRelease(Hold hold);
+  // With a ticket of to_release_, it does nothing if the lock has been taken again since.
+  Task<bool> TryRelease(Hold hold, std::optional<uint64_t> ticket = std::nullopt);
+  bool IsToRelease(const Hold& hold, uint64_t ticket) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Renews the member's record, or makes it. False: the locks are lost.
-  Task<kv::KvResult<bool>> Renew(bool is_new);
-  Task<SqlStatus> StayAlive();
+  Task<kv::KvResult<bool>> Renew(uint64_t member, bool is_new);
+  // Returns the member that it has kept alive.
+  Task<SqlResult<uint64_t>> StayAlive();
   Task<void> RenewWhileHeld();
-  void Lose() ABSL_LOCKS_EXCLUDED(mu_);
+  // Does nothing if the member has already been replaced.
+  void Lose(uint64_t member) ABSL_LOCKS_EXCLUDED(mu_);
 
   kv::Db* const db_;
   Executor* const executor_;
@@ -84,14 +88,15 @@ class AdvisoryLocks {
   int64_t alive_until_ ABSL_GUARDED_BY(mu_) = 0;  // 0: there is no record
   bool renewing_ ABSL_GUARDED_BY(mu_) = false;
   std::set<Hold> held_ ABSL_GUARDED_BY(mu_);
-  std::set<Hold> to_release_ ABSL_GUARDED_BY(mu_);
+  std::map<Hold, uint64_t> to_release_ ABSL_GUARDED_BY(mu_);  // with a ticket for each failure
+  uint64_t last_ticket_ ABSL_GUARDED_BY(mu_) = 0;
 };
 
 // What one session holds. Thread-compatible.
 class SessionLocks {
  public:
   // `pause` waits for so many microseconds, or fails as an interrupt says. `on_wait` is told when
-  // waiting for a lock begins, and when it has ended well.
+  // waiting for a lock begins, and when it has ended.
   SessionLocks(AdvisoryLocks* locks, uint32_t database, int32_t process,
                std::function<Task<SqlStatus>(int64_t)> pause, std::function<void(bool)> on_wait)
       : locks_(locks),

@@ -150,6 +150,9 @@ const FunctionDef* SequenceIsCalledFunction();
 bool CallsSequences(const Expr& expr);
 bool CallsSequences(const ExprList& exprs);
 
+// Whether the expressions call pg_notify() or steno.append(). Each call repeats the evaluation.
+bool SendsMessages(const ExprList& exprs);
+
 // Whether the node itself calls a function on large objects.
 bool IsLargeObjectCall(const Expr& node);
 

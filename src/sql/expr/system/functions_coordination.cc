@@ -24,6 +24,11 @@ int64_t MillisecondsOf(const Datum& value) {
   return (int64_t{interval.months} * 30 + interval.days) * kMsPerDay + interval.micros / 1000;
 }
 
+// At most a century, which still fits in nanoseconds.
+int64_t WaitOf(const Datum& value) {
+  return std::clamp<int64_t>(MillisecondsOf(value), 0, 36'600 * kMsPerDay);
+}
+
 bool Has(const CallFrame& f, size_t i) {
   return i < f.size && !f.arg(i).is_null();
 }
@@ -45,7 +50,7 @@ Datum IsTrue(const Datum& answer) {
 // The time to live, which is 0 for the session's, and how long to wait.
 void SetTimes(const CallFrame& f, size_t at, CoordinationCall* call) {
   if (Has(f, at) && MillisecondsOf(f.arg(at)) != 0) call->ttl_ms = MillisecondsOf(f.arg(at));
-  if (Has(f, at + 1)) call->wait_ms = std::max<int64_t>(MillisecondsOf(f.arg(at + 1)), 0);
+  if (Has(f, at + 1)) call->wait_ms = WaitOf(f.arg(at + 1));
 }
 // lock(name, ttl, wait)
 Datum TakeLock(CallFrame& f) {
@@ -105,7 +110,7 @@ class GivenRows final : public SetGenerator {
 template <CoordinationKind kind>
 std::unique_ptr<SetGenerator> ReadBehind(CallFrame& f) {
   CoordinationCall call{.kind = kind, .name = TextAt(f, 0), .number = NumberAt(f, 1)};
-  call.wait_ms = Has(f, 2) ? std::max<int64_t>(MillisecondsOf(f.arg(2)), 0) : 0;
+  call.wait_ms = Has(f, 2) ? WaitOf(f.arg(2)) : 0;
   call.max = std::clamp<int64_t>(NumberAt(f, 3, kRowsMax), 1, kRowsMax);
   return AskSessionForRows(f, std::move(call));
 }
@@ -121,6 +126,14 @@ std::unique_ptr<SetGenerator> Share(CallFrame& f) {
 }
 
 }  // namespace
+
+bool SendsMessages(const ExprList& exprs) {
+  const auto sends = [](const Expr& node) {
+    return node.function != nullptr &&
+           (node.function->kernel == Notify || node.function->kernel == Append);
+  };
+  return std::ranges::any_of(exprs, [&](const ExprPtr& expr) { return AnyNode(*expr, sends); });
+}
 
 Datum AskSession(CallFrame& f, CoordinationCall call) {
   if (f.context.sequences == nullptr) {

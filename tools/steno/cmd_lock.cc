@@ -10,6 +10,7 @@
 // else; what its command writes until then the server refuses, by the fence.
 #include <poll.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -99,6 +100,8 @@ std::string FenceName(const std::string& name) {
   options += "-c steno.fence=" + absl::StrReplaceAll(fence, {{"\\", "\\\\"}, {" ", "\\ "}});
   setenv("PGOPTIONS", options.c_str(), 1);
   if (!IsAtTerminal()) setpgid(0, 0);
+  // Without this process nobody renews the lock, or ends the command.
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
   std::vector<char*> arguments;
   for (const std::string& word : flags.command)
     arguments.push_back(const_cast<char*>(word.c_str()));
@@ -121,6 +124,7 @@ class Renewal {
   bool Go(int64_t now_ns) {
     PGconn* const conn = connection_.raw();
     if (!sent_ns_.has_value()) {
+      if (PQconsumeInput(conn) == 0) return false;
       if (now_ns - good_ns_ < ttl_ns_ / 3) return true;
       if (PQsendQuery(conn, sql_.c_str()) == 0) return false;
       sent_ns_ = now_ns;
@@ -139,9 +143,28 @@ class Renewal {
     }
     return good;
   }
+  // Sends the statement that releases the lock, and waits at most until the lock expires.
+  void Release(const std::string& sql) {
+    if (AwaitIdle() && PQsendQuery(connection_.raw(), sql.c_str()) != 0) AwaitIdle();
+  }
+  bool is_connected() const { return PQstatus(connection_.raw()) == CONNECTION_OK; }
   int64_t ends_ns() const { return good_ns_ + ttl_ns_; }
 
  private:
+  bool AwaitIdle() {
+    PGconn* const conn = connection_.raw();
+    const SystemClock clock;
+    while (clock.MonotonicNs() < ends_ns() && PQconsumeInput(conn) != 0) {
+      while (PQisBusy(conn) == 0) {
+        const shell::Result result{PQgetResult(conn)};
+        if (result == nullptr) return true;
+      }
+      pollfd socket{.fd = PQsocket(conn), .events = POLLIN, .revents = 0};
+      poll(&socket, 1, kLookEveryMs);
+    }
+    return false;
+  }
+
   shell::Connection& connection_;
   const std::string sql_;
   const int64_t ttl_ns_;
@@ -154,8 +177,17 @@ int StatusOf(int status) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : kSignalled + WTERMSIG(status);
 }
 
+// Makes the lock last for its time to live even if the session ends, as when its node stops.
+// Returns false if the node's release cannot do that.
+bool KeepBeyondSession(shell::Connection* connection) {
+  shell::Table table;
+  std::string error;
+  return connection->Select("SELECT current_setting('steno.keep_locks')", &table, &error) &&
+         connection->Select("SELECT set_config('steno.keep_locks', 'on', false)", &table, &error);
+}
+
 // Until the child ends. nullopt: the lock was lost before.
-std::optional<int> Watch(pid_t child, Renewal* renewal) {
+std::optional<int> Watch(pid_t child, Renewal* renewal, bool outlasts_session) {
   const SystemClock clock;
   // What is left of its time is for ending in peace.
   constexpr int64_t kPeace = 4;
@@ -172,15 +204,17 @@ std::optional<int> Watch(pid_t child, Renewal* renewal) {
       return std::nullopt;
     }
     if (waitpid(child, &status, WNOHANG) == child) {
-      if (lost) return std::nullopt;
-      return StatusOf(status);
+      if (!lost) return StatusOf(status);
+      // What the command has started may have ignored SIGTERM.
+      if (target != child) kill(target, SIGKILL);
+      return std::nullopt;
     }
     if (const int signal = std::exchange(g_signal, 0); signal != 0) kill(target, signal);
     const bool late = now_ns >= renewal->ends_ns() - ttl_ns / kPeace;
     if (!lost && (!renewal->Go(now_ns) || late)) {
       lost = true;
       std::fprintf(stderr, "steno: the lock is lost, the command is to end\n");
-      kill(target, SIGTERM);
+      kill(target, outlasts_session || renewal->is_connected() ? SIGTERM : SIGKILL);
     }
     poll(nullptr, 0, kLookEveryMs);
   }
@@ -211,11 +245,13 @@ int Hold(LockFlags flags) {
     std::fputs(error.c_str(), stderr);
     return kExitNotHeld;
   }
+  const bool outlasts_session = KeepBeyondSession(&connection);
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
     struct sigaction action{};
     action.sa_handler = &PassOn;
     sigaction(signal, &action, nullptr);
   }
+  const std::string name = connection.Literal(flags.name);
   const pid_t child = fork();
   if (child == 0) Exec(flags, token);
   if (child < 0) {
@@ -224,10 +260,9 @@ int Hold(LockFlags flags) {
   }
   if (!IsAtTerminal()) setpgid(child, child);  // whoever of the two is first
   Renewal renewal(&connection, renew, flags.ttl_ms, sent_ns);
-  const std::optional<int> status = Watch(child, &renewal);
-  if (!status.has_value()) return kExitNotHeld;
-  // The end of the session gives the lock back.
-  return *status;
+  const std::optional<int> status = Watch(child, &renewal, outlasts_session);
+  renewal.Release(absl::StrCat("SELECT steno.unlock(", name, ")"));
+  return status.value_or(kExitNotHeld);
 }
 
 void AddLockFlags(CLI::App* command, LockFlags* flags) {

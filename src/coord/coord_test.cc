@@ -127,9 +127,9 @@ TEST_F(CoordTest, OldNotificationsGoHoweverManyThereAre) {
     txn->Put(row.key, *row.value);
   }
   EXPECT_TRUE(Wait(txn->Commit()).has_value());
-  EXPECT_EQ(Wait(all_.notifications.Read(0))->sent.size(), 2500u);
+  EXPECT_EQ(Wait(all_.notifications.Read({}))->sent.size(), 2500u);
   Sweep();
-  EXPECT_TRUE(Wait(all_.notifications.Read(0))->sent.empty());
+  EXPECT_TRUE(Wait(all_.notifications.Read({}))->sent.empty());
 }
 
 TEST_F(CoordTest, LeasesEndAfterTheirTimeAndNotBefore) {
@@ -270,6 +270,40 @@ TEST_F(CoordTest, TransactionsOfSqlTakeTurnsAgainOnceTheLockIsFree) {
   for (int i = 0; i < 5; ++i) scope_.Spawn(&executor_, change(&db_, &all_.keys, &committed));
   time_.Run(3000);
   EXPECT_EQ(committed, 5);
+}
+
+TEST_F(CoordTest, AnOutageLeavesNoPlaceWithoutAClient) {
+  const Lock own = *Wait(all_.locks.Enter("job", "own lease", 5000));
+  const int64_t first = Wait(all_.leases.Grant(0, 5000))->id;
+  const int64_t second = Wait(all_.leases.Grant(0, 5000))->id;
+  const Lock failed = *Wait(all_.locks.EnterWith("job", "failed", first));
+  const Lock repeated = *Wait(all_.locks.EnterWith("job", "old", second));
+  EXPECT_EQ(Wait(other_.locks.EnterWith("job", "new", second))->token, repeated.token);
+  cluster_.fault = [](const kv::BatchRequest&) { return txn::Fault::kUnavailable; };
+  EXPECT_FALSE(Wait(all_.locks.Leave(own)).has_value());
+  EXPECT_FALSE(Wait(all_.locks.Withdraw(failed)).has_value());
+  EXPECT_FALSE(Wait(all_.locks.Withdraw(repeated)).has_value());
+  cluster_.fault = [](const kv::BatchRequest&) { return txn::Fault::kNone; };
+  time_.Run(20'000);
+  const Locks::Line line = *Wait(all_.locks.Look("job"));
+  ASSERT_EQ(line.places.size(), 1u);
+  EXPECT_EQ(line.places[0].value, "new");
+}
+
+TEST_F(CoordTest, RestoredKeysCanBeReadAtARevisionAfterTheyChange) {
+  const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "restore"});
+  for (const char* const key : {"a", "b"}) {
+    const kv::Write row = ToWrite(
+        KeyRecord{.key = key, .value = "1", .create_revision = 2, .mod_revision = 2, .version = 1});
+    txn->Put(row.key, *row.value);
+  }
+  txn->Put(RevisionsKey(), EncodeRevisions({.last = 9, .compacted = 9}));
+  ASSERT_TRUE(Wait(txn->Commit()).has_value());
+  Wait(all_.keys.Run(Puts({{"a", "2"}})));
+  Wait(all_.keys.Run(Deletes("b")));
+  RangeOp then{.range = KeyRange::Prefix("")};
+  then.revision = 9;
+  EXPECT_EQ(Show(*Wait(all_.keys.ReadAt(then))), "a=1@2/2v1 b=1@2/2v1");
 }
 
 TEST_F(CoordTest, OnlyPlacesStandInALine) {

@@ -42,7 +42,7 @@ struct Coordination {
             },
             [this, self](uint64_t message) { return keys.CloseMessage(self, message); }),
         leases(db, &keys, clock, self, executor, &scope),
-        locks(&keys, &leases),
+        locks(&keys, &leases, executor, &scope),
         feed(&keys, &hub, executor, &scope),
         notifications(db, &hub, executor, &scope) {}
 

@@ -14,6 +14,58 @@ std::string KeyOf(std::string_view name, int64_t lease) {
   return absl::StrCat(std::string(name), "/", absl::Hex(static_cast<uint64_t>(lease)));
 }
 
+bool IsPlace(const KeyRecord& record) {
+  return record.lease != 0 && record.key.ends_with(KeyOf("", record.lease));
+}
+
+// Has no operations yet.
+TxnOp IfKeyHas(const std::string& key, Field field, int64_t revision) {
+  Compare same;
+  same.range.key = key;
+  same.field = field;
+  same.number = revision;
+  TxnOp txn;
+  txn.compares.push_back(std::move(same));
+  return txn;
+}
+
+// With a token of 0, it creates the place.
+TxnOp PutPlace(const Lock& lock, std::string value) {
+  PutOp put;
+  put.key = lock.key;
+  put.value = std::move(value);
+  put.lease = lock.lease;
+  TxnOp txn = IfKeyHas(lock.key, Field::kCreate, lock.token);
+  txn.success.emplace_back(std::move(put));
+  return txn;
+}
+
+TxnOp DeleteIf(const std::string& key, Field field, int64_t revision) {
+  DeleteOp erase;
+  erase.range.key = key;
+  TxnOp txn = IfKeyHas(key, field, revision);
+  txn.success.emplace_back(std::move(erase));
+  return txn;
+}
+
+Task<KeysResult<bool>> Succeeds(Keys* keys, TxnOp txn) {
+  CO_ASSIGN_OR_RETURN(const TxnAnswer answer, co_await keys->Run(std::move(txn)));
+  co_return answer.succeeded;
+}
+
+bool IsWorthRepeating(const KeysResult<bool>& done) {
+  return !done.has_value() && done.error().problem != Problem::kDamaged;
+}
+
+Task<void> RepeatRemoval(std::function<Task<KeysResult<bool>>()> removal) {
+  constexpr int64_t kPauseMaxNs = 2'000'000'000;
+  for (int64_t pause_ns = kPauseMaxNs / 16;; pause_ns = std::min(2 * pause_ns, kPauseMaxNs)) {
+    co_await Sleep(pause_ns);
+    const KeysResult<bool> done = co_await removal();
+    if (!IsWorthRepeating(done)) co_return;
+  }
+}
+
 }  // namespace
 
 const KeyRecord* Locks::Line::Find(int64_t token) const {
@@ -31,24 +83,26 @@ std::vector<KeyRange> Locks::Line::Concerning(int64_t token) const {
 }
 
 Task<KeysResult<Lock>> Locks::EnterWith(std::string name, std::string value, int64_t lease) {
-  Lock lock{.name = name, .key = KeyOf(name, lease), .lease = lease};
-  Compare absent;
-  absent.range.key = lock.key;
-  absent.field = Field::kCreate;
-  PutOp put;
-  put.key = lock.key;
-  put.value = std::move(value);
-  put.lease = lease;
-  RangeOp own;
-  own.range.key = lock.key;
-  TxnOp txn;
-  txn.compares.push_back(std::move(absent));
-  txn.success.emplace_back(std::move(put));
-  txn.failure.emplace_back(std::move(own));
-  CO_ASSIGN_OR_RETURN(const TxnAnswer answer, co_await keys_->Run(std::move(txn)));
-  lock.token = answer.succeeded ? answer.revision
-                                : std::get<RangeAnswer>(answer.answers[0]).keys[0].create_revision;
-  co_return lock;
+  for (;;) {
+    Lock lock{.name = name, .key = KeyOf(name, lease), .lease = lease};
+    RangeOp own;
+    own.range.key = lock.key;
+    TxnOp create = PutPlace(lock, value);
+    create.failure.emplace_back(std::move(own));
+    CO_ASSIGN_OR_RETURN(const TxnAnswer created, co_await keys_->Run(std::move(create)));
+    if (created.succeeded) {
+      lock.token = lock.entered = created.revision;
+      co_return lock;
+    }
+    lock.token = std::get<RangeAnswer>(created.answers[0]).keys[0].create_revision;
+    CO_ASSIGN_OR_RETURN(const Line line, co_await Look(name));
+    lock.was_held = line.IsFirst(lock.token);
+    // Even the same value is written, which cancels the pending Withdraw of a failed call.
+    TxnOp take_over = PutPlace(lock, value);
+    CO_ASSIGN_OR_RETURN(const TxnAnswer taken, co_await keys_->Run(std::move(take_over)));
+    lock.entered = taken.revision;
+    if (taken.succeeded) co_return lock;
+  }
 }
 
 Task<KeysResult<Lock>> Locks::Enter(std::string name, std::string value, int64_t ttl_ms) {
@@ -59,7 +113,8 @@ Task<KeysResult<Lock>> Locks::Enter(std::string name, std::string value, int64_t
     const KeysResult<Lock> lock = co_await EnterWith(name, value, lease.id);
     if (lock.has_value()) co_return lock;
     // It may stand in the line although it failed.
-    (void)co_await leases_->End(lease.id);
+    Lock failed{.name = name, .key = {}, .lease = lease.id};
+    (void)co_await Leave(std::move(failed));
     if (lock.error().problem != Problem::kNoSuchLease || attempt == kAttempts) co_return lock;
   }
 }
@@ -83,36 +138,54 @@ Task<KeysResult<Locks::Line>> Locks::Look(std::string name) {
 }
 
 Task<KeysResult<bool>> Locks::SetValue(Lock lock, std::string value) {
-  Compare own;
-  own.range.key = lock.key;
-  own.field = Field::kCreate;
-  own.number = lock.token;
-  PutOp put;
-  put.key = lock.key;
-  put.value = std::move(value);
-  put.lease = lock.lease;
-  TxnOp txn;
-  txn.compares.push_back(std::move(own));
-  txn.success.emplace_back(std::move(put));
-  CO_ASSIGN_OR_RETURN(const TxnAnswer answer, co_await keys_->Run(std::move(txn)));
-  co_return answer.succeeded;
+  return Succeeds(keys_, PutPlace(lock, std::move(value)));
+}
+
+Task<KeysResult<bool>> Locks::Stands(Lock lock) {
+  return Succeeds(keys_, IfKeyHas(lock.key, Field::kCreate, lock.token));
+}
+
+Task<KeysResult<bool>> Locks::Remove(Removal removal) {
+  const KeysResult<bool> done = co_await removal();
+  if (IsWorthRepeating(done)) scope_->Spawn(executor_, RepeatRemoval(std::move(removal)));
+  co_return done;
+}
+
+Task<KeysResult<bool>> Locks::Leave(Lock lock) {
+  return Remove([leases = leases_, lease = lock.lease] { return leases->End(lease); });
+}
+
+Task<KeysResult<bool>> Locks::Withdraw(Lock lock) {
+  return Remove([keys = keys_, txn = DeleteIf(lock.key, Field::kMod, lock.entered)] {
+    return Succeeds(keys, txn);
+  });
 }
 
 Task<KeysResult<bool>> Locks::Break(std::string name, int64_t token) {
   CO_ASSIGN_OR_RETURN(const Line line, co_await Look(std::move(name)));
   const KeyRecord* const place = line.Find(token);
   if (place == nullptr) co_return false;
-  Compare same;
-  same.range.key = place->key;
-  same.field = Field::kCreate;
-  same.number = token;
-  DeleteOp erase;
-  erase.range.key = place->key;
-  TxnOp txn;
-  txn.compares.push_back(std::move(same));
-  txn.success.emplace_back(std::move(erase));
-  CO_ASSIGN_OR_RETURN(const TxnAnswer answer, co_await keys_->Run(std::move(txn)));
-  co_return answer.succeeded;
+  TxnOp erase = DeleteIf(place->key, Field::kCreate, token);
+  co_return co_await Succeeds(keys_, std::move(erase));
+}
+
+Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name) {
+  if (name.starts_with('/')) co_return true;
+  const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
+  kv::Span span = KeyRange::Prefix(name.substr(0, name.find('/')) + "/").Rows();
+  bool found = false;
+  for (bool more = true; more && !found;) {
+    const auto page = co_await reader->Scan(span, {});
+    if (!page.has_value()) co_return FromKvError(page.error());
+    for (size_t i = 0; i < page->rows.rows.size() && !found; ++i) {
+      const std::optional<KeyRecord> record = DecodeKey(page->rows.key(i), page->rows.value(i));
+      found = !record.has_value() || !IsPlace(*record);
+    }
+    more = page->resume.has_value();
+    if (more) span.start = *page->resume;
+  }
+  co_await reader->Rollback();
+  co_return found;
 }
 
 kv::Key FenceOf(const Lock& lock) {
@@ -126,10 +199,18 @@ bool IsFence(kv::KeyView key) {
 // The locking read sees what has come since the transaction began. A key that is read for its
 // presence alone is looked at once more by the commit itself, as it is by then.
 Task<kv::KvResult<bool>> Fence(kv::Txn* txn, kv::Key fence) {
-  kv::Key key = fence;
-  CO_ASSIGN_OR_RETURN(const kv::GetResult now,
-                      co_await txn->Get(std::move(key), {.lock = kv::LockStrength::kShared}));
-  if (!now.value.has_value()) co_return false;
+  // A large transaction takes no more of the locks that wait, and would read its old snapshot.
+  kv::GetOptions options{
+      .lock = kv::LockStrength::kShared, .wait = kv::WaitPolicy::kError, .newest = true};
+  kv::KvResult<kv::GetResult> now = co_await txn->Get(fence, options);
+  if (!now.has_value() && now.error().kind == kv::ErrorKind::kLockNotAvailable) {
+    options.wait = kv::WaitPolicy::kBlock;
+    now = co_await txn->Get(fence, options);
+  }
+  if (!now.has_value()) co_return now.error();
+  if (!now->value.has_value()) co_return false;
+  // The weaker levels keep a snapshot that lacks the key. Their commit checks the locked key.
+  if (now->version > txn->read_timestamp()) co_return true;
   CO_ASSIGN_OR_RETURN(const kv::GetResult record,
                       co_await txn->Get(std::move(fence), {.only_presence = true}));
   co_return record.value.has_value();

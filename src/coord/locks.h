@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,16 +27,19 @@ struct Lock {
   std::string key;
   int64_t lease = 0;
   int64_t token = 0;
+  int64_t entered = 0;    // the revision at which EnterWith has written the key
+  bool was_held = false;  // its lease already held the lock then
 };
 
 class Locks {
  public:
-  // Both outlive it.
-  Locks(Keys* keys, Leases* leases) : keys_(keys), leases_(leases) {}
+  // All outlive it; what it has begun ends with `scope`.
+  Locks(Keys* keys, Leases* leases, Executor* executor, TaskScope* scope)
+      : keys_(keys), leases_(leases), executor_(executor), scope_(scope) {}
 
   // Takes the last place in the line, with a lease of its own; `value` tells others who it is.
   Task<KeysResult<Lock>> Enter(std::string name, std::string value, int64_t ttl_ms);
-  // The same with a lease that is there, which keeps the place that it has.
+  // The same with a lease that is there, which keeps the place that it has, with the new value.
   Task<KeysResult<Lock>> EnterWith(std::string name, std::string value, int64_t lease);
   struct Line {
     // Keys, each made at the revision that is its token. The first one holds the lock.
@@ -52,15 +56,29 @@ class Locks {
   Task<KeysResult<Line>> Look(std::string name);
   // Changes what others are told, while the place lasts. False: it is lost.
   Task<KeysResult<bool>> SetValue(Lock lock, std::string value);
-  // False: it was lost before.
-  Task<KeysResult<bool>> Leave(Lock lock) { return leases_->End(lock.lease); }
+  // False: the place is lost.
+  Task<KeysResult<bool>> Stands(Lock lock);
+  // Ends the lease of a place from Enter. False: it had ended. After a failure, this and Withdraw
+  // keep trying in the background, so that no place outlasts an outage without its client.
+  Task<KeysResult<bool>> Leave(Lock lock);
+  // Gives up a place from EnterWith, unless another call with its lease has taken it over since.
+  Task<KeysResult<bool>> Withdraw(Lock lock);
   // Ends the place that has the token. False: nobody has it.
   Task<KeysResult<bool>> Break(std::string name, int64_t token);
 
  private:
+  using Removal = std::function<Task<KeysResult<bool>>()>;
+  Task<KeysResult<bool>> Remove(Removal removal);
+
   Keys* const keys_;
   Leases* const leases_;
+  Executor* const executor_;
+  TaskScope* const scope_;
 };
+
+// Whether a place of the lock would lie among keys that are not locks: below a leading slash,
+// or below a first path segment that has such keys.
+Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name);
 
 // What a commit relies on so that it fails once the lock is lost.
 kv::Key FenceOf(const Lock& lock);

@@ -78,6 +78,23 @@ class KeysTest(Psycopg3Test):
                 other.execute(query)
         self.assertEqual([], other.execute("SELECT * FROM steno.leader('/secret')").fetchall())
 
+    def test_locks_give_no_access_to_other_keys(self) -> None:
+        self.conn.execute("INSERT INTO steno.kv (key, value) VALUES ('app/mode', 'x')")
+        token = self.one("SELECT steno.campaign('/secret', 'hidden')")
+        self.conn.execute("CREATE ROLE locker")
+        self.addCleanup(lambda: self.connect().execute("DROP ROLE locker"))
+        other = self.connect()
+        other.execute("SET ROLE locker")
+        for call in ("campaign('/config', 'x')", "lock('app')", "lock('app/a/b')",
+                     "share('/config', 2)", "leader('/secret')"):
+            with self.subTest(call), self.assertRaises(errors.InsufficientPrivilege):
+                other.execute(f"SELECT * FROM steno.{call}")
+        other.execute("SELECT steno.lock('jobs/a'), steno.lock('jobs/b')")
+        other.execute(f"SET steno.fence = '/secret:{token - 1}'")
+        with self.assertRaises(errors.Error) as raised:
+            other.execute("NOTIFY news")
+        self.assertNotIn("hidden", raised.exception.diag.message_detail)
+
     def test_bad_input(self) -> None:
         for statement, state in [
             ("INSERT INTO steno.kv (key, value, lease) VALUES ('a', 'b', 5)", "23503"),
@@ -154,6 +171,72 @@ class LocksTest(Psycopg3Test):
             fenced.execute("COMMIT")
         self.assertEqual("ST001", raised.exception.sqlstate)
         self.assertEqual(1, self.one("SELECT count(*) FROM t"))
+
+    def assert_fenced(self, *statements: str) -> None:
+        with self.assertRaises(errors.Error) as raised:
+            for statement in statements:
+                self.conn.execute(statement)
+        self.assertEqual("ST001", raised.exception.sqlstate)
+
+    def test_a_transaction_that_has_written_keeps_it(self) -> None:
+        attempt = "SELECT steno.lock('job', wait => '0')"
+        for end in ("COMMIT", "ROLLBACK"):
+            self.conn.execute("BEGIN")
+            token = self.one("SELECT steno.lock('job')")
+            self.conn.execute("INSERT INTO t VALUES (1)")
+            self.assertTrue(self.one("SELECT steno.unlock('job')"))
+            self.assertEqual(token, self.one("SELECT steno.lock('job')"))
+            self.assertTrue(self.one("SELECT steno.unlock('job')"))
+            self.assertFalse(self.one("SELECT steno.unlock('job')"))
+            self.assertIsNone(self.other.execute(attempt).fetchone()[0])
+            self.conn.execute(end)
+            self.assertIsNotNone(self.other.execute(attempt).fetchone()[0])
+            self.other.execute("SELECT steno.unlock('job')")
+
+    def test_writes_stay_under_their_fence(self) -> None:
+        token = self.one("SELECT steno.lock('job')")
+        self.other.execute("SELECT steno.break_lock('job', %s)", [token])
+        self.conn.execute("BEGIN; INSERT INTO t VALUES (1)")
+        self.assertFalse(self.one("SELECT steno.unlock('job')"))
+        self.assert_fenced("COMMIT")
+        write = f"SET steno.fence = 'job:{token}'; INSERT INTO t VALUES (1)"
+        self.assert_fenced("BEGIN", write, "RESET steno.fence", "COMMIT")
+        self.conn.execute(f"BEGIN; SAVEPOINT s; {write}; ROLLBACK TO s; INSERT INTO t VALUES (2); COMMIT")
+        self.assertEqual([(2,)], self.conn.execute("TABLE t").fetchall())
+
+    def test_every_writer_is_fenced(self) -> None:
+        self.conn.execute("INSERT INTO t SELECT generate_series(1, 10001)")
+        self.conn.execute("ALTER TABLE t ADD CONSTRAINT positive CHECK (a > 0) NOT VALID")
+        token = self.one("SELECT steno.lock('job')")
+        self.conn.execute("CREATE INDEX CONCURRENTLY timely ON t (a)")
+        self.other.execute("SELECT steno.break_lock('job', %s)", [token])
+        for statement in ("CREATE INDEX CONCURRENTLY late ON t (a)", "CREATE UNIQUE INDEX late ON t (a)",
+                          "ALTER TABLE t VALIDATE CONSTRAINT positive", "CREATE TABLE late AS TABLE t",
+                          "TRUNCATE t", "ALTER SYSTEM RESET steno.gc_ttl",
+                          "DO $$ BEGIN DELETE FROM t WHERE a = 1; COMMIT; END $$"):
+            with self.subTest(statement):
+                self.assert_fenced(statement)
+        self.assertIsNone(self.one("SELECT to_regclass('late')"))
+        self.conn.execute("SELECT steno.unlock('job')")
+
+    def test_taking_it_does_not_move_the_snapshot(self) -> None:
+        self.create("u", "a int")
+        self.conn.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t")
+        self.other.execute("INSERT INTO t VALUES (1)")
+        self.conn.execute("SELECT steno.lock('job'), pg_advisory_xact_lock(1)")
+        self.conn.execute("INSERT INTO u VALUES (1); COMMIT")
+        self.conn.execute("SELECT steno.unlock('job')")
+
+    def test_lock_timeout_ends_a_wait_and_can_be_caught(self) -> None:
+        self.other.execute("SELECT steno.lock('job'), pg_advisory_lock(1)")
+        self.conn.execute("SET lock_timeout = '100ms'; SET statement_timeout = '30s'")
+        for call in ("steno.lock('job')", "pg_advisory_lock(1)"):
+            with self.subTest(call):
+                with self.assertRaises(errors.LockNotAvailable):
+                    self.conn.execute(f"SELECT {call}")
+                self.conn.execute(f"DO $$ BEGIN PERFORM {call};"
+                                  "EXCEPTION WHEN lock_not_available THEN NULL; END $$")
+        self.other.execute("SELECT steno.unlock('job'), pg_advisory_unlock(1)")
 
     def test_it_ends_with_its_session(self) -> None:
         self.other.execute("SELECT steno.lock('job')")
@@ -239,6 +322,14 @@ class LogTest(Psycopg3Test):
         self.assertEqual([(second, "two")], self.conn.execute(read, [first]).fetchall())
         self.assertEqual([], self.conn.execute(read, [second]).fetchall())
 
+    def test_only_the_server_writes_it(self) -> None:
+        self.conn.execute("CREATE TEMP VIEW entries AS SELECT * FROM steno.log")
+        with self.assertRaises(errors.InsufficientPrivilege):
+            self.conn.execute("DELETE FROM entries")
+        with self.assertRaises(errors.InsufficientPrivilege):
+            with self.conn.cursor().copy("COPY steno.log FROM STDIN") as copy:
+                copy.write("audit\t1\tforged\t2020-01-01\n")
+
 
 class NotifyTest(Psycopg3Test):
     def heard(self, conn, seconds: float = 5, count: int = 1) -> list:
@@ -305,6 +396,33 @@ class NotifyTest(Psycopg3Test):
         again.execute("LISTEN news")
         self.heard(again, seconds=2)
         self.assertEqual(["while nobody listened"], heard)
+
+    @steno_only
+    def test_each_channel_is_replayed_beside_other_listeners(self) -> None:
+        self.connect().execute("LISTEN unrelated")
+        self.conn.execute("NOTIFY unrelated")
+        start = self.one("SELECT steno.revision()")
+        self.conn.execute("NOTIFY a, 'a1'; NOTIFY b, 'b1'")
+        late = self.connect()
+        heard: list[str] = []
+        late.add_notify_handler(lambda n: heard.append(n.payload))
+        late.execute(f"SET steno.listen_from = '{start}'")
+        for channel in "ab":
+            late.execute(f"LISTEN {channel}")
+            self.conn.execute(f"NOTIFY {channel}, '{channel}2'")
+        while len(heard) < 4 and select.select([late.fileno()], [], [], 20)[0]:
+            late.execute("SELECT 1")
+        self.assertEqual(["a1", "a2", "b1", "b2"], sorted(heard))
+
+    @steno_only
+    def test_a_result_ends_with_a_whole_position(self) -> None:
+        start = self.one("SELECT steno.revision()")
+        self.conn.execute("SELECT pg_notify('many', i || repeat('x', 2000)) FROM generate_series(1, 1500) i")
+        self.conn.execute("NOTIFY many")
+        read = "SELECT count(*), max(position) FROM steno.notifications('many', %s)"
+        count, position = self.conn.execute(read, [start]).fetchone()
+        self.assertEqual(1500, count)
+        self.assertEqual(1, self.conn.execute(read, [position]).fetchone()[0])
 
 
 if __name__ == "__main__":

@@ -1,6 +1,8 @@
 """Locks of the cluster under a holder that is stopped, and scripts that run while they hold one."""
 
 import os
+import pathlib
+import re
 import signal
 import subprocess
 import time
@@ -49,6 +51,20 @@ class FenceTest(unittest.TestCase):
             rows = third.sql("SELECT string_agg(who, ',' ORDER BY token) FROM runs")
             self.assertEqual("first,second", rows)
 
+    def test_the_command_is_killed_before_the_lock_passes_on(self):
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            node = cluster.nodes[0]
+            holder = self.run_locked(node, "job", "trap '' TERM; echo $$; exec sleep 100", "--ttl=4s")
+            self.addCleanup(holder.stdout.close)
+            command = int(holder.stdout.readline())
+            node.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
+                     "WHERE query LIKE '%steno.%lock%' AND pid <> pg_backend_pid()")
+            node.sql("SELECT steno.lock('job')")
+            with self.assertRaises(ProcessLookupError):
+                os.kill(command, 0)
+            self.assertEqual(75, holder.wait(30))
+
     def test_scripts(self):
         with c.Cluster(nodes=1) as cluster:
             cluster.start()
@@ -84,6 +100,56 @@ class FenceTest(unittest.TestCase):
                 self.assertNotEqual(0, failed.returncode)
                 self.assertIn("holds no place", failed.stderr)
                 self.assertEqual("", failed.stdout)
+
+
+class ManualTest(unittest.TestCase):
+    """Runs the SQL examples and the calls in the tables of docs/coordination.md."""
+
+    TEXT = (pathlib.Path(__file__).resolve().parents[2] / "docs/coordination.md").read_text()
+    ARGUMENTS = {"name": "'a'", "election": "'e'", "value": "'v'", "token": "1", "group": "'g'", "n": "4",
+                 "log": "'l'", "payload": "'p'", "channel": "'c'", "after": "0", "wait": "'0'", "max": "10"}
+
+    def examples(self):
+        calls = [re.sub(r"(?<=[( ])[a-z]+(?=[,)])", lambda word: self.ARGUMENTS[word[0]], call)
+                 for call in re.findall(r"^\| `(steno\.\w+\(.*?\))`", self.TEXT, re.M)]
+        blocks = re.findall(r"```sql\n(.*?)```", self.TEXT, re.S)
+        self.assertTrue(calls and blocks)
+        return [*blocks, "".join(f"SELECT * FROM {call};\n" for call in calls)]
+
+    def run_examples(self, node):
+        for example in self.examples():
+            for begin, end in (("", ""), ("BEGIN;\n", "COMMIT")):
+                with self.subTest(example=example, begin=begin), c.Client(node) as client:
+                    node.sql("DELETE FROM steno.kv WHERE key = '/config/mode'")
+                    revision = node.sql("SELECT steno.revision()")
+                    if "steno.watch" in example:
+                        node.sql("INSERT INTO steno.kv (key, value) VALUES ('/config/mode', 'red')")
+                    # A revision is the only thing that a reader has to replace.
+                    said = client.run(begin + example.replace(", 41,", f", {revision},") + end)
+                    self.assertNotIn("ERROR", said)
+                    if "steno.watch" in example:
+                        self.assertIn(f"{int(revision) + 1}|put|", said)
+                    if "steno.fence" not in example:
+                        client.run("DISCARD ALL")
+                    self.assertEqual("0", node.sql("SELECT count(*) FROM steno.locks"))
+
+    def test_examples_also_in_a_transaction_and_after_a_restore(self):
+        old, new = (self.enterContext(c.Cluster(nodes=1)) for _ in range(2))
+        old.start()
+        old.sql("CREATE TABLE reports (day date)")
+        self.run_examples(old.nodes[0])
+        old.sql("INSERT INTO steno.kv (key, value) VALUES ('/kept', 'old')")
+        new.start()
+        for cluster, command in ((old, ["backup", f"--to={old.directory}/backup"]),
+                                 (new, ["restore", f"--from={old.directory}/backup"])):
+            subprocess.run([c.binary(), *command, "--insecure", f"--host={cluster.nodes[0].rpc}"],
+                           check=True, capture_output=True, timeout=120)
+        revision = new.sql("SELECT steno.revision()")
+        self.run_examples(new.nodes[0])
+        self.assertEqual("4", new.sql("SELECT count(*) FROM reports"))
+        new.sql("DELETE FROM steno.kv WHERE key = '/kept'")
+        previous = f"SELECT encode(previous, 'escape') FROM steno.watch('/kept', {revision})"
+        self.assertEqual("old", new.sql(previous))
 
 
 if __name__ == "__main__":

@@ -10,6 +10,11 @@ namespace {
 constexpr int64_t kLookEveryNs = 10'000'000'000;
 // How long the lease lives of who brings none, as etcd has it.
 constexpr int64_t kOwnTtlMs = 60'000;
+constexpr int64_t kEnterAgainNs = 500'000'000;
+
+bool IsProblem(const coord::KeysResult<coord::Lock>& entered, coord::Problem problem) {
+  return !entered.has_value() && entered.error().problem == problem;
+}
 
 // Waits until it is set, for a while.
 Task<void> WaitFor(Executor* executor, Promise<bool> woken) {
@@ -49,17 +54,26 @@ Task<absl::Status> Hold(Host* host, coord::Coordination* all, h2::Call* call, st
   if (lease == 0) {
     entered = co_await all->locks.Enter(std::move(name), std::move(value), kOwnTtlMs);
   } else {
-    entered = co_await all->locks.EnterWith(std::move(name), std::move(value), lease);
+    entered = co_await all->locks.EnterWith(name, value, lease);
+    // The place may exist. Only an attempt that is answered can keep or withdraw it.
+    const bool unknown = IsProblem(entered, coord::Problem::kUnknown);
+    while (unknown && !call->gone() &&
+           (IsProblem(entered, coord::Problem::kUnknown) ||
+            IsProblem(entered, coord::Problem::kUnavailable))) {
+      co_await Sleep(kEnterAgainNs);
+      entered = co_await all->locks.EnterWith(name, value, lease);
+    }
   }
   if (!entered.has_value()) co_return ToStatus(entered.error());
   *lock = *std::move(entered);
+  if (lock->was_held) co_return absl::OkStatus();
   const absl::Status held = co_await WaitInLine(host, call, *lock, /*renews=*/lease == 0);
   if (held.ok()) co_return held;
   // Nobody would know that it holds the lock.
   if (lease == 0) {
     (void)co_await all->locks.Leave(*lock);
-  } else if (call->gone()) {
-    (void)co_await all->locks.Break(lock->name, lock->token);
+  } else {
+    (void)co_await all->locks.Withdraw(*lock);
   }
   co_return held;
 }

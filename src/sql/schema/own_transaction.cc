@@ -27,8 +27,7 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   SqlStatus done = co_await step();
   if (done.has_value()) done = co_await LockChangedTables(context);
   if (done.has_value()) {
-    auto committed = co_await txn->Commit();
-    if (!committed.has_value()) done = FromKvError(committed.error());
+    done = co_await context->host->CommitBeside(txn.get());
   } else {
     co_await txn->Rollback();
   }

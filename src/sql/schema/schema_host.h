@@ -29,8 +29,10 @@ class SchemaHost {
   // A row of CHECK: one text for each of kCheckColumns.
   virtual void AddResultRow(std::vector<std::string> row) = 0;
   virtual SqlStatus CheckCancel() = 0;
-  // CheckCancel passes from now on, so that a failed statement can clean up.
-  virtual void IgnoreCancel() = 0;
+  // Commits a transaction beside the session's, if the session still holds its locks. ST001.
+  virtual Task<SqlStatus> CommitBeside(kv::Txn* txn) = 0;
+  // From now on neither a cancel nor a lost lock stops the statement, which has failed.
+  virtual void BeginCleanUp() = 0;
 
   // --- Rows ---
   // From the table's statistics; 0 if there are none.

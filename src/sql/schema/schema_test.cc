@@ -48,7 +48,11 @@ class HostWithoutSession final : public SchemaHost {
   void ReportBuild(const IndexBuild&) override {}
   void AddResultRow(std::vector<std::string> row) override { out_ += Join(row) + "\n"; }
   SqlStatus CheckCancel() override { return {}; }
-  void IgnoreCancel() override {}
+  Task<SqlStatus> CommitBeside(kv::Txn* txn) override {
+    const auto committed = co_await txn->Commit();
+    co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());
+  }
+  void BeginCleanUp() override {}
   int64_t EstimateRows(DescriptorId) override { return 0; }
   Task<SqlStatus> ReserveRowIds(int64_t) override { co_return Unsupported("a hidden key"); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(

@@ -55,11 +55,7 @@ Task<SqlStatus> Committer::Prepare() {
     SqlStatus held = co_await portals_.Hold();
     CO_RETURN_IF_ERROR(held);
   } while (txn_.deferred().has_triggers());
-  SqlStatus checked = co_await CheckDeferred(/*at_commit=*/true);
-  CO_RETURN_IF_ERROR(checked);
-  const bool writes = txn_.has_kv() && txn_.BeginKvIfNeeded()->buffered_bytes() > 0;
-  if (state_.locks().empty() || !writes) co_return SqlStatus();
-  co_return co_await state_.locks().GuardCommit(txn_.BeginKvIfNeeded());
+  co_return co_await CheckDeferred(/*at_commit=*/true);
 }
 
 Task<SqlStatus> Committer::Commit() {

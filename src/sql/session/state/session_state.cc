@@ -91,20 +91,23 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
           services->advisory_locks, database_.id, options_.process_id,
           [this](int64_t micros) { return Pause(micros); },
           [this](bool waits) { NoteLockWait(waits); }),
-      coordination_(
-          {.coordination = services->coordination,
-           .settings = &settings_,
-           .transaction = [this] { return txn_.BeginKvIfNeeded(); },
-           .database = database_.id,
-           .process = options_.process_id,
-           .label = LabelOf(options_),
-           .wait = [this](Promise<bool> woken,
-                          int64_t micros) { return Pause(micros, std::move(woken)); },
-           .check_superuser =
-               [this](std::string message) { return identity_.CheckSuperuser(std::move(message)); },
-           .wake = options_.wake,
-           .terminate = options_.terminate,
-           .notifications = services->notifications}),
+      coordination_({.coordination = services->coordination,
+                     .settings = &settings_,
+                     .transaction = [this] { return txn_.BeginKvIfNeeded(); },
+                     .database = database_.id,
+                     .process = options_.process_id,
+                     .label = LabelOf(options_),
+                     .wait = [this](Promise<bool> woken,
+                                    int64_t micros) { return Pause(micros, std::move(woken)); },
+                     .check_cancel = [this] { return interrupt_->Check(); },
+                     .check_superuser =
+                         [this](std::string message, DescriptorId or_role) {
+                           return identity_.CheckSuperuser(std::move(message), or_role);
+                         },
+                     .wake = options_.wake,
+                     .terminate = options_.terminate,
+                     .notifications = services->notifications,
+                     .advisory_locks = &locks_}),
       calls_(
           &sequences_, &locks_, &coordination_, &txn_,
           SessionLargeObjects(services, &settings_, &txn_, &identity_, database_.id),

@@ -319,7 +319,7 @@ Task<SqlStatus> Transaction::Commit() {
     settings_->Commit();
     ++ended_.commits;
     End();
-    parts_.hooks->AfterEnd(/*committed=*/true);
+    co_await parts_.hooks->AfterEnd(/*committed=*/true);
     co_return SqlStatus();
   }
   SqlStatus ready = co_await parts_.hooks->BeforeCommit(kv_.get());
@@ -341,7 +341,7 @@ Task<SqlStatus> Transaction::Commit() {
                               services_->cluster_view->EndSessionsIn(changes_.left_database));
     }
     End();
-    parts_.hooks->AfterEnd(/*committed=*/true);
+    co_await parts_.hooks->AfterEnd(/*committed=*/true);
     co_return SqlStatus();
   }
   const kv::Error error = committed.error();
@@ -358,7 +358,7 @@ Task<SqlStatus> Transaction::Commit() {
   const bool known = error.kind != kv::ErrorKind::kAmbiguous;
   if (known) services_->dropped_rows->ClearNow(std::move(changes_.created));
   End();
-  parts_.hooks->AfterEnd(/*committed=*/false);
+  co_await parts_.hooks->AfterEnd(/*committed=*/false);
   co_return parts_.hooks->Explain(std::move(shown), error);
 }
 
@@ -376,7 +376,7 @@ Task<void> Transaction::Rollback() {
   ++ended_.rollbacks;
   services_->dropped_rows->ClearNow(std::move(changes_.created));
   End();
-  parts_.hooks->AfterEnd(/*committed=*/false);
+  co_await parts_.hooks->AfterEnd(/*committed=*/false);
 }
 
 Task<void> Transaction::Fail() {

@@ -179,7 +179,7 @@ class Transaction {
     size_t locks = 0;
     int64_t session_changes = 0;
     OpenLargeObjects large_objects = {};
-    size_t hooks = 0;
+    CommitHooks::Marks hooks = {};
     uint64_t row_moves = 0;
   };
   Checkpoint Save();
@@ -242,7 +242,7 @@ class Transaction {
     TableUses::Mark table_locks;
     SessionLocks::TransactionCounts advisory_locks;
     int64_t large_objects_opened;
-    size_t hooks;
+    CommitHooks::Marks hooks;
     uint64_t row_moves;
   };
 

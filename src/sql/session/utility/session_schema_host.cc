@@ -46,6 +46,12 @@ void SessionSchemaHost::AddResultRow(std::vector<std::string> row) {
   result_rows_.push_back(std::move(row));
 }
 
+Task<SqlStatus> SessionSchemaHost::CommitBeside(kv::Txn* txn) {
+  if (!cleans_up_) co_return co_await state_.coordination().CommitBeside(txn);
+  const auto committed = co_await txn->Commit();
+  co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());
+}
+
 int64_t SessionSchemaHost::EstimateRows(DescriptorId table) {
   const StatsPtr stats = state_.services().statistics->Find(table);
   return stats == nullptr ? 0 : static_cast<int64_t>(stats->rows);

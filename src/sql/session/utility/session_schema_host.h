@@ -33,8 +33,9 @@ class SessionSchemaHost final : public SchemaHost {
   Task<SqlStatus> Report(std::string text) override;
   void ReportBuild(const IndexBuild& build) override;
   void AddResultRow(std::vector<std::string> row) override;
-  SqlStatus CheckCancel() override { return ignores_cancel_ ? SqlStatus() : state_.CheckGoOn(); }
-  void IgnoreCancel() override { ignores_cancel_ = true; }
+  SqlStatus CheckCancel() override { return cleans_up_ ? SqlStatus() : state_.CheckGoOn(); }
+  Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
+  void BeginCleanUp() override { cleans_up_ = true; }
   int64_t EstimateRows(DescriptorId table) override;
   Task<SqlStatus> ReserveRowIds(int64_t count) override { return state_.row_ids().Reserve(count); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(
@@ -57,7 +58,7 @@ class SessionSchemaHost final : public SchemaHost {
   std::optional<ProgressScope> progress_;
   std::vector<std::vector<std::string>> result_rows_;
   bool creates_temporary_ = false;
-  bool ignores_cancel_ = false;
+  bool cleans_up_ = false;
 };
 
 }  // namespace steno::sql

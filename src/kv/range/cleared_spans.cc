@@ -1,7 +1,6 @@
 #include "kv/range/cleared_spans.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -70,16 +69,24 @@ std::optional<std::pair<kv::Key, ClearedSpan>> ClearedSpans::Of(const storage::W
 
 void ClearedSpans::Add(kv::Key start, ClearedSpan cleared) {
   oldest_ = oldest_.empty() ? cleared.at : std::min(oldest_, cleared.at);
-  // Takes in all that it overlaps: those that begin before its end and end behind its start.
-  auto it = spans_.lower_bound(cleared.end);
-  while (it != spans_.begin() && std::prev(it)->second.end > start) {
-    --it;
-    start = std::min(start, it->first);
-    cleared.end = std::max(cleared.end, it->second.end);
-    cleared.at = std::max(cleared.at, it->second.at);
-    it = spans_.erase(it);
+  SplitAt(start);
+  SplitAt(cleared.end);
+  // Now each known span lies inside the new one or outside. The gaps between them are filled.
+  for (auto it = spans_.lower_bound(start); start < cleared.end; ++it) {
+    if (it == spans_.end() || it->first > start) {
+      const kv::Key& end = it == spans_.end() ? cleared.end : std::min(cleared.end, it->first);
+      it = spans_.emplace_hint(it, start, ClearedSpan{.end = end, .at = cleared.at});
+    }
+    it->second.at = std::max(it->second.at, cleared.at);
+    start = it->second.end;
   }
-  spans_[std::move(start)] = std::move(cleared);
+}
+
+void ClearedSpans::SplitAt(const kv::Key& key) {
+  auto it = spans_.lower_bound(key);
+  if (it == spans_.begin() || (--it)->second.end <= key) return;
+  spans_.emplace(key, it->second);
+  it->second.end = key;
 }
 
 void ClearedSpans::ForgetBefore(kv::Timestamp ts) {

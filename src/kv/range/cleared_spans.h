@@ -7,8 +7,7 @@
 //   read at ts ─► NewestIn(span) > ts ─► refused
 //
 // Records are collected after kSnapshotAgeMaxUs; reads at timestamps that old are refused wherever
-// they go. Exact enough: spans that overlap count as one, cleared when the last of them was.
-// Thread-compatible.
+// they go. Thread-compatible.
 #pragma once
 
 #include <cstdint>
@@ -54,6 +53,8 @@ class ClearedSpans {
   std::string ToString() const;
 
  private:
+  void SplitAt(const kv::Key& key);
+
   std::map<kv::Key, ClearedSpan> spans_;  // by first key; disjoint
   kv::Timestamp oldest_;
 };

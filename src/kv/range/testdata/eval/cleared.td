@@ -37,7 +37,7 @@ refused: RefreshFailed(b @50)
 none
 f=3
 
-# Spans that overlap count as one, cleared when the last of them was.
+# Where spans overlap the later time counts, and only there.
 now 70
 clear k=d end=h
 now 80
@@ -52,7 +52,7 @@ scan txn=r ts=75 k=a end=z
 ----
 done
 done
-refused: RefreshFailed(b @70)
+none
 refused: RefreshFailed(g @70)
 none
 none

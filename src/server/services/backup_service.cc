@@ -14,9 +14,11 @@
 #include "coord/records.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
+#include "kv/api/txn_retries.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "server/cluster/history_epoch.h"
 #include "server/cluster/pending_recovery.h"
+#include "server/services/backup_holds.h"
 #include "server/services/backup_lags.h"
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
@@ -84,7 +86,7 @@ bool IsRestored(kv::KeyView key) {
       key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;
   }
-  if (key == PendingRecoveryKey()) return false;
+  if (key == PendingRecoveryKey() || BackupHolds().Contains(key)) return false;
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
@@ -215,6 +217,7 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   rpc::ExportAnswer answer{.upto = query.upto, .settled = {}, .page = {}};
   if (query.span.start == kv::keys::kGlobalMax) {
     co_await NoteLast(clock_->WallUs() / kUsPerS, query.upto);
+    co_await Release(query.upto);
     co_return answer;
   }
   if (answer.upto.empty()) {
@@ -225,7 +228,7 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
     co_return absl::InvalidArgumentError("the backup would end before it begins");
   }
   Touch(answer.upto);
-  co_await Hold();
+  co_await Hold(answer.upto);
   // The operation logs follow all tables. They serve slots, which are not restored.
   query.span.end = std::min(query.span.end, sql::OperationLogs().start);
   if (query.span.start >= query.span.end) co_return answer;
@@ -250,17 +253,30 @@ Task<void> BackupService::NoteLast(int64_t now_s, kv::Timestamp upto) {
   if (committed.has_value()) last_s_.store(now_s, std::memory_order_relaxed);
 }
 
-Task<void> BackupService::Hold() {
-  const int64_t now_ns = clock_->MonotonicNs();
-  const int64_t held_ns = held_ns_.exchange(now_ns);
-  if (held_ns != 0 && now_ns - held_ns < kHoldEveryNs) {
-    held_ns_.store(held_ns);
-    co_return;
+Task<void> BackupService::Hold(kv::Timestamp upto) {
+  {
+    absl::MutexLock lock(&mu_);
+    const int64_t now_ns = clock_->MonotonicNs();
+    std::erase_if(held_ns_,
+                  [now_ns](const auto& one) { return now_ns - one.second >= kHoldEveryNs; });
+    if (!held_ns_.emplace(upto, now_ns).second) co_return;
   }
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup"});
-  txn->Put(sql::BackupHoldKey(), std::to_string(clock_->WallUs() + kHoldUs));
+  RenewBackupHold(txn.get(), upto, clock_->WallUs() + kHoldUs);
   // Without it the backup may have to begin anew.
   (void)co_await txn->Commit();
+}
+
+Task<void> BackupService::Release(kv::Timestamp upto) {
+  {
+    absl::MutexLock lock(&mu_);
+    held_ns_.erase(upto);
+  }
+  std::function<Task<kv::KvResult<bool>>(kv::Txn*)> release =
+      std::bind_front(ReleaseBackupHold, upto, clock_->WallUs());
+  const kv::TxnOptions options{.label = "backup"};
+  // If it fails, the hold expires.
+  (void)co_await kv::RunInTxn<bool>(db_, options, {}, std::move(release));
 }
 
 Task<void> BackupService::LookForLast() {

@@ -109,7 +109,8 @@ class BackupService {
   Task<kv::Timestamp> Settle(kv::Timestamp upto);
   void Touch(kv::Timestamp upto) ABSL_LOCKS_EXCLUDED(mu_);
   // Rows that are dropped meanwhile are not cleared for a while.
-  Task<void> Hold();
+  Task<void> Hold(kv::Timestamp upto) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<void> Release(kv::Timestamp upto) ABSL_LOCKS_EXCLUDED(mu_);
   Task<void> LookForLast();
   Task<void> NoteLast(int64_t now_s, kv::Timestamp upto);
   // Ends what nobody uses any more. Runs as long as there is anything.
@@ -127,7 +128,7 @@ class BackupService {
   std::unique_ptr<Restoring> restoring_ ABSL_GUARDED_BY(mu_);
   bool expiring_ ABSL_GUARDED_BY(mu_) = false;
   std::atomic<int64_t> last_s_ = 0;
-  std::atomic<int64_t> held_ns_ = 0;  // when Hold was called last
+  std::map<kv::Timestamp, int64_t> held_ns_ ABSL_GUARDED_BY(mu_);  // when each hold was renewed
   std::atomic<uint64_t> ids_free_upto_ = 0;
   TaskScope tasks_;
 };

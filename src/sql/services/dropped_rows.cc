@@ -71,11 +71,13 @@ Task<std::optional<int64_t>> ReadNumberWithRetries(kv::Db* db, kv::Key key) {
 }
 
 Task<void> WaitForBackup(kv::Db* db) {
+  // A backup that ends releases its hold.
+  constexpr int64_t kLookAgainUs = 1'000'000;
   for (;;) {
     const int64_t until_us = (co_await ReadNumberWithRetries(db, BackupHoldKey())).value_or(0);
     const int64_t left_us = until_us - db->Now().wall_us();
     if (left_us <= 0) co_return;
-    co_await Sleep(left_us * kNsPerUs);
+    co_await Sleep(std::min(left_us, kLookAgainUs) * kNsPerUs);
   }
 }
 

@@ -8,6 +8,7 @@
 #include "kv/api/versions.h"
 #include "sim/operator.h"
 #include "sim/three_nodes_test_util.h"
+#include "sql/catalog/objects/large_objects.h"
 #include "sql/services/load_records.h"
 
 namespace steno::sim {
@@ -100,6 +101,21 @@ TEST_F(FailedLoads, IncludeARestoreOnceTheClusterIsUsed) {
   Wait(kFreedNs);
   EXPECT_EQ(StoredRows(kRestoredTable), 0);
   EXPECT_EQ(Sql(0, "TABLE t"), "7");
+}
+
+TEST_F(FailedLoads, TheNextRestoreRemovesTheLargeObjectsOfAnInterruptedOne) {
+  const auto interrupted = [](server::BackupService* backups) -> Task<void> {
+    const sql::LargeObjects objects(nullptr, sql::kDefaultDatabaseId);
+    const kv::Key key = objects.SpanOf(sql::kLargeObjectsIndex, 7).start;
+    std::string versions;
+    kv::AppendVersion({key, kv::Timestamp(1), "value"}, &versions);
+    absl::Status status = co_await backups->Restore("", /*last=*/false);
+    if (status.ok()) status = co_await backups->Restore(std::move(versions), /*last=*/false);
+    EXPECT_TRUE(status.ok()) << status;
+  };
+  Run(1, interrupted(&cluster_.node(1).backups()));
+  Run(2, Restore(&cluster_.node(2).backups(), /*finishes=*/false));
+  EXPECT_EQ(Sql(0, "SELECT lo_create(7)"), "7");
 }
 
 TEST_F(FailedLoads, DoNotIncludeARestoreThatWasRepeated) {

@@ -134,6 +134,10 @@ class RestoreTest(unittest.TestCase):
             refused = steno(new.nodes[0], "restore", f"--from={self.place}")
             self.assertIn("template1 has large objects", refused.stderr)
             self.assertEqual("1", template.run("SELECT lo_unlink(3)"))
+        new.sql("SELECT lo_from_bytea(1, 'own')")
+        refused = steno(new.nodes[0], "restore", f"--from={self.place}")
+        self.assertIn("both this cluster and the backup have a large object 1", refused.stderr)
+        self.assertEqual("own|1", new.sql("SELECT encode(lo_get(1), 'escape'), lo_unlink(1)"))
         self.restore(new.nodes[0])
         self.assertEqual("app|old\nroot|new", new.sql(
             "SELECT lomowner::regrole, encode(lo_get(oid), 'escape') FROM pg_largeobject_metadata "

@@ -24,6 +24,7 @@
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -125,6 +126,24 @@ Task<absl::Status> ClearRows(kv::Txn* txn) {
     if (!cleared.has_value()) co_return ToStatus(cleared.error());
   }
   co_return absl::OkStatus();
+}
+
+// Notes large objects of the backup before they are written, unless one would replace one of `own`.
+Task<absl::Status> AdmitLargeObjects(kv::Db* db, const std::vector<kv::Key>* keys,
+                                     const std::set<kv::Key>* own) {
+  if (keys->empty()) co_return absl::OkStatus();
+  for (const kv::Key& key : *keys) {
+    if (!own->contains(key)) continue;
+    const auto decoded = sql::DecodeLargeObjectKey(key);
+    if (!decoded.has_value()) co_return ToStatus(decoded.error());
+    co_return absl::FailedPreconditionError(
+        absl::StrCat("both this cluster and the backup have a large object ", decoded->oid,
+                     ": remove it with lo_unlink(), or restore into a new cluster (steno init)"));
+  }
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "restore"});
+  NoteRestoredLargeObjects(txn.get(), *keys);
+  const auto committed = co_await txn->Commit();
+  co_return committed.has_value() ? absl::OkStatus() : ToStatus(committed.error());
 }
 
 // Allocates table ids that only a restore will use, and returns the first.
@@ -313,7 +332,12 @@ Task<absl::Status> BackupService::Restore(std::string versions, bool last,
 }
 
 Task<absl::Status> BackupService::BeginRestore() {
-  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
+  std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
+  CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
+  co_await txn->Rollback();
+  const sql::SqlStatus removed = co_await RemoveNotedLargeObjects(db_);
+  if (!removed.has_value()) co_return ToStatus(removed.error());
+  txn = db_->Begin({.label = "restore"});
   CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
   auto large_objects = co_await FindOwnLargeObjects(txn.get());
   if (!large_objects.has_value()) co_return ToStatus(large_objects.error());
@@ -332,15 +356,14 @@ Task<absl::Status> BackupService::BeginRestore() {
 Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* restoring) {
   kv::RowSorter rows;
   uint64_t last_table = 0;
+  std::vector<kv::Key> large_objects;
   kv::VersionReader reader(versions);
   for (kv::KeyVersion version; reader.Next(&version);) {
     if (!version.value.has_value()) co_return absl::InvalidArgumentError("a key without a value");
     if (IsRow(version.key)) {
       last_table = std::max(last_table, TableOf(version.key));
       rows.Add(version.key, *version.value);
-      if (!restoring->own_large_objects.empty()) {
-        restoring->own_large_objects.erase(kv::Key(version.key));
-      }
+      if (IsVisibleLargeObject(version.key)) large_objects.emplace_back(version.key);
       continue;
     }
     CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
@@ -356,6 +379,8 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   if (reader.damaged()) co_return absl::InvalidArgumentError("the versions are damaged");
   if (rows.empty()) co_return absl::OkStatus();
   CO_RETURN_IF_ERROR(co_await KeepIdsFree(last_table));
+  CO_RETURN_IF_ERROR(
+      co_await AdmitLargeObjects(db_, &large_objects, &restoring->own_large_objects));
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
   CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
   std::optional<kv::Key> duplicate;
@@ -426,6 +451,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   }
   const auto skipped = co_await SkipRevisions(txn, restoring->ids.revision, db_->Now());
   if (!skipped.has_value()) co_return ToStatus(skipped.error());
+  const sql::SqlStatus kept = co_await KeepNotedLargeObjects(db_, txn);
+  if (!kept.has_value()) co_return ToStatus(kept.error());
   const auto keeps_names = co_await KeepNameFormats(txn, &restoring->names);
   if (!keeps_names.has_value()) co_return ToStatus(keeps_names.error());
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);

@@ -91,7 +91,7 @@ class BackupService {
     std::unique_ptr<kv::Txn> txn;  // writes what is seen at once
     BackupIds ids;
     sql::NameFormats names;
-    std::set<kv::Key> own_large_objects;  // without those that the backup has too
+    std::set<kv::Key> own_large_objects;
     int64_t used_ns = 0;
   };
   Task<absl::Status> BeginRestore() ABSL_LOCKS_EXCLUDED(mu_);

@@ -8,9 +8,12 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "base/bytes.h"
+#include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
+#include "kv/api/load_keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/initial_settings.h"
@@ -78,7 +81,78 @@ Task<sql::SqlStatus> CheckTemplateHasNoLargeObjects(kv::Txn* txn) {
       "55000", "template1 has large objects: a backup is restored into a new cluster (steno init)");
 }
 
+kv::Span LargeObjectNotes() {
+  const kv::Key prefix = kv::LoadKeyPrefix() + 'b';
+  return {prefix, PrefixEnd(prefix)};
+}
+
+sql::DescriptorId DatabaseOfLargeObject(kv::KeyView key) {
+  const bool is_default = LargeObjectRecords(sql::kDefaultDatabaseId).Contains(key);
+  return is_default ? sql::kDefaultDatabaseId : sql::kPostgresDatabaseId;
+}
+
+// Removes objects of the first note, as many as suit one transaction. False: none is left.
+Task<sql::SqlResult<bool>> RemoveSomeNoted(kv::Txn* txn) {
+  constexpr int64_t kBytesMax = 1 << 20;
+  const auto page = co_await txn->Scan(LargeObjectNotes(), {.max_rows = 1});
+  if (!page.has_value()) co_return sql::FromKvError(page.error());
+  if (page->rows.rows.empty()) co_return false;
+  ByteReader in(page->rows.value(0));
+  ByteWriter left;
+  while (!in.empty()) {
+    std::string_view key;
+    if (!in.String(&key)) co_return sql::errors::DataCorrupted("a note of a restore is corrupt");
+    if (txn->buffered_bytes() > kBytesMax) {
+      left.String(key);
+      continue;
+    }
+    CO_ASSIGN_OR_RETURN(const sql::LargeObjectKey decoded, sql::DecodeLargeObjectKey(key));
+    const sql::LargeObjects objects(txn, DatabaseOfLargeObject(key));
+    const sql::LargeObject object{.oid = decoded.oid};
+    CO_RETURN_IF_ERROR(co_await objects.Remove(object));
+  }
+  if (std::string rest = left.Take(); rest.empty()) {
+    txn->Delete(kv::Key(page->rows.key(0)));
+  } else {
+    txn->Put(kv::Key(page->rows.key(0)), std::move(rest));
+  }
+  co_return true;
+}
+
 }  // namespace
+
+bool IsVisibleLargeObject(kv::KeyView key) {
+  static const kv::Span kOfDefault = LargeObjectRecords(sql::kDefaultDatabaseId);
+  static const kv::Span kOfPostgres = LargeObjectRecords(sql::kPostgresDatabaseId);
+  return kOfDefault.Contains(key) || kOfPostgres.Contains(key);
+}
+
+void NoteRestoredLargeObjects(kv::Txn* txn, const std::vector<kv::Key>& keys) {
+  ByteWriter note;
+  for (const kv::Key& key : keys) note.String(key);
+  txn->Put(LargeObjectNotes().start + keys.front(), note.Take());
+}
+
+Task<sql::SqlStatus> RemoveNotedLargeObjects(kv::Db* db) {
+  for (bool more = true; more;) {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "restore"});
+    CO_ASSIGN_OR_RETURN(more, co_await RemoveSomeNoted(txn.get()));
+    const auto committed = co_await txn->Commit();
+    if (!committed.has_value()) co_return sql::FromKvError(committed.error());
+  }
+  co_return sql::SqlStatus();
+}
+
+Task<sql::SqlStatus> KeepNotedLargeObjects(kv::Db* db, kv::Txn* txn) {
+  // `txn` may read at a time before the notes.
+  const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "restore", .read_only = true});
+  std::function<void(kv::KeyView, std::string_view)> forget =
+      [txn](kv::KeyView key, std::string_view) { txn->Delete(kv::Key(key)); };
+  const auto scanned = co_await kv::ScanAll(reader.get(), LargeObjectNotes(), std::move(forget));
+  co_await reader->Rollback();
+  if (!scanned.has_value()) co_return sql::FromKvError(scanned.error());
+  co_return sql::SqlStatus();
+}
 
 Task<sql::SqlResult<bool>> KeepNameFormats(kv::Txn* txn, const sql::NameFormats* names) {
   const kv::Key key = kv::keys::Setting(kv::kFormat.name);
@@ -150,9 +224,7 @@ Task<sql::SqlStatus> GiveLargeObjectsToRoot(kv::Txn* txn, const std::set<kv::Key
     CO_ASSIGN_OR_RETURN(sql::LargeObject object, sql::DecodeLargeObject(key, *read->value));
     object.owner = sql::kRootRoleId;
     object.acl.reset();
-    const bool is_default = LargeObjectRecords(sql::kDefaultDatabaseId).Contains(key);
-    sql::LargeObjects(txn, is_default ? sql::kDefaultDatabaseId : sql::kPostgresDatabaseId)
-        .Put(object);
+    sql::LargeObjects(txn, DatabaseOfLargeObject(key)).Put(object);
   }
   co_return sql::SqlStatus();
 }

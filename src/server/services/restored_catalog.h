@@ -23,7 +23,15 @@ Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn);
 // Returns the keys of the large objects' first records. Fails if template1 has any, because the
 // backup's rows need the keys of that database.
 Task<sql::SqlResult<std::set<kv::Key>>> FindOwnLargeObjects(kv::Txn* txn);
-// Their owners and privileges would otherwise refer to unrelated roles of the backup.
+// The large objects of the databases that every cluster has are visible before a restore commits.
+// So their keys are noted before they are written, and the next attempt removes those objects.
+bool IsVisibleLargeObject(kv::KeyView key);
+void NoteRestoredLargeObjects(kv::Txn* txn, const std::vector<kv::Key>& keys);
+Task<sql::SqlStatus> RemoveNotedLargeObjects(kv::Db* db);
+// Makes them stay once `txn` commits.
+Task<sql::SqlStatus> KeepNotedLargeObjects(kv::Db* db, kv::Txn* txn);
+
+// The cluster's own large objects would otherwise refer to unrelated roles of the backup.
 Task<sql::SqlStatus> GiveLargeObjectsToRoot(kv::Txn* txn, const std::set<kv::Key>* keys);
 
 // Keeps the ages of the backup's names, as far as the cluster's format can store them. Returns

@@ -123,6 +123,31 @@ class HistoryTest(unittest.TestCase):
         self.cluster.nodes[2].kill()
         self.assertEqual("3", client.run("UPDATE t SET v = v + 1 WHERE id = 1 RETURNING v"))
 
+    def test_past_values_of_a_changed_composite_type_are_not_misread(self):
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        cluster.sql("CREATE TYPE address AS (city text, street text); "
+                    "CREATE TABLE c AS SELECT ('Oslo', 'Main')::address a")
+        past = f"c AS OF SYSTEM TIME '{cluster.sql('SELECT clock_timestamp()')}'"
+        cluster.sql("DROP TABLE c; ALTER TYPE address DROP ATTRIBUTE city")
+        with self.assertRaisesRegex(c.SqlError, "0A000.*had other fields"):
+            cluster.sql(f"CREATE TABLE c AS SELECT * FROM {past}")
+        self.assertEqual("Oslo|Main", cluster.sql(f"SELECT (a).* FROM {past}"))
+        self.assertEqual("(Oslo,Main)", cluster.sql(f"SELECT * FROM {past}"))
+        # As many changes as changed names, but no rename.
+        cluster.sql("ALTER TYPE address ADD ATTRIBUTE zip text")
+        for misread in (f"CREATE TABLE c AS SELECT * FROM {past}",
+                        f"DO $$ DECLARE v address; BEGIN SELECT a INTO v FROM {past}; END $$"):
+            with self.assertRaisesRegex(c.SqlError, "0A000.*had other fields"):
+                cluster.sql(misread)
+
+        cluster.sql("CREATE TABLE d AS SELECT ('Main', '0150')::address a")
+        past = f"d AS OF SYSTEM TIME '{cluster.sql('SELECT clock_timestamp()')}'"
+        cluster.sql("ALTER TYPE address RENAME ATTRIBUTE zip TO code")
+        cluster.sql("ALTER TYPE address ADD ATTRIBUTE floor int")
+        cluster.sql(f"CREATE TABLE e AS SELECT * FROM {past}")
+        self.assertEqual("Main|0150", cluster.sql("SELECT (a).street, (a).code FROM e"))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -1,5 +1,7 @@
 #include "sql/binder/query/as_of.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -7,6 +9,51 @@
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+// Values have their fields by position, and fields have no ids. New ones are appended, so a drop
+// always changes the name in the last old position. Then the versions tell a drop from renames.
+bool HasSameFields(const TypeDescriptor& first, const TypeDescriptor& second) {
+  const size_t count = first.fields.size();
+  if (count > second.fields.size()) return false;
+  size_t changes = second.fields.size() - count;
+  bool has_moved = false;
+  for (size_t i = 0; i < count; ++i) {
+    const TypeField& field = first.fields[i];
+    if (field.type.id != second.fields[i].type.id) return false;
+    if (field.name == second.fields[i].name) continue;
+    ++changes;
+    has_moved = has_moved || std::ranges::count(second.fields, field.name, &TypeField::name) > 0;
+  }
+  if (count == 0 || first.fields.back().name == second.fields[count - 1].name) return true;
+  return !has_moved && first.version + changes == second.version;
+}
+
+// A value carries only its type's id, which the rest of the statement may know by another
+// definition.
+SqlStatus CheckUnchanged(TypeId type, const CatalogView& past, const CatalogView& outer) {
+  if (!IsOwnType(type)) return {};
+  const TypePtr then = past.KnownType(static_cast<DescriptorId>(EnumOf(type)));
+  if (then == nullptr || !then->composite) return {};
+  const TypePtr other = outer.KnownType(then->id);
+  if (other != nullptr && !HasSameFields(*then, *other)) {
+    return errors::FeatureNotSupported("type \"" + then->name + "\" had other fields at that time")
+        .WithHint("Select its fields instead, as in SELECT (value).*.");
+  }
+  for (const TypeField& field : then->fields) {
+    RETURN_IF_ERROR(CheckUnchanged(field.type.id, past, outer));
+  }
+  return {};
+}
+
+}  // namespace
+
+SqlStatus LoadPresentType(TypeId type, CatalogView* view) {
+  if (view->past_views().empty() || !IsOwnType(type)) return {};
+  if (!IsComposite(type) && !IsComposite(ElementOf(type))) return {};
+  RETURN_IF_ERROR(view->FindType(static_cast<DescriptorId>(EnumOf(type))));
+  return {};
+}
 
 SqlResult<BoundQuery> BindAsOf(const ast::QueryBody& body, BindContext* context,
                                absl::FunctionRef<SqlResult<BoundQuery>()> bind) {
@@ -38,6 +85,12 @@ SqlResult<BoundQuery> BindAsOf(const ast::QueryBody& body, BindContext* context,
                         "a query with AS OF SYSTEM TIME cannot lock or change rows");
   }
   RETURN_IF_ERROR(CheckAccess(*context));
+  for (const ColumnId column : bound.plan->columns) {
+    const TypeId type = context->columns.Get(column).type.id;
+    // A function's variables have today's types.
+    if (context->variables != nullptr) RETURN_IF_ERROR(LoadPresentType(type, outer.view));
+    RETURN_IF_ERROR(CheckUnchanged(type, **past, *outer.view));
+  }
   return bound;
 }
 

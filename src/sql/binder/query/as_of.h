@@ -11,4 +11,8 @@ namespace steno::sql {
 SqlResult<BoundQuery> BindAsOf(const ast::QueryBody& body, BindContext* context,
                                absl::FunctionRef<SqlResult<BoundQuery>()> bind);
 
+// For whoever stores a query's values of `type`. BindAsOf refuses past values whose fields differ
+// from those that `view` knows, and this makes it know today's.
+SqlStatus LoadPresentType(TypeId type, CatalogView* view);
+
 }  // namespace steno::sql

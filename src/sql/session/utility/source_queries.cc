@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/binder/query/as_of.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/exec/row_writer.h"
 #include "sql/session/state/statement_snapshot.h"
@@ -62,6 +63,9 @@ Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* 
     for (const Type& type : whole.parameters) options.parameter_types.push_back(type.id);
     std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
       ASSIGN_OR_RETURN(source.plan, PlanStatement(*statement, options, view));
+      for (const OutputColumn& column : source.plan->columns) {
+        RETURN_IF_ERROR(LoadPresentType(column.type.id, view));
+      }
       return {};
     };
     std::function<bool()> is_told = [] { return true; };

@@ -24,6 +24,9 @@ class Store(http.server.ThreadingHTTPServer):
         self.sts_failures: list[str] = []
         self.lifetime = datetime.timedelta(hours=1)
         self.tokens = 0
+        self.page_keys = 100
+        self.sends_tokens = True
+        self.broken_listings = 0
 
     def issue(self) -> dict[str, str]:
         self.tokens += 1
@@ -72,9 +75,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             query = dict(urllib.parse.parse_qsl(url.query))
             keys = [key for key in sorted(store.objects) if key.startswith(query["prefix"])
                     and key > query.get("continuation-token", query.get("start-after", ""))]
-            text = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in keys[:100])
-            if len(keys) > 100:
-                text += f"<NextContinuationToken>{keys[99]}</NextContinuationToken>"
+            text = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in keys[:store.page_keys])
+            if store.broken_listings > 0:
+                store.broken_listings -= 1
+                return 200, b"<ListBucketResult><Cont"
+            if len(keys) > store.page_keys:
+                text += "<IsTruncated>true</IsTruncated>"
+                if store.sends_tokens:
+                    text += f"<NextContinuationToken>{keys[store.page_keys - 1]}</NextContinuationToken>"
             return 200, f"<ListBucketResult>{text}</ListBucketResult>".encode()
         else:
             return (200, store.objects[name]) if name in store.objects else (404, b"")
@@ -158,6 +166,16 @@ class ScheduledBackupTest(unittest.TestCase):
         self.assertNotIn("removed", self.back_up("--incremental", "--keep=1d"))
         self.assertIn("removed 4 old backups", self.back_up("--incremental", "--keep=0"))
         self.assertEqual(3, sum(name.endswith("MANIFEST") for name in self.store.objects))
+
+    def test_the_newest_backup_is_found_in_an_untidy_store(self) -> None:
+        self.store.broken_listings = 1
+        self.back_up()
+        self.cluster.sql("DELETE FROM t WHERE a > 5")
+        self.back_up("--incremental")
+        self.store.objects["b/20010101T000000.000000Z/MANIFEST"] = b""  # cannot be read
+        self.store.objects["b/other/20990101T000000.000000Z/MANIFEST"] = b"of another location"
+        self.store.page_keys, self.store.sends_tokens = 3, False
+        self.assertIn("with 5 rows", self.steno("restore", "--from=s3://bucket/b", "--table=t", "--as=u"))
 
     def test_encrypted_chains(self) -> None:
         keys = {}

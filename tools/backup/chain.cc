@@ -189,8 +189,10 @@ std::vector<absl::Status> CheckChains(
     kv::Timestamp intact;
   };
   std::vector<Covered> chains;
+  bool was_refused = false;  // a read, which says nothing about the file
   for (const Manifest& manifest : finished) {
     absl::Status status = check_files(manifest);
+    was_refused |= !status.ok() && !absl::IsDataLoss(status) && !absl::IsNotFound(status);
     if (manifest.full()) {
       chains.push_back({manifest.settled, status.ok() ? manifest.settled : kv::Timestamp()});
       results.push_back(std::move(status));
@@ -204,7 +206,9 @@ std::vector<absl::Status> CheckChains(
       if (has_base && status.ok()) chain.intact = std::max(chain.intact, manifest.settled);
     }
     if (status.ok() && !has_base) {
-      status = absl::DataLossError(manifest.Name() + ": it builds on a missing or corrupt backup");
+      status = absl::DataLossError(
+          manifest.Name() + ": it builds on " +
+          (was_refused ? "a backup that could not be read" : "a missing or corrupt backup"));
     }
     results.push_back(std::move(status));
   }

@@ -103,7 +103,9 @@ class Directory final : public Place {
          it.increment(error)) {
       const std::string name = it->path().lexically_relative(root_).string();
       const bool too_late = !before.empty() && name >= before;
-      if (too_late || (name < after && !after.starts_with(name))) it.disable_recursion_pending();
+      if (too_late || it.depth() > 0 || (name < after && !after.starts_with(name))) {
+        it.disable_recursion_pending();
+      }
       if (too_late || name <= after || name.ends_with(kUnfinished)) continue;
       if (it->is_regular_file(error)) names.push_back(name);
     }

@@ -24,7 +24,8 @@ class Place {
   // All names, in order.
   absl::StatusOr<std::vector<std::string>> List() { return ListBetween("", ""); }
   // The names above `after` and, unless it is empty, below `before`, in order. Stores answer this
-  // without looking at the other backups.
+  // without looking at the other backups. What lies deeper than one directory is left out: it
+  // belongs to another location, or to a snapshot of the file system.
   virtual absl::StatusOr<std::vector<std::string>> ListBetween(const std::string& after,
                                                                const std::string& before) = 0;
   // No error where there is none. Durable on return.

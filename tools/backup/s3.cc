@@ -54,26 +54,50 @@ class S3Place final : public Place {
     query["prefix"].append(after.begin(), std::ranges::mismatch(after, before).in1);
     if (!after.empty()) query["start-after"] = address_.prefix + after;
     const auto is_late = [&](const std::string& name) { return !before.empty() && name >= before; };
-    for (;;) {
-      ASSIGN_OR_RETURN(const std::string text, Call("GET", std::nullopt, query, {}));
-      const Tree tree = ParseXml(text);
-      const auto result = tree.get_child_optional("ListBucketResult");
-      if (!result.has_value()) return absl::DataLossError("what answers is no S3 store");
-      for (const auto& [tag, child] : *result) {
+    for (std::string last_key;;) {
+      ASSIGN_OR_RETURN(const Tree page, ReadListing(query));
+      const std::string previous = last_key;
+      for (const auto& [tag, child] : page) {
         if (tag != "Contents") continue;
         const std::string key = child.get<std::string>("Key", "");
+        last_key = std::max(last_key, key);
         if (key.starts_with(address_.prefix)) names.push_back(key.substr(address_.prefix.size()));
       }
-      const std::string next = result->get<std::string>("NextContinuationToken", "");
-      if (next.empty() || (!names.empty() && is_late(names.back()))) break;
-      query["continuation-token"] = next;
+      if (!names.empty() && is_late(names.back())) break;
+      if (std::string next = page.get<std::string>("NextContinuationToken", ""); !next.empty()) {
+        query["continuation-token"] = std::move(next);
+        continue;
+      }
+      if (page.get<std::string>("IsTruncated", "") != "true") break;
+      if (last_key == previous) {
+        return absl::UnavailableError("the store cuts its listing short, and does not continue it");
+      }
+      query.erase("continuation-token");
+      query["start-after"] = last_key;
+      // Stores that know only version 1 of the request have this instead.
+      if (page.count("Marker") > 0) query["marker"] = last_key;
     }
-    std::erase_if(names, [&](const std::string& name) { return name <= after || is_late(name); });
+    std::erase_if(names, [&](const std::string& name) {
+      return name <= after || is_late(name) || std::ranges::count(name, '/') > 1;
+    });
     std::ranges::sort(names);
     return names;
   }
 
  private:
+  // The status 200 is sent before the body, which may then be cut short.
+  absl::StatusOr<Tree> ReadListing(const Query& query) {
+    constexpr int kListingAttempts = 3;
+    for (int attempt = 1;; ++attempt) {
+      ASSIGN_OR_RETURN(const std::string text, Call("GET", std::nullopt, query, {}));
+      const Tree tree = ParseXml(text);
+      const auto result = tree.get_child_optional("ListBucketResult");
+      if (result.has_value()) return *result;
+      if (attempt == kListingAttempts) return absl::DataLossError("what answers is no S3 store");
+      std::this_thread::sleep_for(kFirstPause);
+    }
+  }
+
   std::string UrlOf(const std::optional<std::string>& name, const Query& query) const {
     std::string url = address_.url;
     if (name.has_value()) url += "/" + Escape(address_.prefix + *name, /*keep_slashes=*/true);
@@ -187,6 +211,12 @@ absl::StatusOr<S3Address> ParseS3Address(std::string_view where) {
   // certificate and an address each. Amazon's certificate does not cover a bucket with a dot.
   std::string endpoint = Setting("AWS_ENDPOINT_URL_S3", Setting("AWS_ENDPOINT_URL"));
   while (endpoint.ends_with('/')) endpoint.pop_back();
+  const std::string path_style = Setting("AWS_S3_FORCE_PATH_STYLE", "true");
+  if (const size_t host = endpoint.find("://");
+      host != std::string::npos && path_style == "false") {
+    address.url = endpoint.insert(host + 3, fmt::format("{}.", bucket));
+    return address;
+  }
   if (endpoint.empty() && bucket.find('.') != std::string_view::npos) {
     endpoint = fmt::format("https://s3.{}.amazonaws.com", address.region);
   }

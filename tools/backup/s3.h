@@ -1,6 +1,6 @@
 // Stores that speak Amazon's S3. The environment configures them, as for other tools: AWS_REGION,
 // AWS_ENDPOINT_URL for stores that are not Amazon's, AWS_CA_BUNDLE for their certificates, and the
-// credentials of s3_credentials.h.
+// credentials of s3_credentials.h. AWS_S3_FORCE_PATH_STYLE=false moves the bucket to the host.
 #pragma once
 
 #include <memory>

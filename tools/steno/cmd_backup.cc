@@ -237,12 +237,13 @@ int Restore(const BackupFlags& flags) {
   }
   const auto place = OpenBackups(flags, /*create=*/false);
   if (!place.ok()) return Fail(kCommand, place.status());
-  int damage = 0;
-  const auto finished = ReadFinished(kCommand, place->get(), &damage);
+  std::vector<std::string> damaged;
+  const auto finished = backup::ReadManifests(place->get(), true, &damaged);
+  for (const std::string& why : damaged) Fail(kCommand, absl::DataLossError(why));
   if (!finished.ok()) return Fail(kCommand, finished.status());
-  if (damage != 0 && finished->empty()) return damage;
-  // The newest time may be in one that is damaged.
-  if (damage != 0 && !at.has_value()) {
+  if (!damaged.empty() && finished->empty()) return kExitFailed;
+  // The newest time may be in one that is damaged. Each message begins with its backup's name.
+  if (!damaged.empty() && !at.has_value() && std::ranges::max(damaged) > finished->back().Name()) {
     return Fail(kCommand, absl::DataLossError("to restore from the intact backups, choose a time "
                                               "with --at; steno backup ls lists them"));
   }

@@ -195,7 +195,7 @@ class BackupTest : public testing::Test {
     if (!finished.ok()) return finished.status();
     std::optional<kv::Timestamp> time;
     if (at.has_value()) time = At(*at);
-    const auto chain = FindChain(*finished, time);
+    const auto chain = FindIntactChain(place_.get(), *finished, time);
     if (!chain.ok()) return chain.status();
     std::map<kv::Key, std::string> state;
     bool ended = false;
@@ -476,7 +476,7 @@ TEST_F(BackupTest, RepeatsTheChangesOfACorruptIncremental) {
   FlipBit(*Take(60, true));
   EXPECT_EQ(Take(70, true)->after, At(50));
   EXPECT_EQ(Take(80, true)->after, At(70));
-  for (const int64_t at : {65, 70, 80}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at)) << at;
+  for (const int64_t at : {57, 65, 70, 80}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at)) << at;
 }
 
 TEST_F(BackupTest, DoesNotBuildOnACorruptFullBackup) {

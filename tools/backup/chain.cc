@@ -148,6 +148,24 @@ absl::StatusOr<Chain> FindChain(const std::vector<Manifest>& finished,
   return NotHeld(wanted, "the first backup is of " + FormatTime(first->upto));
 }
 
+absl::StatusOr<Chain> FindIntactChain(Place* place, std::vector<Manifest> finished,
+                                      std::optional<kv::Timestamp> at) {
+  ASSIGN_OR_RETURN(Chain chain, FindChain(finished, at));
+  for (size_t i = 1; i < chain.backups.size(); ++i) {
+    const Manifest link = chain.backups[i];
+    const bool is_repeated = std::ranges::any_of(finished, [&link](const Manifest& other) {
+      return !other.full() && other.after <= link.after && other.upto > link.upto;
+    });
+    if (!is_repeated || !IsLost(VerifyBackup(place, link, [](int64_t) {}))) continue;
+    std::erase(finished, link);
+    absl::StatusOr<Chain> other = FindChain(finished, chain.at);
+    if (!other.ok()) break;  // reading the chain will name the file
+    chain = *std::move(other);
+    i = 0;
+  }
+  return chain;
+}
+
 absl::Status ReadChain(Place* place, const Chain& chain,
                        const std::function<absl::Status(const kv::KeyVersion&)>& visit,
                        const std::function<void(int64_t)>& on_bytes) {

@@ -29,6 +29,11 @@ kv::Timestamp RestorableSince(const std::vector<Manifest>& finished, const Manif
 absl::StatusOr<Chain> FindChain(const std::vector<Manifest>& finished,
                                 std::optional<kv::Timestamp> at);
 
+// The same, but reads each incremental backup whose changes a later one repeats, and does without
+// it if it is corrupt.
+absl::StatusOr<Chain> FindIntactChain(Place* place, std::vector<Manifest> finished,
+                                      std::optional<kv::Timestamp> at);
+
 // Calls `visit` with each key that had a value at the chain's time, in order. Views are good during
 // the call. `on_bytes` is told of what was read from the place. DataLoss names the damaged file.
 absl::Status ReadChain(Place* place, const Chain& chain,

@@ -247,7 +247,7 @@ int Restore(const BackupFlags& flags) {
     return Fail(kCommand, absl::DataLossError("to restore from the intact backups, choose a time "
                                               "with --at; steno backup ls lists them"));
   }
-  const auto chain = backup::FindChain(*finished, at);
+  const auto chain = backup::FindIntactChain(place->get(), *finished, at);
   if (!chain.ok()) return Fail(kCommand, chain.status());
   int64_t total = 0;
   for (const backup::Manifest& manifest : chain->backups) total += BytesOf(manifest);

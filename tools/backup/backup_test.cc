@@ -387,6 +387,15 @@ TEST_F(BackupTest, SaysWhichTimesAClearedTableTakesAway) {
   EXPECT_TRUE(Restore(70).ok());
 }
 
+TEST_F(BackupTest, NoticesAClearedTableThatItsRangeHasForgotten) {
+  ASSERT_TRUE(Take(50, false).ok());
+  cluster_.Put(kv::keys::DroppedSpan(Row(20001, 0)), 70, "end");
+  cluster_.Delete(kv::keys::DroppedSpan(Row(20001, 0)), 91);
+  ASSERT_TRUE(Take(int64_t{48} * 3600 * 1'000'000, true).ok());
+  EXPECT_TRUE(absl::IsOutOfRange(Restore(60).status()));
+  EXPECT_TRUE(Restore(70).ok());
+}
+
 TEST_F(BackupTest, LosesNoTimeIfTheDropWasBackedUpBeforeItsRowsWereCleared) {
   ASSERT_TRUE(Take(50, false).ok());
   cluster_.Put(kv::keys::DroppedSpan(Row(20001, 0)), 70, "end");

@@ -44,7 +44,8 @@ class Exporter {
     Work();
     for (std::thread& helper : helpers) helper.join();
     RETURN_IF_ERROR(failure_);
-    return manifest_.exact_from.empty() ? absl::OkStatus() : FindLostTimes();
+    return manifest_.exact_from.empty() && !OutlastsClearings() ? absl::OkStatus()
+                                                                : FindLostTimes();
   }
   bool cut_off() const { return cut_off_; }
 
@@ -173,6 +174,12 @@ class Exporter {
     return place_->Write(manifest_.Name() + "/" + kUnfinishedManifest, manifest_.Encode());
   }
 
+  // Ranges remember for only a day that they have cleared rows.
+  bool OutlastsClearings() const {
+    constexpr int64_t kDayUs = int64_t{24} * 3600 * 1'000'000;
+    return !manifest_.full() && manifest_.upto.wall_us() - manifest_.after.wall_us() > kDayUs;
+  }
+
   // Rows were cleared since the previous backup. That loses restore points only if their DROP also
   // happened since then, and only those before the DROP.
   absl::Status FindLostTimes() {
@@ -180,6 +187,11 @@ class Exporter {
     ASSIGN_OR_RETURN(const auto drops, Writes(records, manifest_.after));
     kv::Timestamp exact_from;
     for (const auto& [record, dropped] : drops) {
+      if (OutlastsClearings()) {
+        // A record is deleted when its rows have been cleared.
+        ASSIGN_OR_RETURN(const auto left, Writes({record, record + '\0'}, kv::Timestamp()));
+        if (left.empty()) exact_from = std::max(exact_from, dropped);
+      }
       // The dropped span lies within its table, and any of its ranges may have been cleared.
       const kv::Key start = record.substr(records.start.size());
       const kv::Key end = start.substr(0, kv::keys::TableSpan(0).start.size()) + '\xff';

@@ -9,11 +9,15 @@ that it changes no answer.
 import collections
 import contextlib
 import dataclasses
+import functools
+import random
 import re
 from collections.abc import Callable, Iterator
 
+import logic_backups
 import logic_file
 import logic_repeat
+import logic_servers
 import wire
 
 _QUERY = re.compile(r"[(\s]*(SELECT|VALUES|TABLE)\b", re.IGNORECASE)
@@ -132,8 +136,14 @@ class Context:
     # If false, the context changes the text that the position of an error refers to.
     keeps_positions = True
 
+    def begin(self, server: object, text: str) -> None:
+        """Is called before the first statement of the file that has this text."""
+
     def run(self, statement: Statement, send: Send) -> wire.Result:
         return send(statement)
+
+    def end(self, count: Callable[[str], None]) -> None:
+        """Is called after the last statement. `count` adds a line to the summary."""
 
 
 class NewSession(Context):
@@ -374,8 +384,45 @@ class AtRepeatableRead(AtReadCommitted):
     settings = {"default_transaction_isolation": "repeatable read"}
 
 
+class BetweenBackups(Context):
+    """The file runs between two backups. A random time in it is restored, and compared with the original."""
+
+    name = "backup"
+    # They would keep the comparison from connecting or reading, or collect the history that it needs.
+    conflicts = _any_of(r"\bALTER (SYSTEM|DATABASE|(ROLE|USER) (root|ALL|CURRENT_USER))\b",
+                        r"\bSUBSCRIPTION\b")
+
+    def __init__(self) -> None:
+        self._point: logic_backups.RestorePoint | None = None
+        self._rng = random.Random()
+        self._sessions: set[Session] = set()
+        self._until_mark = 0
+        self._is_marked = False
+
+    def begin(self, server: object, text: str) -> None:
+        if isinstance(server, logic_servers.StenoServer):
+            self._rng.seed(text)
+            self._until_mark = int(len(logic_file.parse(text)) * self._rng.uniform(0.3, 0.9))
+            self._point = logic_backups.RestorePoint(server)
+
+    def run(self, statement: Statement, send: Send) -> wire.Result:
+        self._sessions.add(statement.session)
+        self._until_mark -= 1
+        # An open transaction may hold locks that the comparison would wait for.
+        if self._point and not self._is_marked and self._until_mark < 0 \
+                and all(session.is_idle for session in self._sessions):
+            self._is_marked = True
+            self._point.mark()
+        return send(statement)
+
+    def end(self, count: Callable[[str], None]) -> None:
+        if self._point and self._is_marked:
+            self._point.check(self._rng, count)
+
+
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
+    BetweenBackups,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
     Replayed, AfterRollback, BesideCursor, UnusedWith, ThroughExecute)}
 
@@ -391,6 +438,17 @@ class Contexts:
                 counts[kind.name, "skipped: the file tests what it changes"] += len(logic_file.parse(text))
             else:
                 self._contexts.append(kind())
+
+    def begin(self, server: object, text: str) -> None:
+        for context in self._contexts:
+            context.begin(server, text)
+
+    def end(self) -> None:
+        for context in self._contexts:
+            context.end(functools.partial(self._count, context.name))
+
+    def _count(self, context: str, outcome: str) -> None:
+        self._counts[context, outcome] += 1
 
     def open(self, connect: Callable[..., wire.Connection]) -> Session:
         """`connect` takes the parameters of the connection."""

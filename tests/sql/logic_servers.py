@@ -46,6 +46,11 @@ class StenoServer:
     def port(self) -> int:
         return self._gateway.sql_port
 
+    def command(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        """Runs a subcommand of steno against the server."""
+        return subprocess.run([c.binary(), *arguments, "--insecure", f"--host={self._gateway.rpc}"],
+                              capture_output=True, text=True, timeout=300)
+
     def log_text(self) -> str:
         return self._gateway.log_text()
 

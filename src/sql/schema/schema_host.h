@@ -26,6 +26,9 @@ class SchemaHost {
   virtual Task<SqlStatus> Report(std::string text) = 0;
   // Called now and then while an index is filled online.
   virtual void ReportBuild(const IndexBuild& build) = 0;
+  // For keys that a transaction beside the session's drops: before its commit, and after.
+  virtual void RecordDropped(const kv::Span& span, kv::Txn* txn) = 0;
+  virtual void ClearDropped(const kv::Span& span) = 0;
   // A row of CHECK: one text for each of kCheckColumns.
   virtual void AddResultRow(std::vector<std::string> row) = 0;
   virtual SqlStatus CheckCancel() = 0;

@@ -46,6 +46,8 @@ class HostWithoutSession final : public SchemaHost {
   }
   Task<SqlStatus> Report(std::string) override { co_return SqlStatus(); }
   void ReportBuild(const IndexBuild&) override {}
+  void RecordDropped(const kv::Span&, kv::Txn*) override {}
+  void ClearDropped(const kv::Span&) override {}
   void AddResultRow(std::vector<std::string> row) override { out_ += Join(row) + "\n"; }
   SqlStatus CheckCancel() override { return {}; }
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override {

@@ -436,6 +436,8 @@ Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
     const IndexDescriptor* const index = Find(table, build->index);
     if (index == nullptr) co_return SqlStatus();
     span = kv::keys::IndexSpan(table.id, index->id);
+    // The index was in the catalog, so a restore to that time needs its entries.
+    context->host->RecordDropped(*span, context->txn);
     DeleteNamespaceEntry(context->txn, table.schema_id, index->name);
     std::erase_if(table.indexes,
                   [&](const IndexDescriptor& other) { return other.oid == build->index; });
@@ -444,7 +446,7 @@ Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
     co_return SqlStatus();
   };
   SqlStatus left = co_await CommitAtLast(std::move(leave), {}, context);
-  if (left.has_value() && span.has_value()) context->changes->created.push_back(*std::move(span));
+  if (left.has_value() && span.has_value()) context->host->ClearDropped(*span);
   co_return left;
 }
 

@@ -5,6 +5,7 @@
 
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/index/online_index.h"
+#include "sql/services/dropped_rows.h"
 #include "sql/services/statistics.h"
 #include "sql/session/utility/source_queries.h"
 #include "sql/types/errors.h"
@@ -28,6 +29,14 @@ Task<SqlStatus> SessionSchemaHost::Report(std::string text) {
   out->OnNotice("INFO", errors::Make("00000", std::move(text)));
   if (co_await out->SendNow()) co_return SqlStatus();
   co_return ClientGone();
+}
+
+void SessionSchemaHost::RecordDropped(const kv::Span& span, kv::Txn* txn) {
+  state_.services().dropped_rows->Record({span}, txn);
+}
+
+void SessionSchemaHost::ClearDropped(const kv::Span& span) {
+  state_.services().dropped_rows->ClearLater({span});
 }
 
 void SessionSchemaHost::ReportBuild(const IndexBuild& build) {

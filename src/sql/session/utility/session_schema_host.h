@@ -32,6 +32,8 @@ class SessionSchemaHost final : public SchemaHost {
   void Notice(std::string_view severity, const SqlError& notice) override;
   Task<SqlStatus> Report(std::string text) override;
   void ReportBuild(const IndexBuild& build) override;
+  void RecordDropped(const kv::Span& span, kv::Txn* txn) override;
+  void ClearDropped(const kv::Span& span) override;
   void AddResultRow(std::vector<std::string> row) override;
   SqlStatus CheckCancel() override { return cleans_up_ ? SqlStatus() : state_.CheckGoOn(); }
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;

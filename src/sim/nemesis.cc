@@ -34,9 +34,10 @@ Task<void> TrySplitAt(kv::Db* db, kv::Key key) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",    "pause",  "partition",    "oneway", "weather", "skew",    "jump",    "slowdisk",
-      "diskfail", "strobe", "stalldisk",    "cancel", "swizzle", "spread",  "drain",   "split",
-      "lose",     "join",   "decommission", "zone",   "merge",   "corrupt", "fulldisk"};
+      "crash",    "pause",    "partition", "oneway",    "weather",      "skew",    "jump",
+      "slowdisk", "diskfail", "strobe",    "stalldisk", "cancel",       "swizzle", "spread",
+      "drain",    "split",    "lose",      "join",      "decommission", "zone",    "merge",
+      "corrupt",  "fulldisk", "link",      "ahead"};
   return names;
 }
 
@@ -89,6 +90,7 @@ void Nemesis::StopAll() {
   network_->MendAll();
   network_->UnclogAll();
   network_->SetWeather({});
+  CorrectClock();
   for (int n = 0; n < cluster_->size(); ++n) {
     SetDiskSpeed(n, DiskSpeed{});
     cluster_->SetDiskLevel(n, DiskLevel::kRoomy);
@@ -171,6 +173,10 @@ void Nemesis::Strike() {
       return StrikeZone();
     case Fault::kFullDisk:
       return StrikeFullDisk();
+    case Fault::kLink:
+      return StrikeLink();
+    case Fault::kAhead:
+      return StrikeAhead();
     case Fault::kJoin:
     case Fault::kDecommission:
     case Fault::kMerge:
@@ -268,12 +274,17 @@ void Nemesis::StrikeWeather() {
   Later(DurationNs(500, 8'000), [this] { network_->SetWeather({}); });
 }
 
+// A clock that came back from far ahead before its node had looked at it would go unnoticed.
+void Nemesis::SetSkew(int n, int64_t skew_us) {
+  if (ahead_ != n) cluster_->clock(n).SetSkewUs(skew_us);
+}
+
 void Nemesis::StrikeSkew() {
   const int64_t max_us = SkewMaxUs(options_);
   const int victim = Victim();
   const int64_t skew_us = rng_.Between(-max_us, max_us);
   Begin(Fault::kSkew, fmt::format("clock of n{} off by {} us", victim + 1, skew_us));
-  cluster_->clock(victim).SetSkewUs(skew_us);
+  SetSkew(victim, skew_us);
 }
 
 void Nemesis::StrikeJump() {
@@ -281,8 +292,8 @@ void Nemesis::StrikeJump() {
   const int64_t far_us = rng_.Between(options_.max_offset_us * 3 / 2, options_.max_offset_us * 20);
   const int64_t skew_us = rng_.Chance(1, 2) ? far_us : -far_us;
   Begin(Fault::kJump, fmt::format("clock of n{} jumps to {} us", victim + 1, skew_us));
-  cluster_->clock(victim).SetSkewUs(skew_us);
-  Later(DurationNs(500, 8'000), [this, victim] { cluster_->clock(victim).SetSkewUs(0); });
+  SetSkew(victim, skew_us);
+  Later(DurationNs(500, 8'000), [this, victim] { SetSkew(victim, 0); });
 }
 
 // Each is within the bound of true time, and of clocks that have not moved; two need not be within
@@ -294,8 +305,8 @@ void Nemesis::StrikeSpread() {
     if (rng_.Chance(1, 3)) continue;
     const int64_t far_us =
         rng_.Between(options_.max_offset_us * 373 / 500, options_.max_offset_us * 379 / 500);
-    cluster_->clock(n).SetSkewUs(rng_.Chance(1, 2) ? far_us : -far_us);
-    Later(DurationNs(500, 8'000), [this, n] { cluster_->clock(n).SetSkewUs(0); });
+    SetSkew(n, rng_.Chance(1, 2) ? far_us : -far_us);
+    Later(DurationNs(500, 8'000), [this, n] { SetSkew(n, 0); });
   }
 }
 
@@ -383,6 +394,46 @@ void Nemesis::StrikeFullDisk() {
   }
 }
 
+std::pair<int, int> Nemesis::BreakLink() {
+  const std::vector<int> members = cluster_->members();
+  const size_t first = rng_.Below(members.size());
+  const int from = members[first];
+  const int to = members[(first + 1 + rng_.Below(2)) % members.size()];
+  rng_.Chance(1, 3) ? CutOneWay(from, to) : CutBothWays(from, to);
+  return {from, to};
+}
+
+void Nemesis::StrikeLink() {
+  const std::pair<int, int> link = BreakLink();
+  Begin(Fault::kLink,
+        fmt::format("the link from n{} to n{} breaks", link.first + 1, link.second + 1));
+  Later(DurationNs(10'000, 40'000), [this, link] {
+    network_->Mend(SimCluster::id(link.first), SimCluster::id(link.second));
+    network_->Mend(SimCluster::id(link.second), SimCluster::id(link.first));
+  });
+}
+
+// Nothing can tell that a clock is wrong if two nodes agree on it, or if one needs no other.
+void Nemesis::StrikeAhead() {
+  static constexpr int64_t kHourUs = 3'600'000'000;
+  const int victim = Victim();
+  const std::optional<store::RangeStatus> first = cluster_->Status(victim);
+  if (ahead_.has_value() || !first.has_value() || first->voters < 3) return;
+  Begin(Fault::kAhead, fmt::format("clock of n{} is an hour ahead", victim + 1));
+  ahead_ = victim;
+  cluster_->clock(victim).SetSkewUs(kHourUs);
+  Later(DurationNs(500, 15'000), [this] { CorrectClock(); });
+}
+
+void Nemesis::CorrectClock() {
+  if (!ahead_.has_value()) return;
+  const int n = *std::exchange(ahead_, std::nullopt);
+  cluster_->clock(n).SetSkewUs(0);
+  if (!cluster_->running(n)) return;
+  cluster_->Crash(n, CrashKind::kProcess);
+  cluster_->Restart(n);
+}
+
 void Nemesis::StrikeOperation(Fault fault) {
   const std::string what = fault == Fault::kJoin           ? operator_.Join()
                            : fault == Fault::kDecommission ? operator_.Decommission()
@@ -426,8 +477,7 @@ void Nemesis::StrikeStrobe() {
 }
 
 void Nemesis::Strobe(int victim, int64_t amplitude_us, int64_t end_ns) {
-  SimClock& clock = cluster_->clock(victim);
-  clock.SetSkewUs(clock.skew_us() > 0 ? -amplitude_us : amplitude_us);
+  SetSkew(victim, cluster_->clock(victim).skew_us() > 0 ? -amplitude_us : amplitude_us);
   if (scheduler_->now_ns() >= end_ns) return;
   const int64_t next_ns = rng_.Chance(3, 4) ? kNsPerMs : DurationNs(1, 50);
   Later(next_ns, [this, victim, amplitude_us, end_ns] { Strobe(victim, amplitude_us, end_ns); });

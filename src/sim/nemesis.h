@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -46,6 +47,8 @@ enum class Fault {
   kMerge,         // a boundary is unsplit, so that its ranges merge
   kCorrupt,       // one replica gets a version that the others lack
   kFullDisk,      // a disk, now and then all of them, is short of space or full
+  kLink,          // one link is broken for long, in one direction or both
+  kAhead,         // a clock is an hour ahead, until it is corrected and its node restarted
 };
 
 // "crash", "pause", ... in the order of the enumeration.
@@ -70,6 +73,8 @@ class Nemesis {
   // All faults are over: every node runs that is not lost, the network is whole, clocks and disks
   // are good.
   void StopAll();
+  // Cuts the link between two of the nodes that are not lost, and returns them.
+  std::pair<int, int> BreakLink();
 
  private:
   void PlanNext();
@@ -82,6 +87,7 @@ class Nemesis {
   void StrikePartition();
   void StrikeOneWay();
   void StrikeWeather();
+  void SetSkew(int n, int64_t skew_us);
   void StrikeSkew();
   void StrikeJump();
   void StrikeSlowDisk();
@@ -98,6 +104,9 @@ class Nemesis {
   void StrikeLose();
   void StrikeZone();
   void StrikeFullDisk();
+  void StrikeLink();
+  void StrikeAhead();
+  void CorrectClock();
   void StrikeOperation(Fault fault);
   bool Drains(int n) const;
   // Until then.
@@ -123,6 +132,7 @@ class Nemesis {
   Rng rng_;
   Operator operator_;
   bool stopped_ = false;
+  std::optional<int> ahead_;          // the node whose clock is an hour ahead
   std::set<int> stalled_;             // disks that may have a write hanging
   std::map<int, uint64_t> draining_;  // nodes, in which of their lives
 };

@@ -16,6 +16,7 @@
 #include "kv/api/cluster_formats.h"
 #include "sim/clients.h"
 #include "sim/convergence.h"
+#include "sim/health_check.h"
 #include "sim/nemesis.h"
 #include "sim/upgrade.h"
 #include "sim/workload.h"
@@ -44,6 +45,7 @@ struct Drawn {
   int64_t reply_bytes_max = INT64_MAX;
   // The upgrade is finalized once only so many operations are left to begin.
   std::optional<int> finalize_at_ops_left;
+  bool checks_health = false;
   RegionRoundTripsUs round_trips_us = {};
   ClusterOptions cluster;
 };
@@ -162,6 +164,24 @@ void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* draw
   drawn->finalize_at_ops_left = static_cast<int>(rng->Between(options.ops / 4, options.ops));
 }
 
+void DrawLongFaults(const SimOptions& options, uint64_t seed, Drawn* drawn) {
+  for (const Fault fault : {Fault::kLink, Fault::kAhead}) {
+    const std::string& name = FaultNames()[static_cast<size_t>(fault)];
+    if (!(Chosen(options.faults, "all") ? seed % 7 == 6 : Chosen(options.faults, name))) continue;
+    drawn->faults.insert(fault);
+    drawn->fault_names.push_back(name);
+    // One read may hang on a disk for a minute while others are served.
+    drawn->checks_health = !drawn->faults.contains(Fault::kStallDisk);
+  }
+}
+
+// Whether a third node is sure to be there that can relay.
+bool SurvivesBrokenLink(const Drawn& drawn) {
+  const auto has = [&drawn](Fault fault) { return drawn.faults.contains(fault); };
+  return has(Fault::kLink) && !has(Fault::kLose) && !has(Fault::kDecommission) &&
+         !has(Fault::kZone) && kv::HasFormat(drawn.cluster.format, kv::ClusterFormat::kEighth);
+}
+
 Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   Drawn drawn;
   const bool all_workloads = Chosen(options.workloads, "all");
@@ -225,6 +245,7 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   DrawLimitsAndJobs(options, seed, &rng, &drawn);
   drawn.round_trips_us = DrawDistances(seed, &rng);
   DrawUpgrade(options, seed, &rng, &drawn);
+  DrawLongFaults(options, seed, &drawn);
   return drawn;
 }
 
@@ -326,6 +347,9 @@ class Run {
     while (!clients_.all_begun() && scheduler_.now_ns() < end_ns && violations_.empty()) {
       scheduler_.RunNext();
       CheckOneServes();
+      if (drawn_.checks_health) {
+        for (std::string& what : health_.Look()) Violation(std::move(what));
+      }
       if (clients_.ops_left() <= drawn_.finalize_at_ops_left.value_or(-1)) upgrade_.TryToFinalize();
     }
     return violations_.empty();
@@ -356,7 +380,9 @@ class Run {
     clients_.Stop();
     Convergence convergence(&scheduler_, &cluster_);
     const int64_t begin_ns = scheduler_.now_ns();
+    if (SurvivesBrokenLink(drawn_)) nemesis_.BreakLink();
     for (std::string& what : convergence.WriteEverywhere()) Violation(std::move(what));
+    network_.MendAll();
     recovery_ns_ = scheduler_.now_ns() - begin_ns;
     if (violations_.empty() && !clients_.WaitUntilIdle(begin_ns + kRecoveryNs)) {
       Violation("an operation neither ended nor failed after all faults were over");
@@ -406,6 +432,7 @@ class Run {
   Nemesis nemesis_;
   Clients clients_;
   Upgrade upgrade_;
+  HealthCheck health_{&scheduler_, &cluster_};
 };
 
 std::string WhyBadNames(const SimOptions& options) {

@@ -123,6 +123,13 @@ TEST(SimSeeds, ClocksThatSpread) {
   EXPECT_EQ(RunSeeds(5105, 10, {"spread", "skew"}, {"register"}), 0);
 }
 
+TEST(SimSeeds, HealthBesideBrokenLinksAndClocksThatWereAhead) {
+  Counters counted;
+  EXPECT_EQ(RunSeeds(19001, 12, {"link", "ahead", "crash", "split"}, {"register"}, &counted), 0);
+  EXPECT_GE(counted["health checks: served"], 100U);
+  EXPECT_GE(counted["health checks: not served"], 20U);
+}
+
 // Who is handed leadership begins where the old leader says that it has served.
 TEST(SimSeeds, LeadershipHandedOver) {
   EXPECT_EQ(RunSeeds(6001, 20, {"drain", "spread", "strobe", "pause"}, {"register", "append"}), 0);

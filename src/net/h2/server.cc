@@ -12,6 +12,7 @@
 #include "net/tcp/address.h"
 #include "net/tcp/deadline.h"
 #include "net/tcp/socket.h"
+#include "net/tcp/waiting_room.h"
 #include "net/tls/stream.h"
 #include "runtime/event.h"
 
@@ -21,6 +22,8 @@ namespace {
 constexpr size_t kReadBytes = 32 << 10;
 constexpr std::string_view kPreface = "PRI ";
 constexpr int64_t kHandshakeMs = 10'000;
+// A client that is not admitted can send enough to be told so.
+constexpr size_t kUnadmittedBytesMax = 64 << 10;
 // A client that takes nothing for so long is gone.
 constexpr int64_t kSilenceMs = 60'000;
 // What a connection keeps of its output in memory while it has none.
@@ -82,9 +85,9 @@ class Server::Impl {
       const SharedSocket socket(std::move(accepted));
       absl::MutexLock lock(&mu_);
       const bool full = sockets_.size() >= static_cast<size_t>(options_.connections_max);
-      if (stopped_ || full) continue;
+      if (stopped_ || (full && !waiting_.EvictOne())) continue;
       sockets_.insert(socket);
-      scope_.Spawn(executor_, Serve(socket));
+      scope_.Spawn(executor_, Serve(socket, waiting_.Enter(socket.get())));
     }
   }
 
@@ -118,10 +121,13 @@ class Server::Impl {
     co_return opening;
   }
 
-  Task<void> Serve(SharedSocket shared) {
+  Task<void> Serve(SharedSocket shared, tcp::WaitingRoom::Place place) {
     Connection connection{.socket = std::move(shared), .encrypted = nullptr, .admitted = {}};
     std::string opening;
-    if (co_await Begin(&connection)) opening = co_await ReadOpening(&connection);
+    if (co_await Begin(&connection)) {
+      if (connection.admitted.ok()) place.reset();
+      opening = co_await ReadOpening(&connection);
+    }
     const std::function<void()> wake = [socket = connection.socket] { socket->Interrupt(); };
     if (opening == kPreface) {
       const auto session = std::make_shared<Session>(wake);
@@ -133,6 +139,7 @@ class Server::Impl {
       if (session.Receive(opening)) co_await Exchange(&connection, &session);
       session.End();
     }
+    place.reset();
     // Calls that are answered still keep it.
     connection.socket->Shutdown();
     absl::MutexLock lock(&mu_);
@@ -143,6 +150,7 @@ class Server::Impl {
   Task<void> Exchange(Connection* connection, AnySession* session) {
     const std::unique_ptr<char[]> input(new char[kReadBytes]);
     std::string output;
+    size_t received = 0;
     while (session->Collect(&output)) {
       if (!output.empty()) {
         if (!co_await connection->Write(output)) co_return;
@@ -152,6 +160,8 @@ class Server::Impl {
       }
       const ssize_t size = co_await connection->Read(input.get(), kReadBytes);
       if (size <= 0 && size != tcp::Socket::kInterrupted) co_return;
+      if (size > 0) received += static_cast<size_t>(size);
+      if (!connection->admitted.ok() && received > kUnadmittedBytesMax) co_return;
       if (size > 0 && !session->Receive({input.get(), static_cast<size_t>(size)})) co_return;
       // HTTP/2 begins calls only when bytes arrive.
       if (size <= 0 && std::is_same_v<AnySession, Session>) continue;
@@ -177,6 +187,7 @@ class Server::Impl {
   tcp::Listener listener_;
   absl::flat_hash_map<std::string, Method> methods_;  // constant after Start
   JsonRoutes routes_;                                 // likewise
+  tcp::WaitingRoom waiting_;
   absl::Mutex mu_;
   std::set<SharedSocket> sockets_ ABSL_GUARDED_BY(mu_);
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;

@@ -84,7 +84,8 @@ struct ServerOptions {
   tls::Credentials* credentials = nullptr;
   // Whether the client may call anything; empty: everybody may.
   std::function<absl::Status(const Caller& caller)> admit;
-  int connections_max = 10'000;  // others are disconnected at once
+  // Beyond, a client that is not admitted is disconnected, or else the new one.
+  int connections_max = 10'000;
 };
 
 class Server {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <atomic>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +20,7 @@
 #include "net/tcp/deadline.h"
 #include "net/tcp/limits.h"
 #include "net/tcp/socket.h"
+#include "net/tcp/waiting_room.h"
 #include "net/tls/stream.h"
 #include "runtime/task.h"
 
@@ -158,9 +160,10 @@ class Server::Impl {
     while (std::unique_ptr<tcp::Socket> accepted = co_await listener_.Accept()) {
       const SharedSocket socket(std::move(accepted));
       absl::MutexLock lock(&mu_);
-      if (stopped_ || sockets_.size() >= static_cast<size_t>(options_.connections_max)) continue;
+      const bool is_full = sockets_.size() >= static_cast<size_t>(options_.connections_max);
+      if (stopped_ || (is_full && !waiting_.EvictOne())) continue;
       sockets_.insert(socket);
-      scope_.Spawn(executor_, Serve(socket));
+      scope_.Spawn(executor_, Serve(socket, waiting_.Enter(socket.get())));
     }
   }
 
@@ -172,7 +175,8 @@ class Server::Impl {
     bool keep_alive = false;
   };
 
-  Task<void> Serve(SharedSocket shared) {
+  // A connection has a place in the waiting room unless a page is being made or sent.
+  Task<void> Serve(SharedSocket shared, tcp::WaitingRoom::Place place) {
     const SharedSocket socket = std::move(shared);
     Wire wire(socket.get());
     std::string input;
@@ -187,14 +191,28 @@ class Server::Impl {
         const tcp::Deadline deadline(executor_, socket, options_.timeout_ms);
         co_await ReadRequest(&wire, &input, &wanted);
       }
-      if (wanted.page.has_value()) {
+      const bool has_page = wanted.page.has_value() && BeginPage();
+      if (has_page) {
+        place.reset();
         const Response response = co_await AnswerPage(*std::move(wanted.page));
         wanted.output = Render(response, wanted.head, wanted.keep_alive);
+      } else if (wanted.page.has_value()) {
+        wanted.output = Render(Refusal(503), wanted.head, wanted.keep_alive);
       }
       keep_alive = co_await Send(socket, &wire, std::move(wanted.output)) && wanted.keep_alive;
+      if (has_page) --pages_under_way_;
+      place = waiting_.Enter(socket.get());
     }
+    place.reset();
     absl::MutexLock lock(&mu_);
     sockets_.erase(socket);
+  }
+
+  // Pages may take long, and anybody can ask for the login page. They leave room for probes.
+  bool BeginPage() {
+    if (++pages_under_way_ <= options_.connections_max - options_.connections_max / 8) return true;
+    --pages_under_way_;
+    return false;
   }
 
   // False if the client is gone.
@@ -328,6 +346,8 @@ class Server::Impl {
   tcp::Listener listener_;
   std::map<std::string, Handler, std::less<>> handlers_;  // constant after Start
   PageHandler pages_;                                     // likewise; may be empty
+  tcp::WaitingRoom waiting_;
+  std::atomic<int> pages_under_way_ = 0;
   absl::Mutex mu_;
   std::set<SharedSocket> sockets_ ABSL_GUARDED_BY(mu_);
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;

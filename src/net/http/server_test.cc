@@ -197,22 +197,13 @@ TEST(HttpServer, GivesPagesTheirForms) {
   }
 }
 
-TEST(HttpServer, LimitsConnections) {
+TEST(HttpServer, AnIdleConnectionMakesRoomForANewOne) {
   TestServer server({.connections_max = 1});
-  {
-    Client first(server.port());
-    first.Send("GET /health HTTP/1.1\r\nHost: h\r\n\r\n", 1000);
-    EXPECT_EQ(first.Answer().substr(0, 15), "HTTP/1.1 200 OK");
-    Client second(server.port());
-    second.Send("GET /health HTTP/1.1\r\nHost: h\r\n\r\n", 1000);
-    EXPECT_EQ(second.Answer(), "closed");
-  }
-  std::string answer = "closed";
-  while (answer == "closed") {
-    Client third(server.port());
-    third.Send("GET /health HTTP/1.1\r\nHost: h\r\n\r\n", 1000);
-    answer = third.Answer();
-  }
+  Client idle(server.port());
+  Client probe(server.port());
+  probe.Send("GET /health HTTP/1.1\r\nHost: h\r\n\r\n", 1000);
+  EXPECT_EQ(probe.Answer().substr(0, 15), "HTTP/1.1 200 OK");
+  EXPECT_EQ(idle.Answer(), "closed");
 }
 
 TEST(HttpServer, SurvivesGarbage) {

@@ -92,15 +92,8 @@ void LinkTransport::Take(std::shared_ptr<tcp::Socket> socket) {
   absl::MutexLock lock(&mu_);
   if (stopped_) return;
   sockets_.insert(socket);
-  silent_.push_back(socket);
-  BoundSilent();
-  scope_.Spawn(executor_, Serve(std::move(socket)));
-}
-
-void LinkTransport::BoundSilent() {
-  if (silent_.size() <= kSilentMax) return;
-  silent_.front()->Shutdown();
-  silent_.pop_front();
+  tcp::WaitingRoom::Place place = silent_.Enter(socket.get());
+  scope_.Spawn(executor_, Serve(std::move(socket), std::move(place)));
 }
 
 Answer LinkTransport::Judge(const Hello& hello) {
@@ -159,14 +152,12 @@ Task<std::optional<Hello>> LinkTransport::Greet(const std::shared_ptr<tcp::Socke
   co_return hello;
 }
 
-Task<void> LinkTransport::Serve(std::shared_ptr<tcp::Socket> socket) {
+Task<void> LinkTransport::Serve(std::shared_ptr<tcp::Socket> socket,
+                                tcp::WaitingRoom::Place place) {
   const std::shared_ptr<tcp::Socket> taken = std::move(socket);
   std::shared_ptr<tls::Stream> stream;
   const std::optional<Hello> hello = co_await Greet(taken, &stream);
-  {
-    absl::MutexLock lock(&mu_);
-    std::erase(silent_, taken);
-  }
+  place.reset();
   if (hello.has_value()) {
     OnHello(*hello, taken);
     co_await ReadFrames(*hello, taken, stream.get());

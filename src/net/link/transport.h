@@ -13,7 +13,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -28,6 +27,7 @@
 #include "kv/api/transport.h"
 #include "net/link/frame.h"
 #include "net/tcp/socket.h"
+#include "net/tcp/waiting_room.h"
 #include "net/tls/credentials.h"
 #include "net/tls/stream.h"
 #include "runtime/asio_executor.h"
@@ -92,7 +92,7 @@ class LinkTransport : public kv::Transport {
   using Sender = std::pair<kv::NodeId, kv::Urgency>;
 
   Answer Judge(const Hello& hello);
-  Task<void> Serve(std::shared_ptr<tcp::Socket> socket);
+  Task<void> Serve(std::shared_ptr<tcp::Socket> socket, tcp::WaitingRoom::Place place);
   void OnHello(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket);
   void OnEnd(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket);
   // Whether the sender has not connected again since.
@@ -103,8 +103,6 @@ class LinkTransport : public kv::Transport {
   // The hello of who has connected, if he may stay; *stream is set where it is encrypted.
   Task<std::optional<Hello>> Greet(const std::shared_ptr<tcp::Socket>& socket,
                                    std::shared_ptr<tls::Stream>* stream);
-  // Few may have said nothing yet: the oldest goes for a new one.
-  void BoundSilent() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void TellLost(kv::NodeId peer);
   void TellForeign(kv::NodeId peer, std::vector<std::string> unsent);
 
@@ -117,8 +115,8 @@ class LinkTransport : public kv::Transport {
   std::shared_ptr<const LostHandler> lost_handler_ ABSL_GUARDED_BY(mu_);
   std::shared_ptr<const ForeignHandler> foreign_handler_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, std::shared_ptr<Peer>> peers_ ABSL_GUARDED_BY(mu_);
-  std::set<std::shared_ptr<tcp::Socket>> sockets_ ABSL_GUARDED_BY(mu_);   // that others began
-  std::deque<std::shared_ptr<tcp::Socket>> silent_ ABSL_GUARDED_BY(mu_);  // of these, no nodes yet
+  std::set<std::shared_ptr<tcp::Socket>> sockets_ ABSL_GUARDED_BY(mu_);  // that others began
+  tcp::WaitingRoom silent_{kSilentMax};  // those of them that are no nodes yet
   std::map<Sender, std::shared_ptr<tcp::Socket>> senders_ ABSL_GUARDED_BY(mu_);
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   TaskScope scope_;

@@ -16,6 +16,7 @@
 #include "net/pgwire/connection.h"
 #include "net/tcp/address.h"
 #include "net/tcp/socket.h"
+#include "net/tcp/waiting_room.h"
 #include "runtime/clock.h"
 #include "sql/activity/process_id.h"
 
@@ -237,9 +238,10 @@ class Server::Impl : public ConnectionHost {
 
   struct Entry {
     Connection* connection;
-    int64_t age_ms = 0;          // counted by the watch
-    int silent_periods = 0;      // one after the other, up to now
-    uint64_t last_activity = 0;  // as the watch saw it last
+    tcp::WaitingRoom::Place place;  // until it is known to be a session
+    int64_t age_ms = 0;             // counted by the watch
+    int silent_periods = 0;         // one after the other, up to now
+    uint64_t last_activity = 0;     // as the watch saw it last
   };
 
   Task<void> AcceptLoop() {
@@ -247,10 +249,18 @@ class Server::Impl : public ConnectionHost {
       accepted_->Increment();
       if (connections() >= int64_t{options_.connections_max} + options_.handshakes_max) {
         refused_->Increment();
-        continue;
+        if (!EvictHandshake()) continue;
       }
       scope_.Spawn(executor_, Serve(std::move(socket)));
     }
+  }
+
+  bool EvictHandshake() {
+    absl::MutexLock lock(&mu_);
+    for (auto& [id, entry] : connections_) {
+      if (entry.connection->started()) entry.place.reset();
+    }
+    return handshakes_.EvictOne();
   }
 
   Task<void> Serve(std::unique_ptr<tcp::Socket> accepted) {
@@ -260,7 +270,8 @@ class Server::Impl : public ConnectionHost {
     {
       absl::MutexLock lock(&mu_);
       if (draining_) co_return;
-      connections_.emplace(connection.key().process_id, Entry{&connection});
+      connections_.emplace(connection.key().process_id,
+                           Entry{&connection, handshakes_.Enter(socket.get())});
     }
     co_await connection.Run();
     absl::MutexLock lock(&mu_);
@@ -342,6 +353,7 @@ class Server::Impl : public ConnectionHost {
   const SystemClock clock_;
   const ConnectionCounters counters_;
   std::atomic<int> admitted_ = 0;
+  tcp::WaitingRoom handshakes_;
   absl::Mutex login_mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(login_mu_);
   Lines login_lines_{.what = "refused logins"};  // their counts are guarded by login_mu_

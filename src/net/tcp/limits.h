@@ -7,7 +7,8 @@ namespace steno {
 
 // Sessions. Beyond: 53300 once the client has said who it is.
 inline constexpr int kConnectionsMax = 1000;
-// Connections that are not sessions yet, or only carry a CancelRequest. Beyond: closed at once.
+// Connections that are not sessions yet, or only carry a CancelRequest. Beyond: one of them is
+// closed (waiting_room.h).
 inline constexpr int kHandshakesMax = 128;
 // What a connection may send, and how long it may take, before it is authenticated.
 inline constexpr int64_t kStartupBytesMax = 10000;

@@ -14,6 +14,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/optimizer/physical_builder.h"
 #include "sql/optimizer/read_columns.h"
@@ -188,6 +189,7 @@ SqlResult<PlannedCopy> PlanCopyFrom(const ast::QualifiedName& table,
     return errors::InsufficientPrivilege("permission denied: \"" + table.name +
                                          "\" is a system catalog");
   }
+  RETURN_IF_ERROR(CheckNotWrittenByServer(*found));
   PlannedCopy out;
   ASSIGN_OR_RETURN(out.ordinals, ColumnsOfCopy(*found, columns));
   if (by_user) RETURN_IF_ERROR(CheckCopyFrom(found, out.ordinals, view));

@@ -8,6 +8,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/row_query.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
 
@@ -325,7 +326,11 @@ TablePtr TableOfView(const ViewDescriptor& view) {
 
 SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,
                                    CatalogView* catalog, BindContext* statement) {
-  if (statement != nullptr) return Reader(what, statement, /*inspects=*/false).Read(view);
+  if (statement != nullptr) {
+    SqlResult<ViewTarget> target = Reader(what, statement, /*inspects=*/false).Read(view);
+    if (target.has_value()) RETURN_IF_ERROR(CheckNotWrittenByServer(*target->table));
+    return target;
+  }
   BindContext context = ContextOfStored(catalog);
   context.user = context.invoker = kRootRoleId;
   context.will_run = false;

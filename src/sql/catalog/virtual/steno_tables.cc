@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/monitor_tables.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -176,6 +177,12 @@ std::optional<Relation> FindStenoRelation(DescriptorId id) {
 
 bool IsWrittenByServer(const TableDescriptor& table) {
   return table.schema_id == kStenoSchemaId && table.id != kKeysId;
+}
+
+SqlStatus CheckNotWrittenByServer(const TableDescriptor& table) {
+  if (!IsWrittenByServer(table)) return {};
+  return errors::InsufficientPrivilege("permission denied: \"" + table.name +
+                                       "\" is written by the server");
 }
 
 }  // namespace steno::sql

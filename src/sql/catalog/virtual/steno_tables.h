@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "sql/catalog/descriptor.h"
+#include "sql/types/sql_error.h"
 
 namespace steno::sql {
 
@@ -35,5 +36,7 @@ std::optional<Relation> FindStenoRelation(std::string_view name);
 std::optional<Relation> FindStenoRelation(DescriptorId id);
 // Whether the rows of the table are written by the server alone.
 bool IsWrittenByServer(const TableDescriptor& table);
+// 42501 if they are.
+SqlStatus CheckNotWrittenByServer(const TableDescriptor& table);
 
 }  // namespace steno::sql

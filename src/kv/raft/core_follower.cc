@@ -61,8 +61,12 @@ void Core::HandleAppend(Message m) {
 }
 
 void Core::HandleHeartbeat(const Message& m, bool lease_until_raised) {
-  CommitTo(std::min(m.commit, log_.LastIndex()));
+  // A log that was restored from an older copy may end in entries that were since replaced. Only
+  // an entry of the leader's term proves that the log is a prefix of the leader's.
+  if (log_.LastTerm() == term()) CommitTo(std::min(m.commit, log_.LastIndex()));
   Message response = Outgoing(MessageType::kHeartbeatResp, m.from);
+  // Asks for an append, which compares the logs.
+  response.reject = m.commit > commit();
   response.sent_at_ns = m.sent_at_ns;
   response.lease_until = persisted_lease_until_;
   // The lease does not wait for a disk that stalls; what must be on it is told when it is.

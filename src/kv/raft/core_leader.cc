@@ -46,7 +46,16 @@ void Core::HandleAppendResponse(const Message& m, tracker::Progress* progress) {
   if (m.reject) {
     const uint64_t hint =
         m.log_term > 0 ? log_.FindConflict(m.reject_hint, m.log_term).first : m.reject_hint;
-    if (progress->Reject(m.index, hint)) progress->append_owed = true;
+    // The follower had this entry on disk before the append was sent, so the rejection is not a
+    // late one. A lower match is safe: it can only delay commits.
+    const bool has_lost = progress->state() != ProgressState::kSnapshot && m.index > 0 &&
+                          m.index <= progress->match() && m.sent_at_ns > progress->matched_at_ns;
+    if (has_lost) {
+      LOG_WARN("raft: replica {} has lost entries up to {}; its disk may be an older copy",
+               m.from.value(), progress->match());
+      progress->ForgetMatch(hint);
+    }
+    if (has_lost || progress->Reject(m.index, hint)) progress->append_owed = true;
     return;
   }
   if (m.index > log_.LastIndex()) {
@@ -55,6 +64,7 @@ void Core::HandleAppendResponse(const Message& m, tracker::Progress* progress) {
     return;
   }
   const bool grew = progress->Acknowledge(m.index);
+  if (grew) progress->matched_at_ns = now_ns_;
   const bool probe_matched =
       progress->state() == ProgressState::kProbe && (grew || m.index == progress->match());
   // Whether by the snapshot or without it: the log holds what comes next.
@@ -68,7 +78,7 @@ void Core::HandleAppendResponse(const Message& m, tracker::Progress* progress) {
 void Core::HandleHeartbeatResponse(const Message& m, tracker::Progress* progress) {
   progress->Unpause();
   // What is missing may be on its way or lost; an append, empty if need be, finds out.
-  if (progress->match() < log_.LastIndex()) {
+  if (m.reject || progress->match() < log_.LastIndex()) {
     progress->append_owed = true;
     flush_owed_ = true;
   }

@@ -20,9 +20,19 @@ class RaftNodeTest : public testing::Test {
   RaftNodeTest() : storage_({.voters = {kSelf, kLeader, kOther}}) {
     storage_.Append({{.index = 1, .term = 1}, {.index = 2, .term = 2}, {.index = 3, .term = 2}});
     storage_.SetHardState({.term = 3});
+    Restart();
+  }
+
+  void Restart() {
     Config config;
     config.id = kSelf;
     node_ = std::make_unique<Core>(config, &storage_, Rng(1));
+  }
+
+  // Only then can a heartbeat commit.
+  void EndLogInLeadersTerm() {
+    storage_.Append({{.index = 4, .term = 3}});
+    Restart();
   }
 
   static Message FromLeader(MessageType type) {
@@ -237,7 +247,15 @@ TEST_F(RaftNodeTest, LeaseUntilNeverDecreases) {
   EXPECT_EQ(node_->hard_state().lease_until, 50u);
 }
 
+TEST_F(RaftNodeTest, AHeartbeatCommitsNothingInALogOfEarlierTerms) {
+  Message m = FromLeader(MessageType::kHeartbeat);
+  m.commit = 3;
+  node_->Step(m, kSecond);
+  EXPECT_EQ(node_->commit(), 0u);
+}
+
 TEST_F(RaftNodeTest, ACommitIndexIsWrittenWithWhatElseIs) {
+  EndLogInLeadersTerm();
   Message m = FromLeader(MessageType::kHeartbeat);
   m.commit = 3;
   node_->Step(m, kSecond);
@@ -263,6 +281,7 @@ TEST_F(RaftNodeTest, AppliedAboveTheStoredCommitIsCommitted) {
 }
 
 TEST_F(RaftNodeTest, ACommitIndexIsWrittenAloneWhereItMustStay) {
+  EndLogInLeadersTerm();
   Message m = FromLeader(MessageType::kHeartbeat);
   m.commit = 3;
   node_->Step(m, kSecond);

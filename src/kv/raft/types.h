@@ -99,6 +99,7 @@ struct Message {
   uint64_t commit = 0;
   uint64_t commit_term = 0;
   std::vector<Entry> entries;
+  // HeartbeatResp: the follower could not take the commit index.
   bool reject = false;
   // AppendResp with reject: the highest index of the follower that may match.
   uint64_t reject_hint = 0;

@@ -89,6 +89,13 @@ bool Progress::Reject(uint64_t rejected, uint64_t hint) {
   return true;
 }
 
+void Progress::ForgetMatch(uint64_t hint) {
+  const uint64_t next = std::min(hint, match_) + 1;
+  match_ = 0;
+  BecomeProbe();
+  next_ = next;
+}
+
 void Progress::CheckInvariants() const {
   CHECK_LT(match_, next_);
   CHECK(state_ == ProgressState::kReplicate || inflights_.size() == 0);

@@ -11,7 +11,7 @@
 // Invariants (CheckInvariants):
 //   P1  match < next.
 //   P2  Probe: nothing in flight in the window; Snapshot: pending_snapshot > 0.
-//   P3  match, acked_sent_at_ns and lease_until only grow within a term.
+//   P3  match, acked_sent_at_ns and lease_until only grow within a term, except in ForgetMatch.
 // Thread-compatible.
 #pragma once
 
@@ -53,6 +53,8 @@ class Progress {
   // The follower refused the append behind `rejected`; its log may match up to `hint`. Returns
   // false for a stale refusal. Afterwards a new append should be sent.
   bool Reject(uint64_t rejected, uint64_t hint);
+  // The follower has lost entries that it had acknowledged. Probes again behind `hint`.
+  void ForgetMatch(uint64_t hint);
   // An answer to a heartbeat shows that the follower lives: a probe may be repeated.
   void Unpause() { probe_sent_ = false; }
 
@@ -66,6 +68,8 @@ class Progress {
   bool append_owed = false;
   // The newest of the leader's own times that the follower has echoed; 0 for none.
   int64_t acked_sent_at_ns = 0;
+  // The leader's time when `match` last grew.
+  int64_t matched_at_ns = 0;
   // The highest lease_until that the follower has persisted.
   uint64_t lease_until = 0;
 

@@ -55,7 +55,7 @@ void FindUnavailableRanges(const ClusterReport& cluster, std::vector<Problem>* o
     out->push_back({Severity::kCritical,
                     FormatSubject(electing, "range") + " unavailable: no leaseholder",
                     "An election takes about a second. If this lasts, check the network between "
-                    "the nodes, and their clocks",
+                    "the nodes, their clocks and their disks",
                     "/map"});
   }
   if (health.CountUnknown() > 0) {

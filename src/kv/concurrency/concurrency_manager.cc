@@ -241,6 +241,17 @@ void ConcurrencyManager::Clear() {
   s.pending.clear();
 }
 
+void ConcurrencyManager::RefuseWaiting(const char* reason) {
+  State& s = *state_;
+  std::vector<RequestId> ids;
+  ids.reserve(s.pending.size());
+  for (const auto& [id, pending] : s.pending) ids.push_back(id);
+  std::ranges::sort(ids);
+  for (const RequestId id : ids) Cancel(id);
+  for (const RequestId id : s.latches.ClearWaiting()) ids.push_back(id);
+  for (const RequestId id : ids) s.resumed.push_back({id, Refused(Overloaded{reason})});
+}
+
 void ConcurrencyManager::LetGoFrom(KeyView from) {
   state_->locks.LetGoFrom(from, &state_->effects);
   Drain();

@@ -146,6 +146,9 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
   void LetGoFrom(KeyView from) override;
   void SetLowWater(Timestamp ts) override;
 
+  // Refuses with Overloaded all requests that wait for a lock or a latch. Held ones stay.
+  void RefuseWaiting(const char* reason);
+
   // Whether the transaction was ended for its silence, as far as that is remembered.
   bool IsAborted(const TxnId& txn) const;
 

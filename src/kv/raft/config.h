@@ -36,6 +36,11 @@ struct Config {
   // lease_duration_ns * (100 - d) / (100 + d): its clock slow, the voter's fast.
   int clock_drift_percent_max = 5;
 
+  // A group that commits nothing for so long is stalled, and a follower that takes nothing is
+  // stuck. A large entry gets more time, for slow links.
+  int64_t stall_ns = 8'000'000'000;
+  int64_t stall_ns_per_byte = 4'000;
+
   // Followers learn a new commit index at once, in an empty append if nothing else travels. Else
   // with the next append or heartbeat, which saves a message for each write.
   bool eager_commit = false;

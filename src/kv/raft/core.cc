@@ -63,11 +63,22 @@ void Core::TickLeader() {
     heartbeat_elapsed_ticks_ = 0;
     heartbeats_owed_ = true;
   }
+  // The wait for this node's own disk is bounded elsewhere (server/disk_watch.h).
+  if (commit() < log_.persisted()) commit_waited_ns_ += config_.tick_ns;
+  for (auto& [id, progress] : tracker_.all()) {
+    if (progress.match() < log_.persisted()) progress.waited_ns += config_.tick_ns;
+  }
   TickTransfer();
   if (leading() && ++election_elapsed_ticks_ >= config_.election_ticks) {
     election_elapsed_ticks_ = 0;
     if (!tracker_.TakeQuorumActive(config_.id)) BecomeFollower(term(), ReplicaId{});
   }
+}
+
+bool Core::IsStalled() const {
+  if (!leading() || uncommitted_.empty()) return false;
+  const auto bytes = static_cast<int64_t>(uncommitted_.front().bytes);
+  return commit_waited_ns_ >= config_.stall_ns + bytes * config_.stall_ns_per_byte;
 }
 
 void Core::TickTransfer() {

@@ -180,6 +180,9 @@ class Core {
   // Leader: whom it hands leadership over to; nobody where it does not.
   ReplicaId transferee() const { return transferee_; }
 
+  // Leader: whether it has waited too long for a quorum of followers to take an entry, although
+  // they answer heartbeats. It keeps its lease. The entry may still commit.
+  bool IsStalled() const;
   // Leader: whether the entry, which is of its term and was sent to `follower`, lacks only that
   // replica to be committed.
   bool CompletesQuorum(ReplicaId follower, uint64_t index) const;
@@ -313,6 +316,7 @@ class Core {
   // State of a leader, for its term.
   uint64_t term_start_index_ = 0;
   uint64_t pending_conf_index_ = 0;  // no change may be proposed before it is applied
+  int64_t commit_waited_ns_ = 0;     // for followers, since the last commit
   uint64_t uncommitted_bytes_ = 0;
   std::deque<Uncommitted> uncommitted_;
   ReplicaId transferee_;

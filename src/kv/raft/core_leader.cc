@@ -21,6 +21,7 @@ void Core::BecomeLeader() {
   RaiseLeaseUntil(votes_lease_until_);
   inherited_lease_until_ = hard_state_.lease_until;
   quorum_lease_until_ = 0;
+  commit_waited_ns_ = 0;
   // Earlier changes of the configuration may be among what it has not yet applied.
   pending_conf_index_ = log_.LastIndex();
   term_start_index_ = log_.LastIndex() + 1;
@@ -95,6 +96,7 @@ void Core::MaybeCommit() {
   const uint64_t index = tracker_.CommittedIndex();
   if (index <= commit() || log_.Term(index) != term()) return;
   CommitTo(index);
+  commit_waited_ns_ = 0;
   while (!uncommitted_.empty() && uncommitted_.front().index <= index) {
     uncommitted_bytes_ -= uncommitted_.front().bytes;
     uncommitted_.pop_front();

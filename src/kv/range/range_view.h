@@ -25,6 +25,8 @@ struct FollowerView {
   bool gets_snapshot = false;
   // When the leader sent the latest message that it has answered; 0: it has answered none.
   int64_t acked_sent_at_ns = 0;
+  // It lacks entries and has taken none for some seconds, although it may answer heartbeats.
+  bool stuck = false;
 
   bool IsLive(int64_t now_ns) const {
     return acked_sent_at_ns != 0 && now_ns - acked_sent_at_ns <= kFollowerSilenceNs;

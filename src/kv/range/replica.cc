@@ -80,7 +80,8 @@ RangeView Replica::View() const {
                               .pending_snapshot = progress.pending_snapshot(),
                               .probing = progress.state() == ProgressState::kProbe,
                               .gets_snapshot = progress.state() == ProgressState::kSnapshot,
-                              .acked_sent_at_ns = progress.acked_sent_at_ns});
+                              .acked_sent_at_ns = progress.acked_sent_at_ns,
+                              .stuck = progress.waited_ns >= options_.raft.stall_ns});
   }
   return view;
 }

@@ -21,6 +21,7 @@ constexpr int64_t kResumedNsMax = 5'000'000;
 // After this wait, a range may have one large write in flight beyond the store's budget. Ranges
 // that are busy or have lost their quorum could otherwise starve it.
 constexpr int64_t kThrottledNsMax = 500'000'000;
+constexpr char kStalled[] = "a majority of the range's replicas takes no writes";
 
 // Translates the concurrency manager's refusals to those of kv/api.
 struct ToRefusal {
@@ -262,6 +263,9 @@ void RequestPath::Evaluate(PendingRequest* pending) {
       started ? CheckRead(parts_, txn.read_ts) : CheckRead(parts_, pending->request);
   if (!refusal && started && pending->term != leader_term_) {
     refusal = kv::NotLeaseholder{LeaderNode(parts_)};
+  }
+  if (!refusal && !started && parts_.raft.IsStalled() && kv::InfoOf(pending->first()).writes) {
+    refusal = kv::Unavailable{kStalled};
   }
   if (refusal) return Finish(id, *std::move(refusal));
   WidenUncertainty(parts_.lease, &txn);
@@ -510,7 +514,21 @@ bool RequestPath::IsEvaluatingWrite() const {
   });
 }
 
+void RequestPath::EndWaits() {
+  std::vector<PendingRequest::Done> proposers;
+  for (auto& [index, proposal] : proposals_) {
+    proposal.gateway = {};
+    PendingRequest::Done& done = requests_.at(proposal.request)->done;
+    if (done) proposers.push_back(std::exchange(done, nullptr));
+  }
+  for (PendingRequest::Done& done : proposers) {
+    done({.result = kv::Refusal(kv::Ambiguous{kStalled}), .observed_now = parts_.clock().Now()});
+  }
+  parts_.concurrency.RefuseWaiting(kStalled);
+}
+
 void RequestPath::Tick(int64_t now_ns) {
+  if (parts_.raft.IsStalled()) EndWaits();
   parts_.concurrency.Tick(now_ns);
   if (!reservations_.empty()) AnswerReservations(reservations_.Tick(now_ns));
   if (parked_.has_parked() || !parts_.state.intents().empty()) WakeDue(now_ns);

@@ -28,9 +28,8 @@ cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cl
                              size_t nodes) {
   std::set<raft::ReplicaId> current = {view.id};
   for (const range::FollowerView& follower : view.followers) {
-    if (follower.IsLive(cluster.now_ns) && follower.match + kCurrentLagMax >= view.commit) {
-      current.insert(follower.id);
-    }
+    const bool is_behind = follower.stuck || follower.match + kCurrentLagMax < view.commit;
+    if (follower.IsLive(cluster.now_ns) && !is_behind) current.insert(follower.id);
   }
   return cluster::CountCurrentVoters(*view.descriptor, current, nodes);
 }

@@ -386,7 +386,8 @@ void Store::Status(std::function<void(std::vector<RangeStatus>)> done) {
       quiescer_.Sync(&record);
       RangeStatus& status = all.emplace_back(StatusOf(replica->View(), cluster));
       status.quiescent = record.quiescence.state != Quiescence::State::kAwake;
-      status.serves = status.leader && !replica->splits() && replica->ServesNow();
+      status.serves = status.leader && !replica->splits() && replica->ServesNow() &&
+                      !replica->raft().IsStalled();
       status.defers_writes = replica->defers_writes();
       status.log_bytes = options_.log->BytesUpTo(status.range.value(), status.last_index);
       status.pending_requests = replica->pending_requests();

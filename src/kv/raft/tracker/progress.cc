@@ -70,6 +70,7 @@ bool Progress::Acknowledge(uint64_t index) {
   inflights_.FreeUpTo(index);
   if (index <= match_) return false;
   match_ = index;
+  waited_ns = 0;
   next_ = std::max(next_, index + 1);
   probe_sent_ = false;
   return true;

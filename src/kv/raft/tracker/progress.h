@@ -68,6 +68,8 @@ class Progress {
   bool append_owed = false;
   // The newest of the leader's own times that the follower has echoed; 0 for none.
   int64_t acked_sent_at_ns = 0;
+  // For how long it has lacked entries without `match` growing, counted in ticks.
+  int64_t waited_ns = 0;
   // The leader's time when `match` last grew.
   int64_t matched_at_ns = 0;
   // The highest lease_until that the follower has persisted.

@@ -71,7 +71,8 @@ std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_n
   for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
     const range::FollowerView* const follower = view.Follower(other.id);
     if (follower == nullptr) continue;
-    const bool is_behind = follower->match == 0 || follower->match + kInFlightMax < view.commit;
+    const bool is_behind =
+        follower->stuck || follower->match == 0 || follower->match + kInFlightMax < view.commit;
     if (is_behind || !follower->IsLive(now_ns)) nodes.push_back(other.node);
   }
   return nodes;

@@ -7,6 +7,8 @@ namespace {
 
 // A commit of less is over before anybody could end it.
 constexpr int64_t kLongCommitBytesMin = 256 << 10;
+// Longer than a failover, so that a cancel request seldom leaves an outcome unknown.
+constexpr int64_t kCancelledCommitNs = 3'000'000'000;
 
 Task<void> GiveUp(std::shared_ptr<kv::Txn> txn) {
   co_await txn->Rollback();
@@ -14,6 +16,25 @@ Task<void> GiveUp(std::shared_ptr<kv::Txn> txn) {
 
 Task<void> StopWaitingOf(std::shared_ptr<kv::Txn> txn) {
   co_await txn->StopWaiting();
+}
+
+Task<kv::KvResult<kv::Timestamp>> CommitUnlessCancelled(std::shared_ptr<kv::Txn> txn,
+                                                        std::shared_ptr<Interrupt> interrupt,
+                                                        TaskScope* scope, Executor* executor) {
+  using Outcome = kv::KvResult<kv::Timestamp>;
+  const Promise<Outcome> promise;
+  scope->Start(executor, internal::RunToPromise<Outcome>(txn, txn->Commit(), promise));
+  interrupt->SetWaker([promise, executor, weak = std::weak_ptr(interrupt)] {
+    executor->PostAfter(kCancelledCommitNs, [promise, weak] {
+      const std::shared_ptr<Interrupt> raised = weak.lock();
+      if (raised == nullptr || raised->reason() != Interrupt::Reason::kCancel) return;
+      promise.Set(kv::Error{.kind = kv::ErrorKind::kAmbiguous,
+                            .message = "the wait for the commit was cancelled"});
+    });
+  });
+  Outcome outcome = co_await promise.GetFuture();
+  interrupt->ClearWaker();
+  co_return outcome;
 }
 
 }  // namespace
@@ -28,9 +49,14 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
       scope->Start(executor, GiveUp(txn));
     });
   }
-  auto commit = loads_.has_records() ? loads_.Commit(txn_.get()) : txn_->Commit();
+  const bool is_small_write = written_bytes_ > 0 && !takes_long;
+  auto commit = loads_.has_records() ? loads_.Commit(txn_.get())
+                : is_small_write     ? CommitUnlessCancelled(txn_, interrupt_, scope_, executor_)
+                                     : txn_->Commit();
   kv::KvResult<kv::Timestamp> result = co_await commit;
   if (takes_long) interrupt_->ClearWaker();
+  // The commit may still be using the transaction.
+  abandoned_ = !result.has_value() && result.error().kind == kv::ErrorKind::kAmbiguous;
   if (!result.has_value()) Note(result.error());
   co_return result;
 }

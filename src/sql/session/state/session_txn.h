@@ -133,7 +133,8 @@ class SessionTxn final : public kv::Txn {
   void RollbackTo(kv::SavepointToken savepoint) noexcept override { txn_->RollbackTo(savepoint); }
   void Release(kv::SavepointToken savepoint) noexcept override { txn_->Release(savepoint); }
 
-  // Its outcome must be known. An interrupt only ends a large one that can still fail.
+  // Its outcome should be known, so an interrupt only ends a large one that can still fail. If a
+  // small one still waits some seconds after a cancel request, it goes on alone: kAmbiguous.
   Task<kv::KvResult<kv::Timestamp>> Commit() override;
   Task<void> Rollback() override;
 

@@ -1,6 +1,7 @@
 #include "kv/range/replica.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/log.h"
 #include "kv/concurrency/timestamp_cache.h"
@@ -128,15 +129,15 @@ void Replica::GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may) {
   if (raft_.role() != raft::Role::kLeader || raft_.transferee().valid()) return;
   const int64_t now_ns = parts_.NowNs();
   raft::ReplicaId best;
-  // Whether it has answered lately, and how much of the log it has.
-  std::pair<bool, uint64_t> best_state;
+  // Whether it has answered lately, whether its disk has space, and how much of the log it has.
+  std::tuple<bool, bool, uint64_t> best_state;
   for (const ReplicaDescriptor& replica : descriptor().replicas) {
     if (replica.id == raft_.id() || !raft_.conf().IsVoter(replica.id)) continue;
     if (!options_.host->MayLead(replica.node) || !may(replica.node)) continue;
     const auto* progress = raft_.tracker().Find(replica.id);
     if (progress == nullptr) continue;
     const bool lives = now_ns - progress->acked_sent_at_ns < options_.raft.lease_duration_ns;
-    const std::pair<bool, uint64_t> state(lives, progress->match());
+    const std::tuple state(lives, options_.host->TakesWrites(replica.node), progress->match());
     if (best.valid() && state < best_state) continue;
     best = replica.id;
     best_state = state;

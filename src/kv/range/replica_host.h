@@ -87,6 +87,8 @@ class ReplicaHost {
   virtual bool Leaves() = 0;
   // Whether `node` could serve at once if it led, as far as is known.
   virtual bool MayLead(kv::NodeId node) = 0;
+  // Whether `node` is another one that is known to have disk space and to take writes.
+  virtual bool TakesWrites(kv::NodeId /*node*/) { return false; }
 };
 
 }  // namespace steno::range

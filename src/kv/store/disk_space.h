@@ -6,8 +6,9 @@
 // Below the reserve the range's leader hands leadership to a node that has space. If there is none
 // it refuses commands (53100); reads go on. A follower still takes what others committed, down to
 // half the reserve; then it lets appends fall, as if they were lost, and the leader goes on with
-// the other replicas. Both end when there is space again. What was accepted before is on disk
-// already, so nothing is lost either way. On the store's strand.
+// the other replicas. It still takes the few entries without which a new leader could not serve
+// reads or move the replica away (raft_scheduler.cc). Both end when there is space again. What was
+// accepted before is on disk already, so nothing is lost either way. On the store's strand.
 #pragma once
 
 #include <cstdint>
@@ -33,6 +34,8 @@ class DiskSpace {
   bool full() const { return free_bytes_ < reserve_bytes_; }
   // No appends either.
   bool exhausted() const { return free_bytes_ < reserve_bytes_ / 2; }
+  // Whether so much can be written without using the last quarter of the reserve.
+  bool CanSpare(int64_t bytes) const { return free_bytes_ - bytes >= reserve_bytes_ / 4; }
   int64_t free_bytes() const { return free_bytes_; }
 
  private:

@@ -321,6 +321,40 @@ TEST(Store, AFollowerWithoutSpaceLetsAppendsFallAndCatchesUpLater) {
   ExpectMany(&group, 0, 60);
 }
 
+TEST(Store, ANewLeaderServesReadsWhileNoDiskTakesAppends) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  ASSERT_TRUE(group.WaitForVoters(3));
+  for (int n : {2, 3, 1}) group.SetFreeBytes(n, 0);
+  group.time().Run(2'000);
+  for (int n : {1, 2, 3}) {
+    group.Kill(n);
+    group.Start(n);
+  }
+  ExpectMany(&group, 0, 5);
+}
+
+TEST(Store, ALeaderThatCannotCommitEndsAllWaitsAndServesOtherKeys) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  group.SetFreeBytes(2, 0);
+  group.Kill(3);
+  group.time().Run(200);
+  kv::CommitRequest commit{.writes = {{"stuck", "1"}}};
+  commit.expires_at = group.Now(1).Plus(kLongMs * 1000);
+  const auto proposed = group.Execute(1, {9, 9}, commit, 20'000);
+  ASSERT_TRUE(proposed.has_value() && !proposed->ok());
+  EXPECT_TRUE(std::holds_alternative<kv::Ambiguous>(proposed->refusal()));
+  EXPECT_FALSE(group.Status(1)->serves);
+  const auto read = group.Execute(1, {9, 10}, kv::GetRequest{.key = "stuck"});
+  ASSERT_TRUE(read.has_value() && !read->ok());
+  EXPECT_TRUE(std::holds_alternative<kv::Unavailable>(read->refusal()));
+  EXPECT_EQ(group.Get("first"), "row");
+  group.SetFreeBytes(2, StoreGroup::kReserveBytes);
+  EXPECT_EQ(group.Get("stuck"), "1");
+  EXPECT_TRUE(group.Status(1)->serves);
+}
+
 TEST(Store, AFollowerWhoseEngineIsSlowTakesInOnlySoMuchAndCatchesUpLater) {
   StoreGroup group(
       {.nodes = 3, .tuning = {.apply_here_bytes_max = 1, .apply_backlog_bytes_max = 8 << 10}});

@@ -169,6 +169,16 @@ std::optional<kv::Refusal> Evaluator::CheckSpace(const PendingRequest& pending) 
     status = parts_.host().CheckWriting(Footprint::kFreesSpace);
   }
   if (status.ok()) return std::nullopt;
+  // The lease is about to move there, and the gateway will follow it.
+  const auto takes_over = [this](const ReplicaDescriptor& other) {
+    return other.is_voter() && parts_.host().TakesWrites(other.node) &&
+           parts_.host().MayLead(other.node);
+  };
+  const std::vector<ReplicaDescriptor>& replicas = parts_.state.descriptor().replicas;
+  // Without a majority that has space, waiting would only hide the reason.
+  if (2 * std::ranges::count_if(replicas, takes_over) > std::ssize(replicas)) {
+    return kv::Unavailable{std::string(status.message())};
+  }
   return kv::DiskFull{std::string(status.message())};
 }
 

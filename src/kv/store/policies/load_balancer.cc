@@ -33,6 +33,11 @@ constexpr uint64_t kLagMax = 64;
 constexpr uint32_t kRequestsToFollow = 48;
 constexpr uint32_t kRequestsToStay = 3;
 
+// A node with a full disk could lead, but would refuse writes and give the lease back.
+bool WantsLeases(const PeerStatus& peer) {
+  return peer.MayLead() && peer.CanTakeWrites();
+}
+
 // The nodes of the voters that are live and up to date.
 std::vector<kv::NodeId> TransferTargets(const range::RangeView& view, int64_t now_ns) {
   std::vector<kv::NodeId> nodes;
@@ -110,7 +115,7 @@ kv::NodeId LoadBalancer::PreferredNodeOf(kv::RangeId range) const {
 
 bool LoadBalancer::HasOtherLeaders() const {
   return std::ranges::any_of(parts_.options.messenger->Peers(), [](const auto& peer) {
-    return peer.second.MayLead() && peer.second.has_several_ranges;
+    return WantsLeases(peer.second) && peer.second.has_several_ranges;
   });
 }
 
@@ -140,7 +145,7 @@ void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
     return;
   std::map<kv::NodeId, cluster::Share> shares;
   for (const auto& [peer, status] : parts_.options.messenger->Peers()) {
-    if (status.MayLead() && status.leads.has_value()) shares[peer] = *status.leads;
+    if (WantsLeases(status) && status.leads.has_value()) shares[peer] = *status.leads;
   }
   std::vector<cluster::LedRange> led;
   for (range::Replica* replica : parts_.replicas.all()) {

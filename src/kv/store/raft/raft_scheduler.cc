@@ -47,11 +47,30 @@ void RaftScheduler::TickAwake() {
   for (range::Replica* replica : std::vector(parts_.replicas.awake())) replica->Tick();
 }
 
+// A new leader serves reads only once it has committed its predecessor's last entries and an empty
+// one of its own. A replica moves away by changes of the configuration.
+static bool FitsExhaustedDisk(const raft::Message& append, const raft::Core& raft,
+                              const DiskSpace& disk) {
+  // A rejection would only make the leader send the dropped entries again.
+  if (append.entries.empty())
+    return append.index <= raft.last_index() || raft.last_term() < append.term;
+  int64_t bytes = 0;
+  for (const raft::Entry& entry : append.entries) {
+    const auto payload = static_cast<int64_t>(raft::PayloadBytes(entry.data));
+    const bool is_inherited = entry.term < append.term && entry.index > append.commit;
+    if (payload > 0 && !is_inherited && entry.type != raft::EntryType::kConfChange) return false;
+    bytes += payload;
+  }
+  return bytes == 0 || disk.CanSpare(bytes);
+}
+
 // The leader resends what is dropped. Commands that are applied on the strand need no limit, since
 // they delay the next message themselves.
-bool RaftScheduler::AcceptsAppends(const range::Replica& replica) const {
-  if (parts_.health.disk_space().exhausted()) return false;
+bool RaftScheduler::AcceptsAppend(const range::Replica& replica,
+                                  const raft::Message& append) const {
   const raft::Core& raft = replica.raft();
+  const DiskSpace& disk = parts_.health.disk_space();
+  if (disk.exhausted() && !FitsExhaustedDisk(append, raft, disk)) return false;
   if (!raft.applying()) return true;
   const uint64_t range = replica.range().value();
   const uint64_t backlog = parts_.options.log->BytesUpTo(range, raft.last_index()) -
@@ -71,8 +90,9 @@ static bool FitsLogQueue(const raft::Message& append, uint64_t waiting_bytes, ui
 
 void RaftScheduler::Deliver(kv::NodeId from, range::Replica* replica, raft::Message message) {
   if (message.type == raft::MessageType::kAppend &&
-      (!AcceptsAppends(*replica) || !FitsLogQueue(message, parts_.pipeline.waiting_bytes(),
-                                                  parts_.options.tuning.raft_buffer_bytes))) {
+      (!AcceptsAppend(*replica, message) ||
+       !FitsLogQueue(message, parts_.pipeline.waiting_bytes(),
+                     parts_.options.tuning.raft_buffer_bytes))) {
     return;
   }
   RangeRecord& record = parts_.replicas.RecordOf(replica->range());

@@ -51,7 +51,7 @@ class RaftScheduler {
 
  private:
   RaftShard& ShardOf(kv::RangeId range) { return shards_[parts_.replicas.ShardOf(range)]; }
-  bool AcceptsAppends(const range::Replica& replica) const;
+  bool AcceptsAppend(const range::Replica& replica, const raft::Message& append) const;
 
   const StoreParts& parts_;
   Quiescer* const quiescer_;

@@ -60,4 +60,10 @@ bool StoreHost::MayLead(kv::NodeId node) {
   return it != peers.end() && it->second.MayLead();
 }
 
+bool StoreHost::TakesWrites(kv::NodeId node) {
+  const std::map<kv::NodeId, PeerStatus> peers = options().messenger->Peers();
+  const auto it = peers.find(node);
+  return it != peers.end() && it->second.CanTakeWrites();
+}
+
 }  // namespace steno::store

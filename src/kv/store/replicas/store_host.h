@@ -80,6 +80,7 @@ class StoreHost final : public range::ReplicaHost {
   int64_t RoundTripNs() override { return options().clock_monitor->FarthestRoundTripUs() * 1000; }
   bool Leaves() override { return health().draining(); }
   bool MayLead(kv::NodeId node) override;
+  bool TakesWrites(kv::NodeId node) override;
 
  private:
   void RunOn(BlockingRunner* runner, Work blocking, Work done);

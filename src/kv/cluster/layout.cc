@@ -92,7 +92,10 @@ void Layout::AddRange(const RangeFacts& facts, const ExpectedLoads& loads) {
   const Node* const leader = Find(facts.leader);
   const bool is_led = leader != nullptr && leader->facts.reachable;
   if (changes && is_led) ++plan_.in_flight;
-  range.busy = changes || !is_led;
+  const auto lagging =
+      std::ranges::count_if(range.voters, [&](const Node* node) { return range.Lags(node); });
+  const bool commits = 2 * lagging < std::ssize(range.voters);
+  range.busy = changes || !is_led || !commits || facts.moves_later;
 }
 
 Layout::Node* Layout::Find(kv::NodeId id) {

@@ -51,7 +51,7 @@ class Layout {
     Weights weights = {};
     // What a load has announced beyond the bytes in `weights`.
     int64_t expected_bytes = 0;
-    // It is changing, has an order, or has no reachable leader.
+    // It is changing, has an order, has no reachable leader, cannot commit, or backs off.
     bool busy = false;
 
     const range::RangeDescriptor& descriptor() const { return facts->descriptor(); }
@@ -103,6 +103,7 @@ class Layout {
 // The planner's steps, in repair.cc, loads.cc, merges.cc and balance.cc.
 void PlanRepairs(Layout* layout);
 void PlanSpread(Layout* layout);
+void RelieveDisks(Layout* layout);
 void PlanLoads(Layout* layout, const PlannerInput& input);
 void FinishMerges(Layout* layout, kv::Timestamp now);
 void StartMerges(Layout* layout, uint64_t merged_bytes_max);

@@ -77,7 +77,9 @@ void StartMerges(Layout* layout, uint64_t merged_bytes_max) {
     Layout::Range& left = ranges[i - 1];
     Layout::Range& right = ranges[i];
     if (!ShouldMerge(left, right, merged_bytes_max) || !OnSameNodes(left, right)) continue;
-    if (!left.IsStable() || !right.IsStable()) continue;
+    if (!left.IsStable() || !right.IsStable() || right.facts->merges_later) continue;
+    // Every replica has to flush the freeze, and the range serves nobody until then.
+    if (!std::ranges::all_of(right.voters, &Layout::Node::IsEligible)) continue;
     layout->Give(&right, {.kind = Order::Kind::kFreeze, .other = left.descriptor()}, "merge");
     left.busy = true;
     ++frozen;

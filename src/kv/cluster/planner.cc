@@ -27,8 +27,9 @@ Plan MakePlan(const PlannerInput& input) {
   FinishMerges(&layout, input.now);
   PlanRepairs(&layout);
   PlanFactors(&layout);
+  if (input.has_all_ranges) PlanSpread(&layout);
+  RelieveDisks(&layout);
   if (!input.has_all_ranges) return layout.TakePlan();
-  PlanSpread(&layout);
   PlanLoads(&layout, input);
   StartMerges(&layout, input.merged_bytes_max);
   // It would move full ranges to even out what the moves of an empty one are about to.

@@ -52,6 +52,9 @@ struct RangeFacts {
   // A learner that was ordered and is not in the descriptor yet, and the voter that it replaces.
   kv::NodeId adding = {};
   raft::ReplicaId adding_for = {};
+  // Earlier attempts have failed, so the next one has to wait.
+  bool moves_later = false;
+  bool merges_later = false;
 
   const range::RangeDescriptor& descriptor() const { return report.descriptor; }
 };

@@ -4,6 +4,7 @@
 //   node N [down] [lost] [leaving] [damaged] [full] [disk=PERCENT]      down and lost ones lag
 //   ranges COUNT on=(N...) [factor=F] [mib=M] [load=L] [gateway=N] [mergeable]   the first N leads
 //   range R [corrupt=N] [frozen-for=GENERATION] [flushed=(N...)] [generation=G] [neighbor=R]
+//           [lagging=(N...)]
 //   load R mib=M [placed]      a gateway is about to write so much to the range
 //   later SECONDS
 //   plan        prints the orders
@@ -89,6 +90,8 @@ class PlannerRunner : public datadriven::Runner {
     for (const uint32_t node : NodeNumbers(command, "corrupt"))
       range->corrupt = descriptor.FindNode(kv::NodeId(node))->id;
     for (const uint32_t node : NodeNumbers(command, "flushed")) range->frozen_on.emplace_back(node);
+    for (const uint32_t node : NodeNumbers(command, "lagging"))
+      range->report.lagging.emplace_back(node);
     descriptor.generation = static_cast<uint64_t>(command.IntArg("generation", 0));
     descriptor.right_neighbor = kv::RangeId(static_cast<uint64_t>(command.IntArg("neighbor", 0)));
     if (!command.Has("frozen-for")) return;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "kv/api/keys.h"
 
@@ -12,8 +13,49 @@ constexpr int64_t kOrderLifetimeNs = 2'000'000'000;
 // A leader measures the load anew after every change of the range, so a lower report counts only
 // gradually: the load falls by a quarter in each such period.
 constexpr int64_t kLoadDecayNs = 20'000'000'000;
+// Lost orders are repeated at once. From the third on, the pause doubles.
+constexpr int kMoveFailuresFree = 2;
+constexpr int64_t kMovePauseNs = 4'000'000'000;
+constexpr int kMoveDoublingsMax = 3;
+// A shorter freeze was aborted because a range changed, and has done little harm.
+constexpr int64_t kLongFreezeNs = 2'000'000'000;
+constexpr int64_t kMergePauseNs = 15'000'000'000;
+constexpr int kMergeDoublingsMax = 8;
 
 }  // namespace
+
+// Compares the entry with the report that is about to replace its own.
+void RangeTable::NoteOutcomes(const RangeReport& report, int64_t now_ns, Entry* entry) {
+  RangeFacts& facts = entry->facts;
+  const RangeReport& before = facts.report;
+  if (before.descriptor.generation != report.descriptor.generation || before.term != report.term ||
+      before.lagging != report.lagging) {
+    entry->moves = {};
+    facts.moves_later = false;
+  }
+  if (!before.descriptor.frozen.has_value()) {
+    entry->frozen_ns = now_ns;
+  } else if (!report.descriptor.frozen.has_value() && now_ns - entry->frozen_ns >= kLongFreezeNs) {
+    entry->merges.until_ns =
+        now_ns + (kMergePauseNs << std::min(entry->merges.failures++, kMergeDoublingsMax));
+    facts.merges_later = true;
+    paused_.insert(report.descriptor.id);
+  }
+}
+
+void RangeTable::EndPauses(int64_t now_ns) {
+  std::erase_if(paused_, [&](kv::RangeId range) {
+    const auto start = starts_.find(range);
+    if (start == starts_.end()) return true;
+    Entry& entry = ranges_.at(start->second);
+    const auto end = [&](const Backoff& backoff, bool* paused) {
+      if (now_ns >= backoff.until_ns && std::exchange(*paused, false)) ++version_;
+    };
+    end(entry.moves, &entry.facts.moves_later);
+    end(entry.merges, &entry.facts.merges_later);
+    return !entry.facts.moves_later && !entry.facts.merges_later;
+  });
+}
 
 void RangeTable::Update(kv::NodeId leader, const RangeReport& report, int64_t now_ns) {
   const range::RangeDescriptor& descriptor = report.descriptor;
@@ -34,6 +76,7 @@ void RangeTable::Update(kv::NodeId leader, const RangeReport& report, int64_t no
   for (auto it = first; it != last; ++it) starts_.erase(it->second.facts.descriptor().id);
   ranges_.erase(first, last);
 
+  NoteOutcomes(report, now_ns, &entry);
   RangeFacts& facts = entry.facts;
   if (!facts.leader.valid()) facts.factor = FactorOf(descriptor);
   if (facts.descriptor().generation != descriptor.generation) {
@@ -89,11 +132,19 @@ void RangeTable::Expire(int64_t now_ns) {
     if (start == starts_.end()) return true;
     Entry& entry = ranges_.at(start->second);
     if (now_ns - entry.ordered_ns < kOrderLifetimeNs) return false;
+    if (entry.facts.adding.valid() && ++entry.moves.failures > kMoveFailuresFree) {
+      const int doublings =
+          std::min(entry.moves.failures - kMoveFailuresFree - 1, kMoveDoublingsMax);
+      entry.moves.until_ns = now_ns + (kMovePauseNs << doublings);
+      entry.facts.moves_later = true;
+      paused_.insert(range);
+    }
     entry.facts.adding = {};
     entry.facts.adding_for = {};
     ++version_;
     return true;
   });
+  EndPauses(now_ns);
   if (now_ns - decayed_ns_ < kLoadDecayNs) return;
   decayed_ns_ = now_ns;
   for (auto& [start, entry] : ranges_) {

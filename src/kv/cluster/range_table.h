@@ -21,7 +21,8 @@ class RangeTable {
   std::vector<Notice> OnReport(kv::NodeId node, const StoreReport& report, int64_t now_ns);
   // Remembers an order to add a learner until the leader reports it, or for a short time.
   void OnOrdered(const Order& order, int64_t now_ns);
-  // Forgets such orders that had no effect, and lets old load decay.
+  // Forgets such orders that had no effect, ends the pauses after failed moves and merges, and
+  // lets old load decay.
   void Expire(int64_t now_ns);
 
   // By first key. Valid until the next report.
@@ -40,18 +41,28 @@ class RangeTable {
   uint64_t version() const { return version_; }
 
  private:
+  struct Backoff {
+    int failures = 0;
+    int64_t until_ns = 0;
+  };
   struct Entry {
     RangeFacts facts;
     int64_t known_since_ns = 0;
     int64_t ordered_ns = 0;
     uint32_t reported_load = 0;
+    int64_t frozen_ns = 0;
+    Backoff moves = {};
+    Backoff merges = {};
   };
 
   void Update(kv::NodeId leader, const RangeReport& report, int64_t now_ns);
+  void NoteOutcomes(const RangeReport& report, int64_t now_ns, Entry* entry);
+  void EndPauses(int64_t now_ns);
 
   std::map<kv::Key, Entry, std::less<>> ranges_;
   std::map<kv::RangeId, kv::Key> starts_;
   std::set<kv::RangeId> ordered_;
+  std::set<kv::RangeId> paused_;
   int64_t decayed_ns_ = 0;
   uint64_t version_ = 0;
 };

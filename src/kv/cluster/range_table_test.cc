@@ -55,6 +55,41 @@ TEST(RangeTable, GivesNoticeOnlyOfReplicasThatANewerDescriptorRulesOut) {
   EXPECT_EQ(notices(2, 1, 4, "m"), 1U) << "it was merged";
 }
 
+TEST(RangeTable, PausesMergesForLongerAfterEachLongFreeze) {
+  constexpr int64_t kSecond = 1'000'000'000;
+  RangeTable table;
+  uint64_t generation = 0;
+  int64_t now_ns = 0;
+  for (const int64_t pause_s : {15, 30, 60}) {
+    StoreReport frozen = ReportOf(2, kRight, ++generation);
+    frozen.led[0].descriptor.frozen = range::Freeze{kv::RangeId(1), 1, kv::Timestamp(5)};
+    table.OnReport(kLeader, frozen, now_ns);
+    now_ns += 3 * kSecond;
+    table.OnReport(kLeader, ReportOf(2, kRight, ++generation), now_ns);
+    now_ns += pause_s * kSecond;
+    table.Expire(now_ns - 1);
+    EXPECT_TRUE(table.Find(kv::RangeId(2))->merges_later);
+    table.Expire(now_ns);
+    EXPECT_FALSE(table.Find(kv::RangeId(2))->merges_later);
+  }
+}
+
+TEST(RangeTable, PausesMovesThatHaveNoEffectUntilTheRangeChanges) {
+  RangeTable table;
+  table.OnReport(kLeader, ReportOf(1, kAll, 1), 0);
+  int64_t now_ns = 0;
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_FALSE(table.Find(kv::RangeId(1))->moves_later);
+    table.OnOrdered({.kind = Order::Kind::kAdd, .range = kv::RangeId(1), .node = kv::NodeId(4)},
+                    now_ns);
+    now_ns += 2'000'000'000;
+    table.Expire(now_ns);
+  }
+  EXPECT_TRUE(table.Find(kv::RangeId(1))->moves_later);
+  table.OnReport(kLeader, ReportOf(1, kAll, 2), now_ns);
+  EXPECT_FALSE(table.Find(kv::RangeId(1))->moves_later);
+}
+
 TEST(Reports, SurviveEncodingAndRejectEveryTruncation) {
   StoreReport report = ReportOf(1, kAll, 5);
   report.locality = "zone=a";

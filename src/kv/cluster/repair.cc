@@ -147,14 +147,22 @@ void ImproveSpread(Layout* layout, Layout::Range* range) {
   if (move.first != nullptr) layout->Move(range, move.first, move.second, "locality");
 }
 
+bool AnyHasRoom(Layout* layout) {
+  return std::ranges::any_of(layout->nodes(), &Layout::Node::HasRoom);
+}
+
 void RelieveDisk(Layout* layout, Layout::Node* full) {
   // The report of its disk lags behind, so only a few ranges leave at a time.
   int moves = 0;
   for (Layout::Range* range : full->ranges) {
-    // A small range frees no space, but its replica cannot vote on a disk that takes no writes.
-    if (!range->IsStable() || (range->weights[kBytes] == 0 && full->facts.accepts)) continue;
+    // A replica on a disk that takes no writes soon counts for no quorum. So it leaves even if it
+    // lags, if it frees no space, or if another voter is down.
+    const bool may_leave = full->facts.accepts ? range->IsStable() && range->weights[kBytes] > 0
+        : !range->busy && full->IsHealthy() && !range->facts->corrupt.valid() && range->voters.size() <= range->facts->factor;
+    if (!may_leave) continue;
     Layout::Node* const to = BestTarget(layout, *range, full);
-    if (to == nullptr || !to->HasRoom() || layout->SpreadGain(*range, full, to) < 0) continue;
+    if (to == nullptr || !to->HasRoom()) continue;
+    if (layout->SpreadGain(*range, full, to) < 0 && full->facts.disk_percent < 100) continue;
     layout->Move(range, full, to, "disk space");
     if (++moves == Layout::kMoveSlots) return;
   }
@@ -177,16 +185,16 @@ void PlanRepairs(Layout* layout) {
 }
 
 void PlanSpread(Layout* layout) {
-  const auto has_room = [layout] {
-    return std::ranges::any_of(layout->nodes(), &Layout::Node::HasRoom);
-  };
   for (Layout::Range& range : layout->ranges()) {
     if (!range.IsStable() || layout->IsBestSpread(range)) continue;
-    if (!has_room()) return;
+    if (!AnyHasRoom(layout)) return;
     ImproveSpread(layout, &range);
   }
+}
+
+void RelieveDisks(Layout* layout) {
   for (Layout::Node& node : layout->nodes()) {
-    if (node.facts.disk_percent > Layout::kDiskPercentMax && has_room()) RelieveDisk(layout, &node);
+    if (node.facts.disk_percent > Layout::kDiskPercentMax && AnyHasRoom(layout)) RelieveDisk(layout, &node);
   }
 }
 

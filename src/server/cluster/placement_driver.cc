@@ -248,7 +248,7 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
                                           .loads = std::move(loads)});
   loads_.OnPlaced(plan.placed);
   stats_.loads_placed += plan.placed.size();
-  term->needs_plan = !plan.orders.empty() || plan.in_flight > 0 || !chores.splits.empty();
+  term->needs_plan = !plan.orders.empty() || plan.in_flight > 0;
   stats_.orders += plan.orders.size();
   stats_.in_flight = static_cast<uint64_t>(plan.in_flight);
   for (cluster::PlannedOrder& planned : plan.orders) {
@@ -261,16 +261,9 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
     term->table.OnOrdered(order, context_.clock->MonotonicNs());
     term->stores[planned.leader].next.orders.push_back(std::move(planned.order));
   }
-  for (kv::Key& key : chores.splits) {
-    const auto split = co_await kv::SplitForNow(context_.db, std::move(key));
-    if (split.has_value()) continue;
-    LOG_WARN("planner: a range was not split reason={}", split.error().message);
-    break;
-  }
-  if (chores.obsolete.empty()) co_return;
-  // If this fails, the next read of the policy finds the records again.
   for (const auto& entry : chores.obsolete) term->policy->boundaries.erase(entry.first);
-  static_cast<void>(co_await kv::DeleteBoundaryRecords(context_.db, std::move(chores.obsolete)));
+  Executor* const executor = co_await CurrentExecutor{};
+  if (chores_.Start(executor, std::move(chores))) term->needs_plan = true;
 }
 
 void PlacementDriver::Audit(Term* term) {

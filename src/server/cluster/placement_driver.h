@@ -21,6 +21,7 @@
 #include "kv/txn/range_cache.h"
 #include "server/cluster/load_requests.h"
 #include "server/cluster/node_registry.h"
+#include "server/cluster/placement_chores.h"
 #include "server/services/inquiries.h"
 
 namespace steno::server {
@@ -86,6 +87,7 @@ class PlacementDriver {
   Rng rng_;
   PlacementStats stats_;
   LoadRequests loads_;
+  PlacementChores chores_{context_.db, context_.clock};
 };
 
 }  // namespace steno::server

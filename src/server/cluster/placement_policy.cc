@@ -33,6 +33,12 @@ bool BeginsRange(const cluster::RangeTable& table, const kv::Key& key) {
   return range == nullptr || range->descriptor().span.start == key;
 }
 
+// REQUIRES: !BeginsRange(table, key).
+void AddSplitChore(const cluster::RangeTable& table, const kv::Key& key, PlacementPolicy::Chores* chores) {
+  std::vector<kv::Key>& keys = chores->splits[table.Holding(key)->descriptor().id];
+  if (keys.size() < kSplitsPerRound) keys.push_back(key);
+}
+
 // The table that owns each sequence.
 using SequenceOwners = std::map<sql::DescriptorId, sql::DescriptorId>;
 
@@ -126,7 +132,7 @@ PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,
   if (context.reachable_nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
   Chores chores;
   for (const kv::Key& key : required) {
-    if (!BeginsRange(*table, key)) chores.splits.push_back(key);
+    if (!BeginsRange(*table, key)) AddSplitChore(*table, key, &chores);
   }
   if (context.nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
   table->ForEach([&](cluster::RangeFacts* range, int64_t known_since_ns) {
@@ -141,7 +147,6 @@ PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,
     range->mergeable = has_expired && known_since_ns < read_ns && !required.contains(start);
   });
   AddRecordChores(context, *table, &chores);
-  if (chores.splits.size() > kSplitsPerRound) chores.splits.resize(kSplitsPerRound);
   return chores;
 }
 
@@ -151,7 +156,7 @@ void PlacementPolicy::AddRecordChores(const Context& context, const cluster::Ran
   for (const auto& [key, record] : boundaries) {
     if (record.since.Plus(kRecordSettledUs) > context.now || BeginsRange(table, key)) continue;
     if (record.kept && !IsInDroppedIndex(key)) {
-      chores->splits.push_back(key);
+      AddSplitChore(table, key, chores);
     } else if (chores->obsolete.size() < kObsoletePerRound) {
       chores->obsolete.emplace(key, record);
     }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -23,7 +24,7 @@ struct PlacementPolicy {
   };
   // What the caller has to do for the policy, besides the planner's orders.
   struct Chores {
-    std::vector<kv::Key> splits;
+    std::map<kv::RangeId, std::vector<kv::Key>> splits;
     kv::BoundaryRecords obsolete;
   };
 

@@ -62,9 +62,13 @@ cluster::StoreReport PlacementAgent::Exchange(const cluster::PlannerRequest& req
   report.locality = options.locality;
   report.accepts = !disk.full() && !parts_.health.draining() && parts_.health.CheckClock().ok();
   report.damaged = parts_.health.damage_watch().damaged();
-  if (disk.free_bytes() < disk_bytes) {
+  if (disk.full()) {
+    report.disk_percent = 100;
+  } else if (disk.free_bytes() < disk_bytes) {
+    // The reserve may be a large part of a small disk.
+    const int64_t usable_bytes = disk_bytes - options.reserve_bytes;
     report.disk_percent =
-        static_cast<uint32_t>(100 * (disk_bytes - disk.free_bytes()) / disk_bytes);
+        static_cast<uint32_t>(100 * (disk_bytes - disk.free_bytes()) / usable_bytes);
   }
   report.audit = checksummer_.result().audit;
   report.checksum = checksummer_.result().checksum;

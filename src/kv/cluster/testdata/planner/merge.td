@@ -65,3 +65,12 @@ range 1 generation=3 neighbor=7
 plan
 ----
 no orders
+
+# A full disk could not flush the freeze.
+reset
+nodes 3
+ranges 2 on=(1 2 3) mergeable
+node 3 full
+plan
+----
+no orders

@@ -113,3 +113,19 @@ ranges 1 on=(1 2 3) factor=1
 settle
 ----
 1 moves, 2 ranges, replicas: 2 1 1 1
+
+# A replica leaves a full disk although it lags there.
+reset
+nodes 4
+ranges 1 on=(1 2 3)
+node 2 full disk=100
+range 1 lagging=2
+plan
+----
+r1: add n4 for n2 (disk space)
+
+# A range that cannot commit gets no orders.
+node 3 lost
+plan
+----
+no orders

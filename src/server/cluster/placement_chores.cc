@@ -1,0 +1,63 @@
+#include "server/cluster/placement_chores.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+
+namespace steno::server {
+namespace {
+
+constexpr int kSplittingRangesMax = 8;
+constexpr int64_t kSplitPauseNs = 500'000'000;
+constexpr int kSplitDoublingsMax = 6;
+
+// If this fails, the next read of the policy finds the records again.
+Task<void> DeleteObsoleteBoundaries(kv::Db* db, kv::BoundaryRecords obsolete) {
+  static_cast<void>(co_await kv::DeleteBoundaryRecords(db, std::move(obsolete)));
+}
+
+}  // namespace
+
+bool PlacementChores::Start(Executor* executor, PlacementPolicy::Chores chores) {
+  if (!chores.obsolete.empty()) {
+    tasks_.Spawn(executor, DeleteObsoleteBoundaries(db_, std::move(chores.obsolete)));
+  }
+  const int64_t now_ns = clock_->MonotonicNs();
+  absl::MutexLock lock(&mu_);
+  std::erase_if(ranges_, [&chores](const auto& entry) {
+    return !entry.second.running && !chores.splits.contains(entry.first);
+  });
+  for (auto& [range, keys] : chores.splits) {
+    Splitting& state = ranges_[range];
+    if (state.running || now_ns < state.retry_ns || running_ == kSplittingRangesMax) continue;
+    state.running = true;
+    ++running_;
+    tasks_.Spawn(executor, Split(range, std::move(keys)));
+  }
+  return running_ > 0;
+}
+
+Task<void> PlacementChores::Split(kv::RangeId range, std::vector<kv::Key> keys) {
+  bool failed = false;
+  for (kv::Key& key : keys) {
+    const auto split = co_await kv::SplitForNow(db_, std::move(key));
+    if (split.has_value()) continue;
+    LOG_WARN("planner: a range was not split range={} reason={}", range.value(),
+             split.error().message);
+    failed = true;
+    break;
+  }
+  absl::MutexLock lock(&mu_);
+  --running_;
+  Splitting& state = ranges_[range];
+  state.running = false;
+  if (failed) {
+    state.retry_ns =
+        clock_->MonotonicNs() + (kSplitPauseNs << std::min(state.failures++, kSplitDoublingsMax));
+  } else {
+    state = {};
+  }
+}
+
+}  // namespace steno::server

@@ -146,12 +146,16 @@ class ScalingTest(LoadedClusterTest):
             with self.assertRaisesRegex(c.SqlError, "22023"):
                 first.sql(f"ALTER TABLE t SET (num_replicas = {value})")
         others = {add_node(self.cluster, f"--locality=zone={zone}").number() for zone in "bc"}
-        c.wait_until(lambda: all(len(r) == 5 for r in [replicas(first)[0], *replicas(first, "t")]),
-                     TIMEOUT_S, "five replicas of the catalog and the table")
+        c.wait_until(lambda: all(len(r) == 5 for r in replicas(first, "t")), TIMEOUT_S,
+                     "five replicas of the table")
         self.assertEqual([3], [len(nodes) for nodes in replicas(first, "other")])
         first.sql("ALTER TABLE t RESET (num_replicas)")
-        c.wait_until(lambda: all(len(r) == 3 and others < r for r in replicas(first)[1:]), TIMEOUT_S,
+        # The catalog too: three of its five replicas would be in one zone.
+        c.wait_until(lambda: all(len(r) == 3 and others < r for r in replicas(first)), TIMEOUT_S,
                      "one replica in each zone")
+        others.add(add_node(self.cluster, "--locality=zone=b").number())
+        c.wait_until(lambda: any(len(r) == 5 and others < r for r in replicas(first)[:1]), TIMEOUT_S,
+                     "five replicas of the catalog, at most two in each zone")
 
     def test_idle_ranges_are_quiescent_and_merge_after_unsplit(self):
         first = self.start()

@@ -1,8 +1,32 @@
 #include "kv/cluster/placement.h"
 
 #include <algorithm>
+#include <map>
+#include <string_view>
 
 namespace steno::cluster {
+
+bool AreFiveLessSafeThanThree(const std::vector<std::string>& localities) {
+  // The nodes in each location, by tier.
+  std::vector<std::map<std::string_view, int>> tiers;
+  for (const std::string_view locality : localities) {
+    for (size_t tier = 0, end = 0; end < locality.size(); ++tier) {
+      end = locality.find(',', end + 1);
+      if (tier == tiers.size()) tiers.emplace_back();
+      ++tiers[tier][locality.substr(0, end)];
+    }
+  }
+  return std::ranges::any_of(tiers, [&localities](const auto& locations) {
+    // A location may hold two of five replicas. Nodes without this tier count as one more.
+    int places = 0;
+    auto others = static_cast<int>(localities.size());
+    for (const auto& [name, nodes] : locations) {
+      places += std::min(nodes, 2);
+      others -= nodes;
+    }
+    return locations.size() >= 3 && places + std::min(others, 2) < 5;
+  });
+}
 
 uint32_t CountVoters(const range::RangeDescriptor& descriptor) {
   return static_cast<uint32_t>(

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "kv/raft/confchange/confchange.h"
@@ -18,6 +19,9 @@ inline constexpr int kReplicationFactorMax = 9;
 inline uint32_t FactorOf(const range::RangeDescriptor& descriptor) {
   return descriptor.replication_factor != 0 ? descriptor.replication_factor : kReplicationFactor;
 }
+// Whether three replicas on nodes with these localities can survive the loss of any one location of
+// some tier, and five cannot.
+bool AreFiveLessSafeThanThree(const std::vector<std::string>& localities);
 // Replicas that vote.
 uint32_t CountVoters(const range::RangeDescriptor& descriptor);
 // As many replicas as there should be, all of them voters.

@@ -16,6 +16,15 @@ range::RangeDescriptor OneReplica() {
   return descriptor;
 }
 
+TEST(Placement, FiveReplicasMustNotPutAMajorityInOneLocation) {
+  EXPECT_TRUE(AreFiveLessSafeThanThree({"z=a", "z=b", "z=c", "z=a", "z=a"}));
+  EXPECT_TRUE(AreFiveLessSafeThanThree({"r=a,z=1", "r=b,z=1", "r=c,z=1", "r=a,z=2", "r=a,z=3"}));
+  EXPECT_TRUE(AreFiveLessSafeThanThree({"r=a,z=1", "r=a,z=2", "r=a,z=3", "r=a,z=1", "r=a,z=1"}));
+  EXPECT_FALSE(AreFiveLessSafeThanThree({"z=a", "z=b", "z=c", "z=a", "z=b"}));
+  EXPECT_FALSE(AreFiveLessSafeThanThree({"z=a", "z=b", "z=a", "z=a", "z=a"}));
+  EXPECT_FALSE(AreFiveLessSafeThanThree({"", "", "", "", ""}));
+}
+
 TEST(Placement, GrowsFromOneReplicaToThreeThroughLearners) {
   const std::set<NodeId> live = {NodeId(1), NodeId(2), NodeId(3), NodeId(4)};
   range::RangeDescriptor descriptor = OneReplica();

@@ -235,6 +235,7 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
       .now = context_.db->Now(), .merge_after_us = context_.settings->Get(kv::kMergeAfter) * 1000};
   for (const cluster::NodeFacts& node : term->nodes) {
     context.nodes += node.lost || node.leaving ? 0 : 1;
+    if (!node.lost && !node.leaving) context.localities.push_back(node.locality);
     context.reachable_nodes += node.reachable && !node.leaving ? 1 : 0;
   }
   PlacementPolicy::Chores chores = term->policy->Apply(context, &term->table);

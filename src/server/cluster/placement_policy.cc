@@ -34,7 +34,8 @@ bool BeginsRange(const cluster::RangeTable& table, const kv::Key& key) {
 }
 
 // REQUIRES: !BeginsRange(table, key).
-void AddSplitChore(const cluster::RangeTable& table, const kv::Key& key, PlacementPolicy::Chores* chores) {
+void AddSplitChore(const cluster::RangeTable& table, const kv::Key& key,
+                   PlacementPolicy::Chores* chores) {
   std::vector<kv::Key>& keys = chores->splits[table.Holding(key)->descriptor().id];
   if (keys.size() < kSplitsPerRound) keys.push_back(key);
 }
@@ -111,7 +112,8 @@ Task<kv::KvResult<PlacementPolicy>> PlacementPolicy::Read(kv::Db* db, int64_t no
 uint32_t PlacementPolicy::FactorOf(const range::RangeDescriptor& range,
                                    const Context& context) const {
   if (range.span.start == kv::keys::kGlobalMin) {
-    const bool has_more = context.nodes >= kCatalogFactor && range.span.end <= FirstUserKey();
+    const bool has_more = context.nodes >= kCatalogFactor && range.span.end <= FirstUserKey() &&
+                          !cluster::AreFiveLessSafeThanThree(context.localities);
     return has_more ? kCatalogFactor : cluster::kReplicationFactor;
   }
   const auto after = factors.upper_bound(range.span.start);

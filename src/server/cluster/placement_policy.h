@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "kv/api/placement_records.h"
@@ -19,6 +20,7 @@ struct PlacementPolicy {
     // Nodes that are neither lost nor leaving, and how many of them answer.
     size_t nodes = 0;
     size_t reachable_nodes = 0;
+    std::vector<std::string> localities = {};  // of `nodes`
     kv::Timestamp now;
     int64_t merge_after_us = 0;
   };

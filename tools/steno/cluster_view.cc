@@ -171,6 +171,10 @@ std::string ClusterView::WhyNotDecommission(std::set<kv::NodeId> leaving) const 
     const auto replica =
         std::ranges::find_if(replicas, [&](const auto& one) { return leaving.contains(one.node); });
     if (replica == replicas.end() || (has_planner && staying >= range.NodesNeeded())) continue;
+    // The failure of either of two nodes is an outage, so one alone is no less available.
+    const bool is_one_of_two = nodes.size() == 2 && staying == 1 && replicas.size() <= 2 &&
+                               range.descriptor.replication_factor == 0 && !range.is_unavailable();
+    if (has_planner && is_one_of_two) continue;
     const std::string holds =
         absl::StrCat("node ", replica->node.value(), " has a replica of range ", id);
     if (!has_planner) {

@@ -93,6 +93,15 @@ void AddMissingReplica(Layout* layout, Layout::Range* range, Layout::Node* targe
   }
 }
 
+// The failure of either of two nodes is an outage, so one alone is no less available.
+bool IsOneOfTwoNodes(Layout* layout, const Layout::Range& range) {
+  const auto staying = std::ranges::count(
+      layout->nodes(), false, [](const Layout::Node& node) { return node.facts.leaving; });
+  const auto stays = [](const Layout::Node* node) { return !node->facts.leaving; };
+  return staying == 1 && range.voters.size() == 2 && range.facts->factor == kReplicationFactor &&
+         std::ranges::any_of(range.voters, stays);
+}
+
 void RepairRange(Layout* layout, Layout::Range* range) {
   Layout::Node* const worst = WorstVoter(*layout, *range);
   const Defect defect = DefectOf(*range, worst);
@@ -112,7 +121,9 @@ void RepairRange(Layout* layout, Layout::Range* range) {
   if (is_short) AddMissingReplica(layout, range, target);
   if (range->busy || defect == Defect::kNone) return;
   if (target == nullptr) {
-    if (worst->facts.damaged && OthersSuffice(*range, worst)) remove();
+    const bool may_go =
+        worst->facts.damaged || (worst->facts.leaving && IsOneOfTwoNodes(layout, *range));
+    if (may_go && OthersSuffice(*range, worst)) remove();
   } else if (target->learners < Layout::kRepairSlots) {
     layout->Move(range, worst, target, ReasonFor(defect));
   }
@@ -158,7 +169,9 @@ void RelieveDisk(Layout* layout, Layout::Node* full) {
     // A replica on a disk that takes no writes soon counts for no quorum. So it leaves even if it
     // lags, if it frees no space, or if another voter is down.
     const bool may_leave = full->facts.accepts ? range->IsStable() && range->weights[kBytes] > 0
-        : !range->busy && full->IsHealthy() && !range->facts->corrupt.valid() && range->voters.size() <= range->facts->factor;
+                                               : !range->busy && full->IsHealthy() &&
+                                                     !range->facts->corrupt.valid() &&
+                                                     range->voters.size() <= range->facts->factor;
     if (!may_leave) continue;
     Layout::Node* const to = BestTarget(layout, *range, full);
     if (to == nullptr || !to->HasRoom()) continue;
@@ -194,7 +207,8 @@ void PlanSpread(Layout* layout) {
 
 void RelieveDisks(Layout* layout) {
   for (Layout::Node& node : layout->nodes()) {
-    if (node.facts.disk_percent > Layout::kDiskPercentMax && AnyHasRoom(layout)) RelieveDisk(layout, &node);
+    if (node.facts.disk_percent > Layout::kDiskPercentMax && AnyHasRoom(layout))
+      RelieveDisk(layout, &node);
   }
 }
 

@@ -20,6 +20,8 @@ constexpr int64_t kBusyRoundNs = 100'000'000;
 constexpr int64_t kLoadRoundNs = 20'000'000;
 // A new cluster gets its replicas as soon as its nodes appear.
 constexpr int64_t kFormingNs = 10'000'000'000;
+// A range that no leader reports for so long has no quorum.
+constexpr int64_t kRangeLostNs = 15'000'000'000;
 // Reading the policy costs a few microseconds for each record, and so does a plan for each range.
 constexpr int64_t kPolicyPeriodNsMin = 2'000'000'000;
 constexpr int64_t kPolicyPeriodPerRecordNs = 2'000'000;
@@ -35,7 +37,7 @@ struct PlacementDriver::Term {
     int64_t reported_ns = INT64_MIN / 2;
   };
 
-  explicit Term(uint64_t first_audit) : auditor(first_audit) {}
+  Term(uint64_t first_audit, int64_t now_ns) : auditor(first_audit), began_ns(now_ns) {}
 
   void OnReport(kv::NodeId node, cluster::StoreReport report, int64_t now_ns) {
     StoreLink& link = stores[node];
@@ -55,6 +57,7 @@ struct PlacementDriver::Term {
 
   cluster::RangeTable table;
   cluster::Auditor auditor;
+  int64_t began_ns;
   std::map<kv::NodeId, StoreLink> stores;
   std::optional<PlacementPolicy> policy;
   std::vector<cluster::NodeFacts> nodes;
@@ -116,7 +119,8 @@ Task<void> PlacementDriver::Run() {
   for (;;) {
     int64_t pause_ns = kCalmRoundNs / 2;
     if (context_.registry->enabled() && context_.store->range_counts().leads_first) {
-      if (term == nullptr) term = std::make_unique<Term>(rng_.Next() >> 1);
+      if (term == nullptr)
+        term = std::make_unique<Term>(rng_.Next() >> 1, context_.clock->MonotonicNs());
       pause_ns = co_await Round(term.get());
     } else {
       term.reset();
@@ -289,7 +293,11 @@ Task<void> PlacementDriver::UpdateNodeRecords(Term* term, const kv::NodeRecords&
       continue;
     const bool holds_none =
         !node.reachable || node.damaged || term->stores[node.id].last.replicas == 0;
-    if (!holds_none || term->nodes_in_use.contains(node.id) || !term->table.IsComplete()) continue;
+    // A range that is still unknown by now is lost, and a running node knows what it holds.
+    const bool is_certain =
+        term->table.IsComplete() || (node.reachable && !node.damaged &&
+                                     context_.clock->MonotonicNs() - term->began_ns > kRangeLostNs);
+    if (!holds_none || term->nodes_in_use.contains(node.id) || !is_certain) continue;
     const auto marked = co_await context_.registry->MarkRemoved(node.id);
     if (marked.has_value() && marked->status == kv::NodeStatus::kRemoved) {
       LOG_INFO("planner: decommissioned node={}", node.id.value());

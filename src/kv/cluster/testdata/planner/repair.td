@@ -96,7 +96,16 @@ settle
 ----
 60 moves, 20 ranges, replicas: 0 0 0 20 20 20
 
-# Decommissioning never lowers the number of replicas.
+# A node that has joined a single one can leave again.
+reset
+nodes 2
+ranges 1 on=(1 2)
+node 2 leaving
+plan
+----
+r1: remove n2 (decommission)
+
+# Otherwise decommissioning never lowers the number of replicas.
 reset
 nodes 3
 ranges 1 on=(1 2 3)

@@ -58,6 +58,8 @@ bool SnapshotSenders::SendNext(const Key& key, Stream* stream) {
   SnapshotChunk chunk{.range = key.first, .stream = stream->id, .sequence = stream->sequence++};
   CHECK(stream->next.has_value());
   chunk.data = *std::move(stream->next);
+  const int64_t excess_bytes = std::ssize(chunk.data) - 2 * storage::kSnapshotChunkBytes;
+  stream->timeout_ns = std::max(stream->timeout_ns, kTimeoutNs + excess_bytes * kTimeoutNsPerByte);
   auto following = stream->exporter->Next();
   if (!following.ok()) return false;
   stream->next = *std::move(following);
@@ -84,6 +86,7 @@ std::optional<raft::Message> SnapshotSenders::OnAck(kv::NodeId from, const Snaps
   const auto it = streams_.find({ack.range, from});
   if (it == streams_.end() || it->second.id != ack.stream) return std::nullopt;
   Stream& stream = it->second;
+  if (ack.sequence == kDelayed) stream.last_sign_ns = now_ns;
   const bool is_in_flight = ack.sequence >= stream.acked && ack.sequence < stream.sequence;
   if (ack.accepted && !is_in_flight) return std::nullopt;  // a repetition
   stream.last_sign_ns = now_ns;
@@ -101,7 +104,7 @@ std::optional<raft::Message> SnapshotSenders::OnAck(kv::NodeId from, const Snaps
 std::vector<std::pair<kv::RangeId, raft::Message>> SnapshotSenders::Expire(int64_t now_ns) {
   std::vector<std::pair<kv::RangeId, raft::Message>> expired;
   for (auto it = streams_.begin(); it != streams_.end();) {
-    if (now_ns - it->second.last_sign_ns < kTimeoutNs) {
+    if (now_ns - it->second.last_sign_ns < it->second.timeout_ns) {
       ++it;
       continue;
     }
@@ -164,9 +167,16 @@ size_t SnapshotSenders::StreamsTo(kv::NodeId node) const {
       std::ranges::count(streams_, node, [](const auto& entry) { return entry.first.second; }));
 }
 
+void SnapshotReceivers::KeepAlive(kv::RangeId range) {
+  if (const auto it = streams_.find(range); it != streams_.end()) it->second.silent_calls = 0;
+}
+
 size_t SnapshotReceivers::OpenStreamsBeside(kv::RangeId range) const {
+  // The sender may be gone, and must not keep others waiting.
+  static constexpr int kSilentCallsMax = 5;
   return static_cast<size_t>(std::ranges::count_if(streams_, [range](const auto& entry) {
-    return entry.first != range && !entry.second.complete;
+    return entry.first != range && !entry.second.complete &&
+           entry.second.silent_calls <= kSilentCallsMax;
   }));
 }
 

@@ -33,6 +33,11 @@ std::vector<storage::EngineSpan> SnapshotSpans(const range::RangeDescriptor& des
 class SnapshotSenders {
  public:
   static constexpr int64_t kTimeoutNs = 10'000'000'000;
+  // A chunk that is larger than usual, because of one large row, gets more time.
+  static constexpr int64_t kTimeoutNsPerByte = 2'000;
+  // The sequence of an ack which says only that the receiver is delaying the stream's chunks.
+  // Release 0.4 takes it for a repetition.
+  static constexpr uint64_t kDelayed = UINT64_MAX;
 
   SnapshotSenders(storage::Engine* engine, Messenger* messenger, Rng rng)
       : engine_(engine), messenger_(messenger), next_stream_(rng.Next() >> 8) {}
@@ -65,6 +70,7 @@ class SnapshotSenders {
     uint64_t window = 1;
     bool all_sent = false;
     int64_t last_sign_ns = 0;
+    int64_t timeout_ns = kTimeoutNs;
   };
   using Key = std::pair<kv::RangeId, kv::NodeId>;  // and to whom
   bool SendNext(const Key& key, Stream* stream);
@@ -86,7 +92,9 @@ class SnapshotReceivers {
   // Ends the range's stream. The caller commits its data.
   std::unique_ptr<storage::SnapshotIngester> TakeStaged(kv::RangeId range);
   void Drop(kv::RangeId range) { streams_.erase(range); }
-  // The streams of other ranges that are still receiving.
+  // A chunk of the range has arrived, and is being delayed.
+  void KeepAlive(kv::RangeId range);
+  // The streams of other ranges that are still receiving, and have had a chunk lately.
   size_t OpenStreamsBeside(kv::RangeId range) const;
   // Drops streams that have had no chunk during so many calls, unless `keep` accepts their range.
   void DropSilent(int calls, absl::FunctionRef<bool(kv::RangeId)> keep);

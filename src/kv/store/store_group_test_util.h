@@ -59,6 +59,8 @@ struct GroupOptions {
   std::function<void(const kv::IntentMet&)> on_intent_met = nullptr;
   // How much a range may hold before it is split; 0: none is.
   int64_t range_max_bytes = 0;
+  // Bytes a second; 0: no limit.
+  int64_t snapshot_rate = 0;
 };
 
 class StoreGroup {
@@ -307,6 +309,7 @@ inline void StoreGroup::Start(int n) {
   options.free_bytes = [&node] { return node.free_bytes; };
   options.reserve_bytes = kReserveBytes;
   options.replace_after_ns = options_.replace_after_ms * kMs;
+  options.snapshot_rate = [this] { return options_.snapshot_rate; };
   options.on_left_behind = options_.on_left_behind;
   options.on_intent_met = options_.on_intent_met;
   if (options_.range_max_bytes != 0) {

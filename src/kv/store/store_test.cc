@@ -160,6 +160,14 @@ TEST(Store, SendsASnapshotToWhoMissesWhatTheLogHasLost) {
   ExpectMany(&group, 0, 105);
 }
 
+TEST(Store, ARowThatTakesLongAtTheSnapshotRateDoesNotEndTheStream) {
+  StoreGroup group({.nodes = 1, .snapshot_rate = 32 << 10});
+  ASSERT_TRUE(group.Put("a", std::string(600 << 10, 'x')));
+  group.AddNode();
+  ASSERT_TRUE(group.WaitForVoters(2));
+  EXPECT_EQ(group.Difference(1, 2), "");
+}
+
 // A leader of a new term, whose log begins after its term, knows at the first sign of life that a
 // follower needs a snapshot: the state may be in before the follower's disk has heard of the term.
 TEST(Store, StartsAgainWithASnapshotOfATermThatItsLogHasNotHeardOf) {

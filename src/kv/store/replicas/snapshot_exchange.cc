@@ -14,7 +14,8 @@ namespace {
 // A replica that has not applied a split by then may never do so.
 constexpr int64_t kWaitForSplitNs = 10'000'000'000;
 constexpr size_t kStreamsMax = 2;
-constexpr int kSilentSecondsMax = 5;
+// Longer than a sender waits for the ack of the largest row.
+constexpr int kSilentSecondsMax = 150;
 // Bytes a second that the window is sized for at most. It bounds the memory of a stream.
 constexpr int64_t kWindowRateMax = 64 << 20;
 
@@ -83,6 +84,13 @@ void SnapshotExchange::OnAck(kv::NodeId from, const SnapshotAck& ack) {
 void SnapshotExchange::Expire() {
   for (auto& [range, status] : senders_.Expire(parts_.NowNs())) {
     if (range::Replica* replica = parts_.replicas.Find(range)) replica->Step(std::move(status));
+  }
+  for (const auto& [from, chunk] : delayed_) {
+    receivers_.KeepAlive(chunk.range);
+    parts_.options.messenger->SendSnapshotAck(from, {.range = chunk.range,
+                                                     .stream = chunk.stream,
+                                                     .sequence = SnapshotSenders::kDelayed,
+                                                     .accepted = true});
   }
   receivers_.DropSilent(kSilentSecondsMax, [this](kv::RangeId range) {
     return parts_.replicas.PhaseOf(range) == RangePhase::kInstallingSnapshot;

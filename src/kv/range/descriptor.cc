@@ -134,7 +134,10 @@ std::optional<RangeDescriptor> RangeDescriptor::Decode(std::string_view bytes) {
 }
 
 std::string RangeDescriptor::ToString() const {
-  std::string out = absl::StrCat("r", id.value(), " ", span.ToString());
+  // It goes into logs, and a range may have split at a very long key.
+  constexpr size_t kKeyBytesShown = 200;
+  const kv::Span shown{span.start.substr(0, kKeyBytesShown), span.end.substr(0, kKeyBytesShown)};
+  std::string out = absl::StrCat("r", id.value(), " ", shown.ToString());
   for (const ReplicaDescriptor& replica : replicas) {
     absl::StrAppend(&out, " n", replica.node.value(), ":", replica.id.value(),
                     replica.learner ? "(learner)" : "", replica.outgoing ? "(outgoing)" : "");

@@ -23,6 +23,8 @@ namespace {
 
 // What one statement may ask for. Each costs a round of consensus.
 constexpr size_t kSplitPointsMax = 1000;
+// A boundary is copied into descriptors, the range map and many messages.
+constexpr size_t kSplitKeyBytesMax = 8192;
 
 // An index, and whether its table as a whole was named.
 struct Place {
@@ -239,6 +241,12 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
   std::vector<kv::Key> keys;
   for (const ast::ExprList& point : split->points) {
     CO_ASSIGN_OR_RETURN(keys.emplace_back(), co_await SplitKey(&point, *place, state, catalog));
+    if (!split->unsplit && keys.back().size() > kSplitKeyBytesMax) {
+      co_return errors::ProgramLimitExceeded(
+          "SPLIT AT value takes " + std::to_string(keys.back().size()) + " bytes, maximum is " +
+          std::to_string(kSplitKeyBytesMax))
+          .WithHint("Split at a prefix of the value.");
+    }
   }
   const kv::Span span = place->span();
   const std::function<SqlStatus()> go_on = [state] { return state->CheckGoOn(); };

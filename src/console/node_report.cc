@@ -1,6 +1,7 @@
 #include "console/node_report.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -50,16 +51,26 @@ double NodeReport::DataBytes() const {
 
 std::vector<Disk> DisksOf(const std::vector<NodeReport>& nodes) {
   std::vector<Disk> disks;
-  std::map<std::pair<std::string, double>, size_t> positions;
+  std::vector<std::string> hosts;  // of `disks`
   for (const NodeReport& node : nodes) {
     const double size = node.Get("steno_disk_size_bytes");
     if (size <= 0) continue;
     const std::string host = node.address.substr(0, node.address.rfind(':'));
-    const auto [position, is_new] = positions.try_emplace({host, size}, disks.size());
-    if (is_new) disks.push_back({.nodes = {}, .size_bytes = size, .free_bytes = size});
-    Disk& disk = disks[position->second];
+    const double free = node.Get("steno_disk_free_bytes");
+    // The nodes measure at slightly different times.
+    const auto is_shared = [&](size_t i) {
+      return hosts[i] == host && disks[i].size_bytes == size &&
+             std::abs(disks[i].free_bytes - free) <= size / 100;
+    };
+    size_t position = 0;
+    while (position < disks.size() && !is_shared(position)) ++position;
+    if (position == disks.size()) {
+      hosts.push_back(host);
+      disks.push_back({.nodes = {}, .size_bytes = size, .free_bytes = size});
+    }
+    Disk& disk = disks[position];
     disk.nodes.push_back(node.node);
-    disk.free_bytes = std::min(disk.free_bytes, node.Get("steno_disk_free_bytes"));
+    disk.free_bytes = std::min(disk.free_bytes, free);
     disk.reserve_bytes = std::max(disk.reserve_bytes, node.Get("steno_disk_reserve_bytes"));
     disk.data_bytes += node.DataBytes();
     disk.fill_bytes_per_s =

@@ -36,7 +36,7 @@ struct ClusterReport {
   health::ClusterHealth health;
 };
 
-// The nodes on one host whose disks have the same size are taken to share one.
+// Nodes on one host are taken to share a disk if its size and free space are about the same.
 struct Disk {
   std::vector<uint32_t> nodes;
   double size_bytes = 0;

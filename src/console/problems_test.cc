@@ -128,6 +128,13 @@ TEST(FindProblems, DoesNotBlameStenoForASharedDisk) {
   EXPECT_THAT(FindProblems(cluster, kNow)[0].remedy, HasSubstr("data is only 3.0 MiB"));
 }
 
+TEST(FindProblems, TellsDisksOfOneHostAndSizeApartByTheirFreeSpace) {
+  ClusterReport cluster = HealthyCluster();
+  for (NodeReport& node : cluster.nodes) node.address = "localhost:" + std::to_string(node.node);
+  cluster.nodes[1].metrics["steno_disk_free_bytes"] = 1e8;
+  EXPECT_EQ(Problems(cluster), "The disk of node 2 is full, so writes are rejected there\n");
+}
+
 TEST(FindProblems, NamesWhatNeedsMaintenance) {
   ClusterReport cluster = HealthyCluster();
   for (NodeReport& node : cluster.nodes) {

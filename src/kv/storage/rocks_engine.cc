@@ -10,8 +10,12 @@
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
+#include <cstdarg>
+#include <cstdio>
 #include <cstdlib>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -88,6 +92,26 @@ constexpr uint64_t kCountedKeysMax = 1 << 14;
 // Never reached: in a simulation only Flush() flushes.
 constexpr size_t kSimulatedMemtableBytes = size_t{1} << 30;
 
+// RocksDB's own logger writes to the store's disk, and aborts the process if that is full.
+class ForwardingLogger final : public rocksdb::Logger {
+ public:
+  ForwardingLogger() : rocksdb::Logger(rocksdb::WARN_LEVEL) {}
+
+  // For the list of options at each start.
+  void Logv(const char* /*format*/, va_list /*arguments*/) override {}
+  __attribute__((format(printf, 3, 0))) void Logv(rocksdb::InfoLogLevel level, const char* format, va_list arguments) override {
+    if (level < rocksdb::WARN_LEVEL || level == rocksdb::HEADER_LEVEL) return;
+    std::array<char, 1024> text = {};
+    std::vsnprintf(text.data(), text.size(), format, arguments);
+    const std::string_view line = text.data();
+    // These come with every new store and every snapshot, and are no cause for concern.
+    for (const char* const usual : {"dir NotFound", "opened without unique ID"}) {
+      if (line.find(usual) != std::string_view::npos) return;
+    }
+    LOG_INFO("storage: RocksDB: {}", line);
+  }
+};
+
 rocksdb::DBOptions MakeDbOptions(const RocksEngine::Options& options, rocksdb::Env* env) {
   rocksdb::DBOptions db;
   db.env = env;
@@ -99,8 +123,7 @@ rocksdb::DBOptions MakeDbOptions(const RocksEngine::Options& options, rocksdb::E
   db.max_open_files = options.files_max;
   db.bytes_per_sync = 1 << 20;
   db.info_log_level = rocksdb::WARN_LEVEL;
-  db.keep_log_file_num = 3;
-  db.max_log_file_size = 8 << 20;
+  db.info_log = std::make_shared<ForwardingLogger>();
   db.stats_dump_period_sec = 0;
   db.stats_persist_period_sec = 0;
   if (options.memory_disk == nullptr) {

@@ -83,6 +83,25 @@ class DamageTest(unittest.TestCase):
         c.wait_until(broken.serves, 30, "service by two")
         self.check_rows(broken)
 
+    def test_an_intact_single_copy_moves_off_a_damaged_node(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        cluster.sql("CREATE TABLE single (a INT PRIMARY KEY) WITH (num_replicas = 1)")
+        cluster.sql("INSERT INTO single VALUES (1)")
+
+        def holders() -> str:
+            return cluster.sql("SHOW RANGES FROM TABLE single").split("|")[-1].strip("{}")
+
+        c.wait_until(lambda: holders().isdigit(), 60, "one replica")
+        fill(cluster)
+        broken = next(node for node in cluster.nodes if node.number() == int(holders()))
+        other = next(node for node in cluster.nodes if node is not broken)
+        damage(broken)
+        other.sql("ALTER SYSTEM SET steno.audit_interval = '3s'")
+        c.wait_until(lambda: "its data comes from other nodes" in broken.log_text(),
+                     REBUILD_TIMEOUT_S, "an empty store")
+        self.assertEqual("1", other.sql("SELECT a FROM single"))
+
     def test_a_node_that_cannot_open_its_store_is_rebuilt_by_its_peers(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=3))
         cluster.start()
@@ -104,6 +123,20 @@ class DamageTest(unittest.TestCase):
                              REBUILD_TIMEOUT_S, "a replica again")
                 self.assertEqual(3, len(cluster.replicas()))
                 broken.log.write_text("")
+
+    def test_a_node_with_several_ranges_that_cannot_open_its_store_says_what_to_do(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        c.wait_until(lambda: len(cluster.replicas()) == 3, 30, "three replicas")
+        cluster.sql("CREATE TABLE t (a INT PRIMARY KEY)")
+        cluster.sql("ALTER TABLE t SPLIT AT VALUES (1)")
+        broken = cluster.nodes[1]
+        c.wait_until(lambda: broken.metric("steno_range_replicas") == 2, 30, "the split")
+        broken.kill()
+        overwrite(next(broken.store.glob("state/MANIFEST-*")), 100)
+        broken.start()
+        self.assertNotEqual(0, broken.wait(30))
+        self.assertIn("remove the whole directory", broken.log_text())
 
     def test_a_node_alone_serves_what_it_can_read(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))

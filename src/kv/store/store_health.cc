@@ -25,8 +25,12 @@ void StoreHealth::PollDamage(int64_t now_ns) {
   });
 }
 
-absl::Status StoreHealth::CheckServing() const {
-  if (damage_watch_.suspect() && !has_only_copy_) {
+absl::Status StoreHealth::CheckServing(kv::RangeId range) const {
+  const auto is_only_copy = [&] {
+    const range::Replica* const replica = range.valid() ? replicas_.Find(range) : nullptr;
+    return replica != nullptr && cluster::CountVoters(replica->descriptor()) == 1;
+  };
+  if (damage_watch_.suspect() && !has_only_copy_ && !is_only_copy()) {
     return absl::UnavailableError("the node cannot read all of its data");
   }
   RETURN_IF_ERROR(CheckClock());

@@ -16,7 +16,8 @@ class StoreHealth {
   StoreHealth(const StoreOptions* options, Strand* strand, const ReplicaSet* replicas);
 
   // See range::ReplicaHost for these three.
-  absl::Status CheckServing() const;
+  // The only copy of a range is served even if other data is damaged: pass the range to ask for it.
+  absl::Status CheckServing(kv::RangeId range = {}) const;
   bool IsClockConfirmed() const;
   absl::Status CheckWriting(range::Footprint footprint) const;
   // OK if the clock is good, and the other nodes have confirmed it where they are needed.

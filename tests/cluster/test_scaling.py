@@ -209,6 +209,28 @@ class ScalingTest(LoadedClusterTest):
         self.assertRegex(steno(others[0], "node", "status").stdout, "! keys .* no running node has a replica")
         self.assertEqual(1, steno(others[0], "node", "decommission", lost.rpc).returncode)
 
+    def test_a_second_run_finishes_an_interrupted_recovery(self):
+        survivor = self.start()
+        survivor.sql("CREATE TABLE t (id serial PRIMARY KEY); INSERT INTO t DEFAULT VALUES")
+        for node in self.cluster.nodes[1:]:
+            node.kill()
+        arguments = [c.binary(), "debug", "recover", "--apply", "--insecure", f"--host={survivor.rpc}"]
+        with subprocess.Popen(arguments, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as command:
+            while "recovered by an operator" not in survivor.log_text() and command.poll() is None:
+                time.sleep(0.001)
+            survivor.kill()
+            command.kill()
+        survivor.start()
+        self.cluster.wait_serving(survivor)
+        c.wait_until(lambda: int(survivor.sql("SELECT nextval('t_id_seq')")) > 100_000, TIMEOUT_S,
+                     "the node skips the lost ids by itself")
+        self.assertEqual(0, steno(survivor, "debug", "recover", "--apply").returncode)
+        c.wait_until(lambda: "does not answer" not in steno(survivor, "node", "status").stdout, TIMEOUT_S,
+                     "the lost nodes are removed")
+        survivor.sql("ALTER TABLE t ADD v int")
+        number = survivor.sql("SELECT max(attnum) FROM pg_attribute WHERE attrelid = 't'::regclass")
+        self.assertGreater(int(number), 2)
+
     def test_recovers_from_a_lost_majority(self):
         first = self.start()
         create_split_table(first, 4)

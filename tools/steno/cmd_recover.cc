@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <map>
 #include <memory>
@@ -11,6 +12,7 @@
 #include "absl/time/clock.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "kv/cluster/placement.h"
 #include "kv/cluster/recovery.h"
 #include "runtime/event.h"
 #include "steno/cluster_view.h"
@@ -37,6 +39,21 @@ struct Survivors {
     std::set<kv::NodeId> nodes;
     for (const auto& [node, address] : addresses) nodes.insert(node);
     return cluster::PlanRecovery(replicas, nodes, absl::ToUnixMicros(absl::Now()));
+  }
+  // Whether an earlier run has recovered ranges, and has not got as far as removing the lost nodes.
+  // Once those ranges have all their replicas again, the nodes can be decommissioned instead.
+  bool IsUnfinished() const {
+    bool lacks_replicas = false;
+    for (const cluster::SurvivingReplica& replica : replicas) {
+      const range::RangeDescriptor& range = replica.descriptor;
+      if (!cluster::WasRecovered(range)) continue;
+      // A node with a replica of it has failed after the recovery.
+      if (std::ranges::any_of(lost,
+                              [&](kv::NodeId node) { return range.FindNode(node) != nullptr; }))
+        return false;
+      lacks_replicas = lacks_replicas || cluster::CountVoters(range) < cluster::FactorOf(range);
+    }
+    return lacks_replicas && !lost.empty();
   }
 };
 
@@ -90,7 +107,8 @@ absl::StatusOr<Survivors> AskUntilLossIsCertain(const HostFlags& flags) {
     const bool is_last = absl::Now() > deadline;
     ASSIGN_OR_RETURN(Survivors survivors, AskSurvivors(flags));
     std::erase_if(survivors.heard, [&](kv::NodeId node) { return !survivors.lost.contains(node); });
-    if (survivors.heard.empty() || survivors.Plan().empty()) return survivors;
+    const bool has_work = !survivors.Plan().empty() || survivors.IsUnfinished();
+    if (survivors.heard.empty() || !has_work) return survivors;
     if (is_last) {
       return absl::FailedPreconditionError(fmt::format(
           "nodes {} are running, but this command cannot reach them; run it where it can reach "
@@ -149,11 +167,12 @@ absl::Status ApplyLogTails(const HostFlags& flags, Survivors* survivors) {
 absl::Status Recover(const HostFlags& flags, bool applies) {
   ASSIGN_OR_RETURN(Survivors survivors, AskUntilLossIsCertain(flags));
   std::vector<cluster::RecoveredRange> plan = survivors.Plan();
-  if (plan.empty()) {
+  if (plan.empty() && !survivors.IsUnfinished()) {
     fmt::print("Every range has a quorum: there is nothing to recover.\n");
     return absl::OkStatus();
   }
   PrintPlan(survivors, plan);
+  if (plan.empty()) fmt::print("An earlier recovery has yet to remove these nodes.\n");
   for (const auto& [descriptor, source] : plan) {
     if (source != nullptr || descriptor.span.start != kv::keys::kGlobalMin) continue;
     return absl::DataLossError("no replica of the catalog has survived; restore a backup");

@@ -28,6 +28,8 @@ namespace {
 // A sequence skips this many values, but at most the given fraction of those that it has left.
 constexpr int64_t kSkippedSequenceValues = 1'000'000;
 constexpr int64_t kSkippedSequenceFraction = 16;
+// Finding the highest one in use would take a scan of every row. They show as dropped columns.
+constexpr uint32_t kSkippedColumnIds = 32;
 
 template <typename T>
 Task<kv::KvResult<T>> ReadForRepair(kv::Db* db,
@@ -144,6 +146,18 @@ Task<kv::KvResult<bool>> SkipIndexIds(kv::Db* db, const sql::TableDescriptor* ta
   co_return co_await WriteRepair(db, std::bind_front(RaiseNextIndexId, table->id, last.index));
 }
 
+// The values of a lost ADD COLUMN would appear in the next new column.
+Task<kv::KvResult<bool>> SkipColumnIds(sql::DescriptorId id, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(
+      std::optional<sql::TableDescriptor> table,
+      co_await ReadRelationAgain<sql::TableDescriptor>(txn, id, kv::LockStrength::kExclusive));
+  if (!table.has_value()) co_return true;
+  table->next_column_id += kSkippedColumnIds;
+  ++table->version;
+  sql::PutDescriptor(txn, *table);
+  co_return true;
+}
+
 Task<kv::KvResult<bool>> SkipSequenceValues(sql::DescriptorId id, kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(
       const std::optional<sql::SequenceDescriptor> found,
@@ -186,6 +200,10 @@ Task<kv::KvResult<bool>> SkipIdsOfRelations(kv::Db* db) {
   for (const sql::Descriptor& descriptor : descriptors) {
     if (const auto* table = std::get_if<sql::TableDescriptor>(&descriptor)) {
       CO_RETURN_IF_ERROR(co_await SkipIndexIds(db, table));
+      CO_ASSIGN_OR_RETURN(const IndexOfRow row,
+                          co_await FindLastRow(db, kv::keys::TableSpan(table->id)));
+      if (row.table < sql::kFirstUserId) continue;  // it has no rows, or is none of a user's
+      CO_RETURN_IF_ERROR(co_await WriteRepair(db, std::bind_front(SkipColumnIds, table->id)));
     } else if (const auto* sequence = std::get_if<sql::SequenceDescriptor>(&descriptor)) {
       CO_RETURN_IF_ERROR(
           co_await WriteRepair(db, std::bind_front(SkipSequenceValues, sequence->id)));

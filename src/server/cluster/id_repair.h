@@ -8,6 +8,7 @@
 //   revisions, and so      above both and the clock      above the clock
 //     fencing tokens
 //   index ids of a table   restored with the table       above all its rows
+//   column ids of a table  restored with the table       skip ahead
 //   values of a sequence   restored with the sequence    skip ahead             sql::Sequences
 //   recovered ranges                                     kv/cluster/recovery.h
 //

@@ -5,10 +5,12 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "base/bytes.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/records.h"
 #include "kv/api/keys.h"
+#include "kv/storage/replace_file.h"
 #include "server/cluster/id_repair.h"
 #include "server/cluster/pending_recovery.h"
 
@@ -16,6 +18,7 @@ namespace steno::server {
 namespace {
 
 constexpr int64_t kRecoveryPollNs = 100'000'000;
+constexpr char kAdoptionFilePrefix[] = "ADOPTED-";
 
 Task<void> SkipUntilDone(kv::Db* db, Task<kv::KvResult<bool>> (*skip)(kv::Db*)) {
   for (;;) {
@@ -26,26 +29,56 @@ Task<void> SkipUntilDone(kv::Db* db, Task<kv::KvResult<bool>> (*skip)(kv::Db*)) 
   }
 }
 
-// Clients can reach the range as soon as it is adopted, and must not get ids from its old counters.
-Task<void> AdoptRange(Node* node, range::RangeDescriptor descriptor,
-                      std::function<void(absl::Status)> done) {
-  const bool has_counters = descriptor.span.Overlaps(kv::keys::IdCounters());
+bool HasIdCounters(const range::RangeDescriptor& descriptor) {
+  return descriptor.span.Overlaps(kv::keys::IdCounters());
+}
+
+// A file that stays only makes the next start skip ids again.
+void RemoveAdoptionFile(const std::string& path) {
+  const absl::Status removed = storage::PosixFileSystem()->Remove(path);
+  if (removed.ok() || absl::IsNotFound(removed)) return;
+  LOG_WARN("recovery: cannot remove a file error={}", removed.ToString());
+}
+
+Task<void> FinishAdoption(Node* node, range::RangeDescriptor descriptor, kv::Timestamp adopted_at,
+                          std::string path) {
+  if (HasIdCounters(descriptor)) {
+    co_await SkipUntilDone(node->db(), SkipCounters);
+    node->front().set_refuses_ids(false);
+  }
   const bool has_revisions = descriptor.span.Contains(coord::RevisionsKey());
-  if (has_counters) node->front().set_refuses_ids(true);
+  if (has_revisions) co_await SkipUntilDone(node->db(), SkipLostRevisions);
+  co_await FinishRecoveryAfterAdoption(node->db(), adopted_at);
+  RemoveAdoptionFile(path);
+}
+
+// Clients can reach the range as soon as it is adopted, and must not get ids from its old counters.
+Task<void> AdoptRange(Node* node, std::string store_dir, range::RangeDescriptor descriptor,
+                      std::function<void(absl::Status)> done) {
+  std::string path = absl::StrCat(store_dir, "/", kAdoptionFilePrefix, descriptor.id.value(), "-",
+                                  descriptor.generation);
+  ByteWriter content;
+  content.U64(node->db()->Now().raw());
+  content.String(descriptor.Encode());
+  if (absl::Status written = storage::ReplaceFile(storage::PosixFileSystem(), path, content.str());
+      !written.ok()) {
+    done(std::move(written));
+    co_return;
+  }
+  if (HasIdCounters(descriptor)) node->front().set_refuses_ids(true);
   const Promise<absl::Status> adopted;
-  node->store().Adopt(std::move(descriptor),
+  node->store().Adopt(descriptor,
                       [adopted](absl::Status status) { adopted.Set(std::move(status)); });
   const absl::Status status = co_await adopted.GetFuture();
   const kv::Timestamp adopted_at = node->db()->Now();
+  if (!status.ok()) {
+    if (HasIdCounters(descriptor)) node->front().set_refuses_ids(false);
+    RemoveAdoptionFile(path);
+  }
   // What follows may need ranges that the command has yet to recover.
   done(status);
-  if (has_counters) {
-    if (status.ok()) co_await SkipUntilDone(node->db(), SkipCounters);
-    node->front().set_refuses_ids(false);
-  }
-  if (!status.ok()) co_return;
-  if (has_revisions) co_await SkipUntilDone(node->db(), SkipLostRevisions);
-  co_await FinishRecoveryAfterAdoption(node->db(), adopted_at);
+  if (status.ok())
+    co_await FinishAdoption(node, std::move(descriptor), adopted_at, std::move(path));
 }
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
@@ -77,7 +110,8 @@ Task<void> SetDecommissioning(Node* node, kv::NodeId target, bool cancel,
   }
 }
 
-Task<void> RunRecoverStep(Node* node, rpc::RecoverStep step, std::function<void(kv::NodeId)> forget,
+Task<void> RunRecoverStep(Node* node, std::string store_dir, rpc::RecoverStep step,
+                          std::function<void(kv::NodeId)> forget,
                           std::function<void(absl::Status)> done) {
   if (step.commit_range.valid()) {
     node->store().ForceCommit(step.commit_range, std::move(done));
@@ -86,10 +120,34 @@ Task<void> RunRecoverStep(Node* node, rpc::RecoverStep step, std::function<void(
         co_await RemoveLostNodes(node, std::move(step.lost_nodes), std::move(forget));
     done(removed.has_value() ? absl::OkStatus() : absl::UnavailableError(removed.error().message));
   } else if (auto descriptor = range::RangeDescriptor::Decode(step.adopt)) {
-    co_await AdoptRange(node, *std::move(descriptor), std::move(done));
+    co_await AdoptRange(node, std::move(store_dir), *std::move(descriptor), std::move(done));
   } else {
     done(absl::InvalidArgumentError("the descriptor cannot be decoded"));
   }
+}
+
+absl::Status ResumeAdoptions(Node* node, const std::string& store_dir, TaskScope* tasks,
+                             Executor* executor) {
+  storage::FileSystem* const files = storage::PosixFileSystem();
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, files->List(store_dir));
+  for (const std::string& name : names) {
+    if (!name.starts_with(kAdoptionFilePrefix) || name.ends_with(".new")) continue;
+    std::string path = absl::StrCat(store_dir, "/", name);
+    ASSIGN_OR_RETURN(const auto file, files->Open(path, storage::OpenMode::kExisting));
+    ASSIGN_OR_RETURN(const uint64_t size, file->Size());
+    ASSIGN_OR_RETURN(const std::string bytes, file->ReadAt(0, size));
+    ByteReader in(bytes);
+    uint64_t adopted_at = 0;
+    std::string_view encoded;
+    auto descriptor = in.U64(&adopted_at) && in.String(&encoded)
+                          ? range::RangeDescriptor::Decode(encoded)
+                          : std::nullopt;
+    if (!descriptor.has_value()) return absl::DataLossError(absl::StrCat(path, " is damaged"));
+    if (HasIdCounters(*descriptor)) node->front().set_refuses_ids(true);
+    tasks->Spawn(executor, FinishAdoption(node, *std::move(descriptor), kv::Timestamp(adopted_at),
+                                          std::move(path)));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace steno::server

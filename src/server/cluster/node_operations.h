@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 
 #include "absl/status/status.h"
 #include "net/rpc/rpc.h"
@@ -14,7 +15,13 @@ Task<void> SetDecommissioning(Node* node, kv::NodeId target, bool cancel,
                               std::function<void(absl::Status)> done);
 
 // `forget` takes a node out of the gossip, which is all there is before cluster format 6.
-Task<void> RunRecoverStep(Node* node, rpc::RecoverStep step, std::function<void(kv::NodeId)> forget,
+Task<void> RunRecoverStep(Node* node, std::string store_dir, rpc::RecoverStep step,
+                          std::function<void(kv::NodeId)> forget,
                           std::function<void(absl::Status)> done);
+
+// An adoption leaves a file in the store's directory until the lost ids are skipped. This goes on
+// with those that a crash has interrupted. Call it before the node takes clients.
+absl::Status ResumeAdoptions(Node* node, const std::string& store_dir, TaskScope* tasks,
+                             Executor* executor);
 
 }  // namespace steno::server

@@ -146,6 +146,26 @@ void SimCluster::Corrupt(int n, const kv::Key& key) {
   CHECK(written.ok()) << written;
 }
 
+void SimCluster::SaveImage(int n) {
+  Machine& machine = *machines_[n];
+  machine.disk_image.CopyFrom(machine.disk, "/state");
+  machine.log_image.clear();
+  const auto names = machine.files.List("/raft");
+  CHECK(names.ok()) << names.status();
+  for (const std::string& name : *names) {
+    machine.log_image["/raft/" + name] = machine.files.Contents("/raft/" + name);
+  }
+}
+
+void SimCluster::RestoreImage(int n) {
+  Machine& machine = *machines_[n];
+  machine.disk.CopyFrom(machine.disk_image, "/state");
+  const auto names = machine.files.List("/raft");
+  CHECK(names.ok()) << names.status();
+  for (const std::string& name : *names) CHECK(machine.files.Remove("/raft/" + name).ok());
+  for (const auto& [path, content] : machine.log_image) machine.files.SetContents(path, content);
+}
+
 void SimCluster::SimulateBacklog(int n, bool backlog) {
   if (running(n)) machines_[n]->life->engine->SimulateBacklog(backlog);
 }

@@ -146,6 +146,9 @@ class SimCluster {
   void FailDisk(int n, bool sync, uint64_t nth);
   // See storage::RocksEngine::SimulateBacklog. It ends with the node's life.
   void SimulateBacklog(int n, bool backlog);
+  // Copies the node's disk, and puts that copy back. REQUIRES: !running(n).
+  void SaveImage(int n);
+  void RestoreImage(int n);
   // It lasts through restarts. Nodes notice it only with options().disks_fill.
   void SetDiskLevel(int n, DiskLevel level) { machines_[n]->disk_level = level; }
   SimClock& clock(int n) { return machines_[n]->clock; }
@@ -196,6 +199,8 @@ class SimCluster {
     SimClock clock;
     storage::MemoryDisk disk;
     storage::MemFileSystem files;
+    storage::MemoryDisk disk_image;
+    std::map<std::string, std::string> log_image;  // by path
     DiskSpeed disk_speed;
     DiskLevel disk_level = DiskLevel::kRoomy;
     uint64_t lives = 0;

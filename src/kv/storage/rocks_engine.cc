@@ -40,6 +40,21 @@ struct MemoryDisk::Rep {
 MemoryDisk::MemoryDisk() : rep_(std::make_unique<Rep>()) {}
 MemoryDisk::~MemoryDisk() = default;
 
+void MemoryDisk::CopyFrom(const MemoryDisk& other, const std::string& dir) {
+  rep_ = std::make_unique<Rep>();
+  std::vector<std::string> names;
+  CHECK(other.rep_->env->GetChildren(dir, &names).ok() && rep_->env->CreateDir(dir).ok());
+  for (const std::string& name : names) {
+    const std::string path = absl::StrCat(dir, "/", name);
+    std::string content;
+    // Subdirectories and the lock cannot be read, and are made anew.
+    if (name == "ingest" || name == "LOCK" ||
+        !rocksdb::ReadFileToString(other.rep_->env.get(), path, &content).ok())
+      continue;
+    CHECK(rocksdb::WriteStringToFile(rep_->env.get(), content, path).ok());
+  }
+}
+
 struct RocksEngine::Rep {
   Options options;
   rocksdb::Env* env = nullptr;
@@ -99,7 +114,8 @@ class ForwardingLogger final : public rocksdb::Logger {
 
   // For the list of options at each start.
   void Logv(const char* /*format*/, va_list /*arguments*/) override {}
-  __attribute__((format(printf, 3, 0))) void Logv(rocksdb::InfoLogLevel level, const char* format, va_list arguments) override {
+  __attribute__((format(printf, 3, 0))) void Logv(rocksdb::InfoLogLevel level, const char* format,
+                                                  va_list arguments) override {
     if (level < rocksdb::WARN_LEVEL || level == rocksdb::HEADER_LEVEL) return;
     std::array<char, 1024> text = {};
     std::vsnprintf(text.data(), text.size(), format, arguments);

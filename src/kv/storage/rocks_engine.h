@@ -25,6 +25,9 @@ class MemoryDisk {
   MemoryDisk(const MemoryDisk&) = delete;
   MemoryDisk& operator=(const MemoryDisk&) = delete;
 
+  // Replaces the files in `dir` with those that `other` has there. REQUIRES: no engine is open.
+  void CopyFrom(const MemoryDisk& other, const std::string& dir);
+
  private:
   friend class RocksEngine;
   struct Rep;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/change/index_rechecks.h"
 #include "sql/binder/change/partitions.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
@@ -515,6 +516,7 @@ SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view
     return rules;
   }
   ASSIGN_OR_RETURN(rules.indexed, IndexedValuesOf(table, view, sponsor));
+  ASSIGN_OR_RETURN(rules.rechecks, IndexRechecksOf(table, rules.indexed, view));
   const auto computed = [&](uint32_t column_id) {
     return std::ranges::find(rules.indexed, table.OrdinalOf(column_id), &Assignment::ordinal);
   };

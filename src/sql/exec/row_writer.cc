@@ -19,6 +19,7 @@
 #include "sql/exec/search/vector_writer.h"
 #include "sql/exec/write/change_queue.h"
 #include "sql/exec/write/key_presence.h"
+#include "sql/exec/write/old_entries.h"
 #include "sql/exec/write/row_log.h"
 #include "sql/exec/write/rule_calls.h"
 #include "sql/exec/write/unique_lookup.h"
@@ -108,24 +109,6 @@ Task<SqlStatus> RowWriter::ComputeWithCalls(std::vector<Row>* rows) const {
     CO_RETURN_IF_ERROR(computed);
   }
   co_return SqlStatus();
-}
-
-// Rows as they were read, with what their index entries hold beyond them.
-Task<SqlResult<std::vector<Row>>> RowWriter::WithIndexed(std::span<const Row> rows) const {
-  std::vector<Row> out(rows.begin(), rows.end());
-  for (Row& row : out) {
-    std::function<SqlStatus()> compute = [&] {
-      return Assign(rules_->indexed, context_->eval, &row);
-    };
-    SqlStatus computed;
-    if (calls_) {
-      computed = co_await WithCalls(std::move(compute));
-    } else {
-      computed = compute();
-    }
-    CO_RETURN_IF_ERROR(computed);
-  }
-  co_return out;
 }
 
 Task<SqlStatus> RowWriter::CheckRows(std::span<const Row> rows, char policy,
@@ -269,7 +252,9 @@ bool RowWriter::HasRequiredValues(const Row& row) const {
 Task<SqlStatus> RowWriter::Announce(std::span<const Row> rows, bool taken) {
   if (context_->changes == nullptr || !context_->changes->tracks_keys()) co_return SqlStatus();
   if (partitions_ != nullptr) co_return co_await partitions_->Announce(rows, taken);
-  CO_ASSIGN_OR_RETURN(std::vector<Row> indexed, co_await WithIndexed(rows));
+  OldEntries entries(table_.get(), rules_, context_);
+  Task<SqlResult<std::vector<Row>>> complete = taken ? entries.Compute(rows) : entries.Find(rows, {});
+  CO_ASSIGN_OR_RETURN(std::vector<Row> indexed, co_await complete);
   std::erase_if(indexed, [this](const Row& row) { return !HasRequiredValues(row); });
   for (const UniqueEntry& entry : UniqueEntriesOf(indexed)) {
     CO_RETURN_IF_ERROR(context_->changes->SetTaken(entry.key, taken));
@@ -433,10 +418,12 @@ Task<SqlResult<std::vector<Row>>> RowWriter::Revalidate(std::span<const Row> row
 }
 
 // Returns the rows to derive old index entries from.
-Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows, bool deletes) {
-  if (!registration_.disturbed()) co_return co_await WithIndexed(rows);
+Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows,
+ std::span<const Row> new_rows, bool deletes) {
+  OldEntries entries(table_.get(), rules_, context_);
+  if (!registration_.disturbed()) co_return co_await entries.Find(rows, new_rows);
   CO_ASSIGN_OR_RETURN(const std::vector<Row> unchanged, co_await Revalidate(rows, deletes));
-  co_return co_await WithIndexed(unchanged);
+  co_return co_await entries.Find(unchanged, new_rows);
 }
 
 Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row> new_rows) {
@@ -446,7 +433,7 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
   if (partitions_ != nullptr) co_return co_await partitions_->Update(old_rows, new_rows);
   std::vector<Row> completed;
   if (!rules_->indexed.empty() || registration_.disturbed()) {
-    CO_ASSIGN_OR_RETURN(completed, co_await AsStored(old_rows, /*deletes=*/false));
+    CO_ASSIGN_OR_RETURN(completed, co_await AsStored(old_rows, new_rows, /*deletes=*/false));
     old_rows = completed;
   }
   registration_.NoteChange(*table_, old_rows, new_rows);
@@ -471,6 +458,7 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     CO_RETURN_IF_ERROR(unique);
   }
   for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
+  OldEntries(table_.get(), rules_, context_).PutTokens(old_rows, new_rows);
   if (HasVectorIndex(*table_)) {
     CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), old_rows, new_rows, context_));
   }
@@ -513,6 +501,7 @@ Task<SqlStatus> RowWriter::EndChunks() {
     CO_RETURN_IF_ERROR(co_await CheckMoved(chunk.old_rows, chunk.new_rows));
     EntryChanges changes = EntryChangesOf(*table_, chunk.old_rows, chunk.new_rows);
     for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
+    OldEntries(table_.get(), rules_, context_).PutTokens(chunk.old_rows, chunk.new_rows);
     CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), {}, chunk.new_rows, context_));
     CO_RETURN_IF_ERROR(co_await CheckUpdated(chunk.old_rows, chunk.new_rows));
   }
@@ -537,7 +526,8 @@ Task<SqlResult<bool>> RowWriter::NeedsTakenKey(std::span<const Row> old_rows,
                                                std::span<const Row> new_rows) {
   if (new_rows.empty()) co_return false;
   if (partitions_ != nullptr) co_return co_await partitions_->NeedsTakenKey(old_rows, new_rows);
-  CO_ASSIGN_OR_RETURN(const std::vector<Row> indexed, co_await WithIndexed(old_rows));
+  OldEntries old_entries(table_.get(), rules_, context_);
+  CO_ASSIGN_OR_RETURN(const std::vector<Row> indexed, co_await old_entries.Compute(old_rows));
   const std::vector<UniqueEntry> entries = MovedEntriesOf(indexed, new_rows);
   CO_ASSIGN_OR_RETURN(const std::vector<bool> exist, co_await Exist(entries, /*newest=*/true));
   co_return std::find(exist.begin(), exist.end(), true) != exist.end();
@@ -599,7 +589,7 @@ Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
   if (partitions_ != nullptr) co_return co_await partitions_->Delete(rows);
   std::vector<Row> completed;
   if (!rules_->indexed.empty() || registration_.disturbed()) {
-    CO_ASSIGN_OR_RETURN(completed, co_await AsStored(rows, /*deletes=*/true));
+    CO_ASSIGN_OR_RETURN(completed, co_await AsStored(rows, {}, /*deletes=*/true));
     rows = completed;
   }
   SqlStatus removed = co_await Remove(rows);
@@ -609,7 +599,7 @@ Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
 
 Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows) {
   CO_ASSIGN_OR_RETURN(const std::vector<Row> stored,
-                      co_await AsStored(old_rows, /*deletes=*/false));
+                      co_await AsStored(old_rows, {}, /*deletes=*/false));
   SqlStatus removed = co_await Remove(stored);
   if (!removed.has_value() || references_.idle()) co_return removed;
   co_return co_await references_.Replaced(table_.get(), stored, new_rows);

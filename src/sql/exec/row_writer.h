@@ -12,8 +12,8 @@
 // INSERT with ON CONFLICT reads what its earlier rows have written, and so never writes in bulk:
 // the rows of a chunk that waits cannot be read.
 //
-// Old index entries are derived from the row as the statement has read it. If a trigger or function
-// has changed the table since, the stored rows are compared with these first.
+// Old index entries are derived from the row as the statement has read it (old_entries.h). If a
+// trigger or function has changed the table since, the stored rows are compared with these first.
 //
 // Each change of a streamed table is also appended to the operation log (operation_log.h).
 //
@@ -128,13 +128,13 @@ class RowWriter {
   Task<SqlStatus> WithCalls(std::function<SqlStatus()> compute) const;
   SqlStatus CheckRow(const Row& row, char policy, bool is_proposed) const;
   SqlStatus CheckPolicies(const Row& row, char policy) const;
-  Task<SqlResult<std::vector<Row>>> WithIndexed(std::span<const Row> rows) const;
   Task<SqlStatus> RemoveOpen(std::vector<OpenEntry> entries, std::span<const Row> rows);
   std::vector<UniqueEntry> UniqueEntriesOf(std::span<const Row> rows) const;
   Task<SqlResult<std::vector<bool>>> Exist(const std::vector<UniqueEntry>& entries, bool newest);
   Task<SqlStatus> CheckAbsent(std::span<const Row> rows);
   Task<SqlResult<std::vector<Row>>> Revalidate(std::span<const Row> rows, bool deletes);
-  Task<SqlResult<std::vector<Row>>> AsStored(std::span<const Row> rows, bool deletes);
+  Task<SqlResult<std::vector<Row>>> AsStored(std::span<const Row> rows,
+ std::span<const Row> new_rows, bool deletes);
   std::vector<UniqueEntry> MovedEntriesOf(std::span<const Row> old_rows,
                                           std::span<const Row> new_rows) const;
   Task<SqlStatus> CheckMoved(std::span<const Row> old_rows, std::span<const Row> new_rows);

@@ -443,12 +443,26 @@ struct PartitionCheck {
   ExprList key;  // over the full row
 };
 
+// An index whose expressions may give another value than when an entry was written (ADR 25).
+struct IndexRecheck {
+  // How to learn whether a row that the predicate excludes now has an entry.
+  enum class Excluded : uint8_t {
+    kTrust,
+    kLookUp,  // the key has no expressions
+    kSearch,
+  };
+  uint32_t index_id = 0;
+  std::vector<int> inputs;  // ordinals of all that an entry depends on
+  Excluded excluded = Excluded::kTrust;
+};
+
 // What each row of a table has to keep to, beside NOT NULL and its keys.
 struct RowRules {
   // Columns that follow from the others, over the full row: those that are stored, and those that
   // are in indexes alone.
   std::vector<Assignment> computed;
   std::vector<Assignment> indexed;
+  std::vector<IndexRecheck> rechecks;
   std::vector<CheckConstraint> checks;
   std::vector<PartitionCheck> bounds;  // of a partition: one for each table above it
   std::vector<RowRules> leaves;        // of a partitioned table: as PartitionTree::leaves()

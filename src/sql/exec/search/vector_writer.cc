@@ -60,14 +60,17 @@ Task<SqlStatus> WriteVectorEntries(const TableDescriptor* table, std::span<const
   for (const IndexDescriptor& descriptor : table->indexes) {
     const std::optional<VectorIndex> index = VectorIndex::Of(*table, descriptor);
     if (!index.has_value()) continue;
+    // An expression that gives no vector now may have given one when the row was written.
+    const auto ordinal = static_cast<size_t>(table->OrdinalOf(descriptor.columns[0].column_id));
+    const bool is_computed = descriptor.partial() || table->columns[ordinal].only_in_indexes();
     std::vector<std::string> removed;
     std::vector<const Row*> added;
     for (size_t i = 0; i < std::max(old_rows.size(), new_rows.size()); ++i) {
       const std::string_view before = old_rows.empty() ? "" : index->ValueOf(old_rows[i]);
       const std::string_view after = new_rows.empty() ? "" : index->ValueOf(new_rows[i]);
-      if (!before.empty()) {
+      if (!before.empty() || (is_computed && !old_rows.empty())) {
         std::string id = index->RowIdOf(old_rows[i]);
-        if (before == after && id == index->RowIdOf(new_rows[i])) continue;
+        if (!new_rows.empty() && before == after && id == index->RowIdOf(new_rows[i])) continue;
         removed.push_back(std::move(id));
       }
       if (!after.empty()) added.push_back(&new_rows[i]);

@@ -1,0 +1,157 @@
+#include "sql/binder/change/index_rechecks.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "base/status_macros.h"
+#include "sql/binder/stored/computed.h"
+#include "sql/catalog/table_codec.h"
+#include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/expr/stored_relations.h"
+
+namespace steno::sql {
+namespace {
+
+// What can change the value of an expression for the same row.
+enum class Drift : uint8_t {
+  kNever,
+  kWithRelease,
+  kAnyTime,  // settings, time zone data, collations, user-defined functions
+};
+
+bool HasFixedOrder(const ExprPtr& value) {
+  const TypeId id = IsTrueArray(value->type.id) ? ElementOf(value->type.id) : value->type.id;
+  return IsNumber(id) || IsStringType(id) || IsDatetime(id) || IsEnum(id) || id == TypeId::kBool ||
+         id == TypeId::kUuid;
+}
+
+// Logic, and comparisons that are as fixed as the order of keys.
+bool IsFixedNode(const Expr& node) {
+  static constexpr std::string_view kComparisons[] = {"=", "<>", "<", "<=", ">", ">="};
+  switch (node.kind) {
+    case ExprKind::kConstant:
+    case ExprKind::kColumn:
+    case ExprKind::kAnd:
+    case ExprKind::kOr:
+    case ExprKind::kNot:
+    case ExprKind::kIsNull:
+    case ExprKind::kIsBool:
+    case ExprKind::kCoalesce:
+    case ExprKind::kArray:
+      return true;
+    case ExprKind::kCast:
+      return node.cast.fn == nullptr || IsRowIndependent(node) ||
+             (IsInteger(node.cast.from) && IsNumber(node.cast.to));
+    case ExprKind::kFunction:
+    case ExprKind::kIsDistinct:
+    case ExprKind::kInList:
+    case ExprKind::kArrayOp:
+      return node.function != nullptr &&
+             std::ranges::count(kComparisons, node.function->name) > 0 &&
+             std::ranges::all_of(node.args, HasFixedOrder);
+    default:
+      return false;
+  }
+}
+
+// A function that has to do with timestamptz and takes a text may take it for a zone's name.
+bool MayNameTimeZone(const Expr& node) {
+  if (node.function == nullptr) return false;
+  bool has_moment = node.type.id == TypeId::kTimestampTz;
+  bool has_text = false;
+  for (const ExprPtr& arg : node.args) {
+    has_moment = has_moment || arg->type.id == TypeId::kTimestampTz;
+    if (!IsStringType(arg->type.id)) continue;
+    const bool is_given = IsConstant(*arg) && arg->type.id == TypeId::kText && !arg->value.is_null();
+    if (is_given && absl::EqualsIgnoreCase(arg->value.as_string(), "UTC")) return false;
+    has_text = true;
+  }
+  return has_moment && has_text;
+}
+
+Drift DriftOf(const Expr& value) {
+  const auto uses_host_data = [](const Expr& node) {
+    const auto is_collated = [](const ExprPtr& arg) { return IsCollated(arg->type.id); };
+    return MayNameTimeZone(node) ||
+           (node.function != nullptr && std::ranges::any_of(node.args, is_collated));
+  };
+  if (VolatilityOf(value) != Volatility::kImmutable || AnyNode(value, uses_host_data)) {
+    return Drift::kAnyTime;
+  }
+  const bool varies = AnyNode(value, [](const Expr& node) { return !IsFixedNode(node); });
+  return varies ? Drift::kWithRelease : Drift::kNever;
+}
+
+struct IndexedValue {
+  Drift drift = Drift::kNever;
+  std::set<int> sources;
+};
+
+SqlResult<IndexedValue> DescribeIndexed(const TableDescriptor& table, const Assignment& indexed,
+                                        CatalogView* view) {
+  const ColumnDescriptor& column = table.columns[static_cast<size_t>(indexed.ordinal)];
+  IndexedValue value;
+  if (RoutinesIn(column.default_expr).empty()) {
+    value.drift = DriftOf(*indexed.value);
+    CollectColumns(*indexed.value, &value.sources);
+    return value;
+  }
+  // An inlined function shows neither that it can be replaced, nor the arguments that it ignores.
+  value.drift = Drift::kAnyTime;
+  ASSIGN_OR_RETURN(const std::set<uint32_t> ids, ColumnsComputedFrom(column, table, view));
+  for (const uint32_t id : ids) value.sources.insert(table.OrdinalOf(id));
+  return value;
+}
+
+}  // namespace
+
+SqlResult<std::vector<IndexRecheck>> IndexRechecksOf(const TableDescriptor& table,
+                                                     const std::vector<Assignment>& indexed,
+                                                     CatalogView* view) {
+  std::vector<IndexRecheck> rechecks;
+  if (indexed.empty()) return rechecks;
+  std::map<int, IndexedValue> values;
+  for (const Assignment& one : indexed) {
+    ASSIGN_OR_RETURN(values[one.ordinal], DescribeIndexed(table, one, view));
+  }
+  const std::vector<int> row_key = RowKeyOrdinals(table);
+  for (const IndexDescriptor& index : table.indexes) {
+    // While an index is built, most entries are missing.
+    if (index.state != ElementState::kPublic) continue;
+    std::set<int> inputs(row_key.begin(), row_key.end());
+    const auto add = [&](uint32_t column_id) {
+      const int ordinal = table.OrdinalOf(column_id);
+      inputs.insert(ordinal);
+      const auto value = values.find(ordinal);
+      if (value == values.end()) return Drift::kNever;
+      inputs.insert(value->second.sources.begin(), value->second.sources.end());
+      return value->second.drift;
+    };
+    Drift of_key = Drift::kNever;
+    bool computes_key = false;
+    for (const IndexColumn& part : index.columns) {
+      of_key = std::max(of_key, add(part.column_id));
+      computes_key = computes_key || values.contains(table.OrdinalOf(part.column_id));
+    }
+    for (const uint32_t id : index.included) add(id);
+    const Drift of_predicate = index.partial() ? add(index.predicate_column) : Drift::kNever;
+    const Drift least = index.inverted ? Drift::kAnyTime : Drift::kWithRelease;
+    if (std::max(of_key, of_predicate) < least) continue;
+    IndexRecheck& recheck = rechecks.emplace_back();
+    recheck.index_id = index.id;
+    recheck.inputs.assign(inputs.begin(), inputs.end());
+    if (!computes_key) {
+      recheck.excluded = IndexRecheck::Excluded::kLookUp;
+    } else if (of_predicate == Drift::kAnyTime) {
+      recheck.excluded = IndexRecheck::Excluded::kSearch;
+    }
+  }
+  return rechecks;
+}
+
+}  // namespace steno::sql

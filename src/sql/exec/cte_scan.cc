@@ -197,7 +197,7 @@ std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan,
   };
   return std::make_unique<ChangeQueue>(
       ReturnsAfterConflicts(*plan.root) || std::ranges::any_of(plan.ctes, in_cte),
-      PartsShareRows(plan), RowStorageOf(context));
+      PartsShareRows(plan), RowStorageOf(context), &context);
 }
 
 CursorPtr MakeWithChanges(const PlannedStatement& plan, std::unique_ptr<ChangeQueue> queue,

@@ -30,7 +30,9 @@ class InsertCursor : public Cursor {
                          context, &due_),
         kept_(RowStorageOf(*context)),
         upserted_(RowStorageOf(*context)),
-        touched_(RowStorageOf(*context)) {
+        touched_(RowStorageOf(*context)),
+        registration_(context->changes == nullptr ? nullptr : context->writers,
+                      [this] { return WriteEarly(); }) {
     ExprList values;
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);
@@ -79,7 +81,7 @@ class InsertCursor : public Cursor {
     if (!triggers_.fires_before()) co_return co_await Store(std::move(rows));
     std::vector<Row> accepted;
     const OpenWriters::Buffer buffer(context_->writers,
-                                     [&] { return Store(std::exchange(accepted, {})); });
+                                     [&] { return StoreForFunction(std::exchange(accepted, {})); });
     for (Row& row : rows) {
       CO_ASSIGN_OR_RETURN(const bool fails, writer_.IsUnroutable(row));
       if (fails) {
@@ -96,14 +98,20 @@ class InsertCursor : public Cursor {
     return context_->changes == nullptr ? Write(std::move(rows)) : Keep(std::move(rows));
   }
 
+  Task<SqlStatus> StoreForFunction(std::vector<Row> rows) {
+    CO_RETURN_IF_ERROR(co_await Store(std::move(rows)));
+    co_return co_await WriteEarly();
+  }
+
+  Task<SqlStatus> WriteEarly() {
+    const ChangeQueue* const changes = context_->changes;
+    if (changes == nullptr || !changes->may_write_early()) co_return SqlStatus();
+    co_return co_await WriteKept();
+  }
+
   Task<SqlStatus> Flush() {
     if (context_->changes == nullptr) co_return co_await Finish();
-    context_->changes->Add(
-        [this] {
-          writes_ = true;
-          return WriteKept();
-        },
-        [this] { return Finish(); });
+    context_->changes->Add([this] { return WriteKept(); }, [this] { return Finish(); });
     co_return SqlStatus();
   }
 
@@ -155,20 +163,24 @@ class InsertCursor : public Cursor {
   }
 
   Task<SqlStatus> WriteKept() {
-    for (size_t next = 0; next < kept_.size();) {
+    RowBuffer kept = kept_.Release();
+    RowPairs upserted = upserted_.Release();
+    writes_ = true;
+    for (size_t next = 0; next < kept.size();) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      CO_ASSIGN_OR_RETURN(std::vector<Row> rows, kept_.TakeChunk(&next));
+      CO_ASSIGN_OR_RETURN(std::vector<Row> rows, kept.TakeChunk(&next));
       Task<SqlStatus> write = settled_ ? writer_.Insert(std::move(rows)) : Write(std::move(rows));
       CO_RETURN_IF_ERROR(co_await write);
     }
-    const bool in_chunks = !upserted_.is_one_chunk();
+    const bool in_chunks = !upserted.is_one_chunk();
     if (in_chunks) writer_.BeginChunks();
-    for (size_t next = 0; next < upserted_.size();) {
+    for (size_t next = 0; next < upserted.size();) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, upserted_.Take(&next));
+      CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, upserted.Take(&next));
       CO_RETURN_IF_ERROR(co_await writer_.Update(chunk.old_rows, std::move(chunk.new_rows)));
     }
     if (in_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
+    writes_ = false;
     co_return SqlStatus();
   }
 
@@ -378,6 +390,7 @@ class InsertCursor : public Cursor {
   int64_t updated_ = 0;
   // Primary keys of the rows that ON CONFLICT DO UPDATE has put or changed.
   KeySet touched_;
+  const OpenWriters::Buffer registration_;  // of kept_ and upserted_
 };
 
 }  // namespace

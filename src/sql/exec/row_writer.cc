@@ -188,6 +188,8 @@ bool RowWriter::WritesInBulk() const {
   // What a trigger reads has to be there.
   if (reads_own_rows_ || !context_->is_private || !table_->triggers.empty()) return false;
   if (!exclusions_.idle() || bulk_end_.has_value()) return false;
+  // No snapshot hides bulk writes from the other parts of the statement.
+  if (context_->changes != nullptr && !context_->changes->is_ending()) return false;
   for (const IndexDescriptor& index : table_->indexes) {
     if (!context_->is_private(table_->id, index.id)) return false;
   }

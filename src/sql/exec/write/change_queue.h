@@ -5,6 +5,9 @@
 // writing here; once the whole statement has read to its end the changes are written, part by part,
 // and then what rests on all of them is checked (foreign keys).
 //
+// A volatile function or a trigger has to see what the parts have done so far. So they write before
+// one is called, and the statement's snapshot hides these rows from the other parts.
+//
 // A row is changed by one part only: the first one to claim it.
 //
 // Thread-compatible.
@@ -19,6 +22,7 @@
 #include "runtime/task.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/write/key_set.h"
+#include "sql/exec/write/open_writers.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -28,17 +32,28 @@ class ChangeQueue {
   using Step = std::function<Task<SqlStatus>()>;
 
   // `tracks_keys`: a part has to find its conflicts before anything is written.
-  ChangeQueue(bool tracks_keys, bool shares_rows, RowStorage storage)
-      : tracks_keys_(tracks_keys),
+  ChangeQueue(bool tracks_keys, bool shares_rows, RowStorage storage, const ExecContext* context)
+      : context_(*context),
+        snapshot_(context->ReadSnapshot()),
+        tracks_keys_(tracks_keys),
         shares_rows_(shares_rows),
         taken_(storage),
         claims_(storage),
-        overruled_(storage) {}
+        overruled_(storage),
+        registration_(context->writers, [this] { return WriteEarly(); }) {}
+
+  // Whether a part may write now, for a function that is about to be called.
+  bool may_write_early() const {
+    return !is_ending_ && context_.ReadSnapshot() == snapshot_;
+  }
+
+  // Whether all parts have read to their end.
+  bool is_ending() const { return is_ending_; }
 
   // Whether two parts may change the same row. If not, UPDATE, DELETE and MERGE need no claims.
   bool shares_rows() const { return shares_rows_; }
 
-  // Both run once, by Run; what they use outlives it.
+  // For a part that has read to its end. Both run once; what they use outlives Run.
   void Add(Step write, Step finish) {
     writes_.push_back(std::move(write));
     finishes_.push_back(std::move(finish));
@@ -58,7 +73,9 @@ class ChangeQueue {
     ASSIGN_OR_RETURN(const bool is_claimed, claims_.Contains(row));
     has_overruled_ |= is_claimed;
     if (is_claimed) RETURN_IF_ERROR(overruled_.Insert(row));
-    return {};
+    // A part that has not read the row yet will see it as it was.
+    if (is_claimed || !shares_rows_) return {};
+    return claims_.SetTag(row, static_cast<uint8_t>(Change::kUpdate));
   }
   bool has_overruled() const { return has_overruled_; }
   SqlResult<bool> IsOverruled(const kv::Key& row) const { return overruled_.Contains(row); }
@@ -74,6 +91,7 @@ class ChangeQueue {
   }
 
   Task<SqlStatus> Run() {
+    is_ending_ = true;
     for (std::vector<Step>* steps : {&writes_, &finishes_}) {
       for (const Step& step : *steps) {
         SqlStatus done = co_await step();
@@ -88,6 +106,18 @@ class ChangeQueue {
   static constexpr uint8_t kTaken = 1;
   static constexpr uint8_t kFreed = 2;
 
+  Task<SqlStatus> WriteEarly() {
+    if (!may_write_early()) co_return SqlStatus();
+    const std::vector<Step> writes = std::exchange(writes_, {});
+    for (const Step& write : writes) {
+      SqlStatus done = co_await write();
+      CO_RETURN_IF_ERROR(done);
+    }
+    co_return SqlStatus();
+  }
+
+  const ExecContext& context_;
+  const kv::SavepointToken snapshot_;
   const bool tracks_keys_;
   const bool shares_rows_;
   KeySet taken_;
@@ -96,6 +126,9 @@ class ChangeQueue {
   KeySet claims_;
   KeySet overruled_;
   bool has_overruled_ = false;
+  bool is_ending_ = false;
+  // It precedes the buffers of the parts, so those that have ended write first.
+  const OpenWriters::Buffer registration_;
 };
 
 // Runs both steps now, or leaves them to the statement's queue, if it has one.

@@ -30,10 +30,11 @@ Task<SqlResult<bool>> PendingRows::NeedsTakenKey() {
 }
 
 Task<SqlStatus> PendingRows::WriteEarly() {
-  // The other parts of a statement with changes in WITH still have to read the old rows.
-  if (waits_for_end_ || context_.changes != nullptr) co_return SqlStatus();
+  const ChangeQueue* const changes = context_.changes;
+  if (waits_for_end_ || (changes != nullptr && !changes->may_write_early())) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(waits_for_end_, co_await NeedsTakenKey());
   if (waits_for_end_) co_return SqlStatus();
+  if (changes != nullptr) CO_RETURN_IF_ERROR(co_await Announce());
   co_return co_await Write();
 }
 

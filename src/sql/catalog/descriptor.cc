@@ -35,9 +35,11 @@ const IndexDescriptor* TableDescriptor::FindIndex(uint32_t index_id) const {
 }
 
 const IndexDescriptor* TableDescriptor::FindIndex(std::string_view index_name) const {
-  const auto it = std::find_if(indexes.begin(), indexes.end(),
-                               [&](const IndexDescriptor& i) { return i.name == index_name; });
-  return it == indexes.end() ? nullptr : &*it;
+  // Release 0.4 could leave a dropped index behind, before the one that has its name now.
+  const auto it = std::find_if(indexes.rbegin(), indexes.rend(), [&](const IndexDescriptor& i) {
+    return i.name == index_name && IsNamed(i);
+  });
+  return it == indexes.rend() ? nullptr : &*it;
 }
 
 bool TableDescriptor::HasHiddenKey() const {

@@ -275,7 +275,7 @@ struct TableDescriptor {
   int OrdinalOf(uint32_t column_id) const;
   int OrdinalOf(std::string_view column_name) const;  // public ones
   const IndexDescriptor* FindIndex(uint32_t index_id) const;
-  const IndexDescriptor* FindIndex(std::string_view index_name) const;
+  const IndexDescriptor* FindIndex(std::string_view index_name) const;  // see IsNamed
   bool HasHiddenKey() const;
   // Whether the index is in the namespace and in pg_class.
   bool IsNamed(const IndexDescriptor& index) const {

@@ -33,8 +33,8 @@ SqlResult<Found> FindIndex(const std::string& schema, const std::string& name, C
   const std::vector<std::string> only = {schema};
   for (const std::string& candidate : schema.empty() ? scope.search_path : only) {
     for (const TablePtr& table : catalog->tables) {
-      const auto index = std::ranges::find(table->indexes, name, &IndexDescriptor::name);
-      if (index == table->indexes.end() || table->database_id != scope.database_id) continue;
+      const IndexDescriptor* const index = table->FindIndex(std::string_view(name));
+      if (index == nullptr || table->database_id != scope.database_id) continue;
       const auto place =
           std::ranges::find(catalog->schemas, table->schema_id, &SchemaDescriptor::id);
       if (place == catalog->schemas.end() || place->name != candidate) continue;

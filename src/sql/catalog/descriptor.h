@@ -31,6 +31,7 @@
 #include <vector>
 
 #include "kv/api/types.h"
+#include "sql/types/id_ranges.h"
 #include "sql/types/own_types.h"
 #include "sql/types/type.h"
 
@@ -38,7 +39,7 @@ namespace steno::sql {
 
 using DescriptorId = uint32_t;
 
-inline constexpr DescriptorId kFirstUserId = 16384;
+inline constexpr DescriptorId kFirstUserId = kPermanentIds.first;
 inline constexpr DescriptorId kDefaultDatabaseId = 5;
 inline constexpr DescriptorId kPublicSchemaId = 2200;  // of defaultdb
 inline constexpr DescriptorId kPgCatalogId = 11;

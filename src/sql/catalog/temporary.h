@@ -4,17 +4,18 @@
 #pragma once
 
 #include "sql/catalog/descriptor.h"
+#include "sql/types/id_ranges.h"
 
 namespace steno::sql {
 
-inline constexpr DescriptorId kFirstTemporaryId = 0x4000'0000;
-inline constexpr DescriptorId kTemporaryIdsEnd = 0x8000'0000;
+inline constexpr DescriptorId kFirstTemporaryId = kTemporaryIds.first;
+inline constexpr DescriptorId kTemporaryIdsEnd = kTemporaryIds.end;
 // Their schema, which is searched before all others.
 inline constexpr DescriptorId kTemporarySchemaId = kFirstTemporaryId;
 inline constexpr char kTemporarySchema[] = "pg_temp";
 
 inline bool IsTemporary(uint64_t id) {
-  return id >= kFirstTemporaryId && id < kTemporaryIdsEnd;
+  return kTemporaryIds.Contains(id);
 }
 
 }  // namespace steno::sql

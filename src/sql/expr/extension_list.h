@@ -1,8 +1,11 @@
 // The built-in extensions. catalog/extensions.h says how a database notes that it has one.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string_view>
+
+#include "sql/types/id_ranges.h"
 
 namespace steno::sql {
 
@@ -13,7 +16,7 @@ struct Extension {
   std::string_view comment;
 
   // In the catalog. Dumps create only extensions whose number no system's object has.
-  uint32_t shown_oid() const { return oid < 13900 || oid > 13999 ? oid : oid + 0x7fff'0000; }
+  uint32_t shown_oid() const { return oid < 13900 || oid > 13999 ? oid : oid + kExtensionIds.first; }
 };
 // The first one is always there.
 inline constexpr Extension kExtensions[] = {
@@ -32,5 +35,8 @@ inline constexpr Extension kExtensions[] = {
     {"uuid-ossp", 13904, "1.1", "generate universally unique identifiers (UUIDs)"},
     {"vector", 0x7fff'ff04, "0.8.1", "vector data type and ivfflat and hnsw access methods"},
 };
+static_assert(std::ranges::all_of(kExtensions, [](const Extension& one) {
+  return kBuiltinIds.Contains(one.oid) || kExtensionIds.Contains(one.oid);
+}));
 
 }  // namespace steno::sql

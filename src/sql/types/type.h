@@ -18,6 +18,8 @@
 #include <string>
 #include <string_view>
 
+#include "sql/types/id_ranges.h"
+
 namespace steno::sql {
 
 enum class TypeId : uint32_t {
@@ -121,12 +123,12 @@ enum class TypeId : uint32_t {
 // Types that users made have no name here, but their numbers say what they are: an enum's is a
 // multiple of four, a composite type's the second behind one, and the next is that of the array
 // type of each. See own_types.h.
-inline constexpr uint32_t kFirstOwnTypeId = 16384;
+inline constexpr uint32_t kFirstOwnTypeId = kPermanentIds.first;
 inline constexpr uint32_t kOwnTypeStep = 4;
 
 // Texts that sort and compare by the rules of a language are of types of their own, which no client
 // sees: from here on, see collation.h.
-inline constexpr uint32_t kFirstCollatedTypeId = 0x8000'0000;
+inline constexpr uint32_t kFirstCollatedTypeId = kComputedIds.first;
 
 struct Type {
   TypeId id = TypeId::kInvalid;

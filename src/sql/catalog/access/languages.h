@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "sql/catalog/descriptor.h"
+#include "sql/types/id_ranges.h"
 
 namespace steno::sql {
 
@@ -38,7 +39,7 @@ constexpr const Language* FindLanguage(std::string_view name) {
 }
 
 // Above the ids of all descriptors, temporary ones included.
-inline constexpr DescriptorId kFirstLanguagePlace = 0x8000'0000;
+inline constexpr DescriptorId kFirstLanguagePlace = kComputedIds.first;
 
 // Where the privileges on the language in that database are. Untrusted languages never have any.
 constexpr DescriptorId LanguagePlace(DescriptorId language, DescriptorId database) {

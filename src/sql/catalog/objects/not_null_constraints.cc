@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/parser/parser.h"
+#include "sql/types/id_ranges.h"
 #include "sql/types/limits.h"
 
 namespace steno::sql {
@@ -22,7 +23,7 @@ std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& co
 }
 
 DescriptorId NotNullOid(DescriptorId table, uint32_t column_id) {
-  return 0xc000'0000U | ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);
+  return kFirstNotNullConstraintId | ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);
 }
 
 std::optional<std::string> NotNullDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {

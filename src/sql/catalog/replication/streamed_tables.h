@@ -13,6 +13,7 @@
 #include "kv/api/operation_log_keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/temporary.h"
+#include "sql/types/id_ranges.h"
 
 namespace steno::sql {
 
@@ -29,7 +30,7 @@ inline void SetStreamed(TableDescriptor* table, bool streamed) {
 }
 
 // The operation logs follow all tables, with the database in the place of the index.
-inline constexpr DescriptorId kOperationLogId = kTemporaryIdsEnd;
+inline constexpr DescriptorId kOperationLogId = kComputedIds.first;
 static_assert(kOperationLogId == kv::kOperationLogTable);
 
 inline kv::Span OperationLogs() {

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <deque>
 
-#include "sql/catalog/num_replicas.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
@@ -80,13 +80,9 @@ Task<SqlStatus> AddConstraint(const AlterAction* action, TableDescriptor* table,
   return []() -> Task<SqlStatus> { co_return Unsupported("this constraint"); }();
 }
 
-SqlStatus ChangeOptions(const AlterAction& action, TableDescriptor* table) {
+SqlStatus ResetOptions(const AlterAction& action, TableDescriptor* table) {
   for (const ast::Option& option : action.options) {
     std::erase_if(table->options, [&](const auto& other) { return other.first == option.name; });
-    if (action.type == AlterAction::Type::kSetOptions) {
-      RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
-      table->options.emplace_back(option.name, option.text);
-    }
   }
   return {};
 }
@@ -128,8 +124,9 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
       [](const AlterAction* what, TableDescriptor* target, SchemaContext* in) -> Task<SqlStatus> {
         switch (what->type) {
           case Type::kSetOptions:
+            co_return SetTableOptions(what->options, target, *in);
           case Type::kResetOptions:
-            co_return ChangeOptions(*what, target);
+            co_return ResetOptions(*what, target);
           case Type::kAlterConstraint:
             co_return AlterConstraint(*what, target);
           case Type::kDropExpression:

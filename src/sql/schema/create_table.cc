@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
-#include "sql/catalog/num_replicas.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/schema/table/table_like.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
@@ -205,14 +205,6 @@ Task<SqlStatus> AddKeys(const TableBuilder* builder, TableDescriptor* table,
   co_return SqlStatus();
 }
 
-SqlStatus KeepOptions(const ast::CreateTableStatement& create, TableDescriptor* table) {
-  for (const ast::Option& option : create.storage) {
-    RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
-    table->options.emplace_back(option.name, option.text);
-  }
-  return {};
-}
-
 }  // namespace
 
 void PutNewTable(TableDescriptor table, SchemaContext* context) {
@@ -323,7 +315,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
     CO_RETURN_IF_ERROR(co_await CopyIndexes(&pattern, &table, &names, context));
     CO_RETURN_IF_ERROR(co_await CopyIdentities(&pattern, &table, &names, &sequences, context));
   }
-  CO_RETURN_IF_ERROR(KeepOptions(*create, &table));
+  CO_RETURN_IF_ERROR(SetTableOptions(create->storage, &table, *context));
   SqlStatus numbered = co_await GiveIds(&table, &sequences, context);
   CO_RETURN_IF_ERROR(numbered);
   CO_RETURN_IF_ERROR(CheckPartitionedKeys(table));

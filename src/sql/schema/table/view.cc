@@ -15,6 +15,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -380,6 +381,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
         co_await CheckMayUseDomains(ast::As<ast::SelectStatement>(*source).query.get(), context));
   }
   CO_RETURN_IF_ERROR(AddColumns(columns, create->columns, &table));
+  CO_RETURN_IF_ERROR(SetTableOptions(create->storage, &table, *context));
   SqlStatus exist = co_await CheckTypesExist(&table, context);
   CO_RETURN_IF_ERROR(exist);
   CO_ASSIGN_OR_RETURN(table.id, co_await AllocateDescriptorIds(context->db, 2));

@@ -1,0 +1,50 @@
+#include "sql/schema/table/table_options.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "base/status_macros.h"
+#include "sql/catalog/num_replicas.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// Those of PostgreSQL 18, which dumps and migrations have.
+constexpr std::string_view kPostgresTableOptions[] = {
+    "autovacuum_analyze_scale_factor", "autovacuum_analyze_threshold", "autovacuum_enabled",
+    "autovacuum_freeze_max_age", "autovacuum_freeze_min_age", "autovacuum_freeze_table_age",
+    "autovacuum_multixact_freeze_max_age", "autovacuum_multixact_freeze_min_age",
+    "autovacuum_multixact_freeze_table_age", "autovacuum_vacuum_cost_delay",
+    "autovacuum_vacuum_cost_limit", "autovacuum_vacuum_insert_scale_factor",
+    "autovacuum_vacuum_insert_threshold", "autovacuum_vacuum_max_threshold",
+    "autovacuum_vacuum_scale_factor", "autovacuum_vacuum_threshold", "fillfactor",
+    "log_autovacuum_min_duration", "oids", "parallel_workers", "toast_tuple_target",
+    "user_catalog_table", "vacuum_index_cleanup", "vacuum_max_eager_freeze_failure_rate",
+    "vacuum_truncate"};
+
+bool IsKnownTableOption(std::string_view name) {
+  constexpr std::string_view kToast = "toast.";
+  if (name == kNumReplicas) return true;
+  if (name.starts_with(kToast)) name.remove_prefix(kToast.size());
+  return std::ranges::count(kPostgresTableOptions, name) > 0;
+}
+
+}  // namespace
+
+SqlStatus SetTableOptions(const std::vector<ast::Option>& options, TableDescriptor* table,
+                          const SchemaContext& context) {
+  for (const ast::Option& option : options) {
+    RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
+    if (!IsKnownTableOption(option.name)) {
+      context.notice("WARNING",
+                     errors::Make("01000", "unrecognized parameter \"" + option.name + "\"")
+                         .WithDetail("It is stored, but has no effect."));
+    }
+    std::erase_if(table->options, [&](const auto& other) { return other.first == option.name; });
+    table->options.emplace_back(option.name, option.text);
+  }
+  return {};
+}
+
+}  // namespace steno::sql

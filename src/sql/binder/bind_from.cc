@@ -199,7 +199,8 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
                                               .table = scan->alias,
                                               .type = column.type,
                                               .table_id = table->id,
-                                              .column_number = static_cast<int>(column.id)});
+                                              .column_number = static_cast<int>(column.id),
+.domain = column.domain});
     scan->columns.push_back(id);
     scan->ordinals.push_back(static_cast<int>(i));
     if (context_.user != kRootRoleId) context_.uses[use].columns.emplace(id, column.id);

@@ -3,6 +3,7 @@
 //   FROM, WHERE, [GROUP BY, HAVING], window functions, set-returning functions, the select list,
 //   DISTINCT, ORDER BY, FOR UPDATE, LIMIT
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sql/binder/check_access.h"
@@ -13,6 +14,7 @@
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/cursor_keys.h"
 #include "sql/binder/query/grouping_sets.h"
+#include "sql/binder/query/item_domain.h"
 #include "sql/binder/query/same_item.h"
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/query/sort_direction.h"
@@ -190,6 +192,7 @@ class SelectBinder {
       if (options_.resolve_unknown) {
         ASSIGN_OR_RETURN(e, ResolveUnknown(context_, std::move(e)));
       }
+      written_items_[items_.size()] = item.expr.get();
       items_.push_back(std::move(e));
       names_.push_back(item.label.empty() ? ResultName(*item.expr, &context_.star_names)
                                           : item.label);
@@ -520,10 +523,12 @@ class SelectBinder {
     RETURN_IF_ERROR(AttachForProjection());
     const std::set<ColumnId> available(plan_->columns.begin(), plan_->columns.end());
     auto project = std::make_unique<LogicalProject>();
-    const auto add = [&](const ExprPtr& e, const std::string& name) {
-      const bool passes = e->kind == ExprKind::kColumn && available.contains(e->index);
+    const auto add = [&](const ExprPtr& e, const std::string& name, const ast::Expr* written = nullptr) {
+      const DescriptorId domain = DomainOfItem(context_, written, *e);
+      const bool passes = e->kind == ExprKind::kColumn && available.contains(e->index) &&
+                          context_.columns.Get(e->index).domain == domain;
       const ColumnId id =
-          passes ? e->index : context_.columns.Add({.name = name, .table = {}, .type = e->type});
+          passes ? e->index : context_.columns.Add({.name = name, .type = e->type, .domain = domain});
       if (!passes) KeepRowShape(&context_, *e, id);
       project->columns.push_back(id);
       project->exprs.push_back(e);
@@ -533,11 +538,12 @@ class SelectBinder {
     for (const PendingSet& set : postponed_sets_) CollectColumns(*set.call, &needed_later);
     for (size_t i = 0; i < items_.size(); ++i) {
       if (!IsPostponed(i)) {
-        output_.push_back(add(items_[i], names_[i]));
+        output_.push_back(add(items_[i], names_[i], written_items_[i]));
         continue;
       }
       CollectColumns(*items_[i], &needed_later);
-      output_.push_back(context_.columns.Add({.name = names_[i], .type = items_[i]->type}));
+      const DescriptorId domain = DomainOfItem(context_, written_items_[i], *items_[i]);
+      output_.push_back(context_.columns.Add({.name = names_[i], .type = items_[i]->type, .domain = domain}));
       KeepRowShape(&context_, *items_[i], output_.back());
     }
     // A key of DISTINCT ON that ORDER BY has too is one column.
@@ -677,6 +683,7 @@ class SelectBinder {
   Pending pending_;
   LogicalPtr plan_;
   ExprList items_;
+  std::map<size_t, const ast::Expr*> written_items_;  // by position; not those of `*`
   std::vector<std::string> names_;
   ExprPtr having_;
   std::vector<SortRequest> distinct_on_;

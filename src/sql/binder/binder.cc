@@ -96,7 +96,7 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   LogicalStatement out;
   for (size_t i = 0; i < names.size(); ++i) {
     const ColumnInfo& info = context.columns.Get(root->columns[i]);
-    out.output.push_back({names[i], info.type, info.table_id, info.column_number});
+    out.output.push_back({names[i], info.type, info.table_id, info.column_number, info.domain});
   }
   out.root = std::move(root);
   out.init_plans = std::move(context.init_plans);

@@ -364,7 +364,8 @@ std::vector<ColumnId> AddRowColumns(BindContext* context, const TableDescriptor&
                                         .table = alias,
                                         .type = column.type,
                                         .table_id = table.id,
-                                        .column_number = static_cast<int>(column.id)}));
+                                        .column_number = static_cast<int>(column.id),
+.domain = column.domain}));
   }
   return ids;
 }
@@ -411,6 +412,7 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
       const ColumnInfo& source = context->columns.Get(e->index);
       info.table_id = source.table_id;
       info.column_number = source.column_number;
+      info.domain = source.domain;
     }
     node->columns.push_back(context->columns.Add(std::move(info)));
     out->names.push_back(name);

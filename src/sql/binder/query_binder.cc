@@ -140,8 +140,10 @@ SqlResult<BoundQuery> QueryBinder::BindSetOperation(const ast::SetOperation& ope
   }
   auto node = std::make_unique<LogicalSetOp>();
   for (size_t i = 0; i < types.size(); ++i) {
-    node->columns.push_back(
-        context_.columns.Add({.name = left.names[i], .table = {}, .type = types[i]}));
+    ColumnInfo info{.name = left.names[i], .table = {}, .type = types[i]};
+    const DescriptorId domain = context_.columns.Get(left.plan->columns[i]).domain;
+    if (context_.columns.Get(right.plan->columns[i]).domain == domain) info.domain = domain;
+    node->columns.push_back(context_.columns.Add(std::move(info)));
   }
   node->op = operation.op == ast::SetOperation::Op::kUnion       ? SetOpNode::Op::kUnion
              : operation.op == ast::SetOperation::Op::kIntersect ? SetOpNode::Op::kIntersect

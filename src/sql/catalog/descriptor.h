@@ -318,6 +318,7 @@ struct ViewDescriptor {
     std::string name;
     Type type;
     std::string default_expr = {};  // for INSERT and UPDATE through the view; empty: none
+    DescriptorId domain = 0;  // as in ColumnDescriptor, but only shown; needs cluster format 8
     friend bool operator==(const Column&, const Column&) = default;
   };
   // WITH CHECK OPTION: what is written through the view must be in it; cascaded: and in those

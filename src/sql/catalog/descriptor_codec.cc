@@ -242,6 +242,10 @@ void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
   w.U8(static_cast<uint8_t>(v.check));
   w.Bool(v.updatable);
   if (version >= 5) WriteTriggers(w, version, v.triggers);
+  // Release 0.4 expects the end here.
+  const auto has_domain = [](const ViewDescriptor::Column& c) { return c.domain != 0; };
+  if (version < 7 || std::ranges::none_of(v.columns, has_domain)) return;
+  for (const ViewDescriptor::Column& c : v.columns) w.Varint(c.domain);
 }
 
 void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& all) {
@@ -459,6 +463,8 @@ class Reader : public RecordReader {
     v.check = static_cast<ViewDescriptor::Check>(ok() ? check : 0);
     v.updatable = Bool();
     if (version_ >= 5) v.triggers = Triggers();
+    if (version_ < 7 || AtEnd()) return v;
+    for (ViewDescriptor::Column& column : v.columns) column.domain = Id();
     return v;
   }
   std::vector<TriggerDescriptor> Triggers() {

@@ -195,6 +195,7 @@ void Renumbering::Change(ViewDescriptor* view) {
   for (ViewDescriptor::Column& column : view->columns) {
     Change(&column.type);
     Change(&column.default_expr);
+    Change(&column.domain);
   }
   Change(&view->query);
   for (TriggerDescriptor& trigger : view->triggers) Change(&trigger);

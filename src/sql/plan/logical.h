@@ -30,6 +30,7 @@ struct ColumnInfo {
   Type type;
   DescriptorId table_id = 0;  // of a plain column of a table
   int column_number = 0;
+  DescriptorId domain = 0;  // as in ColumnDescriptor
 };
 
 class ColumnTable {

@@ -539,6 +539,7 @@ struct OutputColumn {
   Type type;
   DescriptorId table = 0;  // 0: not a plain column
   int column_number = 0;
+  DescriptorId domain = 0;  // as in ColumnDescriptor
 };
 
 // A subquery without outer references. The result is one value, as ApplyNode's modes say.

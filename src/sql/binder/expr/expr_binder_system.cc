@@ -97,13 +97,7 @@ ExprPtr ExprBinder::DomainOf(ExprPtr type_of, const ast::Expr& written) const {
     return MakeConstant(type_of->type, Datum::Int(static_cast<int64_t>(DeclaredTypeOf(arg))));
   }
   if (arg.kind != ExprKind::kColumn || context_.view == nullptr) return type_of;
-  const ColumnInfo& column = context_.columns.Get(arg.index);
-  if (column.table_id == 0) return type_of;
-  const SqlResult<Relation> relation = context_.view->FindRelation(column.table_id);
-  const TablePtr table = relation.has_value() ? AsTable(*relation) : nullptr;
-  if (table == nullptr) return type_of;
-  const int ordinal = table->OrdinalOf(static_cast<uint32_t>(column.column_number));
-  const DescriptorId domain = ordinal < 0 ? 0 : table->columns[static_cast<size_t>(ordinal)].domain;
+  const DescriptorId domain = context_.columns.Get(arg.index).domain;
   return domain == 0 ? type_of : MakeConstant(type_of->type, Datum::Int(domain));
 }
 

@@ -345,7 +345,7 @@ SqlResult<std::vector<ViewDescriptor::Column>> ColumnsOf(const LogicalStatement&
       return errors::Make(sqlstate::kInvalidTableDefinition,
                           "column \"" + name + "\" has pseudo-type record");
     }
-    columns.push_back({name, plan.output[i].type});
+    columns.push_back({.name = name, .type = plan.output[i].type, .domain = plan.output[i].domain});
   }
   return columns;
 }

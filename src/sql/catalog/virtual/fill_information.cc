@@ -99,7 +99,7 @@ void FillColumns(const VirtualContext& context, RowMaker& row) {
           .Text("identity_cycle", "NO")
           .Text("is_generated", "NEVER")
           .Text("is_updatable", view.updatable ? "YES" : "NO");
-      SetTypeFacts(context, column.type, 0, row);
+      SetTypeFacts(context, column.type, column.domain, row);
       SetCollation(context, column.type.id, 0, row);
       row.Emit();
     }

@@ -3,11 +3,13 @@
 
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/virtual/information_facts.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/text/collation.h"
@@ -309,6 +311,10 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       column.name = from.name;
       column.type = from.type;
       column.default_expr = from.default_expr;
+      // A view below may have been replaced, and the domain dropped.
+      if (from.domain < kFirstUserId || FindOwnType(context, StoredDomainOf(from.domain)) != nullptr) {
+        column.domain = from.domain;
+      }
       ++number;
       EmitAttribute(context.snapshot, row, view.id, number, column, false,
                     acl_of(view.id, static_cast<uint32_t>(number)));

@@ -9,6 +9,7 @@
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/ast_print.h"
@@ -127,6 +128,18 @@ Task<SqlResult<ViewDefinition>> Define(const ast::Query* query, ast::Names names
   co_return definition;
 }
 
+// Older nodes cannot read the domains of a view, and AS OF SYSTEM TIME can return dropped ones.
+Task<SqlStatus> KeepStorableDomains(std::vector<ViewColumn>* columns, SchemaContext* context) {
+  for (ViewColumn& column : *columns) {
+    if (context->format < ClusterFormat::kEighth) column.domain = 0;
+    if (column.domain < kFirstUserId) continue;
+    CO_ASSIGN_OR_RETURN(const CatalogView::Loaded domain,
+                        co_await context->catalog->LoadRelation(context->txn, StoredDomainOf(column.domain)));
+    if (!domain.relation.has_value()) column.domain = 0;
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> StoreSecurityOptions(DescriptorId view, const ast::CreateViewStatement* create,
                                      SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const RelationAccess before, co_await ReadRelationAccess(context->txn, view));
@@ -191,8 +204,7 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
 
 namespace {
 
-// A result column has the base type of a domain that it is cast to, so its type does not show that
-// it needs USAGE on the domain.
+// A cast to a domain needs USAGE on it, whether or not the new column keeps the domain.
 Task<SqlStatus> CheckMayUseDomains(const ast::Query* query, SchemaContext* context) {
   if (context->scope.user == kRootRoleId || query->body->kind != ast::QueryBodyKind::kSelect)
     co_return SqlStatus();
@@ -230,6 +242,7 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
   CO_RETURN_IF_ERROR(co_await CheckMayUseDomains(query, context));
   view.query = std::move(definition.query);
   view.columns = std::move(definition.columns);
+  CO_RETURN_IF_ERROR(co_await KeepStorableDomains(&view.columns, context));
   if (UsesTemporary(view.query) && !context->host->creates_temporary()) {
     CO_RETURN_IF_ERROR(MakeTemporary(view.name, context));
     CO_ASSIGN_OR_RETURN(view.schema_id, co_await SchemaToCreateIn(create->name, context));
@@ -294,6 +307,7 @@ SqlStatus AddColumns(const std::vector<ViewColumn>& columns, const ast::Names& n
     column.id = table->next_column_id++;
     column.name = i < names.size() ? names[i] : columns[i].name;
     column.type = columns[i].type;
+    column.domain = columns[i].domain;
     RETURN_IF_ERROR(CheckColumnType(column));
     if (table->FindColumn(column.name) != nullptr) return errors::DuplicateColumn(column.name);
     table->columns.push_back(std::move(column));
@@ -380,6 +394,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
     CO_RETURN_IF_ERROR(
         co_await CheckMayUseDomains(ast::As<ast::SelectStatement>(*source).query.get(), context));
   }
+  CO_RETURN_IF_ERROR(co_await KeepStorableDomains(&columns, context));
   CO_RETURN_IF_ERROR(AddColumns(columns, create->columns, &table));
   CO_RETURN_IF_ERROR(SetTableOptions(create->storage, &table, *context));
   SqlStatus exist = co_await CheckTypesExist(&table, context);

@@ -86,7 +86,7 @@ Task<SqlResult<std::vector<ViewDescriptor::Column>>> SourceQueries::Describe(
   CO_ASSIGN_OR_RETURN(const Source source, co_await Plan(call, statement));
   std::vector<ViewDescriptor::Column> columns;
   for (const OutputColumn& column : source.plan->columns) {
-    columns.push_back({column.name, column.type});
+    columns.push_back({.name = column.name, .type = column.type, .domain = column.domain});
   }
   co_return columns;
 }
@@ -105,6 +105,9 @@ Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
   };
   SqlStatus bound = co_await catalog_.Bind(std::move(bind));
   CO_RETURN_IF_ERROR(bound);
+  // Its only checks are those of domains. The query's values are taken as they are, such as the NULLs
+  // of an outer join.
+  target.insert->rules.checks.clear();
   const StatementSnapshot snapshot(&state_.txn(), source.plan->needs_snapshot);
   CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution,
                       co_await queries_.Open(source.plan, std::move(source.parameters)));

@@ -107,6 +107,24 @@ class AuditTest(unittest.TestCase):
         self.assertEqual(["READ SELECT TABLE hr.pay", "WRITE DELETE TABLE public.t"],
                          self.summary(cursor, "SELECT salary FROM v", "DELETE FROM t WHERE a = 9"))
 
+    def test_the_audit_role_sees_reads_whatever_the_plan(self) -> None:
+        self.node.sql("""
+            CREATE TABLE keyed (id int PRIMARY KEY, name text, secret text); CREATE SEQUENCE counted;
+            CREATE INDEX ON keyed (secret); CREATE INDEX ON keyed (upper(secret));
+            CREATE VIEW of_secret AS SELECT name FROM keyed WHERE secret = 's';
+            CREATE ROLE watches; GRANT SELECT (secret) ON keyed TO watches;
+            GRANT SELECT ON counted TO watches""")
+        cursor = self.connect(role="watches")
+        self.assertEqual([], self.summary(cursor, "SELECT name FROM keyed WHERE id = 1"))
+        self.assertEqual(["READ SELECT SEQUENCE public.counted"], self.summary(cursor, "TABLE counted"))
+        for statement in ["SELECT name FROM keyed WHERE secret = 's'", "TABLE of_secret",
+                          "SELECT name FROM keyed WHERE upper(secret) = 'S'",
+                          "SELECT name FROM keyed ORDER BY secret LIMIT 3",
+                          "EXPLAIN SELECT secret FROM keyed",
+                          "SELECT a FROM t LEFT JOIN keyed ON id = a AND secret = b"]:
+            with self.subTest(statement):
+                self.assertEqual(["READ SELECT TABLE public.keyed"], self.summary(cursor, statement))
+
     def test_the_audit_role_sees_what_a_change_reads_and_writes(self) -> None:
         self.node.sql("""
             CREATE TABLE plain (a int PRIMARY KEY, b int, secret int);

@@ -30,6 +30,27 @@ void AddReadsOfPartitions(std::vector<AuditedRelation>* uses) {
   }
 }
 
+// A scan does not decode the columns that an index serves, and the optimizer may remove it.
+void AddNamedReads(const NamedReads& reads, std::vector<AuditedRelation>* uses) {
+  const auto find = [uses](DescriptorId id) {
+    return std::ranges::find(*uses, id,
+                             [](const AuditedRelation& use) { return IdOf(use.relation); });
+  };
+  for (const Relation& relation : reads.relations) {
+    // Partitioned tables are found among the plan's dependencies, and count as read in all columns.
+    const TablePtr table = AsTable(relation);
+    if ((table != nullptr && table->is_partitioned()) || find(IdOf(relation)) != uses->end())
+      continue;
+    uses->push_back({.relation = relation, .privileges = privilege::kSelect});
+  }
+  for (const auto& [table, column] : reads.columns) {
+    const auto use = find(table);
+    if (use == uses->end()) continue;
+    use->privileges |= privilege::kSelect;
+    use->read.insert(column);
+  }
+}
+
 class RelationCollector {
  public:
   void Visit(const PhysicalNode* node) {
@@ -120,6 +141,7 @@ std::vector<AuditedRelation> RelationsOfPlan(const PlannedStatement& plan) {
   for (const InitPlan& init : plan.init_plans) collector.Visit(init.plan.get());
   std::vector<AuditedRelation> uses = collector.Take();
   AddReadsOfPartitions(&uses);
+  AddNamedReads(plan.reads, &uses);
   return uses;
 }
 

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sql/binder/change/partitions.h"
@@ -144,6 +145,13 @@ void HideNewColumns(const ast::QualifiedName& name, Scope* scope) {
   if (last != 0) scope->HideColumnsAfter(last);
 }
 
+std::map<ColumnId, uint32_t> NumbersOfColumns(const Scope& scope) {
+  std::map<ColumnId, uint32_t> numbers;
+  uint32_t number = 0;
+  for (const ScopeColumn& column : scope.columns()) numbers.emplace(column.id, ++number);
+  return numbers;
+}
+
 SqlStatus CheckReadable(const TableDescriptor& table, bool will_run) {
   if (will_run && !table.populated) {
     return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
@@ -164,6 +172,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   if (!context_.view->as_of().empty()) RETURN_IF_ERROR(CheckHasHistory(*found, position));
   const size_t use = context_.uses.size();
   if (context_.user != kRootRoleId) context_.uses.push_back({*found, context_.user});
+  if (AsSequence(*found) != nullptr) context_.read_relations.push_back(*found);
   if (const SequencePtr sequence = AsSequence(*found)) return BindSequence(*sequence, alias);
   if (const ViewPtr view = AsView(*found)) {
     ASSIGN_OR_RETURN(BoundFrom shown, BindView(*view, alias, position));
@@ -171,10 +180,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
       // FOR UPDATE goes down to the tables, and is for who may change the view, too.
       const std::string& shown_as = alias.name.empty() ? view->name : alias.name;
       context_.uses[use].updates = !LockingInside(from_locking_, shown_as).empty();
-      uint32_t number = 0;
-      for (const ScopeColumn& column : shown.scope.columns()) {
-        context_.uses[use].columns.emplace(column.id, ++number);
-      }
+      context_.uses[use].columns = NumbersOfColumns(shown.scope);
     }
     HideNewColumns(name, &shown.scope);
     return shown;
@@ -182,6 +188,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   const Partitions which = only ? Partitions::kNone : Partitions::kPrunable;
   ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, which));
   RETURN_IF_ERROR(CheckReadable(*table, context_.will_run));
+  context_.read_relations.emplace_back(table);
   if (table->is_virtual) context_.needs_system_catalog = true;
   context_.server_topics |= ServerTopicsOf(table->id);
   auto scan = std::make_unique<LogicalScan>();
@@ -200,7 +207,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
                                               .type = column.type,
                                               .table_id = table->id,
                                               .column_number = static_cast<int>(column.id),
-.domain = column.domain});
+                                              .domain = column.domain});
     scan->columns.push_back(id);
     scan->ordinals.push_back(static_cast<int>(i));
     if (context_.user != kRootRoleId) context_.uses[use].columns.emplace(id, column.id);

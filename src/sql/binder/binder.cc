@@ -60,6 +60,18 @@ void NoteCatalogUses(const LogicalNode& change, BindContext* context) {
   });
 }
 
+NamedReads TakeNamedReads(BindContext* context) {
+  NamedReads reads{.relations = std::move(context->read_relations), .columns = {}};
+  for (const std::vector<ColumnId>* const ids : {&context->named, &context->named_in_views}) {
+    for (const ColumnId id : *ids) {
+      const ColumnInfo& info = context->columns.Get(id);
+      if (info.table_id == 0) continue;
+      reads.columns.emplace_back(info.table_id, static_cast<uint32_t>(info.column_number));
+    }
+  }
+  return reads;
+}
+
 SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
                                    const std::vector<std::string>& names,
                                    const BindOptions& options) {
@@ -98,6 +110,7 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
     const ColumnInfo& info = context.columns.Get(root->columns[i]);
     out.output.push_back({names[i], info.type, info.table_id, info.column_number, info.domain});
   }
+  out.reads = TakeNamedReads(&context);
   out.root = std::move(root);
   out.init_plans = std::move(context.init_plans);
   out.ctes = std::move(context.ctes);

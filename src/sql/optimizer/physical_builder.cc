@@ -80,6 +80,7 @@ PlannedStatement PhysicalBuilder::Build() {
   out_.needs_system_catalog = statement_.needs_system_catalog;
   out_.server_topics = statement_.server_topics;
   out_.cacheable = statement_.cacheable;
+  out_.reads = statement_.reads;
   return std::move(out_);
 }
 

@@ -322,6 +322,7 @@ struct LogicalStatement {
   int exec_params = 0;
   ColumnTable columns;
   std::vector<OutputColumn> output;  // the root's columns, named
+  NamedReads reads;
   std::vector<Type> parameters;
   StatementTag tag = StatementTag::kSelect;
   bool returns_rows = true;

@@ -559,6 +559,12 @@ struct CtePlan {
 
 enum class StatementTag { kSelect, kInsert, kUpdate, kDelete, kMerge };
 
+// What a statement's text reads, itself or through views, whatever its plan makes of that.
+struct NamedReads {
+  std::vector<Relation> relations;  // tables, with their partitions, and sequences
+  std::vector<std::pair<DescriptorId, uint32_t>> columns;  // ids of a table and of its column
+};
+
 struct PlannedStatement {
   PhysicalPtr root;
   std::vector<InitPlan> init_plans;
@@ -579,6 +585,7 @@ struct PlannedStatement {
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)
   // Folded in values that depend on the session or the moment of planning; must not be kept.
   bool cacheable = true;
+  NamedReads reads;
   std::vector<Dependency> dependencies;             // ordered by id
   std::shared_ptr<const PartitionPruning> pruning;  // null: each execution needs all of them
   std::vector<kv::Guard> name_guards;               // see CatalogView::name_guards

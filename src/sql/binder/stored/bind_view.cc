@@ -35,6 +35,8 @@ void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* conte
   };
   std::ranges::for_each(std::span(context->uses).subspan(first_use), charge);
   std::ranges::for_each(context->policy_uses, charge);
+  const auto named = std::span(context->named).subspan(first_named);
+  context->named_in_views.insert(context->named_in_views.end(), named.begin(), named.end());
   context->named.resize(first_named);
 }
 

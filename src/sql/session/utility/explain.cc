@@ -103,7 +103,7 @@ Task<SqlStatus> RunToMeasure(PlanPtr plan, const StatementCall* call, PlanActual
 
 Task<SqlStatus> RunExplain(const ast::ExplainStatement* explain, const StatementCall* call,
                            SessionState* state, PreparedStatements* statements,
-                           SessionPlanner* planner, Portals* portals, QueryRunner* queries) {
+                           SessionPlanner* planner, Portals* portals, QueryRunner* queries, Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(Request request, ReadOptions(explain->options));
   const ast::Statement* explained = explain->statement.get();
   if (explained->kind == ast::StatementKind::kCreateTableAs) {
@@ -138,6 +138,9 @@ Task<SqlStatus> RunExplain(const ast::ExplainStatement* explain, const Statement
   if (summary) request.options.planning_ns = planned - began;
   PlanActuals actuals{.now_ns = now_ns, .parts = {}};
   const kv::TxnCosts before = state->txn().BeginKvIfNeeded()->costs();
+  if (!request.analyze && auditor->enabled()) {
+    CO_RETURN_IF_ERROR(co_await auditor->RecordPlan(plan.get(), &measured.parameters));
+  }
   if (request.analyze) {
     SqlStatus status = co_await RunToMeasure(plan, &measured, &actuals, state, portals, queries);
     CO_RETURN_IF_ERROR(status);

@@ -1,5 +1,6 @@
 // System columns: tableoid, ctid, xmin, xmax, cmin and cmax. None is stored: they follow from the
 // row's own columns (expr/functions_row.cc).
+#include <algorithm>
 #include <utility>
 
 #include "sql/binder/binder.h"
@@ -64,7 +65,14 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
   } else if (table.stored == nullptr) {
     return Unsupported("the system column " + std::string(name) + " of this relation is", position);
   } else if (name == kHiddenKeyName) {
-    value = FieldsOfRow(table, /*key=*/true)[0];
+    // A partitioned table has the keys of all its partitions.
+    const std::vector<int> ordinals = RowKeyOrdinals(*table.stored);
+    const auto row_id = std::ranges::find_if(ordinals, [&](int ordinal) {
+      const ColumnDescriptor& column = table.stored->columns[static_cast<size_t>(ordinal)];
+      return column.hidden && !column.computed;
+    });
+    const auto place = row_id == ordinals.end() ? 0 : row_id - ordinals.begin();
+    value = FieldsOfRow(table, /*key=*/true)[static_cast<size_t>(place)];
   } else {
     const bool key = name == "ctid";
     ExprList fields = FieldsOfRow(table, key);

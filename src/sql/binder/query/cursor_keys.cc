@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/binder/query/select_parts.h"
+#include "sql/catalog/table_codec.h"
 
 namespace steno::sql {
 
@@ -11,10 +12,10 @@ void AddRowKeys(const BindContext& context, const BoundFrom& from,
                 std::vector<std::string>* names) {
   for (const TableInstance& instance : from.tables) {
     const TableDescriptor& table = *instance.table;
-    if (table.is_virtual || table.is_partitioned()) continue;
+    if (table.is_virtual) continue;
     std::vector<ColumnId> key;
-    for (const IndexColumn& part : table.primary().columns)
-      key.push_back(instance.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))]);
+    for (const int ordinal : RowKeyOrdinals(table))
+      key.push_back(instance.columns[static_cast<size_t>(ordinal)]);
     const bool is_locked = std::ranges::any_of(
         locks, [&](const LogicalLock::Target& lock) { return lock.key[0] == key[0]; });
     const bool is_alone = std::ranges::count_if(from.tables, [&](const TableInstance& other) {

@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "sql/binder/binder.h"
+#include "sql/catalog/rows/partition_tree.h"
+#include "sql/catalog/table_codec.h"
 #include "sql/parser/ast_print.h"
 #include "sql/types/errors.h"
 
@@ -44,19 +47,30 @@ TablePtr FindScan(const PhysicalNode& node, const std::string& name) {
   return nullptr;
 }
 
-// Returns the primary key of the table's row that the cursor is on.
+// The partitioned table that the cursor reads, if `name` is that table or one below it.
+TablePtr FindPartitioned(const PlannedStatement& plan, const std::string& name) {
+  const auto has_name = [&](const PartitionTree::Node& node) { return node.table->name == name; };
+  for (const Relation& relation : plan.reads.relations) {
+    TablePtr table = AsTable(relation);
+    if (table == nullptr || table->tree == nullptr) continue;
+    if (std::ranges::any_of(table->tree->nodes(), has_name)) return table;
+  }
+  return nullptr;
+}
+
+// Returns the values that the key columns have in the table's row that the cursor is on.
 SqlResult<Row> KeyAtCursor(const Portal& cursor, const std::string& name,
-                           const TableDescriptor& table) {
+                           const TableDescriptor& table, const std::vector<int>& ordinals) {
   SqlError no_row = errors::Make(sqlstate::kInvalidCursorState,
                                  fmt::format("cursor \"{}\" is not positioned on a row", name));
   if (cursor.current.empty()) return no_row;
   const std::vector<OutputColumn>& columns = cursor.plan->columns;
   Row key;
-  for (const IndexColumn& part : table.primary().columns) {
+  for (const int ordinal : ordinals) {
+    const auto number = static_cast<int>(table.columns[static_cast<size_t>(ordinal)].id);
     // The keys that DECLARE has added come last.
     size_t end = columns.size();
-    while (end > 0 && (columns[end - 1].table != table.id ||
-                       columns[end - 1].column_number != static_cast<int>(part.column_id)))
+    while (end > 0 && (columns[end - 1].table != table.id || columns[end - 1].column_number != number))
       --end;
     if (end == 0) {
       return errors::FeatureNotSupported(
@@ -68,6 +82,50 @@ SqlResult<Row> KeyAtCursor(const Portal& cursor, const std::string& name,
     if (key.back().is_null()) return no_row;  // an outer join has found none
   }
   return key;
+}
+
+struct RowAtCursor {
+  TablePtr table;  // that stores it
+  Row key;
+  bool is_in_target = true;  // false: it is in another partition than the statement names
+};
+
+SqlResult<RowAtCursor> RowInPartitions(const Portal& cursor, const std::string& name,
+                                       const TableDescriptor& root, const std::string& target) {
+  const PartitionTree& tree = *root.tree;
+  const std::vector<int> tableoid = {static_cast<int>(tree.tableoid())};
+  ASSIGN_OR_RETURN(const Row id, KeyAtCursor(cursor, name, root, tableoid));
+  const PartitionTree::Leaf* const leaf = tree.FindLeaf(static_cast<DescriptorId>(id[0].as_int()));
+  if (leaf == nullptr) return errors::Internal("the row of a cursor is in no partition");
+  std::vector<int> ordinals = RowKeyOrdinals(*leaf->table);
+  for (int& ordinal : ordinals) ordinal = leaf->root_ordinals[static_cast<size_t>(ordinal)];
+  RowAtCursor row{.table = leaf->table, .key = {}, .is_in_target = false};
+  ASSIGN_OR_RETURN(row.key, KeyAtCursor(cursor, name, root, ordinals));
+  // A table precedes its partitions.
+  DescriptorId above = leaf->table->id;
+  for (auto node = tree.nodes().rbegin(); node != tree.nodes().rend(); ++node) {
+    if (node->table->id != above) continue;
+    row.is_in_target = row.is_in_target || node->table->name == target;
+    above = node->table->partition_of;
+  }
+  return row;
+}
+
+SqlResult<RowAtCursor> FindRowAtCursor(const Portal& cursor, const std::string& name,
+                                       const std::string& target) {
+  const TablePtr table = FindScan(*cursor.plan->root, target);
+  const auto is_its_column = [&](const OutputColumn& column) { return column.table == table->id; };
+  if (table == nullptr || std::ranges::none_of(cursor.plan->columns, is_its_column)) {
+    if (const TablePtr root = FindPartitioned(*cursor.plan, target)) {
+      return RowInPartitions(cursor, name, *root, target);
+    }
+  }
+  if (table == nullptr) {
+    return errors::Make(sqlstate::kInvalidCursorState,
+        fmt::format("cursor \"{}\" is not a simply updatable scan of table \"{}\"", name, target));
+  }
+  ASSIGN_OR_RETURN(Row key, KeyAtCursor(cursor, name, *table, RowKeyOrdinals(*table)));
+  return RowAtCursor{.table = table, .key = std::move(key)};
 }
 
 }  // namespace
@@ -98,16 +156,14 @@ SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& state
   // A copy of the tree, to be changed.
   ASSIGN_OR_RETURN(rewritten_, Parse(ToSql(statement), TextOrigin::kInternal));
   const Target target = TargetOf(*rewritten_[0].statement);
-  const TablePtr table = FindScan(*cursor.plan->root, target.table->name);
-  if (table == nullptr) {
-    return errors::Make(sqlstate::kInvalidCursorState,
-                        fmt::format("cursor \"{}\" is not a simply updatable scan of table \"{}\"",
-                                    name, target.table->name));
-  }
-  table_ = table;
-  ASSIGN_OR_RETURN(Row key, KeyAtCursor(cursor, name, *table));
-  bool is_deleted = false;
-  if (cursor.watch != nullptr && table->tree == nullptr) {
+  ASSIGN_OR_RETURN(RowAtCursor row, FindRowAtCursor(cursor, name, target.table->name));
+  table_ = row.table;
+  const TablePtr& table = row.table;
+  Row& key = row.key;
+  bool is_absent = !row.is_in_target;
+  if (is_absent) {
+    key.clear();  // that partition may have another primary key
+  } else if (cursor.watch != nullptr) {
     std::optional<Row> moved = moves.Follow(*table, key, *cursor.watch);
     if (moved.has_value() && moved->empty()) {
       return errors::Make(sqlstate::kInvalidCursorState,
@@ -115,13 +171,13 @@ SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& state
           .WithDetail("Too many rows were deleted or given another key while it was open.")
           .WithHint("Name the row by its primary key.");
     }
-    is_deleted = !moved.has_value();
+    is_absent = !moved.has_value();
     if (moved.has_value()) key = *std::move(moved);
   }
   const std::string& alias = target.alias->empty() ? target.table->name : *target.alias;
   auto all = std::make_unique<ast::BoolExpr>();
   // The statement may name another table that is called as the cursor's. NULL matches no row.
-  const Datum table_id = is_deleted ? Datum::Null() : Datum::Int(table->id);
+  const Datum table_id = is_absent ? Datum::Null() : Datum::Int(table->id);
   all->args.push_back(Equal(alias, "tableoid", MakeConstant(Type{TypeId::kOid}, table_id)));
   for (size_t i = 0; i < key.size(); ++i) {
     const int ordinal = table->OrdinalOf(table->primary().columns[i].column_id);
@@ -129,7 +185,7 @@ SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& state
     all->args.push_back(Equal(alias, column.hidden ? std::string(kHiddenKeyName) : column.name,
                               MakeConstant(column.type, std::move(key[i]))));
   }
-  *target.where = std::move(all);
+  *target.where = all->args.size() == 1 ? std::move(all->args[0]) : ast::ExprPtr(std::move(all));
   return rewritten_[0].statement.get();
 }
 

@@ -104,10 +104,18 @@ void TemporaryStore::Open(DescriptorId database_id) {
   ++version_;
 }
 
-bool TemporaryStore::has_relations() const {
-  if (!is_open()) return false;
-  const auto first = entries_.upper_bound(keys::Descriptor(kTemporarySchemaId));
-  return first != entries_.end() && AllSpans().descriptors.Contains(first->first);
+std::optional<std::string> TemporaryStore::NamesAsKey() const {
+  constexpr size_t kKeyBytesMax = 4 << 10;
+  std::string key;
+  if (!is_open()) return key;
+  const kv::Span& names = AllSpans().names;
+  for (auto it = entries_.lower_bound(names.start); it != entries_.end() && it->first < names.end; ++it) {
+    const std::optional<NamespaceEntry> entry = DecodeNamespaceEntry(it->second);
+    if (!entry.has_value() || key.size() > kKeyBytesMax) return std::nullopt;
+    key += std::to_string(it->first.size()) + ':' + it->first;
+    key += static_cast<char>(entry->kind);
+  }
+  return key;
 }
 
 bool TemporaryStore::Owns(kv::KeyView key) const {

@@ -38,8 +38,9 @@ class TemporaryStore {
   // Makes the schema, once. Before that there is nothing here.
   void Open(DescriptorId database_id);
   bool is_open() const { return next_id_ != kFirstTemporaryId; }
-  // Whether a name may stand for something that is here.
-  bool has_relations() const;
+  // The names that stand for something here, with their kinds, as part of a key. Empty if there are
+  // none; nullopt if there are many.
+  std::optional<std::string> NamesAsKey() const;
   // Changes with whatever may change what a statement means.
   uint64_t version() const { return version_; }
   // `count` ids that nothing else in the session has: the first.

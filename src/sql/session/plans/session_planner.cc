@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/binder/standalone.h"
+#include "sql/catalog/temporary.h"
 #include "sql/exec/quick_point.h"
 #include "sql/parser/literals.h"
 #include "sql/plan/partition_pruning.h"
@@ -71,6 +72,11 @@ PlanCache::Entry EntryOf(const PreparedStatement& statement) {
           .counts = statement.counts};
 }
 
+// The id of a temporary relation means another one in every session.
+bool MayBeShared(const PlannedStatement& plan) {
+  return plan.cacheable && std::ranges::none_of(plan.dependencies, IsTemporary, &Dependency::id);
+}
+
 }  // namespace
 
 bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
@@ -112,8 +118,10 @@ std::string SessionPlanner::SharingKeyOf(const PreparedStatement& statement) {
   const bool is_repeated = !statement.from_sql && statement.parsed.parameter_count > 0 &&
                            statement.source->size() <= kTextBytesMax;
   const ast::Statement& tree = *statement.statement();
-  if (!is_repeated || !MayUseCache() || !IsPlanned(tree) || CursorOf(tree) != nullptr) return "";
-  return CacheScope() + "parse " + TypesInKey(statement.declared) + *statement.source;
+  if (!is_repeated || !IsPlanned(tree) || CursorOf(tree) != nullptr) return "";
+  const std::optional<std::string> prefix = CacheKeyPrefix();
+  if (!prefix.has_value()) return "";
+  return *prefix + "parse " + TypesInKey(statement.declared) + *statement.source;
 }
 
 Task<SqlStatus> SessionPlanner::EnsureSharedPlan(PreparedStatement* statement) {
@@ -136,7 +144,7 @@ Task<SqlStatus> SessionPlanner::EnsureSharedPlan(PreparedStatement* statement) {
     }
   }
   CO_RETURN_IF_ERROR(co_await EnsurePlan(statement, /*tells=*/true));
-  if (is_known && statement->plan->cacheable) services_.plan_cache->Keep(key, EntryOf(*statement));
+  if (is_known && MayBeShared(*statement->plan)) services_.plan_cache->Keep(key, EntryOf(*statement));
   co_return SqlStatus();
 }
 
@@ -307,11 +315,14 @@ const std::string& SessionPlanner::CacheScope() {
   return cache_scope_;
 }
 
-bool SessionPlanner::MayUseCache() const {
+std::optional<std::string> SessionPlanner::CacheKeyPrefix() {
   // What the transaction has changed in the catalog is its own.
   const bool own_catalog = txn_.is_historical() || (txn_.has_kv() && txn_.changes().changed);
-  // Names may stand for temporary relations, which nobody else has.
-  return services_.plan_cache != nullptr && !own_catalog && !state_.temporary().has_relations();
+  if (services_.plan_cache == nullptr || own_catalog) return std::nullopt;
+  // Temporary relations hide others. Sessions in which they hide the same share the other plans.
+  const std::optional<std::string> names = state_.temporary().NamesAsKey();
+  if (!names.has_value()) return std::nullopt;
+  return CacheScope() + *names + '\n';
 }
 
 void SessionPlanner::AdoptPlan(PlanCache::Entry entry, PreparedStatement* statement) const {
@@ -326,10 +337,11 @@ void SessionPlanner::AdoptPlan(PlanCache::Entry entry, PreparedStatement* statem
 }
 
 PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source) {
-  if (!MayUseCache()) return nullptr;
+  std::optional<std::string> prefix = CacheKeyPrefix();
+  if (!prefix.has_value()) return nullptr;
   std::optional<WithoutLiterals> text = TakeLiteralsOut(*source);
   if (!text.has_value()) return nullptr;
-  std::string cache_key = CacheScope();
+  std::string cache_key = *std::move(prefix);
   cache_key += TypesInKey(text->types);
   cache_key += text->text;
   std::optional<PlanCache::Entry> entry = services_.plan_cache->Find(cache_key);
@@ -359,8 +371,13 @@ PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source
 void SessionPlanner::KeepCached(const PreparedStatement& statement) {
   // Over the transaction's own changes of the catalog it is another.
   if (txn_.has_kv() && txn_.changes().changed) return;
+  // A retry may have undone the creation of a temporary table since the key was made.
+  if (state_.temporary().is_open()) {
+    const std::optional<std::string> prefix = CacheKeyPrefix();
+    if (!prefix.has_value() || !statement.cache_key.starts_with(*prefix)) return;
+  }
   // The plan of a change at a cursor is for the row that this one is on.
-  const bool refused = statement.plan == nullptr || !statement.plan->cacheable ||
+  const bool refused = statement.plan == nullptr || !MayBeShared(*statement.plan) ||
                        CursorOf(*statement.statement()) != nullptr;
   PlanCache::Entry entry = refused ? PlanCache::Entry() : EntryOf(statement);
   entry.refused = refused;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -55,7 +56,8 @@ class SessionPlanner {
   static SqlStatus Describe(const PlannedStatement& plan, PreparedStatement* statement);
   // The settings that plans depend on, as a prefix of the plan cache's keys.
   const std::string& CacheScope();
-  bool MayUseCache() const;
+  // What the keys of this session's plans begin with now; nullopt if it cannot share any.
+  std::optional<std::string> CacheKeyPrefix();
   void AdoptPlan(PlanCache::Entry entry, PreparedStatement* statement) const;
   // Returns the key of a Parse message in the plan cache, or "" if its plan is not shared.
   std::string SharingKeyOf(const PreparedStatement& statement);

@@ -7,7 +7,7 @@ if(TARGET steno)
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
     set(python ${Python3_EXECUTABLE})
-    if(stem MATCHES "^test_(audit|replication)")
+    if(stem MATCHES "^test_(audit|new_tables|replication)")
       set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
@@ -25,7 +25,7 @@ if(TARGET steno)
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
   set(waiting addresses audit backup_store bad_input certificates connection_flags
               damage disk_hang flag_precedence function_schema
-              garbage_collection history ids init lost_node node_down pgbench_kill privileges ranges ready
+              garbage_collection history ids init lost_node new_tables node_down pgbench_kill privileges ranges ready
               replication replication_streams schema_changes stores vanished_client)
   set(working backup index_builds large_table pushdown replication_kill replication_round_trips scaling
               spilled_results wide_rows)

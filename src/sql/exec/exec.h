@@ -130,8 +130,8 @@ struct ExecContext {
   // does.
   std::function<bool(const ConstraintDescriptor&)> is_deferred;
   std::function<SqlStatus(ReferenceCheck&&)> defer_check;
-  // Hears how many rows were written to a partition through its parent. May be empty.
-  std::function<void(const TablePtr&, char event, int64_t rows)> note_partition_rows;
+  // Hears how many rows each writer has inserted, updated and deleted. May be empty.
+  std::function<void(const TablePtr&, char event, int64_t rows)> note_written_rows;
 };
 
 class Cursor {

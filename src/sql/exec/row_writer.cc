@@ -208,7 +208,7 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
   }
   SqlStatus checked = co_await CheckRows(rows, 'a');
   CO_RETURN_IF_ERROR(checked);
-  inserted_ += static_cast<int64_t>(rows.size());
+  written_.inserted += static_cast<int64_t>(rows.size());
   if (partitions_ != nullptr) co_return co_await partitions_->Insert(rows);
   if (WritesInBulk()) {
     SqlStatus added = co_await AddBulk(rows);
@@ -271,7 +271,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
   CO_RETURN_IF_ERROR(checked);
   if (partitions_ != nullptr) {
     SqlStatus taken = co_await partitions_->TakeUnlessConflict(rows, arbiters, writes, inserted);
-    if (writes) inserted_ += std::ranges::count(*inserted, true);
+    if (writes) written_.inserted += std::ranges::count(*inserted, true);
     co_return taken;
   }
   for (const Row& row : rows) CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, row));
@@ -320,7 +320,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     }
     PutRow(rows[i]);
     LogInserts(rows.subspan(i, 1));
-    ++inserted_;
+    ++written_.inserted;
     if (!exclusions_.idle()) CO_RETURN_IF_ERROR(exclusions_.NoteDeferrable(rows[i]));
     if (!references_.idle() || has_vectors) added.push_back(rows[i]);
   }
@@ -439,6 +439,7 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     old_rows = completed;
   }
   registration_.NoteChange(*table_, old_rows, new_rows);
+  written_.updated += std::ssize(new_rows);
   for (size_t i = 0; i < new_rows.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, new_rows[i], old_rows[i]));
   }
@@ -609,6 +610,7 @@ Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<cons
 
 Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {
   registration_.NoteChange(*table_, rows, {});
+  written_.deleted += std::ssize(rows);
   std::vector<OpenEntry> open;
   RowLog log(context_);
   for (size_t i = 0; i < rows.size(); ++i) {
@@ -674,6 +676,10 @@ Task<SqlStatus> RowWriter::Finish() {
   if (finished.has_value() && !own_references_.idle()) finished = co_await own_references_.Finish();
   if (finished.has_value() && !exclusions_.idle()) finished = co_await exclusions_.Finish();
   registration_.Close();
+  if (!finished.has_value() || !context_->note_written_rows || table_->is_view) co_return finished;
+  if (written_.inserted > 0) context_->note_written_rows(table_, 'i', written_.inserted);
+  if (written_.updated > 0) context_->note_written_rows(table_, 'u', written_.updated);
+  if (written_.deleted > 0) context_->note_written_rows(table_, 'd', written_.deleted);
   co_return finished;
 }
 

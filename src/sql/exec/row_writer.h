@@ -116,9 +116,14 @@ class RowWriter {
   bool HasRequiredValues(const Row& row) const;
 
   const TableDescriptor& table() const { return *table_; }
-  int64_t inserted() const { return inserted_; }
+  int64_t inserted() const { return written_.inserted; }
 
  private:
+  struct Counts {
+    int64_t inserted = 0;
+    int64_t updated = 0;
+    int64_t deleted = 0;
+  };
   struct UniqueEntry {
     kv::Key key;
     size_t row;
@@ -166,7 +171,7 @@ class RowWriter {
   bool reads_own_rows_ = false;
   bool assumes_unique_ = false;
   bool logs_inserts_ = true;
-  int64_t inserted_ = 0;
+  Counts written_;
   std::optional<BulkWriter> bulk_;       // once something was written so
   std::optional<SqlStatus> bulk_end_;    // the outcome of EndBulk
   std::unique_ptr<RowPairs> postponed_;  // between BeginChunks and EndChunks

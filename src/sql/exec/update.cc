@@ -184,6 +184,7 @@ class UpdateCursor final : public ChangeCursor {
     context_->has_committed = true;
     context_->check_cancel = nullptr;  // it is too late to cancel
     affected_ = 1;
+    if (context_->note_written_rows) context_->note_written_rows(node_.table, 'u', 1);
     if (!returning_.wanted()) co_return SqlStatus();
     Row row;
     if (!RowReader(&table_, &table_.primary(), scan->ordinals).Decode(key, **value, &row)) {

@@ -216,7 +216,6 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
     changed.before.push_back(leaf.FromRoot(old_rows[i]));
     changed.after.push_back(leaf.FromRoot(new_rows[i]));
     if (moves) arriving.push_back(new_rows[i]);
-    ++written_[{leaf.number, moves ? 'd' : 'u'}];
   }
   // Rows leave first and arrive last, so that rows can exchange keys.
   for (const auto& [leaf, changed] : leaving) {
@@ -256,7 +255,6 @@ Task<SqlStatus> PartitionWriter::Delete(std::span<const Row> rows) {
   for (const Row& row : rows) {
     const PartitionTree::Leaf& leaf = *tree_.LeafNamedBy(row);
     by_leaf[leaf.number].push_back(leaf.FromRoot(row));
-    ++written_[{leaf.number, 'd'}];
   }
   for (const auto& [leaf, own] : by_leaf) {
     SqlStatus removed = co_await WriterOf(leaf).Delete(own);
@@ -269,11 +267,6 @@ Task<SqlStatus> PartitionWriter::Finish() {
   for (const auto& [leaf, writer] : writers_) {
     SqlStatus finished = co_await writer->Finish();
     CO_RETURN_IF_ERROR(finished);
-    if (writer->inserted() > 0) written_[{leaf, 'i'}] = writer->inserted();
-  }
-  if (!context_.note_partition_rows) co_return SqlStatus();
-  for (const auto& [what, rows] : written_) {
-    context_.note_partition_rows(tree_.leaves()[what.first].table, what.second, rows);
   }
   co_return SqlStatus();
 }

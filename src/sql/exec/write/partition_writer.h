@@ -71,7 +71,6 @@ class PartitionWriter {
   ReferenceKeeper* const references_;
   ExecContext& context_;
   std::map<size_t, std::unique_ptr<RowWriter>> writers_;  // by the leaf's number
-  std::map<std::pair<size_t, char>, int64_t> written_;    // rows by leaf and event
   // Between BeginChunks and EndChunks: the rows that have left their partitions.
   std::optional<RowBuffer> arriving_;
   bool upserts_ = false;

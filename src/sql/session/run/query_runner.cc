@@ -286,14 +286,6 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
   if (changes) {
     // The transaction may stay open for long.
     CO_RETURN_IF_ERROR(txn_.ChargeBuffer());
-    if (const TablePtr table = TableChangedBy(plan);
-        table && !table->is_view && !IsTemporary(table->id)) {
-      using Change = Statistics::Change;
-      const Change change = plan.tag == StatementTag::kInsert   ? Change::kInsert
-                            : plan.tag == StatementTag::kDelete ? Change::kDelete
-                                                                : Change::kUpdate;
-      services_.statistics->NoteChanges(table, change, execution->affected_rows());
-    }
   }
   if (call->portal != nullptr) call->portal->rows += given;
   // RETURNING with subqueries is a query over the change, and gives a row for each that it changes.

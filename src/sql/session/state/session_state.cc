@@ -328,7 +328,7 @@ void SessionState::PrepareExec(ExecContext* context) {
   context->is_deferred = [this](const ConstraintDescriptor& constraint) {
     return txn_.deferred().IsDeferred(constraint);
   };
-  context->note_partition_rows = [this](const TablePtr& table, char event, int64_t rows) {
+  context->note_written_rows = [this](const TablePtr& table, char event, int64_t rows) {
     using Change = Statistics::Change;
     if (IsTemporary(table->id)) return;
     services_.statistics->NoteChanges(table,

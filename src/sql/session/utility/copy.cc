@@ -155,9 +155,6 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
                                                           std::move(condition), std::move(rejected),
                                                           &context, call->out, &state->activity()));
   auditor->NoteRows(rows);
-  if (const TablePtr& table = plan.insert->table; !IsTemporary(table->id)) {
-    state->services().statistics->NoteChanges(table, Statistics::Change::kInsert, rows);
-  }
   call->out->OnComplete(fmt::format("COPY {}", rows));
   co_return SqlStatus();
 }

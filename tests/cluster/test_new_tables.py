@@ -1,0 +1,63 @@
+"""What new and temporary tables mean for statistics, options, extensions and commits."""
+
+import contextlib
+import unittest
+
+import psycopg2
+
+import cluster as c
+
+
+class NewTablesTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cluster = cls.enterClassContext(c.Cluster(nodes=1))
+        cluster.start()
+        cls.node = cluster.nodes[0]
+
+    def connect(self):
+        connection = psycopg2.connect(self.node.url)
+        connection.autocommit = True
+        return self.enterContext(contextlib.closing(connection)).cursor()
+
+    def test_every_writer_counts_its_rows(self) -> None:
+        self.node.sql("CREATE TABLE copied AS SELECT g FROM generate_series(1, 20) g")
+        self.node.sql("WITH d AS (DELETE FROM copied WHERE g <= 3) SELECT 1")
+        self.assertEqual("20|3", self.node.sql(
+            "SELECT n_tup_ins, n_tup_del FROM pg_stat_user_tables WHERE relname = 'copied'"))
+
+    def test_an_unknown_option_warns(self) -> None:
+        cursor = self.connect()
+        cursor.execute("CREATE TABLE known (a int) WITH (fillfactor = 70, toast.autovacuum_enabled = off)")
+        self.assertEqual([], cursor.connection.notices)
+        cursor.execute("CREATE TABLE misspelled (a int) WITH (num_replica = 5)")
+        cursor.execute("ALTER TABLE known SET (num_replica = 5)")
+        cursor.execute("CREATE TABLE selected WITH (num_replica = 5) AS SELECT 1")
+        self.assertEqual(3, sum('"num_replica"' in notice for notice in cursor.connection.notices))
+
+    def test_an_extension_outlives_a_session_with_a_temporary_table(self) -> None:
+        self.connect().execute("CREATE TEMP TABLE scratch (n int); CREATE EXTENSION citext")
+        self.assertEqual("1", self.node.sql("SELECT count(*) FROM pg_extension WHERE extname = 'citext'"))
+
+    def test_a_temporary_table_hides_another_from_cached_plans(self) -> None:
+        self.node.sql("CREATE TABLE shared AS SELECT 0 AS n")
+        cursors = [self.connect() for _ in range(3)]
+        for n in (1, 2):
+            cursors[n].execute(f"CREATE TEMP TABLE shared AS SELECT {n} AS n")
+        for n in [0, 1, 2] * 4:
+            cursors[n].execute("SELECT n FROM shared WHERE n >= 0")
+            self.assertEqual([(n,)], cursors[n].fetchall())
+
+    # It takes the node's first advisory lock, whose record is newer than the transaction.
+    def test_writes_to_a_temporary_table_do_not_conflict(self) -> None:
+        self.node.sql("CREATE TABLE account AS SELECT 1 AS n")
+        cursor = self.connect()
+        cursor.execute("BEGIN; CREATE TEMP TABLE seen AS TABLE account; TABLE seen")
+        self.node.sql("UPDATE account SET n = 2")
+        cursor.execute("SELECT pg_advisory_lock(1)")
+        cursor.execute("COMMIT; TABLE seen")
+        self.assertEqual([(1,)], cursor.fetchall())
+
+
+if __name__ == "__main__":
+    unittest.main()

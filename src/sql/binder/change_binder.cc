@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "sql/binder/change/index_rechecks.h"
 #include "sql/binder/change/partitions.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
@@ -365,7 +364,7 @@ std::vector<ColumnId> AddRowColumns(BindContext* context, const TableDescriptor&
                                         .type = column.type,
                                         .table_id = table.id,
                                         .column_number = static_cast<int>(column.id),
-.domain = column.domain}));
+                                        .domain = column.domain}));
   }
   return ids;
 }
@@ -495,47 +494,6 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
   project->inputs.push_back(std::move(plan));
   change->root = std::move(project);
   return {};
-}
-
-SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table, CatalogView* view,
-                                                   DescriptorId sponsor) {
-  std::vector<Assignment> values;
-  for (size_t i = 0; i < table.columns.size(); ++i) {
-    if (!table.columns[i].only_in_indexes()) continue;
-    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
-    values.push_back({static_cast<int>(i), std::move(value)});
-  }
-  return values;
-}
-
-SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view,
-                                 DescriptorId sponsor) {
-  RowRules rules;
-  if (table.tree != nullptr) {
-    for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
-      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), IndexRulesOf(*leaf.table, view, sponsor));
-    }
-    return rules;
-  }
-  ASSIGN_OR_RETURN(rules.indexed, IndexedValuesOf(table, view, sponsor));
-  ASSIGN_OR_RETURN(rules.rechecks, IndexRechecksOf(table, rules.indexed, view));
-  const auto computed = [&](uint32_t column_id) {
-    return std::ranges::find(rules.indexed, table.OrdinalOf(column_id), &Assignment::ordinal);
-  };
-  // An expression may fail for the rows that its partial index leaves out.
-  for (const IndexDescriptor& index : table.indexes) {
-    const auto predicate = computed(index.predicate_column);
-    for (const IndexColumn& part : index.columns) {
-      const auto column = computed(part.column_id);
-      if (predicate == rules.indexed.end() || column == rules.indexed.end()) continue;
-      auto guarded = std::make_shared<Expr>();
-      guarded->kind = ExprKind::kCase;
-      guarded->type = column->value->type;
-      guarded->args = {predicate->value, column->value, MakeNull(guarded->type)};
-      column->value = std::move(guarded);
-    }
-  }
-  return rules;
 }
 
 namespace {

@@ -255,7 +255,8 @@ Task<SqlStatus> RowWriter::Announce(std::span<const Row> rows, bool taken) {
   if (context_->changes == nullptr || !context_->changes->tracks_keys()) co_return SqlStatus();
   if (partitions_ != nullptr) co_return co_await partitions_->Announce(rows, taken);
   OldEntries entries(table_.get(), rules_, context_);
-  Task<SqlResult<std::vector<Row>>> complete = taken ? entries.Compute(rows) : entries.Find(rows, {});
+  Task<SqlResult<std::vector<Row>>> complete =
+      taken ? entries.Compute(rows) : entries.Find(rows, {});
   CO_ASSIGN_OR_RETURN(std::vector<Row> indexed, co_await complete);
   std::erase_if(indexed, [this](const Row& row) { return !HasRequiredValues(row); });
   for (const UniqueEntry& entry : UniqueEntriesOf(indexed)) {
@@ -421,7 +422,7 @@ Task<SqlResult<std::vector<Row>>> RowWriter::Revalidate(std::span<const Row> row
 
 // Returns the rows to derive old index entries from.
 Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows,
- std::span<const Row> new_rows, bool deletes) {
+                                                      std::span<const Row> new_rows, bool deletes) {
   OldEntries entries(table_.get(), rules_, context_);
   if (!registration_.disturbed()) co_return co_await entries.Find(rows, new_rows);
   CO_ASSIGN_OR_RETURN(const std::vector<Row> unchanged, co_await Revalidate(rows, deletes));

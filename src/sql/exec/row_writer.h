@@ -139,7 +139,7 @@ class RowWriter {
   Task<SqlStatus> CheckAbsent(std::span<const Row> rows);
   Task<SqlResult<std::vector<Row>>> Revalidate(std::span<const Row> rows, bool deletes);
   Task<SqlResult<std::vector<Row>>> AsStored(std::span<const Row> rows,
- std::span<const Row> new_rows, bool deletes);
+                                             std::span<const Row> new_rows, bool deletes);
   std::vector<UniqueEntry> MovedEntriesOf(std::span<const Row> old_rows,
                                           std::span<const Row> new_rows) const;
   Task<SqlStatus> CheckMoved(std::span<const Row> old_rows, std::span<const Row> new_rows);

@@ -43,9 +43,7 @@ class ChangeQueue {
         registration_(context->writers, [this] { return WriteEarly(); }) {}
 
   // Whether a part may write now, for a function that is about to be called.
-  bool may_write_early() const {
-    return !is_ending_ && context_.ReadSnapshot() == snapshot_;
-  }
+  bool may_write_early() const { return !is_ending_ && context_.ReadSnapshot() == snapshot_; }
 
   // Whether all parts have read to their end.
   bool is_ending() const { return is_ending_; }

@@ -39,7 +39,8 @@ bool KeepsInputs(const IndexRecheck& recheck, const Row& old_row, const Row& new
   });
 }
 
-void SetPredicate(const TableDescriptor& table, const IndexDescriptor& index, bool holds, Row* row) {
+void SetPredicate(const TableDescriptor& table, const IndexDescriptor& index, bool holds,
+                  Row* row) {
   if (!index.partial()) return;
   (*row)[static_cast<size_t>(table.OrdinalOf(index.predicate_column))] = Datum::Bool(holds);
 }
@@ -67,7 +68,7 @@ class EntrySearch {
 
   Task<SqlStatus> Run() {
     if (wanted_.empty()) co_return SqlStatus();
-    // At the weaker isolation levels, this lock makes the next reads of the newest state begin anew.
+    // At the weaker isolation levels, this lock renews the view of the newest state.
     std::vector<kv::Key> rows;
     rows.reserve(wanted_.size());
     for (const auto& [key, wanted] : wanted_) rows.push_back(key);
@@ -98,7 +99,8 @@ class EntrySearch {
     std::vector<int> ordinals;
     for (const IndexColumn& part : index.columns) {
       const int ordinal = table.OrdinalOf(part.column_id);
-      if (table.columns[static_cast<size_t>(ordinal)].only_in_indexes()) ordinals.push_back(ordinal);
+      if (table.columns[static_cast<size_t>(ordinal)].only_in_indexes())
+        ordinals.push_back(ordinal);
     }
     return ordinals;
   }

@@ -1,14 +1,16 @@
-#include "sql/binder/change/index_rechecks.h"
-
+// What writers need to know of indexes on expressions and partial indexes: how to compute their
+// values, and whether these may differ from when an entry was written (ADR 25).
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <set>
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "base/status_macros.h"
+#include "sql/binder/change_binder.h"
 #include "sql/binder/stored/computed.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -67,8 +69,10 @@ bool MayNameTimeZone(const Expr& node) {
   for (const ExprPtr& arg : node.args) {
     has_moment = has_moment || arg->type.id == TypeId::kTimestampTz;
     if (!IsStringType(arg->type.id)) continue;
-    const bool is_given = IsConstant(*arg) && arg->type.id == TypeId::kText && !arg->value.is_null();
-    if (is_given && absl::EqualsIgnoreCase(arg->value.as_string(), "UTC")) return false;
+    const bool is_given =
+        IsConstant(*arg) && arg->type.id == TypeId::kText && !arg->value.is_null();
+    if (is_given && (arg->value.as_string() == "UTC" || arg->value.as_string() == "utc"))
+      return false;
     has_text = true;
   }
   return has_moment && has_text;
@@ -107,8 +111,6 @@ SqlResult<IndexedValue> DescribeIndexed(const TableDescriptor& table, const Assi
   for (const uint32_t id : ids) value.sources.insert(table.OrdinalOf(id));
   return value;
 }
-
-}  // namespace
 
 SqlResult<std::vector<IndexRecheck>> IndexRechecksOf(const TableDescriptor& table,
                                                      const std::vector<Assignment>& indexed,
@@ -152,6 +154,49 @@ SqlResult<std::vector<IndexRecheck>> IndexRechecksOf(const TableDescriptor& tabl
     }
   }
   return rechecks;
+}
+
+}  // namespace
+
+SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table, CatalogView* view,
+                                                   DescriptorId sponsor) {
+  std::vector<Assignment> values;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    if (!table.columns[i].only_in_indexes()) continue;
+    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
+    values.push_back({static_cast<int>(i), std::move(value)});
+  }
+  return values;
+}
+
+SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view,
+                                 DescriptorId sponsor) {
+  RowRules rules;
+  if (table.tree != nullptr) {
+    for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
+      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), IndexRulesOf(*leaf.table, view, sponsor));
+    }
+    return rules;
+  }
+  ASSIGN_OR_RETURN(rules.indexed, IndexedValuesOf(table, view, sponsor));
+  ASSIGN_OR_RETURN(rules.rechecks, IndexRechecksOf(table, rules.indexed, view));
+  const auto computed = [&](uint32_t column_id) {
+    return std::ranges::find(rules.indexed, table.OrdinalOf(column_id), &Assignment::ordinal);
+  };
+  // An expression may fail for the rows that its partial index leaves out.
+  for (const IndexDescriptor& index : table.indexes) {
+    const auto predicate = computed(index.predicate_column);
+    for (const IndexColumn& part : index.columns) {
+      const auto column = computed(part.column_id);
+      if (predicate == rules.indexed.end() || column == rules.indexed.end()) continue;
+      auto guarded = std::make_shared<Expr>();
+      guarded->kind = ExprKind::kCase;
+      guarded->type = column->value->type;
+      guarded->args = {predicate->value, column->value, MakeNull(guarded->type)};
+      column->value = std::move(guarded);
+    }
+  }
+  return rules;
 }
 
 }  // namespace steno::sql

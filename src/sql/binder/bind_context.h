@@ -107,10 +107,10 @@ struct BindContext {
   DescriptorId user;
   DescriptorId invoker;  // that of the statement: for views with security_invoker
   std::vector<RelationUse> uses;
-  std::vector<ColumnId> named;         // columns that a name stands for
+  std::vector<ColumnId> named;           // columns that a name stands for
   std::vector<ColumnId> named_in_views;  // by their queries
   std::vector<Relation> read_relations;  // NamedReads::relations, also for root
-  std::vector<ColumnId> system_reads;  // the first columns of rows whose system columns are read
+  std::vector<ColumnId> system_reads;    // the first columns of rows whose system columns are read
   // Policies with subqueries, by whom they are for and their text; what these subqueries use; and
   // the tables whose policies are being bound.
   std::map<std::pair<DescriptorId, std::string>, ExprPtr> policies;

@@ -523,13 +523,10 @@ class SelectBinder {
     RETURN_IF_ERROR(AttachForProjection());
     const std::set<ColumnId> available(plan_->columns.begin(), plan_->columns.end());
     auto project = std::make_unique<LogicalProject>();
-    const auto add = [&](const ExprPtr& e, const std::string& name, const ast::Expr* written = nullptr) {
-      const DescriptorId domain = DomainOfItem(context_, written, *e);
-      const bool passes = e->kind == ExprKind::kColumn && available.contains(e->index) &&
-                          context_.columns.Get(e->index).domain == domain;
-      const ColumnId id =
-          passes ? e->index : context_.columns.Add({.name = name, .type = e->type, .domain = domain});
-      if (!passes) KeepRowShape(&context_, *e, id);
+    const auto add = [&](const ExprPtr& e, const std::string& name,
+                         const ast::Expr* written = nullptr) {
+      const bool passes = IsUnchangedColumn(context_, written, *e) && available.contains(e->index);
+      const ColumnId id = passes ? e->index : AddItemColumn(&context_, written, *e, name);
       project->columns.push_back(id);
       project->exprs.push_back(e);
       return id;
@@ -542,9 +539,7 @@ class SelectBinder {
         continue;
       }
       CollectColumns(*items_[i], &needed_later);
-      const DescriptorId domain = DomainOfItem(context_, written_items_[i], *items_[i]);
-      output_.push_back(context_.columns.Add({.name = names_[i], .type = items_[i]->type, .domain = domain}));
-      KeepRowShape(&context_, *items_[i], output_.back());
+      output_.push_back(AddItemColumn(&context_, written_items_[i], *items_[i], names_[i]));
     }
     // A key of DISTINCT ON that ORDER BY has too is one column.
     std::vector<std::pair<ExprPtr, ColumnId>> made;

@@ -14,6 +14,7 @@
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/view_domains_codec.h"
 #include "sql/types/network/network.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
@@ -242,10 +243,7 @@ void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
   w.U8(static_cast<uint8_t>(v.check));
   w.Bool(v.updatable);
   if (version >= 5) WriteTriggers(w, version, v.triggers);
-  // Release 0.4 expects the end here.
-  const auto has_domain = [](const ViewDescriptor::Column& c) { return c.domain != 0; };
-  if (version < 7 || std::ranges::none_of(v.columns, has_domain)) return;
-  for (const ViewDescriptor::Column& c : v.columns) w.Varint(c.domain);
+  if (version >= 7) WriteViewDomains(w, v);
 }
 
 void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& all) {
@@ -463,8 +461,7 @@ class Reader : public RecordReader {
     v.check = static_cast<ViewDescriptor::Check>(ok() ? check : 0);
     v.updatable = Bool();
     if (version_ >= 5) v.triggers = Triggers();
-    if (version_ < 7 || AtEnd()) return v;
-    for (ViewDescriptor::Column& column : v.columns) column.domain = Id();
+    if (version_ >= 7) ReadViewDomains(*this, &v);
     return v;
   }
   std::vector<TriggerDescriptor> Triggers() {

@@ -16,7 +16,9 @@ struct Extension {
   std::string_view comment;
 
   // In the catalog. Dumps create only extensions whose number no system's object has.
-  uint32_t shown_oid() const { return oid < 13900 || oid > 13999 ? oid : oid + kExtensionIds.first; }
+  uint32_t shown_oid() const {
+    return oid < 13900 || oid > 13999 ? oid : oid + kExtensionIds.first;
+  }
 };
 // The first one is always there.
 inline constexpr Extension kExtensions[] = {

@@ -109,7 +109,8 @@ std::optional<std::string> TemporaryStore::NamesAsKey() const {
   std::string key;
   if (!is_open()) return key;
   const kv::Span& names = AllSpans().names;
-  for (auto it = entries_.lower_bound(names.start); it != entries_.end() && it->first < names.end; ++it) {
+  for (auto it = entries_.lower_bound(names.start); it != entries_.end() && it->first < names.end;
+       ++it) {
     const std::optional<NamespaceEntry> entry = DecodeNamespaceEntry(it->second);
     if (!entry.has_value() || key.size() > kKeyBytesMax) return std::nullopt;
     key += std::to_string(it->first.size()) + ':' + it->first;

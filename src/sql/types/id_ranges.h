@@ -27,8 +27,9 @@ inline constexpr IdRange kComputedIds = {0x8000'0000, 0xc000'0000};
 // All from here on.
 inline constexpr uint32_t kFirstNotNullConstraintId = 0xc000'0000;
 
-inline constexpr IdRange kIdRanges[] = {kBuiltinIds,   kPermanentIds, kTemporaryIds,
-                                        kExtensionIds, kComputedIds,  {kFirstNotNullConstraintId, UINT32_MAX}};
+inline constexpr IdRange kIdRanges[] = {kBuiltinIds,   kPermanentIds,
+                                        kTemporaryIds, kExtensionIds,
+                                        kComputedIds,  {kFirstNotNullConstraintId, UINT32_MAX}};
 
 static_assert(
     [] {

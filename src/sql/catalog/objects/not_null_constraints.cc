@@ -23,7 +23,8 @@ std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& co
 }
 
 DescriptorId NotNullOid(DescriptorId table, uint32_t column_id) {
-  return kFirstNotNullConstraintId | ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);
+  return kFirstNotNullConstraintId |
+         ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);
 }
 
 std::optional<std::string> NotNullDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {

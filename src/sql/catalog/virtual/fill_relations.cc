@@ -257,6 +257,12 @@ void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId 
       .Emit();
 }
 
+// A view below may have been replaced, and the domain dropped.
+DescriptorId ShownDomainOf(const VirtualContext& context, const ViewDescriptor::Column& column) {
+  if (column.domain < kFirstUserId) return column.domain;
+  return FindOwnType(context, StoredDomainOf(column.domain)) != nullptr ? column.domain : 0;
+}
+
 // Tools such as pg_dump rely on attnums without gaps.
 void EmitDroppedAttribute(RowMaker& row, DescriptorId relation, uint32_t number) {
   row.Int("attrelid", relation)
@@ -311,10 +317,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       column.name = from.name;
       column.type = from.type;
       column.default_expr = from.default_expr;
-      // A view below may have been replaced, and the domain dropped.
-      if (from.domain < kFirstUserId || FindOwnType(context, StoredDomainOf(from.domain)) != nullptr) {
-        column.domain = from.domain;
-      }
+      column.domain = ShownDomainOf(context, from);
       ++number;
       EmitAttribute(context.snapshot, row, view.id, number, column, false,
                     acl_of(view.id, static_cast<uint32_t>(number)));

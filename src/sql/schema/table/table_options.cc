@@ -10,18 +10,32 @@
 namespace steno::sql {
 namespace {
 
-// Those of PostgreSQL 18, which dumps and migrations have.
-constexpr std::string_view kPostgresTableOptions[] = {
-    "autovacuum_analyze_scale_factor", "autovacuum_analyze_threshold", "autovacuum_enabled",
-    "autovacuum_freeze_max_age", "autovacuum_freeze_min_age", "autovacuum_freeze_table_age",
-    "autovacuum_multixact_freeze_max_age", "autovacuum_multixact_freeze_min_age",
-    "autovacuum_multixact_freeze_table_age", "autovacuum_vacuum_cost_delay",
-    "autovacuum_vacuum_cost_limit", "autovacuum_vacuum_insert_scale_factor",
-    "autovacuum_vacuum_insert_threshold", "autovacuum_vacuum_max_threshold",
-    "autovacuum_vacuum_scale_factor", "autovacuum_vacuum_threshold", "fillfactor",
-    "log_autovacuum_min_duration", "oids", "parallel_workers", "toast_tuple_target",
-    "user_catalog_table", "vacuum_index_cleanup", "vacuum_max_eager_freeze_failure_rate",
-    "vacuum_truncate"};
+// Dumps and migrations have these, so they give no warning.
+constexpr std::string_view kPostgresTableOptions[] = {"autovacuum_analyze_scale_factor",
+                                                      "autovacuum_analyze_threshold",
+                                                      "autovacuum_enabled",
+                                                      "autovacuum_freeze_max_age",
+                                                      "autovacuum_freeze_min_age",
+                                                      "autovacuum_freeze_table_age",
+                                                      "autovacuum_multixact_freeze_max_age",
+                                                      "autovacuum_multixact_freeze_min_age",
+                                                      "autovacuum_multixact_freeze_table_age",
+                                                      "autovacuum_vacuum_cost_delay",
+                                                      "autovacuum_vacuum_cost_limit",
+                                                      "autovacuum_vacuum_insert_scale_factor",
+                                                      "autovacuum_vacuum_insert_threshold",
+                                                      "autovacuum_vacuum_max_threshold",
+                                                      "autovacuum_vacuum_scale_factor",
+                                                      "autovacuum_vacuum_threshold",
+                                                      "fillfactor",
+                                                      "log_autovacuum_min_duration",
+                                                      "oids",
+                                                      "parallel_workers",
+                                                      "toast_tuple_target",
+                                                      "user_catalog_table",
+                                                      "vacuum_index_cleanup",
+                                                      "vacuum_max_eager_freeze_failure_rate",
+                                                      "vacuum_truncate"};
 
 bool IsKnownTableOption(std::string_view name) {
   constexpr std::string_view kToast = "toast.";

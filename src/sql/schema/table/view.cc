@@ -133,8 +133,9 @@ Task<SqlStatus> KeepStorableDomains(std::vector<ViewColumn>* columns, SchemaCont
   for (ViewColumn& column : *columns) {
     if (context->format < ClusterFormat::kEighth) column.domain = 0;
     if (column.domain < kFirstUserId) continue;
-    CO_ASSIGN_OR_RETURN(const CatalogView::Loaded domain,
-                        co_await context->catalog->LoadRelation(context->txn, StoredDomainOf(column.domain)));
+    CO_ASSIGN_OR_RETURN(
+        const CatalogView::Loaded domain,
+        co_await context->catalog->LoadRelation(context->txn, StoredDomainOf(column.domain)));
     if (!domain.relation.has_value()) column.domain = 0;
   }
   co_return SqlStatus();

@@ -70,7 +70,8 @@ SqlResult<Row> KeyAtCursor(const Portal& cursor, const std::string& name,
     const auto number = static_cast<int>(table.columns[static_cast<size_t>(ordinal)].id);
     // The keys that DECLARE has added come last.
     size_t end = columns.size();
-    while (end > 0 && (columns[end - 1].table != table.id || columns[end - 1].column_number != number))
+    while (end > 0 &&
+           (columns[end - 1].table != table.id || columns[end - 1].column_number != number))
       --end;
     if (end == 0) {
       return errors::FeatureNotSupported(
@@ -121,7 +122,8 @@ SqlResult<RowAtCursor> FindRowAtCursor(const Portal& cursor, const std::string& 
     }
   }
   if (table == nullptr) {
-    return errors::Make(sqlstate::kInvalidCursorState,
+    return errors::Make(
+        sqlstate::kInvalidCursorState,
         fmt::format("cursor \"{}\" is not a simply updatable scan of table \"{}\"", name, target));
   }
   ASSIGN_OR_RETURN(Row key, KeyAtCursor(cursor, name, *table, RowKeyOrdinals(*table)));

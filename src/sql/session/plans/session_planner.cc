@@ -144,7 +144,8 @@ Task<SqlStatus> SessionPlanner::EnsureSharedPlan(PreparedStatement* statement) {
     }
   }
   CO_RETURN_IF_ERROR(co_await EnsurePlan(statement, /*tells=*/true));
-  if (is_known && MayBeShared(*statement->plan)) services_.plan_cache->Keep(key, EntryOf(*statement));
+  if (is_known && MayBeShared(*statement->plan))
+    services_.plan_cache->Keep(key, EntryOf(*statement));
   co_return SqlStatus();
 }
 

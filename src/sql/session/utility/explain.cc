@@ -103,7 +103,8 @@ Task<SqlStatus> RunToMeasure(PlanPtr plan, const StatementCall* call, PlanActual
 
 Task<SqlStatus> RunExplain(const ast::ExplainStatement* explain, const StatementCall* call,
                            SessionState* state, PreparedStatements* statements,
-                           SessionPlanner* planner, Portals* portals, QueryRunner* queries, Auditor* auditor) {
+                           SessionPlanner* planner, Portals* portals, QueryRunner* queries,
+                           Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(Request request, ReadOptions(explain->options));
   const ast::Statement* explained = explain->statement.get();
   if (explained->kind == ast::StatementKind::kCreateTableAs) {

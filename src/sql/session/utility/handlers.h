@@ -20,7 +20,8 @@ class SourceQueries;
 // --- Queries ---
 Task<SqlStatus> RunExplain(const ast::ExplainStatement* explain, const StatementCall* call,
                            SessionState* state, PreparedStatements* statements,
-                           SessionPlanner* planner, Portals* portals, QueryRunner* queries, Auditor* auditor);
+                           SessionPlanner* planner, Portals* portals, QueryRunner* queries,
+                           Auditor* auditor);
 Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
                         SessionState* state, SessionCatalog* catalog, Portals* portals,
                         QueryRunner* queries, Auditor* auditor);

@@ -105,8 +105,7 @@ Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
   };
   SqlStatus bound = co_await catalog_.Bind(std::move(bind));
   CO_RETURN_IF_ERROR(bound);
-  // Its only checks are those of domains. The query's values are taken as they are, such as the NULLs
-  // of an outer join.
+  // The only checks are those of domains, which the NULLs of an outer join need not pass.
   target.insert->rules.checks.clear();
   const StatementSnapshot snapshot(&state_.txn(), source.plan->needs_snapshot);
   CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution,

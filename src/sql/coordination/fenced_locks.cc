@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "kv/api/keys.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/catalog.h"
 #include "sql/services/advisory_locks.h"
@@ -289,6 +290,8 @@ Task<SqlStatus> FencedLocks::AddNamedFences(std::string text) {
 Task<SqlStatus> FencedLocks::Guard(kv::Txn* txn) {
   names_.clear();
   if (txn->buffered_bytes() == 0 || !has_fences()) co_return SqlStatus();
+  // Writes to temporary tables need no fence, whose read could make the transaction fail.
+  if (!txn->HasBufferedWriteIn({kv::keys::kGlobalMin, kv::keys::kGlobalMax})) co_return SqlStatus();
   if (!host_.advisory_locks->empty()) {
     CO_RETURN_IF_ERROR(co_await host_.advisory_locks->GuardCommit(txn));
   }

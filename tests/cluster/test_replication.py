@@ -222,6 +222,19 @@ class ReplicationTest(unittest.TestCase):
                        f"user=root dbname={self.name} connect_timeout=2", self.steno)
         r.wait_until_copied(self.steno)
 
+    def test_silent_first_address_in(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.fake_names()
+        cluster.start()
+        self.steno = r.new_database(cluster.nodes[0].url, self.name)
+        self.both("CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.pg, "INSERT INTO t VALUES (1); CREATE PUBLICATION p FOR ALL TABLES")
+        self.enterContext(socket.create_server(("127.0.0.2", self.postgres.port)))
+        r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION 'host=two.test user=root "
+                           f"port={self.postgres.port} dbname={self.name} connect_timeout=2' PUBLICATION p")
+        self.addCleanup(r.rows, self.steno, f"DROP SUBSCRIPTION {self.name}")
+        r.wait_until_equal(self.pg, self.steno, "t")
+
     def follow(self, schema: str, publication: str = "FOR ALL TABLES") -> None:
         self.both(schema)
         self.subscribe(self.pg, self.steno, publication)

@@ -1,2 +1,2 @@
 steno_module(NAME pgclient
-  DEPS steno_runtime steno_replication PkgConfig::LIBPQ absl::strings)
+  DEPS steno_runtime steno_replication steno_tcp PkgConfig::LIBPQ absl::strings)

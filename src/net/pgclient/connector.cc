@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "net/tcp/name_lookup.h"
 #include "sql/types/errors.h"
 
 namespace steno::pgclient {
@@ -65,36 +66,48 @@ PGconn* StartWith(const ConnectionOptions& options) {
   return PQconnectStartParams(names.data(), values.data(), /*expand_dbname=*/0);
 }
 
-ConnectionOptions CurrentHostOf(const PGconn* conn) {
+// An element of libpq's lists of hosts. Each part may be empty.
+struct PublisherHost {
+  std::string name;
+  std::string address;
+  std::string port;
+
+  friend bool operator==(const PublisherHost&, const PublisherHost&) = default;
+  // Whether libpq, which fills in the empty parts, may be trying this one.
+  bool Covers(const PublisherHost& current) const {
+    return (name.empty() || name == current.name) &&
+           (address.empty() || address == current.address) &&
+           (port.empty() || port == current.port);
+  }
+};
+
+PublisherHost CurrentHostOf(const PGconn* conn) {
   const auto text = [](const char* value) { return std::string(value == nullptr ? "" : value); };
-  return {{"host", text(PQhost(conn))},
-          {"hostaddr", text(PQhostaddr(conn))},
-          {"port", text(PQport(conn))}};
+  return {text(PQhost(conn)), text(PQhostaddr(conn)), text(PQport(conn))};
 }
 
-// Returns the options of `conn` without the host that it is trying, or nullopt if it has no other.
-std::optional<ConnectionOptions> OtherHostsOf(PGconn* conn) {
-  ConnectionOptions options = OptionsOf(conn);
-  std::map<std::string, std::vector<std::string>> lists;
-  for (const char* const name : {"host", "hostaddr", "port"}) {
-    std::vector<std::string> list = absl::StrSplit(options[name], ',');
-    // A single port applies to all hosts.
-    if (list.size() > 1) lists[name] = std::move(list);
-  }
-  const ConnectionOptions current = CurrentHostOf(conn);
-  for (size_t i = 0; !lists.empty() && i < lists.begin()->second.size(); ++i) {
-    const bool is_current = std::ranges::all_of(lists, [&](const auto& entry) {
-      const auto& [name, list] = entry;
-      return i < list.size() && (list[i].empty() || list[i] == current.at(name));
+std::vector<PublisherHost> HostsOf(ConnectionOptions options) {
+  std::vector<std::string> names = absl::StrSplit(options["host"], ',');
+  std::vector<std::string> addresses = absl::StrSplit(options["hostaddr"], ',');
+  std::vector<std::string> ports = absl::StrSplit(options["port"], ',');
+  std::vector<PublisherHost> hosts(std::max(names.size(), addresses.size()));
+  names.resize(hosts.size());
+  addresses.resize(hosts.size());
+  // A single port applies to all hosts.
+  ports.resize(hosts.size(), std::string(ports[0]));
+  for (size_t i = 0; i < hosts.size(); ++i) hosts[i] = {names[i], addresses[i], ports[i]};
+  return hosts;
+}
+
+void SetHosts(const std::vector<PublisherHost>& hosts, ConnectionOptions* options) {
+  const auto join = [&hosts](std::string PublisherHost::* part) {
+    return absl::StrJoin(hosts, ",", [part](std::string* out, const PublisherHost& host) {
+      out->append(host.*part);
     });
-    if (!is_current) continue;
-    for (auto& [name, list] : lists) {
-      list.erase(list.begin() + i);
-      options[name] = absl::StrJoin(list, ",");
-    }
-    return options;
-  }
-  return std::nullopt;
+  };
+  (*options)["host"] = join(&PublisherHost::name);
+  (*options)["hostaddr"] = join(&PublisherHost::address);
+  (*options)["port"] = join(&PublisherHost::port);
 }
 
 // How long to wait for a host before the next one is tried.
@@ -120,6 +133,7 @@ class LibpqConnection final : public sql::SourceConnection {
   Task<SqlStatus> Establish() {
     const int64_t timeout_us = HostTimeoutUs(conn_);
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+    bool has_others = true;
     for (int64_t waited_us = 0; state != PGRES_POLLING_OK;) {
       if (state == PGRES_POLLING_FAILED || PQstatus(conn_) == CONNECTION_BAD) {
         co_return Broken("could not connect to the publisher: ");
@@ -127,15 +141,18 @@ class LibpqConnection final : public sql::SourceConnection {
       pollfd ready{PQsocket(conn_), state == PGRES_POLLING_READING ? short{POLLIN} : short{POLLOUT},
                    0};
       if (poll(&ready, 1, 0) > 0) {
-        const ConnectionOptions host = CurrentHostOf(conn_);
+        const PublisherHost host = CurrentHostOf(conn_);
         state = PQconnectPoll(conn_);
         if (CurrentHostOf(conn_) != host) waited_us = 0;
         continue;
       }
-      if (waited_us > timeout_us && TryOtherHosts()) {
-        state = PGRES_POLLING_WRITING;
-        waited_us = 0;
-        continue;
+      if (waited_us > timeout_us && has_others) {
+        has_others = co_await TryOtherHosts();
+        if (has_others) {
+          state = PGRES_POLLING_WRITING;
+          waited_us = 0;
+          continue;
+        }
       }
       if (waited_us > std::max(timeout_us, kConnectUsMax)) {
         co_return Broken("timeout connecting to the publisher: ");
@@ -193,10 +210,39 @@ class LibpqConnection final : public sql::SourceConnection {
     PQsetNoticeReceiver(conn_, [](void*, const PGresult*) {}, nullptr);
   }
 
-  bool TryOtherHosts() {
-    const std::optional<ConnectionOptions> others = OtherHostsOf(conn_);
-    if (others.has_value()) Adopt(StartWith(*others));
-    return others.has_value();
+  // Starts again without the address that libpq is trying. Returns false if there is no other.
+  Task<bool> TryOtherHosts() {
+    ConnectionOptions options = OptionsOf(conn_);
+    std::vector<PublisherHost> hosts = HostsOf(options);
+    const PublisherHost current = CurrentHostOf(conn_);
+    auto place = std::ranges::find_if(
+        hosts, [&current](const PublisherHost& host) { return host.Covers(current); });
+    if (place == hosts.end()) co_return false;
+    const bool is_name = place->address.empty() && !current.address.empty();
+    place = hosts.erase(place);
+    if (is_name) {
+      const std::vector<std::string> addresses = co_await AddressesOf(current.name);
+      for (const std::string& address : addresses) {
+        if (address == current.address) continue;
+        place = hosts.insert(place, {current.name, address, current.port}) + 1;
+      }
+    }
+    if (hosts.empty()) co_return false;
+    SetHosts(hosts, &options);
+    Adopt(StartWith(options));
+    co_return true;
+  }
+
+  // Returns none if the name cannot be resolved soon.
+  static Task<std::vector<std::string>> AddressesOf(std::string name) {
+    const tcp::NameLookup lookup(name);
+    for (int64_t waited_us = 0; waited_us < 2'000 * tcp::NameLookup::kPatienceMs;
+         waited_us += kNapUsMax) {
+      const std::optional<tcp::NameLookup::Answer> answer = lookup.Poll();
+      if (answer.has_value()) co_return answer->value_or(tcp::Resolved()).addresses;
+      co_await Sleep(kNapUsMax * 1000);
+    }
+    co_return std::vector<std::string>();
   }
 
   SqlError Broken(const std::string& what = "lost the connection to the publisher: ") const {

@@ -143,6 +143,12 @@ class RestoreTest(unittest.TestCase):
             "SELECT lomowner::regrole, encode(lo_get(oid), 'escape') FROM pg_largeobject_metadata "
             "ORDER BY oid"))
 
+    def test_a_database_without_connections_is_restored(self):
+        self.old.sql("CREATE DATABASE archive ALLOW_CONNECTIONS false")
+        self.back_up()
+        self.restore(self.old.nodes[0], "--database=archive", "--as=again")
+        self.assertEqual("f", self.old.sql("SELECT datallowconn FROM pg_database WHERE datname = 'again'"))
+
     def test_template1_is_not_in_the_way(self):
         with c.Client(Login(self.old.nodes[0], database="template1")) as template:
             template.run("CREATE TABLE shared AS SELECT 1")

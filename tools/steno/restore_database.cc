@@ -8,15 +8,20 @@
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 #include "backup/restore.h"
 #include "backup/restore_table.h"
 #include "base/status_macros.h"
+#include "kv/api/keys.h"
+#include "kv/api/versions.h"
 #include "migrate/access.h"
 #include "migrate/publication.h"
 #include "net/rpc/rpc.h"
+#include "sql/catalog/descriptor.h"
 #include "steno/scratch_node.h"
 #include "steno/sql_address.h"
 
@@ -85,6 +90,31 @@ absl::StatusOr<int> ChooseDumpVersion(migrate::Database& from, std::vector<std::
   }
   remarks->insert(remarks->end(), columns.begin(), columns.end());
   return kOldestDumpVersion;
+}
+
+// Lets the temporary node accept connections to the database. Returns whether `versions` had its
+// descriptor, and that forbade them.
+bool OpenDatabase(const std::string& name, std::string* versions) {
+  const kv::Span descriptors = kv::keys::Descriptors();
+  bool was_closed = false;
+  std::string changed;
+  kv::VersionReader reader(*versions);
+  for (kv::KeyVersion version; reader.Next(&version);) {
+    std::optional<sql::Descriptor> decoded;
+    if (descriptors.Contains(version.key)) decoded = sql::DecodeDescriptor(*version.value);
+    auto* const database =
+        decoded.has_value() ? std::get_if<sql::DatabaseDescriptor>(&*decoded) : nullptr;
+    std::string encoded;
+    if (database != nullptr && database->name == name && !database->allows_connections) {
+      was_closed = true;
+      database->allows_connections = true;
+      encoded = sql::EncodeDescriptor(*decoded);
+      version.value = encoded;
+    }
+    kv::AppendVersion(version, &changed);
+  }
+  if (was_closed) *versions = std::move(changed);
+  return was_closed;
 }
 
 absl::Status OpenAsRoot(const HostFlags& host, const std::string& database,
@@ -193,9 +223,13 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   ASSIGN_OR_RETURN(const std::unique_ptr<ScratchNode> scratch, ScratchNode::Start());
   const HostFlags host = scratch->host();
   rpc::AdminClient client(host.host, kScratchCallMsMax, host.certificates());
+  bool is_closed = false;
   RETURN_IF_ERROR(backup::RestoreBackup(
       place, chain,
-      [&](std::string versions, bool last) { return client.Restore(std::move(versions), last); },
+      [&](std::string versions, bool last) {
+        is_closed |= OpenDatabase(request.database, &versions);
+        return client.Restore(std::move(versions), last);
+      },
       on_bytes, request.database));
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
@@ -213,6 +247,9 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
   RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
   absl::Status status = FillDatabase(restored, request.target, temporary, version);
+  if (status.ok() && is_closed) {
+    status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");
+  }
   if (status.ok()) status = cluster.Run("ALTER DATABASE " + temporary + " RENAME TO " + quoted);
   if (status.ok()) return remarks;
   if (cluster.Run("DROP DATABASE IF EXISTS " + temporary + " WITH (FORCE)").ok()) return status;

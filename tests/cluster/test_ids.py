@@ -149,6 +149,17 @@ class RestoreTest(unittest.TestCase):
         self.restore(self.old.nodes[0], "--database=archive", "--as=again")
         self.assertEqual("f", self.old.sql("SELECT datallowconn FROM pg_database WHERE datname = 'again'"))
 
+    def test_a_restored_table_may_lack_columns_and_names_what_it_lacks(self):
+        self.old.sql("CREATE TABLE bare (); INSERT INTO bare DEFAULT VALUES; "
+                     "CREATE TABLE upload (id int PRIMARY KEY, content oid); "
+                     "CREATE TABLE page (upload int REFERENCES upload)")
+        self.back_up()
+        self.restore(self.old.nodes[0], "--table=bare", "--as=bare_again")
+        self.assertEqual("1", self.old.sql("SELECT count(*) FROM bare_again"))
+        remarks = self.restore(self.old.nodes[0], "--table=upload", "--as=upload_again")
+        self.assertIn("a foreign key of the table page", remarks)
+        self.assertIn("large objects that the column content", remarks)
+
     def test_template1_is_not_in_the_way(self):
         with c.Client(Login(self.old.nodes[0], database="template1")) as template:
             template.run("CREATE TABLE shared AS SELECT 1")

@@ -60,6 +60,27 @@ std::string SequenceOptions(const sql::SequenceDescriptor& s) {
                      s.max, s.start, s.cache, s.cycle ? " CYCLE" : "");
 }
 
+// What went with the table, or may have, although it is not part of it.
+std::vector<std::string> RemarksOnReferences(const sql::TableDescriptor& table,
+                                             const sql::CatalogSnapshot& catalog,
+                                             const sql::SystemCatalog& names) {
+  std::vector<std::string> remarks;
+  for (const sql::TablePtr& other : catalog.tables) {
+    for (const sql::ConstraintDescriptor& constraint : other->constraints) {
+      if (other->id == table.id || constraint.referenced_table != table.id) continue;
+      remarks.push_back(
+          fmt::format("a foreign key of the table {} is left out: {}", QuoteIdentifier(other->name),
+                      names.ConstraintDefinition(constraint.oid, false).value_or("")));
+    }
+  }
+  for (const sql::ColumnDescriptor& column : table.columns) {
+    if (column.type.id != sql::TypeId::kOid || column.state != sql::ElementState::kPublic) continue;
+    remarks.push_back(fmt::format("large objects that the column {} may refer to are left out",
+                                  QuoteIdentifier(column.name)));
+  }
+  return remarks;
+}
+
 }  // namespace
 
 // Names as the backup's catalog has them, but for sequences that get new ones.
@@ -321,6 +342,9 @@ void TableDefinition::AddOptions() {
 }
 
 void TableDefinition::AddRemarks() {
+  for (std::string& remark : RemarksOnReferences(*table_, *catalog_, names_->catalog())) {
+    remarks_.push_back(std::move(remark));
+  }
   if (table_->partition_of != 0 && !has_parent_) {
     remarks_.emplace_back("it was a partition, and is not attached");
   }
@@ -371,6 +395,7 @@ std::string TableDefinition::Copy() const {
   for (const int ordinal : ordinals_) {
     columns.push_back(QuoteIdentifier(table_->columns[static_cast<size_t>(ordinal)].name));
   }
+  if (columns.empty()) return fmt::format("COPY {} FROM STDIN", name_);
   return fmt::format("COPY {} ({}) FROM STDIN", name_, absl::StrJoin(columns, ", "));
 }
 

@@ -267,7 +267,9 @@ SqlResult<bool> CopyRowReader::TakeFields(Row* row) {
         sqlstate::kBadCopyFileFormat,
         fmt::format("row field count is {}, expected {}", fields_.size(), plan_.ordinals.size())));
   }
-  if (fields_.size() > plan_.ordinals.size()) {
+  // The line of a table without columns is empty.
+  const bool is_empty_line = fields_.size() == 1 && fields_[0].value_or("").empty();
+  if (fields_.size() > plan_.ordinals.size() && !is_empty_line) {
     return AtLine(
         errors::Make(sqlstate::kBadCopyFileFormat, "extra data after last expected column"));
   }

@@ -1,4 +1,6 @@
 // Listener: one acceptor an address. Each has at most one connection that nobody has taken yet.
+#include <fcntl.h>
+
 #include <chrono>
 #include <deque>
 #include <set>
@@ -18,6 +20,11 @@
 
 namespace steno::tcp {
 namespace {
+
+// A child process that kept the socket would keep its peers waiting after this one has ended.
+void CloseOnExec(int descriptor) {
+  fcntl(descriptor, F_SETFD, FD_CLOEXEC);
+}
 
 using Endpoint = asio::ip::tcp::endpoint;
 
@@ -94,6 +101,7 @@ error_code Listener::Impl::Open(const Endpoint& endpoint) {
   auto port = std::make_unique<Port>(context);
   error_code error;
   port->acceptor.open(endpoint.protocol(), error);
+  if (!error) CloseOnExec(port->acceptor.native_handle());
   if (!error) port->acceptor.set_option(asio::socket_base::reuse_address(true), error);
   // [::] takes clients of both families, whatever the system's default is.
   if (!error && endpoint.protocol() == asio::ip::tcp::v6()) {
@@ -159,6 +167,7 @@ void Listener::Impl::Accept(Port* port) {
   if (std::exchange(port->accepting, true)) return;
   port->acceptor.async_accept(
       [self = shared_from_this(), port](error_code error, asio::ip::tcp::socket socket) {
+        if (!error) CloseOnExec(socket.native_handle());
         self->OnAccept(port, error, std::move(socket));
       });
 }

@@ -87,6 +87,8 @@ class StoresTest(unittest.TestCase):
             "CREATE TABLE defaulted (id uuid DEFAULT uuidv4())",
             "CREATE TABLE checked (n int CHECK (n::bytea <> ''))",
             "CREATE TABLE mixed (id numeric PRIMARY KEY, up int REFERENCES mixed)",
+            "CREATE VIEW limited AS SELECT (SELECT 1 LIMIT n) FROM generate_series(1, 2) n",
+            "CREATE VIEW advanced AS SELECT '0/0'::pg_lsn + 1::numeric",
             "CREATE VIEW pairs AS SELECT (json_each('{}')).key",
             "CREATE VIEW aggregated AS SELECT any_value(1)",
             "CREATE VIEW windowed AS SELECT any_value(1) OVER ()",
@@ -102,6 +104,10 @@ class StoresTest(unittest.TestCase):
                 self.node.sql(definition)
         self.assertEqual("$1.00|1", self.node.sql("SELECT 1::money, to_bin(1)"))
         self.node.sql("CREATE TEMPORARY TABLE private (m money)")
+        self.node.sql("CREATE VIEW members AS SELECT * FROM pg_auth_members")
+        self.assertEqual("4", self.node.sql("SELECT relnatts FROM pg_class WHERE relname = 'members'"))
+        self.node.sql("CREATE MATERIALIZED VIEW kept AS SELECT *, 7 AS last FROM pg_database")
+        self.assertEqual("7", self.node.sql("SELECT DISTINCT last FROM kept"))
         subprocess.run([c.binary(), "cluster", "finalize", "--insecure", f"--host={self.node.rpc}"],
                        capture_output=True, timeout=60, check=True)
         for definition in definitions:

@@ -9,6 +9,7 @@
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"
@@ -21,8 +22,13 @@ constexpr Type kPredicateType{TypeId::kBool};
 
 SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::string_view name,
                                                std::span<const TypeId> types, int position) {
-  return WithPosition(WithUserCasts(context, [&] { return ResolveOperatorCall(name, types); }),
-                      position);
+  SqlResult<ResolvedCall> call = WithPosition(
+      WithUserCasts(context, [&] { return ResolveOperatorCall(name, types); }), position);
+  if (call.has_value() && call->function->added_in > ClusterFormat::kFirst) {
+    RETURN_IF_ERROR(
+        CheckNewSyntax(context.view, call->function->added_in, "operator " + std::string(name)));
+  }
+  return call;
 }
 
 // Returns the name by which the fields of two rows are compared.

@@ -110,6 +110,13 @@ SqlResult<ExprPtr> ExprBinder::BindRowIndependent(const ast::Expr& e) {
                "argument of " + std::string(options_.construct) + " must not contain variables")
         .At(position);
   }
+  const bool is_correlated = AnyNode(*bound, [this](const Expr& node) {
+    return node.kind == ExprKind::kColumn && !pending_->subqueries.contains(node.index);
+  });
+  if (is_correlated) {
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
+                                   "an outer column in " + std::string(options_.construct)));
+  }
   if (context_.log != nullptr || !CallsRoutines(*bound)) return bound;
   // The operators that take such a value cannot wait for a function, but a subquery can.
   auto values = std::make_unique<LogicalValues>();

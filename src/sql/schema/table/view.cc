@@ -353,6 +353,18 @@ Task<SqlResult<int64_t>> Populate(const ast::Statement* source, DescriptorId tab
   co_return rows;
 }
 
+Task<SqlResult<int64_t>> PopulateFromStored(StoredQuery query, DescriptorId table,
+                                            DescriptorId owner, SchemaContext* context) {
+  ast::SelectStatement source;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    ASSIGN_OR_RETURN(source.query, ParseStoredQuery(query, context->view));
+    return {};
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  CO_RETURN_IF_ERROR(bound);
+  co_return co_await Populate(&source, table, owner, context);
+}
+
 std::string TagOf(const ast::CreateTableAsStatement& create, std::optional<int64_t> rows) {
   if (rows.has_value()) return fmt::format("SELECT {}", *rows);
   return create.materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
@@ -406,11 +418,18 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   if (context->host->creates_temporary()) context->host->SetOnCommit(id, create->on_commit);
   PutNewTable(table, context);
   const DescriptorId owner = table.owner;
+  const StoredQuery stored = table.query;
   SqlStatus given =
       co_await PutNewAccess(std::make_shared<const TableDescriptor>(std::move(table)), context);
   CO_RETURN_IF_ERROR(given);
   if (!create->with_data) co_return TagOf(*create, std::nullopt);
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
+  if (create->materialized_view && context->scope.usable_format < kNewestFormat) {
+    // As it was written, the query would also return the catalogs' columns that older nodes lack.
+    CO_ASSIGN_OR_RETURN(const int64_t rows,
+                        co_await PopulateFromStored(stored, id, owner, context));
+    co_return TagOf(*create, rows);
+  }
   // The query of a table is the caller's own, and runs without restrictions.
   Task<SqlResult<int64_t>> fill = create->materialized_view
                                       ? Populate(source, id, owner, context)
@@ -453,14 +472,7 @@ Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* refresh, Schem
   const StoredQuery query = table->query;
   PutTable(*std::move(table), context);
   if (!refresh->with_data) co_return std::string("REFRESH MATERIALIZED VIEW");
-  ast::SelectStatement source;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(source.query, ParseStoredQuery(query, context->view));
-    return {};
-  };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  CO_RETURN_IF_ERROR(bound);
-  auto rows = co_await Populate(&source, id, owner, context);
+  auto rows = co_await PopulateFromStored(query, id, owner, context);
   CO_RETURN_IF_ERROR(rows);
   co_return std::string("REFRESH MATERIALIZED VIEW");
 }

@@ -1,10 +1,13 @@
 """A cluster with certificates: who has none, or one of another authority, gets nowhere; who has gets
 what he asks for, also after a renewal."""
 
+import contextlib
+import http.client
 import os
 import pathlib
 import random
 import re
+import resource
 import shutil
 import socket
 import ssl
@@ -260,6 +263,9 @@ class EveryPortTest(unittest.TestCase):
         self.node = self.cluster.nodes[0]
         self.own = self.node.certs = self.cluster.directory / "own"
         shutil.copytree(self.certs, self.own)
+        self.etcd_port = c.free_ports(1)[0]
+        self.node.environment["STENO_ETCD"] = f"127.0.0.1:{self.etcd_port}"
+        self.node.files = (1024, 1024)
         self.cluster.start()
 
     def issue(self, name: str, issuer: pathlib.Path | None, is_authority: bool = False) -> pathlib.Path:
@@ -291,6 +297,21 @@ class EveryPortTest(unittest.TestCase):
                         [c.binary(), *words], cwd=scratch, stdin=subprocess.DEVNULL, capture_output=True,
                         timeout=90).returncode)
             c.wait_until(agrees, 20, f"steno {words[0]} with {stem.parent.name}: accepted={accepted}")
+        c.wait_until(lambda: self.etcd_accepts(stem) == accepted, 20, f"etcd with {stem.parent.name}")
+
+    def context_of(self, stem: pathlib.Path) -> ssl.SSLContext:
+        context = ssl.create_default_context(cafile=self.certs / "ca.crt")
+        context.load_cert_chain(f"{stem}.crt", f"{stem}.key")
+        return context
+
+    def etcd_accepts(self, stem: pathlib.Path) -> bool:
+        try:
+            with contextlib.closing(http.client.HTTPSConnection(
+                    "localhost", self.etcd_port, timeout=30, context=self.context_of(stem))) as connection:
+                connection.request("POST", "/v3/kv/range", '{"key": "YQ=="}')
+                return connection.getresponse().status == 200
+        except OSError:
+            return False
 
     def expect_unusable_file(self, unusable: bool) -> None:
         c.wait_until(lambda: self.node.metric("steno_certificate_file_unusable") == unusable, 20,
@@ -317,6 +338,36 @@ class EveryPortTest(unittest.TestCase):
         self.expect_unusable_file(True)
         self.expect(False, leaked)
         self.expect(True, root)
+
+    def test_each_kind_of_certificate(self) -> None:
+        ca = self.certs / "ca"
+        kinds = {name: self.issue(name, ca) for name in ("valid", "revoked", "expired", "empty", "app")}
+        kinds["foreign"] = self.issue("foreign", self.issue("company", None, is_authority=True))
+        kinds["unsigned"] = self.issue("unsigned", None)
+        kinds["by_client"] = self.issue("by_client", kinds["valid"])
+        self.revoke(kinds["revoked"], ca)
+        request = subprocess.run(["openssl", "req", "-new", "-config", "/dev/null", "-subj", "/CN=root",
+                                  "-key", f"{kinds['expired']}.key"], check=True, capture_output=True).stdout
+        subprocess.run(["openssl", "x509", "-req", "-CA", f"{ca}.crt", "-CAkey", f"{ca}.key", "-days", "0",
+                        "-set_serial", "7", "-out", f"{kinds['expired']}.crt"],
+                       input=request, check=True, capture_output=True)
+        kinds["empty"].with_suffix(".root.crt").write_text("")
+        for suffix in ("crt", "key"):
+            shutil.copy(self.certs / f"client.app.{suffix}", f"{kinds['app']}.{suffix}")
+        for name, stem in kinds.items():
+            with self.subTest(name):
+                self.expect(name == "valid", stem)
+
+    def test_clients_without_rights_fill_no_port(self) -> None:
+        node = self.node
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+        # These ports drop silent clients after a while, so each is tried once, and at once.
+        for port, serves in ((node.sql_port, node.serves), (node.http_port, lambda: node.health() == 200),
+                             (self.etcd_port, lambda: self.etcd_accepts(self.certs / "client.root"))):
+            with contextlib.ExitStack() as crowd:
+                for _ in range(600):
+                    crowd.enter_context(socket.create_connection(("127.0.0.1", port), timeout=30))
+                self.assertTrue(serves(), port)
 
     def test_refused_certificate_is_a_failed_login(self) -> None:
         leaked = self.issue("leaked", self.certs / "ca")

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/synchronization/mutex.h"
 #include "base/check.h"
 #include "base/log.h"
@@ -80,6 +81,46 @@ class IsNode : public grpc_tls::ExternalCertificateVerifier {
   const absl::StatusOr<tls::Trust> trust_;
 };
 
+// `values_of` returns what gRPC knows of the caller's certificate.
+grpc::Status CheckCertificate(
+    absl::FunctionRef<std::vector<std::string_view>(const char* property)> values_of,
+    tls::Credentials* credentials, Callers allowed) {
+  const auto first = [&](const char* property) {
+    const std::vector<std::string_view> values = values_of(property);
+    return values.empty() ? std::string_view() : values.front();
+  };
+  const auto has = [&](const char* property, std::string_view value) {
+    return std::ranges::count(values_of(property), value) > 0;
+  };
+  const absl::Status trusted = credentials->Latest()->trust.CheckPeer(
+      first(GRPC_X509_PEM_CERT_PROPERTY_NAME), first(GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME));
+  if (!trusted.ok()) return ToGrpc(trusted);
+  if (has(GRPC_PEER_URI_PROPERTY_NAME, kNodeUri)) return grpc::Status::OK;
+  if (allowed == Callers::kNodes) {
+    return {grpc::StatusCode::PERMISSION_DENIED, "only nodes may ask for that"};
+  }
+  if (has(GRPC_X509_CN_PROPERTY_NAME, kAdministrator)) return grpc::Status::OK;
+  return {grpc::StatusCode::PERMISSION_DENIED,
+          "it takes the certificate of root: steno cert create-client root"};
+}
+
+// Runs when the headers of a call arrive. A handler runs only once the whole message is in memory.
+void CheckBeforeMessage(void* credentials, grpc_auth_context* caller, const grpc_metadata*, size_t,
+                        grpc_process_auth_metadata_done_cb done, void* call) {
+  const auto values_of = [caller](const char* property) {
+    std::vector<std::string_view> values;
+    grpc_auth_property_iterator all = grpc_auth_context_find_properties_by_name(caller, property);
+    while (const grpc_auth_property* const one = grpc_auth_property_iterator_next(&all)) {
+      values.emplace_back(one->value, one->value_length);
+    }
+    return values;
+  };
+  const grpc::Status status = CheckCertificate(
+      values_of, static_cast<tls::Credentials*>(credentials), Callers::kAdministrators);
+  done(call, nullptr, 0, nullptr, 0, static_cast<grpc_status_code>(status.error_code()),
+       status.ok() ? nullptr : status.error_message().c_str());
+}
+
 // gRPC's C++ credentials are either fixed, or read the files themselves and without our checks. Its
 // C API can ask for them before each handshake.
 class NodeServerCredentials final : public grpc::ServerCredentials {
@@ -96,6 +137,8 @@ class NodeServerCredentials final : public grpc::ServerCredentials {
     grpc_server_credentials* const fetching = grpc_ssl_server_credentials_create_with_options(
         grpc_ssl_server_credentials_create_options_using_config_fetcher(
             GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY, &Fetch, this));
+    grpc_server_credentials_set_auth_metadata_processor(
+        fetching, {.process = &CheckBeforeMessage, .destroy = nullptr, .state = &credentials_});
     const int port = grpc_server_add_http2_port(server, address.c_str(), fetching);
     grpc_server_credentials_release(fetching);
     return port;
@@ -118,17 +161,6 @@ class NodeServerCredentials final : public grpc::ServerCredentials {
   absl::Mutex mu_;
   std::shared_ptr<const tls::CredentialSet> fetched_ ABSL_GUARDED_BY(mu_);
 };
-
-// Empty if the caller has no such property.
-std::string_view PropertyOf(const grpc::AuthContext& context, const char* property) {
-  const std::vector<grpc::string_ref> values = context.FindPropertyValues(property);
-  return values.empty() ? std::string_view() : ViewOf(values.front());
-}
-
-bool HasValue(const grpc::AuthContext& context, const char* property, const std::string& value) {
-  return std::ranges::any_of(context.FindPropertyValues(property),
-                             [&](grpc::string_ref one) { return one == grpc::string_ref(value); });
-}
 
 }  // namespace
 
@@ -164,17 +196,14 @@ grpc::Status CheckCaller(const grpc::CallbackServerContext& context,
                          const Certificates& certificates, Callers allowed) {
   if (certificates.empty()) return grpc::Status::OK;
   const std::shared_ptr<const grpc::AuthContext> caller = context.auth_context();
-  const absl::Status trusted = certificates.credentials()->Latest()->trust.CheckPeer(
-      PropertyOf(*caller, GRPC_X509_PEM_CERT_PROPERTY_NAME),
-      PropertyOf(*caller, GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME));
-  if (!trusted.ok()) return ToGrpc(trusted);
-  if (HasValue(*caller, GRPC_PEER_URI_PROPERTY_NAME, kNodeUri)) return grpc::Status::OK;
-  if (allowed == Callers::kNodes) {
-    return {grpc::StatusCode::PERMISSION_DENIED, "only nodes may ask for that"};
-  }
-  if (HasValue(*caller, GRPC_X509_CN_PROPERTY_NAME, kAdministrator)) return grpc::Status::OK;
-  return {grpc::StatusCode::PERMISSION_DENIED,
-          "it takes the certificate of root: steno cert create-client root"};
+  const auto values_of = [&caller](const char* property) {
+    std::vector<std::string_view> values;
+    for (const grpc::string_ref& value : caller->FindPropertyValues(property)) {
+      values.push_back(ViewOf(value));
+    }
+    return values;
+  };
+  return CheckCertificate(values_of, certificates.credentials(), allowed);
 }
 
 }  // namespace steno::rpc

@@ -8,6 +8,7 @@ createStatement
     | (K_OR replace=K_REPLACE?)? language=createLanguage
     | collation=createCollation
     | definition=createDefinition
+    | eventTrigger=createEventTrigger
     | publication=createPublication
     | subscription=createSubscription
     | (K_OR replace=K_REPLACE)?
@@ -330,6 +331,7 @@ alterStatement
     | publication=alterPublication
     | subscription=alterSubscription
     | trigger=alterTrigger
+    | eventTrigger=alterEventTrigger
     | routine=alterRoutine
     | policy=alterPolicy
     )
@@ -507,6 +509,7 @@ dropStatement
     | publication=dropPublication
     | subscription=dropSubscription
     | trigger=dropTrigger
+    | eventTrigger=dropEventTrigger
     | routine=dropRoutine
     | policy=dropPolicy
     )
@@ -565,6 +568,7 @@ commentStatement
     | object=K_COLLATION collation=objectName
     | object=K_PUBLICATION publication=colLabel
     | K_TRIGGER trigger=colLabel K_ON table=objectName
+    | EVENT_KIND K_TRIGGER eventTrigger=colLabel
     | definition=definitionRef
     | LARGE_KIND colLabel largeObject=plainValue
     | kind=routineKind routine=routineRef

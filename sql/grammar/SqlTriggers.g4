@@ -48,3 +48,27 @@ enableTriggerPhrase
   : table=objectName STAR? verb=(K_ENABLE | K_DISABLE) firing=(K_ALWAYS | K_REPLICA)?
     K_TRIGGER name=colLabel
   ;
+
+// The token pass renames the word EVENT of these statements to EVENT_KIND.
+createEventTrigger
+  : EVENT_KIND K_TRIGGER name=colLabel K_ON event=colLabel
+    (K_WHEN filters+=eventFilter (K_AND filters+=eventFilter)*)?
+    K_EXECUTE (K_FUNCTION | K_PROCEDURE) function=objectName LPAREN RPAREN
+  ;
+
+eventFilter
+  : variable=colLabel K_IN LPAREN values=stringList RPAREN
+  ;
+
+alterEventTrigger
+  : EVENT_KIND K_TRIGGER name=colLabel
+    ( verb=K_ENABLE firing=(K_ALWAYS | K_REPLICA)?
+    | verb=K_DISABLE
+    | K_RENAME K_TO newName=colLabel
+    | K_OWNER K_TO role=roleName
+    )
+  ;
+
+dropEventTrigger
+  : EVENT_KIND K_TRIGGER exists=ifExists? names=labelList dropBehavior?
+  ;

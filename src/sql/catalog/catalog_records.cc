@@ -5,6 +5,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/types/errors.h"
@@ -78,6 +79,13 @@ SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
     if (!publications.has_value()) return Damaged("publications of database", id);
     snapshot->publications[static_cast<DescriptorId>(id)] =
         std::make_shared<const Publications>(*std::move(publications));
+    return {};
+  }
+  if (kind == kEventTriggersKind) {
+    std::optional<EventTriggers> triggers = DecodeEventTriggers(bytes);
+    if (!triggers.has_value()) return Damaged("event triggers of database", id);
+    snapshot->event_triggers[static_cast<DescriptorId>(id)] =
+        std::make_shared<const EventTriggers>(*std::move(triggers));
     return {};
   }
   if (kind != kRelation) return AddRoleRecord(kind, id, bytes, roles);

@@ -75,8 +75,9 @@ struct CommentedObject {
     kConstraint = 3,
     kRoutine = 4,
     kTrigger = 5,
-    kLargeObject = 6,  // of a database
-    kNameFormat = 64,  // not a comment: see objects/name_formats.h
+    kLargeObject = 6,    // of a database
+    kEventTrigger = 16,  // of a database
+    kNameFormat = 64,    // not a comment: see objects/name_formats.h
   };
   DescriptorId object = 0;
   Part part = Part::kWhole;
@@ -93,6 +94,7 @@ struct NamedObject {
 };
 
 enum class RoutineClass : char;  // definitions.h
+struct EventTrigger;             // event_triggers.h
 struct InitialSettings;          // initial_settings.h
 struct Publication;              // publications.h
 class SnapshotMemo;              // snapshot_memo.h
@@ -113,6 +115,8 @@ struct CatalogSnapshot {
   std::shared_ptr<const InitialSettings> initial_settings;  // null: there are none
   std::map<DescriptorId, std::shared_ptr<const std::vector<Publication>>>
       publications;  // by database
+  // By database.
+  std::map<DescriptorId, std::shared_ptr<const std::vector<EventTrigger>>> event_triggers;
   // By database; empty unless sessions share the snapshot. A copy that is changed must drop them.
   std::map<DescriptorId, std::shared_ptr<SnapshotMemo>> memos;
 

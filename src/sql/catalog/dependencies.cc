@@ -281,6 +281,11 @@ void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Rela
   PutDescriptor(txn, std::visit([](const auto& r) { return Descriptor(*r); }, relation));
 }
 
+void PutDependencies(kv::Txn* txn, const std::vector<DependencyEntry>& before,
+                     const std::vector<DependencyEntry>& entries) {
+  PutEntries(txn, before, entries);
+}
+
 void DeleteRelation(kv::Txn* txn, const Relation& relation) {
   for (const DependencyEntry& entry : DependenciesOf(relation)) txn->Delete(KeyOf(entry));
   RecordFinalAccess(txn, relation);

@@ -9,6 +9,7 @@
 //   type, collation     kColumnType             table (column)       a column of the type
 //   type                kTypedTable             table                CREATE TABLE .. OF
 //   functions (one)     kTrigger                table (trigger)      EXECUTE FUNCTION; views too
+//   functions (one)     kEventTrigger           database (trigger)   EXECUTE FUNCTION
 //   relation, type      kSignature              functions (one)      a parameter or the result
 //   type                kDomain                 type (field)         in a composite type
 //   functions (one)     kCheck                  table (constraint)   CHECK; all else that calls:
@@ -51,6 +52,7 @@ enum class DependencyKind : uint8_t {
   kPolicy = 10,
   kDomain = 11,
   kTypedTable = 12,
+  kEventTrigger = 32,
 };
 
 struct DependencyEntry {
@@ -79,5 +81,9 @@ void DeleteRelation(kv::Txn* txn, const Relation& relation);
 // What changes of the dependencies of a table's policies. Before the table goes: to none.
 void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<Policy>& before,
                            const std::vector<Policy>& policies);
+
+// The same for a dependent that is no relation. Both lists are ascending.
+void PutDependencies(kv::Txn* txn, const std::vector<DependencyEntry>& before,
+                     const std::vector<DependencyEntry>& entries);
 
 }  // namespace steno::sql

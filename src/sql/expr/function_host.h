@@ -13,6 +13,7 @@
 
 namespace steno::sql {
 
+struct DdlEvent;
 struct ServerView;
 class RelationFacts;  // relation_facts.h
 
@@ -100,6 +101,8 @@ class FunctionHost {
   virtual Client client() const { return {}; }
   // How many triggers run, each fired by what the one before does.
   virtual int trigger_depth() const { return 0; }
+  // The event of the innermost running event trigger; null if there is none.
+  virtual const DdlEvent* ddl_event() const { return nullptr; }
 
   // Tells the client beside the statement's result.
   virtual void Warn(SqlError /*warning*/) {}

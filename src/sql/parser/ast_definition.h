@@ -164,6 +164,7 @@ struct CreateTableStatement final : StatementNode<StatementKind::kCreateTable> {
 struct CreateTableAsStatement final : StatementNode<StatementKind::kCreateTableAs> {
   Persistence persistence = Persistence::kPermanent;
   bool materialized_view = false;
+  bool select_into = false;  // written as SELECT .. INTO, which only event triggers tell apart
   bool if_not_exists = false;
   QualifiedName name;
   Names columns;

@@ -132,6 +132,20 @@ struct TriggerStatement final : StatementNode<StatementKind::kTrigger> {
   DropBehavior behavior = DropBehavior::kDefault;
 };
 
+// CREATE, ALTER, DROP and COMMENT ON EVENT TRIGGER.
+struct EventTriggerStatement final : StatementNode<StatementKind::kEventTrigger> {
+  enum class Op { kCreate, kEnable, kRename, kOwner, kDrop, kComment };
+  Op op = Op::kCreate;
+  Names names;  // several only for kDrop
+  bool if_exists = false;
+  std::string event;
+  std::vector<Option> filters;  // WHEN name IN (list)
+  QualifiedName function;
+  std::string state;                // kEnable: as in TriggerStatement
+  std::string to;                   // kRename, kOwner
+  std::optional<std::string> text;  // kComment; none: IS NULL
+};
+
 struct DoStatement final : StatementNode<StatementKind::kDo> {
   std::string language = "plpgsql";
   std::string source;

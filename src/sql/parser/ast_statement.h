@@ -54,6 +54,7 @@ enum class StatementKind {
   kCreateRoutine,
   kRoutine,
   kTrigger,
+  kEventTrigger,
   kPublication,
   kSubscription,
   kComment,

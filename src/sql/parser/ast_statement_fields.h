@@ -358,6 +358,12 @@ void Fields(const TriggerStatement& n, V&& v) {
   v("state", n.state), v("text", n.text), v("behavior", n.behavior), v("when", n.when);
 }
 template <typename V>
+void Fields(const EventTriggerStatement& n, V&& v) {
+  v("op", n.op), v("names", n.names), v("if-exists", n.if_exists), v("event", n.event);
+  v("function", n.function), v("state", n.state), v("to", n.to), v("text", n.text);
+  v("filter", n.filters);
+}
+template <typename V>
 void Fields(const PublicationTable& n, V&& v) {
   v("name", n.name), v("columns", n.columns), v("where", n.filter);
 }

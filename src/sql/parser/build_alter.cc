@@ -76,6 +76,7 @@ ast::QualifiedName Plain(std::string name, int position) {
 }  // namespace
 
 ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
+  if (c->eventTrigger != nullptr) return AlterEventTrigger(c->eventTrigger, Pos(c));
   if (c->definition != nullptr) return AlterDefinition(c->definition, Pos(c));
   ast::StatementPtr statement;
   if (c->alter != nullptr) {
@@ -525,6 +526,7 @@ ast::StatementPtr TreeBuilder::Drop(P::DropStatementContext* c) {
   if (c->publication != nullptr) return DropPublication(c->publication, Pos(c));
   if (c->subscription != nullptr) return DropSubscription(c->subscription, Pos(c));
   if (c->trigger != nullptr) return DropTrigger(c->trigger, Pos(c));
+  if (c->eventTrigger != nullptr) return DropEventTrigger(c->eventTrigger, Pos(c));
   if (c->routine != nullptr) return DropRoutine(c->routine, Pos(c));
   auto node = MakeNode<ast::DropStatement>(Pos(c));
   node->object = ObjectOf(c->object);
@@ -632,6 +634,7 @@ ast::StatementPtr TreeBuilder::Revoke(P::RevokeStatementContext* c) {
 
 ast::StatementPtr TreeBuilder::Comment(P::CommentStatementContext* c) {
   if (c->trigger != nullptr) return CommentOnTrigger(c);
+  if (c->eventTrigger != nullptr) return CommentOnEventTrigger(c);
   if (c->routine != nullptr) return CommentOnRoutine(c);
   if (c->definition != nullptr) return CommentOnDefinition(c);
   auto node = MakeNode<ast::CommentStatement>(Pos(c));

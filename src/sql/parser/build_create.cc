@@ -14,6 +14,8 @@ ast::StatementPtr TreeBuilder::Create(P::CreateStatementContext* c) {
     statement = CreateObject(c->object);
   } else if (c->collation != nullptr) {
     statement = CreateCollation(c->collation);
+  } else if (c->eventTrigger != nullptr) {
+    statement = CreateEventTrigger(c->eventTrigger);
   } else if (c->publication != nullptr) {
     statement = CreatePublication(c->publication);
   } else if (c->subscription != nullptr) {

@@ -90,6 +90,7 @@ ast::StatementPtr TreeBuilder::WithTable(ast::StatementPtr statement) {
   auto& select = static_cast<ast::Select&>(body);
   if (!select.into.has_value()) return statement;
   auto node = MakeNode<ast::CreateTableAsStatement>(statement->position);
+  node->select_into = true;
   node->name = *std::move(select.into);
   select.into.reset();
   if (select.into_temporary) node->persistence = ast::Persistence::kTemporary;

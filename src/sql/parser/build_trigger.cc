@@ -99,4 +99,49 @@ ast::StatementPtr TreeBuilder::CommentOnTrigger(P::CommentStatementContext* c) {
   return node;
 }
 
+ast::StatementPtr TreeBuilder::CreateEventTrigger(P::CreateEventTriggerContext* c) {
+  auto node = MakeNode<ast::EventTriggerStatement>(0);
+  node->names = {Word(c->name)};
+  node->event = Word(c->event);
+  for (auto* written : c->filters) {
+    ast::Option& filter = node->filters.emplace_back();
+    filter.name = Word(written->variable);
+    filter.value = ast::Option::Value::kList;
+    for (auto* value : written->values->items) filter.list.push_back(Text(value));
+  }
+  node->function = Qualified(c->function);
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::AlterEventTrigger(P::AlterEventTriggerContext* c, int position) {
+  using Op = ast::EventTriggerStatement::Op;
+  auto node = MakeNode<ast::EventTriggerStatement>(position);
+  node->names = {Word(c->name)};
+  if (c->verb != nullptr) {
+    node->op = Op::kEnable;
+    node->state = Text(c->verb);
+    if (c->firing != nullptr) node->state += " " + Text(c->firing);
+    return node;
+  }
+  node->op = c->role != nullptr ? Op::kOwner : Op::kRename;
+  node->to = c->role != nullptr ? Role(c->role) : Word(c->newName);
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::DropEventTrigger(P::DropEventTriggerContext* c, int position) {
+  auto node = MakeNode<ast::EventTriggerStatement>(position);
+  node->op = ast::EventTriggerStatement::Op::kDrop;
+  node->if_exists = c->exists != nullptr;
+  node->names = Labels(c->names->items);
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::CommentOnEventTrigger(P::CommentStatementContext* c) {
+  auto node = MakeNode<ast::EventTriggerStatement>(Pos(c));
+  node->op = ast::EventTriggerStatement::Op::kComment;
+  node->names = {Word(c->eventTrigger)};
+  if (c->text != nullptr) node->text = Text(c->text);
+  return node;
+}
+
 }  // namespace steno::sql

@@ -241,6 +241,36 @@ void SqlPrinter::CreateTrigger(const ast::TriggerStatement& n) {
   out_ += ')';
 }
 
+void SqlPrinter::Node(const ast::EventTriggerStatement& n) {
+  using Op = ast::EventTriggerStatement::Op;
+  out_ += n.op == Op::kCreate    ? "CREATE"
+          : n.op == Op::kDrop    ? "DROP"
+          : n.op == Op::kComment ? "COMMENT ON"
+                                 : "ALTER";
+  out_ += n.if_exists ? " EVENT TRIGGER IF EXISTS " : " EVENT TRIGGER ";
+  Identifiers(n.names);
+  if (n.op == Op::kEnable) Add(" ", Upper(n.state));
+  if (n.op == Op::kRename || n.op == Op::kOwner) {
+    out_ += n.op == Op::kRename ? " RENAME TO " : " OWNER TO ";
+    Identifier(n.to);
+  }
+  if (n.op == Op::kComment) out_ += n.text.has_value() ? " IS " : " IS NULL";
+  if (n.text.has_value()) String(*n.text);
+  if (n.op != Op::kCreate) return;
+  out_ += " ON ";
+  Identifier(n.event);
+  for (const ast::Option& filter : n.filters) {
+    out_ += &filter == n.filters.data() ? " WHEN " : " AND ";
+    Identifier(filter.name);
+    out_ += " IN (";
+    Join(filter.list, [this](const std::string& value) { String(value); });
+    out_ += ')';
+  }
+  out_ += " EXECUTE FUNCTION ";
+  Name(n.function);
+  out_ += "()";
+}
+
 void SqlPrinter::Node(const ast::TriggerStatement& n) {
   using Op = ast::TriggerStatement::Op;
   switch (n.op) {

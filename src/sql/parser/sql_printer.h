@@ -189,6 +189,7 @@ class SqlPrinter {
   void Node(const ast::CreateRoutineStatement& n);
   void Node(const ast::RoutineStatement& n);
   void Node(const ast::TriggerStatement& n);
+  void Node(const ast::EventTriggerStatement& n);
   void Node(const ast::DoStatement& n);
   void Node(const ast::CallStatement& n);
   void RoutineType(const ast::RoutineType& type);

@@ -369,7 +369,21 @@ static void MarkLargeObjects(std::span<Lexeme> tokens) {
   }
 }
 
+// EVENT, in CREATE, ALTER, DROP and COMMENT ON EVENT TRIGGER.
+static void MarkEventTrigger(std::span<Lexeme> tokens) {
+  if (tokens.size() < 4) return;
+  const int verb = tokens[0].type;
+  const size_t at = verb == P::K_COMMENT ? 2 : 1;
+  if (at == 1 && verb != P::K_CREATE && verb != P::K_ALTER && verb != P::K_DROP) return;
+  Lexeme& word = tokens[at];
+  if (word.type == P::IDENT && !word.quoted && word.value == "event" &&
+      tokens[at + 1].type == P::K_TRIGGER) {
+    word.type = P::EVENT_KIND;
+  }
+}
+
 std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens) {
+  MarkEventTrigger(tokens);
   MarkLargeObjects(tokens);
   MarkDefinitionTokens(tokens);
   MarkJsonTokens(tokens);

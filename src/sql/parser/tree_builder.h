@@ -300,6 +300,10 @@ class TreeBuilder {
   ast::StatementPtr EnableTrigger(P::EnableTriggerContext* c);
   ast::StatementPtr DropTrigger(P::DropTriggerContext* c, int position);
   ast::StatementPtr CommentOnTrigger(P::CommentStatementContext* c);
+  ast::StatementPtr CreateEventTrigger(P::CreateEventTriggerContext* c);
+  ast::StatementPtr AlterEventTrigger(P::AlterEventTriggerContext* c, int position);
+  static ast::StatementPtr DropEventTrigger(P::DropEventTriggerContext* c, int position);
+  static ast::StatementPtr CommentOnEventTrigger(P::CommentStatementContext* c);
 
   // --- Routines, DO and CALL (build_routine.cc, build_aggregate.cc) ---
   ast::StatementPtr CreateRoutine(P::CreateRoutineContext* c, bool or_replace);

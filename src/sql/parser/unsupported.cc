@@ -14,7 +14,7 @@ using P = grammar::SqlParser;
 // Behind CREATE, ALTER and DROP; a second word belongs to the name.
 // clang-format off
 constexpr std::string_view kObjects[] = {
-    "event trigger", "language",    "operator class", "operator family",
+    "language",      "operator class", "operator family",
     "transform",     "rule",        "extension",   "foreign table", "foreign data",
     "server",        "user mapping", "tablespace",  "collation",    "conversion",
     "statistics",    "text search", "publication", "subscription", "access method",
@@ -28,9 +28,8 @@ constexpr std::string_view kDefinable[] = {"collation", "publication", "subscrip
 constexpr std::string_view kCommentable[] = {"extension", "tablespace", "collation", "publication"};
 
 // Objects among them that nobody has any of.
-constexpr std::string_view kAbsent[] = {"event trigger", "operator class", "operator family",
-                                        "foreign table", "server",         "conversion",
-                                        "statistics"};
+constexpr std::string_view kAbsent[] = {"operator class", "operator family", "foreign table",
+                                        "server",         "conversion",      "statistics"};
 
 constexpr std::string_view kStatements[] = {"cluster", "import", "load", "security"};
 

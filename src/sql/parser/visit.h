@@ -179,6 +179,8 @@ auto Visit(const Statement& node, F&& f) {
       return f(As<RoutineStatement>(node));
     case StatementKind::kTrigger:
       return f(As<TriggerStatement>(node));
+    case StatementKind::kEventTrigger:
+      return f(As<EventTriggerStatement>(node));
     case StatementKind::kPublication:
       return f(As<PublicationStatement>(node));
     case StatementKind::kSubscription:

@@ -8,6 +8,7 @@
 #include "sql/routines/routine_runner.h"
 #include "sql/routines/table_use.h"
 #include "sql/schema/routine/routine_body.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -316,7 +317,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
   }
   plpgsql::ResultSpec& result = out->result;
   result.returns_set = routine.returns_set;
-  result.is_void = routine.result.id == TypeId::kVoid;
+  result.is_void = routine.result.id == TypeId::kVoid || routine.result.id == kEventTriggerType;
   result.is_trigger = routine.result.id == TypeId::kTrigger;
   result.type = routine.result;
   if (routine.result.id != TypeId::kRecord) result.domain = routine.result_row_of;

@@ -5,6 +5,7 @@
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/ddl_event.h"
 #include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"
 #include "sql/session/state/context_scope.h"
@@ -162,6 +163,25 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   --trigger_depth_;
   CO_RETURN_IF_ERROR(run);
   co_return std::move(out.value);
+}
+
+Task<SqlStatus> RoutineRunner::FireEvent(const EventTrigger* trigger, const DdlEvent* event) {
+  // DDL is not planned again, so an outdated function would fail the whole transaction.
+  state_.txn().catalog()->Forget(trigger->function);
+  CO_ASSIGN_OR_RETURN(const CompiledPtr compiled,
+                      co_await Find(trigger->function, trigger->function_oid, nullptr));
+  Frame frame;
+  frame.function = &compiled->function;
+  frame.slots.assign(2, SlotFor(Type{TypeId::kText}, {}));
+  frame.slots[0].value = Datum::String(event->event);
+  frame.slots[1].value = Datum::String(event->tag);
+  frame.slots.resize(compiled->function.variables.size());
+  frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
+  Output out;
+  const DdlEvent* const outer = std::exchange(ddl_event_, event);
+  SqlStatus run = co_await Invoke(compiled, &frame, nullptr, &out);
+  ddl_event_ = outer;
+  co_return run;
 }
 
 Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* old_row,

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sql/binder/routine/routine_result.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/memory_account.h"
 #include "sql/plpgsql/interpreter.h"
@@ -106,6 +107,8 @@ class RoutineRunner final : public SessionRoutines {
   void ShowCursors() override { cursors_.Show(); }
   bool is_running() const override { return depth_ > 0; }
   int trigger_depth() const override { return trigger_depth_; }
+  const DdlEvent* ddl_event() const override { return ddl_event_; }
+  Task<SqlStatus> FireEvent(const EventTrigger* trigger, const DdlEvent* event);
 
   // `may_commit`: no transaction block and no other statement is around it.
   Task<SqlStatus> RunBlock(const ast::DoStatement* block, bool may_commit);
@@ -189,6 +192,7 @@ class RoutineRunner final : public SessionRoutines {
   int depth_ = 0;
   int committing_ = 0;  // running procedures and blocks that may commit
   int trigger_depth_ = 0;
+  const DdlEvent* ddl_event_ = nullptr;
 };
 
 // The call that is all of a CALL's plan; null: there is none.

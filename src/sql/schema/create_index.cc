@@ -19,6 +19,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/index/inner_index.h"
 #include "sql/schema/index/online_index.h"
 #include "sql/schema/index/vector_definition.h"
@@ -385,6 +386,7 @@ Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create
   }
   CO_ASSIGN_OR_RETURN(const IndexBuild added, co_await AddIndex(create, /*online=*/false, context));
   if (added.index != 0) {
+    NoteObjects({{{ObjectKind::kIndex, added.table, added.index}, ""}}, /*dropped=*/false, context);
     SqlStatus synced = co_await SyncPartitions(added.table, context);
     CO_RETURN_IF_ERROR(synced);
   }

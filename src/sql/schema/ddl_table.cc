@@ -7,9 +7,11 @@
 
 #include "base/check.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/parser/visit.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
+#include "sql/schema/event/event_triggers.h"
 #include "sql/schema/routine/definitions.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/sequence.h"
@@ -144,10 +146,14 @@ Needs CheckedIn(std::string_view function) {
   return Needs(need::CheckedIn(function));
 }
 
-Needs OwnerOf(ObjectKind kind, const std::string& name) {
+ObjectRef Plain(ObjectKind kind, const std::string& name) {
   ObjectRef object{kind};
   object.name.name = name;
-  return Needs(need::OwnerOfObject{std::move(object)});
+  return object;
+}
+
+Needs OwnerOf(ObjectKind kind, const std::string& name) {
+  return Needs(need::OwnerOfObject{Plain(kind, name)});
 }
 
 // Whether the action creates an index or a sequence.
@@ -194,11 +200,47 @@ Targets PartOfTable(const Node& s) {
   return {DdlTarget{s.name.empty() ? "TABLE" : "", s.table, Lookup::kRelation, s.name}};
 }
 
+// --- Events ---
+
+DdlEvents Silent() {
+  return {.mode = DdlEvents::Mode::kSilent};
+}
+
+DdlEvents Fires(bool may_drop = false) {
+  return {.mode = DdlEvents::Mode::kAtomic, .may_drop = may_drop};
+}
+
+DdlEvents FiresOn(const ast::QualifiedName& relation, int64_t catalog = 0, std::string part = {}) {
+  DdlEvents events = Fires();
+  events.relation = relation;
+  events.part_catalog = catalog;
+  events.part = std::move(part);
+  return events;
+}
+
+DdlEvents FiresOn(ObjectRef object, bool may_drop = false) {
+  DdlEvents events = Fires(may_drop);
+  events.object = std::move(object);
+  return events;
+}
+
+DdlEvents FiresOnPrivileges(std::string type) {
+  DdlEvents events = Fires();
+  events.privileges_on = std::move(type);
+  return events;
+}
+
+// Objects of the whole cluster fire no event triggers.
+bool IsOfCluster(ast::ObjectType type) {
+  return type == ast::ObjectType::kRole || type == ast::ObjectType::kDatabase ||
+         type == ast::ObjectType::kTablespace;
+}
+
 // --- Rows that several kinds share ---
 
 DdlRow Creates(std::string tag, DdlRow::Handler handler, const ast::QualifiedName& name) {
   return {std::move(tag), handler, Needs(need::CreateInSchema{name}), kLast,
-          kDdl,           kKeeps,  Named(name, Lookup::kNew)};
+          kDdl,           kKeeps,  Named(name, Lookup::kNew),         Fires()};
 }
 
 // For kinds that can be temporary: by the keyword, or by the schema in their name.
@@ -211,14 +253,15 @@ DdlRow MayBeTemporary(DdlRow row, bool keyword) {
 
 DdlRow Alters(std::string tag, DdlRow::Handler handler, const ast::QualifiedName& name,
               Lookup lookup, TableLocking locking = kLast) {
-  return {std::move(tag),     handler, Needs(need::OnRelation{name}), locking, kDdl, kKeeps,
-          Named(name, lookup)};
+  return {std::move(tag), handler, Needs(need::OnRelation{name}), locking,
+          kDdl,           kKeeps,  Named(name, lookup),           FiresOn(name)};
 }
 
 // DROP, RENAME, SET SCHEMA, OWNER TO and COMMENT: see object_address.h.
 DdlRow OnObjects(std::string tag, Targets targets) {
-  return {std::move(tag), RunOnObjects,      CheckedIn("ResolveAndCheck"), kLast, kDdl,
-          kKeeps,         std::move(targets)};
+  const bool drops = tag.starts_with("DROP");
+  return {std::move(tag), RunOnObjects, CheckedIn("ResolveAndCheck"), kLast,
+          kDdl,           kKeeps,       std::move(targets),           Fires(drops)};
 }
 
 // The same with a tag of `verb` and the type. The privileges on databases are stored with roles.
@@ -226,6 +269,7 @@ DdlRow OnObjectsOf(const std::string& verb, ast::ObjectType type, Targets target
   DdlRow row = OnObjects(verb + " " + ObjectKeywords(type), std::move(targets));
   if (type == ast::ObjectType::kRole) row.audit = kRole;
   if (type == ast::ObjectType::kRole || type == ast::ObjectType::kDatabase) row.roles = kMayChange;
+  if (IsOfCluster(type)) row.events = Silent();
   return row;
 }
 
@@ -244,8 +288,9 @@ DdlRow Row(const ast::CreateTableStatement& s) {
 
 DdlRow Row(const ast::CreateTableAsStatement& s) {
   const std::string tag = s.materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
-  return MayBeTemporary(Creates(tag, Run<CreateTableAs>, s.name),
-                        s.persistence == ast::Persistence::kTemporary);
+  DdlRow row = Creates(tag, Run<CreateTableAs>, s.name);
+  if (s.select_into) row.events.tag = "SELECT INTO";
+  return MayBeTemporary(std::move(row), s.persistence == ast::Persistence::kTemporary);
 }
 
 DdlRow Row(const ast::CreateViewStatement& s) {
@@ -259,7 +304,9 @@ DdlRow Row(const ast::CreateSequenceStatement& s) {
 
 DdlRow Row(const ast::CreateIndexStatement& s) {
   const Needs needs(need::OnRelation{s.table}, {need::CreateBeside{s.table}});
-  return {"CREATE INDEX", Run<CreateIndex>, needs, kFirst, kDdl, kKeeps, PartOfTable(s)};
+  DdlEvents events = Fires();
+  if (s.concurrently) events.mode = DdlEvents::Mode::kInSteps;
+  return {"CREATE INDEX", Run<CreateIndex>, needs, kFirst, kDdl, kKeeps, PartOfTable(s), events};
 }
 
 DdlRow Row(const ast::AlterTableStatement& s) {
@@ -275,6 +322,12 @@ DdlRow Row(const ast::AlterTableStatement& s) {
                       only_validates ? kOnline : kFirst);
   if (std::ranges::any_of(s.actions, CreatesRelation)) {
     row.privileges.emplace_back(need::CreateBeside{s.name});
+  }
+  row.events.may_drop = true;
+  for (const ast::AlterTableAction& action : s.actions) {
+    using Action = ast::AlterTableAction::Type;
+    if (action.type == Action::kDropColumn || action.type == Action::kDropConstraint)
+      row.events.dropped_parts.insert(action.name);
   }
   return row;
 }
@@ -295,28 +348,44 @@ DdlRow Row(const ast::TruncateStatement& s) {
       needs.all.emplace_back(need::OnRelation{table.name, privilege::kTruncate});
     targets.push_back({"", table.name, Lookup::kRelation});
   }
-  return {"TRUNCATE TABLE", Run<Truncate>, needs, kFirst, kWrite, kKeeps, targets};
+  return {"TRUNCATE TABLE", Run<Truncate>, needs, kFirst, kWrite, kKeeps, targets, Silent()};
 }
 
-DdlRow Row(const ast::ReindexStatement&) {
-  return {"REINDEX", Run<Reindex>, CheckedIn("UpkeepTargets::Find"), kLast, kMisc, kKeeps, {}};
+DdlRow Row(const ast::ReindexStatement& s) {
+  const bool of_relation = s.object.has_value() && LookupOf(*s.object) == Lookup::kRelation;
+  return {"REINDEX", Run<Reindex>, CheckedIn("UpkeepTargets::Find"),       kLast, kMisc,
+          kKeeps,    {},           of_relation ? FiresOn(s.name) : Fires()};
 }
 
 DdlRow Row(const ast::CheckStatement&) {
-  return {"CHECK", Run<CheckTables>, CheckedIn("CheckTables"), kLast, kMisc, kKeeps, {}};
+  return {"CHECK", Run<CheckTables>, CheckedIn("CheckTables"), kLast, kMisc, kKeeps, {}, Silent()};
 }
 
 DdlRow Row(const ast::TriggerStatement& s) {
   if (IsObjectCommand(s)) return OnObjects(CommandTagOf(s), PartOfTable(s));
   const bool creates = s.op == ast::TriggerStatement::Op::kCreate;
   const Needs needs(need::OnRelation{s.table, creates ? privilege::kTrigger : Privileges{0}});
-  return {CommandTagOf(s), Run<RunTrigger>, needs, kLast, kDdl, kKeeps, PartOfTable(s)};
+  return {CommandTagOf(s),
+          Run<RunTrigger>,
+          needs,
+          kLast,
+          kDdl,
+          kKeeps,
+          PartOfTable(s),
+          FiresOn(s.table, creates ? kTriggerClass : 0, s.name)};
 }
 
 DdlRow Row(const ast::PolicyStatement& s) {
   if (IsObjectCommand(s)) return OnObjects(TagByOp(s, "POLICY"), PartOfTable(s));
   const Needs needs(need::OnRelation{s.table});
-  return {TagByOp(s, "POLICY"), Run<RunPolicy>, needs, kLast, kDdl, kKeeps, PartOfTable(s)};
+  return {TagByOp(s, "POLICY"),
+          Run<RunPolicy>,
+          needs,
+          kLast,
+          kDdl,
+          kKeeps,
+          PartOfTable(s),
+          FiresOn(s.table, kPolicyClass, s.name)};
 }
 
 // --- Types and functions ---
@@ -357,31 +426,49 @@ DdlRow Row(const ast::RoutineStatement& s) {
   }
   if (IsObjectCommand(s)) return OnObjects(CommandTagOf(s), targets);
   if (s.op != ast::RoutineStatement::Op::kAlter) {
-    return {CommandTagOf(s), Run<RunRoutine>, CheckedIn("GrantOn"), kLast, kRole, kKeeps, targets};
+    constexpr const char* kTypes[] = {"FUNCTION", "PROCEDURE", "ROUTINE", "FUNCTION"};
+    return {CommandTagOf(s),
+            Run<RunRoutine>,
+            CheckedIn("GrantOn"),
+            kLast,
+            kRole,
+            kKeeps,
+            targets,
+            FiresOnPrivileges(kTypes[static_cast<int>(s.object)])};
   }
   const ast::RoutineRef& one = s.routines[0];
-  const Needs needs(need::OwnerOfObject{{ObjectKind::kRoutine, one.name, {}, &one, s.object}});
-  return {CommandTagOf(s), Run<RunRoutine>, needs, kLast, kDdl, kKeeps, targets};
+  const ObjectRef routine{ObjectKind::kRoutine, one.name, {}, &one, s.object};
+  const Needs needs(need::OwnerOfObject{routine});
+  return {CommandTagOf(s), Run<RunRoutine>, needs, kLast, kDdl, kKeeps, targets, FiresOn(routine)};
 }
 
 DdlRow Row(const ast::DefinitionStatement& s) {
   using Op = ast::DefinitionStatement::Op;
   const std::string tag = s.op == Op::kComment ? "COMMENT" : TagByOp(s, ast::KeywordsOf(s.object));
   if (IsObjectCommand(s)) return OnObjects(tag, {});
+  const ObjectRef definition{
+      .kind = ObjectKind::kDefinition, .routine = s.objects.data(), .definition_kind = s.object};
   const Needs needs = CheckedIn(s.op == Op::kCreate ? "CreateDefinition" : "ResolveAndCheck");
-  return {tag, Run<RunDefinition>, needs, kLast, kDdl, kKeeps, {}};
+  return {tag, Run<RunDefinition>, needs, kLast, kDdl, kKeeps, {}, FiresOn(definition)};
 }
 
 // --- Databases and what is directly in them ---
 
 DdlRow Row(const ast::CreateSchemaStatement& s) {
   const Needs needs(need::CreateInDatabase{});
-  return {"CREATE SCHEMA", Run<CreateSchema>, needs, kLast, kDdl, kKeeps, Global(s.name)};
+  return {"CREATE SCHEMA", Run<CreateSchema>, needs, kLast, kDdl, kKeeps, Global(s.name), Fires()};
 }
 
 DdlRow Row(const ast::CreateExtensionStatement& s) {
   const Needs needs(need::ToCreateExtension{s.name});
-  return {"CREATE EXTENSION", Run<CreateExtension>, needs, kLast, kDdl, kKeeps, Global(s.name)};
+  return {"CREATE EXTENSION",
+          Run<CreateExtension>,
+          needs,
+          kLast,
+          kDdl,
+          kKeeps,
+          Global(s.name),
+          Fires()};
 }
 
 DdlRow Row(const ast::PublicationStatement& s) {
@@ -390,12 +477,35 @@ DdlRow Row(const ast::PublicationStatement& s) {
   const Needs needs = s.op == ast::PublicationStatement::Op::kCreate
                           ? Needs(need::CreateInDatabase{})
                           : OwnerOf(ObjectKind::kPublication, s.names[0]);
-  return {tag, Run<RunPublication>, needs, kLast, kDdl, kKeeps, {}};
+  return {tag,   Run<RunPublication>,
+          needs, kLast,
+          kDdl,  kKeeps,
+          {},    FiresOn(Plain(ObjectKind::kPublication, s.names[0]), /*may_drop=*/true)};
+}
+
+DdlRow Row(const ast::EventTriggerStatement& s) {
+  using Op = ast::EventTriggerStatement::Op;
+  const std::string& name = s.names[0];
+  const std::string tag = s.op == Op::kComment ? "COMMENT" : TagByOp(s, "EVENT TRIGGER");
+  Targets targets;
+  for (const std::string& one : s.names) {
+    targets.push_back(Global(one)[0]);
+    targets.back().type = "EVENT TRIGGER";
+  }
+  if (IsObjectCommand(s)) {
+    return {tag,     RunOnObjects, CheckedIn("ResolveAndCheck"), kLast, kDdl, kKeeps,
+            targets, Silent()};
+  }
+  const Needs needs =
+      s.op == Op::kCreate
+          ? Needs(need::Superuser{"permission denied to create event trigger \"" + name + "\""})
+          : OwnerOf(ObjectKind::kEventTrigger, name);
+  return {tag, Run<RunEventTrigger>, needs, kLast, kDdl, kKeeps, targets, Silent()};
 }
 
 DdlRow Row(const ast::SubscriptionStatement& s) {
   const Needs needs = CheckedIn("SubscriptionChange::Run");
-  return {TagByOp(s, "SUBSCRIPTION"), Run<RunInHost>, needs, kLast, kDdl, kKeeps, {}};
+  return {TagByOp(s, "SUBSCRIPTION"), Run<RunInHost>, needs, kLast, kDdl, kKeeps, {}, Fires()};
 }
 
 DdlRow Row(const ast::CreateDatabaseStatement& s) {
@@ -403,7 +513,7 @@ DdlRow Row(const ast::CreateDatabaseStatement& s) {
   const Needs needs =
       s.alters ? OwnerOf(ObjectKind::kDatabase, s.name)
                : Needs(need::Attribute{&RoleDescriptor::creates_databases, "create database"});
-  return {tag, Run<CreateDatabase>, needs, kLast, kDdl, kMayChange, Global(s.name)};
+  return {tag, Run<CreateDatabase>, needs, kLast, kDdl, kMayChange, Global(s.name), Silent()};
 }
 
 DdlRow Row(const ast::DropDatabaseStatement& s) {
@@ -414,35 +524,48 @@ DdlRow Row(const ast::DropDatabaseStatement& s) {
 
 DdlRow Row(const ast::CreateRoleStatement&) {
   const Needs needs(need::Attribute{&RoleDescriptor::creates_roles, "create role"});
-  return {"CREATE ROLE", Run<CreateRole>, needs, kLast, kRole, kMayChange, {}};
+  return {"CREATE ROLE", Run<CreateRole>, needs, kLast, kRole, kMayChange, {}, Silent()};
 }
 
 DdlRow Row(const ast::AlterRoleStatement&) {
-  return {"ALTER ROLE", Run<AlterRole>, CheckedIn("MayAlter"), kLast, kRole, kMayChange, {}};
+  return {"ALTER ROLE", Run<AlterRole>, CheckedIn("MayAlter"), kLast, kRole, kMayChange,
+          {},           Silent()};
 }
 
 DdlRow Row(const ast::DropRoleStatement&) {
   const Needs needs(need::Attribute{&RoleDescriptor::creates_roles, "drop role"});
-  return {"DROP ROLE", RunOnObjects, needs, kLast, kRole, kMayChange, {}};
+  return {"DROP ROLE", RunOnObjects, needs, kLast, kRole, kMayChange, {}, Silent()};
 }
 
 DdlRow Row(const ast::GrantStatement& s) {
   const std::string verb = s.revoke ? "REVOKE" : "GRANT";
   if (s.object.has_value()) {
-    return {verb, Run<Grant>, CheckedIn("TellOfOthers"), kLast, kRole, kKeeps, {}};
+    const DdlEvents events =
+        IsOfCluster(*s.object) ? Silent() : FiresOnPrivileges(ObjectKeywords(*s.object));
+    return {verb, Run<Grant>, CheckedIn("TellOfOthers"), kLast, kRole, kKeeps, {}, events};
   }
   const Needs needs = CheckedIn("CheckAdministers");
-  return {verb + " ROLE", Run<GrantRoles>, needs, kLast, kRole, kMayChange, {}};
+  return {verb + " ROLE", Run<GrantRoles>, needs, kLast, kRole, kMayChange, {}, Silent()};
 }
 
-DdlRow Row(const ast::DefaultPrivilegesStatement&) {
+DdlRow Row(const ast::DefaultPrivilegesStatement& s) {
+  const auto object = ast::As<ast::GrantStatement>(*s.grant).object;
+  const DdlEvents events =
+      FiresOnPrivileges(ObjectKeywords(object.value_or(ast::ObjectType::kTable)) + "S");
   const Needs needs = CheckedIn("ChangeDefaults");
-  return {"ALTER DEFAULT PRIVILEGES", Run<ChangeDefaults>, needs, kLast, kRole, kKeeps, {}};
+  return {"ALTER DEFAULT PRIVILEGES", Run<ChangeDefaults>, needs, kLast, kRole, kKeeps, {}, events};
 }
 
 DdlRow Row(const ast::OwnedStatement& s) {
   const std::string tag = s.to.empty() ? "DROP OWNED" : "REASSIGN OWNED";
-  return {tag, Run<RunOwned>, CheckedIn("RunOwned"), kLast, kDdl, kMayChange, {}};
+  return {tag,
+          Run<RunOwned>,
+          CheckedIn("RunOwned"),
+          kLast,
+          kDdl,
+          kMayChange,
+          {},
+          s.to.empty() ? Fires(/*may_drop=*/true) : Silent()};
 }
 
 // --- Statements on many kinds of object ---
@@ -456,8 +579,11 @@ DdlRow Row(const ast::DropStatement& s) {
 DdlRow Row(const ast::RenameStatement& s) {
   if (s.sub_name.empty()) return OnObjectsOf("ALTER", s.object, Named(s.name, LookupOf(s.object)));
   const bool field = s.object == ast::ObjectType::kColumn && s.relation == ast::ObjectType::kType;
-  return Alters("ALTER " + ObjectKeywords(s.relation), field ? Run<RenameField> : Run<RenamePart>,
-                s.name, LookupOf(s.object));
+  DdlRow row = Alters("ALTER " + ObjectKeywords(s.relation),
+                      field ? Run<RenameField> : Run<RenamePart>, s.name, LookupOf(s.object));
+  const bool of_column = s.object == ast::ObjectType::kColumn;
+  row.events = FiresOn(s.name, of_column ? kRelationClass : kConstraintClass, s.new_name);
+  return row;
 }
 
 DdlRow Row(const ast::AlterOwnerStatement& s) {
@@ -470,7 +596,9 @@ DdlRow Row(const ast::SetSchemaStatement& s) {
 
 DdlRow Row(const ast::CommentStatement& s) {
   const ast::ObjectType object = s.sub_name.empty() ? s.object : ast::ObjectType::kTable;
-  return OnObjects("COMMENT", {DdlTarget{ObjectKeywords(object), s.name, LookupOf(object)}});
+  DdlRow row = OnObjects("COMMENT", {DdlTarget{ObjectKeywords(object), s.name, LookupOf(object)}});
+  if (IsOfCluster(object)) row.events = Silent();
+  return row;
 }
 
 }  // namespace ddl_rows
@@ -491,6 +619,7 @@ DdlRow DdlRowOf(const ast::Statement& statement) {
   for (DdlTarget& target : row->targets) {
     if (target.type.empty()) target.type = type == "TABLE AS" ? "TABLE" : type;
   }
+  if (row->events.tag.empty()) row->events.tag = row->tag;
   return *std::move(row);
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/required_privileges.h"
 
 namespace steno::sql {
@@ -47,14 +48,15 @@ struct DdlRow {
   };
 
   DdlRow(std::string command, Handler run, Needs needs, TableLocking locks, DdlAudit audit_class,
-         DdlRoles of_roles, std::vector<DdlTarget> named)
+         DdlRoles of_roles, std::vector<DdlTarget> named, DdlEvents fires)
       : tag(std::move(command)),
         handler(run),
         privileges(std::move(needs.all)),
         locking(locks),
         audit(audit_class),
         roles(of_roles),
-        targets(std::move(named)) {}
+        targets(std::move(named)),
+        events(std::move(fires)) {}
 
   bool CreatesTemporary() const {
     return !targets.empty() && targets[0].lookup == DdlTarget::Lookup::kNewTemporary;
@@ -68,6 +70,7 @@ struct DdlRow {
   DdlAudit audit;
   DdlRoles roles;
   std::vector<DdlTarget> targets;  // empty without a named object, as in DROP OWNED
+  DdlEvents events;
 };
 
 // REQUIRES: IsSchemaStatement. The row points into `statement`.

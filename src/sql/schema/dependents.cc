@@ -40,8 +40,9 @@ bool IsOwned(const DependencyEntry& entry) {
 // A trigger, a policy or the check of a domain that calls a function, or a function whose signature
 // names something.
 bool IsUser(const DependencyEntry& entry) {
-  return entry.kind == DependencyKind::kTrigger || entry.kind == DependencyKind::kSignature ||
-         entry.kind == DependencyKind::kPolicy || entry.kind == DependencyKind::kDomain;
+  return entry.kind == DependencyKind::kTrigger || entry.kind == DependencyKind::kEventTrigger ||
+         entry.kind == DependencyKind::kSignature || entry.kind == DependencyKind::kPolicy ||
+         entry.kind == DependencyKind::kDomain;
 }
 
 // Whether the dependent goes as a whole: a view, a typed table, or a domain with its default.

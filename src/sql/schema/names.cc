@@ -13,6 +13,7 @@
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/write/open_writers.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
@@ -163,6 +164,7 @@ Task<SqlResult<Relation>> LockRelation(DescriptorId id, SchemaContext* context) 
   CO_RETURN_IF_ERROR(co_await LockRowsOf(*relation, context));
   if (TypePtr rows = RowTypeOf(*relation)) context->row_types.try_emplace(id, std::move(rows));
   context->relations.insert_or_assign(id, *relation);
+  if (context->effects != nullptr) context->effects->before.try_emplace(id, *relation);
   SqlStatus known = co_await LoadTypes(*relation, context);
   CO_RETURN_IF_ERROR(known);
   co_return *std::move(relation);
@@ -295,6 +297,8 @@ namespace {
 void Put(Relation relation, SchemaContext* context) {
   // What is temporary concerns no cache but the session's own.
   if (!IsTemporary(IdOf(relation))) context->changes->changed = true;
+  // LockRelation has noted it unless it is new.
+  if (context->effects != nullptr) context->effects->before.try_emplace(IdOf(relation));
   const auto before = context->relations.find(IdOf(relation));
   PutRelation(context->txn,
               before == context->relations.end() ? std::nullopt : std::optional(before->second),

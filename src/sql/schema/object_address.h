@@ -15,6 +15,7 @@ namespace steno::sql {
 
 // DROP OWNED drops in this order.
 enum class ObjectKind : uint8_t {
+  kEventTrigger,  // a part of its database
   kPublication,
   kTable,
   kMaterializedView,
@@ -109,6 +110,7 @@ ObjectOperations RoutineOperations();
 ObjectOperations DefinitionOperations();
 ObjectOperations LargeObjectOperations();
 ObjectOperations TriggerOperations();
+ObjectOperations EventTriggerOperations();
 ObjectOperations PolicyOperations();
 ObjectOperations SchemaOperations();
 ObjectOperations DatabaseOperations();

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
 #include "sql/types/errors.h"
 
@@ -112,6 +113,16 @@ std::optional<ObjectCommand> CommandOf(const ast::PublicationStatement& s) {
   return WithPlainNames({*verb, {}, s.if_exists, s.to}, ObjectKind::kPublication, s.names);
 }
 
+std::optional<ObjectCommand> CommandOf(const ast::EventTriggerStatement& s) {
+  using Op = ast::EventTriggerStatement::Op;
+  std::optional<Verb> verb = VerbOf(s.op);
+  if (s.op == Op::kOwner) verb = Verb::kSetOwner;
+  if (s.op == Op::kComment) verb = Verb::kComment;
+  if (!verb.has_value()) return std::nullopt;
+  return WithPlainNames({*verb, {}, s.if_exists, s.text.value_or(s.to)}, ObjectKind::kEventTrigger,
+                        s.names);
+}
+
 Task<SqlStatus> CheckOwnership(Verb verb, CatalogObject object, SchemaContext* context) {
   const DescriptorId user = context->scope.user;
   if (user == kRootRoleId) co_return SqlStatus();
@@ -166,6 +177,8 @@ Task<SqlStatus> ApplyCommand(const ObjectCommand* command, CatalogObjects object
 
 ObjectOperations OperationsOf(ObjectKind kind) {
   switch (kind) {
+    case ObjectKind::kEventTrigger:
+      return EventTriggerOperations();
     case ObjectKind::kPublication:
       return PublicationOperations();
     case ObjectKind::kTable:
@@ -257,6 +270,8 @@ std::optional<ObjectCommand> ObjectCommandOf(const ast::Statement& statement) {
       return CommandOf(ast::As<ast::DefinitionStatement>(statement));
     case Written::kTrigger:
       return CommandOf(ast::As<ast::TriggerStatement>(statement));
+    case Written::kEventTrigger:
+      return CommandOf(ast::As<ast::EventTriggerStatement>(statement));
     case Written::kPolicy:
       return CommandOf(ast::As<ast::PolicyStatement>(statement));
     case Written::kPublication:
@@ -291,6 +306,7 @@ Task<SqlResult<CatalogObjects>> ResolveAndCheck(const ObjectCommand* command,
 Task<SqlStatus> RunObjectCommand(const ObjectCommand* command, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(CatalogObjects objects, co_await ResolveAndCheck(command, context));
   if (objects.empty()) co_return SqlStatus();
+  NoteObjects(objects, /*dropped=*/command->verb == Verb::kDrop, context);
   co_return co_await ApplyCommand(command, std::move(objects), context);
 }
 

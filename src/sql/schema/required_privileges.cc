@@ -54,6 +54,10 @@ Task<SqlStatus> CheckRequirement(need::Attribute has, SchemaContext* context) {
   return CheckAttribute(has.attribute, has.action, context);
 }
 
+Task<SqlStatus> CheckRequirement(need::Superuser superuser, SchemaContext* context) {
+  return CheckIsSuperuser(std::move(superuser.denial), context);
+}
+
 Task<SqlStatus> CheckRequirement(need::CheckedIn, SchemaContext*) {
   co_return SqlStatus();
 }

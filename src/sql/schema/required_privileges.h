@@ -36,6 +36,9 @@ struct Attribute {
   bool RoleDescriptor::* attribute;
   const char* action;  // completes "permission denied to"
 };
+struct Superuser {
+  std::string denial;
+};
 // The privilege depends on the roles or objects that the statement finds, so its handler checks it:
 // GRANT needs a grant option on each object, for example.
 struct CheckedIn {
@@ -47,7 +50,8 @@ struct CheckedIn {
 
 using Requirement =
     std::variant<need::OnRelation, need::OwnerOfObject, need::CreateInSchema, need::CreateBeside,
-                 need::CreateInDatabase, need::ToCreateExtension, need::Attribute, need::CheckedIn>;
+                 need::CreateInDatabase, need::ToCreateExtension, need::Attribute, need::Superuser,
+                 need::CheckedIn>;
 
 // 42501 if the user lacks one.
 Task<SqlStatus> CheckRequiredPrivileges(const std::vector<Requirement>* required,

@@ -53,6 +53,7 @@ struct SchemaChanges {
   void DropIndex(DescriptorId table, uint32_t index);
 };
 
+struct DdlEffects;  // event/ddl_effects.h
 class TableLocker;  // table_locking.h
 
 // When a statement locks the tables that it changes.
@@ -91,6 +92,7 @@ struct SchemaContext {
   mutable std::set<DescriptorId> named_roles;
   // The statements around this one that are changing rows; null if there are none.
   OpenWriters* writers = nullptr;
+  DdlEffects* effects = nullptr;  // null: no event trigger waits for the statement
   TableLocker* locker = nullptr;  // null: tables are not locked
   TableLocking locking = TableLocking::kFirst;
   std::set<DescriptorId> met_tables;                       // those that it may still have to lock

@@ -227,6 +227,7 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kCreateRoutine:
     case Kind::kRoutine:
     case Kind::kTrigger:
+    case Kind::kEventTrigger:
     case Kind::kPublication:
     case Kind::kSubscription:
     case Kind::kComment:

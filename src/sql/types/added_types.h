@@ -13,6 +13,9 @@ namespace steno::sql {
 // The name of a cursor, as a string.
 inline constexpr TypeId kRefcursorType{1790};
 inline constexpr TypeId kAnyCompatibleNonArray{5079};
+inline constexpr TypeId kEventTriggerType{3838};
+// The last column of pg_event_trigger_ddl_commands(). It has no value but NULL.
+inline constexpr TypeId kDdlCommandType{32};
 
 // An array has the format of its element. Types from before format 7 count as kFirst.
 inline ClusterFormat FormatThatAdded(TypeId type) {
@@ -21,6 +24,7 @@ inline ClusterFormat FormatThatAdded(TypeId type) {
       type == kRefcursorType || type == kAnyCompatibleNonArray) {
     return ClusterFormat::kBoundRoutines;
   }
+  if (type == kEventTriggerType || type == kDdlCommandType) return ClusterFormat::kEighth;
   return ClusterFormat::kFirst;
 }
 

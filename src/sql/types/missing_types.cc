@@ -17,10 +17,13 @@ constexpr struct MissingType {
   uint32_t oid;
   uint32_t array_oid;  // 0: none
 } kMissing[] = {
-    {"event_trigger", 3838, 0},         {"gtsvector", 3642, 3644},
-    {"pg_brin_bloom_summary", 4600, 0}, {"pg_brin_minmax_multi_summary", 4601, 0},
-    {"pg_dependencies", 3402, 0},       {"pg_mcv_list", 5017, 0},
-    {"pg_ndistinct", 3361, 0},          {"xml", 142, 143},
+    {"gtsvector", 3642, 3644},
+    {"pg_brin_bloom_summary", 4600, 0},
+    {"pg_brin_minmax_multi_summary", 4601, 0},
+    {"pg_dependencies", 3402, 0},
+    {"pg_mcv_list", 5017, 0},
+    {"pg_ndistinct", 3361, 0},
+    {"xml", 142, 143},
 };
 
 SqlError Missing(std::string_view name) {

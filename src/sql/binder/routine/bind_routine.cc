@@ -220,7 +220,7 @@ SqlStatus CheckKind(const RoutineCallText& call, const Routine& routine, const E
                "supported")
         .At(call.position);
   }
-  if (routine.result.id == TypeId::kTrigger) {
+  if (routine.result.id == TypeId::kTrigger || routine.result.id == kEventTriggerType) {
     return errors::FeatureNotSupported("trigger functions can only be called as triggers");
   }
   return {};

@@ -7,7 +7,9 @@
 #include "sql/catalog/describe/definition_names.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
+#include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/vector_classes.h"
 #include "sql/parser/parser.h"
@@ -163,6 +165,55 @@ class ObjectIdentifier {
     return {.kind = "default value"};
   }
 
+  Identity OfPolicy(uint32_t oid) const {
+    for (const auto& [table, access] : snapshot_.access) {
+      const auto policy = std::ranges::find(access.policies, oid, &Policy::oid);
+      if (policy != access.policies.end() && index_.relations.contains(table))
+        return OnRelation("policy", policy->name, table);
+    }
+    return {.kind = "policy"};
+  }
+
+  Identity OfCollation(uint32_t oid) const {
+    const auto name = CollationNameOf(snapshot_, oid);
+    return name.has_value() ? InSchema("collation", name->first, name->second)
+                            : Global("collation", "");
+  }
+
+  Identity OfEventTrigger(uint32_t oid) const {
+    for (const auto& [database, triggers] : snapshot_.event_triggers) {
+      const auto found = std::ranges::find(*triggers, oid, &EventTrigger::oid);
+      if (found != triggers->end()) return Global("event trigger", found->name);
+    }
+    return Global("event trigger", "");
+  }
+
+  // For a publication, or one of its tables or schemas.
+  Identity OfPublished(uint32_t catalog, uint32_t oid) const {
+    const std::string kind = catalog == kPublicationClass      ? "publication"
+                             : catalog == kPublishedTableClass ? "publication relation"
+                                                               : "publication namespace";
+    for (const auto& [database, publications] : snapshot_.publications) {
+      for (const Publication& one : *publications) {
+        if (catalog == kPublicationClass && one.oid == oid) return Global(kind, one.name);
+        const auto table = std::ranges::find(one.tables, oid, &Publication::Table::oid);
+        const auto schema = std::ranges::find(one.schemas, oid, &Publication::Schema::oid);
+        Identity member;
+        if (catalog == kPublishedTableClass && table != one.tables.end()) {
+          member = OfRelation(table->table, 0);
+        } else if (catalog == kPublishedSchemaClass && schema != one.schemas.end()) {
+          member = Global("schema", SchemaName(snapshot_, schema->schema));
+        }
+        if (member.identity.empty()) continue;
+        const std::string in = " in publication " + one.name;
+        return {.kind = kind,
+                .identity = member.identity + in,
+                .description = "publication of " + member.description + in};
+      }
+    }
+    return {.kind = kind};
+  }
+
   // For a user-defined operator or cast, which `all` holds.
   Identity OfOperatorOrCast(const RoutineDescriptor& all, uint32_t oid) const {
     const std::vector<TypeId> types = DeclaredTypes(*all.Find(oid));
@@ -279,6 +330,16 @@ SqlResult<Identity> IdentifyObjectAt(const ObjectAddressInCatalog& address,
       return identifier.OfRule(oid);
     case kAttrdefClass:
       return identifier.OfDefault(oid);
+    case kPolicyClass:
+      return identifier.OfPolicy(oid);
+    case kCollationClass:
+      return identifier.OfCollation(oid);
+    case kEventTriggerClass:
+      return identifier.OfEventTrigger(oid);
+    case kPublicationClass:
+    case kPublishedTableClass:
+    case kPublishedSchemaClass:
+      return identifier.OfPublished(address.catalog, oid);
     case kSchemaClass:
       return ObjectIdentifier::Global("schema", SchemaName(snapshot, oid));
     case kDatabaseClass:

@@ -11,6 +11,7 @@
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"
@@ -285,7 +286,25 @@ void FillAggregate(const VirtualContext& context, RowMaker& row) {
   });
 }
 
+void FillEventTrigger(const VirtualContext& context, RowMaker& row) {
+  for (const EventTrigger& one : EventTriggersOf(context.snapshot, context.database_id)) {
+    std::vector<Datum> tags;
+    tags.reserve(one.tags.size());
+    for (const std::string& tag : one.tags) tags.push_back(Datum::String(tag));
+    if (!tags.empty())
+      row.Set("evttags", Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(tags))));
+    row.Int("oid", one.oid)
+        .Text("evtname", one.name)
+        .Text("evtevent", one.event)
+        .Int("evtowner", one.owner)
+        .Int("evtfoid", one.function_oid)
+        .Char("evtenabled", one.enabled)
+        .Emit();
+  }
+}
+
 constexpr NamedFiller kRoutineFillers[] = {
+    {"pg_catalog", "pg_event_trigger", FillEventTrigger},
     {"pg_catalog", "pg_aggregate", FillAggregate},
     {"pg_catalog", "pg_trigger", FillTrigger},
     {"information_schema", "triggers", FillTriggers},

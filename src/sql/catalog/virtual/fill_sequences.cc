@@ -5,6 +5,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/replication/publications.h"
@@ -167,6 +168,7 @@ void EmitDependencies(const VirtualContext& context, const Relation& relation, R
                        object, 'n', row);
         break;
       }
+      case DependencyKind::kEventTrigger:
       case DependencyKind::kPolicy:
         break;  // stands beside the descriptor
     }
@@ -234,6 +236,9 @@ void EmitUnaccent(const VirtualContext& context, RowMaker& row) {
 void FillDepend(const VirtualContext& context, RowMaker& row) {
   EmitUnaccent(context, row);
   EmitVectorClasses(context, row);
+  for (const EventTrigger& one : EventTriggersOf(context.snapshot, context.database_id)) {
+    EmitDependency({kEventTriggerClass, one.oid}, {kRoutineClass, one.function_oid}, 'n', row);
+  }
   for (const TypeId element : kExtensionTypes) {
     const Extension& owner = *FindExtension(ExtensionOfType(element));
     if (!context.snapshot.comments.contains(MarkOf(owner, context.database_id))) continue;
@@ -345,8 +350,6 @@ void ForEachSequence(const VirtualContext& context,
 
 std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId database_id) {
   using Part = CommentedObject::Part;
-  constexpr int64_t kCollationClass = 3456;
-  constexpr int64_t kPublicationClass = 6104;
   std::vector<Comment> out;
   const std::set<DescriptorId> elsewhere = CommentedInOtherDatabases(snapshot, database_id);
   for (const auto& [about, text] : snapshot.comments) {
@@ -377,6 +380,10 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
       case Part::kLargeObject:
         if (about.object != database_id) continue;
         comment = {about.part_id, kLargeObjectPagesTable, 0, text};
+        break;
+      case Part::kEventTrigger:
+        if (about.object != database_id) continue;
+        comment = {about.part_id, kEventTriggerClass, 0, text};
         break;
       case Part::kTrigger:
         comment.oid = about.part_id;

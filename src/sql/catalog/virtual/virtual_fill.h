@@ -114,6 +114,12 @@ inline constexpr int64_t kSchemaClass = 2615;
 inline constexpr int64_t kTriggerClass = 2620;
 inline constexpr int64_t kAttrdefClass = 2604;
 inline constexpr int64_t kRewriteClass = 2618;
+inline constexpr int64_t kPolicyClass = 3256;
+inline constexpr int64_t kCollationClass = 3456;
+inline constexpr int64_t kEventTriggerClass = 3466;
+inline constexpr int64_t kPublicationClass = 6104;
+inline constexpr int64_t kPublishedTableClass = 6106;
+inline constexpr int64_t kPublishedSchemaClass = 6237;
 struct Comment {
   DescriptorId oid = 0;
   int64_t object_class = 0;

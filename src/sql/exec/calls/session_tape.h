@@ -55,6 +55,7 @@ class SessionTape final : public FunctionHost {
   int32_t process_id() const override { return session_.process_id(); }
   int64_t transaction_time() const override { return session_.transaction_time(); }
   int64_t statement_time() const override { return session_.statement_time(); }
+  int64_t server_start_time() const override { return session_.server_start_time(); }
   std::optional<std::string> setting(std::string_view name) const override {
     return session_.setting(name);
   }
@@ -69,6 +70,7 @@ class SessionTape final : public FunctionHost {
   const ServerView& server() const override { return session_.server(); }
   Client client() const override { return session_.client(); }
   int trigger_depth() const override { return session_.trigger_depth(); }
+  const DdlEvent* ddl_event() const override { return session_.ddl_event(); }
   SqlResult<bool> SignalBackend(int32_t process_id, bool terminates) override {
     SqlResult<bool> answer = false;
     const uint64_t found = Answer(Kind::kSignal, [&] {

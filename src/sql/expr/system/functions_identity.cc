@@ -1,10 +1,12 @@
 // Functions that describe the objects of the catalog.
 #include <memory>
 
+#include "sql/expr/ddl_event.h"
 #include "sql/expr/extension_list.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/row_list.h"
 #include "sql/expr/type_facts.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -98,6 +100,49 @@ Datum TrueTypeOfColumn(CallFrame& f) {
   return base->is_null() || base->as_int() == 0 ? *own : *of_base;
 }
 
+const DdlEvent* DdlEventOf(const CallFrame& f) {
+  return f.context.session == nullptr ? nullptr : f.context.session->ddl_event();
+}
+
+std::unique_ptr<SetGenerator> DdlCommands(CallFrame& f) {
+  if (const DdlEvent* const event = DdlEventOf(f))
+    return std::make_unique<RowList>(event->commands);
+  f.Fail(errors::Make(
+      "39P03", "pg_event_trigger_ddl_commands() can only be called in an event trigger function"));
+  return nullptr;
+}
+
+std::unique_ptr<SetGenerator> DroppedObjects(CallFrame& f) {
+  const DdlEvent* const event = DdlEventOf(f);
+  if (event != nullptr && event->dropped.has_value())
+    return std::make_unique<RowList>(*event->dropped);
+  f.Fail(errors::Make("39P03",
+                      "pg_event_trigger_dropped_objects() can only be called in a sql_drop event "
+                      "trigger function"));
+  return nullptr;
+}
+
+void AddEventTriggerFunctions(FunctionList* out) {
+  FunctionDef commands = Fn("pg_event_trigger_ddl_commands", {}, kRecord, nullptr);
+  commands.set_kernel = DdlCommands;
+  commands.set_columns = {"classid",         "objid",        "objsubid",
+                          "command_tag",     "object_type",  "schema_name",
+                          "object_identity", "in_extension", "command"};
+  commands.set_types = {kOid, kOid, kInt4, kText, kText, kText, kText, kBool, kDdlCommandType};
+  FunctionDef dropped = Fn("pg_event_trigger_dropped_objects", {}, kRecord, nullptr);
+  dropped.set_kernel = DroppedObjects;
+  dropped.set_columns = {"classid",     "objid",           "objsubid",      "original",
+                         "normal",      "is_temporary",    "object_type",   "schema_name",
+                         "object_name", "object_identity", "address_names", "address_args"};
+  dropped.set_types = {kOid,  kOid,  kInt4, kBool, kBool,      kBool,
+                       kText, kText, kText, kText, kTextArray, kTextArray};
+  for (FunctionDef def : {commands, dropped}) {
+    def.volatility = Volatility::kStable;
+    def.added_in = ClusterFormat::kEighth;
+    out->push_back(std::move(def));
+  }
+}
+
 void AddInformationSchemaFunctions(FunctionList* out) {
   const auto add = [out](std::string_view name, Kernel kernel) {
     out->push_back(Fn(name, {kOid, kInt4}, kInt4, kernel));
@@ -120,6 +165,7 @@ void AddInformationSchemaFunctions(FunctionList* out) {
 
 void AddIdentityFunctions(FunctionList* out) {
   AddInformationSchemaFunctions(out);
+  AddEventTriggerFunctions(out);
   FunctionDef identify = Fn("pg_identify_object", {kOid, kOid, kInt4}, kRecord, nullptr);
   identify.param_names = {"classid", "objid", "objsubid"};
   identify.set_kernel = IdentifyObject;

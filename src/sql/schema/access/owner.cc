@@ -7,6 +7,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
 #include "sql/types/errors.h"
 #include "sql/types/range/own_ranges.h"
@@ -251,6 +252,7 @@ Task<SqlStatus> DropAll(CatalogObjects objects, ast::DropBehavior behavior,
   std::erase_if(objects, [](const CatalogObject& object) {
     return OperationsOf(object.address.kind).is_shared;
   });
+  NoteObjects(objects, /*dropped=*/true, context);
   const ObjectCommand command{.verb = ObjectCommand::Verb::kDrop, .behavior = behavior};
   for (auto first = objects.begin(); first != objects.end();) {
     // Kinds that share the operation go together, as they may depend on each other.

@@ -163,6 +163,13 @@ Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string act
   co_return errors::InsufficientPrivilege("permission denied to " + action);
 }
 
+Task<SqlStatus> CheckIsSuperuser(std::string denial, SchemaContext* context) {
+  if (context->scope.user == kRootRoleId) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (roles->IsSuperuser(context->scope.user)) co_return SqlStatus();
+  co_return errors::InsufficientPrivilege(std::move(denial));
+}
+
 SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role) {
   if (roles.IsMember(user, role)) return {};
   return errors::InsufficientPrivilege(

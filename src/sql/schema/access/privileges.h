@@ -58,6 +58,8 @@ Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context
 // 42501 "permission denied to `action`" unless the user is a superuser or has the attribute.
 Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string action,
                                SchemaContext* context);
+// 42501 with that message unless the user is one.
+Task<SqlStatus> CheckIsSuperuser(std::string denial, SchemaContext* context);
 // 42501 unless `user` may SET ROLE to `role`.
 SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role);
 

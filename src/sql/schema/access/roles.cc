@@ -8,6 +8,7 @@
 #include "auth/verifier.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/database/publications.h"
@@ -327,6 +328,9 @@ class Leftovers {
     for (const SchemaDescriptor& schema : catalog_.schemas) Add(schema.id, "schema " + schema.name);
     for (const DatabaseDescriptor& database : catalog_.databases) {
       Add(database.id, "database " + database.name);
+      for (const EventTrigger& trigger : EventTriggersOf(catalog_, database.id)) {
+        if (trigger.owner == role_) Line("owner of event trigger " + trigger.name);
+      }
     }
     for (const Language& language : kLanguages) {
       for (const DatabaseDescriptor& database : catalog_.databases) {

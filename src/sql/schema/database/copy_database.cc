@@ -12,6 +12,7 @@
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/objects/sequence_value.h"
@@ -81,6 +82,7 @@ class DatabaseCopy {
       ids_.Of(relation);
       ids_.Of(catalog_.AccessOf(IdOf(relation)), relation);
     }
+    for (const EventTrigger& trigger : EventTriggersOf(catalog_, source_)) ids_.Id(trigger.oid);
     CO_ASSIGN_OR_RETURN(const DescriptorId first,
                         co_await AllocateDescriptorIds(context_.db, ids_.ids_needed()));
     ids_.Assign(first);
@@ -88,6 +90,7 @@ class DatabaseCopy {
     for (const Relation& relation : relations_) CO_RETURN_IF_ERROR(co_await CopyRelation(relation));
     CO_RETURN_IF_ERROR(co_await CopyLargeObjects());
     NameDefinitionsOfDatabase();
+    CopyEventTriggers();
     CopyExtensions();
     CopyLanguagePrivileges();
     CopyDefaultPrivileges();
@@ -266,6 +269,20 @@ class DatabaseCopy {
       const uint32_t part = of_column ? it->first.part_id : ids_.Id(it->first.part_id);
       PutComment(txn_, {after, it->first.part, part}, it->second);
     }
+  }
+
+  void CopyEventTriggers() {
+    constexpr auto kPart = CommentedObject::Part::kEventTrigger;
+    const DescriptorId copy = ids_.PlaceId(source_);
+    EventTriggers triggers = EventTriggersOf(catalog_, source_);
+    for (EventTrigger& trigger : triggers) {
+      const auto comment = catalog_.comments.find({source_, kPart, trigger.oid});
+      for (DescriptorId* id : {&trigger.oid, &trigger.function, &trigger.function_oid})
+        *id = ids_.Id(*id);
+      if (comment != catalog_.comments.end())
+        PutComment(txn_, {copy, kPart, trigger.oid}, comment->second);
+    }
+    if (!triggers.empty()) PutEventTriggers(txn_, copy, {}, std::move(triggers));
   }
 
   void CopyExtensions() {

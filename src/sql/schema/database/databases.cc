@@ -10,6 +10,7 @@
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/bootstrap.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/objects/templates.h"
@@ -321,6 +322,9 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   CO_RETURN_IF_ERROR(done);
   done = co_await DropReplicationOf(id, name, context);
   CO_RETURN_IF_ERROR(done);
+  CO_ASSIGN_OR_RETURN(const EventTriggers triggers,
+                      co_await ReadEventTriggers(context->txn, id, /*lock=*/false));
+  if (!triggers.empty()) PutEventTriggers(context->txn, id, triggers, {});
   done = co_await DropSchemasOf(id, context);
   CO_RETURN_IF_ERROR(done);
   done = co_await DropInitialSettings(context->txn, id);

@@ -107,6 +107,8 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
   } else {
     PutComment(context->txn, MarkOf(*extension, context->scope.database_id),
                std::string(extension->comment));
+    NoteObjects({{{ObjectKind::kExtension, extension->oid}, create->name}}, /*dropped=*/false,
+                context);
     if (!create->schema.empty() && create->schema != "public" && create->schema != "pg_catalog") {
       SqlError warning = errors::FeatureNotSupported(
           "extension \"" + create->name + "\" is not created in schema \"" + create->schema + "\"");

@@ -7,6 +7,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
@@ -174,6 +175,7 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
                     {NamespaceEntry::Kind::kSchema, schema.id, 0});
   PutDescriptor(context->txn, schema);
   context->changes->changed = true;
+  NoteObjects({{{ObjectKind::kSchema, schema.id}, schema.name}}, /*dropped=*/false, context);
   // The first public belongs to whoever owns the database.
   const std::optional<Acl> acl =
       roles->AclOfNew(owner, AllSchemasOf(schema.database_id), ObjectClass::kSchema);

@@ -14,6 +14,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/memory_account.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/index/index_expressions.h"
 #include "sql/schema/index/vector_build.h"
 #include "sql/schema/own_transaction.h"
@@ -550,6 +551,7 @@ Task<SqlStatus> BuildOnline(std::function<Task<SqlResult<IndexBuild>>()> add,
   SqlStatus announced = co_await CommitAtLast(std::move(announce), {}, context);
   CO_RETURN_IF_ERROR(announced);
   if (build.index == 0) co_return SqlStatus();
+  NoteObjects({{{ObjectKind::kIndex, build.table, build.index}, ""}}, /*dropped=*/false, context);
   co_return co_await Build(std::move(build), /*taken_over=*/false, context);
 }
 

@@ -12,9 +12,11 @@
 #include "sql/catalog/temporary.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/routine/aggregate.h"
 #include "sql/schema/routine/routine_body.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation.h"
@@ -229,9 +231,12 @@ class Definer {
     if (out_.plpgsql && out_.standard_body) {
       return Wrong("inline SQL function body only valid for language SQL");
     }
-    if (!out_.plpgsql && out_.result.id == TypeId::kTrigger) {
-      return Wrong("SQL functions cannot return type trigger");
+    const bool of_event = out_.result.id == kEventTriggerType;
+    if (!out_.plpgsql && (out_.result.id == TypeId::kTrigger || of_event)) {
+      return Wrong("SQL functions cannot return type " + FormatType(out_.result.id));
     }
+    if (of_event && !out_.parameters.empty())
+      return Wrong("event trigger functions cannot have declared arguments");
     // Dumps make functions before the tables that these use.
     const auto checks = context_.eval->session->setting("check_function_bodies");
     if (checks == "off" && !out_.standard_body) return {};
@@ -384,6 +389,7 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
     CO_ASSIGN_OR_RETURN(routine.oid, co_await AllocateDescriptorIds(context->db, 1));
     SqlStatus given = co_await PutAccess(all.id, &routine, schema, context);
     CO_RETURN_IF_ERROR(given);
+    NoteObjects({ObjectOfRoutine(all, routine)}, /*dropped=*/false, context);
     all.routines.push_back(std::move(routine));
   } else {
     if (!create->or_replace) {
@@ -398,6 +404,7 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
     CO_RETURN_IF_ERROR(CheckReplacement(all, *before, routine));
     routine.oid = before->oid;
     routine.owner = before->owner;
+    NoteObjects({ObjectOfRoutine(all, routine)}, /*dropped=*/false, context);
     *before = std::move(routine);
   }
   PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);

@@ -3,6 +3,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/routine/routine_body.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -67,6 +68,11 @@ plpgsql::Signature SignatureOfBody(const Routine& routine, std::string_view name
   signature.name = name;
   signature.returns_set = routine.returns_set;
   signature.returns_value = routine.result.id != TypeId::kVoid;
+  if (routine.result.id == kEventTriggerType) {
+    signature.variables = {"tg_event", "tg_tag"};
+    signature.returns_value = false;
+    return signature;
+  }
   if (routine.result.id == TypeId::kTrigger) {
     signature.variables = {"new",      "old",      "tg_name",    "tg_when",       "tg_level",
                            "tg_op",    "tg_relid", "tg_relname", "tg_table_name", "tg_table_schema",

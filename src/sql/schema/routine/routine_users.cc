@@ -7,6 +7,7 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/event/event_triggers.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -57,6 +58,8 @@ Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaCont
 }
 
 Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* context) {
+  if (entry.kind == DependencyKind::kEventTrigger)
+    co_return co_await NameOfEventTrigger(entry, context);
   CO_ASSIGN_OR_RETURN(const auto user, co_await LockIfThere(entry.dependent, context));
   if (!user.has_value()) co_return std::string();
   if (entry.kind == DependencyKind::kPolicy) {
@@ -88,6 +91,8 @@ Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* co
 }
 
 Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context) {
+  if (entry.kind == DependencyKind::kEventTrigger)
+    co_return co_await RemoveEventTrigger(entry.dependent, entry.dependent_part, context);
   CO_ASSIGN_OR_RETURN(const auto user, co_await LockIfThere(entry.dependent, context));
   if (!user.has_value()) co_return SqlStatus();
   if (entry.kind == DependencyKind::kPolicy) {

@@ -60,6 +60,7 @@ class SessionHost final : public FunctionHost {
   void ResetStatements(uint32_t user, uint32_t database, int64_t query) override;
   Client client() const override;
   int trigger_depth() const override { return state_.routines().trigger_depth(); }
+  const DdlEvent* ddl_event() const override { return state_.routines().ddl_event(); }
   void Warn(SqlError warning) override { state_.notices().Warn(std::move(warning)); }
   SqlStatus CheckCancel() override { return state_.interrupt().Check(); }
 

@@ -26,6 +26,8 @@ class SessionRoutines : public RoutineHost {
   virtual bool is_running() const = 0;
   // How many triggers run, one in the other.
   virtual int trigger_depth() const = 0;
+  // See FunctionHost.
+  virtual const DdlEvent* ddl_event() const = 0;
 };
 
 }  // namespace steno::sql

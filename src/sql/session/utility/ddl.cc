@@ -9,6 +9,7 @@
 #include "sql/schema/schema_change.h"
 #include "sql/services/cluster_format.h"
 #include "sql/services/dropped_rows.h"
+#include "sql/session/utility/event_firing.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/session_schema_host.h"
 #include "sql/types/errors.h"
@@ -65,6 +66,54 @@ Task<SqlStatus> RunWithoutClient(std::function<Task<SqlStatus>(SchemaContext*)> 
   co_return done;
 }
 
+struct DdlCall {
+  const ast::Statement* statement;
+  const DdlRow* row;
+  SessionSchemaHost::Statement parts;
+  SessionState* state;
+  PreparedStatements* statements;
+  ClusterFormat format;
+};
+
+// See EventFiring::Define.
+Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* effects, bool atomic) {
+  SessionState* const state = ddl->state;
+  const StatementCall* const call = ddl->parts.call;
+  const FormatSettings settings = state->format();
+  EvalContext eval = state->NewEval(&settings);
+  SessionSchemaHost host(state, ddl->parts);
+  SchemaContext context = NewSchemaContext(state, &eval, &host);
+  if (ddl->row->CreatesTemporary()) {
+    CO_ASSIGN_OR_RETURN(context.db, host.BeginTemporary());
+  }
+  JoinTransaction(call, state, &context);
+  context.effects = effects;
+  if (atomic) context.last = false;
+  if (atomic && ddl->row->events.mode == DdlEvents::Mode::kInSteps) context.alone = false;
+  context.format = ddl->format;
+  context.scope.usable_format = host.creates_temporary() ? kNewestFormat : context.format;
+  CatalogView view(context.scope);
+  view.ReadAnew();
+  context.view = &view;
+  const SessionTypes::Following following(&state->types(), &context.view);
+  SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
+  state->notices().SendWarnings(call->out);
+  CO_RETURN_IF_ERROR(tag);
+  CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));
+  if (ddl->statement->kind == ast::StatementKind::kCheck) {
+    std::vector<std::vector<std::string>> rows = host.TakeResultRows();
+    for (std::vector<std::string>& row : rows) {
+      for (std::string& text : row)
+        text = state->types().WithNames(errors::Make("00000", text)).message;
+    }
+    SqlStatus given = co_await SendTexts(call, std::move(rows));
+    CO_RETURN_IF_ERROR(given);
+  }
+  // This transaction plans its statements again from now on.
+  ddl->statements->InvalidatePlans();
+  co_return tag;
+}
+
 }  // namespace
 
 Task<SqlStatus> ContinueIndexBuild(IndexBuild build, SessionState* state) {
@@ -85,39 +134,23 @@ Task<SqlStatus> TendCrowdedCells(CrowdedCells cells, SessionState* state) {
 
 Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
                      SessionState* state, SourceQueries* sources, ServerInspector* inspector,
-                     PreparedStatements* statements) {
+                     PreparedStatements* statements, SessionCatalog* catalog,
+                     RoutineRunner* routines, Committer* committer) {
   CO_RETURN_IF_ERROR(co_await state->identity().VerifyNotReplaced());
   const SessionServices& services = state->services();
-  const FormatSettings settings = state->format();
-  EvalContext eval = state->NewEval(&settings);
-  SessionSchemaHost host(state, {call, sources, inspector});
-  SchemaContext context = NewSchemaContext(state, &eval, &host);
-  if (DdlRowOf(*statement).CreatesTemporary()) {
-    CO_ASSIGN_OR_RETURN(context.db, host.BeginTemporary());
-  }
-  JoinTransaction(call, state, &context);
+  DdlRow row = DdlRowOf(*statement);
   // Change streams would miss a TRUNCATE that took a lagging copy of the setting for the truth.
-  CO_ASSIGN_OR_RETURN(context.format, co_await ReadFormat(services.db, services.cluster_settings));
-  context.scope.usable_format = host.creates_temporary() ? kNewestFormat : context.format;
-  CatalogView view(context.scope);
-  view.ReadAnew();
-  context.view = &view;
-  const SessionTypes::Following following(&state->types(), &context.view);
-  SqlResult<std::string> tag = co_await RunSchemaStatement(statement, &context);
-  state->notices().SendWarnings(call->out);
-  CO_RETURN_IF_ERROR(tag);
-  if (statement->kind == ast::StatementKind::kCheck) {
-    std::vector<std::vector<std::string>> rows = host.TakeResultRows();
-    for (std::vector<std::string>& row : rows) {
-      for (std::string& text : row)
-        text = state->types().WithNames(errors::Make("00000", text)).message;
-    }
-    SqlStatus given = co_await SendTexts(call, std::move(rows));
-    CO_RETURN_IF_ERROR(given);
-  }
-  // This transaction plans its statements again from now on.
-  statements->InvalidatePlans();
-  call->out->OnComplete(*tag);
+  CO_ASSIGN_OR_RETURN(const ClusterFormat format,
+                      co_await ReadFormat(services.db, services.cluster_settings));
+  if (format < ClusterFormat::kEighth) row.events.mode = DdlEvents::Mode::kSilent;
+  const DdlCall ddl{statement, &row, {call, sources, inspector}, state, statements, format};
+  EventFiring::Define define = [&ddl](DdlEffects* effects, bool atomic) {
+    return RunDefinitionOf(&ddl, effects, atomic);
+  };
+  EventFiring firing(&row.events, {state, catalog, routines, committer});
+  CO_ASSIGN_OR_RETURN(const std::string tag,
+                      co_await firing.Run(std::move(define), call->may_commit));
+  call->out->OnComplete(tag);
   co_return ExecuteOutcome::kComplete;
 }
 

@@ -146,7 +146,12 @@ CREATE DOMAIN d AS integer CHECK (value > 0)
 sql
 CREATE EVENT TRIGGER e ON ddl_command_end EXECUTE FUNCTION f()
 ----
-CREATE EVENT TRIGGER
+CREATE EVENT TRIGGER e ON ddl_command_end EXECUTE FUNCTION f()
+
+sql
+CREATE EVENT TRIGGER e ON sql_drop WHEN TAG IN ('drop table', 'DROP VIEW') EXECUTE PROCEDURE s.f()
+----
+CREATE EVENT TRIGGER e ON sql_drop WHEN tag IN ('drop table', 'DROP VIEW') EXECUTE FUNCTION s.f()
 
 sql
 CREATE

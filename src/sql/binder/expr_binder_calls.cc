@@ -21,6 +21,7 @@
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
 #include "sql/expr/functions/derived_functions.h"
+#include "sql/expr/missing_functions.h"
 #include "sql/parser/parser.h"
 #include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
@@ -190,6 +191,20 @@ SqlResult<ResolvedCall> ResolvePreferringOld(const std::string& name, const Expr
   }
   if (old.size() != 1 || old[0]->params.size() != args.size()) return call;
   return ResolveFunction(name, old[0]->params);
+}
+
+// Programs do without such a function after 42501, which PostgreSQL would give to this role.
+SqlStatus CheckMayCallMissing(const std::string& name, CatalogView* view) {
+  const MissingCallers callers = CallersOfMissing(name);
+  if (callers == MissingCallers::kAll || view == nullptr) return {};
+  const DescriptorId user = view->scope().user;
+  if (user == kRootRoleId) return {};
+  const Roles* const roles = view->FindRoles(user);
+  if (roles == nullptr) return NeedsLoading();
+  const bool is_monitor =
+      callers == MissingCallers::kMonitors && roles->Inherits(user, kMonitorRole);
+  if (is_monitor || roles->IsSuperuser(user)) return {};
+  return errors::InsufficientPrivilege("permission denied for function " + name);
 }
 
 bool HasAddedOverload(const std::string& name) {
@@ -556,6 +571,7 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
 
 SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, int position) {
   SqlResult<ResolvedCall> resolved = ResolvePreferringOld(name, args);
+  if (!resolved.has_value()) RETURN_IF_ERROR(CheckMayCallMissing(name, context_.view));
   // PostgreSQL gives no position where a polymorphic type stays open.
   if (!resolved.has_value() && resolved.error().sqlstate == sqlstate::kDatatypeMismatch) {
     return std::move(resolved).error();

@@ -62,6 +62,49 @@ const std::vector<std::string>& Names() {
 
 }  // namespace
 
+MissingCallers CallersOfMissing(std::string_view name) {
+  constexpr std::string_view kOfMonitors[] = {"pg_current_logfile",
+                                              "pg_get_backend_memory_contexts",
+                                              "pg_get_shmem_allocations",
+                                              "pg_ls_archive_statusdir",
+                                              "pg_ls_logdir",
+                                              "pg_ls_logicalmapdir",
+                                              "pg_ls_logicalsnapdir",
+                                              "pg_ls_replslotdir",
+                                              "pg_ls_tmpdir",
+                                              "pg_ls_waldir"};
+  constexpr std::string_view kOfSuperusers[] = {"lo_export",
+                                                "lo_import",
+                                                "pg_backup_start",
+                                                "pg_backup_stop",
+                                                "pg_config",
+                                                "pg_create_restore_point",
+                                                "pg_hba_file_rules",
+                                                "pg_ident_file_mappings",
+                                                "pg_import_system_collations",
+                                                "pg_log_backend_memory_contexts",
+                                                "pg_ls_dir",
+                                                "pg_nextoid",
+                                                "pg_promote",
+                                                "pg_read_binary_file",
+                                                "pg_read_file",
+                                                "pg_reload_conf",
+                                                "pg_rotate_logfile",
+                                                "pg_show_all_file_settings",
+                                                "pg_show_replication_origin_status",
+                                                "pg_stat_file",
+                                                "pg_stat_have_stats",
+                                                "pg_switch_wal",
+                                                "pg_wal_replay_pause",
+                                                "pg_wal_replay_resume"};
+  if (!IsMissingFunction(name)) return MissingCallers::kAll;
+  if (std::ranges::count(kOfMonitors, name) > 0) return MissingCallers::kMonitors;
+  const bool is_privileged = std::ranges::count(kOfSuperusers, name) > 0 ||
+                             name.starts_with("pg_stat_reset") ||
+                             name.starts_with("pg_replication_origin_");
+  return is_privileged ? MissingCallers::kSuperusers : MissingCallers::kAll;
+}
+
 bool IsMissingFunction(std::string_view name) {
   return std::binary_search(Names().begin(), Names().end(), name);
 }

@@ -9,4 +9,8 @@ namespace steno::sql {
 // Whether PostgreSQL has functions of that name, and Steno none. Thread-safe.
 bool IsMissingFunction(std::string_view name);
 
+// Who may execute a missing function in PostgreSQL, unless others are granted that.
+enum class MissingCallers { kAll, kMonitors, kSuperusers };
+MissingCallers CallersOfMissing(std::string_view name);
+
 }  // namespace steno::sql

@@ -1,6 +1,9 @@
 // CREATE EXTENSION and DROP EXTENSION.
+#include <algorithm>
+
 #include "sql/catalog/objects/extensions.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
@@ -45,6 +48,20 @@ Task<SqlStatus> CheckManagesExtension(const Extension* extension, std::string de
   if (roles->IsSuperuser(context->scope.user) || (extension != kExtensions && may_create))
     co_return SqlStatus();
   co_return errors::InsufficientPrivilege(std::move(denial));
+}
+
+// Extensions that Steno lacks, and that only superusers can create in PostgreSQL.
+bool IsUntrustedElsewhere(std::string_view name) {
+  constexpr std::string_view kNames[] = {
+      "adminpack",       "amcheck",    "autoinc",         "bloom",
+      "citus",           "dblink",     "earthdistance",   "file_fdw",
+      "insert_username", "intagg",     "moddatetime",     "pageinspect",
+      "pg_buffercache",  "pg_cron",    "pg_freespacemap", "pg_logicalinspect",
+      "pg_prewarm",      "pg_surgery", "pg_visibility",   "pg_walinspect",
+      "pglogical",       "pgrowlocks", "pgstattuple",     "plperlu",
+      "plpython3u",      "pltclu",     "postgis",         "postgres_fdw",
+      "refint",          "sslinfo",    "timescaledb",     "xml2"};
+  return std::ranges::count(kNames, name) > 0;
 }
 
 Task<ResolvedObject> ResolveExtension(const ObjectCommand* command, const ObjectRef* ref,
@@ -121,11 +138,14 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
 
 Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context) {
   const Extension* const extension = FindExtension(name);
-  if (extension == nullptr) co_return SqlStatus();
+  std::string denial = "permission denied to create extension \"" + name + "\"";
+  if (extension == nullptr) {
+    if (!IsUntrustedElsewhere(name)) co_return SqlStatus();
+    co_return co_await CheckIsSuperuser(std::move(denial), context);
+  }
   CO_ASSIGN_OR_RETURN(const bool created, co_await IsCreated(extension, context));
   if (created) co_return SqlStatus();
-  co_return co_await CheckManagesExtension(
-      extension, "permission denied to create extension \"" + name + "\"", context);
+  co_return co_await CheckManagesExtension(extension, std::move(denial), context);
 }
 
 ObjectOperations ExtensionOperations() {

@@ -364,6 +364,11 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
                                            SchemaContext* context) {
   if (!create->aggregate)
     CO_RETURN_IF_ERROR(co_await CheckMaySetOptions(&create->options, context));
+  for (const ast::Option& option : create->options) {
+    if (option.name != "language" || (option.text != "c" && option.text != "internal")) continue;
+    CO_RETURN_IF_ERROR(
+        co_await CheckIsSuperuser("permission denied for language " + option.text, context));
+  }
   const std::string tag = SchemaStatementTag(*create);
   Routine routine;
   SqlStatus calls;

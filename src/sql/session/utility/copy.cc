@@ -16,9 +16,18 @@
 namespace steno::sql {
 namespace {
 
-SqlResult<CopyFormat> FormatOfStream(const ast::CopyStatement& copy) {
-  if (copy.endpoint == ast::CopyStatement::Endpoint::kStdio) return CopyFormatOf(copy);
-  return errors::FeatureNotSupported("COPY to or from a file of the server is not supported")
+Task<SqlResult<CopyFormat>> FormatOfStream(const ast::CopyStatement* copy, SessionState* state) {
+  using Endpoint = ast::CopyStatement::Endpoint;
+  if (copy->endpoint == Endpoint::kStdio) co_return CopyFormatOf(*copy);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->identity().LoadRoles());
+  const std::string_view needed = copy->endpoint == Endpoint::kProgram ? "pg_execute_server_program"
+                                  : copy->from                         ? "pg_read_server_files"
+                                                                       : "pg_write_server_files";
+  const bool allowed = roles->Inherits(state->settings().user().id, roles->Find(needed)->id);
+  co_return (
+      allowed ? errors::FeatureNotSupported("COPY to or from a file of the server is not supported")
+              : errors::InsufficientPrivilege(
+                    "permission denied to COPY to or from a file or program of the server"))
       .WithHint("Use \\copy of the client.");
 }
 
@@ -106,7 +115,7 @@ bool CopyUsesCatalog(const PlannedCopy& plan) {
 Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* target,
                               const StatementCall* call, SessionState* state,
                               SessionCatalog* catalog, Portals* portals, Auditor* auditor) {
-  CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  CO_ASSIGN_OR_RETURN(CopyFormat format, co_await FormatOfStream(copy, state));
   const auto notify = [&](const SqlError& notice) {
     state->notices().Send(call->out, "NOTICE", state->types().WithNames(notice));
   };
@@ -164,7 +173,7 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
 Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
                         SessionState* state, SessionCatalog* catalog, Portals* portals,
                         QueryRunner* queries, Auditor* auditor) {
-  CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  CO_ASSIGN_OR_RETURN(CopyFormat format, co_await FormatOfStream(copy, state));
   CO_RETURN_IF_ERROR(RejectedRows::Of(*copy, format.binary, nullptr));
   CopySource source;
   CO_ASSIGN_OR_RETURN(const PlanPtr plan,

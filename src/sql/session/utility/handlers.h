@@ -113,6 +113,6 @@ Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const Statem
 
 // --- Others ---
 Task<Outcome> RunUnsupported(const ast::UnsupportedStatement* statement, const StatementCall* call,
-                             Notices* notices);
+                             Notices* notices, Settings* settings);
 
 }  // namespace steno::sql

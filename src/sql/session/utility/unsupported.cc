@@ -1,7 +1,9 @@
 // Statements that do nothing here, or are refused.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -27,10 +29,26 @@ std::vector<SqlError> NoticesOfAbsent(const ast::UnsupportedStatement& drop) {
   return notices;
 }
 
+// Programs try these, and do without them if they get 42501, as PostgreSQL gives to other roles.
+bool IsForSuperusers(std::string_view feature) {
+  constexpr std::string_view kFeatures[] = {"ALTER FOREIGN DATA",
+                                            "CREATE ACCESS METHOD",
+                                            "CREATE FOREIGN DATA",
+                                            "CREATE LANGUAGE",
+                                            "CREATE OPERATOR CLASS",
+                                            "CREATE OPERATOR FAMILY",
+                                            "CREATE TABLESPACE",
+                                            "CREATE TEXT SEARCH PARSER",
+                                            "CREATE TEXT SEARCH TEMPLATE",
+                                            "CREATE TYPE",
+                                            "LOAD"};
+  return std::ranges::count(kFeatures, feature) > 0;
+}
+
 }  // namespace
 
 Task<Outcome> RunUnsupported(const ast::UnsupportedStatement* statement, const StatementCall* call,
-                             Notices* notices) {
+                             Notices* notices, Settings* settings) {
   const std::string& feature = statement->feature;
   if (!statement->absent.empty()) {
     for (const SqlError& notice : NoticesOfAbsent(*statement))
@@ -45,6 +63,10 @@ Task<Outcome> RunUnsupported(const ast::UnsupportedStatement* statement, const S
                           : feature.starts_with("ALTER INDEX") ? "ALTER INDEX"
                                                                : feature);
     co_return ExecuteOutcome::kComplete;
+  }
+  if (IsForSuperusers(feature) && !settings->user().superuser) {
+    co_return errors::InsufficientPrivilege("permission denied to run " + feature)
+        .WithDetail("Only superusers may run it, and Steno does not support it.");
   }
   co_return errors::FeatureNotSupported(feature + " is not supported");
 }

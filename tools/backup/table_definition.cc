@@ -223,7 +223,7 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
       out += " COLLATE " + QuoteIdentifier(name->first) + "." + QuoteIdentifier(name->second);
     }
   }
-  const std::string expression = sql::WithRelationNames(column.default_expr, *names_);
+  const std::string expression = sql::ShownSql(column.default_expr, *names_);
   if (column.identity != 0) {
     const auto sequence = std::ranges::find(catalog_->sequences, column.identity_sequence,
                                             [](const sql::SequencePtr& s) { return s->id; });

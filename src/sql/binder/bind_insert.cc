@@ -477,7 +477,7 @@ class InsertBinder {
         node_->conflict_indexes.push_back(c.index_id);
         if (context_.names != nullptr) {
           context_.names->others.push_back(
-              {&conflict.constraint, {StoredName::Kind::kConstraint, table_->id, c.index_id}});
+              {&conflict.constraint, {Reference::Kind::kConstraint, table_->id, c.index_id}});
         }
         std::set<int> read;
         for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));

@@ -12,10 +12,8 @@
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/row_query.h"
 #include "sql/catalog/describe/type_names.h"
-#include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
 #include "sql/parser/parser.h"
@@ -24,14 +22,16 @@ namespace steno::sql {
 namespace {
 
 // Returns the policy with the names that the table and its columns have in this descriptor.
-std::string WithOwnNames(const std::string& stored, const TableDescriptor& table) {
-  return WithNames(stored, [&](const StoredName& name) -> std::string {
-    const bool is_constant = name.kind == StoredName::Kind::kRelation && !IsPolicyQuery(stored);
+std::string WithOwnNames(const StoredSql& stored, const TableDescriptor& table) {
+  return stored.Printed([&](const Reference& name) -> std::string {
+    const bool is_constant = name.kind == Reference::Kind::kOid ||
+                             name.kind == Reference::Kind::kObject ||
+                             (name.kind == Reference::Kind::kRelation && !stored.is_query());
     if (name.id != table.id || is_constant) return ToMarker(name);
     // No alias in the policy can be like this one.
-    if (name.kind == StoredName::Kind::kOwnName) return QuoteIdentifier(kByIdSchema);
-    if (name.kind != StoredName::Kind::kColumn) return QuoteIdentifier(table.name);
-    const int ordinal = table.OrdinalOf(name.column);
+    if (name.kind == Reference::Kind::kOwnName) return QuoteIdentifier(kByIdSchema);
+    if (name.kind != Reference::Kind::kColumn) return QuoteIdentifier(table.name);
+    const int ordinal = table.OrdinalOf(name.part);
     return ordinal < 0 ? "\"?\""
                        : QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
   });
@@ -103,19 +103,18 @@ SqlResult<ExprPtr> AsQueryForEachRow(const BindContext& context, DescriptorId us
                          row, call);
 }
 
-SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
-                                   const std::string& stored, const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const ast::QueryPtr query,
-                   ParseStoredQuery(PolicyQueryOf(stored), context->view));
+SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user, const StoredSql& stored,
+                                   const TableDescriptor& table) {
+  ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(WithUses(stored), context->view));
   ASSIGN_OR_RETURN(const RowCondition condition, BindOverRow(context, user, *query, table));
   if (!condition.is_correlated) return condition.bound;
   return AsQueryForEachRow(*context, user, condition, table, kPolicyCall);
 }
 
 // `name`: of the table, as the statement has it.
-SqlResult<std::string> DefinePolicyQuery(const ast::Expr& expr, const ast::QualifiedName& name,
-                                         const TableDescriptor& table,
-                                         const FormatSettings& settings, CatalogView* view) {
+SqlResult<StoredSql> DefinePolicyQuery(const ast::Expr& expr, const ast::QualifiedName& name,
+                                       const TableDescriptor& table, const FormatSettings& settings,
+                                       CatalogView* view) {
   std::string from = QuoteIdentifier(name.name);
   if (!name.schema.empty()) from.insert(0, QuoteIdentifier(name.schema) + ".");
   std::string text(kPolicyQueryBegin);
@@ -139,11 +138,11 @@ SqlResult<std::string> DefinePolicyQuery(const ast::Expr& expr, const ast::Quali
 
 }  // namespace
 
-SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const std::string& stored,
+SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const StoredSql& stored,
                                const TableDescriptor& table) {
-  if (IsPolicyQuery(stored)) {
+  if (stored.is_query()) {
     // Most policies are asked about rows as they were and as they become.
-    const std::pair key(user, stored);
+    const std::pair key(user, stored.bytes());
     const auto known = context->policies.find(key);
     if (known != context->policies.end()) return known->second;
     ASSIGN_OR_RETURN(ExprPtr bound, BindPolicyQuery(context, user, stored, table));
@@ -151,19 +150,21 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const st
     return bound;
   }
   ConstraintDescriptor check;
-  check.check_expr = ToParsable(WithOwnNames(stored, table));
+  check.check_expr = StoredSql::Expression(WithOwnNames(stored, table));
   ASSIGN_OR_RETURN(ExprPtr condition, CheckOf(check, table, context->view));
   context->needs_system_catalog |= UsesSystemCatalog(*condition);
   return condition;
 }
 
 SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
-                                      const std::string& stored, const TableDescriptor& table) {
-  const bool is_query = IsPolicyQuery(stored);
-  if (!is_query && RoutinesIn(stored).empty()) return ConditionOf(context, user, stored, table);
+                                      const StoredSql& stored, const TableDescriptor& table) {
+  const bool is_query = stored.is_query();
+  if (!is_query && !stored.Find(Reference::Kind::kRoutine).has_value())
+    return ConditionOf(context, user, stored, table);
   ASSIGN_OR_RETURN(CatalogView* const present, context->view->Present());
   const std::string text = (is_query ? "" : "SELECT ") + WithOwnNames(stored, table);
-  ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(PolicyQueryOf(text), present));
+  ASSIGN_OR_RETURN(const ast::QueryPtr query,
+                   ParseStoredQuery(WithUses(StoredSql::Query(text)), present));
   // This only finds the columns. Privileges are checked when the query runs.
   BindContext inspection = ContextOfStored(present);
   inspection.user = inspection.invoker = kRootRoleId;
@@ -173,10 +174,10 @@ SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
   return AsQueryForEachRow(*context, user, condition, table, kPresentPolicyCall);
 }
 
-SqlResult<std::string> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,
-                                  const TableDescriptor& table, const FormatSettings& settings,
-                                  CatalogView* view) {
-  std::string text;
+SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,
+                                const TableDescriptor& table, const FormatSettings& settings,
+                                CatalogView* view) {
+  StoredSql text;
   std::vector<uint32_t> columns;
   SqlResult<ExprPtr> bound = BindCheck(expr, table, settings, &text, &columns, view);
   if (!bound.has_value()) {
@@ -204,7 +205,7 @@ SqlResult<std::string> BindPolicy(const ast::Expr& expr, const ast::QualifiedNam
     if (node->kind != ExprKind::kColumn) return nullptr;
     auto column = std::make_shared<Expr>(*node);
     column->name = ToMarker(
-        {StoredName::Kind::kColumn, table.id, table.columns[static_cast<size_t>(node->index)].id});
+        {Reference::Kind::kColumn, table.id, table.columns[static_cast<size_t>(node->index)].id});
     return column;
   });
   return StoredText(marked);

@@ -251,7 +251,7 @@ class SelectBinder {
         const auto column = std::ranges::find(columns, table.name, &ScopeColumn::table);
         if (column == columns.end() || !column->source.by_own_name) continue;
         context_.names->others.push_back(
-            {&table.name, {StoredName::Kind::kOwnName, column->source.relation}});
+            {&table.name, {Reference::Kind::kOwnName, column->source.relation}});
       }
     }
   }

@@ -135,18 +135,18 @@ class BinderRunner final : public datadriven::Runner {
     column.type = *bound_type;
     const auto parsed = ParseExpression(sql);
     if (!parsed.has_value()) return DescribeError(parsed.error(), sql);
-    std::string text;
+    StoredSql text;
     const SqlResult<ExprPtr> bound =
         BindDefault(**parsed, column, FormatSettings::Default(), nullptr, &text);
-    return bound.has_value() ? text + "\n" : DescribeError(bound.error(), sql);
+    return bound.has_value() ? text.bytes() + "\n" : DescribeError(bound.error(), sql);
   }
 
   static SqlResult<std::string> StoredCheck(const std::string& sql, const TableDescriptor& table) {
     ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(sql));
-    std::string text;
+    StoredSql text;
     std::vector<uint32_t> column_ids;
     RETURN_IF_ERROR(BindCheck(*parsed, table, FormatSettings::Default(), &text, &column_ids));
-    return text;
+    return text.bytes();
   }
 
   static std::string Check(const std::string& sql, const TableDescriptor& table) {

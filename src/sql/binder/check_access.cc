@@ -167,7 +167,7 @@ SqlResult<std::vector<std::pair<std::string, ExprPtr>>> ConditionsFor(
   for (const Policy& policy : set.access->policies) {
     if (!HoldsFor(policy, *set.roles, user, command)) continue;
     const bool check = written && !policy.allowed.empty();
-    const std::string& stored = check ? policy.allowed : policy.visible;
+    const StoredSql& stored = check ? policy.allowed : policy.visible;
     // Without a condition for these rows, a policy neither admits nor restricts any.
     if (stored.empty()) continue;
     ASSIGN_OR_RETURN(ExprPtr condition, set.access->past == nullptr

@@ -34,15 +34,15 @@ SqlStatus RefusePolicies(const BindContext& context, DescriptorId user,
 // --- bind_policy.cc ---
 // The condition of a policy as the catalog keeps it: over the table's columns. `name`: of the
 // table, as the statement has it. 0A000 with subqueries that say something of the row.
-SqlResult<std::string> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,
-                                  const TableDescriptor& table, const FormatSettings& settings,
-                                  CatalogView* view);
+SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,
+                                const TableDescriptor& table, const FormatSettings& settings,
+                                CatalogView* view);
 // A stored condition, over ordinals of the table; its subqueries read what `user` may.
-SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const std::string& stored,
+SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const StoredSql& stored,
                                const TableDescriptor& table);
 // The same for a table of the past and one of today's policies: its subqueries and functions read
 // the present.
 SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
-                                      const std::string& stored, const TableDescriptor& table);
+                                      const StoredSql& stored, const TableDescriptor& table);
 
 }  // namespace steno::sql

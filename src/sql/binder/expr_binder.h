@@ -134,7 +134,7 @@ class ExprBinder {
   SqlResult<ExprPtr> MakeCall(const std::string& name, ExprList args, int position);
 
   // Calls the function of an operator or a cast, which the catalog names `stored`.
-  SqlResult<ExprPtr> CallStored(const std::string& stored, ExprList args, int position);
+  SqlResult<ExprPtr> CallStored(const StoredSql& stored, ExprList args, int position);
   // 54001 where `e`, which the statement has once, comes to stand in too many places of it: what
   // copies inside of what is copied would double with every level.
   SqlStatus CheckCopies(const Expr& e, size_t copies);
@@ -274,7 +274,7 @@ class ExprBinder {
   // What stands for the aggregate whose result the plan has in the column.
   ExprPtr AggregateValue(ColumnId column, const std::shared_ptr<Expr>& fold);
   SqlResult<ExprPtr> BindProcedure(const ast::FunctionCall& e);
-  SqlResult<ExprPtr> BindDefaultArgument(const std::string& text, Type type);
+  SqlResult<ExprPtr> BindDefaultArgument(const StoredSql& text, Type type);
   SqlResult<ExprPtr> MakeRoutine(const RoutinePtr& all, const Routine& routine, Type type,
                                  ExprList args, int position);
 

@@ -10,6 +10,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -54,7 +55,7 @@ SqlResult<ExprPtr> BindCheckWith(BindContext* context, const ast::Expr& expr,
   return CoerceToBool(*context, std::move(bound), "CHECK");
 }
 
-SqlResult<ExprPtr> ReadCheck(BindContext* context, const std::string& stored,
+SqlResult<ExprPtr> ReadCheck(BindContext* context, const StoredSql& stored,
                              const TableDescriptor& table) {
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(stored));
   return BindCheckWith(context, *parsed, table);
@@ -62,17 +63,16 @@ SqlResult<ExprPtr> ReadCheck(BindContext* context, const std::string& stored,
 
 // What the catalog is about to store must mean the same when it is read: else every later statement
 // on the table would fail, or test another column. `read`: what reading it has come to.
-SqlError CannotStore(const std::string& text, const SqlResult<ExprPtr>& read) {
+SqlError CannotStore(const StoredSql& text, const SqlResult<ExprPtr>& read) {
   if (!read.has_value() && IsNeedsLoading(read.error())) return read.error();
-  return errors::FeatureNotSupported("an expression that is stored as " + text +
+  return errors::FeatureNotSupported("an expression that is stored as " + SqlForMessage(text) +
                                      " is not supported");
 }
 
 }  // namespace
 
 SqlResult<ExprPtr> BindDefault(const ast::Expr& expr, const ColumnDescriptor& column,
-                               const FormatSettings& settings, CatalogView* view,
-                               std::string* text) {
+                               const FormatSettings& settings, CatalogView* view, StoredSql* text) {
   BindContext context(view);
   context.settings = &settings;
   context.stored = true;
@@ -91,10 +91,8 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
   if (column.hidden) {
     return MakeFunction(FindFunctions("unique_rowid")[0], Type{TypeId::kInt8}, {});
   }
-  std::string text = column.default_expr;
-  if (column.identity != 0) {
-    text = "nextval('" + std::to_string(column.identity_sequence) + "'::regclass)";
-  }
+  const StoredSql text =
+      column.identity != 0 ? NextValueOf(column.identity_sequence) : column.default_expr;
   if (text.empty()) return MakeNull(column.type);
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
   BindContext context = ContextOfStored(view);
@@ -102,7 +100,7 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
 }
 
 SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table,
-                             const FormatSettings& settings, std::string* text,
+                             const FormatSettings& settings, StoredSql* text,
                              std::vector<uint32_t>* column_ids, CatalogView* view) {
   BindContext context(view);
   context.settings = &settings;
@@ -133,9 +131,9 @@ SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDe
   return ReadCheck(&context, constraint.check_expr, table);
 }
 
-SqlResult<std::string> CheckWithNames(const ConstraintDescriptor& constraint,
-                                      const TableDescriptor& before, const TableDescriptor& after,
-                                      CatalogView* view) {
+SqlResult<StoredSql> CheckWithNames(const ConstraintDescriptor& constraint,
+                                    const TableDescriptor& before, const TableDescriptor& after,
+                                    CatalogView* view) {
   BindContext context = ContextOfStored(view);
   context.stored = context.rereads = true;
   // It is written again, not computed.
@@ -144,10 +142,10 @@ SqlResult<std::string> CheckWithNames(const ConstraintDescriptor& constraint,
   return StoredText(WithColumnNames(bound, after));
 }
 
-std::string StoredText(const ExprPtr& e) {
+StoredSql StoredText(const ExprPtr& e) {
   ExprPrinter printer({});
   printer.Print(*e, /*implicit=*/false);
-  return printer.Take();
+  return StoredSql::Expression(printer.Take());
 }
 
 ExprPtr WithColumnNames(const ExprPtr& e, const TableDescriptor& table) {

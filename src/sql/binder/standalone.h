@@ -35,8 +35,7 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
 // subqueries and aggregates. `*text` gets what the catalog stores (ColumnDescriptor::default_expr).
 // `view` finds the sequences that it names; null: there are none.
 SqlResult<ExprPtr> BindDefault(const ast::Expr& expr, const ColumnDescriptor& column,
-                               const FormatSettings& settings, CatalogView* view,
-                               std::string* text);
+                               const FormatSettings& settings, CatalogView* view, StoredSql* text);
 // A stored default; a NULL constant where the column has none (the hidden row id: its generator; an
 // identity column: its sequence's next value). `view` finds the functions that users made which it
 // calls, here and for all that is stored; null: there are none.
@@ -46,16 +45,16 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view);
 // (ConstraintDescriptor::check_expr), `*column_ids` the columns that it refers to. `view` finds the
 // types that it names, here and below; null: those of the system alone.
 SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table,
-                             const FormatSettings& settings, std::string* text,
+                             const FormatSettings& settings, StoredSql* text,
                              std::vector<uint32_t>* column_ids, CatalogView* view = nullptr);
 // A stored check.
 SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDescriptor& table,
                            CatalogView* view);
 // The text of a stored check with the columns' names in `after`; it was written by those in
 // `before`, which has the same columns at the same ordinals.
-SqlResult<std::string> CheckWithNames(const ConstraintDescriptor& constraint,
-                                      const TableDescriptor& before, const TableDescriptor& after,
-                                      CatalogView* view);
+SqlResult<StoredSql> CheckWithNames(const ConstraintDescriptor& constraint,
+                                    const TableDescriptor& before, const TableDescriptor& after,
+                                    CatalogView* view);
 
 // What the column at `ordinal` holds once its type is `type`, over full rows of the table as it is:
 // `expr` (USING), or where that is null the column itself, cast by assignment. 42804 where only an
@@ -65,7 +64,7 @@ SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& 
                                   CatalogView* view = nullptr);
 
 // The text of an expression as the catalog stores it.
-std::string StoredText(const ExprPtr& e);
+StoredSql StoredText(const ExprPtr& e);
 // The expression, over ordinals of the table, with the names that its columns have there.
 ExprPtr WithColumnNames(const ExprPtr& e, const TableDescriptor& table);
 

@@ -19,24 +19,30 @@
 //                       kDefault, kColumnType   table (column)       a default; GENERATED
 //                       kView, kTrigger, kSignature                  a query, WHEN, a default
 //
-// Collations that expressions name have the entries that functions have which these call.
+// Whatever else stored SQL names has the same entries as a function that it calls.
 //
 // Each is an entry of its own in KV (keys::Dependent), beside the descriptors: so a sequence or a
 // table can gain dependents without a new version of itself, which would end transactions that use
-// it. The entries follow from the dependents' descriptors and policies, and only the functions here
-// write them; so they cannot say anything else.
+// it. The entries follow from the dependents' descriptors and policies (references.h), and only the
+// functions here write them; so they cannot say anything else.
+//
+// Older releases maintain only some of the entries, and would leave the others behind. These are
+// written from cluster format 8 on, and CompleteDependencies adds them for older definitions.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
+
+struct Publication;  // replication/publications.h
 
 enum class DependencyKind : uint8_t {
   kDefault = 0,
@@ -52,6 +58,8 @@ enum class DependencyKind : uint8_t {
   kPolicy = 10,
   kDomain = 11,
   kTypedTable = 12,
+  kPartitionKey = 13,
+  kPublication = 14,  // a row filter; never stored, because one record has all publications
   kEventTrigger = 32,
 };
 
@@ -69,18 +77,26 @@ struct DependencyEntry {
 
 // What the relation depends on, as its descriptor says; ascending.
 std::vector<DependencyEntry> DependenciesOf(const Relation& relation);
+std::vector<DependencyEntry> DependenciesOf(DescriptorId table, std::vector<Policy> policies);
+std::vector<DependencyEntry> DependenciesOf(Publication publication);
+// Whether the entry's dependent part has values of the type, and does not only name it in SQL.
+bool HasValuesOfType(const Relation& dependent, const DependencyEntry& entry);
 
 // Who depends on the object or on parts of it.
 Task<SqlResult<std::vector<DependencyEntry>>> DependentsOf(kv::Txn* txn, DescriptorId object);
 
 // Writes the descriptor, and what changes of its dependencies. `before`: what it replaces, if
 // anything.
-void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Relation& relation);
+void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Relation& relation,
+                 ClusterFormat format);
 // Removes the descriptor and its dependencies; those of others on it are theirs to remove.
 void DeleteRelation(kv::Txn* txn, const Relation& relation);
 // What changes of the dependencies of a table's policies. Before the table goes: to none.
 void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<Policy>& before,
-                           const std::vector<Policy>& policies);
+                           const std::vector<Policy>& policies, ClusterFormat format);
+// Writes the entries of these definitions that releases before format 8 leave out.
+void CompleteDependencies(kv::Txn* txn, const Relation& relation,
+                          const std::vector<Policy>& policies);
 
 // The same for a dependent that is no relation. Both lists are ascending.
 void PutDependencies(kv::Txn* txn, const std::vector<DependencyEntry>& before,

@@ -31,6 +31,7 @@
 #include <vector>
 
 #include "kv/api/types.h"
+#include "sql/stored/stored_sql.h"
 #include "sql/types/id_ranges.h"
 #include "sql/types/own_types.h"
 #include "sql/types/type.h"
@@ -59,8 +60,8 @@ struct ColumnDescriptor {
   bool not_null = false;
   // Hidden columns are not in `*` and have no name that users can write: the row id.
   bool hidden = false;
-  // SQL text, as pg_get_expr prints it; empty: none.
-  std::string default_expr;
+  // Empty: none.
+  StoredSql default_expr;
   // GENERATED ALWAYS AS (default_expr) STORED: over the table's other columns.
   bool computed = false;
   // Declared VIRTUAL. Its expression is immutable, so it is computed and stored like the others.
@@ -136,7 +137,7 @@ struct ConstraintDescriptor {
   std::string name;
   std::vector<uint32_t> column_ids;  // of check constraints: those it refers to
   uint32_t index_id = 0;             // primary key, unique, exclusion
-  std::string check_expr;            // SQL text without the parentheses around it
+  StoredSql check_expr;              // without the parentheses around it
   // Foreign keys.
   DescriptorId referenced_table = 0;
   std::vector<uint32_t> referenced_column_ids;
@@ -161,9 +162,9 @@ struct ConstraintDescriptor {
 };
 
 // A query in the catalog, with ids in place of the names of relations and columns, so that renaming
-// changes nothing: see stored_query.h.
+// changes nothing.
 struct StoredQuery {
-  std::string text;  // empty: none
+  StoredSql text;  // empty: none
   // What it refers to: relations, each with the columns that it uses, ascending.
   struct Use {
     DescriptorId relation = 0;
@@ -189,7 +190,7 @@ struct TriggerDescriptor {
   bool truncates = false;
   std::vector<uint32_t> columns;  // UPDATE OF; empty: any
   // WHEN, over "old" and "new": as the conditions of policies are stored. Empty: always.
-  std::string condition;
+  StoredSql condition;
   std::vector<std::string> arguments;
   std::string old_table;  // REFERENCING; empty: none
   std::string new_table;
@@ -317,8 +318,8 @@ struct ViewDescriptor {
   struct Column {
     std::string name;
     Type type;
-    std::string default_expr = {};  // for INSERT and UPDATE through the view; empty: none
-    DescriptorId domain = 0;  // as in ColumnDescriptor, but only shown; needs cluster format 8
+    StoredSql default_expr = {};  // for INSERT and UPDATE through the view; empty: none
+    DescriptorId domain = 0;      // as in ColumnDescriptor, but only shown; needs cluster format 8
     friend bool operator==(const Column&, const Column&) = default;
   };
   // WITH CHECK OPTION: what is written through the view must be in it; cascaded: and in those
@@ -348,7 +349,7 @@ struct TypeDescriptor {
   struct Check {
     DescriptorId oid = 0;
     std::string name;
-    std::string expr;  // SQL text over the column "value"
+    StoredSql expr;  // over the column "value"
     bool validated = true;
     friend bool operator==(const Check&, const Check&) = default;
   };
@@ -368,13 +369,13 @@ struct TypeDescriptor {
   // Collations: pg_collation.collprovider, 'i' or 'c'; else 0.
   char collation_provider = 0;
   bool deterministic = true;
-  std::string default_expr;
+  StoredSql default_expr;
   std::vector<Check> checks;
   std::vector<TypeField> fields;  // of a composite type
   std::string locale;             // of a collation, as written
   std::string collation_version;
   // A range's options, only shown: the function as stored expressions name it, the collation's OID.
-  std::string subtype_diff;
+  StoredSql subtype_diff;
   DescriptorId range_collation = 0;
 
   bool is_collation() const { return collation_provider != 0; }
@@ -395,7 +396,7 @@ struct Routine {
     Type type;                // record, for rows of a relation
     DescriptorId row_of = 0;  // that relation
     char mode = 'i';          // as pg_proc.proargmodes: i, o, b, v, t
-    std::string default_expr;
+    StoredSql default_expr;
     friend bool operator==(const Parameter&, const Parameter&) = default;
   };
 
@@ -416,14 +417,14 @@ struct Routine {
   std::string cost;  // as written; empty: the default
   std::string rows;
   std::vector<std::pair<std::string, std::string>> settings;  // SET name = value
+  // It has one of these two: a body in a string, or one written as RETURN or BEGIN ATOMIC.
   std::string source;
-  // RETURN expression, or BEGIN ATOMIC: `source` is the standard's own syntax.
-  bool standard_body = false;
-  // CREATE AGGREGATE; it has no `source`.
+  StoredSql body;
+  // CREATE AGGREGATE; it has no body.
   struct Aggregate {
     // A function that it calls: the name as stored expressions have it; empty: none.
     struct Function {
-      std::string name;
+      StoredSql name;
       uint32_t oid = 0;  // 0: it is built in, and its OID may differ between releases
       bool strict = false;
       friend bool operator==(const Function&, const Function&) = default;
@@ -437,6 +438,8 @@ struct Routine {
     friend bool operator==(const Aggregate&, const Aggregate&) = default;
   };
   std::optional<Aggregate> aggregate;
+
+  bool has_standard_body() const { return !body.empty(); }
 
   friend bool operator==(const Routine&, const Routine&) = default;
 };

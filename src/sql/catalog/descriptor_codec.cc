@@ -105,7 +105,7 @@ void WriteColumn(RecordWriter& w, uint8_t version, const ColumnDescriptor& c) {
   WriteType(w, c.type);
   w.Bool(c.not_null);
   w.Bool(c.hidden);
-  w.String(c.default_expr);
+  w.String(c.default_expr.bytes());
   w.U8(static_cast<uint8_t>(c.state));
   if (version < 2) return;
   w.U8(static_cast<uint8_t>(c.identity));
@@ -144,7 +144,7 @@ void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) 
 }
 
 void WriteQuery(RecordWriter& w, const StoredQuery& query) {
-  w.String(query.text);
+  w.String(query.text.bytes());
   w.Varint(query.uses.size());
   for (const StoredQuery::Use& use : query.uses) {
     w.Varint(use.relation);
@@ -158,7 +158,7 @@ void WriteConstraint(RecordWriter& w, uint8_t version, const ConstraintDescripto
   w.String(c.name);
   w.Ids(c.column_ids);
   w.Varint(c.index_id);
-  w.String(c.check_expr);
+  w.String(c.check_expr.bytes());
   w.Varint(c.referenced_table);
   w.Ids(c.referenced_column_ids);
   w.U8(static_cast<uint8_t>(c.on_delete));
@@ -189,7 +189,7 @@ void WriteTriggers(RecordWriter& w, uint8_t version,
       w.Bool(v);
     }
     w.Ids(t.columns);
-    w.String(t.condition);
+    w.String(t.condition.bytes());
     w.Varint(t.arguments.size());
     for (const std::string& argument : t.arguments) w.String(argument);
     w.String(t.old_table);
@@ -237,7 +237,7 @@ void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
   for (const ViewDescriptor::Column& c : v.columns) {
     w.String(c.name);
     WriteType(w, c.type);
-    if (version >= 7) w.String(c.default_expr);
+    if (version >= 7) w.String(c.default_expr.bytes());
   }
   WriteQuery(w, v.query);
   w.U8(static_cast<uint8_t>(v.check));
@@ -253,7 +253,7 @@ void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& al
     w.Varint(r.oid);
     w.Varint(r.owner);
     for (const bool v : {r.procedure, r.plpgsql, r.returns_set, r.strict, r.security_definer,
-                         r.leakproof, r.standard_body}) {
+                         r.leakproof, r.has_standard_body()}) {
       w.Bool(v);
     }
     w.Varint(r.parameters.size());
@@ -262,7 +262,7 @@ void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& al
       WriteType(w, p.type);
       w.Varint(p.row_of);
       w.U8(static_cast<uint8_t>(p.mode));
-      w.String(p.default_expr);
+      w.String(p.default_expr.bytes());
     }
     WriteType(w, r.result);
     w.Varint(r.result_row_of);
@@ -275,7 +275,7 @@ void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& al
       w.String(name);
       w.String(value);
     }
-    w.String(r.source);
+    w.String(r.has_standard_body() ? r.body.bytes() : r.source);
     if (version >= 7) WriteAggregate(w, r.aggregate);
   }
 }
@@ -289,12 +289,12 @@ void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t) {
   }
   WriteType(w, t.base);
   w.Bool(t.not_null);
-  w.String(t.default_expr);
+  w.String(t.default_expr.bytes());
   w.Varint(t.checks.size());
   for (const TypeDescriptor::Check& check : t.checks) {
     w.Varint(check.oid);
     w.String(check.name);
-    w.String(check.expr);
+    w.String(check.expr.bytes());
     w.Bool(check.validated);
   }
   if (version < 5) return;
@@ -352,7 +352,7 @@ class Reader : public RecordReader {
     c.type = ReadType();
     c.not_null = Bool();
     c.hidden = Bool();
-    c.default_expr = String();
+    c.default_expr = StoredSql::Expression(String());
     c.state = State();
     if (version_ < 2) return c;
     c.identity = static_cast<char>(U8());
@@ -404,7 +404,7 @@ class Reader : public RecordReader {
     c.name = String();
     c.column_ids = Ids();
     c.index_id = Id();
-    c.check_expr = String();
+    c.check_expr = StoredSql::Expression(String());
     c.referenced_table = Id();
     c.referenced_column_ids = Ids();
     c.on_delete = static_cast<char>(U8());
@@ -441,7 +441,7 @@ class Reader : public RecordReader {
   }
   StoredQuery Query() {
     StoredQuery query;
-    query.text = String();
+    query.text = StoredSql::Query(String());
     query.uses = List([&] {
       const DescriptorId relation = Id();
       return StoredQuery::Use{relation, Ids()};
@@ -453,7 +453,8 @@ class Reader : public RecordReader {
     ReadHead(&v);
     v.columns = List([&] {
       std::string name = String();
-      return ViewDescriptor::Column{std::move(name), ReadType(), version_ >= 7 ? String() : ""};
+      return ViewDescriptor::Column{std::move(name), ReadType(),
+                                    StoredSql::Expression(version_ >= 7 ? String() : "")};
     });
     v.query = Query();
     const uint8_t check = U8();
@@ -477,7 +478,7 @@ class Reader : public RecordReader {
         *v = Bool();
       }
       t.columns = Ids();
-      t.condition = String();
+      t.condition = StoredSql::Expression(String());
       t.arguments = List([&] { return String(); });
       t.old_table = String();
       t.new_table = String();
@@ -497,17 +498,18 @@ class Reader : public RecordReader {
     Routine r;
     r.oid = Id();
     r.owner = Id();
-    for (bool* v : {&r.procedure, &r.plpgsql, &r.returns_set, &r.strict, &r.security_definer,
-                    &r.leakproof, &r.standard_body}) {
+    for (bool* v :
+         {&r.procedure, &r.plpgsql, &r.returns_set, &r.strict, &r.security_definer, &r.leakproof}) {
       *v = Bool();
     }
+    const bool is_standard = Bool();
     r.parameters = List([&] {
       Routine::Parameter p;
       p.name = String();
       p.type = ReadType();
       p.row_of = Id();
       p.mode = static_cast<char>(U8());
-      p.default_expr = String();
+      p.default_expr = StoredSql::Expression(String());
       return p;
     });
     r.result = ReadType();
@@ -522,6 +524,7 @@ class Reader : public RecordReader {
       return std::pair(std::move(name), std::move(value));
     });
     r.source = String();
+    if (is_standard) r.body = StoredSql::Body(std::exchange(r.source, {}));
     if (version_ >= 7) r.aggregate = ReadAggregate(*this);
     Require(version_ >= 7 || !UsesNewMeanings(r));
     return r;
@@ -536,12 +539,12 @@ class Reader : public RecordReader {
     });
     t.base = ReadType();
     t.not_null = Bool();
-    t.default_expr = String();
+    t.default_expr = StoredSql::Expression(String());
     t.checks = List([&] {
       TypeDescriptor::Check check;
       check.oid = Id();
       check.name = String();
-      check.expr = String();
+      check.expr = StoredSql::Expression(String());
       check.validated = Bool();
       return check;
     });

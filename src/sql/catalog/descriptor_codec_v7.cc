@@ -55,7 +55,7 @@ void WriteAggregate(RecordWriter& w, const std::optional<Routine::Aggregate>& ag
   w.Bool(aggregate.has_value());
   if (!aggregate.has_value()) return;
   for (const auto* function : {&aggregate->step, &aggregate->finish, &aggregate->combine}) {
-    w.String(function->name);
+    w.String(function->name.bytes());
     w.Varint(function->oid);
     w.Bool(function->strict);
   }
@@ -69,7 +69,7 @@ std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r) {
   if (!r.Bool()) return std::nullopt;
   Routine::Aggregate aggregate;
   for (auto* function : {&aggregate.step, &aggregate.finish, &aggregate.combine}) {
-    function->name = r.String();
+    function->name = StoredSql::Name(r.String());
     function->oid = r.Id();
     function->strict = r.Bool();
   }
@@ -169,14 +169,14 @@ bool IsTypeOfVersion7(TypeId type) {
 void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
   w.Varint(type.base_domain);
   if (!IsOwnRangeId(type.id)) return;
-  w.String(type.subtype_diff);
+  w.String(type.subtype_diff.bytes());
   w.Varint(type.range_collation);
 }
 
 void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type) {
   type->base_domain = r.Id();
   if (!IsOwnRangeId(type->id)) return;
-  type->subtype_diff = r.String();
+  type->subtype_diff = StoredSql::Name(r.String());
   type->range_collation = r.Id();
 }
 

@@ -45,7 +45,7 @@ TableDescriptor SampleTable() {
   t.columns = {Column(1, "a", Type{TypeId::kInt4}), Column(3, "b", Type{TypeId::kVarchar, 14}),
                Column(4, "rowid", Type{TypeId::kInt8})};
   t.columns[0].not_null = true;
-  t.columns[1].default_expr = "'x'::text";
+  t.columns[1].default_expr = StoredSql::Expression("'x'::text");
   t.columns[1].state = ElementState::kWriteOnly;
   t.columns[2].hidden = true;
   t.indexes = {Index(1, "t_pkey", {{1, false}}), Index(2, "t_b", {{3, true}, {1, false}})};
@@ -61,7 +61,7 @@ TableDescriptor SampleTable() {
   check.oid = 16391;
   check.name = "t_check";
   check.column_ids = {1, 3};
-  check.check_expr = "(a > 0)";
+  check.check_expr = StoredSql::Expression("(a > 0)");
   check.validated = false;
   t.constraints = {key, check};
   t.next_column_id = 5;
@@ -105,7 +105,7 @@ ViewDescriptor SampleView() {
   v.database_id = kDefaultDatabaseId;
   v.name = "v";
   v.columns = {{"a", Type{TypeId::kInt4}}, {"b", Type{TypeId::kVarchar, 14}}};
-  v.query = {"SELECT 1", {{16384, {1, 3}}, {16390, {}}}};
+  v.query = {StoredSql::Query("SELECT 1"), {{16384, {1, 3}}, {16390, {}}}};
   v.check = ViewDescriptor::Check::kCascaded;
   v.updatable = true;
   return v;
@@ -130,7 +130,7 @@ TriggerDescriptor SampleTrigger() {
   t.timing = 'a';
   t.each_row = t.inserts = t.updates = true;
   t.columns = {1, 3};
-  t.condition = "old.a IS DISTINCT FROM new.a";
+  t.condition = StoredSql::Expression("old.a IS DISTINCT FROM new.a");
   t.arguments = {"x", ""};
   t.new_table = "added";
   t.enabled = 'D';
@@ -146,8 +146,8 @@ RoutineDescriptor SampleRoutines() {
   Routine& f = all.routines.emplace_back();
   f.oid = 16407;
   f.plpgsql = true;
-  f.parameters = {{"a", Type{TypeId::kInt4}, 0, 'i', "1"},
-                  {"", Type{TypeId::kRecord}, 16384, 'o', ""}};
+  f.parameters = {{"a", Type{TypeId::kInt4}, 0, 'i', StoredSql::Expression("1")},
+                  {"", Type{TypeId::kRecord}, 16384, 'o', {}}};
   f.result = Type{TypeId::kRecord};
   f.result_row_of = 16384;
   f.returns_set = f.strict = f.security_definer = true;
@@ -214,7 +214,7 @@ TEST(Descriptor, IsWrittenInTheOldestVersionThatHoldsItAll) {
   EXPECT_EQ(version_with([](Table& t) { t.columns[1].domain = 16404; }), 4);
   EXPECT_EQ(version_with([](Table& t) { t.indexes[1].predicate_column = 3; }), 3);
   EXPECT_EQ(version_with([](Table& t) { t.indexes[1].included = {3}; }), 3);
-  EXPECT_EQ(version_with([](Table& t) { t.query.text = "SELECT 1"; }), 3);
+  EXPECT_EQ(version_with([](Table& t) { t.query.text = StoredSql::Query("SELECT 1"); }), 3);
   EXPECT_EQ(version_with([](Table& t) { t.triggers = {SampleTrigger()}; }), 5);
   EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{kInetType}; }), 5);
   EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{kCitextType}; }), 6);

@@ -31,15 +31,15 @@ bool MayHaveAlias(std::string_view text, const std::string& name) {
 
 }  // namespace
 
-std::string WithDistinctAliases(std::string_view text,
+std::string WithDistinctAliases(const StoredSql& query,
                                 const std::function<std::string(DescriptorId)>& name_of,
                                 const OuterTable& outer) {
-  const auto marker_of = [](DescriptorId id) { return ToMarker({StoredName::Kind::kOwnName, id}); };
+  const auto marker_of = [](DescriptorId id) { return ToMarker({Reference::Kind::kOwnName, id}); };
   std::map<DescriptorId, std::string> names;
-  WithNames(text, [&](const StoredName& name) {
-    if (name.kind == StoredName::Kind::kOwnName) names.emplace(name.id, name_of(name.id));
-    return std::string();
-  });
+  const std::string& text = query.bytes();
+  for (const Reference& name : query.References()) {
+    if (name.kind == Reference::Kind::kOwnName) names.emplace(name.id, name_of(name.id));
+  }
   std::set<std::string> all;
   for (const auto& [id, name] : names) all.insert(name);
   std::set<std::string> used;
@@ -56,7 +56,7 @@ std::string WithDistinctAliases(std::string_view text,
     out = absl::StrReplaceAll(out, {{marker_of(id), QuoteIdentifier(alias)}});
     all.insert(std::move(alias));
   }
-  out = WithoutOwnAliases(out);
+  out = WithoutOwnAliases(StoredSql::Query(std::move(out))).bytes();
   if (!names.contains(outer.id) || !MayHaveAlias(text, names.at(outer.id))) return out;
   const std::string marker = marker_of(outer.id);
   return absl::StrReplaceAll(

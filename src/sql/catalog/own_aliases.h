@@ -1,11 +1,10 @@
-// How a printed query refers to relations that have no alias of their own (stored_query.h). After a
-// rename, a relation's name may be that of an alias or of another relation in the query, and would
-// then mean something else when a dump is restored. Pure.
+// How a printed query refers to relations that have no alias of their own. After a rename, a
+// relation's name may be that of an alias or of another relation in the query, and would then mean
+// something else when a dump is restored. Pure.
 #pragma once
 
 #include <functional>
 #include <string>
-#include <string_view>
 
 #include "sql/catalog/descriptor.h"
 
@@ -19,7 +18,7 @@ struct OuterTable {
 
 // Returns the text with a new alias for each relation whose name is ambiguous, and without the
 // aliases that only repeat a name. `name_of` returns a relation's name, not quoted.
-std::string WithDistinctAliases(std::string_view text,
+std::string WithDistinctAliases(const StoredSql& query,
                                 const std::function<std::string(DescriptorId)>& name_of,
                                 const OuterTable& outer);
 

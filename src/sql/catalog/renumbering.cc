@@ -1,28 +1,14 @@
 #include "sql/catalog/renumbering.h"
 
-#include <algorithm>
-#include <charconv>
 #include <memory>
+#include <utility>
 
 #include "sql/catalog/describe/type_names.h"
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/replication/streamed_tables.h"
-#include "sql/expr/object_literals.h"
 #include "sql/types/range/own_ranges.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
-namespace {
-
-// Whether a literal that follows is a regclass although it has no cast.
-bool EndsWithSequenceCall(std::string_view text) {
-  constexpr std::string_view kCalls[] = {"nextval(", "currval(", "setval(",
-                                         "pg_sequence_last_value(", "pg_get_sequence_data("};
-  return std::ranges::any_of(kCalls,
-                             [text](std::string_view call) { return text.ends_with(call); });
-}
-
-}  // namespace
 
 uint32_t Renumbering::ids_needed() const {
   const size_t blocks = range_blocks_.empty() ? 0 : range_blocks_.size() + 1;
@@ -59,28 +45,18 @@ TypeId Renumbering::Of(TypeId type) {
 }
 
 Relation Renumbering::Of(const Relation& relation) {
-  return std::visit(
-      [this](const auto& before) -> Relation {
-        using Kind = std::remove_cvref_t<decltype(*before)>;
-        auto copy = std::make_shared<Kind>(*before);
-        Change(&copy->id);
-        copy->schema_id = PlaceId(copy->schema_id);
-        copy->database_id = PlaceId(copy->database_id);
-        Change(copy.get());
-        return std::shared_ptr<const Kind>(std::move(copy));
-      },
-      relation);
+  Relation copy = VisitReferences(relation, this);
+  if (AsTable(copy) == nullptr) return copy;
+  auto table = std::make_shared<TableDescriptor>(*AsTable(copy));
+  SetStreamed(table.get(), false);
+  return TablePtr(std::move(table));
 }
 
 RelationAccess Renumbering::Of(RelationAccess access, const Relation& relation) {
   if (AsRoutine(relation) != nullptr) {
     for (auto& [oid, acl] : std::exchange(access.columns, {})) access.columns[Id(oid)] = acl;
   }
-  for (Policy& policy : access.policies) {
-    Change(&policy.oid);
-    Change(&policy.visible);
-    Change(&policy.allowed);
-  }
+  for (Policy& policy : access.policies) VisitReferences(&policy, this);
   return access;
 }
 
@@ -93,153 +69,37 @@ Datum Renumbering::Of(const Datum& value) {
   }
   if (value.kind() != Datum::Kind::kRecord) return value;
   RecordValue record = value.as_record();
-  for (Type& type : record.types) Change(&type);
+  for (Type& type : record.types) type.id = Of(type.id);
   for (Datum& field : record.values) field = Of(field);
   return Datum::FromRecord(std::move(record));
 }
 
-// Ids stand in markers (stored_query.h), in '16390'::regclass, and in a query's nextval('16390').
-void Renumbering::Change(std::string* stored_text) {
-  const std::string text = std::exchange(*stored_text, {});
-  size_t at = 0;
-  const auto number = [&] {
-    DescriptorId id = 0;
-    const auto read = std::from_chars(text.data() + at, text.data() + text.size(), id);
-    const auto end = static_cast<size_t>(read.ptr - text.data());
-    return std::pair(id, read.ec == std::errc() ? end : at);
-  };
-  const auto replace = [&] {
-    const auto [id, end] = number();
-    if (std::exchange(at, end) != end) *stored_text += std::to_string(Id(id));
-  };
-  while (at < text.size()) {
-    const char c = text[at++];
-    *stored_text += c;
-    if (c == '\x02' && at < text.size()) {
-      const char kind = text[at++];
-      *stored_text += kind;
-      replace();
-      if ((kind != 'f' && kind != 'v') || at == text.size()) continue;
-      *stored_text += text[at++];
-      replace();
-    } else if (c == '\'') {
-      const auto [id, end] = number();
-      const std::string_view rest = std::string_view(text).substr(end);
-      const bool argument =
-          EndsWithSequenceCall(std::string_view(text).substr(0, at - 1)) && rest.starts_with('\'');
-      const std::optional<ObjectLiteral> literal = ObjectLiteralAt(text, at);
-      if (literal.has_value() && literal->type == TypeId::kRegNamespace && id < kFirstUserId &&
-          groups_.contains(id)) {
-        *stored_text += std::to_string(PlaceId(id));
-        at = end;
-      } else if ((literal.has_value() && literal->type != TypeId::kRegRole) ||
-                 (argument && sequences_.contains(id))) {
-        replace();
-      }
-    }
-  }
+void Renumbering::VisitObject(const ReferenceOwner&, DescriptorId* id, uint32_t* part) {
+  VisitId(id);
+  VisitId(part);  // the number of a column is below kFirstUserId, and stays
 }
 
-void Renumbering::Change(StoredQuery* query) {
-  Change(&query->text);
-  for (StoredQuery::Use& use : query->uses) {
-    Change(&use.relation);
-    // For functions these are OIDs.
-    for (uint32_t& part : use.column_ids) {
-      if (part >= kFirstUserId) Change(&part);
-    }
-  }
+void Renumbering::VisitType(const ReferenceOwner&, Type* type, DescriptorId* declared) {
+  type->id = Of(type->id);
+  VisitId(declared);
 }
 
-void Renumbering::Change(TriggerDescriptor* trigger) {
-  for (DescriptorId* id :
-       {&trigger->oid, &trigger->function, &trigger->function_oid, &trigger->inherited_from}) {
-    Change(id);
-  }
-  Change(&trigger->condition);
+void Renumbering::VisitSql(const ReferenceOwner&, StoredSql* sql) {
+  *sql = sql->Mapped([this](Reference* reference) {
+    using enum Reference::Kind;
+    const TypeId literal = reference->kind == kOid ? TypeId{reference->part} : TypeId::kInvalid;
+    if (literal == TypeId::kRegRole) return;
+    const bool is_container = literal == TypeId::kRegNamespace && groups_.contains(reference->id);
+    reference->id = is_container ? PlaceId(reference->id) : Id(reference->id);
+    if (reference->kind == kRoutine || reference->kind == kObject) VisitId(&reference->part);
+  });
 }
 
-void Renumbering::Change(TableDescriptor* table) {
-  for (ColumnDescriptor& column : table->columns) {
-    Change(&column.type);
-    Change(&column.default_expr);
-    for (DescriptorId* id : {&column.identity_sequence, &column.domain, &column.collation})
-      Change(id);
-  }
-  for (IndexDescriptor& index : table->indexes) {
-    Change(&index.oid);
-    Change(&index.inherited_from);
-  }
-  for (ConstraintDescriptor& constraint : table->constraints) {
-    for (DescriptorId* id :
-         {&constraint.oid, &constraint.referenced_table, &constraint.inherited_from}) {
-      Change(id);
-    }
-    Change(&constraint.check_expr);
-  }
-  for (DescriptorId& id : table->referencing_tables) Change(&id);
-  for (TriggerDescriptor& trigger : table->triggers) Change(&trigger);
-  for (Partition& partition : table->partitioning.partitions) Change(&partition.id);
-  Change(&table->query);
-  Change(&table->partition_of);
-  Change(&table->of_type);
-  Change(&table->identity_index);
-  SetStreamed(table, false);
-}
-
-void Renumbering::Change(SequenceDescriptor* sequence) {
-  Change(&sequence->owner_table);
-}
-
-void Renumbering::Change(ViewDescriptor* view) {
-  for (ViewDescriptor::Column& column : view->columns) {
-    Change(&column.type);
-    Change(&column.default_expr);
-    Change(&column.domain);
-  }
-  Change(&view->query);
-  for (TriggerDescriptor& trigger : view->triggers) Change(&trigger);
-}
-
-void Renumbering::Change(TypeDescriptor* type) {
-  Change(&type->base);
-  Change(&type->base_domain);
-  Change(&type->subtype_diff);
-  Change(&type->default_expr);
-  for (TypeDescriptor::Check& check : type->checks) {
-    Change(&check.oid);
-    Change(&check.expr);
-  }
-  for (TypeField& field : type->fields) {
-    Change(&field.type);
-    Change(&field.domain);
-  }
-}
-
-void Renumbering::Change(Routine* routine) {
-  Change(&routine->oid);
-  for (Routine::Parameter& parameter : routine->parameters) {
-    Change(&parameter.type);
-    Change(&parameter.row_of);
-    Change(&parameter.default_expr);
-  }
-  Change(&routine->result);
-  Change(&routine->result_row_of);
-  if (routine->standard_body) Change(&routine->source);
-  if (!routine->aggregate.has_value()) return;
-  Routine::Aggregate& aggregate = *routine->aggregate;
-  Change(&aggregate.state);
-  for (auto* const function : {&aggregate.step, &aggregate.finish, &aggregate.combine}) {
-    Change(&function->name);
-    Change(&function->oid);
-  }
-}
-
-void Renumbering::Change(RoutineDescriptor* routines) {
-  for (Routine& routine : routines->routines) {
-    Change(&routine);
-    if (HoldsFunctions(*routines)) continue;
-    for (auto& [name, value] : routine.settings) Change(&value);
+void Renumbering::VisitQuery(const ReferenceOwner& owner, StoredQuery* query) {
+  VisitSql(owner, &query->text);
+  for (auto& [relation, parts] : query->uses) {
+    VisitId(&relation);
+    for (uint32_t& part : parts) VisitId(&part);
   }
 }
 

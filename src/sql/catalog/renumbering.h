@@ -6,22 +6,16 @@
 
 #include <cstdint>
 #include <map>
-#include <set>
-#include <string>
-#include <string_view>
-#include <utility>
 
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/references.h"
 #include "sql/types/datum.h"
 
 namespace steno::sql {
 
-class Renumbering {
+class Renumbering final : private ReferenceVisitor {
  public:
-  // `sequences`: those of the database.
-  explicit Renumbering(std::set<DescriptorId> sequences) : sequences_(std::move(sequences)) {}
-
   uint32_t ids_needed() const;
   // REQUIRES: ids_needed() ids from `first` on are unused.
   void Assign(DescriptorId first);
@@ -36,20 +30,14 @@ class Renumbering {
   Datum Of(const Datum& value);
 
  private:
-  void Change(DescriptorId* id) { *id = Id(*id); }
-  void Change(Type* type) { type->id = Of(type->id); }
-  void Change(std::string* stored_text);
-  void Change(StoredQuery* query);
-  void Change(TriggerDescriptor* trigger);
-  void Change(TableDescriptor* table);
-  void Change(SequenceDescriptor* sequence);
-  void Change(ViewDescriptor* view);
-  void Change(TypeDescriptor* type);
-  void Change(Routine* routine);
-  void Change(RoutineDescriptor* routines);
+  void VisitId(DescriptorId* id) override { *id = Id(*id); }
+  void VisitContainer(DescriptorId* id) override { *id = PlaceId(*id); }
+  void VisitObject(const ReferenceOwner& owner, DescriptorId* id, uint32_t* part) override;
+  void VisitType(const ReferenceOwner& owner, Type* type, DescriptorId* declared) override;
+  void VisitSql(const ReferenceOwner& owner, StoredSql* sql) override;
+  void VisitQuery(const ReferenceOwner& owner, StoredQuery* query) override;
   TypeId Of(TypeId type);
 
-  const std::set<DescriptorId> sequences_;
   // The ids of types mean something modulo kOwnTypeStep, so ids move in groups of that size. This
   // has the first old and the first new id of each. It keeps their order, on which lists rely.
   std::map<DescriptorId, DescriptorId> groups_;

@@ -217,7 +217,7 @@ class SnapshotCatalog final : public SystemCatalog {
     const RoutineDescriptor* const all = FindRoutines(oid);
     if (all == nullptr) return SystemRoutineText(oid, part);
     const Routine routine = WithPrintedBody(snapshot_, *all->Find(oid), *this);
-    const bool none = (part == RoutinePart::kBody && !routine.standard_body) ||
+    const bool none = (part == RoutinePart::kBody && !routine.has_standard_body()) ||
                       (part == RoutinePart::kResult && routine.procedure);
     if (none) return std::nullopt;
     return Shown(RoutineTextOf(*all, routine, part, SchemaName(snapshot_, all->schema_id),
@@ -615,7 +615,7 @@ class SnapshotCatalog final : public SystemCatalog {
   std::string Shown(const std::string& text) const {
     const std::string shown =
         WithCitextShown(text, IsTypeVisible(static_cast<uint32_t>(kCitextType)));
-    return WithOwnNames(WithRoutineNames(shown, this), *this, MarkerContext::kSql);
+    return ShownSql(shown, *this);
   }
 
   std::string QualifiedType(TypeId id) const {

@@ -293,9 +293,8 @@ KeyDescription DescribeKey(const TableDescriptor& table, const IndexDescriptor& 
       out.columns += ", ";
       out.values += ", ";
     }
-    out.columns += column.only_in_indexes()
-                       ? PrettyText(WithRoutineNames(column.default_expr, nullptr))
-                       : column.name;
+    out.columns +=
+        column.only_in_indexes() ? PrettyText(SqlForMessage(column.default_expr)) : column.name;
     out.values += TextForMessage(column.type, value);
   }
   return out;

@@ -9,6 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/changes/output_plugin.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
@@ -339,7 +340,8 @@ class Wal2json final : public OutputPlugin {
       const std::string position = std::to_string(declared.id);
       const char* const optional = declared.not_null ? "false" : "true";
       const bool has_default = !declared.default_expr.empty() && !declared.computed;
-      const std::string preset = has_default ? JsonText(declared.default_expr) : "null";
+      const std::string preset =
+          has_default ? JsonText(SqlForMessage(declared.default_expr)) : "null";
       if (!options_.per_row) {
         names.Add(name), types.Add(shown.name), oids.Add(oid), positions.Add(position);
         optionals.Add(optional), defaults.Add(preset), values.Add(value);

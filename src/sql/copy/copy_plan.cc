@@ -17,7 +17,7 @@ namespace steno::sql {
 
 SqlResult<ExprPtr> BindCopyCondition(const ast::Expr& condition, const TableDescriptor& table,
                                      const FormatSettings& settings, CatalogView* view) {
-  std::string text;
+  StoredSql text;
   std::vector<uint32_t> columns;
   SqlResult<ExprPtr> bound = BindCheck(condition, table, settings, &text, &columns, view);
   if (bound.has_value()) return bound;

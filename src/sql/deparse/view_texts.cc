@@ -114,7 +114,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
   if (!printer.complete()) {
     return errors::FeatureNotSupported("the text of this query is not known");
   }
-  return WithRelationNames(printer.Take(), names);
+  return ShownSql(printer.Take(), names);
 }
 
 std::unique_ptr<QueryTexts> MakeQueryTexts(const CatalogSnapshot* snapshot) {

@@ -64,6 +64,11 @@ bool IsPart(const Expr& e) {
   return e.name.starts_with(kWrittenPart);
 }
 
+// The checks of such a cast have the domain as their name.
+bool IsCastToDomain(const Expr& e) {
+  return StoredSql::Name(e.name).Find(Reference::Kind::kType).has_value();
+}
+
 // The signs that PostgreSQL knows the priorities of: 1 for + and -, 2 for *, / and %, else 0.
 int PriorityOf(const Expr& e) {
   const bool binary =
@@ -245,7 +250,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kCaseTest:
       return Add("CASE_TEST_EXPR");
     case ExprKind::kCheckParts:
-      return OwnTypesIn(e.name).empty() ? Print(*e.args[0], implicit) : Case(e);
+      return IsCastToDomain(e) ? Case(e) : Print(*e.args[0], implicit);
     case ExprKind::kCoalesce:
       return Call("COALESCE", e);
     case ExprKind::kNullIf:
@@ -469,8 +474,7 @@ void ExprPrinter::Test(const Expr& e) {
 }
 
 void ExprPrinter::Case(const Expr& e) {
-  if (!OwnTypesIn(e.name).empty()) {
-    // The checks of a cast to the domain of that name.
+  if (IsCastToDomain(e)) {
     out_ += '(';
     Print(*e.args[0], false);
     return Add(")::", e.name);

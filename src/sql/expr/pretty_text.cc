@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "sql/stored/reference.h"
 
 namespace steno::sql {
 namespace {
@@ -168,8 +169,7 @@ class Printer {
       const std::string_view inner = text.substr(i + 1, end - i - 1);
       const std::string_view rest = text.substr(end + 1);
       const char before = i == 0 ? ' ' : text[i - 1];
-      // Markers of functions that users made end with \x03 (stored_relations.h).
-      if (c == '[' || IsWordCharacter(before) || before == '"' || before == '\x03') {
+      if (c == '[' || IsWordCharacter(before) || before == '"' || IsEndOfMarker(before)) {
         out += c + List(inner) + text[end];
       } else if (rest.starts_with("::")) {
         out += Cast(inner);

@@ -2,61 +2,18 @@
 
 #include <algorithm>
 #include <charconv>
-#include <functional>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "sql/expr/object_literals.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
-namespace {
-
-constexpr std::string_view kRoutineBegin =
-    "\x02"
-    "f";
-constexpr char kRoutineEnd = '\x03';
-
-// Calls `visit` with each marker of a function, its name, and where it begins and ends.
-void ForEachRoutine(
-    std::string_view text,
-    const std::function<void(StoredRoutine, std::string_view, size_t, size_t)>& visit) {
-  for (size_t begin = text.find(kRoutineBegin); begin != std::string_view::npos;
-       begin = text.find(kRoutineBegin, begin + 1)) {
-    const size_t end = text.find(kRoutineEnd, begin);
-    if (end == std::string_view::npos) return;
-    const char* const last = text.data() + end;
-    StoredRoutine routine;
-    const auto all = std::from_chars(text.data() + begin + kRoutineBegin.size(), last, routine.all);
-    if (all.ec != std::errc() || all.ptr == last) continue;
-    const auto oid = std::from_chars(all.ptr + 1, last, routine.oid);
-    if (oid.ec != std::errc()) continue;
-    const char* const name = std::min(oid.ptr + 1, last);
-    visit(routine, std::string_view(name, static_cast<size_t>(last - name)), begin, end + 1);
-  }
-}
-
-}  // namespace
 
 std::string RoutineMarker(const StoredRoutine& routine, std::string_view name) {
-  std::string out(kRoutineBegin);
-  out += std::to_string(routine.all) + "." + std::to_string(routine.oid);
-  if (name.find(kRoutineEnd) == std::string_view::npos) out.append(".").append(name);
-  return out + kRoutineEnd;
-}
-
-std::vector<StoredRoutine> RoutinesIn(std::string_view stored_expr) {
-  std::vector<StoredRoutine> found;
-  ForEachRoutine(stored_expr, [&](const StoredRoutine& routine, std::string_view, size_t, size_t) {
-    found.push_back(routine);
-  });
-  std::ranges::sort(found);
-  const auto repeated = std::ranges::unique(found);
-  found.erase(repeated.begin(), repeated.end());
-  return found;
+  return ToMarker({Reference::Kind::kRoutine, routine.all, routine.oid, std::string(name)});
 }
 
 std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path,
@@ -122,40 +79,47 @@ std::string SearchNameInLiteral(uint32_t oid, const RegNames& names) {
   return absl::StrReplaceAll(name.value_or(std::to_string(oid)), {{"'", "''"}});
 }
 
-std::string WithRoutineNames(std::string_view stored_expr, const RegNames* names) {
+// Prints the references other than those of types. `names` may be null.
+static std::string PrintObjects(std::string_view text, const RegNames* names) {
+  using enum Reference::Kind;
   std::string out;
   size_t copied = 0;
-  ForEachRoutine(stored_expr, [&](const StoredRoutine& routine, std::string_view name, size_t begin,
-                                  size_t end) {
-    out.append(stored_expr.substr(copied, begin - copied));
-    copied = end;
-    const size_t close = out.ends_with(kOperatorCall) ? stored_expr.find(')', end) : out.npos;
-    if (close != out.npos) {
-      std::string sign(stored_expr.substr(end + 1, close - end - 1));
-      if (names != nullptr) sign = names->NameOf(TypeId::kRegOper, routine.oid).value_or(sign);
+  for (const Occurrence& found : ScanReferences(text)) {
+    const auto& [kind, id, part, detail] = found.reference;
+    if (kind != kRoutine && kind != kObject && kind != kOid) continue;
+    out.append(text.substr(copied, found.begin - copied));
+    copied = found.end;
+    const auto name_of = [names](TypeId type, uint32_t oid, const std::string& otherwise) {
+      return names == nullptr ? otherwise : names->NameOf(type, oid).value_or(otherwise);
+    };
+    const size_t close = out.ends_with(kOperatorCall) ? text.find(')', found.end) : out.npos;
+    if (kind != kRoutine) {
+      const uint32_t oid = kind == kOid ? id : part;
+      const TypeId type = found.literal_type == 0 ? TypeId::kRegClass : TypeId{found.literal_type};
+      out += InLiteral(name_of(type, oid, std::to_string(oid)), found.is_element);
+    } else if (close != out.npos && close > found.end) {
+      const std::string written(text.substr(found.end + 1, close - found.end - 1));
+      const std::string sign = name_of(TypeId::kRegOper, part, written);
       const bool is_qualified = sign.find('.') != sign.npos;
       if (!is_qualified) out.resize(out.size() - kOperatorCall.size());
       out += sign;
       copied = is_qualified ? close : close + 1;
-    } else if (names == nullptr) {
-      out += name;
-    } else if (out.ends_with('\'')) {
-      out += SearchNameInLiteral(routine.oid, *names);
+    } else if (names != nullptr && out.ends_with('\'')) {
+      out += SearchNameInLiteral(part, *names);
     } else {
-      out += names->NameOf(TypeId::kRegProc, routine.oid).value_or(std::string(name));
+      out += name_of(TypeId::kRegProc, part, detail);
     }
-  });
-  out.append(stored_expr.substr(copied));
-  return names == nullptr ? out : WithExtensionSchemas(std::move(out), *names);
+  }
+  return out.append(text.substr(copied));
 }
 
-std::vector<uint32_t> RelationsIn(std::string_view stored_expr) {
-  return ObjectsIn(stored_expr, TypeId::kRegClass);
+std::string ShownSql(std::string_view text, const RegNames& names) {
+  return WithOwnNames(WithExtensionSchemas(PrintObjects(text, &names), names), names,
+                      MarkerContext::kSql);
 }
 
-std::string WithRelationNames(std::string_view stored_expr, const RegNames& names) {
-  const std::string out = WithObjectNames(stored_expr, names);
-  return WithOwnNames(WithRoutineNames(out, &names), names, MarkerContext::kSql);
+std::string SqlForMessage(const StoredSql& sql) {
+  return PrintObjects(sql.bytes(), nullptr);
 }
 
 StoredRoutine RoutineNamedById(std::string_view name) {

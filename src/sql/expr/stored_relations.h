@@ -1,15 +1,7 @@
-// Relations and types in stored expressions. The catalog keeps nextval('s'::regclass) as
-// nextval('16390'::regclass), so that renaming the sequence changes nothing; people see the name.
-// Types that users made, and their labels, are markers in it: types/own_types.h. So are functions
-// that users made:
+// Prints stored SQL (stored/stored_sql.h) with the names that its objects have now.
 //
-//   \x02 f 16400.16401.area \x03    the one with the OID 16401 among those of the descriptor 16400,
-//                                   which was called area when the expression was stored
-//
-// The same marker is the schema in OPERATOR(schema.+) for a user-defined operator, and the text of
-// a literal for a text search configuration or dictionary.
-//
-// Pure.
+// The marker of a function is also the schema in OPERATOR(schema.+) for a user-defined operator,
+// and the text of a literal for a text search configuration or dictionary. Pure.
 #pragma once
 
 #include <cstdint>
@@ -18,14 +10,22 @@
 #include <vector>
 
 #include "sql/expr/function.h"
+#include "sql/stored/stored_sql.h"
 #include "sql/types/format_settings.h"
 
 namespace steno::sql {
 
-// The OIDs that the expression names, ascending, each once.
-std::vector<uint32_t> RelationsIn(std::string_view stored_expr);
-// The expression with the names of relations, functions, types and labels; what has none stays.
-std::string WithRelationNames(std::string_view stored_expr, const RegNames& names);
+// Returns the text with the names of functions, types, labels, collations and the objects in
+// literals; what has no name stays. Dumps are restored without a search path, so the functions of
+// extensions get their schema.
+std::string ShownSql(std::string_view text, const RegNames& names);
+inline std::string ShownSql(const StoredSql& sql, const RegNames& names) {
+  return ShownSql(sql.bytes(), names);
+}
+// For messages of code that has no catalog: functions get the names that they had when they were
+// stored. Types and labels stay markers, which the session replaces.
+std::string SqlForMessage(const StoredSql& sql);
+
 // The name of a function that the system has: with the schema of extensions, if one brings it and
 // the search path does not lead there.
 std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path,
@@ -47,10 +47,5 @@ struct StoredRoutine {
 std::string RoutineMarker(const StoredRoutine& routine, std::string_view name);
 // Reads "16400.16401", which a marker becomes in a text that is to be parsed.
 StoredRoutine RoutineNamedById(std::string_view name);
-// The functions that the expression calls, ascending, each once.
-std::vector<StoredRoutine> RoutinesIn(std::string_view stored_expr);
-// The expression with the names of functions alone. Null: those that they had when it was stored.
-// Dumps are restored without a search path, so that functions of extensions need their schema.
-std::string WithRoutineNames(std::string_view stored_expr, const RegNames* names);
 
 }  // namespace steno::sql

@@ -214,7 +214,7 @@ Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) 
     if (loaded.version != use.version) co_return false;
   }
   // One read for all that its earlier calls have used.
-  if (!compiled->routine.standard_body) {
+  if (!compiled->routine.has_standard_body()) {
     CO_ASSIGN_OR_RETURN(const bool current, co_await checks_.AreCurrent(&compiled->uses.objects,
                                                                         &compiled->uses.names));
     if (!current) co_return false;
@@ -293,7 +293,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
 
 // The statements of a standard body have the names that its relations had when it was compiled.
 CompiledPtr RoutineRunner::Guarded(CompiledPtr compiled) {
-  if (!compiled->routine.standard_body) return compiled;
+  if (!compiled->routine.has_standard_body()) return compiled;
   for (const Dependency& use : compiled->uses.objects) {
     if (guarded_.emplace(use.id, use.version).second) catalog_.AddGuards({use});
   }

@@ -102,7 +102,8 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
   // Its text is parsed only for the first row.
   const auto piece = compiled->pieces.find(condition.id);
   if (piece == compiled->pieces.end() || piece->second.statement == nullptr) {
-    CO_ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(condition.text));
+    CO_ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
+                        ParseStoredExpression(StoredSql::Expression(condition.text)));
     condition.text = ToSql(*parsed);
   }
   RoutineCall host(this, compiled.get(), nullptr);

@@ -236,7 +236,7 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   statement->source = std::make_shared<const std::string>(text);
   statement->memory.DrawOn(state_.services().memory);
   // The condition of a trigger has a negative id.
-  const bool is_stored = compiled_.routine.standard_body || sql.id < 0;
+  const bool is_stored = compiled_.routine.has_standard_body() || sql.id < 0;
   const TextOrigin origin = is_stored ? TextOrigin::kInternal : TextOrigin::kUser;
   ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
                    ParseWithin(&statement->memory, text, origin));

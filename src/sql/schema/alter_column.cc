@@ -157,10 +157,9 @@ Task<SqlStatus> InitializeColumn(const TableDescriptor* before, TableDescriptor*
 // Drops the triggers that name the column in UPDATE OF or WHEN; 2BP01 without CASCADE.
 SqlStatus DropTriggersOver(uint32_t column_id, const std::string& what, ast::DropBehavior behavior,
                            TableDescriptor* table, SchemaContext* context) {
-  const std::string marker = ToMarker({StoredName::Kind::kColumn, table->id, column_id});
   const auto depends = [&](const TriggerDescriptor& trigger) {
     return Mentions(trigger.columns, column_id) ||
-           trigger.condition.find(marker) != std::string::npos;
+           trigger.condition.Has({Reference::Kind::kColumn, table->id, column_id});
   };
   std::string detail;
   for (const TriggerDescriptor& trigger : table->triggers) {
@@ -363,7 +362,7 @@ Task<SqlStatus> AlterDefault(const AlterAction* action, TableDescriptor* table,
     column.default_expr.clear();
     co_return SqlStatus();
   }
-  std::string text;
+  StoredSql text;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
     RETURN_IF_ERROR(
         BindDefault(*action->expr, column, *context->eval->settings, context->view, &text));

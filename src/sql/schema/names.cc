@@ -302,7 +302,7 @@ void Put(Relation relation, SchemaContext* context) {
   const auto before = context->relations.find(IdOf(relation));
   PutRelation(context->txn,
               before == context->relations.end() ? std::nullopt : std::optional(before->second),
-              relation);
+              relation, context->format);
   context->relations.insert_or_assign(IdOf(relation), std::move(relation));
 }
 

@@ -191,7 +191,7 @@ class SchemaRunner final : public datadriven::Runner {
     std::string out;
     for (const ColumnDescriptor& c : table->columns) {
       out += fmt::format("{} {}{}{}{}\n", c.name, FormatType(c.type), c.not_null ? " not null" : "",
-                         c.default_expr.empty() ? "" : " default " + c.default_expr,
+                         c.default_expr.empty() ? "" : " default " + c.default_expr.bytes(),
                          c.hidden ? " hidden" : "");
     }
     for (const IndexDescriptor& index : table->indexes) {
@@ -205,7 +205,7 @@ class SchemaRunner final : public datadriven::Runner {
     }
     for (const ConstraintDescriptor& constraint : table->constraints) {
       if (constraint.kind != ConstraintDescriptor::Kind::kCheck) continue;
-      out += fmt::format("check {} ({})\n", constraint.name, constraint.check_expr);
+      out += fmt::format("check {} ({})\n", constraint.name, constraint.check_expr.bytes());
     }
     co_return out;
   }

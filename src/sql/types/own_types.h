@@ -5,11 +5,8 @@
 // who reads and prints values needs the labels, and asks OwnTypes for them.
 //
 // Where nobody has them at hand (errors, EXPLAIN, expressions as the catalog stores them), types
-// and labels print as markers, in whose place WithOwnNames puts the names that they have now:
-//
-//   \x02 t 16404 \x03          the type with that OID
-//   \x02 l 16404.4a80 \x03     its label at the place 4a 80
-//   \x02 k 16408.6291456 \x03  the collation with that OID, and its rules (collation.h)
+// and labels print as markers (stored/reference.h), in whose place WithOwnNames puts the names that
+// they have now.
 //
 // Pure.
 #pragma once
@@ -70,14 +67,12 @@ std::string LabelMarker(TypeId type, std::string_view place);
 // The place that a marker of this type's labels names.
 std::optional<std::string> PlaceInMarker(TypeId type, std::string_view marker);
 
-// The enums whose markers are in the text, ascending, each once.
-std::vector<TypeId> OwnTypesIn(std::string_view text);
-// The same of collations that users made.
-std::vector<uint32_t> CollationsIn(std::string_view text);
-
 // kSql: labels stand in literals, where quotes are doubled, and may stand in the text of an array.
 enum class MarkerContext { kMessage, kSql };
-// The text with names in place of the markers; what is not known stays.
+// Returns a value as it stands inside a literal, or inside the text of an array in a literal.
+std::string InLiteral(std::string_view value, bool in_array);
+// Returns the text with names for the markers of types, labels and collations; unknown ones stay.
+// Functions get the names that they had when they were stored.
 std::string WithOwnNames(std::string_view text, const OwnTypes& types, MarkerContext context);
 
 }  // namespace steno::sql

@@ -107,7 +107,6 @@ TEST(OwnTypes, WhatIsStoredNamesAPlace) {
             "('it''s, ok'::mood = ANY ('{sad,\"it''s, ok\"}'::mood[]))");
   EXPECT_EQ(WithOwnNames("Key (m)=(\x02l16404.50\x03)", types, MarkerContext::kMessage),
             "Key (m)=(it's, ok)");
-  EXPECT_EQ(OwnTypesIn(expr), std::vector<TypeId>{kMood});
   // What is no marker, or names nothing, stays.
   for (const char* text :
        {"\x02", "\x02\x03", "\x02t5\x03", "\x02t16408\x03", "\x02l16404.4\x03"}) {

@@ -14,7 +14,6 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/stored_relations.h"
 
 namespace steno::sql {
 namespace {
@@ -100,7 +99,7 @@ SqlResult<IndexedValue> DescribeIndexed(const TableDescriptor& table, const Assi
                                         CatalogView* view) {
   const ColumnDescriptor& column = table.columns[static_cast<size_t>(indexed.ordinal)];
   IndexedValue value;
-  if (RoutinesIn(column.default_expr).empty()) {
+  if (!column.default_expr.Find(Reference::Kind::kRoutine).has_value()) {
     value.drift = DriftOf(*indexed.value);
     CollectColumns(*indexed.value, &value.sources);
     return value;

@@ -43,10 +43,10 @@ struct ViewTarget {
   std::string name;
   TablePtr table;  // or TableOfView of a view that has INSTEAD OF triggers
   std::vector<Column> columns;
-  std::vector<Level> levels;            // innermost first
-  std::vector<ViewPtr> views;           // that it is seen through, outermost first
-  std::vector<Source> sources;          // one for each of `views`
-  std::map<int, std::string> defaults;  // by ordinal: of the outermost view that has one
+  std::vector<Level> levels;          // innermost first
+  std::vector<ViewPtr> views;         // that it is seen through, outermost first
+  std::vector<Source> sources;        // one for each of `views`
+  std::map<int, StoredSql> defaults;  // by ordinal: of the outermost view that has one
 
   // What rows are checked for that are written through the view.
   std::vector<CheckConstraint> checks() const;

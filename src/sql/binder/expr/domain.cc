@@ -163,7 +163,7 @@ TableDescriptor ValueTable(Type base) {
 }
 
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
-                          CatalogView* view, std::string* text) {
+                          CatalogView* view, StoredSql* text) {
   std::vector<uint32_t> columns;
   SqlResult<ExprPtr> checked = BindCheck(expr, ValueTable(base), settings, text, &columns, view);
   // As PostgreSQL, which points into CREATE TABLE alone.

@@ -18,7 +18,7 @@ TableDescriptor ValueTable(Type base);
 
 // CHECK (.. VALUE ..): *text gets what the catalog stores. 42703, 42804, 0A000.
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
-                          CatalogView* view, std::string* text);
+                          CatalogView* view, StoredSql* text);
 
 // The value, once it was found to be one of the domain; else it fails with 23514 or 23502, and a
 // constant right away.

@@ -74,7 +74,7 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
       const RoutinePtr object,
       WithPosition(FindSearchObject(SearchClassOf(type), schema, parts.back(), context.view),
                    literal.position));
-  const std::string marker = ToMarker({StoredName::Kind::kRoutine, object->id, object->id});
+  const std::string marker = ToMarker({Reference::Kind::kRoutine, object->id, object->id});
   if (NameLog* const log = context.names;
       log != nullptr && log->literals.contains(literal.position)) {
     log->values.push_back({log->literals.at(literal.position), marker});

@@ -7,7 +7,6 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/objects/definitions.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
@@ -60,9 +59,9 @@ SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId t
 
 void LogCastAsCall(const ast::TypeCast* written, const std::string& function, NameLog* log) {
   std::string name = function.substr(function.find('.') + 1);
-  for (const StoredRoutine& own : RoutinesIn(function)) {
-    name = ToMarker({StoredName::Kind::kRoutine, own.all, own.oid});
-    log->routine_constants.emplace_back(own.all, own.oid);
+  if (const auto own = StoredSql::Name(function).Find(Reference::Kind::kRoutine)) {
+    name = ToMarker({Reference::Kind::kRoutine, own->id, own->part});
+    log->routine_constants.emplace_back(own->id, own->part);
   }
   log->casts.push_back({written, {std::move(name)}});
 }
@@ -143,9 +142,10 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
   }
   Pending pending;
   ExprBinder binder(&context, nullptr, nullptr, &pending, {.construct = "casts"});
-  ASSIGN_OR_RETURN(ExprPtr result, function.empty()
-                                       ? CastThroughText(context, value, to, by_element)
-                                       : binder.CallStored(function, {value}, value->position));
+  ASSIGN_OR_RETURN(ExprPtr result,
+                   function.empty()
+                       ? CastThroughText(context, value, to, by_element)
+                       : binder.CallStored(StoredSql::Name(function), {value}, value->position));
   return TryCoerce(context, std::move(result), target, cast_context,
                    cast_context != CastContext::kExplicit);
 }

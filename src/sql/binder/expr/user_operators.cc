@@ -175,8 +175,9 @@ SqlStatus UserOperator::Coerce(ExprList* operands) const {
 
 SqlResult<ExprPtr> UserOperator::Call(ExprList operands) const {
   RETURN_IF_ERROR(Coerce(&operands));
-  ASSIGN_OR_RETURN(ExprPtr call, binder_.CallStored(AttributeOf(*found_.op, "function"),
-                                                    std::move(operands), position_));
+  ASSIGN_OR_RETURN(ExprPtr call,
+                   binder_.CallStored(StoredSql::Name(AttributeOf(*found_.op, "function")),
+                                      std::move(operands), position_));
   if (!context_.stored) return call;
   auto named = std::make_shared<Expr>(*call);
   named->name = kOperatorCall;

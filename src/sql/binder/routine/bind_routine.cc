@@ -236,7 +236,7 @@ RoutineCallText TextOfCall(const ast::FunctionCall& e) {
 }
 
 // The value of a parameter that a call leaves out.
-SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const std::string& text, Type type) {
+SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const StoredSql& text, Type type) {
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
   Pending pending;
   ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "DEFAULT expression"});
@@ -455,14 +455,15 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
                      std::move(values), call.position);
 }
 
-SqlResult<ExprPtr> ExprBinder::CallStored(const std::string& stored, ExprList args, int position) {
-  const std::vector<StoredRoutine> own = RoutinesIn(stored);
-  if (own.empty()) return MakeCall(stored.substr(stored.find('.') + 1), std::move(args), position);
-  const RoutineCallText call{.name = {std::string(kByIdSchema), std::to_string(own[0].all) + "." +
-                                                                    std::to_string(own[0].oid)},
-                             .argument_names = std::vector<std::string>(args.size()),
-                             .variadic = true,
-                             .position = position};
+SqlResult<ExprPtr> ExprBinder::CallStored(const StoredSql& stored, ExprList args, int position) {
+  const std::optional<Reference> own = stored.Find(Reference::Kind::kRoutine);
+  const std::string& name = stored.bytes();
+  if (!own.has_value()) return MakeCall(name.substr(name.find('.') + 1), std::move(args), position);
+  const RoutineCallText call{
+      .name = {std::string(kByIdSchema), std::to_string(own->id) + "." + std::to_string(own->part)},
+      .argument_names = std::vector<std::string>(args.size()),
+      .variadic = true,
+      .position = position};
   return BindRoutine(call, args);
 }
 
@@ -504,13 +505,13 @@ namespace {
 
 // Returns the name to call an aggregate's support function by; empty if there is none. Its caller
 // needs EXECUTE only if the aggregate's owner lacks it.
-SqlResult<std::string> SupportName(const BindContext& context, const std::string& stored,
+SqlResult<std::string> SupportName(const BindContext& context, const StoredSql& stored,
                                    DescriptorId owner) {
   std::string name = ToParsable(stored);
-  for (const StoredRoutine& used : RoutinesIn(stored)) {
+  for (const Reference& used : stored.References()) {
     // This also invalidates the plan if the function is replaced.
-    ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(used.all));
-    const Routine* const routine = all == nullptr ? nullptr : all->Find(used.oid);
+    ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(used.id));
+    const Routine* const routine = all == nullptr ? nullptr : all->Find(used.part);
     if (routine == nullptr) continue;
     const SqlStatus allowed = CheckMayExecute(context.view, owner, *all, routine->oid);
     if (!allowed.has_value() && IsNeedsLoading(allowed.error())) return allowed.error();
@@ -563,7 +564,7 @@ SqlResult<ExprList> FoldArguments(BindContext& context, const Routine& routine,
   }
   std::string extra;
   for (size_t i = 0; aggregate.finish_takes_arguments && i < types.size(); ++i) {
-    extra += ", NULL::" + ToParsable(FormatType(types[i]));
+    extra += ", NULL::" + ToParsable(StoredSql::Name(FormatType(types[i])));
   }
   return ExprList{QueryCalling(step, types.size() + 1, ""),
                   QueryCalling(finish, 1, extra),

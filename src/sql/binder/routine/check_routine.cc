@@ -16,7 +16,6 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/objects/definitions.h"
-#include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
@@ -62,7 +61,7 @@ class ParameterNames final : public VariableNames {
     // A member of WITH may have been bound several times.
     if (found == parameters_.end()) return;
     const auto number = static_cast<DescriptorId>(found - parameters_.begin() + 1);
-    (*names)[at] = ToMarker({StoredName::Kind::kParameter, number});
+    (*names)[at] = ToMarker({Reference::Kind::kParameter, number});
     if (at > 0) names->erase(names->begin());
   }
 
@@ -183,7 +182,8 @@ bool IsBindable(const ast::Statement& statement, const Routine& routine) {
   return statement.kind == Kind::kSelect || statement.kind == Kind::kInsert ||
          statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete ||
          (statement.kind == Kind::kMerge &&
-          (routine.standard_body || !ast::As<ast::MergeStatement>(statement).returning.empty()));
+          (routine.has_standard_body() ||
+           !ast::As<ast::MergeStatement>(statement).returning.empty()));
 }
 
 // The binder takes a target's alias that repeats its name for none.
@@ -198,9 +198,9 @@ struct RepeatedAliasRemover : TreeWalk<RepeatedAliasRemover> {
 };
 
 // Returns nullopt if the body names no object, or a temporary one, whose id other sessions reuse.
-SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBody body,
-                                                  CatalogView* view) {
-  const bool is_return = (routine.source[0] | 0x20) == 'r';
+SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody body,
+                                                CatalogView* view) {
+  const bool is_return = (routine.body.bytes()[0] | 0x20) == 'r';
   std::string text = is_return ? "RETURN " : "BEGIN ATOMIC\n";
   bool has_values = false;
   for (const ParsedStatement& one : body.statements) {
@@ -227,43 +227,43 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
   }
   text = absl::StrReplaceAll(
       WithoutMarkerQuotes(is_return ? text : text + "END"),
-      {{QuoteIdentifier(kBuiltInSchema), ToMarker({StoredName::Kind::kBuiltIn})}});
+      {{QuoteIdentifier(kBuiltInSchema), ToMarker({Reference::Kind::kBuiltIn})}});
+  StoredSql marked = StoredSql::Body(std::move(text));
   bool has_names = false;
   bool has_temporary = false;
-  WithNames(text, [&](const StoredName& name) {
+  for (const Reference& name : marked.References()) {
     has_names = true;
     has_temporary = has_temporary || IsTemporary(name.id);
-    return std::string();
-  });
-  if (has_temporary || (!has_names && !has_values)) return std::optional<std::string>();
-  return std::optional(std::move(text));
+  }
+  if (has_temporary || (!has_names && !has_values)) return std::optional<StoredSql>();
+  return std::optional(std::move(marked));
 }
 
 }  // namespace
 
-SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
-                                        const FormatSettings& settings, CatalogView* view) {
+SqlResult<StoredSql> BindStandardBody(const Routine& routine, std::string_view name,
+                                      const FormatSettings& settings, CatalogView* view) {
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
-  if (body.is_polymorphic) return routine.source;
+  if (body.is_polymorphic) return routine.body;
   // An escape in a name can spell a marker that the source does not show.
   for (const ParsedStatement& one : body.statements)
     RETURN_IF_ERROR(CheckNoMarker(ToSql(*one.statement)));
   ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
-  if (!marked.has_value()) return routine.source;
+  if (!marked.has_value()) return routine.body;
   Routine stored = routine;
-  stored.source = *marked;
+  stored.body = *marked;
   RETURN_IF_ERROR(CheckSqlBody(stored, name, settings, view));
-  return stored.source;
+  return stored.body;
 }
 
-SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
-                                             const ColumnRename& rename,
-                                             const FormatSettings& settings, CatalogView* view) {
-  if (!routine.standard_body || !MayJoinByName(routine.source)) return routine.source;
+SqlResult<StoredSql> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
+                                           const ColumnRename& rename,
+                                           const FormatSettings& settings, CatalogView* view) {
+  if (!routine.has_standard_body() || !MayJoinByName(routine.body)) return routine.body;
   Routine plain = routine;
-  plain.source = WithoutOwnAliases(routine.source);
+  plain.body = WithoutOwnAliases(routine.body);
   // A body that was stored as it was written is resolved at each call.
-  if (PolicyQueryOf(routine.source).uses.empty()) return routine.source;
+  if (WithUses(routine.body).uses.empty()) return routine.body;
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(plain, name, settings, view));
   bool changed = false;
   for (const ParsedStatement& one : body.statements) {
@@ -274,9 +274,9 @@ SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string
     RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
     changed = AliasJoinColumns(log, rename) || changed;
   }
-  if (!changed) return routine.source;
+  if (!changed) return routine.body;
   ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
-  return marked.value_or(routine.source);
+  return marked.value_or(routine.body);
 }
 
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
@@ -335,9 +335,9 @@ SqlError CannotReference(std::string_view event, std::string_view row, int posit
 
 }  // namespace
 
-SqlResult<std::string> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
-                                            const TriggerDescriptor& trigger,
-                                            const FormatSettings& settings, CatalogView* view) {
+SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
+                                          const TriggerDescriptor& trigger,
+                                          const FormatSettings& settings, CatalogView* view) {
   BindContext context(view);
   context.settings = &settings;
   context.stored = true;
@@ -352,7 +352,7 @@ SqlResult<std::string> BindTriggerCondition(const ast::Expr& when, const Relatio
       const ColumnId id =
           context.columns.Add({.name = column.name, .table = row, .type = column.type});
       texts[id] =
-          std::string(row) + "." + ToMarker({StoredName::Kind::kColumn, IdOf(relation), column.id});
+          std::string(row) + "." + ToMarker({Reference::Kind::kColumn, IdOf(relation), column.id});
       if (std::string_view(row) == "old") old_ids.insert(id);
       scope.Add({.name = column.name, .table = row, .id = id, .bare = false});
     }

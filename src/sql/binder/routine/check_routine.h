@@ -16,20 +16,20 @@ struct ColumnRename;  // define_view.h
 // The statements of a function in SQL: names, types, and what the last one gives. 42P13.
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view);
-// Returns a RETURN or BEGIN ATOMIC body with markers in place of names (stored_query.h), so that
+// Returns a RETURN or BEGIN ATOMIC body with markers in place of names, so that
 // later DDL and settings do not change its meaning. Returns it unchanged if it names no object, and
 // an error if it has a construct that views cannot have either.
 // REQUIRES: CheckSqlBody has accepted it.
-SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
-                                        const FormatSettings& settings, CatalogView* view);
+SqlResult<StoredSql> BindStandardBody(const Routine& routine, std::string_view name,
+                                      const FormatSettings& settings, CatalogView* view);
 // KeepJoinColumns (define_view.h) for such a body. Returns the source to store.
-SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
-                                             const ColumnRename& rename,
-                                             const FormatSettings& settings, CatalogView* view);
+SqlResult<StoredSql> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
+                                           const ColumnRename& rename,
+                                           const FormatSettings& settings, CatalogView* view);
 
 // The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`, with markers
-// for the names of their columns (stored_query.h). 42P17 for rows that its events do not have.
-SqlResult<std::string> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
-                                            const TriggerDescriptor& trigger,
-                                            const FormatSettings& settings, CatalogView* view);
+// for the names of their columns. 42P17 for rows that its events do not have.
+SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
+                                          const TriggerDescriptor& trigger,
+                                          const FormatSettings& settings, CatalogView* view);
 }  // namespace steno::sql

@@ -113,7 +113,7 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   const ast::Expr* const expression = OnlyExpression(*body);
   if (expression == nullptr) return ExprPtr();
 
-  if (routine.standard_body) MarkStored((*body)[0].statement.get());
+  if (routine.has_standard_body()) MarkStored((*body)[0].statement.get());
   ArgumentNames names(routine, args);
   VariableNames* const outer = std::exchange(context->variables, &names);
   const size_t sets = pending->sets.size();

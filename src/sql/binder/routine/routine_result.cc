@@ -4,7 +4,7 @@
 
 #include "base/status_macros.h"
 #include "sql/binder/stored/define_view.h"
-#include "sql/catalog/policy_query.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/types/coercion.h"
 
 namespace steno::sql {
@@ -113,17 +113,18 @@ std::vector<Type> InputTypes(const Routine& routine) {
 }
 
 SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view) {
-  if (!routine.standard_body) return routine.source;
+  if (!routine.has_standard_body()) return routine.source;
   // RETURN expression, or BEGIN ATOMIC statements END.
-  const std::string& text = routine.source;
+  const std::string& text = routine.body.bytes();
   constexpr size_t kReturn = 6;
   if ((text[0] | 0x20) == 'r') {
-    return ToBindableText(PolicyQueryOf("SELECT" + text.substr(kReturn)), view);
+    return ToBindableText(WithUses(StoredSql::Query("SELECT" + text.substr(kReturn))), view);
   }
   size_t begin = text.find_first_of("cC");  // of ATOMIC
   begin = begin == std::string_view::npos ? text.size() : begin + 1;
   constexpr size_t kEnd = 3;
-  return ToBindableText(PolicyQueryOf(text.substr(begin, text.size() - begin - kEnd)), view);
+  return ToBindableText(WithUses(StoredSql::Query(text.substr(begin, text.size() - begin - kEnd))),
+                        view);
 }
 
 }  // namespace steno::sql

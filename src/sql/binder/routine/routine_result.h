@@ -49,7 +49,7 @@ inline bool IsOutput(const Routine::Parameter& parameter) {
 SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view);
 // How to parse that text. Only a body with RETURN or BEGIN ATOMIC names objects by their ids.
 inline TextOrigin OriginOf(const Routine& routine) {
-  return routine.standard_body ? TextOrigin::kInternal : TextOrigin::kUser;
+  return routine.has_standard_body() ? TextOrigin::kInternal : TextOrigin::kUser;
 }
 
 }  // namespace steno::sql

@@ -10,6 +10,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -154,8 +155,8 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
   SqlResult<ExprPtr> read = ComputationOf(*column, table, view);
   if (!read.has_value() && IsNeedsLoading(read.error())) return read;
   if (!read.has_value()) {
-    return errors::FeatureNotSupported("an expression that is stored as " + column->default_expr +
-                                       " is not supported");
+    return errors::FeatureNotSupported("an expression that is stored as " +
+                                       SqlForMessage(column->default_expr) + " is not supported");
   }
   return value;
 }
@@ -178,9 +179,9 @@ SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDesc
   return CastTo(context, std::move(value), column);
 }
 
-SqlResult<std::string> ComputationWithNames(const ColumnDescriptor& column,
-                                            const TableDescriptor& before,
-                                            const TableDescriptor& after, CatalogView* view) {
+SqlResult<StoredSql> ComputationWithNames(const ColumnDescriptor& column,
+                                          const TableDescriptor& before,
+                                          const TableDescriptor& after, CatalogView* view) {
   BindContext context = ContextOfStored(view);
   context.stored = context.rereads = true;
   // It is written again, not computed.

@@ -21,7 +21,7 @@
 namespace steno::sql {
 namespace {
 
-using Kind = StoredName::Kind;
+using Kind = Reference::Kind;
 
 std::string ColumnMarker(const StoredColumn& column) {
   return ToMarker({Kind::kColumn, column.relation, column.number});
@@ -411,8 +411,8 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   const std::string text =
       absl::StrReplaceAll(ToSql(*tree), {{QuoteIdentifier(kBuiltInSchema) + ".", ""}});
   // Release 0.3 reads views too, and knows no marker in a regclass literal.
-  out.text = WithNames(WithoutMarkerQuotes(text), [](const StoredName& name) {
-    return name.kind == Kind::kRegClass ? std::to_string(name.column) : ToMarker(name);
+  out.text = StoredSql::Query(WithoutMarkerQuotes(text)).Mapped([](Reference* name) {
+    if (name->kind == Kind::kObject) *name = {Kind::kOid, name->part};
   });
   return out;
 }
@@ -468,10 +468,10 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
   return out;
 }
 
-bool MayJoinByName(std::string_view stored) {
+bool MayJoinByName(const StoredSql& stored) {
   // Release 0.3 stored NATURAL as it was written.
-  return stored.find(" USING (") != std::string_view::npos ||
-         stored.find("NATURAL ") != std::string_view::npos;
+  return stored.bytes().find(" USING (") != std::string_view::npos ||
+         stored.bytes().find("NATURAL ") != std::string_view::npos;
 }
 
 bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename) {
@@ -528,19 +528,20 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
     if (auto found = view->FindRelation(id); found.has_value()) return *found;
     return std::nullopt;
   };
-  const auto name_of = [&](const StoredName& name) -> std::string {
+  const auto name_of = [&](const Reference& name) -> std::string {
     const bool by_id = name.kind == Kind::kRelation || name.kind == Kind::kType ||
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
     if (name.kind == Kind::kEndOfRow) return QuoteIdentifier(kEndOfRowAlias);
     if (name.kind == Kind::kBuiltIn) return QuoteIdentifier(kBuiltInSchema);
-    if (name.kind == Kind::kRegClass) return std::to_string(name.column);
+    if (name.kind == Kind::kLabel || name.kind == Kind::kOid) return ToMarker(name);
+    if (name.kind == Kind::kObject) return std::to_string(name.part);
     if (name.kind == Kind::kParameter) return "$" + std::to_string(name.id);
     const std::optional<Relation> relation = find(name.id);
     return relation.has_value() ? NameInRelation(*relation, name) : "\"?\"";
   };
-  ASSIGN_OR_RETURN(const std::string text, WithDistinctOwnNames(query.text, find, name_of));
-  return WithNames(text, name_of);
+  ASSIGN_OR_RETURN(const std::string text, WithDistinctOwnNames(query.text.bytes(), find, name_of));
+  return PrintReferences(text, name_of);
 }
 
 }  // namespace steno::sql

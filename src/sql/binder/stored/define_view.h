@@ -37,7 +37,7 @@ struct NameLog;  // name_log.h
 // PutMarkers.
 bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename);
 // Returns false if the stored text has no join by USING or NATURAL.
-bool MayJoinByName(std::string_view stored);
+bool MayJoinByName(const StoredSql& stored);
 // Puts markers in the place of the names that the log has noted. REQUIRES: the caller has parsed
 // the tree itself, so that it may be changed.
 SqlStatus PutMarkers(const NameLog& log);

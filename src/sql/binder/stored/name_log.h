@@ -39,7 +39,7 @@ struct NameLog {
   // A name that stands outside of expressions, as that of ON CONSTRAINT.
   struct Name {
     const std::string* written;
-    StoredName stored;
+    Reference stored;
   };
   // A key of GROUP BY, ORDER BY or DISTINCT ON that stands for an item of the select list.
   struct Key {

@@ -96,7 +96,7 @@ bool IsRowHidden(const std::string& text, const Relation& relation) {
   const bool has_column = std::ranges::any_of(ColumnNumbersOf(relation), [&](uint32_t number) {
     return ColumnName(relation, number) == NameOf(relation);
   });
-  const std::string marker = ToMarker({StoredName::Kind::kOwnName, IdOf(relation)});
+  const std::string marker = ToMarker({Reference::Kind::kOwnName, IdOf(relation)});
   return has_column &&
          absl::StrReplaceAll(text, {{"AS " + marker, ""}, {marker + ".", ""}}).find(marker) !=
              std::string::npos;
@@ -104,9 +104,9 @@ bool IsRowHidden(const std::string& text, const Relation& relation) {
 
 // The relation's own alias may have been left out.
 std::string WithAlias(const std::string& text, DescriptorId relation, const std::string& alias) {
-  const std::string own = ToMarker({StoredName::Kind::kOwnName, relation});
-  std::string out = WithNames(text, [&](const StoredName& name) {
-    const bool is_it = name.kind == StoredName::Kind::kRelation && name.id == relation;
+  const std::string own = ToMarker({Reference::Kind::kOwnName, relation});
+  std::string out = PrintReferences(text, [&](const Reference& name) {
+    const bool is_it = name.kind == Reference::Kind::kRelation && name.id == relation;
     return is_it ? ToMarker(name) + " AS " + own : ToMarker(name);
   });
   return absl::StrReplaceAll(out, {{" AS " + own + " AS " + own, " AS " + alias},
@@ -118,12 +118,12 @@ std::string WithAlias(const std::string& text, DescriptorId relation, const std:
 
 SqlResult<std::string> WithDistinctOwnNames(
     std::string text, const std::function<std::optional<Relation>(DescriptorId)>& find,
-    const std::function<std::string(const StoredName&)>& name_of) {
+    const std::function<std::string(const Reference&)>& name_of) {
   std::map<DescriptorId, Relation> relations;
   bool is_old = true;
-  const std::string words = WithNames(text, [&](const StoredName& name) {
-    if (name.kind == StoredName::Kind::kRelation && name.column != 0) is_old = false;
-    if (name.kind == StoredName::Kind::kOwnName && !relations.contains(name.id)) {
+  const std::string words = PrintReferences(text, [&](const Reference& name) {
+    if (name.kind == Reference::Kind::kRelation && name.part != 0) is_old = false;
+    if (name.kind == Reference::Kind::kOwnName && !relations.contains(name.id)) {
       if (std::optional<Relation> found = find(name.id))
         relations.emplace(name.id, *std::move(found));
     }
@@ -136,8 +136,8 @@ SqlResult<std::string> WithDistinctOwnNames(
     return HasWord(words, absl::StrReplaceAll(NameOf(one.second), {{"\"", "\"\""}}));
   };
   if (std::ranges::any_of(relations, is_written)) {
-    const std::string anonymous = WithNames(text, [&](const StoredName& name) {
-      return name.kind == StoredName::Kind::kOwnName ? QuoteIdentifier(kByIdSchema) : name_of(name);
+    const std::string anonymous = PrintReferences(text, [&](const Reference& name) {
+      return name.kind == Reference::Kind::kOwnName ? QuoteIdentifier(kByIdSchema) : name_of(name);
     });
     ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed,
                      Parse(anonymous, TextOrigin::kInternal));

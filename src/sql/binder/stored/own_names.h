@@ -16,6 +16,6 @@ namespace steno::sql {
 // gives the SQL for a marker.
 SqlResult<std::string> WithDistinctOwnNames(
     std::string text, const std::function<std::optional<Relation>(DescriptorId)>& find,
-    const std::function<std::string(const StoredName&)>& name_of);
+    const std::function<std::string(const Reference&)>& name_of);
 
 }  // namespace steno::sql

@@ -95,7 +95,7 @@ struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
 
 }  // namespace
 
-SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored) {
+SqlResult<ast::ExprPtr> ParseStoredExpression(const StoredSql& stored) {
   ASSIGN_OR_RETURN(ast::ExprPtr parsed, ParseExpression(ToParsable(stored), TextOrigin::kInternal));
   BuiltInQualifier().Look(*parsed);
   StoredFlagSetter().Look(*parsed);

@@ -4,9 +4,6 @@
 // whoever binds the tree, or a text that is printed from it. Pure.
 #pragma once
 
-#include <string>
-#include <string_view>
-
 #include "sql/catalog/catalog_view.h"
 #include "sql/parser/ast.h"
 #include "sql/types/sql_error.h"
@@ -14,7 +11,7 @@
 namespace steno::sql {
 
 // A default, a check, an index expression or the like.
-SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored);
+SqlResult<ast::ExprPtr> ParseStoredExpression(const StoredSql& stored);
 // The query of a view or of a policy.
 SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView* view);
 

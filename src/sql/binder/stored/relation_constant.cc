@@ -49,7 +49,7 @@ void LogLiteral(int position, const Found& found, NameLog* log) {
   const auto literal = log->literals.find(position);
   if (literal == log->literals.end()) return;
   log->values.push_back(
-      {literal->second, ToMarker({StoredName::Kind::kRegClass, found.relation, found.oid})});
+      {literal->second, ToMarker({Reference::Kind::kObject, found.relation, found.oid})});
   log->constants.push_back(found.relation);
 }
 

@@ -8,7 +8,6 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/parse_stored.h"
-#include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
 
@@ -25,8 +24,8 @@ class FieldRenamer {
 
   bool changed() const { return changed_; }
 
-  SqlStatus Apply(Form form, std::string* stored) {
-    if (stored->find("." + QuoteIdentifier(rename_.from)) == std::string::npos) return {};
+  SqlStatus Apply(Form form, StoredSql* stored) {
+    if (stored->bytes().find("." + QuoteIdentifier(rename_.from)) == std::string::npos) return {};
     ASSIGN_OR_RETURN(const ExprPtr before, Read(form, *stored));
     const ExprPtr after = Rewrite(before, [this](const ExprPtr& e) {
       const bool takes_it = e->kind == ExprKind::kField && e->name == rename_.from &&
@@ -51,20 +50,20 @@ class FieldRenamer {
     if (form == Form::kDomain) return "VALUE";
     if (form == Form::kNames) return QuoteIdentifier(column.name);
     return (form == Form::kTrigger ? row + "." : "") +
-           ToMarker({StoredName::Kind::kColumn, table_.id, column.id});
+           ToMarker({Reference::Kind::kColumn, table_.id, column.id});
   }
 
-  std::string WithoutColumnMarkers(const std::string& stored) const {
-    return ToParsable(WithNames(stored, [this](const StoredName& name) {
-      const bool is_column = name.kind == StoredName::Kind::kColumn && name.id == table_.id;
-      const int ordinal = is_column ? table_.OrdinalOf(name.column) : -1;
+  StoredSql WithoutColumnMarkers(const StoredSql& stored) const {
+    return StoredSql::Expression(stored.Printed([this](const Reference& name) {
+      const bool is_column = name.kind == Reference::Kind::kColumn && name.id == table_.id;
+      const int ordinal = is_column ? table_.OrdinalOf(name.part) : -1;
       return ordinal < 0 ? ToMarker(name)
                          : QuoteIdentifier(table_.columns[static_cast<size_t>(ordinal)].name);
     }));
   }
 
   // The columns of the result print as they are stored.
-  SqlResult<ExprPtr> Read(Form form, const std::string& stored) const {
+  SqlResult<ExprPtr> Read(Form form, const StoredSql& stored) const {
     BindContext context = ContextOfStored(view_);
     context.stored = context.rereads = true;
     context.invoker = kRootRoleId;  // nothing is computed
@@ -111,8 +110,8 @@ SqlResult<bool> RenameFieldIn(const FieldRename& rename, TableDescriptor* table,
     RETURN_IF_ERROR(renamer.Apply(Form::kTrigger, &trigger.condition));
   }
   for (Policy& policy : access->policies) {
-    for (std::string* const condition : {&policy.visible, &policy.allowed}) {
-      if (!IsPolicyQuery(*condition)) RETURN_IF_ERROR(renamer.Apply(Form::kPolicy, condition));
+    for (StoredSql* const condition : {&policy.visible, &policy.allowed}) {
+      if (!condition->is_query()) RETURN_IF_ERROR(renamer.Apply(Form::kPolicy, condition));
     }
   }
   return renamer.changed();

@@ -265,8 +265,8 @@ std::string EncodeRelationAccess(const RelationAccess& access) {
     w.U8(static_cast<uint8_t>(policy.command));
     w.Bool(policy.permissive);
     w.Ids(policy.roles);
-    w.String(policy.visible);
-    w.String(policy.allowed);
+    w.String(policy.visible.bytes());
+    w.String(policy.allowed.bytes());
   }
   return w.Take();
 }
@@ -291,8 +291,8 @@ std::optional<RelationAccess> DecodeRelationAccess(std::string_view bytes) {
     policy.command = static_cast<char>(r.U8());
     policy.permissive = r.Bool();
     policy.roles = r.Ids();
-    policy.visible = r.String();
-    policy.allowed = r.String();
+    policy.visible = StoredSql::Condition(r.String());
+    policy.allowed = StoredSql::Condition(r.String());
     return policy;
   });
   return Whole(r, std::move(access));

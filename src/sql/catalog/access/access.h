@@ -24,10 +24,9 @@ struct Policy {
   char command = '*';  // as pg_policy.polcmd: r, a, w, d
   bool permissive = true;
   std::vector<DescriptorId> roles;  // empty: everybody
-  // Conditions on rows, as checks are stored, with markers in place of the names of columns
-  // (stored_query.h); empty: none.
-  std::string visible;  // USING
-  std::string allowed;  // WITH CHECK
+  // Conditions on rows, with markers in place of the names of columns; empty: none.
+  StoredSql visible;  // USING
+  StoredSql allowed;  // WITH CHECK
   friend bool operator==(const Policy&, const Policy&) = default;
 };
 

@@ -92,8 +92,11 @@ TEST(RolesTest, RecordsReadAsTheyWereWritten) {
   EXPECT_EQ(DecodePlace(EncodePlace(place)), place);
   RelationAccess access{
       .acl = acl, .columns = {{2, acl}}, .as_invoker = true, .row_security = true};
-  access.policies.push_back(
-      {.oid = 7, .name = "own", .command = 'r', .roles = {kAnn}, .visible = "x"});
+  access.policies.push_back({.oid = 7,
+                             .name = "own",
+                             .command = 'r',
+                             .roles = {kAnn},
+                             .visible = StoredSql::Condition("x")});
   const std::string bytes = EncodeRelationAccess(access);
   EXPECT_EQ(DecodeRelationAccess(bytes), access);
   for (size_t size = 0; size < bytes.size(); ++size) {

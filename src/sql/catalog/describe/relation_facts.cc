@@ -53,7 +53,7 @@ class SnapshotFacts final : public RelationFacts {
         row[1] = Datum::FromArray(ArrayValue::Of(TypeId::kInt2, std::move(columns), 0));
       }
       if (covered.entry == nullptr) continue;
-      const std::string filter = FilterText(*covered.entry, *covered.published);
+      const std::string filter = FilterText(*covered.entry, *covered.published).bytes();
       if (!filter.empty()) row[2] = Datum::String(filter);
     }
     return rows;
@@ -207,7 +207,7 @@ class SnapshotFacts final : public RelationFacts {
     if (found == index_.routines.end()) return std::nullopt;
     const std::vector<Routine::Parameter>& parameters = found->second->Find(oid)->parameters;
     if (number < 1 || number > std::ssize(parameters)) return std::nullopt;
-    const std::string& text = parameters[static_cast<size_t>(number) - 1].default_expr;
+    const std::string& text = parameters[static_cast<size_t>(number) - 1].default_expr.bytes();
     return text.empty() ? std::nullopt : std::optional(text);
   }
 

@@ -43,7 +43,8 @@ std::string Parameters(const Routine& routine, bool table, bool defaults,
     if (!table) out += WordOf(routine, parameter.mode);
     if (!parameter.name.empty()) out += QuoteIdentifier(parameter.name) + " ";
     out += type_name(parameter.type.id, parameter.row_of);
-    if (defaults && !parameter.default_expr.empty()) out += " DEFAULT " + parameter.default_expr;
+    if (defaults && !parameter.default_expr.empty())
+      out += " DEFAULT " + parameter.default_expr.bytes();
   }
   return out;
 }
@@ -108,7 +109,7 @@ std::string Definition(const RoutineDescriptor& all, const Routine& routine,
   if (!routine.procedure) out += " RETURNS " + Result(routine, type_name) + "\n";
   out +=
       std::string(" LANGUAGE ") + (routine.plpgsql ? "plpgsql" : "sql") + "\n" + Options(routine);
-  if (routine.standard_body) return out + routine.source + "\n";
+  if (routine.has_standard_body()) return out + routine.body.bytes() + "\n";
   std::string quote = "$" + kind;
   while (routine.source.find(quote + "$") != std::string::npos) quote += "x";
   quote += "$";
@@ -129,7 +130,7 @@ std::string RoutineTextOf(const RoutineDescriptor& all, const Routine& routine, 
     case Part::kResult:
       return Result(routine, type_name);
     case Part::kBody:
-      return routine.source;
+      return routine.body.bytes();
     case Part::kSignature:
       break;
   }
@@ -137,10 +138,9 @@ std::string RoutineTextOf(const RoutineDescriptor& all, const Routine& routine, 
 }
 
 std::string TriggerConditionOf(const TriggerDescriptor& trigger, const Relation& relation) {
-  return WithNames(trigger.condition, [&](const StoredName& name) {
-    return name.kind == StoredName::Kind::kColumn
-               ? QuoteIdentifier(ColumnName(relation, name.column))
-               : ToMarker(name);
+  return trigger.condition.Printed([&](const Reference& name) {
+    return name.kind == Reference::Kind::kColumn ? QuoteIdentifier(ColumnName(relation, name.part))
+                                                 : ToMarker(name);
   });
 }
 

@@ -19,14 +19,17 @@ const std::vector<TypePtr>& BuiltinDomains() {
       return domain;
     };
     add(9100, "cardinal_number", {TypeId::kInt4})
-        ->checks.push_back({9103, "cardinal_number_domain_check", "(VALUE >= 0)"});
+        ->checks.push_back(
+            {9103, "cardinal_number_domain_check", StoredSql::Expression("(VALUE >= 0)")});
     add(9104, "character_data", {TypeId::kVarchar});
     add(9108, "sql_identifier", {TypeId::kName});
-    add(9112, "time_stamp", {TypeId::kTimestampTz, 2})->default_expr = "CURRENT_TIMESTAMP(2)";
+    add(9112, "time_stamp", {TypeId::kTimestampTz, 2})->default_expr =
+        StoredSql::Expression("CURRENT_TIMESTAMP(2)");
     add(9116, "yes_or_no", {TypeId::kVarchar, VarcharTypmod(3)})
-        ->checks.push_back({9119, "yes_or_no_check",
-                            "((VALUE)::text = ANY ((ARRAY['YES'::character varying, "
-                            "'NO'::character varying])::text[]))"});
+        ->checks.push_back(
+            {9119, "yes_or_no_check",
+             StoredSql::Expression("((VALUE)::text = ANY ((ARRAY['YES'::character varying, "
+                                   "'NO'::character varying])::text[]))")});
     return list;
   }();
   return *all;

@@ -82,7 +82,7 @@ class BuiltinRoutineList {
     routine.result = Type{results.size() == 1 ? results[0].type : kRecord};
     const auto add = [&routine](const Columns& columns, char mode) {
       for (const VirtualColumn& column : columns) {
-        routine.parameters.push_back({std::string(column.name), Type{column.type}, 0, mode, ""});
+        routine.parameters.push_back({std::string(column.name), Type{column.type}, 0, mode, {}});
       }
     };
     add(inputs, 'i');

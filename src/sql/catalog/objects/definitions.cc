@@ -154,7 +154,7 @@ std::string DictionaryAttribute(DescriptorId dictionary) {
 }
 
 DescriptorId DictionaryIn(const std::string& attribute) {
-  if (const std::vector<StoredRoutine> own = RoutinesIn(attribute); !own.empty()) return own[0].oid;
+  if (const auto own = StoredSql::Name(attribute).Find(Reference::Kind::kRoutine)) return own->part;
   DescriptorId builtin = 0;
   std::from_chars(attribute.data(), attribute.data() + attribute.size(), builtin);
   return builtin;

@@ -11,7 +11,7 @@
 //   dictionary     its own                           template, and its options
 //   search list    one a database                    none: it has the OIDs of the last two classes
 //
-// An attribute names a user-defined object by its marker (expr/stored_relations.h). The OID of a
+// An attribute names a user-defined object by its marker (stored/reference.h). The OID of a
 // configuration or dictionary is also the id of its descriptor. Pure.
 #pragma once
 

@@ -22,8 +22,9 @@ Publication ReadPublication(RecordReader& r) {
   publication.all_tables = r.Bool();
   publication.via_root = r.Bool();
   publication.actions = r.U8();
-  publication.tables =
-      r.List([&] { return Publication::Table{r.Id(), r.Id(), r.Ids(), r.String(), r.Ids()}; });
+  publication.tables = r.List([&] {
+    return Publication::Table{r.Id(), r.Id(), r.Ids(), StoredSql::Expression(r.String()), r.Ids()};
+  });
   publication.schemas = r.List([&] { return Publication::Schema{r.Id(), r.Id()}; });
   return publication;
 }
@@ -46,7 +47,7 @@ std::string EncodePublications(const Publications& publications) {
       w.Varint(table.oid);
       w.Varint(table.table);
       w.Ids(table.columns);
-      w.String(table.filter);
+      w.String(table.filter.bytes());
       w.Ids(table.filter_columns);
     }
     w.Varint(publication.schemas.size());
@@ -123,12 +124,12 @@ std::vector<Coverage> PublishedTablesOf(const CatalogSnapshot& snapshot, Descrip
   return distinct;
 }
 
-std::string FilterText(const Publication::Table& entry, const TableDescriptor& table) {
-  return WithNames(entry.filter, [&](const StoredName& name) -> std::string {
-    if (name.kind != StoredName::Kind::kColumn) return ToMarker(name);
-    const int ordinal = table.OrdinalOf(name.column);
+StoredSql FilterText(const Publication::Table& entry, const TableDescriptor& table) {
+  return StoredSql::Expression(entry.filter.Printed([&](const Reference& name) -> std::string {
+    if (name.kind != Reference::Kind::kColumn) return ToMarker(name);
+    const int ordinal = table.OrdinalOf(name.part);
     return ordinal < 0 ? "?" : QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
-  });
+  }));
 }
 
 const IndexDescriptor* IdentityIndexOf(const TableDescriptor& table) {

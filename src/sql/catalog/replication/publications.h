@@ -35,7 +35,7 @@ struct Publication {
     DescriptorId oid = 0;
     DescriptorId table = 0;
     std::vector<uint32_t> columns;  // ids, ascending; empty: all
-    std::string filter;             // stored like the condition of a policy; empty: all rows
+    StoredSql filter;               // stored like the condition of a policy; empty: all rows
     std::vector<uint32_t> filter_columns;
   };
   struct Schema {
@@ -78,7 +78,7 @@ std::vector<Coverage> PublishedTablesOf(const CatalogSnapshot& snapshot, Descrip
                                         const Publication& publication);
 
 // Returns the filter as a stored expression with the current column names.
-std::string FilterText(const Publication::Table& entry, const TableDescriptor& table);
+StoredSql FilterText(const Publication::Table& entry, const TableDescriptor& table);
 // Returns the index whose columns identify a row to consumers, or null if there is none.
 const IndexDescriptor* IdentityIndexOf(const TableDescriptor& table);
 

@@ -26,7 +26,7 @@ const ColumnDescriptor& KeyColumnOf(const TableDescriptor& table, size_t i) {
 
 std::string KeyColumnText(const TableDescriptor& table, size_t i) {
   const ColumnDescriptor& column = KeyColumnOf(table, i);
-  return column.hidden ? column.default_expr : QuoteIdentifier(column.name);
+  return column.hidden ? column.default_expr.bytes() : QuoteIdentifier(column.name);
 }
 
 // The values that the bytes begin with; leaves the rest in *bytes.

@@ -5,7 +5,6 @@
 #include "absl/strings/str_cat.h"
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/access/initial_settings.h"
-#include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
@@ -145,19 +144,19 @@ void FillDefaults(const VirtualContext& context, RowMaker& row) {
 
 // With the names of columns; types and functions stay by their ids, as in other expressions.
 std::string TextOf(const VirtualContext& context, const TableDescriptor& table,
-                   const std::string& condition) {
-  if (IsPolicyQuery(condition)) {
+                   const StoredSql& condition) {
+  if (condition.is_query()) {
     const std::string schema =
         context.catalog->NameOf(TypeId::kRegNamespace, table.schema_id).value_or("");
     const OuterTable outer{table.id, schema + "." + QuoteIdentifier(table.name)};
     const std::string query =
-        DefinitionOf(context.snapshot, PolicyQueryOf(condition), *context.catalog, outer);
+        DefinitionOf(context.snapshot, WithUses(condition), *context.catalog, outer);
     const size_t begin = query.find(kPolicyQueryBegin) + kPolicyQueryBegin.size();
     return "(" + query.substr(begin, query.rfind(kPolicyQueryLabel) - begin) + ")";
   }
-  return WithNames(condition, [&](const StoredName& name) -> std::string {
-    if (name.kind != StoredName::Kind::kColumn) return ToMarker(name);
-    const int ordinal = name.id == table.id ? table.OrdinalOf(name.column) : -1;
+  return condition.Printed([&](const Reference& name) -> std::string {
+    if (name.kind != Reference::Kind::kColumn) return ToMarker(name);
+    const int ordinal = name.id == table.id ? table.OrdinalOf(name.part) : -1;
     if (ordinal < 0) return "?";
     return QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
   });
@@ -203,8 +202,8 @@ const char* CommandOf(const Policy& policy) {
 
 void FillPolicies(const VirtualContext& context, RowMaker& row) {
   const SystemCatalog* const names = context.catalog;
-  const auto shown = [&](const TableDescriptor& table, const std::string& condition) {
-    return WithRelationNames(TextOf(context, table, condition), *names);
+  const auto shown = [&](const TableDescriptor& table, const StoredSql& condition) {
+    return ShownSql(TextOf(context, table, condition), *names);
   };
   ForEachPolicy(context, [&](const TableDescriptor& table, const Policy& policy) {
     std::vector<Datum> roles;

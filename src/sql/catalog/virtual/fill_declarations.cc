@@ -124,7 +124,7 @@ void FillDomains(const VirtualContext& context, RowMaker& row) {
     namer.NameType(kUdt, type.base);
     SetTypeFacts(context, type.base, 0, row);
     if (!type.default_expr.empty()) {
-      row.Text("domain_default", WithRelationNames(type.default_expr, *context.catalog));
+      row.Text("domain_default", ShownSql(type.default_expr, *context.catalog));
     }
     row.Emit();
   });

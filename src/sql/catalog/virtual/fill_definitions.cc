@@ -30,7 +30,7 @@ std::vector<ListedDefinition> DefinitionsIn(const VirtualContext& context, Routi
 }
 
 uint32_t ImplementationOf(const Routine& definition, std::span<const TypeId> arguments) {
-  return OidOfStoredFunction(AttributeOf(definition, "function"), arguments);
+  return OidOfStoredFunction(StoredSql::Name(AttributeOf(definition, "function")), arguments);
 }
 
 uint32_t EstimatorOf(const Routine& op, std::string_view attribute) {
@@ -200,9 +200,9 @@ void FillOwnCasts(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-uint32_t OidOfStoredFunction(const std::string& name, std::span<const TypeId> arguments) {
-  if (const std::vector<StoredRoutine> own = RoutinesIn(name); !own.empty()) return own[0].oid;
-  const std::string bare = name.substr(name.find('.') + 1);
+uint32_t OidOfStoredFunction(const StoredSql& name, std::span<const TypeId> arguments) {
+  if (const auto own = name.Find(Reference::Kind::kRoutine)) return own->part;
+  const std::string bare = name.bytes().substr(name.bytes().find('.') + 1);
   for (const FunctionDef* const function : FindFunctions(bare)) {
     if (std::ranges::equal(function->params, arguments)) return function->oid;
   }

@@ -122,9 +122,9 @@ void FillColumns(const VirtualContext& context, RowMaker& row) {
           .Text("is_generated", column.computed ? "ALWAYS" : "NEVER")
           .Text("is_updatable", table.is_virtual ? "NO" : "YES");
       if (column.computed) {
-        row.Text("generation_expression", WithRelationNames(column.default_expr, *names));
+        row.Text("generation_expression", ShownSql(column.default_expr, *names));
       } else if (!column.default_expr.empty()) {
-        row.Text("column_default", WithRelationNames(column.default_expr, *names));
+        row.Text("column_default", ShownSql(column.default_expr, *names));
       }
       SetIdentity(context, column, row);
       SetTypeFacts(context, column.type, column.domain, row);

@@ -19,7 +19,8 @@ void EmitPartitionedTable(const VirtualContext& context, const TableDescriptor& 
     classes.push_back(
         OperatorClassFor(kIndexMethods[by.strategy == 'h' ? 1 : 0].oid, "", column.type.id));
     collations.push_back(CollationOidOf(context.snapshot, column.type.id, column.collation));
-    if (column.hidden) expressions += (expressions.empty() ? "" : ", ") + column.default_expr;
+    if (column.hidden)
+      expressions += (expressions.empty() ? "" : ", ") + column.default_expr.bytes();
   }
   if (!expressions.empty()) row.Text("partexprs", expressions);
   const bool has_default = !by.partitions.empty() && by.partitions.back().is_default;

@@ -354,7 +354,7 @@ void FillAttrdef(const VirtualContext& context, RowMaker& row) {
       row.Int("oid", DefaultOid(table.id, column.id))
           .Int("adrelid", table.id)
           .Int("adnum", column.id)
-          .Text("adbin", column.default_expr)
+          .Text("adbin", column.default_expr.bytes())
           .Emit();
     }
   });
@@ -366,7 +366,7 @@ void FillAttrdef(const VirtualContext& context, RowMaker& row) {
       row.Int("oid", DefaultOid(view.id, number))
           .Int("adrelid", view.id)
           .Int("adnum", number)
-          .Text("adbin", column.default_expr)
+          .Text("adbin", column.default_expr.bytes())
           .Emit();
     }
   });
@@ -389,7 +389,7 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
             OperatorClassFor(MethodOf(index).oid, OperatorClassOf(part), column.type.id));
         collations.push_back(CollationOidOf(context.snapshot, column.type.id, column.collation));
         if (column.only_in_indexes()) {
-          expressions += (expressions.empty() ? "" : ", ") + column.default_expr;
+          expressions += (expressions.empty() ? "" : ", ") + column.default_expr.bytes();
         }
         constexpr int kDescending = 1;  // INDOPTION_DESC
         constexpr int kNullsFirst = 2;
@@ -465,7 +465,7 @@ void FillDomainConstraints(const VirtualContext& context, RowMaker& row) {
           .Char("confupdtype", ' ')
           .Char("confdeltype", ' ')
           .Char("confmatchtype", ' ')
-          .Text("conbin", check.expr)
+          .Text("conbin", check.expr.bytes())
           .Emit();
     }
   });
@@ -529,7 +529,7 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
       } else {
         row.Char("confupdtype", ' ').Char("confdeltype", ' ').Char("confmatchtype", ' ');
       }
-      if (HasCheck(c)) row.Text("conbin", c.check_expr);
+      if (HasCheck(c)) row.Text("conbin", c.check_expr.bytes());
       row.Emit();
     }
   });

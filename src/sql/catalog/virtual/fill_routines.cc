@@ -14,6 +14,7 @@
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/types/extension_types.h"
 
 namespace steno::sql {
@@ -167,7 +168,8 @@ void FillTriggers(const VirtualContext& context, RowMaker& row) {
                                  : trigger.timing == 'a' ? "AFTER"
                                                          : "INSTEAD OF");
       if (!trigger.condition.empty()) {
-        row.Text("action_condition", TriggerConditionOf(trigger, relation));
+        row.Text("action_condition",
+                 ShownSql(TriggerConditionOf(trigger, relation), *context.catalog));
       }
       if (!trigger.old_table.empty()) row.Text("action_reference_old_table", trigger.old_table);
       if (!trigger.new_table.empty()) row.Text("action_reference_new_table", trigger.new_table);
@@ -182,7 +184,8 @@ std::string DataType(TypeId type) {
 }
 
 std::string PrintedSourceOf(const VirtualContext& context, const Routine& routine) {
-  return WithPrintedBody(context.snapshot, routine, *context.catalog).source;
+  if (!routine.has_standard_body()) return routine.source;
+  return WithPrintedBody(context.snapshot, routine, *context.catalog).body.bytes();
 }
 
 // The functions of extensions are left out, since a database may not have created them.
@@ -254,7 +257,8 @@ void FillParameters(const VirtualContext& context, RowMaker& row) {
           .Text("as_locator", "NO")
           .Text("data_type", DataType(parameter.type.id));
       if (!parameter.name.empty()) row.Text("parameter_name", parameter.name);
-      if (!parameter.default_expr.empty()) row.Text("parameter_default", parameter.default_expr);
+      if (!parameter.default_expr.empty())
+        row.Text("parameter_default", ShownSql(parameter.default_expr, *context.catalog));
       if (const TypeInfo* type = FindType(parameter.type.id)) row.Text("udt_name", type->name);
       row.Emit();
     }
@@ -263,8 +267,8 @@ void FillParameters(const VirtualContext& context, RowMaker& row) {
 
 uint32_t OidOfSupport(const Routine::Aggregate::Function& function) {
   if (function.oid != 0 || function.name.empty()) return function.oid;
-  const auto overloads =
-      FindFunctions(std::string_view(function.name).substr(function.name.find('.') + 1));
+  const std::string_view name = function.name.bytes();
+  const auto overloads = FindFunctions(name.substr(name.find('.') + 1));
   return overloads.empty() ? 0 : overloads[0]->oid;
 }
 
@@ -337,9 +341,9 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
         .Char("provolatile", routine.volatility)
         .Char("proparallel", routine.parallel)
         .Int("prorettype", static_cast<int64_t>(ResultOf(routine)))
-        .Text("prosrc", routine.standard_body ? std::string_view() : routine.source);
+        .Text("prosrc", routine.source);
     SetParameters(routine, row);
-    if (routine.standard_body) row.Text("prosqlbody", PrintedSourceOf(context, routine));
+    if (routine.has_standard_body()) row.Text("prosqlbody", PrintedSourceOf(context, routine));
     std::vector<std::string> settings;
     settings.reserve(routine.settings.size());
     for (const auto& [name, value] : routine.settings) {

@@ -65,7 +65,7 @@ std::string IndexColumnText(const TableDescriptor& table, const IndexColumn& par
   std::string out = QuoteIdentifier(column.name);
   std::string collation;
   if (column.only_in_indexes()) {
-    std::string expr = column.default_expr;
+    std::string expr = column.default_expr.bytes();
     collation = TakeCollation(&expr);
     const bool plain = std::ranges::any_of(table.columns, [&](const ColumnDescriptor& other) {
       return !other.hidden && QuoteIdentifier(other.name) == expr;
@@ -92,7 +92,8 @@ std::string IncludeText(const TableDescriptor& table, const IndexDescriptor* ind
 
 std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index) {
   if (!index.partial()) return "";
-  return table.columns[static_cast<size_t>(table.OrdinalOf(index.predicate_column))].default_expr;
+  return table.columns[static_cast<size_t>(table.OrdinalOf(index.predicate_column))]
+      .default_expr.bytes();
 }
 
 void ForEachTable(const VirtualContext& context,
@@ -239,8 +240,9 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
              ")" + IncludeText(table, index) + timing;
     case ConstraintDescriptor::Kind::kCheck:
       return "CHECK (" +
-             OnLines(pretty ? PrettyText(constraint.check_expr) : constraint.check_expr) + ")" +
-             (constraint.validated ? "" : " NOT VALID");
+             OnLines(pretty ? PrettyText(constraint.check_expr.bytes())
+                            : constraint.check_expr.bytes()) +
+             ")" + (constraint.validated ? "" : " NOT VALID");
     case ConstraintDescriptor::Kind::kExclusion:
       return ExclusionText(table, constraint, pretty) + timing;
     case ConstraintDescriptor::Kind::kForeignKey:

@@ -66,8 +66,8 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
     row.Int("typbasetype", static_cast<int64_t>(Uncollated(base)))
         .Bool("typnotnull", type.not_null);
     if (!type.default_expr.empty()) {
-      row.Text("typdefaultbin", type.default_expr)
-          .Text("typdefault", WithRoutineNames(type.default_expr, nullptr));
+      row.Text("typdefaultbin", type.default_expr.bytes())
+          .Text("typdefault", ShownSql(type.default_expr, *context.catalog));
     }
     if (ArrayOf(type.base.id) == TypeId::kInvalid) return row.Emit();
   }
@@ -285,7 +285,7 @@ void FillCast(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillRange(const VirtualContext& context, RowMaker& row) {
-  const auto emit = [&](TypeId range, DescriptorId collation, const std::string& difference) {
+  const auto emit = [&](TypeId range, DescriptorId collation, const StoredSql& difference) {
     const TypeId bound = BoundTypeOf(range);
     row.Int("rngtypid", static_cast<uint32_t>(range))
         .Int("rngsubtype", static_cast<uint32_t>(bound))
@@ -296,7 +296,7 @@ void FillRange(const VirtualContext& context, RowMaker& row) {
         .Int("rngsubdiff", OidOfStoredFunction(difference, std::vector{bound, bound}))
         .Emit();
   };
-  for (const TypeId range : RangeTypes()) emit(range, 0, "");
+  for (const TypeId range : RangeTypes()) emit(range, 0, {});
   ForEachType(context, [&](const TypeDescriptor& type) {
     if (IsRange(type.type_id())) emit(type.type_id(), type.range_collation, type.subtype_diff);
   });

@@ -6,7 +6,6 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
-#include "sql/expr/object_literals.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 
@@ -135,7 +134,7 @@ void ForEachView(const VirtualContext& context,
 
 std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& query,
                          const RegNames& names, const OuterTable& outer) {
-  using Kind = StoredName::Kind;
+  using Kind = Reference::Kind;
   const auto find = [&](DescriptorId id) -> std::optional<Relation> {
     for (const TablePtr& table : snapshot.tables) {
       if (table->id == id) return table;
@@ -155,7 +154,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
   };
   const std::string text = absl::StrReplaceAll(WithDistinctAliases(query.text, name_of, outer),
                                                {{", " + ToMarker({Kind::kEndOfRow}), ""}});
-  const std::string named = WithNames(text, [&](const StoredName& name) -> std::string {
+  const std::string named = PrintReferences(text, [&](const Reference& name) -> std::string {
     const std::string unknown = std::to_string(name.id);
     if (name.kind == Kind::kRelation) {
       return names.NameOf(TypeId::kRegClass, name.id).value_or(unknown);
@@ -163,55 +162,52 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (name.kind == Kind::kType) {
       return names.NameOf(TypeId::kRegType, name.id).value_or(unknown);
     }
-    if (name.kind == Kind::kRoutine) return RoutineInQuery(snapshot, name.column, names);
-    if (name.kind == Kind::kRegClass) {
-      // The argument of nextval() has no cast that WithObjectNames would find.
-      const std::optional<std::string> found = names.NameOf(TypeId::kRegClass, name.column);
-      return absl::StrReplaceAll(found.value_or(std::to_string(name.column)), {{"'", "''"}});
-    }
-    if (name.kind == Kind::kCollation) return ToMarker(name);
+    if (name.kind == Kind::kRoutine) return RoutineInQuery(snapshot, name.part, names);
+    if (name.kind == Kind::kLateBound) return "";
+    if (name.kind != Kind::kOwnName && name.kind != Kind::kColumn && name.kind != Kind::kConstraint)
+      return ToMarker(name);
     const std::optional<Relation> relation = find(name.id);
     if (!relation.has_value()) return unknown;
     return NameInRelation(*relation, name);
   });
-  return " " + WithOwnNames(WithObjectNames(named, names), names, MarkerContext::kSql) + ";";
+  return " " + ShownSql(named, names) + ";";
 }
 
 // A parameter is shown by its number if a column that the body sees has its name.
 static std::string WithParameterNames(const CatalogSnapshot& snapshot, const Routine& routine) {
   std::set<std::string> columns;
-  WithNames(routine.source, [&](const StoredName& name) {
+  for (const Reference& name : routine.body.References()) {
     const auto add = [&](const auto& relations) {
       for (const auto& relation : relations) {
         if (relation->id != name.id) continue;
         for (const auto& column : relation->columns) columns.insert(column.name);
       }
     };
-    if (name.kind == StoredName::Kind::kRelation) {
+    if (name.kind == Reference::Kind::kRelation) {
       add(snapshot.tables);
       add(snapshot.views);
     }
-    return std::string();
-  });
+  }
   std::vector<std::string> inputs;
   for (const Routine::Parameter& parameter : routine.parameters) {
     const bool is_output = parameter.mode == 'o' || parameter.mode == 't';
     if (routine.procedure || !is_output) inputs.push_back(parameter.name);
   }
-  return WithNames(routine.source, [&](const StoredName& name) {
-    if (name.kind != StoredName::Kind::kParameter) return ToMarker(name);
+  return routine.body.Printed([&](const Reference& name) {
+    if (name.kind != Reference::Kind::kParameter) return ToMarker(name);
     const bool has_name = name.id - 1 < inputs.size() && !columns.contains(inputs[name.id - 1]);
     return has_name ? QuoteIdentifier(inputs[name.id - 1]) : "$" + std::to_string(name.id);
   });
 }
 
 Routine WithPrintedBody(const CatalogSnapshot& snapshot, Routine routine, const RegNames& names) {
-  if (!routine.standard_body) return routine;
-  const std::string builtin = ToMarker({StoredName::Kind::kBuiltIn}) + ".";
+  if (!routine.has_standard_body()) return routine;
+  const std::string builtin = ToMarker({Reference::Kind::kBuiltIn}) + ".";
   const StoredQuery body{
-      absl::StrReplaceAll(WithParameterNames(snapshot, routine), {{builtin, ""}}), {}};
+      StoredSql::Body(absl::StrReplaceAll(WithParameterNames(snapshot, routine), {{builtin, ""}})),
+      {}};
   const std::string printed = DefinitionOf(snapshot, body, names);
-  routine.source = printed.substr(1, printed.size() - 2);
+  routine.body = StoredSql::Body(printed.substr(1, printed.size() - 2));
   return routine;
 }
 

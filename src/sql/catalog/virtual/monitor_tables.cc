@@ -115,9 +115,9 @@ ViewPtr MakeMonitorView(DescriptorId id, std::string name, std::string text,
     const std::string relation = text.substr(open + 1, length - 1);
     const DescriptorId oid =
         relation == "slots" ? kSlotsViewId : monitor::FindTableSpec(relation)->oid;
-    text.replace(open, length + 1, NameById({.kind = StoredName::Kind::kRelation, .id = oid}));
+    text.replace(open, length + 1, NameById({.kind = Reference::Kind::kRelation, .id = oid}));
   }
-  view->query.text = std::move(text);
+  view->query.text = StoredSql::Query(std::move(text));
   return view;
 }
 
@@ -164,7 +164,7 @@ Datum DatumOfCell(TypeId type, const std::string& cell) {
 // Returns an index's column or expression as a hint writes it: without the cast of a varchar.
 std::string HintElementOf(const ColumnDescriptor& column) {
   if (!column.only_in_indexes()) return QuoteIdentifier(column.name);
-  return absl::StrReplaceAll(column.default_expr, {{"((", "("}, {")::text)", ")"}});
+  return absl::StrReplaceAll(column.default_expr.bytes(), {{"((", "("}, {")::text)", ")"}});
 }
 
 // Whether an ordinary index starts with `columns`, which are written as CREATE INDEX takes them.

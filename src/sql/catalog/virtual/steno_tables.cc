@@ -48,7 +48,7 @@ TablePtr MakeTable(DescriptorId id, std::string name, const std::vector<ColumnSp
     added.name = std::string(column.name);
     added.type = Type{column.type};
     added.not_null = true;
-    added.default_expr = std::string(column.default_expr);
+    added.default_expr = StoredSql::Expression(std::string(column.default_expr));
     if (table->columns.size() < key_columns) primary.columns.push_back({.column_id = added.id});
     table->columns.push_back(std::move(added));
   }
@@ -68,16 +68,16 @@ ViewPtr MakeLocksView() {
                    {"held", Type{TypeId::kBool}},
                    {"holder", Type{TypeId::kText}},
                    {"lease", Type{TypeId::kInt8}}};
-  view->query.text =
+  view->query.text = StoredSql::Query(
       "SELECT l.name, l.create_revision AS token, "
       "l.create_revision = min(l.create_revision) OVER (PARTITION BY l.name) AS held, "
       "encode(l.value, 'escape') AS holder, l.lease "
       "FROM (SELECT left(encode(k.key, 'escape'), -1 - length(to_hex(k.lease))) AS name, "
       "k.create_revision, k.value, k.lease FROM " +
-      NameById({.kind = StoredName::Kind::kRelation, .id = kKeysId}) +
+      NameById({.kind = Reference::Kind::kRelation, .id = kKeysId}) +
       " AS k "
       "WHERE k.lease <> 0 AND right(encode(k.key, 'escape'), 1 + length(to_hex(k.lease))) = "
-      "'/' || to_hex(k.lease)) AS l";
+      "'/' || to_hex(k.lease)) AS l");
   view->query.uses = {{kKeysId, {1, 2, 3, 6}}};
   return view;
 }

@@ -170,6 +170,6 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
                                    const RegNames& names);
 
 // Returns 0 if there is none. `arguments` select among the overloads of a built-in function.
-uint32_t OidOfStoredFunction(const std::string& name, std::span<const TypeId> arguments);
+uint32_t OidOfStoredFunction(const StoredSql& name, std::span<const TypeId> arguments);
 
 }  // namespace steno::sql

@@ -48,7 +48,7 @@ CatalogSnapshot Sample() {
   }
   t->columns[0].type = Type{TypeId::kInt4};
   t->columns[0].not_null = true;
-  t->columns[1].default_expr = "'x'::character varying";
+  t->columns[1].default_expr = StoredSql::Expression("'x'::character varying");
   IndexDescriptor primary;
   primary.id = 1;
   primary.oid = 16385;
@@ -71,7 +71,7 @@ CatalogSnapshot Sample() {
   check.oid = 16388;
   check.name = "w_check";
   check.column_ids = {1};
-  check.check_expr = "(a > 0)";
+  check.check_expr = StoredSql::Expression("(a > 0)");
   t->constraints = {key, check};
   snapshot.tables = {std::move(t)};
   return snapshot;

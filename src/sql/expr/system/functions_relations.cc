@@ -33,7 +33,7 @@ uint32_t FirstOid(const CallFrame& f) {
 
 Datum DefinitionOrNull(const CallFrame& f, const std::optional<std::string>& text) {
   if (!text.has_value()) return Datum::Null();
-  return Datum::String(WithRelationNames(*text, *f.context.catalog));
+  return Datum::String(ShownSql(*text, *f.context.catalog));
 }
 Datum PartitionKeyDefinition(CallFrame& f, const RelationFacts& facts) {
   return DefinitionOrNull(f, facts.PartitionKey(FirstOid(f)));

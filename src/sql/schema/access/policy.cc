@@ -161,7 +161,7 @@ Task<SqlResult<std::string>> RunPolicy(const ast::PolicyStatement* statement,
   const std::vector<Policy> before = access.policies;
   SqlStatus changed = co_await ChangePolicies(statement, &*table, &access.policies, context);
   CO_RETURN_IF_ERROR(changed);
-  PutPolicyDependencies(context->txn, table->id, before, access.policies);
+  PutPolicyDependencies(context->txn, table->id, before, access.policies, context->format);
   PutRelationAccess(context->txn, table->id, access);
   PutTable(*std::move(table), context);
   co_return tag;
@@ -176,15 +176,14 @@ struct Readers {
   std::vector<std::string> names;       // "policy p on table t"
 };
 
-bool Reads(const Policy& policy, const std::string& marker) {
-  return policy.visible.find(marker) != std::string::npos ||
-         policy.allowed.find(marker) != std::string::npos;
+bool Reads(const Policy& policy, const Reference& column) {
+  return policy.visible.Has(column) || policy.allowed.Has(column);
 }
 
 Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t column,
                                      SchemaContext* context) {
   Readers readers;
-  const std::string marker = ToMarker({StoredName::Kind::kColumn, table->id, column});
+  const Reference marker{Reference::Kind::kColumn, table->id, column};
   CO_ASSIGN_OR_RETURN(const RelationAccess access,
                       co_await ReadRelationAccess(context->txn, table->id));
   for (const Policy& policy : access.policies) {
@@ -245,7 +244,7 @@ Task<SqlStatus> DropPoliciesOver(const TableDescriptor* table, uint32_t column,
   std::erase_if(access.policies, [&](const Policy& policy) {
     return std::ranges::count(readers.own, policy.oid) > 0;
   });
-  PutPolicyDependencies(context->txn, table->id, before, access.policies);
+  PutPolicyDependencies(context->txn, table->id, before, access.policies, context->format);
   PutRelationAccess(context->txn, table->id, access);
   co_return SqlStatus();
 }

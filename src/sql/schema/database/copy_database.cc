@@ -68,8 +68,7 @@ class DatabaseCopy {
         context_(*context),
         txn_(context->txn),
         schemas_(SchemasOfDatabase(*catalog, source)),
-        relations_(RelationsOfDatabase(*catalog, source)),
-        ids_(SequencesIn(relations_)) {}
+        relations_(RelationsOfDatabase(*catalog, source)) {}
 
   Task<SqlResult<DescriptorId>> Run() {
     const auto publications = catalog_.publications.find(source_);
@@ -101,14 +100,6 @@ class DatabaseCopy {
 
  private:
   using PageVisitor = std::function<Task<SqlStatus>(const kv::ScanReply*)>;
-
-  static std::set<DescriptorId> SequencesIn(const std::vector<Relation>& relations) {
-    std::set<DescriptorId> ids;
-    for (const Relation& relation : relations) {
-      if (AsSequence(relation) != nullptr) ids.insert(IdOf(relation));
-    }
-    return ids;
-  }
 
   Task<SqlStatus> Scan(kv::Span span, PageVisitor visit) {
     for (;;) {
@@ -171,10 +162,10 @@ class DatabaseCopy {
 
   Task<SqlStatus> CopyRelation(Relation before) {
     const Relation after = ids_.Of(before);
-    PutRelation(txn_, std::nullopt, after);
+    PutRelation(txn_, std::nullopt, after, context_.format);
     const RelationAccess access = ids_.Of(catalog_.AccessOf(IdOf(before)), before);
     if (access != RelationAccess()) PutRelationAccess(txn_, IdOf(after), access);
-    PutPolicyDependencies(txn_, IdOf(after), {}, access.policies);
+    PutPolicyDependencies(txn_, IdOf(after), {}, access.policies, context_.format);
     CopyComments(IdOf(before), IdOf(after));
     if (const SequencePtr sequence = AsSequence(before)) {
       CO_ASSIGN_OR_RETURN(const SequenceValue value, co_await CurrentValue(sequence->id));

@@ -136,7 +136,7 @@ class PublicationChange {
   SqlStatus SetFilter(const ast::PublicationTable& written, const TableDescriptor& table,
                       Publication::Table* entry) const {
     const FormatSettings& settings = *context_.eval->settings;
-    std::string text;
+    StoredSql text;
     ASSIGN_OR_RETURN(const ExprPtr filter, BindCheck(*written.filter, table, settings, &text,
                                                      &entry->filter_columns, context_.view));
     const auto has_own_type = [](const Expr& e) { return IsOwnType(e.type.id); };

@@ -507,7 +507,8 @@ Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table_id
   if (table == before) co_return false;
   DropUnusedComputed(&table);
   ++table.version;
-  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
+  // The table gains no dependency, so the format does not matter.
+  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)), kNewestFormat);
   co_return true;
 }
 

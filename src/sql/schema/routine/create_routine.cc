@@ -201,10 +201,10 @@ class Definer {
   }
 
   SqlStatus BindBody() {
-    SqlResult<std::string> bound =
+    SqlResult<StoredSql> bound =
         BindStandardBody(out_, create_.name.name, *context_.eval->settings, context_.view);
     if (bound.has_value()) {
-      out_.source = *std::move(bound);
+      out_.body = *std::move(bound);
       return {};
     }
     if (IsNeedsLoading(bound.error())) return std::move(bound).error();
@@ -225,10 +225,10 @@ class Definer {
     if (create_.source.has_value() && !create_.body.empty()) {
       return Wrong("duplicate function body specified");
     }
-    out_.standard_body = !create_.body.empty();
-    out_.source = out_.standard_body ? create_.body : *create_.source;
-    if (out_.standard_body) RETURN_IF_ERROR(CheckNoMarker(out_.source));
-    if (out_.plpgsql && out_.standard_body) {
+    RETURN_IF_ERROR(CheckNoMarker(create_.body));
+    out_.body = StoredSql::Body(create_.body);
+    out_.source = create_.source.value_or("");
+    if (out_.plpgsql && out_.has_standard_body()) {
       return Wrong("inline SQL function body only valid for language SQL");
     }
     const bool of_event = out_.result.id == kEventTriggerType;
@@ -239,18 +239,18 @@ class Definer {
       return Wrong("event trigger functions cannot have declared arguments");
     // Dumps make functions before the tables that these use.
     const auto checks = context_.eval->session->setting("check_function_bodies");
-    if (checks == "off" && !out_.standard_body) return {};
+    if (checks == "off" && !out_.has_standard_body()) return {};
     if (!out_.plpgsql) {
       SqlStatus checked =
           CheckSqlBody(out_, create_.name.name, *context_.eval->settings, context_.view);
       if (!checked.has_value()) {
         if (IsNeedsLoading(checked.error())) return checked;
-        if (out_.standard_body || checked.error().sqlstate != sqlstate::kUndefinedFunction)
+        if (out_.has_standard_body() || checked.error().sqlstate != sqlstate::kUndefinedFunction)
           return Placed(std::move(checked).error());
         missing_function_ = Placed(std::move(checked).error());
         return {};
       }
-      if (!out_.standard_body || context_.format < ClusterFormat::kBoundRoutines) return {};
+      if (!out_.has_standard_body() || context_.format < ClusterFormat::kBoundRoutines) return {};
       return BindBody();
     }
     const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));

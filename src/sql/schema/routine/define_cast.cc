@@ -44,7 +44,7 @@ SqlStatus SetCastFunction(const ast::RoutineRef& ref, CatalogView* view, Routine
     return Unsupported("a cast function between built-in types that CAST converts already")
         .WithHint("WITH INOUT can make that conversion implicit.");
   }
-  SetAttribute("function", found.function.name, cast);
+  SetAttribute("function", found.function.name.bytes(), cast);
   return {};
 }
 

@@ -90,7 +90,7 @@ SqlStatus SetOperatorFunction(const std::vector<ast::Option>& options, CatalogVi
     return BadOperator("operator function must be specified");
   ASSIGN_OR_RETURN(const SupportFunction found,
                    FindImplementation(NameInOption(*option), DeclaredTypes(*op), view));
-  SetAttribute("function", found.function.name, op);
+  SetAttribute("function", found.function.name.bytes(), op);
   op->result = Type{found.result};
   if (found.all == nullptr) return {};
   const Routine& function = *found.all->Find(found.function.oid);

@@ -25,8 +25,9 @@ SqlResult<std::vector<SupportFunction>> FunctionsNamed(const ast::Names& name, C
   if (schema.empty() || schema == "pg_catalog") {
     for (const FunctionDef* def : FindFunctions(name.back())) {
       if (def->set_kernel != nullptr) continue;
-      all.push_back(
-          {{"pg_catalog." + std::string(def->name), 0, def->strict}, def->params, def->result});
+      all.push_back({{StoredSql::Name("pg_catalog." + std::string(def->name)), 0, def->strict},
+                     def->params,
+                     def->result});
     }
   }
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, view->FindRoutines(schema, name.back()));
@@ -34,8 +35,10 @@ SqlResult<std::vector<SupportFunction>> FunctionsNamed(const ast::Names& name, C
     for (const Routine& one : routines->routines) {
       if (one.procedure || one.returns_set || one.aggregate.has_value()) continue;
       std::string marker = RoutineMarker({routines->id, one.oid}, QuoteIdentifier(name.back()));
-      all.push_back(
-          {{std::move(marker), one.oid, one.strict}, InputIds(one), one.result.id, routines});
+      all.push_back({{StoredSql::Name(std::move(marker)), one.oid, one.strict},
+                     InputIds(one),
+                     one.result.id,
+                     routines});
     }
   }
   return all;

@@ -232,7 +232,7 @@ class TypeChange {
     if (column->identity != 0) return CheckSequenceType(column->type.id);
     if (column->default_expr.empty()) return {};
     ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column->default_expr));
-    std::string text;
+    StoredSql text;
     SqlResult<ExprPtr> bound =
         BindDefault(*parsed, *column, FormatSettings::Default(), context_.view, &text);
     if (!bound.has_value() && bound.error().sqlstate == sqlstate::kDatatypeMismatch) {
@@ -308,9 +308,8 @@ Task<SqlStatus> CheckNotInView(const TableDescriptor* table, uint32_t column,
 
 // What its trigger's WHEN compares would be of another type.
 SqlStatus CheckNotInTrigger(const TableDescriptor& table, const ColumnDescriptor& column) {
-  const std::string marker = ToMarker({StoredName::Kind::kColumn, table.id, column.id});
   for (const TriggerDescriptor& trigger : table.triggers) {
-    const bool used = trigger.condition.find(marker) != std::string::npos ||
+    const bool used = trigger.condition.Has({Reference::Kind::kColumn, table.id, column.id}) ||
                       std::ranges::find(trigger.columns, column.id) != trigger.columns.end();
     if (!used) continue;
     return errors::FeatureNotSupported("cannot alter type of a column used in a trigger definition")

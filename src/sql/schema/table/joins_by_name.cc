@@ -6,7 +6,7 @@
 #include "sql/binder/routine/check_routine.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/policy_query.h"
+#include "sql/catalog/stored_query.h"
 
 namespace steno::sql {
 namespace {
@@ -48,10 +48,10 @@ Task<SqlStatus> KeepJoinsInPolicies(DescriptorId id, const ColumnRename* rename,
   CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, id));
   bool changed = false;
   for (Policy& policy : access.policies) {
-    for (std::string* const condition : {&policy.visible, &policy.allowed}) {
-      if (!IsPolicyQuery(*condition)) continue;
+    for (StoredSql* const condition : {&policy.visible, &policy.allowed}) {
+      if (!condition->is_query()) continue;
       CO_ASSIGN_OR_RETURN(StoredQuery kept,
-                          co_await KeptQuery(PolicyQueryOf(*condition), rename, context));
+                          co_await KeptQuery(WithUses(*condition), rename, context));
       changed = changed || kept.text != *condition;
       *condition = std::move(kept.text);
     }
@@ -70,7 +70,7 @@ Task<SqlStatus> KeepJoinsInBodies(DescriptorId id, const ColumnRename* rename,
   RoutineDescriptor all = *before;
   bool changed = false;
   for (Routine& routine : all.routines) {
-    std::string source;
+    StoredSql source;
     std::function<SqlStatus()> bind = [&]() -> SqlStatus {
       const CatalogView::ActingAs unchecked(context->view, kRootRoleId);
       ASSIGN_OR_RETURN(source, KeepJoinColumnsInBody(routine, RoutineName(*before), *rename,
@@ -78,8 +78,8 @@ Task<SqlStatus> KeepJoinsInBodies(DescriptorId id, const ColumnRename* rename,
       return {};
     };
     CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
-    changed = changed || source != routine.source;
-    routine.source = std::move(source);
+    changed = changed || source != routine.body;
+    routine.body = std::move(source);
   }
   if (changed) PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
   co_return SqlStatus();

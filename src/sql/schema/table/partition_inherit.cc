@@ -30,7 +30,7 @@ const ConstraintDescriptor* ConstraintOfIndex(const TableDescriptor& table,
 std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& index) {
   const auto text = [&](uint32_t id) {
     const ColumnDescriptor& column = ColumnWithId(table, id);
-    return column.hidden ? "=" + column.default_expr : "\"" + column.name;
+    return column.hidden ? "=" + column.default_expr.bytes() : "\"" + column.name;
   };
   const ConstraintDescriptor* const key = ConstraintOfIndex(table, index);
   std::vector<std::string> parts = {fmt::format("{}{}{}", index.unique, index.nulls_not_distinct,
@@ -264,12 +264,9 @@ class Heir {
     TriggerDescriptor wanted = *from;
     wanted.inherited_from = from->oid;
     wanted.columns = IdsIn(table_, parent_, from->columns);
-    wanted.condition = WithNames(from->condition, [&](StoredName name) {
-      if (name.id != parent_.id) return ToMarker(name);
-      name.id = table_.id;
-      if (name.kind == StoredName::Kind::kColumn)
-        name.column = IdsIn(table_, parent_, {name.column})[0];
-      return ToMarker(name);
+    wanted.condition = from->condition.Mapped([&](Reference* name) {
+      if (name->kind != Reference::Kind::kColumn || name->id != parent_.id) return;
+      *name = {name->kind, table_.id, IdsIn(table_, parent_, {name->part})[0]};
     });
     if (const TriggerDescriptor* const own = CopyIn(table_.triggers, from->oid)) {
       wanted.oid = own->oid;

@@ -7,6 +7,7 @@
 
 #include "sql/binder/standalone.h"
 #include "sql/catalog/objects/sequence_value.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -252,10 +253,6 @@ std::optional<TypeId> SerialType(const ast::TypeName& type) {
     if (type.names[0] == name) return id;
   }
   return std::nullopt;
-}
-
-std::string NextValueOf(DescriptorId sequence) {
-  return fmt::format("nextval('{}'::regclass)", sequence);
 }
 
 Task<SqlResult<std::optional<SequenceDescriptor>>> SequenceFor(const ast::ColumnDef* definition,

@@ -11,7 +11,6 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
@@ -182,7 +181,7 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
   const auto found = std::ranges::find(view.columns, action->name, &ViewColumn::name);
   if (found == view.columns.end())
     co_return errors::UndefinedColumnOfRelation(action->name, view.name);
-  std::string& text = found->default_expr;
+  StoredSql& text = found->default_expr;
   text.clear();
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
     if (action->expr == nullptr) return {};
@@ -196,7 +195,8 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
   SqlStatus bound = co_await BindNames(std::move(bind), context);
   CO_RETURN_IF_ERROR(bound);
   // Nothing would keep these from being dropped.
-  if (!RelationsIn(text).empty() || !RoutinesIn(text).empty()) {
+  if (text.Find(Reference::Kind::kOid).has_value() ||
+      text.Find(Reference::Kind::kRoutine).has_value()) {
     co_return Unsupported("a sequence or user-defined function in the default of a view's column");
   }
   PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);

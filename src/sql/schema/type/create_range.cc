@@ -42,7 +42,7 @@ SqlResult<DescriptorId> BindRangeCollation(const ast::Names& name, TypeId subtyp
   return column.collation;
 }
 
-SqlResult<std::string> BindSubtypeDiff(const ast::Names& name, TypeId subtype, CatalogView* view) {
+SqlResult<StoredSql> BindSubtypeDiff(const ast::Names& name, TypeId subtype, CatalogView* view) {
   ASSIGN_OR_RETURN(const SupportFunction found,
                    FindImplementation(name, std::vector{subtype, subtype}, view));
   const auto invalid = [&](std::string_view rule) {

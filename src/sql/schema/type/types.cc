@@ -252,8 +252,8 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
 // Whether the stored query takes a field of that name out of a row value.
 bool TakesField(const StoredQuery& query, const std::string& field) {
   const std::string taken = ")." + QuoteIdentifier(field);
-  for (size_t at = 0; (at = query.text.find(taken, at)) != std::string::npos; ++at) {
-    const char next = query.text[at + taken.size()];
+  for (size_t at = 0; (at = query.text.bytes().find(taken, at)) != std::string::npos; ++at) {
+    const char next = query.text.bytes()[at + taken.size()];
     if (!absl::ascii_isalnum(next) && next != '_') return true;
   }
   return false;

@@ -1,0 +1,78 @@
+// References: how stored SQL names objects by id, so that a rename changes no definition. This is
+// the only code that reads or writes their bytes; docs/format.md has a table of them.
+//
+// A marker is \x02, a letter for its kind, an id, perhaps a dot and more, and \x03. Elsewhere the
+// two bytes stand for themselves. Messages and plans also carry the markers of types and labels,
+// until code that knows the names prints them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace steno::sql {
+
+struct Reference {
+  enum class Kind : char {
+    // In FROM. `part`: its last column when the query was defined, so that names in the query
+    // cannot mean later columns; 0 in queries of release 0.3.
+    kRelation = 'r',
+    kOwnName = 'n',     // a relation's name as an alias, or before a dot
+    kColumn = 'c',      // `part`: its number
+    kConstraint = 'x',  // of a table. `part`: the id of its index
+    kType = 't',
+    kLabel = 'l',      // of an enum. `detail`: its sort position (types/own_types.h)
+    kCollation = 'k',  // `part`: its rules (types/text/collation.h)
+    // A function, operator or text search object. `part`: its OID within the descriptor `id`.
+    // `detail`: its name when it was stored; may be empty.
+    kRoutine = 'f',
+    // In a literal of regclass or a similar type. `part`: the OID, which the descriptor `id` holds.
+    kObject = 'v',
+    // The same without a marker: the digits of the OID `id`. `part`: the OID of the literal's type.
+    kOid = '#',
+    kBuiltIn = 'b',    // the schema of a built-in function or type
+    kParameter = 'p',  // of the function whose body it is in
+    kEndOfRow = 'e',   // among the column aliases of functions in FROM: ends one function's columns
+    kLateBound = 'u',  // begins a body whose names, operators and casts are resolved at each call
+  };
+  Kind kind = Kind::kRelation;
+  uint32_t id = 0;
+  uint32_t part = 0;
+  std::string detail = {};
+
+  friend bool operator==(const Reference&, const Reference&) = default;
+};
+
+// Returns the bytes that stand for the reference.
+std::string ToMarker(const Reference& reference);
+
+struct Occurrence {
+  Reference reference;
+  size_t begin = 0;
+  size_t end = 0;
+  uint32_t literal_type = 0;  // in a literal of regclass or a similar type: the OID of that type
+  bool is_element = false;    // it follows the brace or a comma of an array's text
+};
+// Markers count wherever they are. Digits count only in a literal that is cast to regclass or a
+// similar type, or is the argument of a sequence function.
+std::vector<Occurrence> ScanReferences(std::string_view text);
+
+// Returns the text for a reference, or nullopt to keep it.
+using ReferencePrinter = std::function<std::optional<std::string>(const Reference&)>;
+std::string PrintReferences(std::string_view text, const ReferencePrinter& print);
+// The same for a printer that needs the surroundings.
+std::string PrintOccurrences(
+    std::string_view text,
+    const std::function<std::optional<std::string>(const Occurrence&)>& print);
+
+// Removes the double quotes around markers, which a printer of identifiers has added.
+std::string WithoutMarkerQuotes(std::string_view text);
+// Whether a user's text would be taken for a marker once it is stored. Labels do not count: they
+// stay in a definition that is stored again.
+bool ResemblesMarker(std::string_view text);
+bool IsEndOfMarker(char c);
+
+}  // namespace steno::sql

@@ -23,6 +23,7 @@
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/dependencies.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -116,6 +117,16 @@ Task<absl::Status> CheckNew(kv::Txn* txn) {
 }
 
 // One that was cut off has left rows, which a backup of another time may lack.
+// A backup of an older format lacks dependency entries that a finalized cluster relies on.
+Task<absl::Status> CompleteOlderCatalog(kv::Db* db, kv::Txn* txn) {
+  const kv::ClusterSettings unknown;
+  const auto finalized = co_await sql::ReadHasFormat(db, &unknown, kv::ClusterFormat::kEighth);
+  if (!finalized.has_value()) co_return ToStatus(finalized.error());
+  if (!*finalized) co_return absl::OkStatus();
+  const auto completed = co_await sql::CompleteDependencies(txn);
+  co_return completed.has_value() ? absl::OkStatus() : ToStatus(completed.error());
+}
+
 Task<absl::Status> ClearRows(kv::Txn* txn) {
   const kv::Span rows{kv::keys::TableSpan(sql::kFirstUserId).start, kv::keys::kGlobalMax};
   for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {
@@ -453,6 +464,7 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   if (!skipped.has_value()) co_return ToStatus(skipped.error());
   const sql::SqlStatus kept = co_await KeepNotedLargeObjects(db_, txn);
   if (!kept.has_value()) co_return ToStatus(kept.error());
+  CO_RETURN_IF_ERROR(co_await CompleteOlderCatalog(db_, txn));
   const auto keeps_names = co_await KeepNameFormats(txn, &restoring->names);
   if (!keeps_names.has_value()) co_return ToStatus(keeps_names.error());
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);

@@ -58,6 +58,28 @@ struct SubqueryPlace {
   ExprBinder* binder = nullptr;
 };
 
+struct FieldSearch;  // stored/field_search.h
+
+// How the SQL that is being bound relates to the catalog.
+struct TextMode {
+  enum class Purpose : uint8_t {
+    kStatement,  // a statement, which runs
+    kDefine,     // an expression that is about to be stored
+    kRun,        // a stored expression, which is evaluated
+    kInspect,    // stored SQL that is only examined or shown
+    kRewrite,    // a stored expression that is stored again: casts of ARRAY[..] stay where they are
+  };
+  Purpose purpose = Purpose::kStatement;
+  // Varies by node, since a statement can include stored SQL: see ast::Expr::is_stored.
+  bool in_stored_text = false;
+
+  // If true, user-defined functions are not inlined, and print as their markers.
+  bool prints() const { return purpose != Purpose::kStatement && purpose != Purpose::kRun; }
+  bool from_catalog() const {
+    return purpose != Purpose::kStatement && purpose != Purpose::kDefine;
+  }
+};
+
 struct BindContext {
   // Binds with the privileges of the view's role.
   explicit BindContext(CatalogView* view)
@@ -91,18 +113,12 @@ struct BindContext {
   bool may_inline = true;              // the bodies of SQL functions
   std::vector<SubqueryPlace> places;   // the innermost one last
   ColumnId merge_action = -1;          // set within RETURNING of a MERGE
-  // What is bound is to be stored: functions that users made are called, not inlined, and printed
-  // by their ids.
-  bool stored = false;
-  // It is in the catalog already: a cast of ARRAY[..] stays where it stands, as it was printed so.
-  bool rereads = false;
-  // It was written by the catalog.
-  bool from_catalog = false;
-  bool in_stored_text = false;  // see ast::Expr::is_stored
-  bool will_run = true;         // false: it is only checked or described
-  NameLog* names = nullptr;     // null: nobody wants to know
-  QueryLog* log = nullptr;      // likewise; what is bound with one is only written out, never run
-  int views = 0;                // that are being bound, one in the other
+  TextMode mode;
+  FieldSearch* field_search = nullptr;  // see BindOptions
+  bool will_run = true;                 // false: it is only checked or described
+  NameLog* names = nullptr;             // null: nobody wants to know
+  QueryLog* log = nullptr;  // likewise; what is bound with one is only written out, never run
+  int views = 0;            // that are being bound, one in the other
   // The role whose privileges count for what is bound now. root needs none, and nothing is noted.
   DescriptorId user;
   DescriptorId invoker;  // that of the statement: for views with security_invoker
@@ -150,9 +166,10 @@ class Unnoted {
 
 // For an expression that the catalog stores, which the session's user has computed. `view` may be
 // null where it names nothing.
-inline BindContext ContextOfStored(CatalogView* view) {
+inline BindContext ContextOfStored(CatalogView* view,
+                                   TextMode::Purpose purpose = TextMode::Purpose::kRun) {
   BindContext context(view);
-  context.from_catalog = context.in_stored_text = true;
+  context.mode = {purpose, /*in_stored_text=*/true};
   return context;
 }
 
@@ -199,13 +216,13 @@ inline SqlStatus CheckColumnCount(size_t count, std::string_view what = "target 
       std::string(what) + " can have at most " + std::to_string(kResultColumnsMax) + " entries");
 }
 
-// Sets BindContext::in_stored_text for its lifetime.
+// Sets TextMode::in_stored_text for its lifetime.
 class StoredTextScope {
  public:
   StoredTextScope(BindContext* context, bool is_stored)
-      : context_(*context), outer_(std::exchange(context->in_stored_text, is_stored)) {}
+      : context_(*context), outer_(std::exchange(context->mode.in_stored_text, is_stored)) {}
   StoredTextScope(const StoredTextScope&) = delete;
-  ~StoredTextScope() { context_.in_stored_text = outer_; }
+  ~StoredTextScope() { context_.mode.in_stored_text = outer_; }
 
  private:
   BindContext& context_;

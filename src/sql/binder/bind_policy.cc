@@ -124,8 +124,7 @@ SqlResult<StoredSql> DefinePolicyQuery(const ast::Expr& expr, const ast::Qualifi
   SqlResult<ViewDefinition> defined = DefineView(query, {}, settings, view);
   if (!defined.has_value()) return std::move(defined).error().At(0);
   // It has to hold for rows, and not only for a query.
-  BindContext context = ContextOfStored(view);
-  context.from_catalog = false;
+  BindContext context = ContextOfStored(view, TextMode::Purpose::kStatement);
   context.will_run = false;
   const SqlResult<ExprPtr> bound =
       BindPolicyQuery(&context, kRootRoleId, defined->query.text, table);

@@ -29,6 +29,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   context.parameters_are_literals = options.parameters_are_literals;
   context.open_parameters_are_text = options.open_parameters_are_text;
   context.names = options.names;
+  context.field_search = options.field_search;
   context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
   context.will_run = options.checks_access;

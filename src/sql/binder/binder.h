@@ -15,6 +15,8 @@ namespace steno::sql {
 struct NameLog;       // name_log.h
 class VariableNames;  // variables.h
 
+struct FieldSearch;  // stored/field_search.h
+
 struct BindOptions {
   // Types of $1, $2, ... as declared; kInvalid or missing: to be inferred.
   std::vector<TypeId> parameter_types;
@@ -26,6 +28,7 @@ struct BindOptions {
   bool parameters_are_literals = false;
   // Gets what the names in the tree stand for, unless null.
   NameLog* names = nullptr;
+  FieldSearch* field_search = nullptr;  // gets the uses of a field, unless null
   // What names may stand for beside columns; null: nothing.
   VariableNames* variables = nullptr;
   // False: for who defines a view. What it shows is checked when somebody looks.

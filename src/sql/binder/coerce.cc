@@ -10,6 +10,7 @@
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/binder/stored/object_literal.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/describe/relation_name.h"
@@ -44,7 +45,7 @@ ExprPtr MakeCast(BindContext& context, ExprPtr e, const Cast& cast, Type target,
   out->cast = cast;
   if (uses_catalog) out->cast.stable = true;
   // The planner knows only the built-in names.
-  if (!context.stored && HoldsSearchNames(e->type.id) && IsStringType(target.id))
+  if (!context.mode.prints() && HoldsSearchNames(e->type.id) && IsStringType(target.id))
     out->cast.stable = true;
   out->cast_context = cast_context;
   out->implicit = implicit;
@@ -94,11 +95,16 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   if (e->value.is_null()) return ExprPtr(std::move(constant));
   ASSIGN_OR_RETURN(ExprPtr search_object, ReadSearchLiteral(context, *e, target.id));
   if (search_object != nullptr) return search_object;
+  ASSIGN_OR_RETURN(ExprPtr object, BindObjectLiteral(context, *e, target.id));
+  if (object != nullptr) return object;
+  const bool is_array = IsTrueArray(target.id) && IsReg(ElementOf(target.id));
   const bool number = !e->value.as_string().empty() &&
-                      e->value.as_string().find_first_not_of("0123456789") == std::string::npos;
+                      e->value.as_string().find_first_not_of(
+                          is_array ? "{,}0123456789" : "0123456789") == std::string::npos;
   const bool has_names =
-      IsReg(target.id) ? !number
-                       : !context.stored && HoldsObjectIds(target.id, context.settings->own_types);
+      IsReg(target.id) || (is_array && number)
+          ? !number
+          : !context.mode.prints() && HoldsObjectIds(target.id, context.settings->own_types);
   if (has_names) {
     // Names of objects are looked up when the statement runs.
     constant->type = Type{TypeId::kText};
@@ -113,7 +119,7 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
     return MakeCast(context, std::move(constant), *cast, target, cast_context, implicit);
   }
   const Type bare = InputTypeOf(target);
-  if (context.stored && target.typmod >= 0 && bare.typmod < 0) {
+  if (context.mode.prints() && target.typmod >= 0 && bare.typmod < 0) {
     // The catalog keeps what was written, and cuts it when it reads it.
     ASSIGN_OR_RETURN(ExprPtr whole, ReadLiteral(context, e, bare, cast_context, implicit));
     const Cast length{target.id, target.id, CastContext::kImplicit, nullptr};

@@ -192,7 +192,7 @@ SqlResult<ExprPtr> ExprBinder::BindLiteral(const ast::Literal& e) {
       value = Datum::Bool(e.text == "true");
       break;
     case LiteralType::kString:
-      if ((context_.stored && !context_.from_catalog) || context_.names != nullptr) {
+      if (context_.mode.purpose == TextMode::Purpose::kDefine || context_.names != nullptr) {
         RETURN_IF_ERROR(WithPosition(CheckNoMarker(e.text), e.position));
       }
       value = Datum::String(e.text);
@@ -311,7 +311,7 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   TypePtr domain;
   SqlResult<Type> known = BindType(
       e.type, context_.view, &domain,
-      context_.names == nullptr && !context_.stored ? RowTypes::kAll : RowTypes::kPermanent);
+      context_.names == nullptr && !context_.mode.prints() ? RowTypes::kAll : RowTypes::kPermanent);
   if (!known.has_value()) {
     const bool may_be_row = e.operand->kind == ast::ExprKind::kRow ||
                             (e.operand->kind == ast::ExprKind::kLiteral &&
@@ -331,13 +331,14 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
     context_.names->types.push_back({&e.type, id, names_array});
   }
   if (e.operand->kind == ast::ExprKind::kArray && IsTrueArray(type.id) &&
-      (!context_.rereads || ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
+      (context_.mode.purpose != TextMode::Purpose::kRewrite ||
+       ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type.id));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
     if (context_.log != nullptr) return array;
     if (domain == nullptr)
       return CheckedFields(std::move(array), *context_.settings, context_.view);
-    return CheckedValue(std::move(array), *domain, *context_.settings, context_.view);
+    return CastToDomain(context_, array, *domain);
   }
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
   if (e.operand->kind == ast::ExprKind::kArray && vector) {
@@ -355,6 +356,8 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   if (value == nullptr) {
     ASSIGN_OR_RETURN(value, ExplicitCast(context_, std::move(operand), type, e.position));
   }
+  if (context_.names != nullptr && domain == nullptr)
+    context_.names->missing_casts.erase(e.operand.get());
   if (context_.names != nullptr && type.id == TypeId::kRegClass) {
     ASSIGN_OR_RETURN(value, LookUpRelation(context_, std::move(value)));
   } else if (context_.names != nullptr && domain == nullptr) {
@@ -363,9 +366,8 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   if (context_.log != nullptr) {
     return domain == nullptr ? value : context_.log->NoteDomain(e, domain->id, value);
   }
-  return domain == nullptr
-             ? CheckedFields(std::move(value), *context_.settings, context_.view)
-             : CheckedValue(std::move(value), *domain, *context_.settings, context_.view);
+  return domain == nullptr ? CheckedFields(std::move(value), *context_.settings, context_.view)
+                           : CastToDomain(context_, value, *domain);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindBoolExpr(const ast::BoolExpr& e) {
@@ -376,7 +378,7 @@ SqlResult<ExprPtr> ExprBinder::BindBoolExpr(const ast::BoolExpr& e) {
     args.push_back(std::move(bound));
   }
   // What BETWEEN comes to stands in parentheses of its own.
-  if (context_.stored) {
+  if (context_.mode.prints()) {
     return ExprPtr(NewNode(conjunction ? ExprKind::kAnd : ExprKind::kOr, kBoolType, std::move(args),
                            e.position));
   }
@@ -562,7 +564,8 @@ SqlResult<ExprList> ExprBinder::BindElements(const ast::ArrayExpr& e, TypeId wan
 
 SqlResult<ExprPtr> ExprBinder::BindArray(const ast::ArrayExpr& e, TypeId wanted) {
   if (e.elements.empty() && wanted != TypeId::kInvalid) {
-    if (context_.stored) return ExprPtr(NewNode(ExprKind::kArray, Type{wanted}, {}, e.position));
+    if (context_.mode.prints())
+      return ExprPtr(NewNode(ExprKind::kArray, Type{wanted}, {}, e.position));
     return At(MakeConstant(Type{wanted}, Datum::FromArray(ArrayValue::Of(ElementOf(wanted), {}))),
               e.position);
   }

@@ -511,7 +511,7 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
     }
     ASSIGN_OR_RETURN(ExprPtr cast,
                      ExplicitCast(context_, std::move(args[0]), Type{*type}, e.position));
-    const bool call = context_.stored && cast->kind == ExprKind::kCast && !cast->implicit &&
+    const bool call = context_.mode.prints() && cast->kind == ExprKind::kCast && !cast->implicit &&
                       CastsByFunction(*cast);
     return call ? CastCalled(name, *cast) : cast;
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/stored/name_log.h"
 #include "sql/expr/function.h"
 #include "sql/types/values.h"
 
@@ -84,10 +85,13 @@ bool Grouping::DependsOnGroups(ColumnId id) const {
         std::find(instance.columns.begin(), instance.columns.end(), id) != instance.columns.end();
     if (!here || instance.table->is_virtual || instance.table->HasHiddenKey()) continue;
     const auto& key = instance.table->primary().columns;
-    return std::all_of(key.begin(), key.end(), [&](const IndexColumn& part) {
+    const bool has_key = std::all_of(key.begin(), key.end(), [&](const IndexColumn& part) {
       return grouped(
           instance.columns[static_cast<size_t>(instance.table->OrdinalOf(part.column_id))]);
     });
+    if (has_key && context_.names != nullptr)
+      context_.names->grouped_by_key.insert(instance.table->id);
+    return has_key;
   }
   return false;
 }

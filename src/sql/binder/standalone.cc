@@ -75,7 +75,7 @@ SqlResult<ExprPtr> BindDefault(const ast::Expr& expr, const ColumnDescriptor& co
                                const FormatSettings& settings, CatalogView* view, StoredSql* text) {
   BindContext context(view);
   context.settings = &settings;
-  context.stored = true;
+  context.mode.purpose = TextMode::Purpose::kDefine;
   ASSIGN_OR_RETURN(ExprPtr bound, BindDefaultWith(&context, expr, column));
   *text = StoredText(bound);
   ColumnDescriptor stored = column;
@@ -104,7 +104,7 @@ SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table
                              std::vector<uint32_t>* column_ids, CatalogView* view) {
   BindContext context(view);
   context.settings = &settings;
-  context.stored = true;
+  context.mode.purpose = TextMode::Purpose::kDefine;
   ASSIGN_OR_RETURN(ExprPtr bound, BindCheckWith(&context, expr, table));
   *text = StoredText(bound);
   std::set<int> used;
@@ -112,8 +112,7 @@ SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table
   ConstraintDescriptor stored;
   stored.check_expr = *text;
   // Without looking into functions, which may leave some of their arguments alone.
-  BindContext reading = ContextOfStored(view);
-  reading.stored = true;
+  BindContext reading = ContextOfStored(view, TextMode::Purpose::kInspect);
   const SqlResult<ExprPtr> read = ReadCheck(&reading, stored.check_expr, table);
   std::set<int> used_when_read;
   if (read.has_value()) CollectColumns(**read, &used_when_read);
@@ -131,30 +130,10 @@ SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDe
   return ReadCheck(&context, constraint.check_expr, table);
 }
 
-SqlResult<StoredSql> CheckWithNames(const ConstraintDescriptor& constraint,
-                                    const TableDescriptor& before, const TableDescriptor& after,
-                                    CatalogView* view) {
-  BindContext context = ContextOfStored(view);
-  context.stored = context.rereads = true;
-  // It is written again, not computed.
-  context.invoker = kRootRoleId;
-  ASSIGN_OR_RETURN(const ExprPtr bound, ReadCheck(&context, constraint.check_expr, before));
-  return StoredText(WithColumnNames(bound, after));
-}
-
 StoredSql StoredText(const ExprPtr& e) {
   ExprPrinter printer({});
   printer.Print(*e, /*implicit=*/false);
   return StoredSql::Expression(printer.Take());
-}
-
-ExprPtr WithColumnNames(const ExprPtr& e, const TableDescriptor& table) {
-  return Rewrite(e, [&](const ExprPtr& node) -> ExprPtr {
-    if (node->kind != ExprKind::kColumn) return nullptr;
-    auto column = std::make_shared<Expr>(*node);
-    column->name = QuoteIdentifier(table.columns[static_cast<size_t>(node->index)].name);
-    return column;
-  });
 }
 
 SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& table, int ordinal,

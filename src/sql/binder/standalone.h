@@ -50,11 +50,6 @@ SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table
 // A stored check.
 SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDescriptor& table,
                            CatalogView* view);
-// The text of a stored check with the columns' names in `after`; it was written by those in
-// `before`, which has the same columns at the same ordinals.
-SqlResult<StoredSql> CheckWithNames(const ConstraintDescriptor& constraint,
-                                    const TableDescriptor& before, const TableDescriptor& after,
-                                    CatalogView* view);
 
 // What the column at `ordinal` holds once its type is `type`, over full rows of the table as it is:
 // `expr` (USING), or where that is null the column itself, cast by assignment. 42804 where only an
@@ -65,8 +60,6 @@ SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& 
 
 // The text of an expression as the catalog stores it.
 StoredSql StoredText(const ExprPtr& e);
-// The expression, over ordinals of the table, with the names that its columns have there.
-ExprPtr WithColumnNames(const ExprPtr& e, const TableDescriptor& table);
 
 // The argument of AS OF SYSTEM TIME, as text. 0A000 if it has parameters.
 SqlResult<ExprPtr> BindSystemTime(const ast::Expr& expr, const FormatSettings& settings);

@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/access/final_access.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/catalog_records.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/domain_arrays.h"
@@ -255,17 +256,40 @@ void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<P
       [&](ClusterFormat of) { return EntriesOf(table, policies, of); }, format);
 }
 
-void CompleteDependencies(kv::Txn* txn, const Relation& relation,
-                          const std::vector<Policy>& policies) {
-  const auto complete = [txn](const auto& entries) {
-    const std::vector<DependencyEntry> old = entries(ClusterFormat::kBoundRoutines);
-    for (const DependencyEntry& entry : entries(ClusterFormat::kEighth)) {
-      if (!std::binary_search(old.begin(), old.end(), entry))
-        txn->Put(KeyOf(entry), std::string(kNoValue));
+Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn) {
+  bool added = false;
+  const auto complete = [&](const auto&... definition) {
+    const std::vector<DependencyEntry> old =
+        EntriesOf(definition..., ClusterFormat::kBoundRoutines);
+    for (const DependencyEntry& entry : EntriesOf(definition..., ClusterFormat::kEighth)) {
+      if (std::binary_search(old.begin(), old.end(), entry)) continue;
+      txn->Put(KeyOf(entry), std::string(kNoValue));
+      added = true;
     }
   };
-  complete([&](ClusterFormat of) { return EntriesOf(relation, of); });
-  complete([&](ClusterFormat of) { return EntriesOf(IdOf(relation), policies, of); });
+  // A record that cannot be decoded is reported by whoever uses it.
+  for (kv::Span span : {kv::keys::Descriptors(), kv::keys::AllAccess()}) {
+    for (bool more = true; more;) {
+      kv::Span page_span = span;
+      auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
+      if (!page.has_value()) co_return page.error();
+      for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+        char kind = 0;
+        uint64_t id = 0;
+        if (!kv::keys::DecodeAccess(page->rows.key(i), &kind, &id)) {
+          const std::optional<Descriptor> descriptor = DecodeDescriptor(page->rows.value(i));
+          const auto relation = descriptor.has_value() ? RelationOf(*descriptor) : std::nullopt;
+          if (relation.has_value()) complete(*relation);
+        } else if (kind == catalog_records::kRelation) {
+          const std::optional<RelationAccess> access = DecodeRelationAccess(page->rows.value(i));
+          if (access.has_value()) complete(static_cast<DescriptorId>(id), access->policies);
+        }
+      }
+      more = page->resume.has_value();
+      if (more) span.start = *page->resume;
+    }
+  }
+  co_return added;
 }
 
 }  // namespace steno::sql

@@ -60,6 +60,7 @@ enum class DependencyKind : uint8_t {
   kTypedTable = 12,
   kPartitionKey = 13,
   kPublication = 14,  // a row filter; never stored, because one record has all publications
+  kViewDefault = 15,
   kEventTrigger = 32,
 };
 
@@ -94,9 +95,9 @@ void DeleteRelation(kv::Txn* txn, const Relation& relation);
 // What changes of the dependencies of a table's policies. Before the table goes: to none.
 void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<Policy>& before,
                            const std::vector<Policy>& policies, ClusterFormat format);
-// Writes the entries of these definitions that releases before format 8 leave out.
-void CompleteDependencies(kv::Txn* txn, const Relation& relation,
-                          const std::vector<Policy>& policies);
+// Adds the entries that formats before 8 leave out, for all definitions that `txn` sees, and
+// returns whether there were any. REQUIRES: the cluster has format 8 when `txn` commits.
+Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn);
 
 // The same for a dependent that is no relation. Both lists are ascending.
 void PutDependencies(kv::Txn* txn, const std::vector<DependencyEntry>& before,

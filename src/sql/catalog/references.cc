@@ -168,7 +168,8 @@ void VisitReferences(ViewDescriptor* view, ReferenceVisitor* visitor) {
   uint32_t number = 0;
   for (auto& [column_name, type, default_expr, domain] : columns) {
     visitor->VisitType({}, &type, &domain);
-    visitor->VisitSql(SinceFormat8(PartOwner(DependencyKind::kDefault, ++number)), &default_expr);
+    visitor->VisitSql(SinceFormat8(PartOwner(DependencyKind::kViewDefault, ++number)),
+                      &default_expr);
   }
   visitor->VisitQuery(PartOwner(DependencyKind::kView, 0), &query);
   for (TriggerDescriptor& trigger : triggers) VisitTrigger(&trigger, visitor);

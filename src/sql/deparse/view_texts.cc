@@ -57,6 +57,21 @@ class SnapshotTexts final : public QueryTexts {
     }
   }
 
+  std::set<DescriptorId> TablesGroupedByKeyIn(DescriptorId id) override {
+    const Relation& relation = relations_.at(id);
+    const StoredQuery& query =
+        AsView(relation) != nullptr ? AsView(relation)->query : AsTable(relation)->query;
+    CatalogView view{CatalogScope{.user = kRootRoleId}};
+    ProvideCasts(query, &view);
+    for (;;) {
+      view.BeginAttempt();
+      SqlResult<std::set<DescriptorId>> tables = TablesGroupedByKey(query, &view);
+      if (tables.has_value()) return *std::move(tables);
+      if (!IsNeedsLoading(tables.error()) || !view.has_needs()) return {};
+      Load(&view);
+    }
+  }
+
  private:
   // No name in the text stands for an implicit cast.
   void ProvideCasts(const StoredQuery& query, CatalogView* view) const {
@@ -104,8 +119,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
   const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
   MarkStored(parsed[0].statement.get());
   QueryLog log;
-  BindContext context = ContextOfStored(view);
-  context.stored = true;
+  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
   context.will_run = false;
   context.log = &log;
   RETURN_IF_ERROR(QueryBinder(&context).BindQuery(tree, nullptr));

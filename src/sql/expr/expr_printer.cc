@@ -293,9 +293,10 @@ void ExprPrinter::Constant(const Expr& e, bool typed) {
   if (e.type.id == TypeId::kBpchar) {
     return Add(Quoted(StripTrailingBlanks(e.value.as_string())), typed ? "::bpchar" : "");
   }
-  // A user-defined configuration or dictionary brings its name.
-  if (IsSearchName(e.type.id) && !e.name.empty() && e.name != kLeftOut)
-    return Add(Quoted(e.name), type);
+  // A constant that names a user-defined object brings its text.
+  const bool names_object =
+      IsSearchName(e.type.id) || IsReg(e.type.id) || IsReg(ElementOf(e.type.id));
+  if (names_object && !e.name.empty() && e.name != kLeftOut) return Add(Quoted(e.name), type);
   const std::string text = TextForMessage(e.type, e.value);
   switch (e.type.id) {
     case TypeId::kBool:

@@ -36,6 +36,8 @@ class RelationFacts {
   // As pg_relation_is_updatable: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
   virtual int UpdatableEvents(uint32_t oid, bool with_triggers) const = 0;
   virtual bool IsColumnUpdatable(uint32_t oid, int column, bool with_triggers) const = 0;
+  // The OIDs of the primary keys that the GROUP BY of a view or materialized view relies on.
+  virtual std::vector<uint32_t> KeysGroupedBy(uint32_t oid) const = 0;
   // None if there is no such index method or property.
   virtual std::optional<bool> MethodProperty(uint32_t oid, std::string_view property) const = 0;
   // `column` counts from 1; 0 asks about the index. None if that does not exist or apply.

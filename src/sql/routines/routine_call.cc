@@ -9,6 +9,7 @@
 #include "sql/binder/expr/collations.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/object_names.h"
+#include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/exec/operators.h"
@@ -241,7 +242,7 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
                    ParseWithin(&statement->memory, text, origin));
   if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
-  if (is_stored) MarkStored(parsed[0].statement.get());
+  if (is_stored && !IsLateBound(compiled_.routine)) MarkStored(parsed[0].statement.get());
   statement->parsed = std::move(parsed[0]);
   statement->takes_parameters = false;
   RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));

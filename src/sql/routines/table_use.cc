@@ -29,8 +29,9 @@ bool MayUseTables(const Routine& routine) {
 }
 
 bool ChangesRowsItself(const Routine& routine) {
-  const SqlResult<std::vector<Token>> tokens =
-      Tokenize(routine.has_standard_body() ? routine.body.bytes() : routine.source);
+  const SqlResult<std::vector<Token>> tokens = Tokenize(
+      routine.has_standard_body() ? routine.body.Printed([](const Reference&) { return " x "; })
+                                  : routine.source);
   if (!tokens.has_value()) return false;
   bool is_lock_mode = false;  // FOR UPDATE, FOR NO KEY UPDATE
   for (const Token& token : *tokens) {

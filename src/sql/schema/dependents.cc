@@ -8,11 +8,12 @@
 
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/stored/define_view.h"
-#include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/database/publications.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
@@ -37,17 +38,19 @@ bool IsOwned(const DependencyEntry& entry) {
          entry.kind == DependencyKind::kIdentitySequence;
 }
 
-// A trigger, a policy or the check of a domain that calls a function, or a function whose signature
-// names something.
+// Whether the dependent part is one that NameOfUser and RemoveUser handle.
 bool IsUser(const DependencyEntry& entry) {
   return entry.kind == DependencyKind::kTrigger || entry.kind == DependencyKind::kEventTrigger ||
          entry.kind == DependencyKind::kSignature || entry.kind == DependencyKind::kPolicy ||
-         entry.kind == DependencyKind::kDomain;
+         entry.kind == DependencyKind::kDomain || entry.kind == DependencyKind::kViewDefault ||
+         entry.kind == DependencyKind::kPublication;
 }
 
-// Whether the dependent goes as a whole: a view, a typed table, or a domain with its default.
+// Whether the dependent goes as a whole: a view, a typed table, a table with its partition key, or
+// a domain with its default.
 bool GoesWhole(const DependencyEntry& entry) {
   return entry.kind == DependencyKind::kView || entry.kind == DependencyKind::kTypedTable ||
+         entry.kind == DependencyKind::kPartitionKey ||
          (entry.kind == DependencyKind::kDomain && entry.dependent_part == 0);
 }
 
@@ -170,6 +173,7 @@ class Dropping {
   // The views that go, and the parts of tables that stay. `column`: of *open, goes too.
   Task<SqlResult<std::vector<Part>>> PartsOfOthers(uint32_t column) {
     CO_RETURN_IF_ERROR(co_await FollowRoutines());
+    CO_RETURN_IF_ERROR(co_await AddRowFilters());
     std::vector<Part> parts = views_;
     std::set<std::tuple<DependencyKind, DescriptorId, uint32_t>> seen;
     for (const auto& [entry, object] : entries_) {
@@ -182,15 +186,13 @@ class Dropping {
         if (!name.empty()) parts.push_back({entry, name, object});
         continue;
       }
-      const bool goes =
-          open && entry.kind == DependencyKind::kDefault && entry.dependent_part == column;
-      if (goes) continue;
       TableDescriptor table;
       if (open) {
         table = *open_;
       } else {
         CO_ASSIGN_OR_RETURN(table, co_await LockTable(entry.dependent, &context_));
       }
+      if (GoesWithColumn(entry, table, open ? column : 0)) continue;
       CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(table.schema_id, &context_));
       parts.push_back({entry, NameOfPart(entry, table, prefix), object});
     }
@@ -225,6 +227,40 @@ class Dropping {
   }
 
  private:
+  // Whether the entry is of a default or a check that is dropped with a column anyway. `asked`: a
+  // column of the table that the caller drops, or 0.
+  bool GoesWithColumn(const DependencyEntry& entry, const TableDescriptor& table,
+                      uint32_t asked) const {
+    const auto goes = [&](uint32_t column) {
+      return column == asked || std::ranges::any_of(entries_, [&](const auto& other) {
+               return other.first.kind == DependencyKind::kColumnType &&
+                      other.first.dependent == table.id && other.first.dependent_part == column;
+             });
+    };
+    if (entry.kind == DependencyKind::kDefault) return goes(entry.dependent_part);
+    if (entry.kind != DependencyKind::kCheck) return false;
+    const ConstraintDescriptor* const check = FindConstraint(table, entry.dependent_part);
+    return check == nullptr || std::ranges::any_of(check->column_ids, goes);
+  }
+
+  // The dependencies of publications have no entries in KV.
+  Task<SqlStatus> AddRowFilters() {
+    if (std::ranges::all_of(order_, IsTemporary)) co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(Publications all, co_await ReadPublications(context_.scope.database_id,
+                                                                    /*lock=*/false, context_.txn));
+    for (Publication& publication : all) {
+      std::erase_if(publication.tables,
+                    [this](const Publication::Table& one) { return going_.contains(one.table); });
+      for (const DependencyEntry& entry : DependenciesOf(publication)) {
+        if (!going_.contains(entry.object)) continue;
+        CO_ASSIGN_OR_RETURN(std::string name,
+                            co_await KindAndName(going_.at(entry.object), &context_));
+        AddPart(entry, std::move(name));
+      }
+    }
+    co_return SqlStatus();
+  }
+
   // A function that goes with something else takes its own users along.
   Task<SqlStatus> FollowRoutines() {
     for (size_t next = 0; next < entries_.size();) {
@@ -441,26 +477,16 @@ Task<SqlStatus> Drop(std::vector<Relation> relations, std::string what, ast::Dro
   co_return co_await dropping.Remove(std::move(parts));
 }
 
-// Returns whether the view's GROUP BY relies on the table's primary key. The catalog does not
-// record that, so the query is bound against a table whose key no query can name.
+// Returns whether the view's GROUP BY relies on the table's primary key.
 Task<SqlResult<bool>> GroupsByKey(Relation view, const TableDescriptor* table,
                                   SchemaContext* context) {
-  TableDescriptor keyless = *table;
-  std::erase_if(keyless.constraints, [](const ConstraintDescriptor& constraint) {
-    return constraint.kind == ConstraintDescriptor::Kind::kPrimaryKey;
-  });
-  keyless.indexes.erase(keyless.indexes.begin());
-  AddHiddenKey(&keyless, table->primary().oid);
   CatalogView catalog(context->scope);
   const CatalogView::ActingAs unchecked(&catalog, kRootRoleId);
   catalog.ReadAnew();
-  CatalogView::Loaded loaded;
-  loaded.relation = std::make_shared<const TableDescriptor>(std::move(keyless));
-  catalog.Provide(table->id, std::move(loaded));
+  std::set<DescriptorId> tables;
   const StoredQuery& query = AsView(view) != nullptr ? AsView(view)->query : AsTable(view)->query;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(const ast::QueryPtr tree, ParseStoredQuery(query, &catalog));
-    RETURN_IF_ERROR(DefineView(*tree, {}, *context->eval->settings, &catalog));
+    ASSIGN_OR_RETURN(tables, TablesGroupedByKey(query, &catalog));
     return {};
   };
   CatalogView* const outer = std::exchange(context->view, &catalog);
@@ -468,7 +494,7 @@ Task<SqlResult<bool>> GroupsByKey(Relation view, const TableDescriptor* table,
   context->view = outer;
   // Other faults of the query are not the key's; a failed read of the catalog is the statement's.
   if (!bound.has_value() && catalog.has_needs()) co_return bound.error();
-  co_return !bound.has_value() && bound.error().sqlstate == sqlstate::kGroupingError;
+  co_return tables.contains(table->id);
 }
 
 }  // namespace

@@ -185,6 +185,11 @@ Task<SqlStatus> DropIndexes(const ObjectCommand* command, CatalogObjects objects
     const IndexDescriptor* const index = table.FindIndex(std::string_view(object.name));
     if (index == nullptr) continue;  // it went with the index of its partitioned table
     CO_RETURN_IF_ERROR(CheckIndexIsFree(*index, table));
+    // Definitions with a regclass constant may be parts of this table.
+    CO_RETURN_IF_ERROR(co_await DropUsersOf(table.id, index->oid, "index " + object.name,
+                                            objects.size() == 1, command->behavior, context));
+    CO_ASSIGN_OR_RETURN(table, co_await LockTable(object.address.id, context));
+    if (table.FindIndex(std::string_view(object.name)) == nullptr) continue;
     CO_RETURN_IF_ERROR(co_await DropIndex(object.name, command->behavior, &table, context));
     PutTable(std::move(table), context);
     CO_RETURN_IF_ERROR(co_await SyncPartitions(object.address.id, context));

@@ -1,16 +1,12 @@
 // ALTER .. RENAME: of a relation or a type, of an index, or of a column or constraint.
 #include <algorithm>
 
-#include "sql/binder/standalone.h"
-#include "sql/binder/stored/computed.h"
-#include "sql/catalog/describe/type_names.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/object_address.h"
-#include "sql/schema/table/joins_by_name.h"
+#include "sql/schema/table/field_users.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
-#include "sql/schema/table/row_types.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -42,39 +38,24 @@ NamespaceEntry::Kind EntryKindOf(const Relation& relation) {
   return AsView(relation) != nullptr ? Kind::kView : Kind::kType;
 }
 
-SqlStatus RenameColumnOfView(const ast::RenameStatement& rename, ViewDescriptor* view) {
-  const auto named = [&](const std::string& name) {
-    return std::ranges::find(view->columns, name, &ViewDescriptor::Column::name);
-  };
-  const auto column = named(rename.sub_name);
-  if (column == view->columns.end()) return errors::UndefinedColumn(rename.sub_name);
-  if (named(rename.new_name) != view->columns.end()) {
-    return errors::DuplicateColumnOfRelation(rename.new_name, view->name);
+// Returns the table or view with the new name of its column, once all stored SQL has followed.
+template <typename T>
+Task<SqlResult<T>> WithColumnRenamed(const ast::RenameStatement* rename, T table_or_view,
+                                     SchemaContext* context) {
+  const Relation before = std::make_shared<const T>(std::move(table_or_view));
+  const uint32_t number = ColumnNumberOf(before, rename->sub_name);
+  if (number == 0) co_return errors::UndefinedColumn(rename->sub_name);
+  if (ColumnNumberOf(before, rename->new_name) != 0)
+    co_return errors::DuplicateColumnOfRelation(rename->new_name, NameOf(before));
+  CO_ASSIGN_OR_RETURN(const Relation followed,
+                      co_await RenameInFieldUsers(before, rename, context));
+  T after = *std::get<std::shared_ptr<const T>>(followed);
+  if constexpr (std::is_same_v<T, TableDescriptor>) {
+    after.columns[static_cast<size_t>(after.OrdinalOf(number))].name = rename->new_name;
+  } else {
+    after.columns[number - 1].name = rename->new_name;
   }
-  column->name = rename.new_name;
-  return {};
-}
-
-SqlStatus RenameColumn(const ast::RenameStatement& rename, TableDescriptor* table,
-                       CatalogView* view) {
-  const int ordinal = table->OrdinalOf(std::string_view(rename.sub_name));
-  if (ordinal < 0) return errors::UndefinedColumn(rename.sub_name);
-  if (table->FindColumn(rename.new_name) != nullptr) {
-    return errors::DuplicateColumnOfRelation(rename.new_name, table->name);
-  }
-  const TableDescriptor before = *table;
-  ColumnDescriptor& column = table->columns[static_cast<size_t>(ordinal)];
-  column.name = rename.new_name;
-  for (ColumnDescriptor& other : table->columns) {
-    if (!other.computed) continue;
-    ASSIGN_OR_RETURN(other.default_expr, ComputationWithNames(other, before, *table, view));
-  }
-  for (ConstraintDescriptor& constraint : table->constraints) {
-    const bool uses = std::ranges::count(constraint.column_ids, column.id) > 0;
-    if (!uses || constraint.kind != ConstraintDescriptor::Kind::kCheck) continue;
-    ASSIGN_OR_RETURN(constraint.check_expr, CheckWithNames(constraint, before, *table, view));
-  }
-  return {};
+  co_return after;
 }
 
 Task<SqlStatus> RenameColumnOfTable(const ast::RenameStatement* rename, TableDescriptor* table,
@@ -86,14 +67,8 @@ Task<SqlStatus> RenameColumnOfTable(const ast::RenameStatement* rename, TableDes
   CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(table, 0, context));
   const PartitionChange rename_in = [&](const TableDescriptor*,
                                         TableDescriptor* one) -> Task<SqlStatus> {
-    const TablePtr before = std::make_shared<const TableDescriptor>(*one);
-    CO_RETURN_IF_ERROR(co_await KeepJoinsByName(before, rename, context));
-    std::function<SqlStatus()> change = [&] {
-      *one = *before;
-      return RenameColumn(*rename, one, context->view);
-    };
-    CO_RETURN_IF_ERROR(co_await BindNames(std::move(change), context));
-    co_return co_await RenameFieldInExpressions(RowTypeId(one->id), rename, context);
+    CO_ASSIGN_OR_RETURN(*one, co_await WithColumnRenamed(rename, *one, context));
+    co_return SqlStatus();
   };
   SqlStatus renamed = co_await rename_in(nullptr, table);
   CO_RETURN_IF_ERROR(renamed);
@@ -202,10 +177,7 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
   }
   CO_RETURN_IF_ERROR(CheckKind(*rename, *relation));
   if (const ViewPtr found = AsView(*relation); found != nullptr && column) {
-    CO_RETURN_IF_ERROR(co_await KeepJoinsByName(*relation, rename, context));
-    ViewDescriptor view = *found;
-    CO_RETURN_IF_ERROR(RenameColumnOfView(*rename, &view));
-    CO_RETURN_IF_ERROR(co_await RenameFieldInExpressions(RowTypeId(view.id), rename, context));
+    CO_ASSIGN_OR_RETURN(ViewDescriptor view, co_await WithColumnRenamed(rename, *found, context));
     PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
     co_return tag;
   }

@@ -26,7 +26,7 @@ DescriptorId DeclaredCollationIn(const BindContext& context, const Expr& e) {
 }  // namespace
 
 ExprPtr WithDeclaredCollation(const BindContext& context, ExprPtr call) {
-  if (context.view == nullptr || context.stored ||
+  if (context.view == nullptr || context.mode.prints() ||
       call->function != FindFunctions("pg_collation_for")[0])
     return call;
   const ExprPtr& value = call->args[0];

@@ -141,13 +141,17 @@ SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView
   return WithOwnChecks(std::move(value), *type, view);
 }
 
-// A constant is checked at once.
-SqlResult<ExprPtr> CheckedEarly(ExprPtr value, ExprPtr checked, const FormatSettings& settings) {
+// A constant that passes needs no check when it runs. One that fails raises its error only then,
+// since a definition or a branch may never evaluate it.
+ExprPtr CheckedEarly(ExprPtr value, ExprPtr checked, const FormatSettings& settings) {
   if (!IsConstant(*value) || VolatilityOf(*checked) != Volatility::kImmutable) return checked;
   EvalContext eval;
   eval.settings = &settings;
-  RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
-  return value;
+  return EvaluateConstant(*checked, eval).has_value() ? value : checked;
+}
+
+std::string NameOfCast(const TypeDescriptor& domain) {
+  return TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
 }
 
 }  // namespace
@@ -197,11 +201,22 @@ SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
   if (checked != value) {
     // So that it prints as the cast that it is.
     auto named = std::make_shared<Expr>(*checked);
-    named->name =
-        TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
+    named->name = NameOfCast(domain);
     checked = std::move(named);
   }
   return CheckedEarly(std::move(value), std::move(checked), settings);
+}
+
+SqlResult<ExprPtr> CastToDomain(const BindContext& context, const ExprPtr& value,
+                                const TypeDescriptor& domain) {
+  ASSIGN_OR_RETURN(ExprPtr checked, CheckedValue(value, domain, *context.settings, context.view));
+  if (checked != value || !context.mode.prints()) return checked;
+  auto cast = std::make_shared<Expr>();
+  cast->kind = ExprKind::kCheckParts;
+  cast->type = value->type;
+  cast->args = {value};
+  cast->name = NameOfCast(domain);
+  return ExprPtr(std::move(cast));
 }
 
 SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view) {

@@ -20,10 +20,14 @@ TableDescriptor ValueTable(Type base);
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
                           CatalogView* view, StoredSql* text);
 
-// The value, once it was found to be one of the domain; else it fails with 23514 or 23502, and a
-// constant right away.
+// The value, once it was found to be one of the domain; else it fails with 23514 or 23502.
 SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
                                 const FormatSettings& settings, CatalogView* view);
+
+// The same for a written cast. A stored expression keeps it even if there is nothing to check, so
+// that it depends on the domain, and obeys later constraints.
+SqlResult<ExprPtr> CastToDomain(const BindContext& context, const ExprPtr& value,
+                                const TypeDescriptor& domain);
 
 // The same for the domains of the fields in a composite value, or in an array of such values.
 SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view);

@@ -7,6 +7,7 @@
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/stored/field_search.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/catalog/describe/type_names.h"
@@ -94,8 +95,8 @@ SqlResult<Type> TypeOfWholeRow(const BindContext& context,
   const Type record{TypeId::kRecord};
   const DescriptorId relation = columns.empty() ? 0 : columns[0].source.relation;
   // The expressions that a table stores must not depend on its own type.
-  if (relation < kFirstUserId || context.view == nullptr || context.stored ||
-      context.from_catalog || !context.view->as_of().empty()) {
+  if (relation < kFirstUserId || context.view == nullptr || context.mode.prints() ||
+      context.mode.from_catalog() || !context.view->as_of().empty()) {
     return record;
   }
   ASSIGN_OR_RETURN(const TypePtr type, context.view->FindType(RowTypeId(relation)));
@@ -421,6 +422,8 @@ SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
                                        steps[i].field)
             .At(e.operand->position);
       }
+      if (context_.field_search != nullptr)
+        RETURN_IF_ERROR(context_.field_search->Note(*value, steps[i].field, context_.view));
       if (!of_table) RETURN_IF_ERROR(NoteRowTypeField(context_, *value, e, i));
       ASSIGN_OR_RETURN(value, std::move(field));
       if (of_table) value = NoteField(e, std::move(value));

@@ -94,13 +94,14 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
 
 // pg_typeof() of a column that has a domain gives that; expressions know only what it is based on.
 ExprPtr ExprBinder::DomainOf(ExprPtr type_of, const ast::Expr& written) const {
-  if (written.kind == ast::ExprKind::kTypeCast && context_.log == nullptr && !context_.stored) {
+  if (written.kind == ast::ExprKind::kTypeCast && context_.log == nullptr &&
+      !context_.mode.prints()) {
     TypePtr domain;
     const auto type = BindType(ast::As<ast::TypeCast>(written).type, context_.view, &domain);
     if (type.has_value() && domain) return MakeConstant(type_of->type, Datum::Int(domain->id));
   }
   const Expr& arg = *type_of->args[0];
-  if (arg.type.id == TypeId::kRecord && context_.variables != nullptr && !context_.stored &&
+  if (arg.type.id == TypeId::kRecord && context_.variables != nullptr && !context_.mode.prints() &&
       context_.log == nullptr && IsComposite(DeclaredTypeOf(arg))) {
     return MakeConstant(type_of->type, Datum::Int(static_cast<int64_t>(DeclaredTypeOf(arg))));
   }

@@ -84,7 +84,8 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
   constant->type = Type{type};
   constant->value = Datum::Int(object->id);
   constant->name = QuoteIdentifier(RoutineName(*object));
-  if (context.stored) constant->name = RoutineMarker({object->id, object->id}, constant->name);
+  if (context.mode.prints())
+    constant->name = RoutineMarker({object->id, object->id}, constant->name);
   return ExprPtr(std::move(constant));
 }
 

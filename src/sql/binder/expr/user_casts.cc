@@ -46,7 +46,7 @@ SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId t
                                    bool by_element) {
   BindContext builtin(nullptr);
   builtin.settings = context.settings;
-  builtin.stored = context.stored;
+  if (context.mode.prints()) builtin.mode.purpose = TextMode::Purpose::kDefine;
   const int position = value->position;
   if (!FindCast(value->type.id, to).has_value()) {
     const Type text{by_element ? TypeId::kTextArray : TypeId::kText};
@@ -74,7 +74,7 @@ ExprPtr CastUnlessNull(const BindContext& context, const ExprPtr& value, const E
   out->args = {MakeIsNull(value), MakeNull(cast->type), cast};
   if (VolatilityOf(*value) != Volatility::kVolatile) return out;
   // The operand of a CASE is computed once, but this form has no SQL text to store.
-  if (context.stored) return cast;
+  if (context.mode.prints()) return cast;
   const ExprPtr operand = MakeCaseTest(value->type);
   for (ExprPtr& arg : out->args) {
     arg = Rewrite(arg, [&](const ExprPtr& e) { return e == value ? operand : nullptr; });
@@ -122,7 +122,8 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
   if (context.view == nullptr || from == to || from == TypeId::kUnknown) return ExprPtr();
   const std::optional<Cast> builtin = FindCast(Uncollated(value->type.id), to);
   const bool has_builtin = builtin.has_value() && builtin->context <= cast_context;
-  if (has_builtin && (context.in_stored_text || !MayReplaceBuiltinCast(from, to))) return ExprPtr();
+  if (has_builtin && (context.mode.in_stored_text || !MayReplaceBuiltinCast(from, to)))
+    return ExprPtr();
   ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
   const Routine* const cast = casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
   if (cast == nullptr || ContextOfCast(*cast) > cast_context) return ExprPtr();
@@ -152,7 +153,7 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
 
 SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList* args) {
   // The expressions of a table have their casts written out, and must not gain later ones.
-  if (context.view == nullptr || context.from_catalog) return {};
+  if (context.view == nullptr || context.mode.from_catalog()) return {};
   const bool of_json = name.starts_with("json_") || name.starts_with("jsonb_");
   const std::string_view builder = of_json ? name.substr(name.find('_') + 1) : std::string_view();
   const bool has_keys = builder == "build_object" || builder.starts_with("object_agg");

@@ -74,7 +74,7 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
     if (op != nullptr) overloads.push_back({all, op, OperandTypes(*op)});
     return overloads;
   }
-  if (context_.in_stored_text) return overloads;
+  if (context_.mode.in_stored_text) return overloads;
   const auto earlier = SchemasBeforeCatalog(view.scope());
   if (schema_.empty() && earlier.empty() && IsSettledOperator(name_, types)) return overloads;
   if (const SqlResult<ResolvedCall> builtin = ResolveOperatorCall(name_, types);
@@ -152,7 +152,7 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
 SqlStatus UserOperator::NoteUse(const ExprList& operands) const {
   const bool is_unnamed = context_.names != nullptr
                               ? written_ == nullptr
-                              : context_.stored && operands[0]->kind == ExprKind::kCaseTest;
+                              : context_.mode.prints() && operands[0]->kind == ExprKind::kCaseTest;
   if (is_unnamed) {
     return Unsupported("in a stored definition, syntax that implies a user-defined operator is",
                        position_)
@@ -178,7 +178,7 @@ SqlResult<ExprPtr> UserOperator::Call(ExprList operands) const {
   ASSIGN_OR_RETURN(ExprPtr call,
                    binder_.CallStored(StoredSql::Name(AttributeOf(*found_.op, "function")),
                                       std::move(operands), position_));
-  if (!context_.stored) return call;
+  if (!context_.mode.prints()) return call;
   auto named = std::make_shared<Expr>(*call);
   named->name = kOperatorCall;
   named->name.append(RoutineMarker({found_.all->id, found_.op->oid}, ""))

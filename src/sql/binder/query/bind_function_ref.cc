@@ -336,6 +336,7 @@ SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall
                          context->view->scope().usable_format >= ClusterFormat::kBoundRoutines;
   for (const FromCall& call : calls) {
     if (may_shift) logged.widths.push_back(call.names.size());
+    logged.has_fields |= call.may_grow && call.sources_in == 0;
     if (call.sources_in == 0) continue;
     // Dropping a column that has an alias would shift the later ones.
     ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(call.sources_in));

@@ -442,7 +442,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     ASSIGN_OR_RETURN(values[i], BindDefaultArgument(found.inputs[i]->default_expr,
                                                     decided.has_value() ? Type{decided->result}
                                                                         : found.inputs[i]->type));
-    if (!context_.stored || i < given) continue;
+    if (!context_.mode.prints() || i < given) continue;
     auto left_out = std::make_shared<Expr>(*values[i]);
     left_out->name = kLeftOut;
     values[i] = std::move(left_out);
@@ -657,7 +657,7 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
   const std::optional<Routine> concrete = WithResultTypes(routine, args);
   ASSIGN_OR_RETURN(RoutineResult result, ResultOf(concrete.value_or(routine), context_.view));
   std::string name = QuoteIdentifier(RoutineName(*all));
-  if (context_.stored) name = RoutineMarker({all->id, routine.oid}, name);
+  if (context_.mode.prints()) name = RoutineMarker({all->id, routine.oid}, name);
   auto call = std::make_shared<Expr>(*MakeRoutineCall(
       routine.oid, std::move(name), RoutineFunction(routine.strict, routine.returns_set), type,
       std::move(args), position));

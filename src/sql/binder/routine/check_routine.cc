@@ -45,6 +45,7 @@ class ParameterNames final : public VariableNames {
     const auto& fields = rows_[static_cast<size_t>(found - parameters_.begin())];
     const auto field = std::ranges::find(fields, names[at + 1], &RoutineField::name);
     if (field == fields.end() || names.size() > at + 2) return ExprPtr();
+    if (search_ != nullptr) RETURN_IF_ERROR(search_->Note(*value, names[at + 1], nullptr));
     return value->args[static_cast<size_t>(field - fields.begin())];
   }
   SqlResult<ExprPtr> FindParameter(int number) override {
@@ -52,6 +53,8 @@ class ParameterNames final : public VariableNames {
     return place < parameters_.size() ? ValueOf(place) : ExprPtr();
   }
   Conflict conflict() const override { return Conflict::kColumn; }
+
+  void set_search(FieldSearch* search) { search_ = search; }
 
   // Puts a marker in place of the parameter's name, which a column could get later. REQUIRES: Find
   // has found `names`.
@@ -93,6 +96,7 @@ class ParameterNames final : public VariableNames {
   const std::string function_;
   const std::vector<RoutineField> parameters_;
   const std::vector<std::vector<RoutineField>> rows_;
+  FieldSearch* search_ = nullptr;
 };
 
 SqlError Mismatch(const Routine& routine, std::string detail) {
@@ -197,74 +201,111 @@ struct RepeatedAliasRemover : TreeWalk<RepeatedAliasRemover> {
   }
 };
 
-// Returns nullopt if the body names no object, or a temporary one, whose id other sessions reuse.
+std::string TextOfBody(const Routine& routine, const SqlBody& body) {
+  if (IsReturnBody(routine)) {
+    const ast::Query& query = *ast::As<ast::SelectStatement>(*body.statements[0].statement).query;
+    return "RETURN " + ToSql(*ast::As<ast::Select>(*query.body).items[0].expr);
+  }
+  std::string text = "BEGIN ATOMIC\n";
+  for (const ParsedStatement& one : body.statements) text += " " + ToSql(*one.statement) + ";\n";
+  return text + "END";
+}
+
+// Returns the body unchanged if it names no object, and nullopt if it names a temporary one, whose
+// id other sessions reuse. `search` may be null; otherwise its field gets the new name.
 SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody body,
-                                                CatalogView* view) {
-  const bool is_return = (routine.body.bytes()[0] | 0x20) == 'r';
-  std::string text = is_return ? "RETURN " : "BEGIN ATOMIC\n";
+                                                FieldSearch* search, CatalogView* view) {
   bool has_values = false;
   for (const ParsedStatement& one : body.statements) {
-    if (IsBindable(*one.statement, routine)) {
-      RepeatedAliasRemover().Look(*one.statement);
-      NameLog log;
-      BindOptions options = body.options;
-      options.names = &log;
-      RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
-      for (const ast::ColumnRef* const variable : log.variables) {
-        body.names->Mark(&const_cast<ast::ColumnRef*>(variable)->names);
-      }
-      RETURN_IF_ERROR(PutMarkers(log));
-      QualifyBuiltIns(one.statement.get());
-      QualifyAmbiguousTypes(one.statement.get());
-      has_values = has_values || !log.values.empty();
+    if (!IsBindable(*one.statement, routine)) continue;
+    RepeatedAliasRemover().Look(*one.statement);
+    NameLog log;
+    BindOptions options = body.options;
+    options.names = &log;
+    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+    if (search != nullptr) search->Rename(one.statement.get());
+    for (const ast::ColumnRef* const variable : log.variables) {
+      body.names->Mark(&const_cast<ast::ColumnRef*>(variable)->names);
     }
-    if (is_return) {
-      const ast::Query& query = *ast::As<ast::SelectStatement>(*one.statement).query;
-      text += ToSql(*ast::As<ast::Select>(*query.body).items[0].expr);
-    } else {
-      text += " " + ToSql(*one.statement) + ";\n";
-    }
+    RETURN_IF_ERROR(PutMarkers(log));
+    QualifyBuiltIns(one.statement.get());
+    QualifyAmbiguousTypes(one.statement.get());
+    has_values = has_values || !log.values.empty();
   }
-  text = absl::StrReplaceAll(
-      WithoutMarkerQuotes(is_return ? text : text + "END"),
-      {{QuoteIdentifier(kBuiltInSchema), ToMarker({Reference::Kind::kBuiltIn})}});
-  StoredSql marked = StoredSql::Body(std::move(text));
-  bool has_names = false;
-  bool has_temporary = false;
-  for (const Reference& name : marked.References()) {
-    has_names = true;
-    has_temporary = has_temporary || IsTemporary(name.id);
-  }
-  if (has_temporary || (!has_names && !has_values)) return std::optional<StoredSql>();
+  StoredSql marked = StoredSql::Body(absl::StrReplaceAll(
+      WithoutMarkerQuotes(TextOfBody(routine, body)),
+      {{QuoteIdentifier(kBuiltInSchema), ToMarker({Reference::Kind::kBuiltIn})}}));
+  const std::vector<Reference> names = marked.References();
+  if (std::ranges::any_of(names, IsTemporary, &Reference::id)) return std::optional<StoredSql>();
+  if (names.empty() && !has_values && search == nullptr) return std::optional(routine.body);
   return std::optional(std::move(marked));
+}
+
+// Whether the body has markers in place of its names.
+bool HasMarkedNames(const StoredSql& body) {
+  return std::ranges::any_of(body.References(), [](const Reference& one) {
+    using enum Reference::Kind;
+    return one.kind != kOid && one.kind != kLabel && one.kind != kLateBound;
+  });
+}
+
+SqlResult<SqlBody> ReadToSearch(const Routine& routine, std::string_view name, FieldSearch* search,
+                                const FormatSettings& settings, CatalogView* view) {
+  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
+  body.names->set_search(search);
+  body.options.field_search = search;
+  if (IsLateBound(routine)) return body;
+  for (const ParsedStatement& one : body.statements) MarkStored(one.statement.get());
+  return body;
+}
+
+// The other names of a body that is stored as it was written stay names.
+SqlResult<StoredSql> RenameInWrittenBody(const Routine& routine, std::string_view name,
+                                         const FieldRename& rename, const FormatSettings& settings,
+                                         CatalogView* view) {
+  FieldSearch search{&rename};
+  ASSIGN_OR_RETURN(const SqlBody body, ReadToSearch(routine, name, &search, settings, view));
+  bool changed = false;
+  for (const ParsedStatement& one : body.statements) {
+    if (body.is_polymorphic || !IsBindable(*one.statement, routine)) continue;
+    const SqlResult<LogicalStatement> bound = BindStatement(*one.statement, body.options, view);
+    // Its names may need another search path. The uses that were found before an error still count.
+    if (!bound.has_value() && IsNeedsLoading(bound.error())) return bound.error();
+    changed = search.Rename(one.statement.get()) || changed;
+  }
+  if (!changed) return routine.body;
+  const StoredSql renamed = StoredSql::Body(TextOfBody(routine, body));
+  return IsLateBound(routine) ? AsLateBound(renamed) : renamed;
 }
 
 }  // namespace
 
-SqlResult<StoredSql> BindStandardBody(const Routine& routine, std::string_view name,
-                                      const FormatSettings& settings, CatalogView* view) {
+SqlResult<std::optional<StoredSql>> BindStandardBody(const Routine& routine, std::string_view name,
+                                                     const FormatSettings& settings,
+                                                     CatalogView* view) {
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
-  if (body.is_polymorphic) return routine.body;
+  if (body.is_polymorphic) return std::optional<StoredSql>();
   // An escape in a name can spell a marker that the source does not show.
   for (const ParsedStatement& one : body.statements)
     RETURN_IF_ERROR(CheckNoMarker(ToSql(*one.statement)));
-  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
-  if (!marked.has_value()) return routine.body;
+  ASSIGN_OR_RETURN(auto marked, WithMarkers(routine, std::move(body), nullptr, view));
+  if (!marked.has_value() || *marked == routine.body) return marked;
   Routine stored = routine;
   stored.body = *marked;
   RETURN_IF_ERROR(CheckSqlBody(stored, name, settings, view));
-  return stored.body;
+  return marked;
 }
 
-SqlResult<StoredSql> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
-                                           const ColumnRename& rename,
-                                           const FormatSettings& settings, CatalogView* view) {
-  if (!routine.has_standard_body() || !MayJoinByName(routine.body)) return routine.body;
+SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
+                                  const FieldRename& rename, const FormatSettings& settings,
+                                  CatalogView* view) {
+  if (!HasMarkedNames(routine.body))
+    return RenameInWrittenBody(routine, name, rename, settings, view);
+  if (!rename.MayAffect(routine.body)) return routine.body;
   Routine plain = routine;
   plain.body = WithoutOwnAliases(routine.body);
-  // A body that was stored as it was written is resolved at each call.
-  if (WithUses(routine.body).uses.empty()) return routine.body;
-  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(plain, name, settings, view));
+  FieldSearch search{&rename};
+  ASSIGN_OR_RETURN(SqlBody body, ReadToSearch(plain, name, &search, settings, view));
   bool changed = false;
   for (const ParsedStatement& one : body.statements) {
     if (!IsBindable(*one.statement, routine)) continue;
@@ -272,10 +313,10 @@ SqlResult<StoredSql> KeepJoinColumnsInBody(const Routine& routine, std::string_v
     BindOptions options = body.options;
     options.names = &log;
     RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
-    changed = AliasJoinColumns(log, rename) || changed;
+    changed = KeepColumnNames(log, rename) || search.IsIn(*one.statement) || changed;
   }
   if (!changed) return routine.body;
-  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
+  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), &search, view));
   return marked.value_or(routine.body);
 }
 
@@ -340,7 +381,7 @@ SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation&
                                           const FormatSettings& settings, CatalogView* view) {
   BindContext context(view);
   context.settings = &settings;
-  context.stored = true;
+  context.mode.purpose = TextMode::Purpose::kDefine;
   context.parameters_allowed = false;
   const std::vector<RelationColumn> columns = RelationColumns(relation);
   Scope scope;

@@ -97,7 +97,7 @@ static constinit thread_local int inlining_depth = 0;
 SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                                  const ExprBinder::Options& options, const Routine& routine,
                                  Type type, const ExprList& args) {
-  const bool may = context->may_inline && !context->stored && context->names == nullptr &&
+  const bool may = context->may_inline && !context->mode.prints() && context->names == nullptr &&
                    !routine.plpgsql && !routine.strict && !routine.returns_set &&
                    !routine.security_definer && !routine.procedure && routine.settings.empty() &&
                    !IsRowType(type.id) && type.id != TypeId::kVoid &&
@@ -106,14 +106,18 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   const auto is_operand = [](const ExprPtr& arg) {
     return (arg->kind == ExprKind::kCast ? arg->args[0] : arg)->kind == ExprKind::kCaseTest;
   };
-  if (!may || std::ranges::any_of(args, is_operand)) return ExprPtr();
+  // An argument for a table's row type has become a record, for which no user's operator is found.
+  const auto takes_row = [](const Routine::Parameter& one) { return one.row_of != 0; };
+  if (!may || std::ranges::any_of(args, is_operand) ||
+      std::ranges::any_of(routine.parameters, takes_row))
+    return ExprPtr();
   ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
   const SqlResult<std::vector<ParsedStatement>> body = Parse(text, OriginOf(routine));
   if (!body.has_value()) return ExprPtr();
   const ast::Expr* const expression = OnlyExpression(*body);
   if (expression == nullptr) return ExprPtr();
 
-  if (routine.has_standard_body()) MarkStored((*body)[0].statement.get());
+  if (routine.has_standard_body() && !IsLateBound(routine)) MarkStored((*body)[0].statement.get());
   ArgumentNames names(routine, args);
   VariableNames* const outer = std::exchange(context->variables, &names);
   const size_t sets = pending->sets.size();

@@ -112,12 +112,30 @@ std::vector<Type> InputTypes(const Routine& routine) {
   return out;
 }
 
+static std::string KeywordsFirst(const StoredSql& body) {
+  return body.Printed([](const Reference& one) {
+    return one.kind == Reference::Kind::kLateBound ? std::optional<std::string>("") : std::nullopt;
+  });
+}
+
+bool IsReturnBody(const Routine& routine) {
+  return (KeywordsFirst(routine.body)[0] | 0x20) == 'r';
+}
+
+bool IsLateBound(const Routine& routine) {
+  return routine.body.Find(Reference::Kind::kLateBound).has_value();
+}
+
+StoredSql AsLateBound(const StoredSql& body) {
+  return StoredSql::Body(ToMarker({Reference::Kind::kLateBound}) + body.bytes());
+}
+
 SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view) {
   if (!routine.has_standard_body()) return routine.source;
   // RETURN expression, or BEGIN ATOMIC statements END.
-  const std::string& text = routine.body.bytes();
+  const std::string text = KeywordsFirst(routine.body);
   constexpr size_t kReturn = 6;
-  if ((text[0] | 0x20) == 'r') {
+  if (IsReturnBody(routine)) {
     return ToBindableText(WithUses(StoredSql::Query("SELECT" + text.substr(kReturn))), view);
   }
   size_t begin = text.find_first_of("cC");  // of ATOMIC

@@ -47,7 +47,13 @@ inline bool IsOutput(const Routine::Parameter& parameter) {
 }
 // The statements of a function in SQL, also where it was written in the standard's own syntax.
 SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view);
-// How to parse that text. Only a body with RETURN or BEGIN ATOMIC names objects by their ids.
+// Whether the standard body is a RETURN, and not BEGIN ATOMIC.
+bool IsReturnBody(const Routine& routine);
+// A standard body that could not be bound when it was created resolves its names, operators and
+// casts at each call, like a body in a string.
+bool IsLateBound(const Routine& routine);
+StoredSql AsLateBound(const StoredSql& body);
+// How to parse the text of SqlOf. Only a standard body names objects by their ids.
 inline TextOrigin OriginOf(const Routine& routine) {
   return routine.has_standard_body() ? TextOrigin::kInternal : TextOrigin::kUser;
 }

@@ -81,8 +81,9 @@ SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
 
 SqlResult<ExprPtr> CastTo(const BindContext& given, ExprPtr value, const ColumnDescriptor& column) {
   // A user-defined cast becomes part of the stored text.
-  BindContext context(given.from_catalog ? nullptr : given.view);
-  context.stored = context.view != nullptr && value->type.id != TypeId::kUnknown;
+  BindContext context(given.mode.from_catalog() ? nullptr : given.view);
+  if (context.view != nullptr && value->type.id != TypeId::kUnknown)
+    context.mode.purpose = TextMode::Purpose::kDefine;
   context.settings = given.settings;
   const Type from = value->type;
   ASSIGN_OR_RETURN(
@@ -129,10 +130,9 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
                                    ColumnDescriptor* column, CatalogView* view) {
   const Words words = WordsFor(what);
   // Who makes it must be allowed to call what it calls.
-  BindContext context = ContextOfStored(view);
+  BindContext context(view);
   context.settings = &settings;
-  context.stored = true;
-  context.from_catalog = false;
+  context.mode.purpose = TextMode::Purpose::kDefine;
   ASSIGN_OR_RETURN(ExprPtr value,
                    BindOn(&context, expr, words.construct, table, what == Computation::kColumn));
   if (column->type.id == TypeId::kInvalid) column->type = value->type;
@@ -179,23 +179,10 @@ SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDesc
   return CastTo(context, std::move(value), column);
 }
 
-SqlResult<StoredSql> ComputationWithNames(const ColumnDescriptor& column,
-                                          const TableDescriptor& before,
-                                          const TableDescriptor& after, CatalogView* view) {
-  BindContext context = ContextOfStored(view);
-  context.stored = context.rereads = true;
-  // It is written again, not computed.
-  context.invoker = kRootRoleId;
-  ASSIGN_OR_RETURN(ExprPtr value, ReadOn(&context, column, before));
-  ASSIGN_OR_RETURN(value, CastTo(context, std::move(value), column));
-  return StoredText(WithColumnNames(value, after));
-}
-
 SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,
                                                   const TableDescriptor& table, CatalogView* view) {
   // Functions are called: inside they may leave arguments alone that the text names all the same.
-  BindContext context = ContextOfStored(view);
-  context.stored = true;
+  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
   context.invoker = kRootRoleId;
   ASSIGN_OR_RETURN(const ExprPtr value, ReadOn(&context, column, table));
   std::set<int> used;

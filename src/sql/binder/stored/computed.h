@@ -29,11 +29,6 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
 // EXECUTE of either the user or `sponsor` is enough.
 SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDescriptor& table,
                                  CatalogView* view, DescriptorId sponsor = kRootRoleId);
-// Its text with the columns' names in `after`; it was written by those in `before`, which has the
-// same columns at the same ordinals.
-SqlResult<StoredSql> ComputationWithNames(const ColumnDescriptor& column,
-                                          const TableDescriptor& before,
-                                          const TableDescriptor& after, CatalogView* view);
 // The ids of the columns that it is computed from.
 SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,
                                                   const TableDescriptor& table, CatalogView* view);

@@ -87,7 +87,13 @@ class Marker {
     MarkOperatorsAndCasts();
     for (const NameLog::Function& one : log_.functions) MarkEndsOfRows(one);
     for (const NameLog::Value& one : log_.values) {
-      const_cast<ast::Literal*>(one.literal)->text = one.text;
+      auto* const literal = const_cast<ast::Literal*>(one.literal);
+      literal->text = one.text;
+      const auto cast = log_.missing_casts.find(literal);
+      if (cast == log_.missing_casts.end()) continue;
+      // The log cannot replace a node, but the text of a number is printed as it is.
+      literal->type = ast::Literal::Type::kNumeric;
+      literal->text = "'" + one.text + "'::" + FormatType(cast->second);
     }
     for (const NameLog::Type& one : log_.types) {
       auto* type = const_cast<ast::TypeName*>(one.ref);
@@ -391,8 +397,9 @@ SqlResult<bool> ExpandFields(const NameLog& log) {
   return expanded;
 }
 
+// `rename`: if not null, `query` is a stored one, and gets the field's new name.
 SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions options,
-                                     CatalogView* view) {
+                                     CatalogView* view, const FieldRename* rename = nullptr) {
   const std::string written = ToSql(query);
   RETURN_IF_ERROR(CheckNoMarker(written));
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(written, TextOrigin::kInternal));
@@ -400,9 +407,13 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   NameLog log;
   log.expands_fields = true;
   options.names = &log;
+  FieldSearch search{rename};
+  options.field_search = rename == nullptr ? nullptr : &search;
+  if (rename != nullptr) MarkStored(own[0].statement.get());
   ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
   ASSIGN_OR_RETURN(const bool expanded, ExpandFields(log));
-  if (expanded) return StoredQueryOf(*tree, options, view);
+  if (expanded) return StoredQueryOf(*tree, options, view, rename);
+  if (rename != nullptr) search.Rename(tree);
   StoredQuery out;
   out.uses = UsesOf(log, plan);
   RETURN_IF_ERROR(PutMarkers(log));
@@ -410,9 +421,12 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   // A query that is stored again has these qualifiers, and release 0.3 knows none of them.
   const std::string text =
       absl::StrReplaceAll(ToSql(*tree), {{QuoteIdentifier(kBuiltInSchema) + ".", ""}});
-  // Release 0.3 reads views too, and knows no marker in a regclass literal.
-  out.text = StoredSql::Query(WithoutMarkerQuotes(text)).Mapped([](Reference* name) {
-    if (name->kind == Kind::kObject) *name = {Kind::kOid, name->part};
+  // Release 0.3 reads views too, and knows no marker in a literal. Digits name no descriptor of a
+  // function or an index, though.
+  const bool keeps_parts = view->scope().usable_format >= ClusterFormat::kEighth;
+  out.text = StoredSql::Query(WithoutMarkerQuotes(text)).Mapped([&](Reference* name) {
+    if (name->kind == Kind::kObject && !(keeps_parts && name->id != name->part))
+      *name = {Kind::kOid, name->part};
   });
   return out;
 }
@@ -468,35 +482,61 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
   return out;
 }
 
-bool MayJoinByName(const StoredSql& stored) {
-  // Release 0.3 stored NATURAL as it was written.
-  return stored.bytes().find(" USING (") != std::string_view::npos ||
-         stored.bytes().find("NATURAL ") != std::string_view::npos;
+SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, CatalogView* view) {
+  if (query.text.bytes().find("GROUP BY") == std::string::npos) return std::set<DescriptorId>();
+  ASSIGN_OR_RETURN(const ast::QueryPtr tree, ParseStoredQuery(query, view));
+  NameLog log;
+  BindOptions options;
+  options.checks_access = false;
+  options.names = &log;
+  RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
+  return std::move(log.grouped_by_key);
 }
 
-bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename) {
-  const std::string old_name = ColumnName(rename.relation, rename.column);
+// The columns of a function in FROM have the names of its type's fields.
+static bool AliasFunctionColumns(const NameLog& log, const std::string& field) {
+  bool changed = false;
+  for (const NameLog::Function& one : log.functions) {
+    ast::Alias& alias = const_cast<ast::FunctionRef*>(one.ref)->alias;
+    const ast::Expr& call = *one.ref->members[0].call;
+    if (!one.has_fields || std::ranges::count(one.columns, field) == 0 ||
+        std::ranges::count(alias.columns, field) > 0)
+      continue;
+    if (alias.name.empty() && call.kind == ast::ExprKind::kFunctionCall)
+      alias.name = ast::As<ast::FunctionCall>(call).name.back();
+    alias.columns = one.columns;
+    changed = true;
+  }
+  return changed;
+}
+
+static bool AliasJoinColumns(const NameLog& log, const FieldRename& rename) {
   bool changed = false;
   for (const NameLog::Relation& use : log.relations) {
     const uint32_t last = LastColumnIn(use.ref->name.name);
-    if (use.id != IdOf(rename.relation) || (last != 0 && rename.column > last)) continue;
-    if (!IsJoinedBy(*use.ref, old_name, log) && !IsJoinedBy(*use.ref, rename.new_name, log))
-      continue;
+    if (use.id != IdOf(*rename.relation) || (last != 0 && rename.column > last)) continue;
+    if (!IsJoinedBy(*use.ref, rename.from, log) && !IsJoinedBy(*use.ref, rename.to, log)) continue;
     changed = true;
     ast::Alias& alias = const_cast<ast::TableName*>(use.ref)->alias;
-    if (alias.name.empty()) alias.name = NameOf(rename.relation);
+    if (alias.name.empty()) alias.name = NameOf(*rename.relation);
     const auto count =
         static_cast<size_t>(std::ranges::find(use.columns, rename.column) - use.columns.begin());
     for (size_t i = alias.columns.size(); i <= count && i < use.columns.size(); ++i) {
-      alias.columns.push_back(ColumnName(rename.relation, use.columns[i]));
+      alias.columns.push_back(ColumnName(*rename.relation, use.columns[i]));
     }
   }
   return changed;
 }
 
-SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
-                                       const FormatSettings& settings, CatalogView* view) {
-  if (!MayJoinByName(query.text)) return query;
+bool KeepColumnNames(const NameLog& log, const FieldRename& rename) {
+  if (rename.only_finds) return false;
+  return rename.relation.has_value() ? AliasJoinColumns(log, rename)
+                                     : AliasFunctionColumns(log, rename.from);
+}
+
+SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
+                                     const FormatSettings& settings, CatalogView* view) {
+  if (!rename.MayAffect(query.text)) return query;
   ASSIGN_OR_RETURN(const ast::QueryPtr tree,
                    ParseStoredQuery({WithoutOwnAliases(query.text), query.uses}, view));
   NameLog log;
@@ -504,9 +544,11 @@ SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRen
   options.settings = &settings;
   options.checks_access = false;
   options.names = &log;
+  FieldSearch search{&rename};
+  options.field_search = &search;
   RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
-  if (!AliasJoinColumns(log, rename)) return query;
-  return StoredQueryOf(*tree, options, view);
+  if (!KeepColumnNames(log, rename) && !search.IsIn(*tree)) return query;
+  return StoredQueryOf(*tree, options, view, &rename);
 }
 
 SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* view) {
@@ -532,6 +574,7 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
     const bool by_id = name.kind == Kind::kRelation || name.kind == Kind::kType ||
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
+    if (name.kind == Kind::kLateBound) return "";
     if (name.kind == Kind::kEndOfRow) return QuoteIdentifier(kEndOfRowAlias);
     if (name.kind == Kind::kBuiltIn) return QuoteIdentifier(kBuiltInSchema);
     if (name.kind == Kind::kLabel || name.kind == Kind::kOid) return ToMarker(name);

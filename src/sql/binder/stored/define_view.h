@@ -1,10 +1,11 @@
 // Queries that the catalog keeps: of views and materialized views. Pure.
 #pragma once
 
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "sql/binder/stored/field_search.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/parser/ast.h"
 #include "sql/types/format_settings.h"
@@ -22,22 +23,18 @@ struct ViewDefinition {
 SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& names,
                                      const FormatSettings& settings, CatalogView* view);
 
-struct ColumnRename {
-  Relation relation;
-  uint32_t column = 0;
-  std::string new_name;
-};
-// Returns the query to store before the column is renamed. If its old or new name is one that the
-// query joins by, the relation gets column aliases that keep today's names.
-SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
-                                       const FormatSettings& settings, CatalogView* view);
+// Returns the tables whose primary key lets the query show columns that it does not group by. The
+// catalog does not record these dependencies.
+SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, CatalogView* view);
+
+// Returns the query to store before the field is renamed.
+SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
+                                     const FormatSettings& settings, CatalogView* view);
 
 struct NameLog;  // name_log.h
-// Adds these aliases to the tree that the log is of. Returns whether it needs any. REQUIRES: as
-// PutMarkers.
-bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename);
-// Returns false if the stored text has no join by USING or NATURAL.
-bool MayJoinByName(const StoredSql& stored);
+// Where the tree of the log finds a column by its name, in USING or from a function in FROM, adds
+// column aliases that keep today's names. Returns whether it added any. REQUIRES: as PutMarkers.
+bool KeepColumnNames(const NameLog& log, const FieldRename& rename);
 // Puts markers in the place of the names that the log has noted. REQUIRES: the caller has parsed
 // the tree itself, so that it may be changed.
 SqlStatus PutMarkers(const NameLog& log);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -121,6 +122,7 @@ struct NameLog {
     // call, and the columns of relations that are among them.
     std::vector<size_t> widths = {};
     std::vector<StoredColumn> sources = {};
+    bool has_fields = false;  // some columns are the fields of a composite type
   };
   bool expands_fields = false;  // the caller replaces (row).* in select lists
   std::vector<Relation> relations;
@@ -143,7 +145,10 @@ struct NameLog {
   std::vector<Collation> collations;
   std::map<int, const ast::Literal*> literals;  // strings, by their positions
   std::vector<Value> values;
-  std::vector<DescriptorId> constants;  // relations that literals name
+  // Literals among `values` that hold OIDs, which only a cast tells from other text.
+  std::map<const ast::Expr*, TypeId> missing_casts;
+  std::set<DescriptorId> grouped_by_key;  // tables whose primary key a GROUP BY relies on
+  std::vector<DescriptorId> constants;    // relations that literals name
   std::vector<std::pair<DescriptorId, DescriptorId>> routine_constants;  // descriptor and OID
 };
 

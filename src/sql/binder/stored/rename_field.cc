@@ -2,129 +2,174 @@
 
 #include <map>
 #include <memory>
+#include <utility>
 
 #include "sql/binder/change_binder.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/routine/check_routine.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/catalog/references.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
 namespace {
 
-class FieldRenamer {
+// Returns a table with the columns that the relation's expressions can name.
+TableDescriptor ColumnsInScopeOf(const Relation& relation) {
+  if (const TablePtr table = AsTable(relation)) return *table;
+  if (const TypePtr type = AsType(relation); type != nullptr && type->is_domain())
+    return ValueTable(type->base);
+  TableDescriptor table;
+  table.id = IdOf(relation);
+  if (const ViewPtr view = AsView(relation)) {
+    for (const ViewDescriptor::Column& column : view->columns)
+      table.columns.push_back(
+          {.id = table.next_column_id++, .name = column.name, .type = column.type});
+  }
+  return table;
+}
+
+class FieldRenamer final : public ReferenceVisitor {
  public:
-  // How an expression refers to the columns of its table.
-  enum class Form { kNames, kPolicy, kTrigger, kDomain };
+  FieldRenamer(const FieldRename& rename, const Relation& user, const FormatSettings& settings,
+               CatalogView* view)
+      : rename_(rename),
+        user_(user),
+        table_(ColumnsInScopeOf(user)),
+        settings_(settings),
+        view_(view) {}
 
-  FieldRenamer(const FieldRename& rename, const TableDescriptor& table, CatalogView* view)
-      : rename_(rename), table_(table), view_(view) {}
+  SqlResult<bool> changed() const {
+    RETURN_IF_ERROR(status_);
+    return changed_;
+  }
 
-  bool changed() const { return changed_; }
+  void VisitSql(const ReferenceOwner& owner, StoredSql* sql) override {
+    if (status_.has_value() && !sql->empty()) Replace(Renamed(owner, *sql), sql);
+  }
 
-  SqlStatus Apply(Form form, StoredSql* stored) {
-    if (stored->bytes().find("." + QuoteIdentifier(rename_.from)) == std::string::npos) return {};
-    ASSIGN_OR_RETURN(const ExprPtr before, Read(form, *stored));
-    const ExprPtr after = Rewrite(before, [this](const ExprPtr& e) {
-      const bool takes_it = e->kind == ExprKind::kField && e->name == rename_.from &&
-                            IsComposite(e->args[0]->type.id) &&
-                            static_cast<DescriptorId>(EnumOf(e->args[0]->type.id)) == rename_.type;
-      return takes_it ? Named(*e, rename_.to) : nullptr;
-    });
-    if (after == before) return {};
-    *stored = StoredText(after);
-    changed_ = true;
-    return {};
+  void VisitQuery(const ReferenceOwner&, StoredQuery* query) override {
+    if (status_.has_value()) Replace(RenameInQuery(*query, rename_, settings_, view_), query);
   }
 
  private:
+  using Columns = ReferenceOwner::Columns;
+
+  template <typename T>
+  void Replace(SqlResult<T> renamed, T* stored) {
+    if (!renamed.has_value()) {
+      status_ = std::move(renamed).error();
+    } else if (*renamed != *stored) {
+      *stored = *std::move(renamed);
+      changed_ = true;
+    }
+  }
+
+  SqlResult<StoredSql> Renamed(const ReferenceOwner& owner, const StoredSql& sql) const {
+    switch (sql.form()) {
+      case StoredSql::Form::kExpression:
+        return RenameInExpression(owner.columns, sql);
+      case StoredSql::Form::kQuery: {
+        ASSIGN_OR_RETURN(StoredQuery query,
+                         RenameInQuery(WithUses(sql), rename_, settings_, view_));
+        return std::move(query.text);
+      }
+      case StoredSql::Form::kBody:
+        return RenameInBody(*owner.routine, RoutineName(*AsRoutine(user_)), rename_, settings_,
+                            view_);
+      case StoredSql::Form::kName:
+        break;
+    }
+    return sql;
+  }
+
+  bool RenamesColumn(Columns columns) const {
+    return columns == Columns::kByName && rename_.relation.has_value() &&
+           IdOf(*rename_.relation) == table_.id;
+  }
+
   static ExprPtr Named(Expr e, std::string name) {
     e.name = std::move(name);
     return std::make_shared<Expr>(std::move(e));
   }
 
-  std::string StoredColumn(Form form, const std::string& row,
+  std::string StoredColumn(Columns columns, const std::string& row,
                            const ColumnDescriptor& column) const {
-    if (form == Form::kDomain) return "VALUE";
-    if (form == Form::kNames) return QuoteIdentifier(column.name);
-    return (form == Form::kTrigger ? row + "." : "") +
+    if (columns == Columns::kValue) return "VALUE";
+    if (columns == Columns::kByName) {
+      const bool is_renamed = RenamesColumn(columns) && column.id == rename_.column;
+      return QuoteIdentifier(is_renamed ? rename_.to : column.name);
+    }
+    return (columns == Columns::kOfOldAndNew ? row + "." : "") +
            ToMarker({Reference::Kind::kColumn, table_.id, column.id});
   }
 
-  StoredSql WithoutColumnMarkers(const StoredSql& stored) const {
-    return StoredSql::Expression(stored.Printed([this](const Reference& name) {
-      const bool is_column = name.kind == Reference::Kind::kColumn && name.id == table_.id;
-      const int ordinal = is_column ? table_.OrdinalOf(name.part) : -1;
-      return ordinal < 0 ? ToMarker(name)
-                         : QuoteIdentifier(table_.columns[static_cast<size_t>(ordinal)].name);
+  StoredSql WithoutColumnMarkers(const StoredSql& sql) const {
+    return StoredSql::Expression(sql.Printed([this](const Reference& name) {
+      return name.kind == Reference::Kind::kColumn ? QuoteIdentifier(ColumnName(user_, name.part))
+                                                   : ToMarker(name);
     }));
   }
 
-  // The columns of the result print as they are stored.
-  SqlResult<ExprPtr> Read(Form form, const StoredSql& stored) const {
-    BindContext context = ContextOfStored(view_);
-    context.stored = context.rereads = true;
+  SqlResult<StoredSql> RenameInExpression(Columns columns, const StoredSql& sql) const {
+    const bool may_name_column =
+        RenamesColumn(columns) &&
+        sql.bytes().find(QuoteIdentifier(rename_.from)) != std::string::npos;
+    if (!may_name_column && !rename_.MayAffect(sql)) return sql;
+    BindContext context = ContextOfStored(view_, TextMode::Purpose::kRewrite);
     context.invoker = kRootRoleId;  // nothing is computed
     Scope scope;
     std::map<ColumnId, std::string> texts;
     std::vector<std::string> rows = {table_.name};
-    if (form == Form::kTrigger) rows = {"old", "new"};
+    if (columns == Columns::kOfOldAndNew) rows = {"old", "new"};
+    if (columns == Columns::kNone) rows.clear();
     for (const std::string& row : rows) {
       const std::vector<ColumnId> ids = AddRowColumns(&context, table_, row);
       AddRowToScope(table_, row, ids, &scope);
       for (size_t i = 0; i < ids.size(); ++i)
-        texts[ids[i]] = StoredColumn(form, row, table_.columns[i]);
+        texts[ids[i]] = StoredColumn(columns, row, table_.columns[i]);
     }
-    const bool has_markers = form == Form::kPolicy || form == Form::kTrigger;
-    ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
-                     ParseStoredExpression(has_markers ? WithoutColumnMarkers(stored) : stored));
+    ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(WithoutColumnMarkers(sql)));
     Pending pending;
     ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "stored expressions"});
     ASSIGN_OR_RETURN(const ExprPtr bound, binder.Bind(*parsed));
-    return Rewrite(bound, [&texts](const ExprPtr& e) {
-      return e->kind == ExprKind::kColumn ? Named(*e, texts.at(e->index)) : nullptr;
+    bool changed = may_name_column;
+    SqlStatus known;
+    const ExprPtr renamed = Rewrite(bound, [&](const ExprPtr& e) -> ExprPtr {
+      if (e->kind == ExprKind::kColumn) return Named(*e, texts.at(e->index));
+      if (e->kind != ExprKind::kField) return nullptr;
+      const SqlResult<bool> is_it = rename_.IsField(*e->args[0], e->name, view_);
+      if (!is_it.has_value()) known = is_it.error();
+      if (!is_it.has_value() || !*is_it) return nullptr;
+      changed = true;
+      return Named(*e, rename_.to);
     });
+    RETURN_IF_ERROR(known);
+    return changed ? StoredText(renamed) : sql;
   }
 
   const FieldRename& rename_;
-  const TableDescriptor& table_;
+  const Relation user_;
+  const TableDescriptor table_;
+  const FormatSettings& settings_;
   CatalogView* const view_;
+  SqlStatus status_;
   bool changed_ = false;
 };
 
 }  // namespace
 
-SqlResult<bool> RenameFieldIn(const FieldRename& rename, TableDescriptor* table,
-                              RelationAccess* access, CatalogView* view) {
-  using Form = FieldRenamer::Form;
-  FieldRenamer renamer(rename, *table, view);
-  for (ColumnDescriptor& column : table->columns) {
-    RETURN_IF_ERROR(renamer.Apply(Form::kNames, &column.default_expr));
-  }
-  for (ConstraintDescriptor& constraint : table->constraints) {
-    RETURN_IF_ERROR(renamer.Apply(Form::kNames, &constraint.check_expr));
-  }
-  for (TriggerDescriptor& trigger : table->triggers) {
-    RETURN_IF_ERROR(renamer.Apply(Form::kTrigger, &trigger.condition));
-  }
-  for (Policy& policy : access->policies) {
-    for (StoredSql* const condition : {&policy.visible, &policy.allowed}) {
-      if (!condition->is_query()) RETURN_IF_ERROR(renamer.Apply(Form::kPolicy, condition));
-    }
-  }
-  return renamer.changed();
-}
-
-SqlResult<bool> RenameFieldIn(const FieldRename& rename, TypeDescriptor* domain,
+SqlResult<bool> RenameFieldIn(const FieldRename& rename, Relation* user,
+                              std::vector<Policy>* policies, const FormatSettings& settings,
                               CatalogView* view) {
-  const TableDescriptor table = ValueTable(domain->base);
-  FieldRenamer renamer(rename, table, view);
-  RETURN_IF_ERROR(renamer.Apply(FieldRenamer::Form::kDomain, &domain->default_expr));
-  for (TypeDescriptor::Check& check : domain->checks) {
-    RETURN_IF_ERROR(renamer.Apply(FieldRenamer::Form::kDomain, &check.expr));
-  }
+  const CatalogView::ActingAs unchecked(view, kRootRoleId);
+  FieldRenamer renamer(rename, *user, settings, view);
+  *user = VisitReferences(*user, &renamer);
+  for (Policy& policy : *policies) VisitReferences(&policy, &renamer);
   return renamer.changed();
 }
 

@@ -1,25 +1,19 @@
-// Stored expressions take the fields of a row by name. These functions rewrite them when a field
-// is renamed, and return whether anything changed. Pure.
+// Rewrites all stored SQL of a descriptor when a column or a field is renamed. Pure.
 #pragma once
 
-#include <string>
+#include <vector>
 
+#include "sql/binder/stored/field_search.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/types/format_settings.h"
 
 namespace steno::sql {
 
-struct FieldRename {
-  DescriptorId type = 0;  // a composite type, or the RowTypeId of a relation
-  std::string from;
-  std::string to;
-};
-
-// Covers defaults, generated columns, indexes, checks, triggers, and policies without subqueries.
-// REQUIRES: `view` still has the old name.
-SqlResult<bool> RenameFieldIn(const FieldRename& rename, TableDescriptor* table,
-                              RelationAccess* access, CatalogView* view);
-// The same for the default and the checks of a domain.
-SqlResult<bool> RenameFieldIn(const FieldRename& rename, TypeDescriptor* domain, CatalogView* view);
+// Returns whether anything has changed. `policies` are those of `*user`.
+// REQUIRES: `view` and `*user` still have the old name.
+SqlResult<bool> RenameFieldIn(const FieldRename& rename, Relation* user,
+                              std::vector<Policy>* policies, const FormatSettings& settings,
+                              CatalogView* view);
 
 }  // namespace steno::sql

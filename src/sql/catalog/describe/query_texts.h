@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,9 @@ class QueryTexts {
                                             const RegNames& names) = 0;
   // Whether an UPDATE of the view can assign the column, which counts from 0.
   virtual bool IsAssignable(const ViewDescriptor& view, size_t column) = 0;
+  // TablesGroupedByKey (binder/stored/define_view.h) for a view or materialized view. Empty if its
+  // query cannot be bound.
+  virtual std::set<DescriptorId> TablesGroupedByKeyIn(DescriptorId id) = 0;
 };
 
 using QueryTextsMaker = std::unique_ptr<QueryTexts> (*)(const CatalogSnapshot* snapshot);

@@ -202,6 +202,18 @@ class SnapshotFacts final : public RelationFacts {
     return has ? kTemporarySchemaId : 0;
   }
 
+  std::vector<uint32_t> KeysGroupedBy(uint32_t oid) const override {
+    std::vector<uint32_t> keys;
+    if (make_texts_ == nullptr) return keys;
+    if (texts_ == nullptr) texts_ = make_texts_(&snapshot_);
+    for (const DescriptorId id : texts_->TablesGroupedByKeyIn(oid)) {
+      for (const ConstraintDescriptor& key : FindTableById(snapshot_, id)->constraints) {
+        if (key.kind == ConstraintDescriptor::Kind::kPrimaryKey) keys.push_back(key.oid);
+      }
+    }
+    return keys;
+  }
+
   std::optional<std::string> ParameterDefault(uint32_t oid, int64_t number) const override {
     const auto found = index_.routines.find(oid);
     if (found == index_.routines.end()) return std::nullopt;

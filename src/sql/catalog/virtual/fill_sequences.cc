@@ -11,6 +11,7 @@
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
+#include "sql/expr/relation_facts.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
@@ -98,10 +99,15 @@ int64_t CatalogOfRoutines(const CatalogSnapshot& snapshot, DescriptorId id) {
 }
 
 Address ReferencedObject(const VirtualContext& context, const DependencyEntry& entry) {
-  Address object = {kRelationClass, entry.object, entry.object_part};
+  // A part that is no column is an OID: that of an index, a function, or a type in a literal.
+  const uint32_t column = entry.object_part < kFirstUserId ? entry.object_part : 0;
+  Address object = {kRelationClass, entry.object, column};
+  if (column != entry.object_part && RelationOfRowType(entry.object_part) == 0)
+    object.id = entry.object_part;
   const auto used = std::ranges::find(context.snapshot.types, entry.object, &TypeDescriptor::id);
   if (used != context.snapshot.types.end()) {
-    object = {kTypeClass, static_cast<DescriptorId>((*used)->type_id()), entry.object_part};
+    object = {(*used)->is_collation() ? kCollationClass : kTypeClass,
+              static_cast<DescriptorId>((*used)->type_id())};
   }
   if (const int64_t catalog = CatalogOfRoutines(context.snapshot, entry.object))
     object = {catalog, entry.object_part};
@@ -114,65 +120,73 @@ Address ReferencedObject(const VirtualContext& context, const DependencyEntry& e
   return object;
 }
 
-void EmitDependencies(const VirtualContext& context, const Relation& relation, RowMaker& row) {
-  for (const DependencyEntry& entry : DependenciesOf(relation)) {
-    const Address object = ReferencedObject(context, entry);
-    const Address table = {kRelationClass, entry.dependent, entry.dependent_part};
-    switch (entry.kind) {
-      case DependencyKind::kView:
-        EmitDependency({kRewriteClass, RuleOid(entry.dependent)}, object, 'n', row);
-        break;
-      case DependencyKind::kColumnType:
-      case DependencyKind::kTypedTable:
-        EmitDependency(table, object, 'n', row);
-        break;
-      case DependencyKind::kDefault: {
-        const Address value = {kAttrdefClass, DefaultOid(entry.dependent, entry.dependent_part)};
-        EmitDependency(value, table, 'a', row);
-        EmitDependency(value, object, 'n', row);
-        break;
-      }
-      case DependencyKind::kOwnedSequence:
-        EmitDependency(table, object, 'a', row);
-        break;
-      case DependencyKind::kIdentitySequence:
-        EmitDependency(table, object, 'i', row);
-        break;
-      case DependencyKind::kForeignKey:
-        break;  // EmitKeys() knows its columns
-      case DependencyKind::kTrigger: {
-        const Address trigger = {kTriggerClass, entry.dependent_part};
-        EmitDependency(trigger, {kRelationClass, entry.dependent}, 'a', row);
-        EmitDependency(trigger, object, 'n', row);
-        break;
-      }
-      case DependencyKind::kSignature:
-        EmitDependency(
-            {SystemCatalogOf(RoutineClassOf(*AsRoutine(relation))), entry.dependent_part}, object,
-            'n', row);
-        break;
-      case DependencyKind::kCheck:
-        EmitDependency({kConstraintClass, entry.dependent_part}, object, 'n', row);
-        break;
-      case DependencyKind::kIndex:
-        EmitDependency({kRelationClass, entry.dependent_part}, object, 'n', row);
-        break;
-      case DependencyKind::kDomain: {
-        if (const TypePtr type = AsType(relation); type != nullptr && type->composite) {
-          EmitDependency(table, object, 'n', row);
-          break;
-        }
-        const bool check = entry.dependent_part != 0;
-        EmitDependency(check ? Address{kConstraintClass, entry.dependent_part}
-                             : Address{kTypeClass, entry.dependent},
-                       object, 'n', row);
-        break;
-      }
-      case DependencyKind::kEventTrigger:
-      case DependencyKind::kPolicy:
-        break;  // stands beside the descriptor
-    }
+// `relation` is null for a policy or a publication.
+Address DependentObject(const DependencyEntry& entry, const Relation* relation) {
+  constexpr int64_t kPolicyClass = 3256;
+  constexpr int64_t kPublishedTableClass = 6106;
+  const uint32_t part = entry.dependent_part;
+  switch (entry.kind) {
+    case DependencyKind::kView:
+      return {kRewriteClass, RuleOid(entry.dependent)};
+    case DependencyKind::kDefault:
+    case DependencyKind::kViewDefault:
+      return {kAttrdefClass, DefaultOid(entry.dependent, part)};
+    case DependencyKind::kTrigger:
+      return {kTriggerClass, part};
+    case DependencyKind::kSignature:
+      return {SystemCatalogOf(RoutineClassOf(*AsRoutine(*relation))), part};
+    case DependencyKind::kCheck:
+    case DependencyKind::kForeignKey:
+      return {kConstraintClass, part};
+    case DependencyKind::kIndex:
+      return {kRelationClass, part};
+    case DependencyKind::kPolicy:
+      return {kPolicyClass, part};
+    case DependencyKind::kPublication:
+      return {kPublishedTableClass, part};
+    case DependencyKind::kDomain:
+      if (AsType(*relation)->composite) break;
+      return part != 0 ? Address{kConstraintClass, part} : Address{kTypeClass, entry.dependent};
+    case DependencyKind::kColumnType:
+    case DependencyKind::kTypedTable:
+    case DependencyKind::kPartitionKey:
+    case DependencyKind::kOwnedSequence:
+    case DependencyKind::kIdentitySequence:
+    case DependencyKind::kEventTrigger:  // FillDepend lists these itself
+      break;
   }
+  return {kRelationClass, entry.dependent, part};
+}
+
+void EmitEntries(const VirtualContext& context, const std::vector<DependencyEntry>& entries,
+                 const Relation* relation, RowMaker& row) {
+  using enum DependencyKind;
+  std::set<std::pair<DependencyKind, uint32_t>> parts;
+  for (const DependencyEntry& entry : entries) {
+    if (entry.kind == kForeignKey) continue;  // EmitKeys() knows its columns
+    const Address dependent = DependentObject(entry, relation);
+    const bool is_default = entry.kind == kDefault || entry.kind == kViewDefault;
+    if ((is_default || entry.kind == kTrigger || entry.kind == kPolicy) &&
+        parts.emplace(entry.kind, entry.dependent_part).second) {
+      EmitDependency(dependent,
+                     {kRelationClass, entry.dependent, is_default ? entry.dependent_part : 0}, 'a',
+                     row);
+    }
+    const char type = entry.kind == kOwnedSequence      ? 'a'
+                      : entry.kind == kIdentitySequence ? 'i'
+                                                        : 'n';
+    EmitDependency(dependent, ReferencedObject(context, entry), type, row);
+  }
+}
+
+void EmitDependencies(const VirtualContext& context, const Relation& relation, RowMaker& row) {
+  EmitEntries(context, DependenciesOf(relation), &relation, row);
+}
+
+// By these pg_dump creates a view's query after the primary keys that its GROUP BY relies on.
+void EmitGroupingKeys(const VirtualContext& context, DescriptorId view, RowMaker& row) {
+  for (const uint32_t key : context.catalog->relation_facts()->KeysGroupedBy(view))
+    EmitDependency({kRewriteClass, RuleOid(view)}, {kConstraintClass, key}, 'n', row);
 }
 
 // By these pg_restore knows in which order it may make keys, indexes and foreign keys, several at a
@@ -252,6 +266,9 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
     if (table->database_id != context.database_id) continue;
     EmitDependencies(context, table, row);
     EmitKeys(context, *table, row);
+    EmitEntries(context, DependenciesOf(table->id, context.snapshot.AccessOf(table->id).policies),
+                nullptr, row);
+    if (table->is_materialized_view()) EmitGroupingKeys(context, table->id, row);
   }
   for (const SequencePtr& sequence : context.snapshot.sequences) {
     if (sequence->database_id == context.database_id) EmitDependencies(context, sequence, row);
@@ -271,7 +288,10 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
     if (view->database_id != context.database_id) continue;
     EmitDependency({kRewriteClass, RuleOid(view->id)}, {kRelationClass, view->id}, 'i', row);
     EmitDependencies(context, view, row);
+    EmitGroupingKeys(context, view->id, row);
   }
+  for (const Publication& publication : PublicationsOf(context.snapshot, context.database_id))
+    EmitEntries(context, DependenciesOf(publication), nullptr, row);
   for (const RoutinePtr& routines : context.snapshot.routines) {
     if (routines->database_id == context.database_id) EmitDependencies(context, routines, row);
   }

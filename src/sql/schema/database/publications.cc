@@ -433,6 +433,31 @@ Task<SqlStatus> UnpublishColumn(const TableDescriptor* table, uint32_t column,
   co_return SqlStatus();
 }
 
+Task<SqlResult<std::string>> NameOfPublishedTable(DependencyEntry entry, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Publications all, co_await LockPublications(context));
+  for (const Publication& publication : all) {
+    const auto one =
+        std::ranges::find(publication.tables, entry.dependent_part, &Publication::Table::oid);
+    if (one == publication.tables.end()) continue;
+    CO_ASSIGN_OR_RETURN(const auto table,
+                        co_await Catalog::ReadDescriptor(context->txn, one->table, /*lock=*/false));
+    if (!table.has_value()) break;
+    co_return fmt::format("publication of table {} in publication {}",
+                          std::get<TableDescriptor>(*table).name, publication.name);
+  }
+  co_return std::string();
+}
+
+Task<SqlStatus> RemovePublishedTable(DependencyEntry entry, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(Publications all, co_await LockPublications(context));
+  for (Publication& publication : all) {
+    std::erase_if(publication.tables,
+                  [&](const Publication::Table& one) { return one.oid == entry.dependent_part; });
+  }
+  PutPublications(context->scope.database_id, all, context);
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> CheckNotInRowFilter(const TableDescriptor* table, uint32_t column,
                                     SchemaContext* context) {
   if (!IsPublishable(*table)) co_return SqlStatus();

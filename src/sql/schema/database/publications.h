@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/catalog/dependencies.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/schema/schema_change.h"
 
@@ -38,5 +39,9 @@ Task<SqlStatus> CheckOwnsNoReplication(const CatalogSnapshot* catalog, const Rol
 // Drops the publications and slots of a database. 55006 if a slot is in use, or it has a
 // subscription.
 Task<SqlStatus> DropReplicationOf(DescriptorId database, std::string name, SchemaContext* context);
+
+// For an entry of kind kPublication. The name is empty if the table has been dropped.
+Task<SqlResult<std::string>> NameOfPublishedTable(DependencyEntry entry, SchemaContext* context);
+Task<SqlStatus> RemovePublishedTable(DependencyEntry entry, SchemaContext* context);
 
 }  // namespace steno::sql

@@ -201,13 +201,15 @@ class Definer {
   }
 
   SqlStatus BindBody() {
-    SqlResult<StoredSql> bound =
+    SqlResult<std::optional<StoredSql>> bound =
         BindStandardBody(out_, create_.name.name, *context_.eval->settings, context_.view);
-    if (bound.has_value()) {
-      out_.body = *std::move(bound);
-      return {};
+    if (!bound.has_value() && IsNeedsLoading(bound.error())) return std::move(bound).error();
+    if (bound.has_value() && bound->has_value()) {
+      out_.body = **bound;
+    } else if (context_.format >= ClusterFormat::kEighth) {
+      out_.body = AsLateBound(out_.body);
     }
-    if (IsNeedsLoading(bound.error())) return std::move(bound).error();
+    if (bound.has_value()) return {};
     const SqlError error =
         errors::FeatureNotSupported("the names in this body cannot be bound when it is created")
             .WithDetail(bound.error().message);

@@ -7,6 +7,7 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/publications.h"
 #include "sql/schema/event/event_triggers.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/statements.h"
@@ -58,10 +59,17 @@ Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaCont
 }
 
 Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* context) {
+  if (entry.kind == DependencyKind::kPublication)
+    co_return co_await NameOfPublishedTable(entry, context);
   if (entry.kind == DependencyKind::kEventTrigger)
     co_return co_await NameOfEventTrigger(entry, context);
   CO_ASSIGN_OR_RETURN(const auto user, co_await LockIfThere(entry.dependent, context));
   if (!user.has_value()) co_return std::string();
+  if (entry.kind == DependencyKind::kViewDefault) {
+    co_return fmt::format("default value for column {} of view {}",
+                          QuoteIdentifier(ColumnName(*user, entry.dependent_part)),
+                          ShownName(*user));
+  }
   if (entry.kind == DependencyKind::kPolicy) {
     CO_ASSIGN_OR_RETURN(const RelationAccess access,
                         co_await ReadRelationAccess(context->txn, entry.dependent));
@@ -91,10 +99,18 @@ Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* co
 }
 
 Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context) {
+  if (entry.kind == DependencyKind::kPublication)
+    co_return co_await RemovePublishedTable(entry, context);
   if (entry.kind == DependencyKind::kEventTrigger)
     co_return co_await RemoveEventTrigger(entry.dependent, entry.dependent_part, context);
   CO_ASSIGN_OR_RETURN(const auto user, co_await LockIfThere(entry.dependent, context));
   if (!user.has_value()) co_return SqlStatus();
+  if (entry.kind == DependencyKind::kViewDefault) {
+    ViewDescriptor view = *AsView(*user);
+    view.columns[entry.dependent_part - 1].default_expr.clear();
+    PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
+    co_return SqlStatus();
+  }
   if (entry.kind == DependencyKind::kPolicy) {
     co_return co_await RemovePolicy(*AsTable(*user), entry.dependent_part, context);
   }

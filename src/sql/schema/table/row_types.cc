@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
-#include "sql/binder/stored/rename_field.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/schema/statements.h"
@@ -53,6 +51,7 @@ Task<SqlStatus> CheckUsersOf(TypePtr before, TypePtr now, Relation relation,
     const bool is_view = user.kind == DependencyKind::kView;
     if (user.kind == DependencyKind::kSignature || (is_view ? keeps_names : keeps_values)) continue;
     CO_ASSIGN_OR_RETURN(const Relation other, co_await LockRelation(user.dependent, context));
+    if (!is_view && user.kind != DependencyKind::kPolicy && !HasValuesOfType(other, user)) continue;
     const std::string who =
         user.kind == DependencyKind::kColumnType
             ? fmt::format("column \"{}.{}\"", NameOf(other), ColumnName(other, user.dependent_part))
@@ -61,55 +60,6 @@ Task<SqlStatus> CheckUsersOf(TypePtr before, TypePtr now, Relation relation,
         "cannot alter {} \"{}\" because {} uses its row type", KindOf(relation), now->name, who));
   }
   co_return SqlStatus();
-}
-
-// Returns whether the table or domain takes the field. Stores the change only if `writes`.
-Task<SqlResult<bool>> RenameFieldInRelation(const FieldRename* rename, Relation relation,
-                                            bool writes, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const RelationAccess stored,
-                      co_await ReadRelationAccess(context->txn, IdOf(relation)));
-  RelationAccess access;
-  Relation renamed = relation;
-  bool changed = false;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    access = stored;
-    if (const TablePtr table = AsTable(relation)) {
-      const auto copy = std::make_shared<TableDescriptor>(*table);
-      ASSIGN_OR_RETURN(changed, RenameFieldIn(*rename, copy.get(), &access, context->view));
-      renamed = TablePtr(copy);
-    } else if (const TypePtr type = AsType(relation)) {
-      const auto copy = std::make_shared<TypeDescriptor>(*type);
-      ASSIGN_OR_RETURN(changed, RenameFieldIn(*rename, copy.get(), context->view));
-      renamed = TypePtr(copy);
-    }
-    return {};
-  };
-  CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
-  if (!writes) co_return changed;
-  if (access.policies != stored.policies) PutRelationAccess(context->txn, IdOf(relation), access);
-  PutChanged(std::move(renamed), context);
-  co_return changed;
-}
-
-// Returns the objects that can see values of the type, also inside other types or from functions.
-Task<SqlResult<std::vector<Relation>>> IndirectUsersOf(DescriptorId type, kv::Txn* txn) {
-  std::vector<Relation> users;
-  std::set<DescriptorId> seen = {type, RelationOfRowType(type)};
-  std::vector<DescriptorId> used = {type};
-  for (size_t i = 0; i < used.size(); ++i) {
-    CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(txn, used[i]));
-    for (const DependencyEntry& entry : entries) {
-      const DescriptorId id = entry.dependent;
-      if (!seen.insert(id).second) continue;
-      CO_ASSIGN_OR_RETURN(const auto stored,
-                          co_await Catalog::ReadDescriptor(txn, id, /*lock=*/false));
-      const std::optional<Relation> user = stored.has_value() ? RelationOf(*stored) : std::nullopt;
-      if (!user.has_value()) continue;
-      users.push_back(*user);
-      used.push_back(RowTypeOf(*user) != nullptr ? RowTypeId(id) : id);
-    }
-  }
-  co_return users;
 }
 
 }  // namespace
@@ -140,25 +90,6 @@ bool UsesNewTypes(const Descriptor& descriptor) {
   return std::ranges::any_of(DependenciesOf(*relation), [](const DependencyEntry& entry) {
     return RelationOfRowType(entry.object) != 0;
   });
-}
-
-Task<SqlStatus> RenameFieldInExpressions(DescriptorId type, const ast::RenameStatement* statement,
-                                         SchemaContext* context) {
-  const FieldRename rename{type, statement->sub_name, statement->new_name};
-  CO_ASSIGN_OR_RETURN(const auto users, co_await IndirectUsersOf(type, context->txn));
-  // A trial first, so that only what changes is locked. It also loads the domains that the
-  // expressions cast to while their checks still have the old name.
-  std::vector<DescriptorId> changing;
-  for (const Relation& user : users) {
-    CO_ASSIGN_OR_RETURN(const bool changes,
-                        co_await RenameFieldInRelation(&rename, user, /*writes=*/false, context));
-    if (changes) changing.push_back(IdOf(user));
-  }
-  for (const DescriptorId id : changing) {
-    CO_ASSIGN_OR_RETURN(const Relation user, co_await LockRelation(id, context));
-    CO_RETURN_IF_ERROR(co_await RenameFieldInRelation(&rename, user, /*writes=*/true, context));
-  }
-  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

@@ -12,9 +12,4 @@ Task<SqlStatus> CheckRowTypes(SchemaContext* context);
 // Whether it uses a row type or is a domain over a user-defined type, which release 0.2 lacks.
 bool UsesNewTypes(const Descriptor& descriptor);
 
-// Rewrites the expressions of tables and domains that take the field. Call it before the type
-// changes. `type` is a composite type, or the RowTypeId of a relation.
-Task<SqlStatus> RenameFieldInExpressions(DescriptorId type, const ast::RenameStatement* statement,
-                                         SchemaContext* context);
-
 }  // namespace steno::sql

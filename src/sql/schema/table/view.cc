@@ -7,6 +7,7 @@
 #include "sql/binder/change/view_target.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
@@ -194,10 +195,12 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
   };
   SqlStatus bound = co_await BindNames(std::move(bind), context);
   CO_RETURN_IF_ERROR(bound);
-  // Nothing would keep these from being dropped.
-  if (text.Find(Reference::Kind::kOid).has_value() ||
-      text.Find(Reference::Kind::kRoutine).has_value()) {
-    co_return Unsupported("a sequence or user-defined function in the default of a view's column");
+  // Older releases would not keep these from being dropped.
+  if (context->format < ClusterFormat::kEighth &&
+      (text.Find(Reference::Kind::kOid).has_value() ||
+       text.Find(Reference::Kind::kRoutine).has_value())) {
+    co_return NeedsFormat(ClusterFormat::kEighth,
+                          "a view column's default with a sequence or function");
   }
   PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
   co_return SqlStatus();

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/ascii.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
@@ -11,7 +10,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
-#include "sql/schema/table/row_types.h"
+#include "sql/schema/table/field_users.h"
 #include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
@@ -202,6 +201,7 @@ Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* contex
     const bool of_field = entry.kind == DependencyKind::kDomain;
     if (entry.kind != DependencyKind::kColumnType && !of_field) continue;
     CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry.dependent, context));
+    if (!HasValuesOfType(relation, entry)) continue;
     if (const TypePtr around = AsType(relation)) {
       SqlStatus unused = co_await CheckNoColumns(around.get(), context);
       CO_RETURN_IF_ERROR(unused);
@@ -249,42 +249,6 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
   return CheckNotInside(*type, field->type.id, *context);
 }
 
-// Whether the stored query takes a field of that name out of a row value.
-bool TakesField(const StoredQuery& query, const std::string& field) {
-  const std::string taken = ")." + QuoteIdentifier(field);
-  for (size_t at = 0; (at = query.text.bytes().find(taken, at)) != std::string::npos; ++at) {
-    const char next = query.text.bytes()[at + taken.size()];
-    if (!absl::ascii_isalnum(next) && next != '_') return true;
-  }
-  return false;
-}
-
-// 0A000 where a view takes the field: its query names it.
-Task<SqlStatus> CheckNotInViews(const TypeDescriptor* type, const std::string* field,
-                                SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(auto entries, co_await DependentsOf(context->txn, type->id));
-  const std::vector<DependencyEntry> of_type = entries;
-  for (const DependencyEntry& column : of_type) {
-    if (column.kind != DependencyKind::kColumnType) continue;
-    CO_ASSIGN_OR_RETURN(const auto readers, co_await DependentsOf(context->txn, column.dependent));
-    for (const DependencyEntry& reader : readers) {
-      if (reader.object_part == column.dependent_part) entries.push_back(reader);
-    }
-  }
-  for (const DependencyEntry& entry : entries) {
-    if (entry.kind != DependencyKind::kView) continue;
-    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry.dependent, context));
-    const ViewPtr view = AsView(relation);
-    const TablePtr table = AsTable(relation);
-    if (!TakesField(view != nullptr ? view->query : table->query, *field)) continue;
-    co_return errors::FeatureNotSupported(
-        fmt::format("cannot change attribute \"{}\" because view \"{}\" uses it", *field,
-                    NameOf(relation)))
-        .WithHint("Drop the view, and create it again afterwards.");
-  }
-  co_return SqlStatus();
-}
-
 }  // namespace
 
 Task<SqlResult<std::string>> CreateComposite(const ast::CreateCompositeStatement* create,
@@ -327,8 +291,8 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
     SqlStatus unused = co_await CheckNoColumns(&before, context);
     CO_RETURN_IF_ERROR(unused);
     for (const AlterAction& action : alter->actions) {
-      SqlStatus unseen = co_await CheckNotInViews(&before, &action.name, context);
-      CO_RETURN_IF_ERROR(unseen);
+      if (action.type == AlterAction::Type::kAddColumn) continue;
+      CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(&before, action.name, context));
     }
   }
   std::function<SqlStatus()> change = [&]() -> SqlStatus {
@@ -367,8 +331,7 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
   if (std::ranges::find(type.fields, rename->new_name, &TypeField::name) != type.fields.end()) {
     co_return errors::DuplicateColumnOfRelation(rename->new_name, type.name);
   }
-  SqlStatus unseen = co_await CheckNotInViews(&type, &rename->sub_name, context);
-  CO_RETURN_IF_ERROR(unseen);
+  const Relation before = std::make_shared<const TypeDescriptor>(type);
   field->name = rename->new_name;
   CO_ASSIGN_OR_RETURN(const auto tables,
                       co_await TypedTablesToChange(&type, rename->cascade, context));
@@ -376,7 +339,7 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
     CO_RETURN_IF_ERROR(co_await RenameInTable(rename, std::move(table), context));
   }
-  CO_RETURN_IF_ERROR(co_await RenameFieldInExpressions(type.id, rename, context));
+  CO_RETURN_IF_ERROR(co_await RenameInFieldUsers(before, rename, context));
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return std::string("ALTER TYPE");
 }
@@ -468,6 +431,7 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
   for (const DependencyEntry& entry : dependents) {
     if (entry.kind == DependencyKind::kDomain) {
       CO_ASSIGN_OR_RETURN(const Relation above, co_await LockRelation(entry.dependent, context));
+      if (!HasValuesOfType(above, entry)) continue;
       const TypePtr type = AsType(above);
       // Only whole values of columns are tested.
       const bool is_part = type->composite || IsDomainArray(type->base_domain);
@@ -478,6 +442,7 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
     }
     if (entry.kind != DependencyKind::kColumnType) continue;
     CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(entry.dependent, context));
+    if (!HasValuesOfType(std::make_shared<const TableDescriptor>(table), entry)) continue;
     const int ordinal = table.OrdinalOf(entry.dependent_part);
     const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
     if (IsDomainArray(column.domain)) co_return UsedByColumn(*domain, table.name, column.name);

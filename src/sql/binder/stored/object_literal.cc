@@ -1,0 +1,160 @@
+#include "sql/binder/stored/object_literal.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "sql/binder/stored/name_log.h"
+#include "sql/catalog/describe/no_session.h"
+#include "sql/catalog/describe/relation_name.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/temporary.h"
+#include "sql/catalog/virtual/virtual_table.h"
+#include "sql/types/io.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+struct LiteralObject {
+  DescriptorId oid = 0;
+  DescriptorId descriptor = 0;  // 0 for a schema or a built-in object
+  bool is_part = false;         // the OID does not tell the descriptor
+};
+using MaybeObject = std::optional<LiteralObject>;
+
+bool HasFixedOid(TypeId type) {
+  return type == TypeId::kRegClass || type == TypeId::kRegType || type == TypeId::kRegNamespace;
+}
+
+MaybeObject ObjectWithOid(TypeId type, DescriptorId oid, const CatalogSnapshot& catalog) {
+  if (type == TypeId::kRegNamespace) return LiteralObject{oid};
+  if (oid < kFirstUserId) return HasFixedOid(type) ? MaybeObject({oid}) : std::nullopt;
+  if (type == TypeId::kRegClass) {
+    for (const TablePtr& table : catalog.tables) {
+      if (std::ranges::count(table->indexes, oid, &IndexDescriptor::oid) > 0)
+        return LiteralObject{oid, table->id, true};
+    }
+  } else if (type == TypeId::kRegType || type == TypeId::kRegCollation) {
+    if (const DescriptorId relation = RelationOfRowType(oid)) return LiteralObject{oid, relation};
+    const auto id = static_cast<DescriptorId>(EnumOf(TypeId{oid}));
+    if (std::ranges::count(catalog.types, id, &TypeDescriptor::id) > 0)
+      return LiteralObject{oid, id};
+  } else {
+    for (const RoutinePtr& all : catalog.routines) {
+      if (all->Find(oid) != nullptr) return LiteralObject{oid, all->id, true};
+    }
+  }
+  return std::nullopt;
+}
+
+// A failed lookup is no error: the cast reports it if it still fails when it runs.
+SqlResult<MaybeObject> FindLiteralObject(const BindContext& context, TypeId type,
+                                         const std::string& text) {
+  CatalogView& view = *context.view;
+  DescriptorId oid = 0;
+  const bool is_number =
+      text.find_first_not_of("0123456789") == std::string::npos && absl::SimpleAtoi(text, &oid);
+  // A name that was stored as a name is not bound by the search path of whoever alters it.
+  if (!is_number && context.mode.in_stored_text) return MaybeObject();
+  if (type == TypeId::kRegClass) {
+    // Most are relations, which are found without loading the whole catalog.
+    std::vector<std::string> parts = SplitRelationName(text);
+    if (parts.size() > 3) return MaybeObject();
+    parts.insert(parts.begin(), 3 - parts.size(), std::string());
+    const SqlResult<Relation> found =
+        is_number ? view.FindRelation(oid) : view.FindRelation(parts[0], parts[1], parts[2]);
+    if (found.has_value()) {
+      if (AsType(*found) != nullptr || AsRoutine(*found) != nullptr) return MaybeObject();
+      const DescriptorId id = IdOf(*found);
+      return MaybeObject({id, id < kFirstUserId ? 0 : id});
+    }
+    if (IsNeedsLoading(found.error())) return found.error();
+    if (!is_number && found.error().sqlstate != sqlstate::kWrongObjectType) return MaybeObject();
+  }
+  const CatalogSnapshot* const catalog = view.Snapshot();
+  if (catalog == nullptr) return NeedsLoading();
+  if (!is_number) {
+    const NoSession session(view.scope().database_id, view.scope().search_path);
+    const SqlResult<uint32_t> named = MakeSystemCatalog(catalog, &session)->OidOf(type, text);
+    if (!named.has_value()) return MaybeObject();
+    oid = *named;
+  }
+  const MaybeObject object = ObjectWithOid(type, oid, *catalog);
+  if (object.has_value() && object->descriptor != 0) {
+    // The statement must fail if the object is dropped meanwhile.
+    const SqlResult<Relation> used = view.FindRelation(object->descriptor);
+    if (!used.has_value() && IsNeedsLoading(used.error())) return used.error();
+    if (!used.has_value()) return MaybeObject();
+  }
+  return object;
+}
+
+void LogObjects(const std::vector<LiteralObject>& objects, const Expr& constant, std::string text,
+                NameLog* log) {
+  // No other code stores the literal after this.
+  const auto literal = log->literals.extract(constant.position);
+  log->values.push_back({literal.mapped(), std::move(text)});
+  log->missing_casts[literal.mapped()] = constant.type.id;
+  for (const LiteralObject& object : objects) {
+    if (object.is_part) log->routine_constants.emplace_back(object.descriptor, object.oid);
+    if (!object.is_part && object.descriptor != 0) log->constants.push_back(object.descriptor);
+  }
+}
+
+bool StoresObjectLiteral(const BindContext& context, const Expr& literal, TypeId element) {
+  if (!IsReg(element) || element == TypeId::kRegRole || context.view == nullptr ||
+      context.view->scope().usable_format < ClusterFormat::kEighth)
+    return false;
+  if (context.names != nullptr) return context.names->literals.contains(literal.position);
+  return context.mode.purpose == TextMode::Purpose::kDefine ||
+         context.mode.purpose == TextMode::Purpose::kRewrite;
+}
+
+}  // namespace
+
+SqlResult<ExprPtr> BindObjectLiteral(BindContext& context, const Expr& literal, TypeId type) {
+  const bool is_array = IsTrueArray(type);
+  const TypeId element = is_array ? ElementOf(type) : type;
+  if (!StoresObjectLiteral(context, literal, element)) return ExprPtr();
+  ArrayValue texts = ArrayValue::Of(TypeId::kText, {literal.value});
+  if (is_array) {
+    const SqlResult<Datum> read = TextIn(Type{TypeId::kTextArray}, literal.value.as_string());
+    if (!read.has_value()) return ExprPtr();
+    texts = read->as_array();
+  }
+  ArrayValue oids = texts;
+  oids.element = element;
+  std::vector<LiteralObject> objects;
+  for (size_t i = 0; i < texts.elements.size(); ++i) {
+    if (texts.elements[i].is_null()) continue;
+    ASSIGN_OR_RETURN(
+        const MaybeObject object,
+        FindLiteralObject(context, element, std::string(texts.elements[i].as_string())));
+    if (!object.has_value() || IsTemporary(object->oid)) return ExprPtr();
+    objects.push_back(*object);
+    oids.elements[i] = Datum::Int(object->oid);
+    texts.elements[i] = Datum::String(
+        object->is_part ? ToMarker({Reference::Kind::kObject, object->descriptor, object->oid})
+                        : std::to_string(object->oid));
+  }
+  if (!is_array && objects[0].oid < kFirstUserId && objects[0].oid != kPublicSchemaId)
+    return ExprPtr();
+  auto constant = std::make_shared<Expr>(literal);
+  constant->type = Type{type};
+  constant->value = is_array ? Datum::FromArray(std::move(oids)) : oids.elements[0];
+  std::string text = is_array ? TextForMessage(Type{TypeId::kTextArray}, Datum::FromArray(texts))
+                              : std::string(texts.elements[0].as_string());
+  if (context.names != nullptr) {
+    LogObjects(objects, *constant, std::move(text), context.names);
+  } else {
+    constant->name = std::move(text);
+  }
+  return ExprPtr(std::move(constant));
+}
+
+}  // namespace steno::sql

@@ -12,6 +12,8 @@ JOBS = [
     Job("generator", "tests/sql/generator --seed {seed} --seconds {seconds}", share=6),
     Job("simulator", "build/release/steno sim --seed={seed} --seeds=100", share=4),
     Job("contexts", "tests/sql/logic --sample=100 --pairs --seed={seed}", share=2),
+    Job("dependencies", "tests/sql/dependency_matrix.py --full", repeats=False),
+    Job("dumps", "tests/sql/logic --context=dump", repeats=False),
     Job("streams", "env -C tests/cluster STENO_STREAM_SEED={seed} STENO_STREAM_SECONDS={seconds} "
         "/usr/bin/python3 -B -m unittest -k equals_postgres test_replication_streams"),
     Job("round_trips", "env -C tests/cluster STENO_ROUND_TRIP_SEED={seed} STENO_ROUND_TRIP_SECONDS={seconds} "

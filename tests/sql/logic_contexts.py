@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator
 import logic_backups
 import logic_file
 import logic_repeat
+import schema_dump
 import logic_servers
 import wire
 
@@ -135,6 +136,9 @@ class Context:
     setup: tuple[str, ...] = ()
     # If false, the context changes the text that the position of an error refers to.
     keeps_positions = True
+
+    def finish(self, session: Session, port: int) -> None:
+        """Runs after the file's last statement, in a new session, before its tables are dropped."""
 
     def begin(self, server: object, text: str) -> None:
         """Is called before the first statement of the file that has this text."""
@@ -420,11 +424,26 @@ class BetweenBackups(Context):
             self._point.check(self._rng, count)
 
 
+class DumpedAndRestored(Context):
+    """The schema that the file leaves can be dumped, and restored into an empty database."""
+
+    name = "dump"
+
+    def finish(self, session: Session, port: int) -> None:
+        session.require("CREATE DATABASE in_context TEMPLATE template0")
+        try:
+            schema_dump.check_round_trip(port, "defaultdb", "in_context")
+        except schema_dump.DumpError as error:
+            raise ContextError(str(error)) from error
+        finally:
+            session.require("DROP DATABASE in_context WITH (FORCE)")
+
+
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
     BetweenBackups,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
-    Replayed, AfterRollback, BesideCursor, UnusedWith, ThroughExecute)}
+    Replayed, AfterRollback, BesideCursor, UnusedWith, ThroughExecute, DumpedAndRestored)}
 
 
 class Contexts:
@@ -460,6 +479,10 @@ class Contexts:
             return connection
 
         return Session(connect_in_context)
+
+    def finish(self, session: Session, port: int) -> None:
+        for context in self._contexts:
+            context.finish(session, port)
 
     def run(self, statement: Statement, send: Send, depth: int = 0) -> wire.Result:
         if depth == len(self._contexts):

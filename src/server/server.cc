@@ -13,6 +13,7 @@
 #include "base/status_macros.h"
 #include "console/console.h"
 #include "kv/api/cluster_formats.h"
+#include "kv/api/defaults.h"
 #include "kv/api/keys.h"
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
@@ -205,7 +206,10 @@ absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>
     }
     return RunNode(identity);
   }
-  if (options_.init_if_empty) return InitLocked({}).status();
+  if (options_.init_if_empty) {
+    return InitLocked({.root_verifier = {}, .postgres_defaults = options_.postgres_defaults})
+        .status();
+  }
   sessions_.SetWaiting();
   LOG_INFO("server: waiting to be initialized or to join a cluster rpc={}", rpc_address());
   LOG_INFO("server: if there is no cluster yet, make one, once: steno init {} --host={}",
@@ -381,6 +385,12 @@ absl::StatusOr<rpc::Identity> Server::Impl::InitLocked(const rpc::InitOptions& o
       return absl::InvalidArgumentError(absl::StrCat("cannot report PostgreSQL version ", version));
     }
     writes.push_back({kv::keys::Setting(kv::kPostgresVersion.name), std::to_string(version)});
+  }
+  for (const kv::NamedDefault& one : kv::kNamedDefaults) {
+    const kv::Key key = kv::keys::Setting(one.setting->name);
+    if (!options.postgres_defaults || std::ranges::count(writes, key, &kv::Write::key) > 0)
+      continue;
+    writes.push_back({key, std::to_string(one.of_postgres)});
   }
   RETURN_IF_ERROR(storage::CheckStoreIsNew(storage::PosixFileSystem(), options_.store_dir));
   RETURN_IF_ERROR(BeginStore(options_.store_dir));

@@ -36,6 +36,7 @@ struct ServerOptions {
   bool insecure = false;
   // Makes a new cluster of this node alone where the store is empty.
   bool init_if_empty = false;
+  bool postgres_defaults = false;  // of such a cluster; see rpc::InitOptions
   int64_t max_offset_ms = 500;
   int64_t memory_mb = 0;  // 0: the machine's, or the control group's
   int64_t cache_mb = 0;   // 0: see DivideMemory

@@ -49,6 +49,7 @@ class Demo {
       : options_(options), cluster_(directory, options.commands.empty(), options.nodes) {}
 
   absl::Status Start() {
+    cluster_.set_defaults(options_.defaults);
     for (int i = 0; i < options_.nodes; ++i) RETURN_IF_ERROR(cluster_.Add().status());
     RETURN_IF_ERROR(cluster_.WaitUntilReplicated());
     if (options_.sample) RETURN_IF_ERROR(bank_.Open());

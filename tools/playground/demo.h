@@ -8,8 +8,9 @@ namespace steno::playground {
 
 struct DemoOptions {
   int nodes = 3;
-  bool sample = false;  // load the bank
-  bool load = false;    // run transfers from the start; needs `sample`
+  std::string defaults = "steno";  // see steno.defaults
+  bool sample = false;             // load the bank
+  bool load = false;               // run transfers from the start; needs `sample`
   // Run these and exit. Empty: read standard input.
   std::vector<std::string> commands;
   std::string version;

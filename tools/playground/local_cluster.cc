@@ -146,6 +146,7 @@ absl::Status LocalCluster::Spawn(int number) {
       "--http=" + Address(node.http_port)};
   const std::vector<std::string> program = ProgramWords();
   words.insert(words.begin(), program.begin(), program.end());
+  if (join.empty()) words.push_back("--defaults=" + defaults_);
   if (!join.empty()) words.push_back(fmt::format("--join={}", fmt::join(join, ",")));
   // Settings of the environment are meant for real nodes.
   std::vector<char*> environment;

@@ -52,6 +52,8 @@ class LocalCluster {
   LocalCluster(std::string directory, bool usual_ports, int planned_nodes);
   ~LocalCluster();
 
+  // Sets --defaults of the first node. Call it before Add.
+  void set_defaults(const std::string& defaults) { defaults_ = defaults; }
   // The first node creates the cluster. Returns once the node serves SQL.
   absl::StatusOr<DemoNode> Add();
   // Returns once every range has as many replicas as it can have.
@@ -75,6 +77,7 @@ class LocalCluster {
   const std::string directory_;
   const bool usual_ports_;
   const int planned_nodes_;
+  std::string defaults_ = "steno";
   Network network_;
   mutable absl::Mutex mu_;
   std::vector<DemoNode> nodes_ ABSL_GUARDED_BY(mu_);

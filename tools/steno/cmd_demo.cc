@@ -14,6 +14,7 @@ void AddDemoCommand(CLI::App& app, int* exit_code) {
       "demo", "Start a temporary cluster with sample data, and open a SQL shell that can break it");
   auto options = std::make_shared<playground::DemoOptions>();
   AddFlag(command, "nodes", options->nodes, "Number of nodes")->check(CLI::Range(1, 9));
+  AddDefaultsFlag(command, options->defaults);
   command
       ->add_option("-c,--command", options->commands,
                    "Run this SQL or backslash command and exit; may be repeated")

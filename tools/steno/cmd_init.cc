@@ -29,6 +29,7 @@ struct InitFlags {
   HostFlags host;
   rpc::InitOptions init;
   std::string password_file;
+  std::string defaults = "steno";
   int wait_s = 10;
 };
 
@@ -97,6 +98,14 @@ void WaitUntilReplicated(rpc::AdminClient* client, uint32_t nodes) {
                have, wanted);
 }
 
+void DescribeDefaults(bool postgres) {
+  std::fputs(postgres ? "transactions run at READ COMMITTED by default, as in PostgreSQL\n"
+                      : "transactions run at SERIALIZABLE by default. An application that does not "
+                        "retry after error 40001\ncan lose data. For such applications, run: "
+                        "ALTER SYSTEM SET steno.defaults = 'postgres'\n",
+             stdout);
+}
+
 int Init(InitFlags flags) {
   const absl::StatusOr<std::string> password = RootPassword(flags);
   if (!password.ok()) {
@@ -128,6 +137,7 @@ int Init(InitFlags flags) {
         "ROLE root PASSWORD '..' sets one, with root's certificate\n",
         stderr);
   }
+  DescribeDefaults(flags.init.postgres_defaults);
   std::fflush(stdout);
   rpc::AdminClient client(flags.host.host, kInitCallMsMax, flags.host.certificates());
   WaitUntilReplicated(&client, flags.init.nodes);
@@ -150,12 +160,17 @@ void AddInitCommand(CLI::App& app, int* exit_code) {
       ->check(CLI::Range(0, 1000));
   AddFlag(command, "password-file", flags->password_file,
           "Read root's password from the first line of this file instead of generating one");
-  AddFlag(command, "postgres-version", flags->init.postgres_version,
+  AddDefaultsFlag(command, flags->defaults);
+  const CLI::Option* const version =
+      AddFlag(
+          command, "postgres-version", flags->init.postgres_version,
           "Major version of PostgreSQL that the cluster reports; pg_dump must be at least as new")
-      ->check(CLI::Range(kv::kPostgresVersion.lowest, kv::kPostgresVersion.highest));
+          ->check(CLI::Range(kv::kPostgresVersion.lowest, kv::kPostgresVersion.highest));
   AddFlag(command, "wait", flags->wait_s, "How long to wait for the nodes to start, in seconds")
       ->check(CLI::Range(0, 86'400));
-  command->callback([flags, exit_code] {
+  command->callback([flags, version, exit_code] {
+    flags->init.postgres_defaults = flags->defaults == "postgres";
+    if (flags->init.postgres_defaults && version->count() == 0) flags->init.postgres_version = 0;
     *exit_code = flags->host.Resolve();
     if (*exit_code == 0) *exit_code = Init(*flags);
   });

@@ -26,6 +26,7 @@ struct StartFlags {
   std::string join;
   std::string log_file;
   std::string log_level = "info";
+  std::string defaults = "steno";
 };
 
 const std::map<std::string, LogLevel>& LogLevels() {
@@ -148,6 +149,7 @@ int Run(const CLI::App& app, StartFlags* flags) {
   InstallCrashHandler(flags->log_file);
   server::DiscardLibraryOutput();
   WarnOfMisspeltVariables(app);
+  flags->server.postgres_defaults = flags->defaults == "postgres";
   if (!flags->join.empty()) flags->server.join = absl::StrSplit(flags->join, ',');
   // Blocked before any thread starts, so that only sigwait below sees them.
   sigset_t signals;
@@ -191,6 +193,7 @@ void AddStartCommands(CLI::App& app, int* exit_code) {
     auto flags = std::make_shared<StartFlags>();
     flags->server.init_if_empty = single;
     AddFlags(command, flags.get(), single);
+    if (single) AddDefaultsFlag(command, flags->defaults);
     command->callback([&app, flags, exit_code] { *exit_code = Run(app, flags.get()); });
   }
 }

@@ -16,6 +16,14 @@
 
 namespace steno::tool {
 
+void AddDefaultsFlag(CLI::App* command, std::string& defaults) {
+  AddFlag(command, "defaults", defaults,
+          "Defaults of a new cluster; an existing one keeps its own. postgres: READ COMMITTED and "
+          "version 18, for applications that do not retry transactions; steno: SERIALIZABLE and "
+          "version 15")
+      ->check(CLI::IsMember({"steno", "postgres"}));
+}
+
 std::string EnvironmentName(const std::string& flag) {
   std::string name = "STENO_";
   for (char c : flag) {

@@ -12,6 +12,9 @@ containers:
     args: [init, --if-needed, --wait=1800, --nodes={{ .Values.nodes }}, "--host={{ .Release.Name }}:26257"]
     env:
       {{- include "steno.trust" . | nindent 6 }}
+      {{- if eq (toString .Values.defaults) "postgres" }}
+      - {name: STENO_DEFAULTS, value: postgres}
+      {{- end }}
       {{- if .Values.rootPasswordSecret }}
       - {name: STENO_PASSWORD_FILE, value: /etc/steno/password/password}
       {{- end }}

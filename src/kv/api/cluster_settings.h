@@ -12,6 +12,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "kv/api/types.h"
@@ -26,6 +27,8 @@ struct ClusterSetting {
   int64_t lowest;
   int64_t highest;
   std::string_view description;
+  // If not empty, SQL shows and takes these words, and the value is an index into them.
+  std::span<const std::string_view> words = {};
 };
 
 // A transaction reads for no longer than a day, so nobody needs older versions.
@@ -130,11 +133,24 @@ inline constexpr ClusterSetting kPostgresVersion = {
     .highest = 18,
     .description = "The major version of PostgreSQL that new sessions report."};
 
+inline constexpr std::string_view kIsolationLevels[] = {"serializable", "repeatable read",
+                                                        "read committed", "read uncommitted"};
+inline constexpr int64_t kReadCommittedLevel = 2;
+inline constexpr ClusterSetting kDefaultIsolation = {
+    .index = 11,
+    .name = "default_transaction_isolation",
+    .unit = "",
+    .default_value = 0,
+    .lowest = 0,
+    .highest = 3,
+    .description = "The isolation level that new sessions begin with.",
+    .words = kIsolationLevels};
+
 inline constexpr std::array kClusterSettings = {
     &kGcTtl,         &kLogMinDuration, &kRangeMaxSize,
     &kFormat,        &kReplaceAfter,   &kMergeAfter,
     &kSnapshotRate,  &kAuditInterval,  &kClosedTimestampLag,
-    &kSlotRetention, &kPostgresVersion};
+    &kSlotRetention, &kPostgresVersion, &kDefaultIsolation};
 
 class ClusterSettings {
  public:

@@ -90,6 +90,8 @@ struct InitOptions {
   std::string root_verifier;
   // The first value of steno.postgres_version; 0: its default.
   uint32_t postgres_version = 0;
+  // Begin with steno.defaults = postgres. A `postgres_version` that is set goes over it.
+  bool postgres_defaults = false;
 };
 struct InitResult {
   Identity identity;  // without a node where it has yet to join the cluster that exists

@@ -157,7 +157,8 @@ class AdminService : public v1::Admin::CallbackService {
     handlers_.init({.if_needed = request->if_needed(),
                     .nodes = request->nodes(),
                     .root_verifier = request->root_verifier(),
-                    .postgres_version = request->postgres_version()},
+                    .postgres_version = request->postgres_version(),
+                    .postgres_defaults = request->postgres_defaults()},
                    [=](absl::StatusOr<InitResult> result) {
                      if (result.ok()) {
                        response->set_cluster_id(result->identity.cluster_id);

@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "base/recent_log.h"
 #include "console/problems.h"
+#include "kv/api/defaults.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "monitor/changes.h"
@@ -272,8 +273,8 @@ std::vector<TextRow> MonitorService::Settings(const std::string& node) const {
     rows.push_back({node, std::string(name), fmt::format("{}", value)});
   };
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
-    add(setting->name,
-        fmt::format("{}{}", node_.load()->cluster_settings().Get(*setting), setting->unit));
+    add(setting->name, kv::SettingText(*setting, node_.load()->cluster_settings().Get(*setting)) +
+                           std::string(setting->unit));
   }
   add("--listen", options_.listen);
   add("--sql", options_.sql);

@@ -6,6 +6,9 @@ namespace steno::sql {
 namespace {
 
 constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] = {
+    {"steno.defaults",
+     "postgres: READ COMMITTED and version 18; steno: SERIALIZABLE and version 15; else custom. "
+     "ALTER SYSTEM, ALTER DATABASE and ALTER ROLE set both through it."},
     {"steno.fence", "The locks, as name:token, that must still be held for a commit to succeed."},
     {"steno.listen_from", "The revision after which LISTEN replays notifications."},
     {"steno.max_staleness",

@@ -8,6 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "kv/api/defaults.h"
 #include "sql/catalog/name_list.h"
 #include "sql/parser/parser.h"
 #include "sql/settings/fences.h"
@@ -186,6 +187,10 @@ static_assert(std::ssize(kMinorVersions) ==
 SqlStatus CheckChangeable(const SettingDefinition& setting) {
   using Context = SettingDefinition::Context;
   const std::string head = "parameter \"" + setting.name + "\" cannot be ";
+  if (setting.name == kv::kDefaultsName) {
+    return errors::Make(kCannotChange, head + "changed in a session")
+        .WithHint("Use ALTER SYSTEM, ALTER DATABASE or ALTER ROLE.");
+  }
   switch (setting.context) {
     case Context::kInternal:
       return errors::Make(kCannotChange, head + "changed");
@@ -200,6 +205,17 @@ SqlStatus CheckChangeable(const SettingDefinition& setting) {
       break;
   }
   return {};
+}
+
+// Returns the value of steno.defaults that describes the session.
+std::string NameOfDefaults(const Settings& settings) {
+  for (const bool postgres : {false, true}) {
+    const auto holds = [&](const kv::NamedDefault& one) {
+      return settings.Show(one.setting->name) == kv::SettingText(*one.setting, one.Value(postgres));
+    };
+    if (std::ranges::all_of(kv::kNamedDefaults, holds)) return postgres ? "postgres" : "steno";
+  }
+  return "custom";
 }
 
 }  // namespace
@@ -221,10 +237,10 @@ std::string JoinNames(const std::vector<std::string>& names) {
 Settings::Settings(std::string user, const kv::ClusterSettings* cluster) : cluster_(cluster) {
   startup_["session_authorization"] = RememberRole({}, std::move(user));
   for (const char* name : {"TimeZone", "role"}) Apply(name);
-  // Clients choose their queries by the version once, so a session keeps its first one.
-  if (cluster != nullptr) {
-    SetInitial(std::string(kv::kPostgresVersion.name),
-               std::to_string(cluster->Get(kv::kPostgresVersion)));
+  if (cluster == nullptr) return;
+  // Clients choose their queries by the version and the level once, so a session keeps both.
+  for (const kv::ClusterSetting* setting : {&kv::kPostgresVersion, &kv::kDefaultIsolation}) {
+    SetInitial(std::string(setting->name), kv::SettingText(*setting, cluster->Get(*setting)));
   }
 }
 
@@ -294,10 +310,11 @@ const std::string* Settings::Find(const std::string& name) const {
 }
 
 std::string Settings::ValueOf(const SettingDefinition& setting) const {
+  if (setting.name == kv::kDefaultsName) return NameOfDefaults(*this);
   const bool is_own = local_.contains(setting.name) || session_.contains(setting.name) ||
                       startup_.contains(setting.name);
   if (setting.cluster != nullptr && cluster_ != nullptr && !is_own) {
-    return std::to_string(cluster_->Get(*setting.cluster));
+    return kv::SettingText(*setting.cluster, cluster_->Get(*setting.cluster));
   }
   const std::string& value = *Find(setting.name);
   const auto role = IsIdentity(setting.name) ? roles_.find(value) : roles_.end();

@@ -364,6 +364,7 @@ ssl_tls13_ciphers|string||sighup||||
 standard_conforming_strings|bool||user|on|||
 statement_timeout|integer|ms|user|0|0|2147483647|
 stats_fetch_consistency|enum||user|cache|||none,cache,snapshot
+steno.defaults|enum||internal|steno|||steno,postgres
 steno.fence|string||user||||
 steno.listen_from|string||user||||
 steno.max_staleness|integer|ms|user|0|0|86400000|

@@ -1,4 +1,5 @@
 // ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
+#include "kv/api/defaults.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/ignored_settings.h"
@@ -40,6 +41,10 @@ SqlStatus RemoveInitial(const std::string& name, std::map<std::string, std::stri
                         const Settings& settings) {
   RETURN_IF_ERROR(settings.CheckMayReset(name, values->contains(name)));
   values->erase(name);
+  if (name != kv::kDefaultsName) return {};
+  for (const kv::NamedDefault& one : kv::kNamedDefaults) {
+    values->erase(std::string(one.setting->name));
+  }
   return {};
 }
 
@@ -62,6 +67,14 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
   }
   if (set.to_default) return RemoveInitial(name, values, state->settings());
   ASSIGN_OR_RETURN(const std::string text, TextOfSetting(set, state->settings()));
+  if (name == kv::kDefaultsName) {
+    ASSIGN_OR_RETURN(const std::string word, CanonicalSetting(*FindSettingDefinition(name), text));
+    for (const kv::NamedDefault& one : kv::kNamedDefaults) {
+      (*values)[std::string(one.setting->name)] =
+          kv::SettingText(*one.setting, one.Value(word == "postgres"));
+    }
+    return {};
+  }
   RETURN_IF_ERROR(state->settings().Check(name, text));
   if (std::optional<SqlError> warning = WarningIfIgnored(name, text)) {
     state->notices().Send(state->notices().client(), "WARNING", *warning);

@@ -9,11 +9,13 @@
 #include "absl/strings/numbers.h"
 #include "base/check.h"
 #include "kv/api/cluster_formats.h"
+#include "kv/api/defaults.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/objects/name_formats.h"
+#include "sql/services/cluster_format.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
@@ -36,6 +38,36 @@ SqlError NotOfTheCluster(const std::string& name) {
                 ". For other parameters use ALTER ROLE ALL SET, SET, or the connection's options.");
 }
 
+// Returns the value to store, or nothing for RESET.
+SqlResult<std::optional<std::string>> ValueToStore(const SettingDefinition& definition,
+                                                   const ast::AlterSystemStatement& alter) {
+  if (alter.values.empty()) return std::optional<std::string>();
+  if (alter.values.size() > 1) {
+    return errors::InvalidParameterValue("SET " + definition.name + " takes only one argument");
+  }
+  ASSIGN_OR_RETURN(std::string text, CanonicalSetting(definition, alter.values[0].text));
+  if (definition.cluster != nullptr && !definition.cluster->words.empty()) {
+    const auto words = definition.cluster->words;
+    text = std::to_string(std::ranges::find(words, std::string_view(text)) - words.begin());
+  }
+  return std::optional(std::move(text));
+}
+
+// A node of release 0.4 would not read the level, and its sessions would begin with another one.
+Task<SqlStatus> CheckAllReadLevel(const std::vector<Change>* changes,
+                                  const SessionServices* services) {
+  const bool sets_level = std::ranges::any_of(*changes, [](const Change& change) {
+    return change.setting == &kv::kDefaultIsolation && change.value.has_value();
+  });
+  if (!sets_level) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(
+      const bool has_format,
+      co_await ReadHasFormat(services->db, services->cluster_settings, kv::ClusterFormat::kEighth));
+  if (has_format) co_return SqlStatus();
+  co_return errors::Make("55000", "the cluster's isolation level needs a finalized upgrade")
+      .WithHint("Run steno cluster finalize, or use ALTER DATABASE.");
+}
+
 SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter) {
   std::vector<Change> changes;
   if (alter.name.empty()) {
@@ -46,6 +78,14 @@ SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter)
   }
   const SettingDefinition* definition = FindSettingDefinition(alter.name);
   if (definition == nullptr) return errors::UndefinedSetting(alter.name);
+  if (definition->name == kv::kDefaultsName) {
+    ASSIGN_OR_RETURN(const std::optional<std::string> word, ValueToStore(*definition, alter));
+    for (const kv::NamedDefault& one : kv::kNamedDefaults) {
+      Change& change = changes.emplace_back(one.setting);
+      if (word.has_value()) change.value = std::to_string(one.Value(*word == "postgres"));
+    }
+    return changes;
+  }
   if (definition->cluster == nullptr) return NotOfTheCluster(definition->name);
   const std::string newest = std::to_string(kv::kFormat.highest);
   const std::string value = alter.values.size() == 1 ? alter.values[0].text : "";
@@ -56,11 +96,7 @@ SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter)
     return errors::InvalidParameterValue(definition->name + " can only be set to " + newest);
   }
   Change& change = changes.emplace_back(definition->cluster);
-  if (alter.values.empty()) return changes;
-  if (alter.values.size() > 1) {
-    return errors::InvalidParameterValue("SET " + definition->name + " takes only one argument");
-  }
-  ASSIGN_OR_RETURN(change.value, CanonicalSetting(*definition, alter.values[0].text));
+  ASSIGN_OR_RETURN(change.value, ValueToStore(*definition, alter));
   return changes;
 }
 
@@ -123,6 +159,7 @@ Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const Sta
   CO_RETURN_IF_ERROR(allowed);
   CO_ASSIGN_OR_RETURN(std::vector<Change> changes, ChangesOf(*alter));
   CO_RETURN_IF_ERROR(CheckAllUpdated(changes, *services));
+  CO_RETURN_IF_ERROR(co_await CheckAllReadLevel(&changes, services));
   const std::optional<std::string> asked = changes[0].value;
   std::function<Task<kv::KvResult<bool>>(kv::Txn*)> write = std::bind_front(WriteChanges, &changes);
   const kv::TxnOptions options{.label = "ALTER SYSTEM"};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/bytes.h"
 
@@ -14,9 +15,19 @@ namespace {
 constexpr uint8_t kVersion = 1;
 constexpr std::string_view kBuildInfo = "steno_build_info{version=\"";
 
+constexpr char kUnretriedTag[] = "#unretried";
+
+void ReadUnretried(std::string_view line, NodeReport* report) {
+  const std::vector<std::string> fields = absl::StrSplit(std::string(line), '\t');
+  int64_t count = 0;
+  if (fields.size() < 4 || !absl::SimpleAtoi(fields[3], &count)) return;
+  report->unretried.push_back({fields[1], fields[2], count});
+}
+
 void ReadMetrics(std::string_view text, NodeReport* report) {
   for (const auto part : absl::StrSplit(absl::string_view(text.data(), text.size()), '\n')) {
     std::string_view line(part.data(), part.size());
+    if (line.starts_with(kUnretriedTag)) ReadUnretried(line, report);
     if (line.starts_with(kBuildInfo)) {
       line.remove_prefix(kBuildInfo.size());
       report->version = line.substr(0, line.find('"'));
@@ -77,6 +88,11 @@ std::vector<Disk> DisksOf(const std::vector<NodeReport>& nodes) {
         std::max(disk.fill_bytes_per_s, node.Get("steno_disk_fill_bytes_per_second"));
   }
   return disks;
+}
+
+std::string UnretriedLine(const Unretried& unretried) {
+  return absl::StrCat(kUnretriedTag, "\t", unretried.application, "\t", unretried.remedy, "\t",
+                      unretried.last_hour, "\n");
 }
 
 std::string EncodeReport(std::string_view not_serving, std::string_view metrics,

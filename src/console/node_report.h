@@ -11,6 +11,13 @@
 
 namespace steno::console {
 
+// An application that seems not to retry after 40001.
+struct Unretried {
+  std::string application;  // in words
+  std::string remedy;       // a statement
+  int64_t last_hour = 0;
+};
+
 struct NodeReport {
   uint32_t node = 0;
   std::string address = {};  // for SQL clients
@@ -21,6 +28,7 @@ struct NodeReport {
   std::string version = {};
   std::map<std::string, double, std::less<>> metrics = {};  // those without labels
   std::vector<std::string> warnings = {};                   // of its log, the newest first
+  std::vector<Unretried> unretried = {};
 
   // 0 where there is none.
   double Get(std::string_view metric) const;
@@ -53,6 +61,10 @@ struct Disk {
 };
 // The disks of the nodes that answer.
 std::vector<Disk> DisksOf(const std::vector<NodeReport>& nodes);
+
+// Returns a line to add to the metrics of a report. It is a comment, which earlier releases skip,
+// and no metric, because /metrics needs no login. REQUIRES: the texts have no control characters.
+std::string UnretriedLine(const Unretried& unretried);
 
 // `metrics`: as Prometheus reads them.
 std::string EncodeReport(std::string_view not_serving, std::string_view metrics,

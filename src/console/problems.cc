@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -245,6 +246,24 @@ void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, int64_t now_s
   }
 }
 
+void FindUnretriedFailures(const std::vector<NodeReport>& nodes, std::vector<Problem>* out) {
+  constexpr int64_t kFailuresMin = 3;
+  std::map<std::pair<std::string, std::string>, int64_t> failures;
+  for (const NodeReport& node : nodes) {
+    for (const Unretried& one : node.unretried) {
+      failures[{one.application, one.remedy}] += one.last_hour;
+    }
+  }
+  for (const auto& [who, count] : failures) {
+    if (count < kFailuresMin) continue;
+    out->push_back(
+        {Severity::kWarning,
+         fmt::format("{} seems not to retry after error 40001: {} times in the last hour",
+                     who.first, count),
+         "It may lose data. Make it retry, or run this and let it reconnect: " + who.second});
+  }
+}
+
 void AddRangeRows(const health::ClusterHealth& health, std::vector<monitor::TextRow>* rows) {
   using std::to_string;
   for (const RangeHealth& range : health.ranges) {
@@ -269,6 +288,7 @@ std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
   for (const NodeReport& node : cluster.nodes) FindNodeProblems(node, cluster, now_s, &problems);
   for (const Disk& disk : DisksOf(cluster.nodes)) FindDiskProblem(disk, &problems);
   FindMissingReplicas(cluster.health, &problems);
+  FindUnretriedFailures(cluster.nodes, &problems);
   FindSecurityProblems(cluster.nodes, now_s, &problems);
   FindMaintenanceProblems(cluster.nodes, now_s, &problems);
   std::ranges::stable_sort(problems, {}, &Problem::severity);

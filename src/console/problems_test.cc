@@ -53,6 +53,19 @@ std::string Problems(const ClusterReport& cluster) {
   return out;
 }
 
+TEST(Problems, AnApplicationThatDoesNotRetryIsCountedOverAllNodes) {
+  ClusterReport cluster = HealthyCluster();
+  const std::string report = EncodeReport("", UnretriedLine({"The shop", "ALTER IT", 1}), {});
+  for (NodeReport& node : cluster.nodes) {
+    EXPECT_TRUE(FindProblems(cluster, kNow).empty());
+    ASSERT_TRUE(DecodeReport(report, &node));
+  }
+  const std::vector<Problem> problems = FindProblems(cluster, kNow);
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_THAT(problems[0].what, HasSubstr("The shop seems not to retry"));
+  EXPECT_THAT(problems[0].remedy, HasSubstr("ALTER IT"));
+}
+
 TEST(FindProblems, IsQuietIfAllIsWell) {
   EXPECT_EQ(Problems(HealthyCluster()), "");
 }

@@ -276,7 +276,11 @@ std::string Server::Impl::Describe() {
     not_serving = StoreFault();
   }
   if (not_serving.empty()) not_serving = std::string(CheckHealth().message());
-  return console::EncodeReport(not_serving, metrics_.PrometheusText(), RecentWarnings());
+  std::string metrics = metrics_.PrometheusText();
+  for (const auto& [application, remedy, last_hour] : sessions_.Totals().unretried) {
+    metrics += console::UnretriedLine({application, remedy, last_hour});
+  }
+  return console::EncodeReport(not_serving, metrics, RecentWarnings());
 }
 
 Task<console::ClusterReport> Server::Impl::Survey() {

@@ -139,6 +139,15 @@ void Server::Impl::AddSessionMetrics() {
   metrics_.AddCounterCallback("steno_txn_restarts_total",
                               "Automatic retries of statements and transactions after a conflict.",
                               total(&SessionTotals::restarts));
+  metrics_.AddCounterCallback("steno_txn_serialization_failures_total",
+                              "Errors 40001 that clients got above READ COMMITTED.",
+                              total(&SessionTotals::serialization_failures));
+  metrics_.AddCounterCallback("steno_txn_serialization_failures_at_commit_total",
+                              "The part of these errors that came at the commit.",
+                              total(&SessionTotals::serialization_failures_at_commit));
+  metrics_.AddCounterCallback("steno_txn_unretried_failures_total",
+                              "Errors 40001 that no retry has followed on this node within 10 s.",
+                              total(&SessionTotals::unretried_failures));
   metrics_.AddCallback(
       "steno_backup_last_success_timestamp_seconds",
       "When a backup of the cluster was last completed; 0: never.", [this]() -> double {

@@ -51,7 +51,8 @@ Task<SqlStatus> RunInOwnSession(const SessionServices* services, OwnSession own,
   SessionOptions options;
   options.user = kRootRole;
   options.database = database->name;
-  options.settings = {{"application_name", own.application_name}};
+  options.settings = {{"application_name", own.application_name},
+                      {"default_transaction_isolation", "serializable"}};
   options.process_id = static_cast<int32_t>(own.process_id);
   SessionImpl session(services, std::move(options), *database, {}, own.rng);
   SqlStatus done = session.Start({});
@@ -105,6 +106,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .statistics = &statistics_,
                 .plan_cache = &plan_cache_,
                 .statement_stats = &statement_stats_,
+                .retry_watch = &retry_watch_,
                 .table_locks = &table_locks_,
                 .notifications = &notifications_,
                 .cluster_view = &cluster_view_,
@@ -270,6 +272,16 @@ std::vector<std::pair<std::string, std::string>> SessionFactoryImpl::ReportedSet
 
 SessionTotals SessionFactoryImpl::Totals() const {
   SessionTotals totals{.restarts = statement_stats_.restarts()};
+  const RetryWatch::Totals failures = retry_watch_.totals();
+  totals.serialization_failures = failures.failures;
+  totals.serialization_failures_at_commit = failures.failures_at_commit;
+  totals.unretried_failures = failures.unretried;
+  for (const RetryWatch::Suspect& suspect : retry_watch_.Suspects(services_.db->Now().wall_us())) {
+    const auto& [database, role, name] = suspect.application;
+    totals.unretried.push_back(
+        {fmt::format("Application \"{}\" of role {} in database {}", name, role, database),
+         ReadCommittedCommand(database), suspect.unretried_last_hour});
+  }
   for (const auto& [database, ended] : activities_.Databases()) {
     totals.commits += ended.commits;
     totals.rollbacks += ended.rollbacks;

@@ -7,9 +7,9 @@
 
 #include "absl/synchronization/mutex.h"
 #include "base/rng.h"
-#include "runtime/task.h"
 #include "sql/activity/activity.h"
 #include "sql/activity/cluster_view.h"
+#include "sql/activity/retry_watch.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/catalog.h"
 #include "sql/coordination/notification_backlog.h"
@@ -93,6 +93,7 @@ class SessionFactoryImpl final : public SessionFactory {
   Statistics statistics_;
   PlanCache plan_cache_;
   StatementStats statement_stats_;
+  RetryWatch retry_watch_;
   TableLocks table_locks_;
   SharedNotifications notifications_;
   std::shared_ptr<VectorIndexes> vector_indexes_;

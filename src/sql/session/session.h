@@ -150,11 +150,22 @@ struct LoginSecret {
   std::string why_not;  // no password is right; empty: one is
 };
 
+// An application that seems not to retry after 40001. The texts have no control characters.
+struct UnretriedFailures {
+  std::string application;  // in words
+  std::string remedy;       // a statement
+  int64_t last_hour = 0;
+};
+
 // What all sessions have done since the node's start.
 struct SessionTotals {
   uint64_t commits = 0;
   uint64_t rollbacks = 0;
   uint64_t restarts = 0;  // of statements and transactions that others were in the way of
+  uint64_t serialization_failures = 0;  // that clients were told
+  uint64_t serialization_failures_at_commit = 0;
+  uint64_t unretried_failures = 0;
+  std::vector<UnretriedFailures> unretried = {};
 };
 
 // Opens sessions on this node. Thread-safe.

@@ -75,7 +75,9 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
       step.block = Step::Block{txn_.start_micros(), SaveModes(state_.settings())};
     }
   }
+  reporter_.Begin();
   Outcome outcome = co_await Drive(&step);
+  Report(step.phase, &outcome);
   AddNotices(call.out, &totals.checksum);
   if (outcome.has_value()) {
     Record(std::move(call));
@@ -89,7 +91,9 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
 
 Task<SqlStatus> TxnDriver::Commit(ResultBuffer* out) {
   const Step step{.phase = RetryPhase::kCommit, .out = out};
-  const Outcome outcome = co_await Drive(&step);
+  reporter_.Begin();
+  Outcome outcome = co_await Drive(&step);
+  Report(step.phase, &outcome);
   log_.Reset(LogCoverage::kNothing);
   CO_RETURN_IF_ERROR(outcome);
   co_return SqlStatus();
@@ -151,6 +155,13 @@ void TxnDriver::Record(StatementCall call) {
   if (!replayable) return DropLog();
   const AnswerChecksum checksum = call.totals->checksum;
   log_.AddAnswered(std::move(call), checksum);
+}
+
+void TxnDriver::Report(RetryPhase phase, Outcome* outcome) {
+  if (outcome->has_value()) return reporter_.Succeed();
+  SqlError error = outcome->error();
+  reporter_.Fail(phase == RetryPhase::kCommit, &error);
+  *outcome = std::move(error);
 }
 
 Task<Outcome> TxnDriver::Attempt(const Step& step) {

@@ -11,6 +11,7 @@
 #include <functional>
 #include <optional>
 
+#include "sql/session/run/retry_reporter.h"
 #include "sql/session/statement_log.h"
 #include "sql/session/statement_runner.h"
 
@@ -25,7 +26,8 @@ class TxnDriver {
         txn_(state->txn()),
         runner_(*runner),
         committer_(*committer),
-        monitor_(*monitor) {}
+        monitor_(*monitor),
+        reporter_(state) {}
 
   // Runs a statement of the client. A retry discards what earlier statements of an implicit
   // transaction have left in call.out, and runs them again.
@@ -50,6 +52,7 @@ class TxnDriver {
   struct Replay;
 
   Task<Outcome> Drive(const Step* step);
+  void Report(RetryPhase phase, Outcome* outcome);
   Task<Outcome> Attempt(const Step& step);
   Task<Outcome> CommitOnce(ResultBuffer* out);
   // Runs a statement of the log again. Fails if its results differ from those that the client has.
@@ -66,6 +69,7 @@ class TxnDriver {
   StatementRunner& runner_;
   Committer& committer_;
   StatementMonitor& monitor_;
+  RetryReporter reporter_;
   StatementLog log_;
   int retries_ = 0;  // since the restart point
   int replays_ = 0;  // of this transaction

@@ -19,6 +19,7 @@ class Catalog;
 class ClusterView;
 class Sequences;
 class DroppedRows;
+class RetryWatch;
 class RowIds;
 class TableLocks;
 class PlanCache;
@@ -46,6 +47,7 @@ struct SessionServices {
   Statistics* statistics = nullptr;
   PlanCache* plan_cache = nullptr;
   StatementStats* statement_stats = nullptr;
+  RetryWatch* retry_watch = nullptr;
   TableLocks* table_locks = nullptr;
   SharedNotifications* notifications = nullptr;
   ClusterView* cluster_view = nullptr;

@@ -124,7 +124,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
   types_.set_new_labels(&txn_.changes().new_labels);
   settings_.set_own_types(&types_);
   format_.own_types = &types_;
-  txn_.Attach({&coordination_, &temporary_, tables_.uses(), &sequences_, &locks_});
+  txn_.Attach({&coordination_, &temporary_, tables_.uses(), &sequences_, &locks_, &tables_.shape()});
   services_.activities->Add(options_.process_id, activity_);
 }
 

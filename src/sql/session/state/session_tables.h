@@ -9,6 +9,7 @@
 #include <set>
 #include <vector>
 
+#include "sql/activity/retry_watch.h"
 #include "sql/schema/table_locking.h"
 #include "sql/services/table_locks.h"
 #include "sql/session/state/transaction.h"
@@ -59,6 +60,8 @@ class SessionTables final : public TableLocker {
     bool needs_table_ = false;
   };
   TableUses* uses() const { return uses_.get(); }
+  // Describes the current transaction, or else the last one.
+  TxnShape& shape() { return shape_; }
   void EndMessage() { attempts_ = {}; }
 
  private:
@@ -87,6 +90,7 @@ class SessionTables final : public TableLocker {
   const std::shared_ptr<Interrupt> interrupt_;
   const std::shared_ptr<TableUses> uses_;
   Attempts attempts_;
+  TxnShape shape_;
 };
 
 }  // namespace steno::sql

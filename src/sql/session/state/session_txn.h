@@ -20,6 +20,7 @@
 
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
+#include "sql/activity/retry_watch.h"
 #include "sql/exec/memory_account.h"
 #include "sql/services/open_loads.h"
 #include "sql/session/state/interrupt.h"
@@ -32,21 +33,24 @@ class SessionTxn final : public kv::Txn {
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
   SessionTxn(std::unique_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
              const Settings* settings, TaskScope* scope, Executor* executor, MemoryPool* memory,
-             OpenLoads loads)
+             OpenLoads loads, TxnShape* shape)
       : txn_(std::move(txn)),
         interrupt_(std::move(interrupt)),
         settings_(*settings),
         scope_(scope),
         executor_(executor),
         memory_(memory),
-        loads_(std::move(loads)) {}
+        loads_(std::move(loads)),
+        shape_(*shape) {}
 
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
+    if (options.lock == kv::LockStrength::kNone) shape_.NoteRead(key);
     return RunLocking(options, txn_->Get(std::move(key), options));
   }
   std::optional<bool> TryGet(kv::KeyView key, kv::ColumnMask columns,
                              std::span<const kv::Guard> guards,
                              std::string* value) noexcept override {
+    shape_.NoteRead(key);
     return abandoned_ ? std::nullopt : txn_->TryGet(key, columns, guards, value);
   }
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
@@ -54,14 +58,17 @@ class SessionTxn final : public kv::Txn {
     if (!keys.empty() && !row_locks_.Count(keys.front(), keys.size(), &options)) {
       return TooManyRowLocks();
     }
+    if (!keys.empty() && options.lock == kv::LockStrength::kNone) shape_.NoteRead(keys.front());
     return RunLocking(options, txn_->MultiGet(std::move(keys), options));
   }
   Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override {
+    shape_.NoteRead(span.start);
     return Run(txn_->Scan(std::move(span), options));
   }
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override {
     if (row_locks_.covered) options.will_lock = kv::LockStrength::kNone;
+    if (!spans.empty()) shape_.NoteRead(spans.front().start);
     return Run(txn_->MultiScan(std::move(spans), options));
   }
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) noexcept override {
@@ -97,10 +104,12 @@ class SessionTxn final : public kv::Txn {
   void RelyOnGuards() noexcept override { txn_->RelyOnGuards(); }
   void Put(kv::Key key, std::string value) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size() + value.size());
+    shape_.NoteWrite(key);
     txn_->Put(std::move(key), std::move(value));
   }
   void Delete(kv::Key key) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size());
+    shape_.NoteWrite(key);
     txn_->Delete(std::move(key));
   }
   int64_t buffered_bytes() const override { return txn_->buffered_bytes(); }
@@ -233,6 +242,7 @@ class SessionTxn final : public kv::Txn {
   Executor* const executor_;
   MemoryShare memory_;
   OpenLoads loads_;
+  TxnShape& shape_;
   int64_t written_bytes_ = 0;
   bool abandoned_ = false;
   bool dead_ = false;

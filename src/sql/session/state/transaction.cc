@@ -75,6 +75,7 @@ void Transaction::Enter(int64_t now_micros) {
   state_ = State::kImplicit;
   start_micros_ = now_micros;
   last_write_ = nullptr;
+  *parts_.shape = {};
   settings_->BeginTransaction();
   MarkRestart();
 }
@@ -104,9 +105,9 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
 }
 
 std::unique_ptr<SessionTxn> Transaction::NewKv(std::unique_ptr<kv::Txn> txn) const {
-  return std::make_unique<SessionTxn>(std::move(txn), interrupt_, settings_, services_->scope,
-                                      services_->executor, services_->memory,
-                                      OpenLoads(services_->dropped_rows, &changes_.created));
+  return std::make_unique<SessionTxn>(
+      std::move(txn), interrupt_, settings_, services_->scope, services_->executor,
+      services_->memory, OpenLoads(services_->dropped_rows, &changes_.created), parts_.shape);
 }
 
 bool Transaction::MayReadStale() const {

@@ -61,6 +61,7 @@ class Transaction {
     TableUses* table_uses = nullptr;
     SessionSequences* sequences = nullptr;
     SessionLocks* locks = nullptr;
+    TxnShape* shape = nullptr;
   };
   // Called before the first transaction. All parts outlive it.
   void Attach(const Parts& parts) { parts_ = parts; }

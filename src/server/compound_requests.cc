@@ -28,8 +28,10 @@ class ForwardedUpdate : public std::enable_shared_from_this<ForwardedUpdate> {
       : context_(context), request_(std::move(request)), done_(std::move(done)), from_(from) {}
 
   void Start() {
+    kv::BatchRequest lock{request_.range, request_.txn, request_.guards, {request_.requests[0]}};
+    lock.queueing = request_.queueing;
     context_.store->Execute(
-        {request_.range, request_.txn, request_.guards, {request_.requests[0]}},
+        std::move(lock),
         [self = shared_from_this()](kv::BatchResponse read) { self->OnLocked(std::move(read)); },
         from_);
     if (wait_is_over_) return;
@@ -70,6 +72,7 @@ class ForwardedUpdate : public std::enable_shared_from_this<ForwardedUpdate> {
     kv::BatchRequest batch{.range = request_.range, .txn = std::move(request_.txn)};
     batch.txn.read_ts = batch.txn.uncertainty_limit = read_.read_ts;
     batch.completes_quorum = request_.completes_quorum;
+    batch.queueing = request_.queueing;
     batch.requests.emplace_back(std::move(commit));
     context_.store->Execute(
         std::move(batch),
@@ -130,25 +133,28 @@ void ServeForwardedUpdate(const StoreFront::Context& context, kv::BatchRequest r
 
 void ServeLockingScan(const StoreFront::Context& context, kv::BatchRequest request,
                       StoreFront::Done done, std::optional<kv::NodeId> from) {
-  auto on_scanned = [context, from, strength = request.locks_rows, done = std::move(done),
-                     locks = kv::BatchRequest{.range = request.range, .txn = request.txn}](
-                        kv::BatchResponse scanned) mutable {
-    locks.requests = LocksForPage(scanned, strength);
-    if (locks.requests.empty()) return done(std::move(scanned));
-    // At the scan's time, so a row that has changed since is refused.
-    locks.txn.read_ts = locks.txn.uncertainty_limit = scanned.read_ts;
-    locks.txn.can_forward_read_ts = false;
-    auto on_locked = [done = std::move(done),
-                      scanned = std::move(scanned)](const kv::BatchResponse& locked) mutable {
-      if (locked.ok()) scanned.replies().emplace_back(kv::EmptyReply{});
-      done(std::move(scanned));
-    };
-    // The replica that calls this is still busy with the scan.
-    context.executor->Post([store = context.store, from, locks = std::move(locks),
-                            on_locked = std::move(on_locked)]() mutable {
-      store->Execute(std::move(locks), std::move(on_locked), from);
-    });
-  };
+  auto on_scanned =
+      [context, from, strength = request.locks_rows, done = std::move(done),
+       locks = kv::BatchRequest{.range = request.range,
+                                .txn = request.txn,
+                                .queueing = request.queueing}](kv::BatchResponse scanned) mutable {
+        locks.requests = LocksForPage(scanned, strength);
+        if (locks.requests.empty()) return done(std::move(scanned));
+        // At the scan's time, so a row that has changed since is refused.
+        locks.txn.read_ts = locks.txn.uncertainty_limit = scanned.read_ts;
+        locks.txn.can_forward_read_ts = false;
+        locks.queueing.reserve = kv::ReserveMode::kOff;
+        auto on_locked = [done = std::move(done),
+                          scanned = std::move(scanned)](const kv::BatchResponse& locked) mutable {
+          if (locked.ok()) scanned.replies().emplace_back(kv::EmptyReply{});
+          done(std::move(scanned));
+        };
+        // The replica that calls this is still busy with the scan.
+        context.executor->Post([store = context.store, from, locks = std::move(locks),
+                                on_locked = std::move(on_locked)]() mutable {
+          store->Execute(std::move(locks), std::move(on_locked), from);
+        });
+      };
   context.store->Execute(std::move(request), std::move(on_scanned), from);
 }
 

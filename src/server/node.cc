@@ -276,6 +276,9 @@ store::StoreOptions Node::MakeStoreOptions() {
     db_->SettleLeftBehind(std::move(intents));
   };
   store.on_intent_met = [this](const kv::IntentMet& met) { db_->OnIntentMet(met); };
+  store.examine_wait = [this](kv::WaitExam exam, absl::AnyInvocable<void(kv::WaitVerdict)> done) {
+    db_->ExamineWait(std::move(exam), std::move(done));
+  };
   store.write_down = [this](kv::RangeInfo range, absl::AnyInvocable<void(bool)> done) {
     range_map_.Spawn(seams_.executor,
                      txn::WriteRangeAndTell(db_.get(), std::move(range), std::move(done)));

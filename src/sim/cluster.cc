@@ -436,6 +436,10 @@ void SimCluster::CollectStats(int n) {
     counters_["lock waits"] += status.stats.lock_waits;
     counters_["writes throttled"] += status.stats.throttled_writes;
     counters_["reservation waits"] += status.stats.reservation_waits;
+    for (size_t i = 0; i < concurrency::kReservationEvents.size(); ++i) {
+      counters_[fmt::format("reservations: {}", concurrency::kReservationEvents[i])] +=
+          status.stats.reservation_events[i];
+    }
     counters_["snapshots installed"] += status.stats.snapshots_installed;
     counters_["leaders elected"] += status.stats.leaderships;
     counters_["leadership handed over"] += status.stats.hand_overs;

@@ -23,6 +23,7 @@ enum class Feature : uint8_t {
   kSnapshotWindow,  // several chunks of a snapshot in flight
   kShortCommits,    // node batches, and replies before the quorum
   kSpareLocks,      // BatchRequest::locks_max
+  kReservingReads,  // BatchRequest::queueing, and inquiries about reservations
 };
 
 // Thread-safe.

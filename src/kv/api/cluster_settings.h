@@ -146,11 +146,29 @@ inline constexpr ClusterSetting kDefaultIsolation = {
     .description = "The isolation level that new sessions begin with.",
     .words = kIsolationLevels};
 
-inline constexpr std::array kClusterSettings = {
-    &kGcTtl,         &kLogMinDuration, &kRangeMaxSize,
-    &kFormat,        &kReplaceAfter,   &kMergeAfter,
-    &kSnapshotRate,  &kAuditInterval,  &kClosedTimestampLag,
-    &kSlotRetention, &kPostgresVersion, &kDefaultIsolation};
+inline constexpr ClusterSetting kReservationTimeout = {
+    .index = 12,
+    .name = "steno.reservation_timeout",
+    .unit = "ms",
+    .default_value = 5'000,
+    .lowest = 0,
+    .highest = 600'000,
+    .description =
+        "How long a transaction waits for reservations in all; 0: it neither reserves nor waits."};
+
+inline constexpr std::array kClusterSettings = {&kGcTtl,
+                                                &kLogMinDuration,
+                                                &kRangeMaxSize,
+                                                &kFormat,
+                                                &kReplaceAfter,
+                                                &kMergeAfter,
+                                                &kSnapshotRate,
+                                                &kAuditInterval,
+                                                &kClosedTimestampLag,
+                                                &kSlotRetention,
+                                                &kPostgresVersion,
+                                                &kDefaultIsolation,
+                                                &kReservationTimeout};
 
 class ClusterSettings {
  public:

@@ -17,6 +17,8 @@ constexpr uint8_t kExtendedVersion = 2;
 constexpr uint8_t kColumnsVersion = 3;
 // Also has the fields of Feature::kShortCommits.
 constexpr uint8_t kShortCommitsVersion = 4;
+// Also has the fields of Feature::kReservingReads.
+constexpr uint8_t kReservingVersion = 5;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
@@ -46,7 +48,7 @@ class Encoder {
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    version_ = Tag(kShortCommitsVersion + 1);
+    version_ = Tag(kReservingVersion + 1);
     ok_ = version_ >= kVersion;
   }
 
@@ -138,7 +140,8 @@ STENO_FIELDS(StageRequest, m.owner, m.writes, m.record)
 STENO_FIELDS(RecordRequest, m.owner, m.action, m.resolve)
 STENO_FIELDS(ProbeRequest, m.spans)
 STENO_FIELDS(ResolveRequest, m.spans, m.commit)
-STENO_FIELDS(WaitsRequest, m.key)
+STENO_FIELDS(Queueing, m.takes_part, m.patience_us, m.reserve, m.writes, m.wants_newest)
+STENO_FIELDS(Queued, m.wait, m.has_entries, m.unreserved, m.passed)
 STENO_FIELDS(HoldRequest, m.guards)
 STENO_FIELDS(StageSpansRequest, m.owner, m.spans)
 STENO_FIELDS(Settlement, m.txn, m.at, m.request)
@@ -184,10 +187,7 @@ STENO_FIELDS(RangeInfo, m.id, m.span, m.replicas, m.leaseholder, m.bytes, m.gene
 STENO_FIELDS(DescribeReply, m.range)
 STENO_FIELDS(RecordReply, m.state, m.ts, m.writes, m.resolved)
 STENO_FIELDS(CountReply, m.count)
-STENO_FIELDS(LockWait, m.waiter, m.blocker, m.key, m.strength, m.number, m.waiter_label,
-             m.blocker_label)
 STENO_FIELDS(WaitsReply, m.waits)
-STENO_FIELDS(WantsReply, m.keys, m.commits)
 STENO_FIELDS(HoldReply, m.until)
 STENO_FIELDS(SettleReply, m.parts)
 STENO_FIELDS(NotLeaseholder, m.leaseholder)
@@ -215,11 +215,44 @@ template <typename A, typename M>
 void Fields(A& a, M& m) {
   All(a, m.result, m.read_ts, m.observed_now);
   if (a.version() >= kShortCommitsVersion) All(a, m.awaited, m.refusals);
+  if (a.version() >= kReservingVersion) Put(a, m.queued);
 }
 
 template <typename A, typename M>
-  requires std::is_same_v<std::remove_const_t<M>, RollbackRequest> ||
-           std::is_same_v<std::remove_const_t<M>, HeartbeatRequest>
+  requires std::is_same_v<std::remove_const_t<M>, RollbackRequest>
+void Fields(A& a, M& m) {
+  if (a.version() >= kReservingVersion) Put(a, m.reservers);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, WaitsRequest>
+void Fields(A& a, M& m) {
+  Put(a, m.key);
+  if (a.version() >= kReservingVersion) Put(a, m.with_reservations);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, WantsRequest>
+void Fields(A& a, M& m) {
+  if (a.version() >= kReservingVersion) All(a, m.inquiry, m.key, m.reads);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, LockWait>
+void Fields(A& a, M& m) {
+  All(a, m.waiter, m.blocker, m.key, m.strength, m.number, m.waiter_label, m.blocker_label);
+  if (a.version() >= kReservingVersion) Put(a, m.kind);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, WantsReply>
+void Fields(A& a, M& m) {
+  All(a, m.keys, m.commits);
+  if (a.version() >= kReservingVersion) Put(a, m.status);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, HeartbeatRequest>
 void Fields(A&, M&) {}
 
 template <typename A, typename M>
@@ -262,6 +295,7 @@ void Fields(A& a, M& m) {
   if (a.version() >= kShortCommitsVersion) {
     All(a, m.ranges, m.completes_quorum, m.value_bytes_max, m.locks_max);
   }
+  if (a.version() >= kReservingVersion) Put(a, m.queueing);
   All(a, m.range, m.txn, m.guards, m.requests);
   if (m.requests.empty()) return;
   std::visit([&a](auto& last) { LateFields(a, last); }, m.requests.back());
@@ -301,6 +335,16 @@ template <>
 constexpr size_t kEnumCount<RecordAction> = 6;
 template <>
 constexpr size_t kEnumCount<RecordState> = 5;
+template <>
+constexpr size_t kEnumCount<ReserveMode> = 3;
+template <>
+constexpr size_t kEnumCount<WaitOutcome> = 4;
+template <>
+constexpr size_t kEnumCount<Inquiry> = 6;
+template <>
+constexpr size_t kEnumCount<TxnStatus> = 4;
+template <>
+constexpr size_t kEnumCount<WaitKind> = 5;
 
 // --- encoding ---
 template <typename T>
@@ -395,6 +439,28 @@ bool HasColumnMask(const Request& request) {
   return refresh != nullptr && !refresh->column_reads.empty();
 }
 
+bool ConcernsReservations(const Request& request) {
+  if (const auto* rollback = std::get_if<RollbackRequest>(&request)) {
+    return !rollback->reservers.empty();
+  }
+  if (const auto* waits = std::get_if<WaitsRequest>(&request)) return waits->with_reservations;
+  const auto* wants = std::get_if<WantsRequest>(&request);
+  return wants != nullptr && wants->inquiry != Inquiry::kLocks;
+}
+
+bool TellsOfReservations(const BatchResponse& response) {
+  if (!response.queued.empty()) return true;
+  const auto* replies = std::get_if<std::vector<Reply>>(&response.result);
+  if (replies == nullptr || replies->empty()) return false;
+  if (const auto* wants = std::get_if<WantsReply>(replies->data())) {
+    return wants->status != TxnStatus::kEnded;
+  }
+  const auto* waits = std::get_if<WaitsReply>(replies->data());
+  return waits != nullptr && std::ranges::any_of(waits->waits, [](const LockWait& wait) {
+           return wait.kind != WaitKind::kForLock;
+         });
+}
+
 template <typename M>
 std::string Encode(const M& message, uint8_t version = kVersion) {
   Encoder a(version);
@@ -413,6 +479,9 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
+  if (request.queueing.takes_part || std::ranges::any_of(request.requests, ConcernsReservations)) {
+    return Encode(request, kReservingVersion);
+  }
   if (!request.ranges.empty() || request.completes_quorum.valid() || request.value_bytes_max != 0 ||
       request.locks_max != 0) {
     return Encode(request, kShortCommitsVersion);
@@ -426,6 +495,7 @@ bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
 }
 
 std::string EncodeResponse(const BatchResponse& response) {
+  if (TellsOfReservations(response)) return Encode(response, kReservingVersion);
   if (!response.awaited.empty() || !response.refusals.empty()) {
     return Encode(response, kShortCommitsVersion);
   }

@@ -14,6 +14,7 @@
 
 #include "kv/api/access.h"
 #include "kv/api/columns.h"
+#include "kv/api/reservations.h"
 #include "kv/api/types.h"
 
 namespace steno::kv {
@@ -27,7 +28,8 @@ struct LocalRead {
   Timestamp read_ts;  // with `txn`
   // Not served at a later time.
   Timestamp until = Timestamp::Max();
-  ColumnMask columns = kAllColumns;  // as in GetRequest
+  ColumnMask columns = kAllColumns;         // as in GetRequest
+  ReserveMode reserve = ReserveMode::kOff;  // with `txn`
 };
 
 struct LocalValue {
@@ -35,6 +37,7 @@ struct LocalValue {
   bool found = false;
   Timestamp version;       // of the value, or of its deletion; zero: there never was one
   Timestamp observed_now;  // BatchResponse::observed_now; with `txn` only
+  bool is_reserved = false;
 };
 
 // What a read lease covers.

@@ -30,6 +30,7 @@
 
 #include "kv/api/access.h"
 #include "kv/api/columns.h"
+#include "kv/api/reservations.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/api/types.h"
 #include "kv/api/versions.h"
@@ -127,6 +128,8 @@ struct CommitRequest {
 struct RollbackRequest {
   // Where its locks may be, if there are several ranges.
   std::vector<Span> locks = {};
+  // If not empty, it only ends the reservations of these. Feature::kReservingReads.
+  std::vector<TxnId> reservers = {};
 };
 
 // Gives up single locks of a transaction that goes on. Alone in its batch. Feature::kPlacement.
@@ -142,7 +145,7 @@ struct UnlockRequest {
 // Asks others that reserve these spans to wait until the transaction ends (ADR 20). It is a hint:
 // the range answers after `patience_us` at the latest. The count is 1 if the spans were written
 // while it waited. A span goes to the range of its first key. Alone in its batch.
-// Feature::kReservations.
+// Feature::kReservations. Gateways send it only until they have Feature::kReservingReads.
 struct ReserveRequest {
   std::vector<Span> spans;
   int64_t patience_us = 0;
@@ -286,11 +289,17 @@ struct HoldRequest {
 // `key`: where they wait, their gateways know. Alone in its batch.
 struct WaitsRequest {
   Key key;
+  bool with_reservations = false;  // Feature::kReservingReads
 };
 // To the gateway of the transaction, not to a range: which locks it asks for now, and whether its
 // commit is under way. The header's read_ts: where the asker knows it to have committed, and waits
 // for an intent of it all the same.
-struct WantsRequest {};
+struct WantsRequest {
+  // The fields need Feature::kReservingReads.
+  Inquiry inquiry = Inquiry::kLocks;
+  Key key = {};
+  std::vector<Span> reads = {};  // with kOvertaken: what that commit has read
+};
 
 using Request =
     std::variant<GetRequest, ScanRequest, RefreshRequest, CommitRequest, RollbackRequest,
@@ -333,6 +342,8 @@ struct BatchRequest {
   // spares: the node tries the next one for each that it skips. Only the gets that it has tried
   // have replies. Needs Feature::kSpareLocks.
   uint32_t locks_max = 0;
+  // Ranges look at this one. Feature::kReservingReads.
+  Queueing queueing = {};
 };
 
 // --- answers ---
@@ -381,6 +392,7 @@ struct LockWait {
   uint64_t number = 0;
   std::string waiter_label;
   std::string blocker_label;
+  WaitKind kind = WaitKind::kForLock;
 };
 struct WaitsReply {
   std::vector<LockWait> waits;
@@ -388,6 +400,7 @@ struct WaitsReply {
 struct WantsReply {
   std::vector<Key> keys;
   bool commits = false;
+  TxnStatus status = TxnStatus::kEnded;  // unless Inquiry::kLocks
 };
 struct HoldReply {
   Timestamp until;  // empty: it is to change now
@@ -513,6 +526,7 @@ struct BatchResponse {
   std::vector<AwaitedEntry> awaited = {};
   // For each write of a node batch: the refusal that replaces its reply, if any.
   std::vector<std::optional<Refusal>> refusals = {};
+  Queued queued = {};
 
   bool ok() const { return result.index() == 0; }
   const Refusal& refusal() const { return std::get<Refusal>(result); }

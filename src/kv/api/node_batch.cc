@@ -25,6 +25,7 @@ class WriteResponses {
       all.replies().push_back(one.ok() ? std::move(one.replies()[0]) : Reply());
       all.refusals.push_back(one.ok() ? std::nullopt : std::optional(one.refusal()));
       all.awaited.insert(all.awaited.end(), one.awaited.begin(), one.awaited.end());
+      all.queued.Add(one.queued);
     }
     respond_(std::move(all));
   }
@@ -62,7 +63,8 @@ Task<void> ServeNodeBatch(BatchRequest batch, ExecuteAtRange execute, Respond re
       parts.push_back({.range = batch.ranges[i],
                        .txn = batch.txn,
                        .anchor = batch.anchor,
-                       .completes_quorum = batch.completes_quorum});
+                       .completes_quorum = batch.completes_quorum,
+                       .queueing = batch.queueing});
     }
     parts.back().requests.push_back(std::move(batch.requests[i]));
   }

@@ -38,6 +38,7 @@
 #include "kv/api/changes.h"
 #include "kv/api/columns.h"
 #include "kv/api/error.h"
+#include "kv/api/reservations.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/api/types.h"
 #include "runtime/task.h"
@@ -213,9 +214,8 @@ class Txn {
     return {std::move(span)};
   }
 
-  // The next reads belong to this statement; 0: to none. If its reads have lately made transactions
-  // fail, it queues behind others that read the same, for `patience_us` at most (ADR 20).
-  virtual void NameStatement(uint64_t /*fingerprint*/, int64_t /*patience_us*/) {}
+  // Says how the next operations reserve, and wait for reservations (ADR 25).
+  virtual void SetWaitRules(const WaitRules& /*rules*/) {}
   // While set, the caller shows no client what it reads, but only computes writes from it. If a
   // failover has lost a lock, that may then be reported by a later read or by the commit.
   virtual void HideReads(bool /*hidden*/) {}
@@ -263,6 +263,7 @@ class Txn {
   // and what it reads of `rows` in the current view.
   virtual void ValidateReadsIn(Span rows) = 0;
   // Makes the operation under way fail with kLockNotAvailable if it is waiting for a lock now.
+  // One that waits for a reservation goes on.
   // Thread-safe; whoever calls it keeps the transaction alive until it is done.
   virtual Task<void> StopWaiting() = 0;
   // Locks the key beside the operation that may be under way, if nobody has it in a way that is in

@@ -9,6 +9,7 @@
 #include "kv/api/limits.h"
 #include "kv/concurrency/latch_manager.h"
 #include "kv/concurrency/lock_table.h"
+#include "kv/concurrency/reservation_table.h"
 #include "kv/concurrency/timestamp_cache.h"
 
 namespace steno::concurrency {
@@ -68,7 +69,9 @@ struct ConcurrencyManager::State {
 
 ConcurrencyManager::ConcurrencyManager(ConcurrencyOptions options)
     : state_(std::make_unique<State>(options)),
-      timestamps_(std::make_unique<TimestampCache>(options.timestamp_cache_entries_max)) {}
+      timestamps_(std::make_unique<TimestampCache>(options.timestamp_cache_entries_max)),
+      reservations_(std::make_unique<ReservationTable>(
+          [locks = &state_->locks](const TxnId& txn) { return locks->WaitsFrom(txn); })) {}
 ConcurrencyManager::~ConcurrencyManager() = default;
 
 SequenceResult ConcurrencyManager::Sequence(RequestId id, RequestSpec spec, int64_t now_ns) {
@@ -221,6 +224,10 @@ bool ConcurrencyManager::IsAborted(const TxnId& txn) const {
 
 bool ConcurrencyManager::IsLockedByOther(const TxnId& txn, KeyView key) const {
   return state_->locks.IsHeldByOther(txn, key);
+}
+
+void ConcurrencyManager::AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const {
+  state_->locks.AddExclusiveLockers(span, txns);
 }
 
 bool ConcurrencyManager::HoldsUp(KeyView key, Timestamp ts) const {

@@ -65,6 +65,7 @@ namespace steno::concurrency {
 
 class LatchManager;
 class LockTable;
+class ReservationTable;
 class TimestampCache;
 
 // For who evaluates requests.
@@ -159,6 +160,10 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
 
   // High-water marks of the reads that were served (timestamp_cache.h).
   TimestampCache& timestamps() { return *timestamps_; }
+  // Nothing in this class looks at it (reservation_table.h).
+  ReservationTable& reservations() { return *reservations_; }
+  // Adds who holds or awaits an exclusive row lock in the span, as LockTable finds them.
+  void AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const;
 
   // See lock_table.h.
   std::vector<kv::LockWait> WaitsFrom(const TxnId& txn) const;
@@ -181,6 +186,7 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
 
   std::unique_ptr<State> state_;
   std::unique_ptr<TimestampCache> timestamps_;
+  std::unique_ptr<ReservationTable> reservations_;
 };
 
 }  // namespace steno::concurrency

@@ -343,6 +343,27 @@ bool LockTable::IsHeldByOther(const TxnId& txn, KeyView key) const {
                              [&txn](const LockHolder& holder) { return holder.txn->id != txn; });
 }
 
+void LockTable::AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const {
+  constexpr size_t kSearchedKeysMax = 4096;
+  constexpr kv::LockSet kWriting = kv::SetOf(LockStrength::kExclusive, LockStrength::kKeyExclusive);
+  const auto add = [txns](const KeyLocks& key) {
+    for (const LockHolder& holder : key.holders) {
+      if ((holder.held & kWriting) != 0) txns->push_back(holder.txn->id);
+    }
+    for (const LockWaiter* waiter : key.queue) {
+      if ((kv::SetOf(waiter->strength) & kWriting) != 0) txns->push_back(waiter->txn->id);
+    }
+  };
+  if (span.point()) {
+    if (const auto found = keys_.find(KeyView(span.start)); found != keys_.end())
+      add(*found->second);
+  } else if (keys_.size() <= kSearchedKeysMax) {
+    for (const auto& [key, locks] : keys_) {
+      if (span.Contains(key)) add(*locks);
+    }
+  }
+}
+
 void LockTable::Touch(const TxnId& txn, int64_t now_ns) {
   now_ns_ = std::max(now_ns_, now_ns);
   const auto it = txns_.find(txn);

@@ -96,6 +96,9 @@ class LockTable {
   // The transaction was heard of.
   void Touch(const TxnId& txn, int64_t now_ns);
   bool IsHeldByOther(const TxnId& txn, KeyView key) const;
+  // Adds who holds or awaits an exclusive row lock in the span. For more than one key it has to
+  // look at all locks, so it adds nobody if there are very many.
+  void AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const;
   bool IsAborted(const TxnId& txn) const { return aborted_.contains(txn); }
 
   int64_t locks() const { return locks_; }

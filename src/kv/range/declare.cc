@@ -162,6 +162,8 @@ RequestSpec Declare(const kv::BatchRequest& batch, kv::Timestamp answered_early)
   Declarer declarer{
       batch, spec,
       std::max(batch.txn.read_ts, std::min(batch.txn.uncertainty_limit, answered_early))};
+  // A write in flight has passed the reservations already.
+  if (batch.queueing.reserves()) declarer.reads_until = kv::Timestamp::Max();
   for (const kv::Guard& guard : batch.guards) {
     declarer.Read(SpanView::Point(guard.key), kv::Timestamp::Max());
   }

@@ -31,6 +31,15 @@ struct PendingRequest {
   // For a large write: since when it has waited for the budget, and then its share of that.
   std::optional<int64_t> throttled_ns;
   std::optional<ProposalBudget::Charge> charge;
+  // Its progress through the ReservationGate.
+  struct Queue {
+    std::optional<int64_t> until_ns;
+    bool is_admitted = false;  // as a lock or a write
+    bool has_just_waited = false;
+    int looks_ahead = 0;
+    kv::Queued result;
+  };
+  Queue queue;
   // Its progress between slices, and the leader's term in which it started.
   std::unique_ptr<Evaluation> evaluation;
   ReadBatch reads;

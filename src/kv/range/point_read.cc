@@ -9,6 +9,7 @@
 #include "kv/range/eval/prefetch.h"
 #include "kv/range/leases/check_read.h"
 #include "kv/range/leases/read_leases.h"
+#include "kv/range/reservation_gate.h"
 
 namespace steno::range {
 namespace {
@@ -86,6 +87,9 @@ bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::Loca
                   std::ranges::all_of(read.guards, is_lent))) {
     return false;
   }
+  const bool reserves = read.reserve != kv::ReserveMode::kOff && leads;
+  if (!leads && read.reserve == kv::ReserveMode::kExclusive) return false;
+  if (reserves && HoldsUp(parts, read.key, kv::Timestamp::Max())) return false;
   if (HoldsUp(parts, read.key, ts) || !Proves(parts, read.guards, ts)) return false;
   if (!ReadNewestAt(parts, read.key, ts, leads, value)) return false;
   if (!leads) {
@@ -94,6 +98,8 @@ bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::Loca
     return true;
   }
   if (CheckRead(parts, ts).has_value()) return false;
+  if (reserves && !TryReserve(parts, read.txn, read.key, read.columns, read.reserve)) return false;
+  value->is_reserved = reserves;
   concurrency::TimestampCache& timestamps = parts.concurrency.timestamps();
   timestamps.AddRead(read.key, read.columns, ts, read.txn);
   for (const kv::Guard& guard : read.guards) {

@@ -73,6 +73,9 @@ class ReplicaHost {
   virtual void OnLeftBehind(std::vector<kv::IntentInWay> /*intents*/) {}
   // A request begins to wait for an intent, whose transaction may have committed.
   virtual void OnIntentMet(const kv::IntentMet& /*met*/) {}
+  // Asks gateways about a wait for reservations. Calls `done` as RunLater would, or never.
+  using OnVerdict = absl::AnyInvocable<void(const kv::WaitVerdict&)>;
+  virtual void ExamineWait(kv::WaitExam /*exam*/, OnVerdict /*done*/) {}
   // The store's closed timestamp: no write that starts now may get a timestamp at or below it.
   virtual kv::Timestamp ClosedTime() { return {}; }
   // Up to which time this replica has all writes, if it has applied the log up to `applied`.

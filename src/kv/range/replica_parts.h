@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "kv/concurrency/concurrency_manager.h"
+#include "kv/concurrency/reservation_table.h"
 #include "kv/raft/core.h"
 #include "kv/range/apply/proposal_budget.h"
 #include "kv/range/eval.h"
@@ -29,6 +30,7 @@ struct ReplicaStats {
   uint64_t deadlocks = 0;
   uint64_t lock_waits = 0;
   uint64_t reservation_waits = 0;
+  concurrency::ReservationCounts reservation_events = {};
   uint64_t throttled_writes = 0;
   uint64_t read_lease_recalls = 0;
   uint64_t applied_entries = 0;

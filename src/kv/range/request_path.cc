@@ -54,7 +54,7 @@ RequestPath::RequestPath(const ReplicaParts& parts, Proposer* proposer)
       proposer_(proposer),
       evaluator_(parts),
       follower_reads_(parts),
-      reservations_([this](const kv::TxnId& txn) { return parts_.concurrency.WaitsFrom(txn); }) {}
+      gate_(parts, &evaluator_, [this] { DrainResumed(); }) {}
 
 void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
   if (const char* why = Malformed(request)) {
@@ -77,7 +77,7 @@ void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
 bool RequestPath::ReadWithoutLatches(PendingRequest* pending) {
   const kv::BatchRequest& batch = pending->request;
   const bool is_alone =
-      kv::IsPlainRead(batch) && parts_.concurrency.requests() == 0 &&
+      kv::IsPlainRead(batch) && !batch.queueing.reserves() && parts_.concurrency.requests() == 0 &&
       parts_.state.intents().empty() && !CheckRead(parts_, batch) &&
       parts_.concurrency.Heartbeat(batch.txn.id, parts_.NowNs()) == concurrency::Liveness::kAlive;
   if (!is_alone) return false;
@@ -99,9 +99,11 @@ bool RequestPath::ReadWithoutLatches(PendingRequest* pending) {
 // Each attempt has an id of its own, because the concurrency manager is done with the earlier one.
 void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
   const RequestId id = pending->id = RequestId(next_request_++);
-  const PendingRequest& added = *(requests_[id] = std::move(pending));
+  PendingRequest& added = *(requests_[id] = std::move(pending));
   if (auto refusal = CheckRead(parts_, added.request)) return Respond(id, *std::move(refusal));
   if (AnswerWithoutLatches(added)) return;
+  if (auto refusal = gate_.WhyNotLockAtOnce(added)) return Respond(id, *std::move(refusal));
+  if (gate_.WaitsToLock(&added)) return DrainResumed();
   HandleOutcome(id, parts_.concurrency.Sequence(
                         id, Declare(added.request, parts_.lease.answered_early()), parts_.NowNs()));
   DrainResumed();
@@ -112,17 +114,21 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
   const kv::Request& first = pending.first();
   const kv::TxnMeta& txn = pending.request.txn;
   const RequestId id = pending.id;
-  if (std::holds_alternative<kv::RollbackRequest>(first)) {
-    Rollback(txn.id);
+  if (const auto* rollback = std::get_if<kv::RollbackRequest>(&first)) {
+    for (const kv::TxnId& reserver : rollback->reservers) ReleaseReservations(reserver);
+    if (rollback->reservers.empty()) Rollback(txn.id);
     Respond(id, OneReply(kv::EmptyReply{}));
+    DrainResumed();
   } else if (const auto* unlock = std::get_if<kv::UnlockRequest>(&first)) {
     parts_.concurrency.Unlock(txn.id, *unlock);
+    if (std::ranges::count(unlock->keys, 0U, &kv::KeyModes::modes) > 0) {
+      gate_.table().StopWaiting(txn.id, parts_.NowNs());
+    }
     Respond(id, OneReply(kv::EmptyReply{}));
     DrainResumed();
   } else if (const auto* reserve = std::get_if<kv::ReserveRequest>(&first)) {
-    if (reservations_.Reserve(id, txn.id, *reserve, parts_.NowNs())) {
-      Respond(id, OneReply(kv::CountReply{0}));
-    }
+    if (!gate_.WaitsToReserve(pending, *reserve)) Respond(id, OneReply(kv::CountReply{0}));
+    DrainResumed();
   } else if (const auto* committed = std::get_if<kv::CommittedRequest>(&first)) {
     for (const kv::Span& span : committed->spans) LearnCommit(txn, span);
     for (auto& [index, proposal] : proposals_) {
@@ -145,8 +151,10 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
         {storage::Cf::kData, storage::MvccBound(descriptor.span.start),
          storage::MvccBound(descriptor.span.end)}));
     Respond(id, OneReply(std::move(reply)));
-  } else if (std::holds_alternative<kv::WaitsRequest>(first)) {
-    Respond(id, OneReply(kv::WaitsReply{parts_.concurrency.WaitsFrom(txn.id)}));
+  } else if (const auto* waits = std::get_if<kv::WaitsRequest>(&first)) {
+    Respond(id, OneReply(kv::WaitsReply{waits->with_reservations
+                                            ? gate_.table().WaitsFrom(txn.id)
+                                            : parts_.concurrency.WaitsFrom(txn.id)}));
   } else {
     return false;
   }
@@ -156,6 +164,7 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
 void RequestPath::HandleOutcome(RequestId id, concurrency::SequenceResult outcome) {
   if (std::holds_alternative<concurrency::Wait>(outcome)) {
     ++parts_.stats.lock_waits;
+    if (gate_.table().has_waiters()) gate_.table().BreakCycles(parts_.NowNs());
     return;
   }
   if (auto* refused = std::get_if<concurrency::Refused>(&outcome)) {
@@ -199,6 +208,17 @@ bool RequestPath::WaitsForIntent(PendingRequest* pending) {
   pending->look_again_ns = wait->until_ns;
   parked_.Park(std::move(wait->key), Take(pending->id));
   DrainResumed();
+  return true;
+}
+
+// Returns true if the request waits, starts again or was refused.
+bool RequestPath::WaitsForReservations(PendingRequest* pending) {
+  if (auto refusal = gate_.WhyMoveAfterWait(pending)) {
+    if (!ForwardReadTimestamp(pending, *refusal)) Finish(pending->id, *std::move(refusal));
+    return true;
+  }
+  if (!gate_.WaitsToEvaluate(pending)) return false;
+  parts_.concurrency.Finish(pending->id);
   return true;
 }
 
@@ -270,7 +290,9 @@ void RequestPath::Evaluate(PendingRequest* pending) {
   if (refusal) return Finish(id, *std::move(refusal));
   WidenUncertainty(parts_.lease, &txn);
   if (!started) {
+    gate_.LookAhead(pending);
     if (!parts_.state.intents().empty() && WaitsForIntent(pending)) return;
+    if (WaitsForReservations(pending)) return;
     if (WaitsForReadLeases(pending) || WaitsForBudget(pending)) return;
     if (std::holds_alternative<kv::SplitRequest>(pending->first())) return EvaluateSplit(pending);
     if (kv::InfoOf(pending->first()).writes) {
@@ -313,13 +335,15 @@ void RequestPath::EvaluateSplit(PendingRequest* pending) {
 void RequestPath::FinishReads(PendingRequest* pending) {
   // Taken out, because a request whose timestamp is moved starts again.
   ReadBatch reads = std::exchange(pending->reads, {});
-  std::optional<kv::Refusal>& refusal = reads.refusal();
+  std::optional<kv::Refusal> refusal = gate_.WhyMoveAfterRead(pending, std::move(reads.refusal()));
   if (refusal && ForwardReadTimestamp(pending, *refusal)) return;
   ++parts_.stats.reads;
   // If the lease ended during the evaluation, the rows may be stale.
   if (!refusal && !parts_.lease.Serves()) refusal = kv::NotLeaseholder{};
   if (refusal) return Finish(pending->id, *std::move(refusal));
-  Finish(pending->id, reads.TakeReplies());
+  std::vector<kv::Reply> replies = reads.TakeReplies();
+  if (gate_.WaitsWithPages(pending, replies)) return parts_.concurrency.Finish(pending->id);
+  Finish(pending->id, std::move(replies));
 }
 
 // Moves a transaction's first read up to now, where nothing is newer or uncertain, instead of
@@ -431,10 +455,10 @@ void RequestPath::ReleaseAfterWrite(const PendingRequest& pending) {
     for (auto write = stage->writes.rbegin(); write != stage->writes.rend(); ++write) {
       parts_.concurrency.LetGo(txn, write->key);
     }
-    reservations_.NoteWrites(stage->writes);
+    gate_.table().NoteWrites(stage->writes);
     ReleaseReservations(txn);  // the next reader waits for the intents instead
   } else if (const auto* commit = std::get_if<kv::CommitRequest>(&pending.first())) {
-    reservations_.NoteWrites(commit->writes);
+    gate_.table().NoteWrites(commit->writes);
   }
   if (EndsTxn(pending.first(), *pending.reply)) EndTxn(txn);
 }
@@ -465,7 +489,8 @@ void RequestPath::AnswerEarly() {
         {.result = OneReply(*pending.reply),
          .read_ts = txn.read_ts,
          .observed_now = parts_.clock().Now(),
-         .awaited = {{parts_.options.range, gateway->id.value(), proposal.term, index}}});
+         .awaited = {{parts_.options.range, gateway->id.value(), proposal.term, index}},
+         .queued = pending.queue.result});
   }
   DrainResumed();
 }
@@ -482,7 +507,7 @@ void RequestPath::OnLeadershipChanged(uint64_t term) {
   if (leader_term_ != 0) {
     AbandonProposals();
     parts_.concurrency.Clear();
-    AnswerReservations(reservations_.Clear());
+    gate_.table().Clear();
     WakeAll();  // to be told who leads now
     DrainResumed();
   }
@@ -492,7 +517,8 @@ void RequestPath::OnLeadershipChanged(uint64_t term) {
 void RequestPath::Close() {
   follower_reads_.Close();
   AbandonProposals();
-  reservations_.Clear();
+  gate_.table().Clear();
+  while (gate_.table().has_woken()) gate_.table().TakeWoken();
   parked_.WakeDue(INT64_MAX);
   while (parked_.has_woken()) {
     std::unique_ptr<PendingRequest> pending = parked_.TakeWoken();
@@ -530,7 +556,7 @@ void RequestPath::EndWaits() {
 void RequestPath::Tick(int64_t now_ns) {
   if (parts_.raft.IsStalled()) EndWaits();
   parts_.concurrency.Tick(now_ns);
-  if (!reservations_.empty()) AnswerReservations(reservations_.Tick(now_ns));
+  gate_.Tick(now_ns);
   if (parked_.has_parked() || !parts_.state.intents().empty()) WakeDue(now_ns);
   DrainResumed();
 }
@@ -554,7 +580,8 @@ void RequestPath::Respond(RequestId id, Result result) {
       refusal != nullptr && std::holds_alternative<kv::WrongRange>(*refusal);
   kv::BatchResponse response{.result = std::move(result),
                              .read_ts = pending->request.txn.read_ts,
-                             .observed_now = parts_.clock().Now()};
+                             .observed_now = parts_.clock().Now(),
+                             .queued = std::move(pending->queue.result)};
   if (!is_wrong_range) return pending->done(std::move(response));
   parts_.host().FindRanges(std::move(pending->request),
                            [done = std::move(pending->done), response = std::move(response)](
@@ -588,20 +615,25 @@ void RequestPath::EndTxn(const kv::TxnId& txn) {
 }
 
 void RequestPath::ReleaseReservations(const kv::TxnId& txn) {
-  if (!reservations_.empty()) AnswerReservations(reservations_.Release(txn, parts_.NowNs()));
+  if (!gate_.table().empty()) gate_.table().Release(txn, parts_.NowNs());
 }
 
-void RequestPath::AnswerReservations(
-    const std::vector<concurrency::ReservationTable::Woken>& woken) {
-  for (const auto& [id, saw_write] : woken) {
+void RequestPath::ResumeAfterReservations(const ReservationGate::Table::Outcome& outcome) {
+  const RequestId id = outcome.id;
+  PendingRequest& pending = *requests_.at(id);
+  if (std::holds_alternative<kv::ReserveRequest>(pending.first())) {
     // The gateway moves its read timestamp to this node's clock, so that must be a good one.
-    if (auto refusal = CheckRead(parts_, requests_.at(id)->request)) {
-      Respond(id, *std::move(refusal));
-    } else {
-      ++parts_.stats.reservation_waits;
-      Respond(id, OneReply(kv::CountReply{saw_write ? 1U : 0U}));
-    }
+    if (auto refusal = CheckRead(parts_, pending.request)) return Respond(id, *std::move(refusal));
+    ++parts_.stats.reservation_waits;
+    const bool saw_write = outcome.queued.wait == kv::WaitOutcome::kSawWrite;
+    return Respond(id, OneReply(kv::CountReply{saw_write ? 1U : 0U}));
   }
+  // Nobody would release its locks. A write finds out by itself what has become of its transaction.
+  if (outcome.txn_ended && !kv::InfoOf(pending.first()).writes) {
+    return Respond(id, kv::Refusal(kv::TxnAborted{"the transaction has ended"}));
+  }
+  gate_.OnWoken(outcome, &pending);
+  Sequence(Take(id));
 }
 
 void RequestPath::WakeDue(int64_t now_ns) {
@@ -625,6 +657,10 @@ void RequestPath::DrainSlice() {
       Sequence(parked_.TakeWoken());
       continue;
     }
+    if (gate_.table().has_woken()) {
+      ResumeAfterReservations(gate_.table().TakeWoken());
+      continue;
+    }
     concurrency::Resumed next = std::move(resumed_[next_resumed_++]);
     concurrency::SequenceResult outcome;
     if (auto* proceed = std::get_if<concurrency::Proceed>(&next.outcome)) {
@@ -638,7 +674,7 @@ void RequestPath::DrainSlice() {
 }
 
 bool RequestPath::HasResumed() {
-  if (parked_.has_woken()) return true;
+  if (parked_.has_woken() || gate_.table().has_woken()) return true;
   if (next_resumed_ == resumed_.size()) {
     resumed_ = parts_.concurrency.TakeResumed();
     next_resumed_ = 0;

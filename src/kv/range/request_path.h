@@ -29,11 +29,11 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "kv/concurrency/reservation_table.h"
 #include "kv/range/apply/proposer.h"
 #include "kv/range/eval/evaluator.h"
 #include "kv/range/leases/follower_reads.h"
 #include "kv/range/pending_request.h"
+#include "kv/range/reservation_gate.h"
 
 namespace steno::range {
 
@@ -83,6 +83,7 @@ class RequestPath {
   bool AnswerWithoutLatches(const PendingRequest& pending);
   void HandleOutcome(RequestId id, concurrency::SequenceResult outcome);
   bool WaitsForIntent(PendingRequest* pending);
+  bool WaitsForReservations(PendingRequest* pending);
   bool WaitsForReadLeases(PendingRequest* pending);
   bool WaitsForBudget(PendingRequest* pending);
   void ParkUntilTick(PendingRequest* pending);
@@ -106,8 +107,7 @@ class RequestPath {
   // Releases the transaction's locks and reservations.
   void EndTxn(const kv::TxnId& txn);
   void ReleaseReservations(const kv::TxnId& txn);
-  // Answers requests that have waited for a reservation.
-  void AnswerReservations(const std::vector<concurrency::ReservationTable::Woken>& woken);
+  void ResumeAfterReservations(const ReservationGate::Table::Outcome& outcome);
   void EndWaits();
   void WakeDue(int64_t now_ns);
   void DrainResumed();
@@ -122,8 +122,8 @@ class RequestPath {
   uint64_t next_request_ = 1;
   absl::flat_hash_map<RequestId, std::unique_ptr<PendingRequest>> requests_;
   ParkedRequests parked_;
-  concurrency::ReservationTable reservations_;  // its waiters are in requests_
-  std::map<uint64_t, Proposal> proposals_;      // by log index
+  ReservationGate gate_;                    // its waiters are in requests_
+  std::map<uint64_t, Proposal> proposals_;  // by log index
   // Admitted or refused after a wait. Those from next_resumed_ on have yet to continue.
   std::vector<concurrency::Resumed> resumed_;
   size_t next_resumed_ = 0;

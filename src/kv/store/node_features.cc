@@ -25,6 +25,8 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kShortCommits:
     case kv::Feature::kSpareLocks:
       return kv::ClusterFormat::kBoundRoutines;
+    case kv::Feature::kReservingReads:
+      return kv::ClusterFormat::kEighth;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
       break;
@@ -61,6 +63,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kSnapshotWindow:
     case kv::Feature::kShortCommits:
     case kv::Feature::kSpareLocks:
+    case kv::Feature::kReservingReads:
       break;  // they rule out a downgrade
   }
   return false;

@@ -92,6 +92,8 @@ struct StoreOptions {
   // Somebody waits for an intent: the gateway of its transaction is to know. Must not block. May
   // be empty: the gateway settles what it has committed all the same, some milliseconds later.
   std::function<void(const kv::IntentMet&)> on_intent_met;
+  // Asks gateways about a wait for reservations. Must not block. If empty, waits last longer.
+  std::function<void(kv::WaitExam, absl::AnyInvocable<void(kv::WaitVerdict)>)> examine_wait;
   // If null, every write changes all columns of its key.
   kv::ColumnComparer compare_columns = nullptr;
 };

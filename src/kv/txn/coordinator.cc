@@ -31,11 +31,17 @@ bool GoesOn(const Reply& reply) {
   return page != nullptr && page->resume.has_value();
 }
 
-std::vector<Span> PointsOf(std::span<const Key> keys) {
-  std::vector<Span> points;
-  points.reserve(keys.size());
-  for (const Key& key : keys) points.push_back(Span::Point(key));
-  return points;
+// A schema change holds its table, and a long job must not make transactions wait for it.
+bool MayReserveIn(const ReadView& view) {
+  return !view.is_fixed && !view.defines && !view.is_long;
+}
+
+kv::Queueing QueueingOfGets(TxnState* txn, const ReadView& view, kv::KeyView first, size_t keys,
+                            const kv::GetOptions& options, kv::ColumnMask columns) {
+  if (options.wait != kv::WaitPolicy::kBlock || options.only_presence) return {};
+  if (options.lock != LockStrength::kNone) return txn->reservations().ForLocks();
+  return txn->reservations().ForRead(
+      {.key = first, .count = keys, .columns = columns, .may_reserve = MayReserveIn(view)});
 }
 
 GetResult FromBuffer(const std::optional<std::string>& write) {
@@ -134,11 +140,13 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = txn_.writes().Find(key, options.snapshot))
       co_return FromBuffer(*write);
-    if (!options.only_presence && txn_.sites().NoteRead(key))
-      co_await sender_.Reserve(PointsOf({&key, 1}));
+  }
+  const kv::Queueing queueing = QueueingOfGets(&txn_, *views_.current(), key, 1, options, columns);
+  if (options.lock == LockStrength::kNone) {
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
-    if (!options.only_presence && !options.newest && sender_.TryRead(key, columns, {}, &read)) {
+    if (!options.only_presence && !options.newest &&
+        sender_.TryRead(key, columns, {}, queueing, &read)) {
       if (!read.found) co_return GetResult{};
       co_return GetResult{.value = std::move(bytes), .version = read.version};
     }
@@ -156,7 +164,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
   }
-  const ReadExtras extras{.locks_only_absence = options.locks_only_absence};
+  const ReadExtras extras{.queueing = queueing, .locks_only_absence = options.locks_only_absence};
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
                       co_await sender_.SendReads(view, std::move(requests), extras));
   bool counts = false;
@@ -168,11 +176,12 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
 
 std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
                                         std::span<const kv::Guard> guards, std::string* value) {
-  if (txn_.sites().NoteRead(key) || sender_.deferred().is_due())
-    return std::nullopt;  // it may have to wait
+  if (sender_.deferred().is_due()) return std::nullopt;
   if (views_.fix_is_due_for_key() && !views_.TryFixTimeAlone()) return std::nullopt;
   kv::LocalValue found{.bytes = value};
-  if (!sender_.TryRead(key, ColumnsOf({.columns = columns}), guards, &found)) return std::nullopt;
+  columns = ColumnsOf({.columns = columns});
+  const kv::Queueing queueing = QueueingOfGets(&txn_, *views_.current(), key, 1, {}, columns);
+  if (!sender_.TryRead(key, columns, guards, queueing, &found)) return std::nullopt;
   return found.found;
 }
 
@@ -213,8 +222,6 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
       return std::tie(keys[a], a) < std::tie(keys[b], b);
     };
     if (options.locks_max == 0) std::ranges::sort(asked, by_key);
-  } else if (!asked.empty() && !options.only_presence && txn_.sites().NoteRead(keys[0])) {
-    co_await sender_.Reserve(PointsOf(keys));
   }
   CO_RETURN_IF_ERROR(
       co_await SendGets(std::move(keys), std::move(asked), options, at_once, &results));
@@ -244,11 +251,14 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
     for (size_t i = begin; i < end; ++i) {
       requests.emplace_back(kv::GetRequest{keys[asked[i]], options.lock, options.wait, columns});
     }
+    const kv::Queueing queueing =
+        QueueingOfGets(&txn_, *view, keys[asked[begin]], asked.size(), options, columns);
     Task<KvResult<std::vector<Reply>>> send =
         at_once ? sender_.LockAtOnce(view, std::move(requests), options.locks_only_absence)
                 : sender_.SendReads(view, std::move(requests),
                                     {.value_bytes_max = is_limited ? bytes_left : 0,
                                      .locks_max = options.locks_max,
+                                     .queueing = queueing,
                                      .locks_only_absence = options.locks_only_absence});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     if (options.locks_max > 0) results->resize(replies.size());
@@ -301,7 +311,16 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
   ReadExtras extras{.program = ProgramFor(spans, options)};
-  if (count > 0 && txn_.sites().NoteRead(spans[0].start)) co_await sender_.Reserve(spans);
+  const bool will_lock = options.will_lock != LockStrength::kNone;
+  if (txn_.is_weak()) {
+    if (will_lock) extras.queueing = txn_.reservations().ForLocks();
+  } else if (count > 0) {
+    extras.queueing = txn_.reservations().ForRead({.key = spans[0].start,
+                                                   .count = spans.size(),
+                                                   .is_scan = true,
+                                                   .may_reserve = MayReserveIn(*views_.current()),
+                                                   .will_lock = will_lock});
+  }
   ReadViewPtr view = views_.current();
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await views_.ViewForChecks());
@@ -347,21 +366,15 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   co_return pages;
 }
 
-void Coordinator::NameStatement(uint64_t fingerprint, int64_t patience_us) {
-  const bool may_reserve = !txn_.is_weak() && !txn_.options().read_only &&
-                           context_->features->Has(kv::Feature::kReservations);
-  txn_.sites().BeginStatement(may_reserve ? fingerprint : 0, patience_us);
-}
-
 void Coordinator::Put(Key key, std::string value) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) views_.current()->defines = true;
-  txn_.sites().NoteWrite(key);
+  txn_.reservations().NoteWrite(key);
   txn_.writes().Write(std::move(key), std::move(value));
 }
 
 void Coordinator::Delete(Key key) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) views_.current()->defines = true;
-  txn_.sites().NoteWrite(key);
+  txn_.reservations().NoteWrite(key);
   txn_.writes().Write(std::move(key), std::nullopt);
 }
 

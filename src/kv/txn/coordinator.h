@@ -40,7 +40,7 @@ class Coordinator final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return context_->router->ranges().Cut(std::move(span), parts);
   }
-  void NameStatement(uint64_t fingerprint, int64_t patience_us) override;
+  void SetWaitRules(const kv::WaitRules& rules) override { txn_.reservations().SetRules(rules); }
   void HideReads(bool hidden) override { sender_.deferred().Allow(hidden); }
   kv::ViewPtr BeginView(kv::ViewTime time) override;
   void UseView(kv::ViewPtr view) override {

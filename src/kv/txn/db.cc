@@ -11,6 +11,7 @@
 #include "kv/api/txn_retries.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/lock/wait_exam.h"
 #include "kv/txn/read/change_reader.h"
 #include "kv/txn/read/historical_txn.h"
 #include "kv/txn/txn_ids.h"
@@ -36,7 +37,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       deadlocks_(router, clock, executor, &background_),
       guard_holds_(router, clock, executor, &background_),
       open_reads_(clock),
-      contended_(&clock->clock()),
+      reservers_(router, &clock->clock(), executor, &background_),
       commit_news_(router, executor, &background_, options.features),
       settle_together_(router, &clock->clock(), executor, &background_, options.features),
       clock_exchange_(router, clock, executor, &background_, options.peers,
@@ -59,6 +60,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .settle_together = &settle_together_,
                .loads = &loads_,
                .contended = &contended_,
+               .reservers = &reservers_,
                .features = options.features,
                .overflow = options.overflow,
                .thresholds = options.thresholds,
@@ -121,18 +123,25 @@ Task<KvResult<int64_t>> GatewayDb::AllocateIds(std::string counter, int64_t coun
 
 std::optional<kv::BatchResponse> GatewayDb::Answer(const kv::BatchRequest& request) {
   if (request.requests.empty()) return std::nullopt;
-  if (!std::holds_alternative<kv::WantsRequest>(request.requests[0])) return std::nullopt;
+  const auto* const question = std::get_if<kv::WantsRequest>(request.requests.data());
+  if (question == nullptr) return std::nullopt;
   kv::BatchResponse response;
   const kv::TxnId& txn = request.txn.id;
   kv::WantsReply wants{deadlocks_.Wants(txn), open_commits_.Has(txn)};
-  // It may have committed, and somebody has met what is left of that.
-  if (wants.keys.empty() && txn != kNoTxn) OnOwnIntentMet({txn, {}, request.txn.read_ts});
+  if (question->inquiry != kv::Inquiry::kLocks) {
+    reservers_.Answer(request.txn, *question, &wants);
+  } else if (wants.keys.empty() && txn != kNoTxn) {
+    // It may have committed, and somebody has met what is left of that.
+    OnOwnIntentMet({txn, {}, request.txn.read_ts});
+  }
   response.result = std::vector<kv::Reply>{std::move(wants)};
   response.observed_now = clock_->Now();
   return response;
 }
 
 void GatewayDb::OnOwnIntentMet(const kv::IntentMet& met) {
+  // Another part of its commit may wait for a reservation, and a younger commit would give up.
+  reservers_.HurryCommit(met.txn);
   if (!commit_news_.OnMet(met)) settle_together_.Hurry();
 }
 
@@ -142,6 +151,16 @@ void GatewayDb::OnIntentMet(const kv::IntentMet& met) {
     (void)co_await router->AskGateway(id, committed_at);
   };
   background_.Start(context_.executor, tell(context_.router, met.txn, met.committed_at));
+}
+
+void GatewayDb::ExamineWait(kv::WaitExam exam, absl::AnyInvocable<void(kv::WaitVerdict)> done) {
+  const auto examine = [](Task<kv::WaitVerdict> verdict,
+                          absl::AnyInvocable<void(kv::WaitVerdict)> answer) -> Task<void> {
+    answer(co_await verdict);
+  };
+  background_.Spawn(
+      context_.executor,
+      examine(Examine(context_.router, &deadlocks_, std::move(exam)), std::move(done)));
 }
 
 void GatewayDb::SettleLeftBehind(std::vector<kv::IntentInWay> intents) {

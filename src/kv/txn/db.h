@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "absl/base/thread_annotations.h"
+#include "absl/functional/any_invocable.h"
 #include "absl/synchronization/mutex.h"
 #include "base/rng.h"
 #include "kv/api/export.h"
@@ -26,6 +26,7 @@
 #include "kv/txn/commit/open_commits.h"
 #include "kv/txn/commit/settle_together.h"
 #include "kv/txn/lock/deadlock_watch.h"
+#include "kv/txn/lock/open_reservers.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {
@@ -82,6 +83,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   void SettleLeftBehind(std::vector<kv::IntentInWay> intents);
   // Somebody waits for an intent. It may be any gateway's. Does not block.
   void OnIntentMet(const kv::IntentMet& met);
+  // Answers a range's questions about a wait for reservations. Does not block.
+  void ExamineWait(kv::WaitExam exam, absl::AnyInvocable<void(kv::WaitVerdict)> done);
   // The node is about to end: what it commits is settled at once.
   void Drain() { settle_together_.HurryOnly(); }
   // The answer to what other gateways ask this one; nothing: the request is for a range.
@@ -105,6 +108,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   OpenReads open_reads_;
   OpenCommits open_commits_;
   ContendedSites contended_;
+  OpenReservers reservers_;
   CommitNews commit_news_;
   CommitRouteCounts commit_routes_;
   SettleTogether settle_together_;

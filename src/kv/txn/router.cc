@@ -188,6 +188,8 @@ int64_t Router::PauseNs(int64_t pause_us) {
 NodeId Router::FollowerFor(const RangeEntry& entry, const BatchRequest& batch,
                            const ReadTime* time) const {
   if (entry.leaseholder == options_.self || batch.requests.empty()) return {};
+  // Only the leaseholder has reservations. Under a read lease, shared reads do without.
+  if (batch.queueing.reserves() && batch.queueing.reserve == kv::ReserveMode::kExclusive) return {};
   const bool reads = kv::IsPlainRead(batch);
   if (reads && batch.txn.is_historical() && options_.nearest) {
     const NodeId nearest = options_.nearest(entry.replicas);
@@ -350,13 +352,14 @@ Task<RoutedResponse> Router::Route(const BatchRequest& batch, const ReadTime* ti
   }
 }
 
-Task<std::optional<kv::WantsReply>> Router::AskGateway(kv::TxnId txn, kv::Timestamp committed_at) {
+Task<std::optional<kv::WantsReply>> Router::AskGateway(kv::TxnId txn, kv::Timestamp committed_at,
+                                                       kv::WantsRequest request) {
   const NodeId gateway = GatewayOf(txn);
   if (!gateway.valid()) co_return std::nullopt;
   kv::BatchRequest batch;
   batch.txn.id = txn;
   batch.txn.read_ts = committed_at;
-  batch.requests.emplace_back(kv::WantsRequest{});
+  batch.requests.emplace_back(std::move(request));
   std::optional<BatchResponse> response =
       co_await options_.nodes->SendTo(gateway, std::move(batch));
   if (!response.has_value() || !response->ok() || response->replies().empty()) {

@@ -150,7 +150,11 @@ class Router {
 
   // What the transaction does now, by the word of its gateway; nothing: that does not answer.
   // `committed_at`: see kv::IntentMet.
-  Task<std::optional<kv::WantsReply>> AskGateway(kv::TxnId txn, kv::Timestamp committed_at = {});
+  Task<std::optional<kv::WantsReply>> AskGateway(kv::TxnId txn, kv::Timestamp committed_at = {}) {
+    return AskGateway(txn, committed_at, kv::WantsRequest());
+  }
+  Task<std::optional<kv::WantsReply>> AskGateway(kv::TxnId txn, kv::Timestamp committed_at,
+                                                 kv::WantsRequest request);
 
   // Destroys the unfinished tasks, under the conditions of the destructor. They may hold
   // transactions of RouterOptions::look_up, whose Db is destroyed before the router.

@@ -57,6 +57,9 @@ class Cutter {
     }
     BatchPart& part = PartOf(scan.span.start);
     Add(&part, std::move(scan));
+    // Two that reserve the same ranges in one order cannot wait for each other.
+    part.waits |=
+        batch_.queueing.reserves() && batch_.queueing.reserve == kv::ReserveMode::kExclusive;
     part.places.back().border = std::move(border);
   }
   void operator()(const kv::ExportRequest& r) {
@@ -177,6 +180,7 @@ class Cutter {
       it->second.batch.txn = batch_.txn;
       it->second.batch.program = batch_.program;
       it->second.batch.anchor = batch_.anchor;
+      it->second.batch.queueing = batch_.queueing;
       // Two parts would read at two times.
       it->second.batch.txn.can_forward_read_ts = false;
       it->second.batch.txn.can_pass_newer = false;
@@ -292,6 +296,7 @@ kv::BatchResponse JoinResponses(const kv::BatchRequest& batch, const std::vector
   for (size_t i = 0; i < parts.size(); ++i) {
     if (!responses[i].has_value()) continue;
     kv::BatchResponse& response = *responses[i];
+    whole.queued.Add(response.queued);
     // A record that is final decides, whatever ranges say that know only intents.
     if (IsFinal(response)) {
       whole.result = std::move(response.result);

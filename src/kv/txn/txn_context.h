@@ -24,6 +24,7 @@ class CommitRouteCounts;
 class DeadlockWatch;
 class LoadSplitter;
 class OpenCommits;
+class OpenReservers;
 class SettleTogether;
 
 struct TxnContext {
@@ -41,6 +42,7 @@ struct TxnContext {
   SettleTogether* settle_together = nullptr;
   LoadSplitter* loads = nullptr;
   ContendedSites* contended = nullptr;
+  OpenReservers* reservers = nullptr;
   const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;

@@ -28,7 +28,7 @@ TxnState::TxnState(const TxnContext* context, kv::TxnId id, kv::TxnOptions optio
     : context_(context),
       id_(id),
       options_(std::move(options)),
-      sites_(context->contended),
+      reservations_(context, id, options_),
       writes_({.space = context->overflow,
                .memory_bytes_max = context->thresholds.memory_bytes,
                .memory_keys_max = kBufferedCommands * context->thresholds.command_keys}) {}
@@ -63,8 +63,9 @@ std::optional<Error> TxnState::CheckUsable() const {
 Error TxnState::Fail(Error error) {
   if (EndsTxn(error.kind) && !failure_) {
     failure_ = error;
-    if (error.kind == kv::ErrorKind::kRetry) sites_.OnConflict(error.key);
+    if (error.kind == kv::ErrorKind::kRetry) reservations_.OnConflict(error.key);
     // The client may take its time to hear of it.
+    reservations_.Release();
     ReleaseLocks();
   }
   return error;
@@ -114,12 +115,14 @@ Task<void> TxnState::LockBeside(kv::Key key, kv::LockStrength lock) {
 void TxnState::LetGo(std::span<const kv::Write> staged) {
   ended_ = true;
   context_->open_reads->End(&pins_);
+  reservations_.Release();
   ReleaseLocks(staged);
 }
 
 void TxnState::OnCommitted(kv::RangeId range) {
   ended_ = true;
   context_->open_reads->End(&pins_);
+  reservations_.Release(range);
   if (!may_hold_locks_.exchange(false)) return;
   std::vector<kv::Span> locks =
       context_->router->ranges().Outside(range, context_->heartbeater->Forget(id_));

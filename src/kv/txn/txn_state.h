@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "kv/txn/bulk/bulk_writes.h"
+#include "kv/txn/lock/txn_reservations.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {
@@ -30,7 +31,7 @@ class TxnState {
   BulkWrites& bulk() { return bulk_; }
   // Waits for the chunk that is on its way.
   Task<kv::KvResult<bool>> ChunkArrived();
-  ReadSites& sites() { return sites_; }
+  TxnReservations& reservations() { return reservations_; }
 
   // The error of any operation now, if it has to fail.
   std::optional<kv::Error> CheckUsable() const;
@@ -75,7 +76,7 @@ class TxnState {
   const kv::TxnOptions options_;
   OpenReads::Owner pins_;
   std::optional<OpenReads::Pin> bulk_pin_;
-  ReadSites sites_;
+  TxnReservations reservations_;
   WriteBuffer writes_;
   BulkWrites bulk_;
   kv::TxnCosts costs_;

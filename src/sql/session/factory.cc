@@ -52,7 +52,8 @@ Task<SqlStatus> RunInOwnSession(const SessionServices* services, OwnSession own,
   options.user = kRootRole;
   options.database = database->name;
   options.settings = {{"application_name", own.application_name},
-                      {"default_transaction_isolation", "serializable"}};
+                      {"default_transaction_isolation", "serializable"},
+                      {"steno.reservation_timeout", "0"}};
   options.process_id = static_cast<int32_t>(own.process_id);
   SessionImpl session(services, std::move(options), *database, {}, own.rng);
   SqlStatus done = session.Start({});

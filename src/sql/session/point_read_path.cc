@@ -121,7 +121,7 @@ std::optional<bool> PointReadPath::ReadInBlock(const PreparedStatement& statemen
   if (!statement.plan->dependencies.empty()) state_.tables().NoteRead(kv, statement.plan);
   if (services_.table_locks->any()) return std::nullopt;
   txn_.BeginStatement();
-  kv->NameStatement(statement.fingerprint(), INT64_MAX);
+  kv->SetWaitRules(WaitRulesFor(/*in_block=*/true));
   return kv->TryGet(read_.key, statement.quick->columns(), statement.quick->guards(), &read_.value);
 }
 

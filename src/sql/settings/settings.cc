@@ -171,6 +171,7 @@ bool IsIdentity(std::string_view name) {
 int64_t* TimeoutOf(std::string_view name, Timeouts* timeouts) {
   if (name == "statement_timeout") return &timeouts->statement_ms;
   if (name == "lock_timeout") return &timeouts->lock_ms;
+  if (name == kv::kReservationTimeout.name) return &timeouts->reservation_ms;
   if (name == "transaction_timeout") return &timeouts->transaction_ms;
   if (name == "idle_session_timeout") return &timeouts->idle_session_ms;
   if (name == "idle_in_transaction_session_timeout") {
@@ -238,8 +239,9 @@ Settings::Settings(std::string user, const kv::ClusterSettings* cluster) : clust
   startup_["session_authorization"] = RememberRole({}, std::move(user));
   for (const char* name : {"TimeZone", "role"}) Apply(name);
   if (cluster == nullptr) return;
-  // Clients choose their queries by the version and the level once, so a session keeps both.
-  for (const kv::ClusterSetting* setting : {&kv::kPostgresVersion, &kv::kDefaultIsolation}) {
+  // Clients choose their queries by the version and the level once, so a session keeps these.
+  for (const kv::ClusterSetting* setting :
+       {&kv::kPostgresVersion, &kv::kDefaultIsolation, &kv::kReservationTimeout}) {
     SetInitial(std::string(setting->name), kv::SettingText(*setting, cluster->Get(*setting)));
   }
 }
@@ -476,7 +478,7 @@ void Settings::Undo(const Change& change) {
 
 void Settings::BeginTransaction() {
   in_transaction_ = true;
-  if (default_isolation_ != "serializable") {
+  if (!default_isolation_.empty()) {
     Put(true, "transaction_isolation", default_isolation_);
     Apply("transaction_isolation");
   }
@@ -550,7 +552,8 @@ void Settings::Apply(const std::string& name) {
   } else if (name == "default_transaction_read_only") {
     default_read_only_ = *value == "on";
   } else if (name == "default_transaction_isolation") {
-    default_isolation_ = *value;
+    const bool is_named = session_.contains(name) || std::ranges::count(set_by_client_, name) > 0;
+    default_isolation_ = is_named || *value != "serializable" ? *value : "";
   } else if (name == "transaction_isolation") {
     isolation_ = *value == "serializable"      ? kv::Isolation::kSerializable
                  : *value == "repeatable read" ? kv::Isolation::kRepeatableRead

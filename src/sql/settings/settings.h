@@ -37,6 +37,7 @@ struct Timeouts {
   int64_t idle_in_transaction_session_ms = 0;
   int64_t idle_session_ms = 0;
   int64_t transaction_ms = 0;
+  int64_t reservation_ms = kv::kReservationTimeout.default_value;  // here 0 is no wait
 };
 
 class Settings {
@@ -194,7 +195,9 @@ class Settings {
   std::optional<int64_t> own_log_min_duration_ms_;  // none: the cluster's
   bool default_read_only_ = false;
   bool read_only_ = false;
-  std::string default_isolation_ = "serializable";
+  // Empty: it is SERIALIZABLE, and the client has not named it. So transaction_isolation is local
+  // in a SERIALIZABLE transaction only if the client has asked for that level.
+  std::string default_isolation_;
   kv::Isolation isolation_ = kv::Isolation::kSerializable;
   std::string min_messages_ = "notice";
   std::vector<std::string> search_path_;

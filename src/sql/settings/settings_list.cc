@@ -370,6 +370,7 @@ steno.listen_from|string||user||||
 steno.max_staleness|integer|ms|user|0|0|86400000|
 steno.postgres_version|integer||user|15|15|18|
 steno.pushdown|enum||user|auto|||off,auto,on
+steno.reservation_timeout|integer|ms|user|5000|0|600000|
 steno.run_as_owner|bool||backend|off|||
 steno.strict|bool||user|off|||
 subtransaction_buffers|integer|8kB|postmaster|0|0|131072|

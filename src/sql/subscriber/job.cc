@@ -131,7 +131,7 @@ Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
       "SET session_replication_role = replica; SET search_path = ''; SET statement_timeout = 0; "
       "SET lock_timeout = 0; SET default_transaction_read_only = off; SET TimeZone = 'UTC'; "
       "SET default_transaction_isolation = serializable; SET IntervalStyle = postgres; "
-      "SET extra_float_digits = 3";
+      "SET extra_float_digits = 3; SET steno.reservation_timeout = 0";
   const auto set = co_await local->Run(std::move(setup));
   if (set.has_value()) co_return local;
   co_await local->Close();

@@ -504,9 +504,7 @@ class TemporaryTxn final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return txn_->CutAtRanges(std::move(span), parts);
   }
-  void NameStatement(uint64_t fingerprint, int64_t patience_us) override {
-    txn_->NameStatement(fingerprint, patience_us);
-  }
+  void SetWaitRules(const kv::WaitRules& rules) override { txn_->SetWaitRules(rules); }
   void HideReads(bool hidden) override { txn_->HideReads(hidden); }
   kv::ViewPtr BeginView(kv::ViewTime time) override { return txn_->BeginView(time); }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }

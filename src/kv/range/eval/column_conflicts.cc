@@ -71,6 +71,12 @@ absl::StatusOr<std::optional<kv::RefreshFailed>> FindColumnChange(const kv::Colu
   return std::nullopt;
 }
 
+absl::StatusOr<kv::ColumnMask> ColumnsChangedBy(const kv::Write& write,
+                                                const EvalContext& context) {
+  ASSIGN_OR_RETURN(const kv::GetReply replaced, ReadReplaced(write.key, context));
+  return ColumnsChanged(replaced.value, write.value, context);
+}
+
 absl::StatusOr<kv::Timestamp> MaxReadAgainst(const kv::Write& write, kv::Timestamp wanted,
                                              const EvalContext& context) {
   const auto max_read = [&](kv::ColumnMask changed) {
@@ -78,8 +84,8 @@ absl::StatusOr<kv::Timestamp> MaxReadAgainst(const kv::Write& write, kv::Timesta
   };
   const kv::Timestamp of_any_column = max_read(kv::kAllColumns);
   if (of_any_column < wanted || of_any_column == max_read(0)) return of_any_column;
-  ASSIGN_OR_RETURN(const kv::GetReply replaced, ReadReplaced(write.key, context));
-  return max_read(ColumnsChanged(replaced.value, write.value, context));
+  ASSIGN_OR_RETURN(const kv::ColumnMask changed, ColumnsChangedBy(write, context));
+  return max_read(changed);
 }
 
 }  // namespace steno::range

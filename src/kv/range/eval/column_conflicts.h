@@ -21,6 +21,9 @@ absl::StatusOr<std::optional<kv::RefreshFailed>> FindColumnChange(const kv::Colu
                                                                   const EvalContext& context,
                                                                   int64_t* steps);
 
+// Returns the columns in which the write differs from the newest version.
+absl::StatusOr<kv::ColumnMask> ColumnsChangedBy(const kv::Write& write, const EvalContext& context);
+
 // Returns the highest read that the write has to go above. A result below `wanted` may be higher
 // than necessary, which saves comparing the values.
 absl::StatusOr<kv::Timestamp> MaxReadAgainst(const kv::Write& write, kv::Timestamp wanted,

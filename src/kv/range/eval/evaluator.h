@@ -24,10 +24,9 @@ class Evaluator {
   bool ContinueReads(const PendingRequest& pending, ReadBatch* reads);
   // Returns DiskFull if the node may not take what the request writes.
   std::optional<kv::Refusal> CheckSpace(const PendingRequest& pending) const;
-
- private:
   EvalContext Context(const PendingRequest& pending);
 
+ private:
   const ReplicaParts& parts_;
   QuietKeys quiet_;
 };

@@ -54,6 +54,17 @@ void StoreHost::OnIntentMet(const kv::IntentMet& met) {
   if (options().on_intent_met) options().on_intent_met(met);
 }
 
+void StoreHost::ExamineWait(kv::WaitExam exam, OnVerdict done) {
+  if (!options().examine_wait) return;
+  options().examine_wait(
+      std::move(exam), [scheduler = &services_.scheduler, replica = replica_,
+                        done = std::move(done)](kv::WaitVerdict verdict) mutable {
+        scheduler->Post(replica, [done = std::move(done), verdict = std::move(verdict)]() mutable {
+          done(verdict);
+        });
+      });
+}
+
 bool StoreHost::MayLead(kv::NodeId node) {
   const std::map<kv::NodeId, PeerStatus> peers = options().messenger->Peers();
   const auto it = peers.find(node);

@@ -72,6 +72,7 @@ Task<void> CommitRound::SendNodeBatch(Group* group) {
   };
   std::ranges::for_each(group->checks, add);
   for (const size_t i : group->writes) add(writes_[i].batch);
+  if (!group->writes.empty()) batch.queueing = stage_->queueing;
   const std::vector<kv::RangeId> ranges = batch.ranges;
   std::optional<kv::BatchResponse> response =
       co_await context_->router->AskOnce(group->node, std::move(batch));
@@ -97,6 +98,7 @@ Task<void> CommitRound::SendNodeBatch(Group* group) {
     } else if (IsFinalRefusal(*refusal)) {
       own.emplace().result = *refusal;
     }
+    if (own.has_value()) own->queued = response->queued;
   }
 }
 

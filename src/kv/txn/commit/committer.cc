@@ -67,6 +67,17 @@ Timestamp Committer::Counted(Timestamp committed_at) {
   return committed_at;
 }
 
+void Committer::AddSerializableReads(const std::vector<kv::Guard>& guards,
+                                     kv::CommitRequest* commit) {
+  kv::RefreshRequest reads = views_.current()->ToRefresh();
+  commit->reads = std::move(reads.spans);
+  commit->column_reads = std::move(reads.column_reads);
+  commit->held = locks_.held().ToProve(/*proves_locks=*/false);
+  commit->held.keys.insert(commit->held.keys.end(), guards.begin(), guards.end());
+  const std::vector<kv::Guard>& deferred = sender_.deferred().rows();
+  commit->held.keys.insert(commit->held.keys.end(), deferred.begin(), deferred.end());
+}
+
 Task<KvResult<Timestamp>> Committer::Commit() {
   facts_ = {.was_forwarded = !forwarded_at_.empty(), .has_writes = !txn_.writes().empty()};
   if (ChooseRoute(facts_) == CommitRoute::kForwarded) co_return Counted(forwarded_at_);
@@ -108,13 +119,7 @@ Task<KvResult<Timestamp>> Committer::Commit() {
     if (!views_.highest_read().empty()) batch.txn.read_ts = views_.highest_read();
     batch.txn.uncertainty_limit = batch.txn.read_ts;
   } else {
-    kv::RefreshRequest reads = views_.current()->ToRefresh();
-    commit.reads = std::move(reads.spans);
-    commit.column_reads = std::move(reads.column_reads);
-    commit.held = locks_.held().ToProve(/*proves_locks=*/false);
-    commit.held.keys.insert(commit.held.keys.end(), guards.begin(), guards.end());
-    const std::vector<kv::Guard>& deferred = sender_.deferred().rows();
-    commit.held.keys.insert(commit.held.keys.end(), deferred.begin(), deferred.end());
+    AddSerializableReads(guards, &commit);
   }
   const Timestamp present_at =
       locks_.present_at().empty() ? batch.txn.read_ts : locks_.present_at();
@@ -125,14 +130,15 @@ Task<KvResult<Timestamp>> Committer::Commit() {
     co_return co_await CommitLarge(std::move(batch), present_at);
   }
   const bool is_load = txn_.writes().bytes() >= context_->thresholds.load_commit_bytes;
+  batch.queueing = txn_.reservations().BeginCommit(txn_.writes());
   commit.writes = txn_.writes().TakeAll();
   if (is_load) co_await SplitAhead(context_->loads, &commit.writes);
   batch.requests.emplace_back(std::move(commit));
   KvResult<Timestamp> committed = co_await SendCommit(std::move(batch), present_at);
-  if (committed.has_value()) txn_.sites().OnCommitted();
+  if (committed.has_value()) txn_.reservations().OnCommitted();
   if (committed.has_value() || committed.error().kind != kv::ErrorKind::kRetry) co_return committed;
   const kv::Key key = committed.error().key;
-  txn_.sites().OnConflict(key);
+  txn_.reservations().OnConflict(key);
   // It would fail again with what is cached.
   const bool outdated = std::ranges::find(guards, key, &kv::Guard::key) != guards.end();
   co_return outdated ? KvResult<Timestamp>(ReliedGuardFailed(key)) : std::move(committed);
@@ -143,6 +149,8 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   request.expires_at = context_->clock->Now().Plus(kCommitExpiryUs);
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
   RoutedResponse response = co_await context_->router->Send(batch);
+  // A commit waits for reservations once.
+  if (response.response.queued.wait != kv::WaitOutcome::kNoWait) batch.queueing.patience_us = 0;
   const bool changed =
       !response.ok() && std::holds_alternative<kv::RefreshFailed>(response.refusal());
   if (changed && !request.held.since.empty() && co_await LockAgain(&batch)) {
@@ -343,6 +351,9 @@ Task<kv::KvResult<std::optional<std::string>>> Committer::ForwardUpdate(kv::Key 
 
   locks_.MayLock({key});
   locks_.BeginWait({key});
+  batch.queueing = txn_.reservations().ForLocks();
+  txn_.reservations().NoteWrite(key);
+  txn_.reservations().BeginRequest(batch.queueing);
   const int64_t sent_ns = context_->clock->clock().MonotonicNs();
   kv::KvResult<ForwardedOutcome> outcome =
       co_await SendForwardedUpdate(context_->router, there->second, batch);

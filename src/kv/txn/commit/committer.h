@@ -43,6 +43,7 @@ class Committer {
 
   // Takes those that the commit can prove by itself; others are left, to be proven before it.
   std::vector<kv::Guard> TakeGuardsForCommit();
+  void AddSerializableReads(const std::vector<kv::Guard>& guards, kv::CommitRequest* commit);
   // What the commit proves beside locks, as of the highest read.
   Task<kv::KvResult<std::vector<kv::Span>>> ReadsToProve();
   // The locks of a transaction without writes, whose answers rest on them.

@@ -82,6 +82,12 @@ void RangedCommit::HoldKnown() {
   for (kv::Guard& guard : known_.TakeAll()) held_.keys.push_back(std::move(guard));
 }
 
+// A commit waits once. The readers that have queued behind it are held back for its next attempt.
+void RangedCommit::NoteQueued(const kv::Queued& queued) {
+  queued_.Add(queued);
+  if (queued.wait != kv::WaitOutcome::kNoWait) batch_.queueing.patience_us = 0;
+}
+
 void RangedCommit::BeginStaging() {
   news_ = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id);
   if (context_->features->Has(kv::Feature::kPlacement)) {
@@ -166,6 +172,7 @@ Task<std::optional<kv::Refusal>> RangedCommit::Validate(Timestamp to) {
 
 Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact() {
   RoutedResponse routed = co_await context_->router->Send(batch_);
+  NoteQueued(routed.response.queued);
   if (routed.ok()) {
     const auto* commit = std::get_if<kv::CommitReply>(&routed.response.replies()[0]);
     if (commit == nullptr) co_return Outcome(ReplyOfWrongKind());
@@ -191,6 +198,7 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged(
   if (auto refusal = co_await round.CheckAhead()) co_return Outcome(ToError(*refusal));
   RoutedResponse routed;
   routed.response = co_await round.Stage();
+  NoteQueued(routed.response.queued);
   if (const auto* no_place = routed.ok() ? nullptr : std::get_if<kv::NoPlace>(&routed.refusal())) {
     co_return co_await AskAndMove(LaterThan(no_place->floor));
   }

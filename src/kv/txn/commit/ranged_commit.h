@@ -78,6 +78,8 @@ class RangedCommit {
   // gives the request, for who takes them again.
   bool locks_lost() const { return locks_lost_; }
   kv::BatchRequest Unwritten() &&;
+  // What the ranges have said about reservations.
+  const kv::Queued& queued() const { return queued_; }
   // The writes that became intents, by key. Their locks are gone.
   std::span<const kv::Write> staged() const;
 
@@ -101,6 +103,7 @@ class RangedCommit {
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);
   Task<Outcome> GiveUp(kv::Error why);
   bool stages() const { return ChooseRoute(facts_) != CommitRoute::kExact; }
+  void NoteQueued(const kv::Queued& queued);
   void BeginStaging();
   void HoldKnown();
   kv::Timestamp LaterThan(kv::Timestamp floor) const;
@@ -123,6 +126,7 @@ class RangedCommit {
   uint32_t anchor_factor_ = 0;              // 0: there is no anchor yet
   std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
   bool locks_lost_ = false;
+  kv::Queued queued_;
 };
 
 }  // namespace steno::txn

@@ -1,103 +1,78 @@
-// Which statements reserve what they read (ADR 20).
-//
-// A site is one statement's reads of one index. Each transaction lists its sites in ReadSites, and
-// tells its gateway's ContendedSites which of them have made it fail, or were worth waiting at.
+// Which reads reserve (ADR 25). A site is a kind of read; each gateway learns its mode from how
+// its transactions end, and from whether waiting for it was of any use.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <span>
-#include <vector>
 
 #include "absl/base/thread_annotations.h"
-#include "absl/container/inlined_vector.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/types.h"
-#include "runtime/clock.h"
+#include "kv/api/reservations.h"
 
 namespace steno::txn {
 
-// A site reserves while it has credit. Failures and useful waits earn credit, and each reservation
-// spends one, so reserving stops soon after the contention. Thread-safe.
-class ContendedSites {
- public:
-  static constexpr int64_t kCreditPerFailure = 50;
-  static constexpr int64_t kCreditPerWait = 20;
-  static constexpr int64_t kCreditMax = 200;
-  // Credit expires so long after it was last earned.
-  static constexpr int64_t kMemoryNs = 60'000'000'000;
-
-  explicit ContendedSites(const Clock* clock) : clock_(clock) {}
-
-  bool Has(uint64_t site) { return Spend(site, 0); }
-  // Returns false if the site has no credit.
-  bool Spend(uint64_t site, int64_t credit);
-  void Earn(uint64_t site, int64_t credit);
-
- private:
-  static constexpr size_t kSitesMax = 1024;
-  struct Account {
-    int64_t credit = 0;
-    int64_t earned_ns = 0;
-  };
-  void DropSpent(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-
-  const Clock* const clock_;
-  // One bit for each site in accounts_, so that other sites need not lock.
-  std::atomic<uint64_t> filter_ = 0;
-  absl::Mutex mu_;
-  std::map<uint64_t, Account> accounts_ ABSL_GUARDED_BY(mu_);
+// What one transaction teaches one of its sites.
+struct SiteLesson {
+  // kExclusive if it has written the site's index, kShared if only others, and else kOff.
+  kv::ReserveMode use = kv::ReserveMode::kOff;
+  bool failed = false;        // with 40001, so it may not have come to its writes
+  bool read_changed = false;  // and this read was a cause
+  bool had_useful_wait = false;
+  int futile_cost = 0;
 };
 
-// Thread-compatible.
-class ReadSites {
+// Pure.
+class SiteState {
  public:
-  // `contended` outlives it.
-  explicit ReadSites(ContendedSites* contended) : contended_(*contended) {}
+  static constexpr int kCredit = 16;
+  static constexpr int kFutileCost = 1;
+  static constexpr int kGaveUpCost = 8;
+  // So many runs in a row that need less lower the mode. The second is for a site that has ever
+  // needed more.
+  static constexpr int kRunsToLearn = 8;
+  static constexpr int kRunsToUnlearn = 1000;
 
-  // See kv::Txn::NameStatement.
-  void BeginStatement(uint64_t fingerprint, int64_t patience_us);
-  int64_t patience_us() const { return patience_us_; }
-
-  // The statement reads `key`'s index without a lock. Returns whether that site is contended.
-  bool NoteRead(kv::KeyView key);
-  // The transaction writes or locks the key.
-  void NoteWrite(kv::KeyView key);
-  // The statement uses NOWAIT or SKIP LOCKED, so it must never learn to wait.
-  void NoteImpatient();
-
-  // Returns whether to reserve these spans of one index. If so, they count as reserved.
-  bool TakeReservation(std::span<const kv::Span> spans);
-  // Counts the time that it took. `saw_write`: see kv::ReserveRequest.
-  void NoteWait(kv::KeyView key, int64_t waited_us, bool saw_write);
-  // What it has read of `key` has changed. If it fails, that counts too, whichever key is reported.
-  void NoteChanged(kv::KeyView key);
-
-  // The transaction has failed because `key` has changed.
-  void OnConflict(kv::KeyView key);
-  // It has committed writes. The waits of those that only read have prevented nothing.
-  void OnCommitted();
+  kv::ReserveMode mode() const { return std::min(learned_, limit_); }
+  bool is_known_to_write() const { return highest_use_ != kv::ReserveMode::kOff; }
+  void Learn(const SiteLesson& lesson);
 
  private:
-  static constexpr size_t kReadsMax = 64;
-  static constexpr size_t kReservedMax = 16;
-  struct Read {
-    uint64_t statement = 0;
-    uint64_t index = 0;
-    bool saw_write = false;      // while it waited
-    uint64_t changed_table = 0;  // its table's bit, if what it has read may have changed
-    uint64_t site() const { return statement ^ index; }
-  };
-  Read* Find(uint64_t index);
+  void LearnUse(kv::ReserveMode use);
 
-  ContendedSites& contended_;
-  uint64_t statement_ = 0;
-  int64_t patience_us_ = 0;
-  absl::InlinedVector<Read, 4> reads_;
-  uint64_t written_tables_ = 0;  // one bit for each
-  std::vector<kv::Span> reserved_;
+  kv::ReserveMode learned_ = kv::ReserveMode::kExclusive;
+  kv::ReserveMode limit_ = kv::ReserveMode::kExclusive;  // futile waits lower it
+  kv::ReserveMode highest_use_ = kv::ReserveMode::kOff;
+  kv::ReserveMode use_of_runs_ = kv::ReserveMode::kOff;
+  int runs_ = 0;
+  int credit_ = kCredit;
+};
+
+// Thread-safe.
+class ContendedSites {
+ public:
+  static constexpr size_t kSitesMax = 16'384;
+
+  struct Advice {
+    kv::ReserveMode mode = kv::ReserveMode::kOff;
+    bool is_known_to_write = false;
+  };
+  // A site that is not `from_start` is off until one of its transactions fails.
+  Advice Find(uint64_t site, bool from_start);
+  void Learn(uint64_t site, bool from_start, const SiteLesson& lesson);
+
+ private:
+  static constexpr size_t kShards = 64;
+  struct Shard {
+    absl::Mutex mu;
+    std::map<uint64_t, SiteState> sites ABSL_GUARDED_BY(mu);
+    // Whether it has a site that is not from_start, so that the others need not lock.
+    std::atomic<bool> has_late_sites = false;
+  };
+  std::array<Shard, kShards> shards_;
 };
 
 }  // namespace steno::txn

@@ -122,7 +122,8 @@ Task<void> DeadlockWatch::Run() {
 // One look along the waits that begin at a transaction.
 class DeadlockWatch::Search {
  public:
-  Search(Router* router, hlc::HybridClock* clock) : router_(router), clock_(clock) {}
+  Search(Router* router, hlc::HybridClock* clock, bool with_reservations = false)
+      : router_(router), clock_(clock), with_reservations_(with_reservations) {}
 
   Task<std::vector<LockWait>> FindCircle(kv::TxnId txn, std::vector<kv::Key> keys) {
     reached_.insert(txn);
@@ -138,8 +139,9 @@ class DeadlockWatch::Search {
 
  private:
   Task<void> AskRange(kv::TxnId waiter, kv::Key place) {
+    kv::Request request = kv::WaitsRequest{std::move(place), with_reservations_};
     const std::optional<kv::Reply> reply =
-        co_await router_->Ask(waiter, clock_->Now(), kv::WaitsRequest{std::move(place)});
+        co_await router_->Ask(waiter, clock_->Now(), std::move(request));
     const auto* there = reply.has_value() ? std::get_if<kv::WaitsReply>(&*reply) : nullptr;
     if (there == nullptr) co_return;
     waits_.insert(waits_.end(), there->waits.begin(), there->waits.end());
@@ -147,7 +149,10 @@ class DeadlockWatch::Search {
       const bool waits_here = std::ranges::any_of(
           there->waits, [&wait](const LockWait& other) { return other.waiter == wait.blocker; });
       if (waits_here || !reached_.insert(wait.blocker).second) continue;
-      std::optional<kv::WantsReply> wants = co_await router_->AskGateway(wait.blocker);
+      kv::WantsRequest question;
+      if (with_reservations_) question.inquiry = kv::Inquiry::kStatus;
+      std::optional<kv::WantsReply> wants =
+          co_await router_->AskGateway(wait.blocker, {}, std::move(question));
       if (!wants.has_value() || wants->keys.empty()) continue;
       next_.emplace_back(wait.blocker, std::move(wants->keys));
     }
@@ -155,10 +160,18 @@ class DeadlockWatch::Search {
 
   Router* const router_;
   hlc::HybridClock* const clock_;
+  const bool with_reservations_;
   std::vector<LockWait> waits_;
   std::set<kv::TxnId> reached_;
   std::deque<std::pair<kv::TxnId, std::vector<kv::Key>>> next_;
 };
+
+Task<std::vector<LockWait>> DeadlockWatch::FindCycleWithReservations(kv::TxnId txn, kv::Key key) {
+  Search search(router_, clock_, /*with_reservations=*/true);
+  std::vector<kv::Key> keys;
+  keys.push_back(std::move(key));
+  co_return co_await search.FindCircle(txn, std::move(keys));
+}
 
 Task<void> DeadlockWatch::LookFor(kv::TxnId txn, uint64_t number, std::vector<kv::Key> keys) {
   Search search(router_, clock_);

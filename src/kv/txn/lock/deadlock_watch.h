@@ -47,6 +47,9 @@ class DeadlockWatch {
   std::optional<kv::Deadlock> Answered(const kv::TxnId& txn);
   // For other gateways. Who is asked about may be part of a circle.
   std::vector<kv::Key> Wants(const kv::TxnId& txn);
+  // Returns a cycle through the transaction's wait at `key`, or nothing. Only this search follows
+  // waits for reservations, so they never end a transaction.
+  Task<std::vector<kv::LockWait>> FindCycleWithReservations(kv::TxnId txn, kv::Key key);
 
  private:
   struct Asking {

@@ -136,8 +136,9 @@ kv::GetOptions TxnLocks::WithRoomForPresence(kv::GetOptions options, size_t keys
 void TxnLocks::LogLock(const kv::Key& key, const kv::GetOptions& options) {
   if (options.lock != LockStrength::kNone) {
     log_.Add(key, options.lock);
-    txn_.sites().NoteWrite(key);
-    if (options.wait != kv::WaitPolicy::kBlock) txn_.sites().NoteImpatient();
+    const bool writes =
+        options.lock == LockStrength::kExclusive || options.lock == LockStrength::kKeyExclusive;
+    if (writes) txn_.reservations().NoteWrite(key);
   } else if (options.only_presence && txn_.is_weak()) {
     log_.Add(key, LockStrength::kKeyShare);
   }
@@ -250,6 +251,7 @@ void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
 }
 
 Task<void> TxnLocks::StopWaiting() {
+  context_->reservers->Hurry(txn_.id());
   if (!context_->features->Has(kv::Feature::kPlacement)) co_return;
   std::vector<kv::KeyModes> keys;
   for (kv::Key& key : context_->deadlocks->Wants(txn_.id())) keys.push_back({std::move(key), 0});

@@ -59,6 +59,11 @@ void AddExtras(const ReadExtras& extras, kv::BatchRequest* batch) {
   batch->locks_rows = extras.locks_rows;
   batch->value_bytes_max = extras.value_bytes_max;
   batch->locks_max = extras.locks_max;
+  if (extras.queueing.takes_part) batch->queueing = extras.queueing;
+}
+
+bool MustReserveApart(const kv::Queueing& queueing) {
+  return !queueing.takes_part && queueing.reserve != kv::ReserveMode::kOff;
 }
 
 // Only spares may lack a reply.
@@ -159,6 +164,20 @@ Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Gua
   return txn_.Fail(ToError(refusal));
 }
 
+std::optional<Error> ReadSender::NoteResponse(const kv::BatchRequest& batch,
+                                              const std::vector<Key>& locks, int64_t sent_ns,
+                                              RoutedResponse* response, kv::Queueing* queueing) {
+  txn_.CountCosts(*response, sent_ns, !locks.empty() || response->response.queued.wait != kv::WaitOutcome::kNoWait);
+  txn_.reservations().EndRequest(batch, *response, sent_ns, queueing);
+  if (!locks.empty()) {
+    locks_.NoteAnswer();
+    if (auto cycle = context_->deadlocks->Answered(txn_.id())) return txn_.Fail(ToError(*cycle));
+  }
+  if (batch.locks_rows != LockStrength::kNone) locks_.KeepScanLocks(batch, &response->response);
+  if (locks_.GivenUp(locks)) return AlreadyEnded();
+  return std::nullopt;
+}
+
 Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
                                                          std::vector<kv::Request> requests,
                                                          ReadExtras extras) {
@@ -166,6 +185,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
   }
   views_.BeginTime(view.get());
+  if (MustReserveApart(extras.queueing)) co_await ReserveApart(&requests);
   // Pending guards go with the next request, as after a read of the write buffer.
   if (auto known = locks_.rows().Answer(requests, view->time.read_ts(), !txn_.is_weak())) {
     co_return *std::move(known);
@@ -183,16 +203,10 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     AddExtras(extras, &batch);
     batch.txn.can_pass_newer = !locks.empty() && MayPassNewer(batch, *context_->features);
     if (!locks.empty()) locks_.BeginWait(locks);
+    txn_.reservations().BeginRequest(batch.queueing);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await views_.prefetched().Send(context_->router, *view, batch);
-    txn_.CountCosts(response, sent_ns, !locks.empty());
-    if (!locks.empty()) {
-      locks_.NoteAnswer();
-      if (auto cycle = context_->deadlocks->Answered(txn_.id()))
-        co_return txn_.Fail(ToError(*cycle));
-    }
-    if (batch.locks_rows != LockStrength::kNone) locks_.KeepScanLocks(batch, &response.response);
-    if (locks_.GivenUp(locks)) co_return AlreadyEnded();
+    if (auto ended = NoteResponse(batch, locks, sent_ns, &response, &extras.queueing)) co_return *ended;
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
       if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
@@ -221,6 +235,10 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       keep();
       co_return FailRead(response.refusal(), relied);
     }
+    if (batch.queueing.wants_newest) {
+      extras.queueing.wants_newest = co_await TryMove(*later) && moves < kOptionalMovesMax;
+      continue;
+    }
     if (const KvResult<bool> moved = co_await deferred_.MoveTo(view, *later); !moved.has_value()) {
       keep();
       co_return moved.error();
@@ -233,7 +251,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
 Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(ReadViewPtr view,
                                                                   std::vector<kv::Request> requests,
                                                                   bool locks_only_absence) {
-  const ReadExtras extras{.locks_only_absence = locks_only_absence};
+  const ReadExtras extras{.queueing = txn_.reservations().ForLocks(), .locks_only_absence = locks_only_absence};
   std::vector<kv::Request> tries = requests;
   std::vector<kv::KeyModes> keys;
   for (kv::Request& request : tries) {
@@ -261,11 +279,11 @@ Task<KvResult<bool>> ReadSender::LockOutsideView(std::vector<kv::Request> reques
 
 // As Get, SendReads and AbsorbReply do it for a read that is sent.
 bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
-                         kv::LocalValue* value) {
+                         const kv::Queueing& queueing, kv::LocalValue* value) {
   // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
   const bool can = context_->local != nullptr && !txn_.bulk().is_sending() &&
                    txn_.writes().Find(key) == nullptr && !txn_.CheckUsable();
-  if (!can) return false;
+  if (!can || MustReserveApart(queueing)) return false;
   const auto here = FindLocal(*context_, key, &views_.current()->time);
   if (!here.has_value()) return false;
   views_.BeginTime();
@@ -277,8 +295,10 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
                            .guards = all,
                            .txn = txn_.id(),
                            .read_ts = read_ts,
-                           .columns = columns};
+                           .columns = columns,
+ .reserve = queueing.reserve};
   if (!context_->local->TryRead(read, value)) return false;
+  if (value->is_reserved) txn_.reservations().NoteEntries(here->range);
   // The general path reports it.
   if (!value->found && locks_.ReliesOnPresence(key)) return false;
   guards_.clear();
@@ -293,41 +313,54 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
 }
 
 // Ignores all failures: the read that follows meets them again, or does not need what has failed.
-Task<void> ReadSender::Reserve(std::vector<kv::Span> spans) {
-  const ReadViewPtr view = views_.current();
-  if (view->is_fixed || !txn_.sites().TakeReservation(spans)) co_return;
+Task<void> ReadSender::ReserveApart(const std::vector<kv::Request>* requests) {
+  kv::ReserveRequest reserve;
   std::vector<kv::Key> starts;
-  starts.reserve(spans.size());
-  for (const kv::Span& span : spans) starts.push_back(span.start);
+  for (const kv::Request& request : *requests) {
+    const auto* const scan = std::get_if<kv::ScanRequest>(&request);
+    reserve.spans.push_back(scan != nullptr ? scan->span : kv::Span::Point(std::get<kv::GetRequest>(request).key));
+    starts.push_back(reserve.spans.back().start);
+  }
   // Whatever releases the transaction's locks then reaches these ranges too.
   locks_.MayLock(starts);
-  const int64_t hold_us = kReservationHoldUs + kRoundTripsHeld * context_->round_trip_us();
-  const int64_t patience_us = std::min(txn_.sites().patience_us(), kHoldsWaitedMax * hold_us);
+  reserve.hold_us = kReservationHoldUs + kRoundTripsHeld * context_->round_trip_us();
+  reserve.patience_us =
+      std::min(txn_.reservations().ForLocks().patience_us, kHoldsWaitedMax * reserve.hold_us);
+  kv::Span first = reserve.spans[0];
   kv::BatchRequest batch;
   batch.txn = views_.Meta();
   batch.txn.background = false;
-  batch.requests.emplace_back(kv::ReserveRequest{std::move(spans), patience_us, hold_us});
+  batch.requests.emplace_back(std::move(reserve));
   const Clock& clock = context_->clock->clock();
   const int64_t sent_ns = clock.MonotonicNs();
   RoutedResponse routed = co_await context_->router->Send(batch);
   txn_.CountCosts(routed, sent_ns, /*locks=*/true);
   if (locks_.GivenUp(starts) || !routed.ok()) co_return;
+  // The reply does not tell whether it has waited, and the request has cost a round trip anyway.
   const auto* const writes = std::get_if<kv::CountReply>(routed.response.replies().data());
-  txn_.sites().NoteWait(starts[0], (clock.MonotonicNs() - sent_ns) / 1000,
-                        writes != nullptr && writes->count > 0);
-
+  const bool saw_write = writes != nullptr && writes->count > 0;
+  txn_.reservations().NoteWait(std::move(first), saw_write ? kv::WaitOutcome::kSawWrite : kv::WaitOutcome::kSawNoWrite, clock.MonotonicNs() - sent_ns);
   // The read has to see what the previous holder has written.
   kv::Timestamp to;
   for (const auto& [range, observed] : routed.clocks) to = std::max(to, observed);
-  if (to <= view->time.read_ts()) co_return;
+  co_await TryMove(to);
+}
+
+Task<bool> ReadSender::TryMove(Timestamp to) {
+  const ReadViewPtr view = views_.current();
+  if (to <= view->time.read_ts()) co_return true;
   kv::RefreshRequest reads = view->ToRefresh();
   // Otherwise a schema change would fail the transaction after it has moved.
   if (known_guards_.until() < to) reads.held.keys = KnownGuards(known_guards_).TakeAll();
   if (view->has_reads() || !reads.held.keys.empty()) {
     const kv::KvResult<bool> same = co_await views_.Refresh(std::move(reads), to, &view->time);
-    if (!same.has_value()) co_return txn_.sites().NoteChanged(same.error().key);
+    if (!same.has_value()) {
+      txn_.reservations().NoteChanged(same.error().key);
+      co_return false;
+    }
   }
   view->time.MoveTo(to);
+  co_return true;
 }
 
 void ReadSender::RelyOnGuards() {

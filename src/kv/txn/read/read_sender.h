@@ -33,6 +33,7 @@ struct ReadExtras {
   kv::LockStrength locks_rows = kv::LockStrength::kNone;
   int64_t value_bytes_max = 0;
   uint32_t locks_max = 0;
+  kv::Queueing queueing = {};
   bool locks_only_absence = false;  // see kv::GetOptions; it is not sent
 };
 
@@ -43,7 +44,7 @@ class ReadSender {
 
   // See kv::Txn::TryGet. False: nothing was read.
   bool TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
-               kv::LocalValue* value);
+               const kv::Queueing& queueing, kv::LocalValue* value);
   // Sends reads, moving the view's time as needed; gives one reply a request, but none for spares
   // that were not tried.
   Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
@@ -55,8 +56,6 @@ class ReadSender {
                                                         bool locks_only_absence);
   // Takes locks whose keys' versions do not matter, so the current view need not move past them.
   Task<kv::KvResult<bool>> LockOutsideView(std::vector<kv::Request> requests);
-  // Waits for others that have reserved the spans, and tries to move past their writes.
-  Task<void> Reserve(std::vector<kv::Span> spans);
   // Takes in the answer to a locking read that the caller has sent itself, with GuardsToSend.
   Task<kv::KvResult<bool>> AcceptLockedRow(const kv::BatchRequest& batch, RoutedResponse* routed);
 
@@ -72,6 +71,16 @@ class ReadSender {
 
  private:
   static constexpr int kMovesMax = 100;
+  // A reserving read moves so often for newer versions that it need not see.
+  static constexpr int kOptionalMovesMax = 16;
+
+  // Reserves by a request of its own, for clusters without Feature::kReservingReads.
+  Task<void> ReserveApart(const std::vector<kv::Request>* requests);
+  // Moves the current view if its reads are unchanged. A failure leaves the transaction as it was.
+  Task<bool> TryMove(kv::Timestamp to);
+  // Accounts for a response. Returns an error if the transaction has ended meanwhile.
+  std::optional<kv::Error> NoteResponse(const kv::BatchRequest& batch, const std::vector<kv::Key>& locks,
+                                        int64_t sent_ns, RoutedResponse* response, kv::Queueing* queueing);
 
   // Takes in a response with replies, and moves the view to the time that they were read at.
   Task<kv::KvResult<bool>> AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,

@@ -72,10 +72,6 @@ struct PreparedStatement {
   std::vector<Datum> ValuesOr(const std::vector<Datum>& bound) const {
     return variables == nullptr ? bound : variables->Values();
   }
-  // The queryid of pg_stat_statements; 0 until the node has run the statement once.
-  uint64_t fingerprint() const {
-    return counts == nullptr ? 0 : static_cast<uint64_t>(counts->query_id());
-  }
   const ast::Statement* statement() const {
     return shared != nullptr ? shared->statement.get() : parsed.statement.get();
   }

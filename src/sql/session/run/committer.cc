@@ -10,6 +10,10 @@ SavedModes SaveModes(const Settings& settings) {
        {"transaction_isolation", "transaction_read_only", "transaction_deferrable"}) {
     modes.emplace_back(name, settings.Show(name).value_or(""));
   }
+  // A level that the client has not named stays unnamed, if the next block gets it anyway.
+  const bool is_implied = !settings.IsLocal("transaction_isolation") &&
+                          settings.Show("default_transaction_isolation") == modes[0].second;
+  if (is_implied) modes.erase(modes.begin());
   return modes;
 }
 

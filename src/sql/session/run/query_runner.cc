@@ -374,12 +374,9 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     // A function's reads count as its caller's. A query by itself has no writes to protect.
     if (plan->never_waits) {
-      kv->NameStatement(0, 0);
-    } else if (!state_.routines().is_running()) {
-      const bool may_write = txn_.is_explicit() || !plan->read_only;
-      // A statement that is parsed for each run has no fingerprint yet.
-      if (may_write) monitor_.CountsOf(statement);
-      kv->NameStatement(may_write ? statement->fingerprint() : 0, INT64_MAX);
+      kv->SetWaitRules({.takes_part = true, .in_block = txn_.is_explicit()});
+    } else if (!state_.routines().is_running() && (txn_.is_explicit() || !plan->read_only)) {
+      kv->SetWaitRules(WaitRulesFor(txn_.is_explicit()));
     }
     const bool has_own_view = !txn_.is_explicit() || txn_.looks_again();
     if (has_own_view && MaySendBetweenTables(*plan) && !state_.routines().is_running()) {

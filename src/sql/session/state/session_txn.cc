@@ -44,17 +44,18 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
     co_return kv::Error{.kind = kv::ErrorKind::kCancelled, .message = "interrupted"};
   }
   const bool takes_long = written_bytes_ >= kLongCommitBytesMin;
-  if (takes_long) {
-    interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_] {
-      scope->Start(executor, GiveUp(txn));
+  // A short commit only stops waiting for reservations.
+  if (written_bytes_ > 0) {
+    interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_, takes_long] {
+      if (takes_long) scope->Start(executor, GiveUp(txn));
+      scope->Spawn(executor, StopWaitingOf(txn));
     });
   }
-  const bool is_small_write = written_bytes_ > 0 && !takes_long;
   auto commit = loads_.has_records() ? loads_.Commit(txn_.get())
                 : is_small_write     ? CommitUnlessCancelled(txn_, interrupt_, scope_, executor_)
                                      : txn_->Commit();
   kv::KvResult<kv::Timestamp> result = co_await commit;
-  if (takes_long) interrupt_->ClearWaker();
+  if (written_bytes_ > 0) interrupt_->ClearWaker();
   // The commit may still be using the transaction.
   abandoned_ = !result.has_value() && result.error().kind == kv::ErrorKind::kAmbiguous;
   if (!result.has_value()) Note(result.error());
@@ -73,16 +74,29 @@ Task<kv::KvResult<std::optional<std::string>>> SessionTxn::ForwardUpdate(kv::Key
   co_return result;
 }
 
-void SessionTxn::NameStatement(uint64_t fingerprint, int64_t patience_us) noexcept {
+void SessionTxn::SetWaitRules(const kv::WaitRules& asked) noexcept {
+  using Reserves = kv::WaitRules::Reserves;
   // A range ends waits only with its ticks, so it cannot keep a shorter bound.
   constexpr int64_t kPatienceMinUs = 100'000;
   constexpr int64_t kPatienceUsPerTimeoutMs = 100;
+  static const auto& level = *new std::string("transaction_isolation");
   if (abandoned_) return;
   const Timeouts& timeouts = settings_.timeouts();
+  kv::WaitRules rules = asked;
+  rules.takes_part = rules.takes_part && timeouts.reservation_ms > 0;
+  rules.role = settings_.user().id;
+  rules.patience_us = std::min(rules.patience_us, timeouts.reservation_ms * 1000);
   for (const int64_t ms : {timeouts.statement_ms, timeouts.lock_ms, timeouts.transaction_ms}) {
-    if (ms > 0) patience_us = std::min(patience_us, ms * kPatienceUsPerTimeoutMs);
+    const int64_t share_us = ms * kPatienceUsPerTimeoutMs;
+    if (ms > 0)
+      rules.patience_us = share_us < kPatienceMinUs ? 0 : std::min(rules.patience_us, share_us);
   }
-  txn_->NameStatement(fingerprint, patience_us < kPatienceMinUs ? 0 : patience_us);
+  if (settings_.read_only()) rules.reserves = Reserves::kNever;
+  // A client that names its level knows of 40001, and expects reads not to wait.
+  if (rules.reserves == Reserves::kFromStart && settings_.IsLocal(level)) {
+    rules.reserves = Reserves::kAfterFailure;
+  }
+  txn_->SetWaitRules(rules);
 }
 
 Task<void> SessionTxn::Rollback() {

@@ -28,6 +28,15 @@
 
 namespace steno::sql {
 
+// Returns what a statement asks of SetWaitRules. Outside a block the server retries by itself.
+inline kv::WaitRules WaitRulesFor(bool in_block) {
+  using Reserves = kv::WaitRules::Reserves;
+  return {.takes_part = true,
+          .reserves = in_block ? Reserves::kFromStart : Reserves::kAfterFailure,
+          .in_block = in_block,
+          .patience_us = INT64_MAX};
+}
+
 class SessionTxn final : public kv::Txn {
  public:
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
@@ -84,8 +93,8 @@ class SessionTxn final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const noexcept override {
     return txn_->CutAtRanges(std::move(span), parts);
   }
-  // Also keeps the wait well within the session's timeouts.
-  void NameStatement(uint64_t fingerprint, int64_t patience_us) noexcept override;
+  // Narrows the rules by the session's settings.
+  void SetWaitRules(const kv::WaitRules& asked) noexcept override;
   void HideReads(bool hidden) noexcept override {
     if (!abandoned_) txn_->HideReads(hidden);
   }

@@ -95,8 +95,11 @@ Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const Statement
   } else {
     state->txn().MakeExplicit();
     Settings& settings = state->settings();
-    CO_RETURN_IF_ERROR(settings.Set("transaction_isolation",
-                                    *settings.Show("default_transaction_isolation"), true));
+    const std::string level = *settings.Show("default_transaction_isolation");
+    // Setting it counts as naming it.
+    if (settings.Show("transaction_isolation") != level) {
+      CO_RETURN_IF_ERROR(settings.Set("transaction_isolation", level, true));
+    }
   }
   co_return co_await ApplyModes(&begin->modes, state);
 }

@@ -67,6 +67,13 @@ Timestamp Committer::Counted(Timestamp committed_at) {
   return committed_at;
 }
 
+void Committer::TellPassed(const kv::Queued& queued, Timestamp committed_at) {
+  // At the weaker levels others may still write below the commit what it has read.
+  if (queued.passed.empty() || txn_.is_weak()) return;
+  context_->reservers->TellOvertaken(queued.passed, committed_at,
+                                     views_.current()->ToRefresh().spans);
+}
+
 void Committer::AddSerializableReads(const std::vector<kv::Guard>& guards,
                                      kv::CommitRequest* commit) {
   kv::RefreshRequest reads = views_.current()->ToRefresh();
@@ -166,12 +173,14 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
     RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
                         sender_.known_guards());
     KvResult<Timestamp> committed = co_await commit.Run(response.maybe_executed, may_stay);
+    kv::Queued queued = commit.queued();
     if (commit.locks_lost()) {
       batch = std::move(commit).Unwritten();
       if (co_await LockAgain(&batch)) {
         RangedCommit again(context_, &facts_, std::move(batch), views_.began(), present_at,
                            sender_.known_guards());
         committed = co_await again.Run(/*maybe_committed=*/false, may_stay);
+        queued = again.queued();
       }
       txn_.LetGo();
     } else {
@@ -179,6 +188,7 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
     }
     if (!committed.has_value()) co_return committed;
     (void)context_->clock->Update(*committed);
+    TellPassed(queued, *committed);
     co_return Counted(*committed);
   }
   if (!response.ok()) {
@@ -194,6 +204,7 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   // What this gateway begins next sees the commit, or is uncertain of it: a timestamp too far ahead
   // to be taken in is still within the uncertainty of healthy clocks.
   (void)context_->clock->Update(reply->commit_ts);
+  TellPassed(response.response.queued, reply->commit_ts);
   co_return Counted(reply->commit_ts);
 }
 

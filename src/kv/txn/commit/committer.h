@@ -55,6 +55,8 @@ class Committer {
   // What has no place in memory, or would leave very many intents.
   bool IsLarge() const;
   Task<kv::KvResult<kv::Timestamp>> CommitLarge(kv::BatchRequest batch, kv::Timestamp present_at);
+  // Lets those whose reservations a successful commit has passed find out that they must fail.
+  void TellPassed(const kv::Queued& queued, kv::Timestamp committed_at);
   // Counts a successful commit, and returns its timestamp.
   kv::Timestamp Counted(kv::Timestamp committed_at);
 

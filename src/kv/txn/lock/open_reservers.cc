@@ -17,6 +17,10 @@ Task<void> SendHurry(Router* router, kv::BatchRequest batch) {
   (void)co_await router->Send(batch);
 }
 
+Task<void> SendOvertaken(Router* router, kv::TxnId txn, kv::Timestamp at, kv::WantsRequest notice) {
+  (void)co_await router->AskGateway(txn, at, std::move(notice));
+}
+
 }  // namespace
 
 template <typename Update>
@@ -117,6 +121,30 @@ void OpenReservers::NoteCommit(const kv::TxnId& txn) {
   WithOpen(txn, [](Open& open) { open.commits = true; });
 }
 
+void OpenReservers::TellOvertaken(const std::vector<kv::TxnId>& passed, kv::Timestamp at,
+                                  std::vector<kv::Span> reads) {
+  constexpr size_t kToldSpansMax = 64;
+  std::erase_if(
+      reads, [](const kv::Span& span) { return !span.start.starts_with(kv::keys::kTablePrefix); });
+  if (reads.empty()) return;
+  reads.resize(std::min(reads.size(), kToldSpansMax));
+  const kv::WantsRequest notice{.inquiry = kv::Inquiry::kOvertaken, .reads = std::move(reads)};
+  for (const kv::TxnId& txn : passed)
+    scope_->Start(executor_, SendOvertaken(router_, txn, at, notice));
+}
+
+std::optional<kv::Timestamp> OpenReservers::FindOvertaker(const kv::TxnId& txn,
+                                                          const WriteBuffer& writes,
+                                                          kv::Timestamp read_ts) {
+  decltype(Open::overtakers) overtakers;
+  WithOpen(txn, [&overtakers](const Open& open) { overtakers = open.overtakers; });
+  const auto is_written = [&writes](const kv::Span& span) { return writes.HasIn(span); };
+  for (const auto& [at, reads] : overtakers) {
+    if (at > read_ts && std::ranges::any_of(reads, is_written)) return at;
+  }
+  return std::nullopt;
+}
+
 void OpenReservers::Answer(const kv::TxnMeta& txn, const kv::WantsRequest& request,
                            kv::WantsReply* reply) {
   const int64_t now_ns = clock_->MonotonicNs();
@@ -130,6 +158,9 @@ void OpenReservers::Answer(const kv::TxnMeta& txn, const kv::WantsRequest& reque
       if (open.sends && std::ranges::count(open.waits_at, request.key) == 0) {
         open.waits_at.push_back(request.key);
       }
+    }
+    if (request.inquiry == kv::Inquiry::kOvertaken && open.overtakers.size() < kKeptMax) {
+      open.overtakers.emplace_back(txn.read_ts, request.reads);
     }
     const bool by_writer = request.inquiry == kv::Inquiry::kWriterWaits;
     if (!by_writer && request.inquiry != kv::Inquiry::kReaderWaits) return;

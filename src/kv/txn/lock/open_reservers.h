@@ -8,6 +8,8 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -15,6 +17,7 @@
 #include "absl/container/inlined_vector.h"
 #include "absl/synchronization/mutex.h"
 #include "kv/txn/router.h"
+#include "kv/txn/write_buffer.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
 
@@ -51,6 +54,12 @@ class OpenReservers {
   // The same if that request is its commit.
   void HurryCommit(const kv::TxnId& txn);
   void NoteCommit(const kv::TxnId& txn);
+  // Tells each of `passed` that a commit at `at` has changed its reads, and has read `reads`.
+  void TellOvertaken(const std::vector<kv::TxnId>& passed, kv::Timestamp at,
+                     std::vector<kv::Span> reads);
+  // Returns the time of such a commit that has read one of `writes`, which must commit after it.
+  std::optional<kv::Timestamp> FindOvertaker(const kv::TxnId& txn, const WriteBuffer& writes,
+                                             kv::Timestamp read_ts);
   // Adds the transaction's status, and the keys at which it waits.
   void Answer(const kv::TxnMeta& txn, const kv::WantsRequest& request, kv::WantsReply* reply);
 
@@ -67,6 +76,7 @@ class OpenReservers {
     Ranges ranges;
     std::vector<kv::Key> waits_at;
     std::vector<Demand> demands;
+    std::vector<std::pair<kv::Timestamp, std::vector<kv::Span>>> overtakers;
   };
   struct Shard {
     absl::Mutex mu;

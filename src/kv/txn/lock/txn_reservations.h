@@ -46,6 +46,13 @@ class TxnReservations {
   // The last read has waited for this span.
   void NoteWait(kv::Span span, kv::WaitOutcome outcome, int64_t waited_ns);
 
+  // Returns a time after `read_ts` that these writes cannot commit before, if a commit that has
+  // passed one of its reservations says so.
+  std::optional<kv::Timestamp> FindOvertaker(const WriteBuffer& writes,
+                                             kv::Timestamp read_ts) const {
+    if (ranges_.empty() || writes.empty()) return std::nullopt;
+    return context_.reservers->FindOvertaker(id_, writes, read_ts);
+  }
   // What it has read of `key` has changed, so it cannot move any more.
   void NoteChanged(kv::KeyView key);
   // It has failed because `key` has changed.

@@ -54,7 +54,9 @@ bool MayPassNewer(const kv::BatchRequest& batch, const kv::ClusterFeatures& feat
          features.Has(kv::Feature::kPlacement);
 }
 
-void AddExtras(const ReadExtras& extras, kv::BatchRequest* batch) {
+void AddExtras(const ReadExtras& extras, bool locks, const kv::ClusterFeatures& features,
+               kv::BatchRequest* batch) {
+  batch->txn.can_pass_newer = locks && MayPassNewer(*batch, features);
   batch->program = extras.program;
   batch->locks_rows = extras.locks_rows;
   batch->value_bytes_max = extras.value_bytes_max;
@@ -164,10 +166,19 @@ Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Gua
   return txn_.Fail(ToError(refusal));
 }
 
+std::optional<Timestamp> ReadSender::EarliestCommit() {
+  // A rollback to a savepoint could still undo the write.
+  if (locks_.has_marks() || txn_.commits()) return std::nullopt;
+  // Others may share a fixed snapshot, so it never moves.
+  if (views_.current()->is_fixed) return std::nullopt;
+  return txn_.reservations().FindOvertaker(txn_.writes(), views_.current()->time.read_ts());
+}
+
 std::optional<Error> ReadSender::NoteResponse(const kv::BatchRequest& batch,
                                               const std::vector<Key>& locks, int64_t sent_ns,
                                               RoutedResponse* response, kv::Queueing* queueing) {
-  txn_.CountCosts(*response, sent_ns, !locks.empty() || response->response.queued.wait != kv::WaitOutcome::kNoWait);
+  txn_.CountCosts(*response, sent_ns,
+                  !locks.empty() || response->response.queued.wait != kv::WaitOutcome::kNoWait);
   txn_.reservations().EndRequest(batch, *response, sent_ns, queueing);
   if (!locks.empty()) {
     locks_.NoteAnswer();
@@ -185,6 +196,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
   }
   views_.BeginTime(view.get());
+  if (auto at = EarliestCommit()) CO_RETURN_IF_ERROR(co_await views_.MoveTo(views_.current(), *at));
   if (MustReserveApart(extras.queueing)) co_await ReserveApart(&requests);
   // Pending guards go with the next request, as after a read of the write buffer.
   if (auto known = locks_.rows().Answer(requests, view->time.read_ts(), !txn_.is_weak())) {
@@ -200,13 +212,13 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
     kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests};
-    AddExtras(extras, &batch);
-    batch.txn.can_pass_newer = !locks.empty() && MayPassNewer(batch, *context_->features);
+    AddExtras(extras, !locks.empty(), *context_->features, &batch);
     if (!locks.empty()) locks_.BeginWait(locks);
     txn_.reservations().BeginRequest(batch.queueing);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await views_.prefetched().Send(context_->router, *view, batch);
-    if (auto ended = NoteResponse(batch, locks, sent_ns, &response, &extras.queueing)) co_return *ended;
+    if (auto ended = NoteResponse(batch, locks, sent_ns, &response, &extras.queueing))
+      co_return *ended;
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
       if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
@@ -251,7 +263,8 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
 Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(ReadViewPtr view,
                                                                   std::vector<kv::Request> requests,
                                                                   bool locks_only_absence) {
-  const ReadExtras extras{.queueing = txn_.reservations().ForLocks(), .locks_only_absence = locks_only_absence};
+  const ReadExtras extras{.queueing = txn_.reservations().ForLocks(),
+                          .locks_only_absence = locks_only_absence};
   std::vector<kv::Request> tries = requests;
   std::vector<kv::KeyModes> keys;
   for (kv::Request& request : tries) {
@@ -283,7 +296,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
   // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
   const bool can = context_->local != nullptr && !txn_.bulk().is_sending() &&
                    txn_.writes().Find(key) == nullptr && !txn_.CheckUsable();
-  if (!can || MustReserveApart(queueing)) return false;
+  if (!can || MustReserveApart(queueing) || EarliestCommit().has_value()) return false;
   const auto here = FindLocal(*context_, key, &views_.current()->time);
   if (!here.has_value()) return false;
   views_.BeginTime();
@@ -296,7 +309,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
                            .txn = txn_.id(),
                            .read_ts = read_ts,
                            .columns = columns,
- .reserve = queueing.reserve};
+                           .reserve = queueing.reserve};
   if (!context_->local->TryRead(read, value)) return false;
   if (value->is_reserved) txn_.reservations().NoteEntries(here->range);
   // The general path reports it.
@@ -318,7 +331,8 @@ Task<void> ReadSender::ReserveApart(const std::vector<kv::Request>* requests) {
   std::vector<kv::Key> starts;
   for (const kv::Request& request : *requests) {
     const auto* const scan = std::get_if<kv::ScanRequest>(&request);
-    reserve.spans.push_back(scan != nullptr ? scan->span : kv::Span::Point(std::get<kv::GetRequest>(request).key));
+    reserve.spans.push_back(
+        scan != nullptr ? scan->span : kv::Span::Point(std::get<kv::GetRequest>(request).key));
     starts.push_back(reserve.spans.back().start);
   }
   // Whatever releases the transaction's locks then reaches these ranges too.
@@ -339,7 +353,9 @@ Task<void> ReadSender::ReserveApart(const std::vector<kv::Request>* requests) {
   // The reply does not tell whether it has waited, and the request has cost a round trip anyway.
   const auto* const writes = std::get_if<kv::CountReply>(routed.response.replies().data());
   const bool saw_write = writes != nullptr && writes->count > 0;
-  txn_.reservations().NoteWait(std::move(first), saw_write ? kv::WaitOutcome::kSawWrite : kv::WaitOutcome::kSawNoWrite, clock.MonotonicNs() - sent_ns);
+  txn_.reservations().NoteWait(
+      std::move(first), saw_write ? kv::WaitOutcome::kSawWrite : kv::WaitOutcome::kSawNoWrite,
+      clock.MonotonicNs() - sent_ns);
   // The read has to see what the previous holder has written.
   kv::Timestamp to;
   for (const auto& [range, observed] : routed.clocks) to = std::max(to, observed);

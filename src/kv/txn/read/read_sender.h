@@ -74,13 +74,17 @@ class ReadSender {
   // A reserving read moves so often for newer versions that it need not see.
   static constexpr int kOptionalMovesMax = 16;
 
+  // Returns the time that the transaction has to move to, or else fail, before it reads on. A
+  // failure then reaches the client at a statement, where applications look for it.
+  std::optional<kv::Timestamp> EarliestCommit();
   // Reserves by a request of its own, for clusters without Feature::kReservingReads.
   Task<void> ReserveApart(const std::vector<kv::Request>* requests);
   // Moves the current view if its reads are unchanged. A failure leaves the transaction as it was.
   Task<bool> TryMove(kv::Timestamp to);
   // Accounts for a response. Returns an error if the transaction has ended meanwhile.
-  std::optional<kv::Error> NoteResponse(const kv::BatchRequest& batch, const std::vector<kv::Key>& locks,
-                                        int64_t sent_ns, RoutedResponse* response, kv::Queueing* queueing);
+  std::optional<kv::Error> NoteResponse(const kv::BatchRequest& batch,
+                                        const std::vector<kv::Key>& locks, int64_t sent_ns,
+                                        RoutedResponse* response, kv::Queueing* queueing);
 
   // Takes in a response with replies, and moves the view to the time that they were read at.
   Task<kv::KvResult<bool>> AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,

@@ -77,6 +77,9 @@ class ColumnConflicts : public ThreeNodesTest {
                "INSERT INTO t SELECT i, i, i, i * 1000 - 999, 0 FROM generate_series(1, 200) i;"
                "INSERT INTO mine VALUES (1, 0); INSERT INTO theirs VALUES (1, 0)"),
         "");
+    // A wait would move the commits whose timestamps these tests arrange.
+    ASSERT_EQ(First("SET steno.reservation_timeout = 0"), "");
+    ASSERT_EQ(Second("SET steno.reservation_timeout = 0"), "");
     if (!setup.empty()) ASSERT_EQ(Second(setup), "");
     ASSERT_EQ(Second("ANALYZE t"), "");
     if (split) ASSERT_EQ(Second("ALTER TABLE mine SPLIT AT VALUES (0)"), "");

@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
+#include "kv/txn/lock/contention.h"
 #include "sim/cluster.h"
 #include "sim/convergence.h"
 
@@ -381,7 +382,8 @@ TEST_F(TransactionCost, OfRemoteReadsOfAQuietTableInABusyRange) {
     all.push_back({"COMMIT", {}});
     return all;
   };
-  EXPECT_LE(RemoteRoundTripsOf(make, 60), 3);
+  // Until each gateway has learned that accounts are only read, its reads go to the leaseholder.
+  EXPECT_LE(RemoteRoundTripsOf(make, 60 + 2 * txn::SiteState::kRunsToLearn), 3);
 }
 
 TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {

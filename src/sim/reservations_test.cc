@@ -1,4 +1,4 @@
-// Transactions that read and then write the same rows learn to queue instead of failing (ADR 20).
+// Transactions that read and then write the same rows queue instead of failing (ADR 26).
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -22,7 +22,8 @@ class Reservations : public ThreeNodesTest {
  protected:
   static constexpr int kClients = 8;
 
-  Reservations() {
+  explicit Reservations(int64_t format = kv::kFormat.highest)
+      : ThreeNodesTest({.tuning = {}, .format = format, .segment_bytes = 1 << 20}) {
     Sql(0,
         "CREATE TABLE counters (id int PRIMARY KEY, n int); INSERT INTO counters VALUES (1, 0);"
         "CREATE TABLE items (id serial PRIMARY KEY, list int, position int);"
@@ -52,8 +53,8 @@ class Reservations : public ThreeNodesTest {
     return failed_;
   }
 
-  void ExpectQueueing(const ReadThenWrite& txn) {
-    EXPECT_GT(Contend(txn, kClients, 5), 0);
+  void ExpectQueueing(const ReadThenWrite& txn, bool learns = false) {
+    if (learns) EXPECT_GT(Contend(txn, kClients, 5), 0);
     EXPECT_EQ(Contend(txn, kClients, 20), 0);
     EXPECT_EQ(Sql(0, txn.read), absl::StrCat(committed_));
   }
@@ -130,22 +131,28 @@ TEST_F(Reservations, AnIdleHolderDelaysOthersBriefly) {
   HoldCounter();
   for (const char* begin :
        {"BEGIN READ ONLY", "BEGIN ISOLATION LEVEL READ COMMITTED",
+        "BEGIN ISOLATION LEVEL SERIALIZABLE", "BEGIN; SET LOCAL steno.reservation_timeout = 0",
         "BEGIN; SET LOCAL statement_timeout = 100", "BEGIN; SET LOCAL lock_timeout = 20"}) {
     EXPECT_LT(ReadMs(begin), 20) << begin;
   }
   const int64_t waited_ms = ReadMs("BEGIN");
-  EXPECT_GT(waited_ms, 100);
-  EXPECT_LT(waited_ms, 400);
+  EXPECT_GT(waited_ms, 800);
+  EXPECT_LT(waited_ms, 1200);
 }
 
-TEST_F(Reservations, HoldBackNeitherLocksNorWrites) {
+TEST_F(Reservations, HoldBackWritesButNotImpatientLocks) {
   Contend(Counter(), kClients, 10);
   HoldCounter();
   const int64_t began_ns = scheduler_.now_ns();
   EXPECT_EQ(Sql(0, "SELECT id FROM counters FOR UPDATE SKIP LOCKED"), "1");
   EXPECT_EQ(Sql(0, "SELECT id FROM counters WHERE id = 1 FOR UPDATE NOWAIT"), "1");
-  EXPECT_EQ(Sql(0, "UPDATE counters SET n = n + 1"), "UPDATE 1");
   EXPECT_LT(scheduler_.now_ns() - began_ns, 100 * kNsPerMs);
+  const auto updated = Start(0, "UPDATE counters SET n = n + 1 WHERE id = 1");
+  Wait(500 * kNsPerMs);
+  EXPECT_EQ(*updated, "");
+  EXPECT_EQ(Sql(1, "UPDATE counters SET n = 0 WHERE id = 1; COMMIT"), "COMMIT");
+  Wait(100 * kNsPerMs);
+  EXPECT_EQ(*updated, "UPDATE 1");
 }
 
 // An empty queue has no row to lock, so only the plan tells that the statement must not wait.
@@ -171,11 +178,47 @@ TEST_F(Reservations, AreNotLearnedWithSkipLocked) {
   EXPECT_LT(scheduler_.now_ns() - began_ns, 100 * kNsPerMs);
 }
 
-TEST_F(Reservations, EndWithTheContention) {
-  Contend(Counter(), kClients, 10);
-  Contend(Counter(), 1, txn::ContendedSites::kCreditMax);
+TEST_F(Reservations, EndForTransactionsThatOnlyRead) {
+  for (int run = 0; run < txn::SiteState::kRunsToLearn; ++run) ReadMs("BEGIN");
   HoldCounter();
   EXPECT_LT(ReadMs("BEGIN"), 20);
+}
+
+TEST_F(Reservations, AreLearnedIfTheLevelIsNamed) {
+  ExpectQueueing({Counter().read, Counter().write, "BEGIN ISOLATION LEVEL SERIALIZABLE"}, true);
+}
+
+TEST_F(Reservations, ACycleOverRangesEndsBeforeItsDeadline) {
+  Sql(0, "INSERT INTO counters VALUES (2, 0)");
+  Sql(0, "ALTER TABLE counters SPLIT AT VALUES (2)");
+  for (const int node : {0, 1}) {
+    Sql(node, "SELECT * FROM counters");
+    Sql(node,
+        absl::StrCat("BEGIN; INSERT INTO items DEFAULT VALUES; SELECT n FROM counters WHERE id = ",
+                     node + 1));
+  }
+  const auto first = Start(0, "SELECT n FROM counters WHERE id = 2");
+  const auto second = Start(1, "SELECT n FROM counters WHERE id = 1");
+  Wait(300 * kNsPerMs);
+  EXPECT_EQ(*first + *second, "0");
+}
+
+TEST_F(Reservations, ATransactionThatCannotCommitFailsAtItsNextStatement) {
+  for (const int node : {0, 1}) Sql(node, "BEGIN; INSERT INTO items (list) VALUES (1)");
+  for (const int node : {0, 1})
+    EXPECT_EQ(Sql(node, "SELECT count(*) FROM items WHERE list = 1"), "1");
+  EXPECT_EQ(Sql(0, "COMMIT"), "COMMIT");
+  Wait(100 * kNsPerMs);
+  EXPECT_NE(Sql(1, Counter().read).find("could not serialize"), std::string::npos);
+}
+
+class ReservationsBeforeFinalize : public Reservations {
+ protected:
+  ReservationsBeforeFinalize() : Reservations(/*format=*/7) {}
+};
+
+TEST_F(ReservationsBeforeFinalize, AreLearnedFromFailures) {
+  ExpectQueueing(Counter(), true);
 }
 
 }  // namespace

@@ -151,6 +151,10 @@ TEST(SimSeeds, ConflictsByColumn) {
   EXPECT_EQ(RunSeeds(17001, 12, faults, {"sql_columns"}, &counted), 0);
   EXPECT_GE(counted["sql_columns: transactions"], 600U);
   EXPECT_GE(counted["reservation waits"], 5U);
+  for (const std::string_view event : {"exclusive read waits", "lock waits", "write waits",
+                                       "cycles at a locker", "cycles at a reservation"}) {
+    EXPECT_GT(counted["reservations: " + std::string(event)], 0U) << event;
+  }
 }
 
 TEST(SimSeeds, JobQueues) {

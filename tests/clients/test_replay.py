@@ -20,6 +20,8 @@ class Replays:
         self.addCleanup(self.conn.close)
         for conn in self.conn, self.other:
             conn.execute("SET search_path = replay")
+            # These tests need the conflicts that reservations avoid. PostgreSQL takes any such name.
+            conn.execute("SET steno.reservation_timeout = 0")
         self.other.execute("CREATE TABLE hot (id int PRIMARY KEY, v int); INSERT INTO hot VALUES (1, 0);"
                            "CREATE TABLE log (n int, what text)")
 

@@ -22,7 +22,9 @@ class SchemaChangesTest(unittest.TestCase):
 
     def conflict(self, table, *changes):
         """Whoever has read what the changes write cannot commit new rows any more."""
-        self.run_in(self.b, "BEGIN", f"SELECT * FROM {table}", *changes, "COMMIT")
+        # It must not wait until the other transaction has committed.
+        self.run_in(self.b, "BEGIN", "SET LOCAL steno.reservation_timeout = 0", f"SELECT * FROM {table}",
+                    *changes, "COMMIT")
 
     def rows(self, sql):
         return self.run_in(self.b, sql).rows

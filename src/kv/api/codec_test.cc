@@ -144,6 +144,30 @@ TEST(Codec, FieldsOfFormat6RoundTrip) {
   EXPECT_EQ(decoded.anchor.leaseholder, NodeId(3));
 }
 
+TEST(Codec, FieldsOfReservationsRoundTrip) {
+  BatchRequest request = SampleRequest();
+  request.queueing = {.takes_part = true, .patience_us = 7, .reserve = ReserveMode::kShared};
+  request.requests = {RollbackRequest{.reservers = {TxnId{1, 2}}}, WaitsRequest{"k", true},
+                      WantsRequest{Inquiry::kOvertaken, "k", {Span{"a", "b"}}}};
+  BatchRequest asked;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &asked));
+  EXPECT_EQ(asked.queueing.patience_us, 7);
+  EXPECT_EQ(asked.queueing.reserve, ReserveMode::kShared);
+  EXPECT_EQ(std::get<RollbackRequest>(asked.requests[0]).reservers.size(), 1U);
+  EXPECT_TRUE(std::get<WaitsRequest>(asked.requests[1]).with_reservations);
+  EXPECT_EQ(std::get<WantsRequest>(asked.requests[2]).reads.size(), 1U);
+
+  BatchResponse response = SampleResponse();
+  EXPECT_EQ(EncodeResponse(response)[0], 1) << "earlier releases have to read it";
+  response.queued = {.wait = WaitOutcome::kGaveUp, .passed = {TxnId{1, 2}}};
+  response.result = std::vector<Reply>{WantsReply{{}, false, TxnStatus::kHurries}};
+  BatchResponse answered;
+  ASSERT_TRUE(DecodeResponse(EncodeResponse(response), &answered));
+  EXPECT_EQ(answered.queued.wait, WaitOutcome::kGaveUp);
+  EXPECT_EQ(answered.queued.passed.size(), 1U);
+  EXPECT_EQ(std::get<WantsReply>(answered.replies()[0]).status, TxnStatus::kHurries);
+}
+
 TEST(Codec, SortedRowsRoundTrip) {
   BatchRequest request = SampleRequest();
   BulkWriteRequest bulk{.writes = {}, .must_be_absent = true};

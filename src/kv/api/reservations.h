@@ -1,4 +1,4 @@
-// What SQL, gateways and ranges tell each other about reservations (ADR 25). None of it can change
+// What SQL, gateways and ranges tell each other about reservations (ADR 26). None of it can change
 // what a validation decides. Whatever travels between nodes needs Feature::kReservingReads.
 #pragma once
 

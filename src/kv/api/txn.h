@@ -214,7 +214,7 @@ class Txn {
     return {std::move(span)};
   }
 
-  // Says how the next operations reserve, and wait for reservations (ADR 25).
+  // Says how the next operations reserve, and wait for reservations (ADR 26).
   virtual void SetWaitRules(const WaitRules& /*rules*/) {}
   // While set, the caller shows no client what it reads, but only computes writes from it. If a
   // failover has lost a lock, that may then be reported by a later read or by the commit.

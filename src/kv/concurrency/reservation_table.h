@@ -1,4 +1,4 @@
-// ReservationTable: what transactions have reserved in one range, and who waits (ADR 25).
+// ReservationTable: what transactions have reserved in one range, and who waits (ADR 26).
 //
 //   exclusive read   waits for exclusive reservations, and for the row locks that it has met
 //   lock             waits for exclusive reservations

@@ -3,84 +3,137 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
+
+#include "base/rng.h"
 
 namespace steno::concurrency {
 namespace {
 
 class ReservationTableTest : public testing::Test {
  protected:
-  static constexpr int64_t kHoldNs = 100'000;
-  static constexpr int64_t kPatienceNs = 250'000;
+  using enum ReservationTable::Kind;
+  using Numbers = std::vector<uint64_t>;
+  static constexpr int64_t kUntilNs = 1000;
 
   static TxnId Txn(uint64_t number) { return {number, 1}; }
-  // A request has the number of its transaction.
-  bool Reserve(uint64_t txn, Span span, int64_t patience_ns = kPatienceNs) {
-    const kv::ReserveRequest request{{std::move(span)}, patience_ns / 1000, kHoldNs / 1000};
-    return table_.Reserve(RequestId(txn), Txn(txn), request, 0);
+  // Returns whether the request goes on at once.
+  bool Ask(uint64_t txn, ReservationTable::Kind kind, Span span,
+           kv::ColumnMask columns = kv::kAllColumns, std::vector<TxnId> lockers = {}) {
+    const RequestId id(txns_.size() + 1);
+    txns_[id] = txn;
+    last_ = table_.Admit(
+        {id, Txn(txn), kind, {{std::move(span), columns}}, kUntilNs, std::move(lockers)}, 0);
+    return last_.has_value();
   }
-  using Numbers = std::vector<uint64_t>;
-  static Numbers Txns(const std::vector<ReservationTable::Woken>& woken) {
+  Numbers Woken() {
     Numbers txns;
-    for (const ReservationTable::Woken& one : woken) txns.push_back(one.id.value());
+    while (table_.has_woken()) {
+      last_ = table_.TakeWoken();
+      txns.push_back(txns_.at(last_->id));
+    }
     return txns;
   }
+  Numbers End(uint64_t txn) {
+    table_.Release(Txn(txn), 0);
+    return Woken();
+  }
 
+  const Span a_ = Span::Point("a");
+  const Span b_ = Span::Point("b");
+  std::map<RequestId, uint64_t> txns_;
+  std::optional<ReservationTable::Outcome> last_;
   std::map<TxnId, std::vector<kv::LockWait>> lock_waits_;
   ReservationTable table_{[this](const TxnId& txn) { return lock_waits_[txn]; }};
 };
 
-TEST_F(ReservationTableTest, OverlappingSpansAreGrantedInTheOrderOfArrival) {
-  EXPECT_TRUE(Reserve(1, {"a", "c"}));
-  EXPECT_TRUE(Reserve(1, Span::Point("b")));
-  EXPECT_FALSE(Reserve(2, {"b", "e"}));
-  EXPECT_FALSE(Reserve(3, Span::Point("d")));
-  EXPECT_TRUE(Reserve(4, Span::Point("e")));
-  EXPECT_EQ(Txns(table_.Release(Txn(1), 0)), Numbers({2}));
-  EXPECT_EQ(Txns(table_.Release(Txn(2), 0)), Numbers({3}));
+TEST_F(ReservationTableTest, ExclusiveReadsAndLocksKeepTheirOrder) {
+  EXPECT_TRUE(Ask(1, kExclusiveRead, {"a", "c"}));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, b_));
+  EXPECT_FALSE(Ask(3, kLock, b_));
+  EXPECT_FALSE(Ask(4, kExclusiveRead, b_));
+  EXPECT_TRUE(Ask(1, kLock, b_));
+  EXPECT_TRUE(Ask(5, kSharedRead, b_));
+  for (uint64_t txn = 1; txn <= 3; ++txn) EXPECT_EQ(End(txn), Numbers({txn + 1}));
 }
 
-TEST_F(ReservationTableTest, ReservationsLapseAndPatienceEnds) {
-  for (uint64_t txn = 1; txn <= 5; ++txn) EXPECT_EQ(Reserve(txn, Span::Point("a")), txn == 1);
-  EXPECT_TRUE(Reserve(6, Span::Point("a"), /*patience_ns=*/0));
-  EXPECT_EQ(Txns(table_.Tick(kHoldNs - 1)), Numbers());
-  EXPECT_EQ(Txns(table_.Tick(kHoldNs)), Numbers({2}));
-  EXPECT_EQ(Txns(table_.Tick(2 * kHoldNs)), Numbers({3}));
-  EXPECT_EQ(Txns(table_.Tick(kPatienceNs)), Numbers({4, 5}));
-  EXPECT_EQ(Txns(table_.Tick(3 * kHoldNs)), Numbers());
-  EXPECT_TRUE(table_.empty());
+TEST_F(ReservationTableTest, AWriteWaitsForTheColumnsThatItChanges) {
+  EXPECT_TRUE(Ask(1, kSharedRead, a_, 2));
+  EXPECT_TRUE(Ask(2, kLock, a_));
+  EXPECT_TRUE(Ask(2, kWrite, a_, 4));
+  EXPECT_FALSE(Ask(3, kWrite, a_, 2));
+  EXPECT_FALSE(Ask(4, kSharedRead, a_, 2));
+  EXPECT_EQ(End(1), Numbers({3, 4}));
 }
 
-TEST_F(ReservationTableTest, NobodyWaitsInACycleOfReservations) {
-  EXPECT_TRUE(Reserve(1, Span::Point("a")));
-  EXPECT_TRUE(Reserve(2, Span::Point("b")));
-  EXPECT_FALSE(Reserve(1, Span::Point("b")));
-  EXPECT_TRUE(Reserve(2, Span::Point("a")));
+TEST_F(ReservationTableTest, AWriteThatPassesNamesTheReaderAndVoidsItsEntry) {
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_FALSE(Ask(2, kWrite, a_));
+  table_.Tick(kUntilNs);
+  EXPECT_EQ(Woken(), Numbers({2}));
+  EXPECT_EQ(last_->queued.wait, kv::WaitOutcome::kGaveUp);
+  EXPECT_EQ(last_->queued.passed, std::vector<TxnId>({Txn(1)}));
+  EXPECT_TRUE(Ask(3, kExclusiveRead, a_));
+}
+
+TEST_F(ReservationTableTest, InACycleAReadStopsWaitingForALock) {
+  EXPECT_FALSE(Ask(1, kExclusiveRead, {"a", "z"}, kv::kAllColumns, {Txn(2)}));
+  EXPECT_TRUE(Ask(2, kExclusiveRead, {"a", "z"}, kv::kAllColumns, {Txn(1)}));
+  EXPECT_FALSE(last_->queued.unreserved);
+  EXPECT_EQ(End(2), Numbers({1}));
+}
+
+TEST_F(ReservationTableTest, InACycleAWriteGoesBeforeTheNewestWaiter) {
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_TRUE(Ask(2, kExclusiveRead, b_));
+  EXPECT_FALSE(Ask(1, kWrite, b_));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, a_));
+  EXPECT_EQ(Woken(), Numbers({1}));
 }
 
 TEST_F(ReservationTableTest, AWaiterGoesOnIfTheHolderWaitsForItsLock) {
-  EXPECT_TRUE(Reserve(1, Span::Point("a")));
-  EXPECT_FALSE(Reserve(2, Span::Point("a")));
-  EXPECT_FALSE(Reserve(3, Span::Point("a")));
-  lock_waits_[Txn(1)].push_back({.waiter = Txn(1), .blocker = Txn(3)});
-  EXPECT_EQ(Txns(table_.Tick(1)), Numbers({3}));
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, a_));
+  lock_waits_[Txn(1)].emplace_back().blocker = Txn(2);
+  table_.BreakCycles(0);
+  EXPECT_EQ(Woken(), Numbers({2}));
+  EXPECT_TRUE(last_->queued.unreserved);
 }
 
-TEST_F(ReservationTableTest, AWaiterLearnsWhetherItsSpansWereWritten) {
-  EXPECT_TRUE(Reserve(1, {"a", "z"}));
-  EXPECT_FALSE(Reserve(2, {"a", "c"}));
-  EXPECT_FALSE(Reserve(3, Span::Point("c")));
-  table_.NoteWrites({{"b", "1"}, {"d", "1"}});
-  const std::vector<ReservationTable::Woken> woken = table_.Release(Txn(1), 0);
-  ASSERT_EQ(Txns(woken), Numbers({2, 3}));
-  EXPECT_TRUE(woken[0].saw_write);
-  EXPECT_FALSE(woken[1].saw_write);
+TEST_F(ReservationTableTest, AnIdleHolderIsPassed) {
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, a_));
+  const std::vector<ReservationTable::Exam> exams = table_.TakeExams(0);
+  ASSERT_EQ(exams.size(), 1U);
+  kv::WaitVerdict verdict;
+  verdict.idle = exams[0].question.others;
+  table_.OnVerdict(exams[0].id, verdict, 0);
+  EXPECT_EQ(Woken(), Numbers({2}));
 }
 
-TEST_F(ReservationTableTest, EveryWaiterIsReturned) {
-  for (uint64_t txn = 1; txn <= 3; ++txn) Reserve(txn, Span::Point("a"));
-  EXPECT_EQ(Txns(table_.Release(Txn(2), 0)), Numbers({2}));
-  EXPECT_EQ(Txns(table_.Clear()), Numbers({3}));
-  EXPECT_TRUE(table_.empty());
+// If all that do not wait end, somebody must wake: no cycle is left to the deadline.
+TEST_F(ReservationTableTest, RandomClaimsNeverWaitInACycle) {
+  constexpr uint64_t kTxns = 6;
+  Rng rng(1);
+  for (int round = 0; round < 500; ++round) {
+    std::set<uint64_t> waiting;
+    for (int step = 0; step < 20; ++step) {
+      const uint64_t txn = 1 + rng.Below(kTxns);
+      if (waiting.contains(txn)) continue;
+      const auto kind = static_cast<ReservationTable::Kind>(rng.Below(4));
+      std::vector<TxnId> lockers;
+      if (kind == kExclusiveRead && rng.Chance(1, 3)) lockers.push_back(Txn(1 + rng.Below(kTxns)));
+      const Span key = Span::Point(std::to_string(rng.Below(3)));
+      if (!Ask(txn, kind, key, kv::kAllColumns, lockers)) waiting.insert(txn);
+      for (const uint64_t woken : Woken()) EXPECT_EQ(waiting.erase(woken), 1U);
+    }
+    for (uint64_t step = 0; step < kTxns * (kTxns + 1); ++step) {
+      table_.BreakCycles(0);
+      for (const uint64_t woken : Woken()) waiting.erase(woken);
+      if (!waiting.contains(1 + step % kTxns)) table_.Release(Txn(1 + step % kTxns), 0);
+    }
+    ASSERT_TRUE(waiting.empty() && table_.empty()) << round;
+  }
 }
 
 }  // namespace

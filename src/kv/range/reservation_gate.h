@@ -1,4 +1,4 @@
-// ReservationGate: asks the range's ReservationTable whether a request may go on (ADR 25).
+// ReservationGate: asks the range's ReservationTable whether a request may go on (ADR 26).
 //
 // A lock is admitted before it enters the lock table. Reads and writes are admitted under their
 // latches, so that no write slips in between a read and its reservation, and give them up to wait.

@@ -1,4 +1,4 @@
-// Which reads reserve (ADR 25). A site is a kind of read; each gateway learns its mode from how
+// Which reads reserve (ADR 26). A site is a kind of read; each gateway learns its mode from how
 // its transactions end, and from whether waiting for it was of any use.
 #pragma once
 

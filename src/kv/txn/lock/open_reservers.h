@@ -1,4 +1,4 @@
-// OpenReservers: the gateway's transactions that reserve, wait, or may be waited for (ADR 25).
+// OpenReservers: the gateway's transactions that reserve, wait, or may be waited for (ADR 26).
 //
 // Ranges ask about them only when somebody waits, or has heard nothing for a while. When one ends,
 // the ranges where it has entries are told: at once if somebody may be waiting, and otherwise

@@ -1,4 +1,4 @@
-// TxnReservations: decides which requests of a transaction reserve and wait (ADR 25), and teaches
+// TxnReservations: decides which requests of a transaction reserve and wait (ADR 26), and teaches
 // the gateway's sites when it is destroyed. Thread-compatible, except where it says otherwise.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Answers a range's questions about a wait for reservations, by asking gateways (ADR 25).
+// Answers a range's questions about a wait for reservations, by asking gateways (ADR 26).
 #pragma once
 
 #include "kv/txn/lock/deadlock_watch.h"

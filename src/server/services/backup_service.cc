@@ -116,7 +116,6 @@ Task<absl::Status> CheckNew(kv::Txn* txn) {
       "(steno init)");
 }
 
-// One that was cut off has left rows, which a backup of another time may lack.
 // A backup of an older format lacks dependency entries that a finalized cluster relies on.
 Task<absl::Status> CompleteOlderCatalog(kv::Db* db, kv::Txn* txn) {
   const kv::ClusterSettings unknown;
@@ -127,6 +126,7 @@ Task<absl::Status> CompleteOlderCatalog(kv::Db* db, kv::Txn* txn) {
   co_return completed.has_value() ? absl::OkStatus() : ToStatus(completed.error());
 }
 
+// An interrupted restore has left rows, which a backup of another time may lack.
 Task<absl::Status> ClearRows(kv::Txn* txn) {
   const kv::Span rows{kv::keys::TableSpan(sql::kFirstUserId).start, kv::keys::kGlobalMax};
   for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {

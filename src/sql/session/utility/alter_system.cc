@@ -14,6 +14,7 @@
 #include "kv/api/txn_retries.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/name_formats.h"
 #include "sql/services/cluster_format.h"
 #include "sql/session/utility/handlers.h"
@@ -129,6 +130,8 @@ Task<kv::KvResult<bool>> RaiseFormat(kv::Txn* txn, Change* change) {
     const auto taken = co_await names.TakeAll(txn);
     if (!taken.has_value()) co_return taken.error();
     names.Record(ClusterFormat{after}, txn);
+    const auto completed = co_await CompleteDependencies(txn);
+    if (!completed.has_value()) co_return completed.error();
   }
   txn->Put(key, std::to_string(after));
   co_return true;

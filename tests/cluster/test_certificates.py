@@ -359,8 +359,14 @@ class EveryPortTest(unittest.TestCase):
                 self.expect(name == "valid", stem)
 
     def test_clients_without_rights_fill_no_port(self) -> None:
-        node = self.node
+        node, context = self.node, self.context_of(self.certs / "client.app")
+        context.set_alpn_protocols(["h2"])
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+        for _ in range(70):
+            plain = socket.create_connection(("127.0.0.1", node.rpc_port), timeout=30)
+            held = self.enterContext(context.wrap_socket(plain, server_hostname="localhost"))
+            held.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + struct.pack("!3xBBI", 4, 0, 0))
+        self.expect(True, self.certs / "client.root")
         # These ports drop silent clients after a while, so each is tried once, and at once.
         for port, serves in ((node.sql_port, node.serves), (node.http_port, lambda: node.health() == 200),
                              (self.etcd_port, lambda: self.etcd_accepts(self.certs / "client.root"))):

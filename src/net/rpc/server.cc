@@ -4,10 +4,8 @@
 // good when the process has once run out of files.
 #include <grpcpp/server.h>
 #include <grpcpp/server_builder.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
-#include <deque>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -17,11 +15,13 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "net/rpc/convert.h"
+#include "net/rpc/lent_sockets.h"
 #include "net/rpc/security.h"
 #include "net/rpc/transport_rep.h"
 #include "net/tcp/address.h"
 #include "net/tcp/deadline.h"
 #include "net/tcp/socket.h"
+#include "net/tcp/waiting_room.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"
 
@@ -32,36 +32,20 @@ namespace {
 constexpr char kFirstOfHttp2 = 'P';
 constexpr char kFirstOfTls = 0x16;
 
-// Whoever reaches the port takes no more of the process's files than these: connections that have
+// Whoever reaches the port takes no more of the process's files than these connections that have
 // said nothing yet, and those that gRPC has.
 constexpr size_t kSilentMax = 32;
-constexpr size_t kLentMax = 64;
 
-// Connections that were given to gRPC, which tells nobody when it closes one.
-class LentSockets {
- public:
-  // False: there are too many.
-  bool Add(int fd) {
-    if (lent_.size() >= kLentMax) {
-      std::erase_if(lent_, [](const Lent& one) { return CookieOf(one.fd) != one.cookie; });
-    }
-    if (lent_.size() >= kLentMax) return false;
-    lent_.push_back({fd, CookieOf(fd)});
-    return true;
+// Decides who may call, and keeps the connections of those who may.
+struct Gate {
+  grpc::Status Check(const grpc::CallbackServerContext& context, Callers allowed) const {
+    grpc::Status status = CheckCaller(context, certificates, allowed);
+    if (status.ok()) lent->Authorize(context.peer());
+    return status;
   }
 
- private:
-  struct Lent {
-    int fd;
-    uint64_t cookie;  // no other socket ever has it
-  };
-  static uint64_t CookieOf(int fd) {
-    uint64_t cookie = 0;
-    socklen_t size = sizeof cookie;
-    return getsockopt(fd, SOL_SOCKET, SO_COOKIE, &cookie, &size) == 0 ? cookie : 0;
-  }
-
-  std::vector<Lent> lent_;
+  Certificates certificates;
+  LentSockets* lent = nullptr;
 };
 
 // One peer's stream. gRPC reads one message at a time, so frames are handed on in order.
@@ -132,22 +116,22 @@ class LinkReactor : public grpc::ServerReadReactor<v1::Frames> {
 
 class LinkService : public v1::Link::CallbackService {
  public:
-  explicit LinkService(std::shared_ptr<GrpcTransport::Rep> transport)
-      : transport_(std::move(transport)) {}
+  LinkService(std::shared_ptr<GrpcTransport::Rep> transport, Gate gate)
+      : transport_(std::move(transport)), gate_(std::move(gate)) {}
   grpc::ServerReadReactor<v1::Frames>* Exchange(grpc::CallbackServerContext* context,
                                                 v1::ExchangeEnd*) override {
-    return new LinkReactor(transport_,
-                           CheckCaller(*context, transport_->certificates, Callers::kNodes));
+    return new LinkReactor(transport_, gate_.Check(*context, Callers::kNodes));
   }
 
  private:
   const std::shared_ptr<GrpcTransport::Rep> transport_;
+  const Gate gate_;
 };
 
 class AdminService : public v1::Admin::CallbackService {
  public:
-  AdminService(AdminHandlers handlers, Certificates certificates)
-      : handlers_(std::move(handlers)), certificates_(std::move(certificates)) {}
+  AdminService(AdminHandlers handlers, Gate gate)
+      : handlers_(std::move(handlers)), gate_(std::move(gate)) {}
 
   grpc::ServerUnaryReactor* Init(grpc::CallbackServerContext* context,
                                  const v1::InitRequest* request,
@@ -292,7 +276,7 @@ class AdminService : public v1::Admin::CallbackService {
  private:
   // The answer to who may not make the call; null: he may.
   grpc::ServerUnaryReactor* Refuse(grpc::CallbackServerContext* context, Callers allowed) const {
-    const grpc::Status caller = CheckCaller(*context, certificates_, allowed);
+    const grpc::Status caller = gate_.Check(*context, allowed);
     if (caller.ok()) return nullptr;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
     reactor->Finish(caller);
@@ -300,15 +284,10 @@ class AdminService : public v1::Admin::CallbackService {
   }
 
   const AdminHandlers handlers_;
-  const Certificates certificates_;
+  const Gate gate_;
 };
 
 }  // namespace
-
-std::unique_ptr<v1::Link::CallbackService> MakeLinkService(
-    std::shared_ptr<GrpcTransport::Rep> transport) {
-  return std::make_unique<LinkService>(std::move(transport));
-}
 
 struct RpcServer::Rep {
   Rep(AsioExecutor* on, bool encrypted, TakeSocket other)
@@ -330,14 +309,11 @@ struct RpcServer::Rep {
   // Who connects speaks first.
   Task<void> Sort(std::shared_ptr<tcp::Socket> accepted) {
     const std::shared_ptr<tcp::Socket> socket = std::move(accepted);
+    tcp::WaitingRoom::Place place;
     {
       absl::MutexLock lock(&mu);
       if (stopped) co_return;
-      silent.push_back(socket);
-      if (silent.size() > kSilentMax) {
-        silent.front()->Shutdown();
-        silent.pop_front();
-      }
+      place = silent.Enter(socket.get());
     }
     char first = 0;
     ssize_t heard;
@@ -345,10 +321,7 @@ struct RpcServer::Rep {
       const tcp::Deadline deadline(executor, socket, kConnectMsMax);
       heard = co_await socket->Peek(&first, 1);
     }
-    {
-      absl::MutexLock lock(&mu);
-      std::erase(silent, socket);
-    }
+    place.reset();
     if (heard != 1) co_return;
     if (first == first_of_grpc) {
       GiveToGrpc(socket.get());
@@ -361,7 +334,7 @@ struct RpcServer::Rep {
     grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
     const std::string peer = socket->peer();
     connection.fd = socket->Release();
-    const bool was_full = std::exchange(full, !lent.Add(connection.fd));
+    const bool was_full = std::exchange(full, !lent.Add(connection.fd, peer));
     if (!full) return acceptor->HandleNewConnection(&connection);
     ::close(connection.fd);
     if (!was_full) LOG_WARN("rpc: too many connections, more are refused peer={}", peer);
@@ -372,11 +345,12 @@ struct RpcServer::Rep {
     {
       absl::MutexLock lock(&mu);
       stopped = true;
-      for (const auto& socket : silent) socket->Shutdown();
     }
+    while (silent.EvictOne()) continue;
     while (tasks.size() > 0) absl::SleepFor(absl::Milliseconds(1));
   }
 
+  LentSockets lent;  // outlives the services
   std::unique_ptr<v1::Link::CallbackService> link;
   std::unique_ptr<AdminService> admin;
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor;
@@ -385,12 +359,10 @@ struct RpcServer::Rep {
   tcp::Listener listener;
   const char first_of_grpc;
   const TakeSocket take_other;
-  // The executor's thread's.
-  LentSockets lent;
-  bool full = false;
+  bool full = false;  // the executor's thread's
   absl::Mutex mu;
   bool stopped ABSL_GUARDED_BY(mu) = false;
-  std::deque<std::shared_ptr<tcp::Socket>> silent ABSL_GUARDED_BY(mu);  // have not spoken yet
+  tcp::WaitingRoom silent{kSilentMax};  // have not spoken yet
   TaskScope tasks;
 };
 
@@ -405,8 +377,9 @@ absl::StatusOr<std::unique_ptr<RpcServer>> RpcServer::Start(const std::string& a
   const Certificates& certificates = transport->rep_->certificates;
   auto rep = std::make_unique<Rep>(executor, !certificates.empty(), std::move(take_other));
   RETURN_IF_ERROR(rep->listener.Listen(parsed.host, parsed.port));
-  rep->link = MakeLinkService(transport->rep_);
-  rep->admin = std::make_unique<AdminService>(std::move(handlers), certificates);
+  const Gate gate{certificates, &rep->lent};
+  rep->link = std::make_unique<LinkService>(transport->rep_, gate);
+  rep->admin = std::make_unique<AdminService>(std::move(handlers), gate);
   grpc::ServerBuilder builder;
   builder.SetMaxReceiveMessageSize(-1);
   builder.SetMaxSendMessageSize(-1);

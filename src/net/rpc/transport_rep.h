@@ -92,8 +92,4 @@ struct GrpcTransport::Rep {
   LostHandler lost_handler ABSL_GUARDED_BY(lost_mu);
 };
 
-// The receiving half, as a service of RpcServer.
-std::unique_ptr<v1::Link::CallbackService> MakeLinkService(
-    std::shared_ptr<GrpcTransport::Rep> transport);
-
 }  // namespace steno::rpc

@@ -4,7 +4,7 @@
 # highest pods first.
 nodes: 3
 # Built from the Dockerfile, and pushed to where the cluster finds it.
-image: steno:0.4.0
+image: steno:0.5.0
 # For a new cluster. "postgres": READ COMMITTED and version 18. Choose it if your applications do not
 # retry after SQLSTATE 40001, because they can lose data at SERIALIZABLE, which "steno" gives.
 defaults: steno

@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: ae7c64e1083abc7f
+# Digest: 74b12d11baa830fd
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -165,7 +165,7 @@ spec:
               app.kubernetes.io/component: node
       containers:
         - name: steno
-          image: steno:0.4.0
+          image: steno:0.5.0
           # Only a shell can leave the locality out if the pod has no zone. settings.locality comes first.
           command:
             - bash
@@ -292,7 +292,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot be changed, so another specification makes another Job.
-  name: steno-init-b2b02890
+  name: steno-init-021aed81
   labels:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno
@@ -318,7 +318,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: init
-          image: steno:0.4.0
+          image: steno:0.5.0
           # Volumes may take minutes before the first node starts.
           args: [init, --if-needed, --wait=1800, --nodes=3, "--host=steno:26257"]
           env:

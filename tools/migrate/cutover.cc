@@ -2,10 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <set>
 #include <string_view>
-#include <utility>
+#include <vector>
 
 #include "base/status_macros.h"
 #include "migrate/access.h"
@@ -15,31 +13,6 @@
 #include "migrate/source_checks.h"
 
 namespace steno::migrate {
-namespace {
-
-// Returns whether `parts` of the schema still have the fingerprints that the copy recorded.
-bool IsUnchanged(std::string_view whose, const std::set<std::string>& copied,
-                 const std::vector<std::string>& parts) {
-  if (copied.empty()) {
-    fmt::print("{} schema is not compared, because an earlier release began this migration.\n",
-               whose);
-    return true;
-  }
-  std::set<std::string> gone = copied;
-  std::vector<Finding> changes;
-  for (const std::string& part : parts) {
-    const std::string fingerprint = FingerprintOf(part);
-    gone.erase(fingerprint);
-    if (!copied.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(part)});
-  }
-  if (!gone.empty()) {
-    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
-  }
-  PrintFindings(fmt::format("{} schema has changed since the copy:", whose), changes);
-  return changes.empty();
-}
-
-}  // namespace
 
 absl::Status RecheckSource(const MigrateOptions& options, Database& source, Database& target) {
   ASSIGN_OR_RETURN(auto problems, FindPublicationProblems(source));
@@ -59,15 +32,7 @@ absl::Status RecheckSource(const MigrateOptions& options, Database& source, Data
 }
 
 absl::Status Cutover::BlockWrites(const shell::ConnectionOptions& from) {
-  RETURN_IF_ERROR(locks_.Open(from));
-  ASSIGN_OR_RETURN(
-      const std::string tables,
-      locks_.Value("SELECT string_agg('ONLY ' || prrelid::regclass, ', ' ORDER BY prrelid) FROM "
-                   "pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = '" +
-                   publication_.name() + "'"));
-  const absl::Status locked =
-      locks_.Run("SET lock_timeout = '30s'; SET idle_in_transaction_session_timeout = 0; BEGIN; " +
-                 (tables.empty() ? "" : "LOCK " + tables + " IN SHARE MODE"));
+  const absl::Status locked = block_.Begin(from, publication_.name());
   if (locked.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError("cannot block writes to the source; have they stopped? " +
                                        std::string(locked.message()));
@@ -86,17 +51,11 @@ absl::Status Cutover::Refusal(std::string_view reason, std::string_view advice) 
       reason, advice, publication_.name()));
 }
 
-// A write that waits for the locks would run after the cutover, and never reach Steno. VACUUM
-// waits for them too, but in another mode.
 absl::Status Cutover::CheckNoWriter() {
-  ASSIGN_OR_RETURN(
-      const Rows waiting,
-      locks_.Select(
-          "SELECT pid, relation::regclass FROM pg_locks WHERE NOT granted AND mode <> "
-          "'ShareUpdateExclusiveLock' AND pg_backend_pid() = ANY(pg_blocking_pids(pid))"));
-  if (waiting.empty()) return absl::OkStatus();
-  return Refusal(fmt::format("process {} at the source is trying to write to {}", waiting[0][0],
-                             waiting[0][1]),
+  ASSIGN_OR_RETURN(const auto writer, block_.FindWriter());
+  if (!writer.has_value()) return absl::OkStatus();
+  return Refusal(fmt::format("process {} at the source is trying to write to {}", writer->process,
+                             writer->table),
                  "Stop all writes, and run the cutover again");
 }
 
@@ -163,54 +122,6 @@ absl::Status Cutover::SyncLargeObjects(const LargeObjects& there) {
   return absl::OkStatus();
 }
 
-absl::Status Cutover::CopySequences() {
-  constexpr char kSequences[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S'";
-  ASSIGN_OR_RETURN(const Rows sequences, target_.Select(kSequences));
-  for (const auto& sequence : sequences) {
-    ASSIGN_OR_RETURN(const Rows state,
-                     source_.Select("SELECT last_value, is_called FROM " + sequence[0]));
-    RETURN_IF_ERROR(
-        target_.Run(fmt::format("SELECT setval({}, {}, {})", target_.Literal(sequence[0]),
-                                target_.Literal(state[0][0]), state[0][1] == "t")));
-  }
-  fmt::print("Sequences set: {}.\n", sequences.size());
-  return absl::OkStatus();
-}
-
-absl::Status Cutover::RefreshViews() {
-  // The target has created them in the order of their dependencies.
-  constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
-  ASSIGN_OR_RETURN(const Rows views,
-                   target_.Select(kViews + std::string(" ORDER BY pg_class.oid")));
-  ASSIGN_OR_RETURN(const Rows populated,
-                   source_.Select(kViews + std::string(" AND relispopulated")));
-  // Functions may name tables without their schemas, and policies apply to a view's owner.
-  ASSIGN_OR_RETURN(const std::string path,
-                   source_.Value("SELECT reset_val FROM pg_settings WHERE name = 'search_path'"));
-  RETURN_IF_ERROR(target_.Run("SET row_security = on; SELECT set_config('search_path', " +
-                              target_.Literal(path) + ", false)"));
-  std::vector<std::string> pending;
-  for (const auto& view : views) {
-    if (std::ranges::count(populated, view) == 0) continue;
-    pending.push_back("REFRESH MATERIALIZED VIEW " + view[0]);
-    // No view may be computed from what an earlier attempt has left in another.
-    RETURN_IF_ERROR(target_.Run(pending.back() + " WITH NO DATA"));
-  }
-  // A view that reads another one through a function fails until that one has its rows.
-  while (!pending.empty()) {
-    std::vector<std::string> failed;
-    absl::Status error;
-    for (const std::string& statement : pending) {
-      const absl::Status refreshed = target_.Run(statement);
-      if (!refreshed.ok()) failed.push_back(statement);
-      error.Update(refreshed);
-    }
-    if (failed.size() == pending.size()) return error;
-    pending = std::move(failed);
-  }
-  return absl::OkStatus();
-}
-
 absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(const bool same_rows, CompareTables());
   ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
@@ -222,8 +133,8 @@ absl::Status Cutover::Run() {
            !publication_.state().schema.contains(FingerprintOf(line));
   });
   there.insert(there.end(), statements.begin(), statements.end());
-  const bool same_source = IsUnchanged("The source's", publication_.state().schema, there);
-  const bool same_target = IsUnchanged("Steno's", publication_.state().target, here);
+  const bool same_source = IsUnchanged("The source's", "the copy", publication_.state().schema, there);
+  const bool same_target = IsUnchanged("Steno's", "the copy", publication_.state().target, here);
   ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
   PrintFindings("These allow more than at the source:", widened);
   // Release 0.3 did not copy owners and privileges.
@@ -243,8 +154,8 @@ absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(const LargeObjects large_objects, ListLargeObjects(source_));
   RETURN_IF_ERROR(SyncLargeObjects(large_objects));
   RETURN_IF_ERROR(AddDeferred(statements));
-  RETURN_IF_ERROR(CopySequences());
-  RETURN_IF_ERROR(RefreshViews());
+  RETURN_IF_ERROR(CopySequences(source_, target_));
+  RETURN_IF_ERROR(RefreshViews(source_, target_));
   RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects));
   return CheckNoWriter();
 }

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "migrate/handover.h"
 #include "migrate/large_objects.h"
 #include "migrate/migrate.h"
 #include "migrate/publication.h"
@@ -41,15 +42,13 @@ class Cutover {
   // `there`: the source's large objects, as they were listed before.
   absl::Status SyncLargeObjects(const LargeObjects& there);
   absl::Status CheckLargeObjectsUnchanged(const LargeObjects& there);
-  absl::Status CopySequences();
-  absl::Status RefreshViews();
 
   const MigrateOptions& options_;
   Database& source_;
   Database& target_;
   Publication& publication_;
   const bool is_following_;
-  Database locks_;  // a second session at the source
+  WriteBlock block_;
 };
 
 }  // namespace steno::migrate

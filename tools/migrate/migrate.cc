@@ -1,7 +1,6 @@
 #include "migrate/migrate.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -10,6 +9,7 @@
 #include "base/status_macros.h"
 #include "migrate/access.h"
 #include "migrate/cutover.h"
+#include "migrate/progress_line.h"
 #include "migrate/publication.h"
 #include "migrate/schema_report.h"
 #include "migrate/source_checks.h"
@@ -31,26 +31,6 @@ shell::ConnectionOptions SourceOptions(const MigrateOptions& options) {
   from.program = "steno migrate";
   return from;
 }
-
-// One line that is redrawn on a terminal, and elsewhere printed every ten seconds.
-class ProgressLine {
- public:
-  ProgressLine() = default;
-  ProgressLine(const ProgressLine&) = delete;
-  ~ProgressLine() {
-    if (terminal_) std::fputs("\r\033[K", stderr);
-  }
-  void Show(const std::string& text) {
-    if (!terminal_ && absl::Now() < next_) return;
-    next_ = absl::Now() + absl::Seconds(10);
-    std::fflush(stdout);
-    std::fputs((terminal_ ? "\r\033[K" + text : text + "\n").c_str(), stderr);
-  }
-
- private:
-  const bool terminal_ = isatty(STDERR_FILENO) != 0;
-  absl::Time next_ = absl::InfinitePast();
-};
 
 // `estimate` comes from the source's statistics, and may be too low.
 std::string CopyBar(int64_t rows, int64_t estimate) {

@@ -1,0 +1,123 @@
+#include "migrate/handover.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/status_macros.h"
+#include "migrate/publication.h"
+#include "migrate/schema_report.h"
+
+namespace steno::migrate {
+namespace {
+
+absl::Status RefreshInWorkingOrder(Database& database, const std::vector<std::string>& views) {
+  std::vector<std::string> pending;
+  for (const std::string& view : views) {
+    pending.push_back("REFRESH MATERIALIZED VIEW " + view);
+    // No view may be computed from what an earlier attempt has left in another.
+    RETURN_IF_ERROR(database.Run(pending.back() + " WITH NO DATA"));
+  }
+  // A view that reads another one through a function fails until that one has its rows.
+  while (!pending.empty()) {
+    std::vector<std::string> failed;
+    absl::Status error;
+    for (const std::string& statement : pending) {
+      const absl::Status refreshed = database.Run(statement);
+      if (!refreshed.ok()) failed.push_back(statement);
+      error.Update(refreshed);
+    }
+    if (failed.size() == pending.size()) {
+      return absl::Status(error.code(),
+                          fmt::format("{} fails: {}", failed[0], std::string(error.message())));
+    }
+    pending = std::move(failed);
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status WriteBlock::Begin(const shell::ConnectionOptions& publisher,
+                               const std::string& publication) {
+  RETURN_IF_ERROR(session_.Open(publisher));
+  ASSIGN_OR_RETURN(
+      const std::string tables,
+      session_.Value(
+          "SELECT string_agg('ONLY ' || prrelid::regclass, ', ' ORDER BY prrelid) FROM "
+          "pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = '" +
+          publication + "'"));
+  return session_.Run(
+      "SET lock_timeout = '30s'; SET idle_in_transaction_session_timeout = 0; BEGIN; " +
+      (tables.empty() ? "" : "LOCK " + tables + " IN SHARE MODE"));
+}
+
+absl::StatusOr<std::optional<WriteBlock::Writer>> WriteBlock::FindWriter() {
+  // VACUUM waits for the locks too, but in another mode.
+  ASSIGN_OR_RETURN(
+      const Rows waiting,
+      session_.Select(
+          "SELECT pid, relation::regclass FROM pg_locks WHERE NOT granted AND mode <> "
+          "'ShareUpdateExclusiveLock' AND pg_backend_pid() = ANY(pg_blocking_pids(pid))"));
+  std::optional<Writer> writer;
+  if (!waiting.empty()) writer = Writer{waiting[0][0], waiting[0][1]};
+  return writer;
+}
+
+bool IsUnchanged(std::string_view whose, std::string_view since,
+                 const std::set<std::string>& recorded, const std::vector<std::string>& parts) {
+  if (recorded.empty()) {
+    fmt::print("{} schema is not compared, because an earlier release began this migration.\n",
+               whose);
+    return true;
+  }
+  std::set<std::string> gone = recorded;
+  std::vector<Finding> changes;
+  for (const std::string& part : parts) {
+    const std::string fingerprint = FingerprintOf(part);
+    gone.erase(fingerprint);
+    if (!recorded.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(part)});
+  }
+  if (!gone.empty()) {
+    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
+  }
+  PrintFindings(fmt::format("{} schema has changed since {}:", whose, since), changes);
+  return changes.empty();
+}
+
+absl::Status CopySequences(Database& from, Database& to) {
+  constexpr char kSequences[] =
+      "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't'";
+  ASSIGN_OR_RETURN(auto sequences, to.Column(kSequences));
+  ASSIGN_OR_RETURN(const auto names, from.Column(kSequences));
+  const std::set<std::string> originals(names.begin(), names.end());
+  std::erase_if(sequences, [&](const std::string& name) { return !originals.contains(name); });
+  for (const std::string& sequence : sequences) {
+    ASSIGN_OR_RETURN(const Rows state,
+                     from.Select("SELECT last_value, is_called FROM " + sequence));
+    RETURN_IF_ERROR(to.Run(fmt::format("SELECT setval({}, {}, {})", to.Literal(sequence),
+                                       to.Literal(state[0][0]), state[0][1] == "t")));
+  }
+  fmt::print("Sequences set: {}.\n", sequences.size());
+  return absl::OkStatus();
+}
+
+absl::Status RefreshViews(Database& from, Database& to) {
+  // They were created in the order of their dependencies.
+  constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
+  ASSIGN_OR_RETURN(auto views, to.Column(kViews + std::string(" ORDER BY pg_class.oid")));
+  ASSIGN_OR_RETURN(const auto populated, from.Column(kViews + std::string(" AND relispopulated")));
+  std::erase_if(views,
+                [&](const std::string& view) { return std::ranges::count(populated, view) == 0; });
+  // Functions may name tables without their schemas, and policies apply to a view's owner.
+  ASSIGN_OR_RETURN(const std::string path,
+                   from.Value("SELECT reset_val FROM pg_settings WHERE name = 'search_path'"));
+  RETURN_IF_ERROR(to.Run("SET row_security = on; SELECT set_config('search_path', " +
+                         to.Literal(path) + ", false)"));
+  absl::Status status = RefreshInWorkingOrder(to, views);
+  status.Update(to.Run("SET row_security = off; SET search_path = ''"));
+  return status;
+}
+
+}  // namespace steno::migrate

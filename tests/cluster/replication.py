@@ -14,6 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
 
 import logic_servers  # noqa: E402
 
+POSTGRES_18 = logic_servers.PG_18_BIN
 WAIT_S = 180
 PGBENCH_TABLES = ["pgbench_accounts", "pgbench_branches", "pgbench_tellers", "pgbench_history"]
 # Each pgbench transaction adds the same amount to all four.
@@ -25,10 +26,12 @@ PGBENCH_SUMS = """SELECT (SELECT sum(abalance) FROM pgbench_accounts),
 
 
 class Postgres(logic_servers.PostgresServer):
-    def __init__(self) -> None:
+    def __init__(self, version: int = 15) -> None:
+        self.version = version
+        self.programs = logic_servers.PG_BIN if version == 15 else POSTGRES_18
         super().__init__("wal_level = logical\nwal_retrieve_retry_interval = 200ms\n"
                          "max_logical_replication_workers = 8\nmax_worker_processes = 16\n"
-                         "wal_receiver_status_interval = 1s\nmax_replication_slots = 20\n")
+                         "wal_receiver_status_interval = 1s\nmax_replication_slots = 20\n", self.programs)
         self.url = f"postgresql://root@127.0.0.1:{self.port}/defaultdb"
 
 

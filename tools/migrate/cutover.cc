@@ -122,9 +122,7 @@ absl::Status Cutover::SyncLargeObjects(const LargeObjects& there) {
   return absl::OkStatus();
 }
 
-absl::Status Cutover::Run() {
-  ASSIGN_OR_RETURN(const bool same_rows, CompareTables());
-  ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
+absl::StatusOr<bool> Cutover::CompareSchemas(const std::vector<std::string>& statements) {
   ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
   ASSIGN_OR_RETURN(auto there, DescribeSourceDatabase(source_));
   // This setting is a common way to stop the application's writes.
@@ -133,12 +131,32 @@ absl::Status Cutover::Run() {
            !publication_.state().schema.contains(FingerprintOf(line));
   });
   there.insert(there.end(), statements.begin(), statements.end());
-  const bool same_source = IsUnchanged("The source's", "the copy", publication_.state().schema, there);
+  const bool same_source =
+      IsUnchanged("The source's", "the copy", publication_.state().schema, there);
   const bool same_target = IsUnchanged("Steno's", "the copy", publication_.state().target, here);
   ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
   PrintFindings("These allow more than at the source:", widened);
   // Release 0.3 did not copy owners and privileges.
   const bool same_access = widened.empty() || publication_.state().target.empty();
+  return (same_source && same_target && same_access) || options_.accept_schema_changes;
+}
+
+absl::Status Cutover::SchemaRefusal() const {
+  return Refusal("the schemas differ",
+                 "Make the same changes at both ends, and run the cutover again with "
+                 "--accept-schema-changes");
+}
+
+absl::Status Cutover::CheckSchemas() {
+  ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
+  ASSIGN_OR_RETURN(const bool same, CompareSchemas(statements));
+  return same ? absl::OkStatus() : SchemaRefusal();
+}
+
+absl::Status Cutover::Run() {
+  ASSIGN_OR_RETURN(const bool same_rows, CompareTables());
+  ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
+  ASSIGN_OR_RETURN(const bool same_schemas, CompareSchemas(statements));
   if (!same_rows) {
     return Refusal("the databases differ",
                    is_following_ ? "Check that writes to the source have stopped, and that its "
@@ -146,17 +164,13 @@ absl::Status Cutover::Run() {
                                  : "Stop all writes, make the tables that differ equal, and run "
                                    "the cutover again");
   }
-  if (!(same_source && same_target && same_access) && !options_.accept_schema_changes) {
-    return Refusal("the schemas differ",
-                   "Make the same changes at both ends, and run the cutover again with "
-                   "--accept-schema-changes");
-  }
-  ASSIGN_OR_RETURN(const LargeObjects large_objects, ListLargeObjects(source_));
-  RETURN_IF_ERROR(SyncLargeObjects(large_objects));
+  if (!same_schemas) return SchemaRefusal();
+  ASSIGN_OR_RETURN(large_objects_, ListLargeObjects(source_));
+  RETURN_IF_ERROR(SyncLargeObjects(large_objects_));
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences(source_, target_));
   RETURN_IF_ERROR(RefreshViews(source_, target_));
-  RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects));
+  RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects_));
   return CheckNoWriter();
 }
 

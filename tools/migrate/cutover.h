@@ -33,11 +33,19 @@ class Cutover {
   // Fails if the ends differ or a session tries to write. It can be repeated.
   // REQUIRES: the target has caught up after BlockWrites.
   absl::Status Run();
+  // Fails if a session waits to write to the source.
+  absl::Status CheckNoWriter();
+  // Makes the comparison of the schemas that Run makes. It does not block writes.
+  absl::Status CheckSchemas();
+  // Returns what both ends have after Run.
+  const LargeObjects& large_objects() const { return large_objects_; }
 
  private:
   absl::Status Refusal(std::string_view reason, std::string_view advice) const;
-  absl::Status CheckNoWriter();
   absl::StatusOr<bool> CompareTables();
+  // `statements`: the source's schema.
+  absl::StatusOr<bool> CompareSchemas(const std::vector<std::string>& statements);
+  absl::Status SchemaRefusal() const;
   absl::Status AddDeferred(const std::vector<std::string>& statements);
   // `there`: the source's large objects, as they were listed before.
   absl::Status SyncLargeObjects(const LargeObjects& there);
@@ -49,6 +57,7 @@ class Cutover {
   Publication& publication_;
   const bool is_following_;
   WriteBlock block_;
+  LargeObjects large_objects_;
 };
 
 }  // namespace steno::migrate

@@ -63,6 +63,7 @@ absl::Status Database::ErrorOfResult(const PGresult* result) {
   const char* const field = PQresultErrorField(result, PG_DIAG_SQLSTATE);
   const std::string_view state = field == nullptr ? "" : field;
   if (state == "40001" || state == "40P01") return absl::AbortedError(text);
+  if (state == "42501") return absl::PermissionDeniedError(text);
   return state == "42710" ? absl::AlreadyExistsError(text) : absl::InvalidArgumentError(text);
 }
 
@@ -119,6 +120,15 @@ std::string Database::ConnectionString(const std::string& url, bool with_passwor
   TakeSecurityOptions(conn, with_password, &values);
   TakeOptions(PQconninfoParse(url.c_str(), nullptr), &values);
   values["password"] = with_password ? password() : "";
+  return JoinOptions(values);
+}
+
+std::string Database::PeerConnectionString() {
+  ConnectionValues used;
+  TakeOptions(PQconninfo(connection_.raw()), &used);
+  ConnectionValues values = {{"password", password()}};
+  for (const char* name : {"host", "hostaddr", "port", "user", "dbname"}) values[name] = used[name];
+  TakeSecurityOptions(connection_.raw(), /*with_password=*/true, &values);
   return JoinOptions(values);
 }
 

@@ -18,8 +18,8 @@ class Database {
   // Also makes both ends print values alike, and names with their schemas.
   absl::Status Open(const shell::ConnectionOptions& options);
 
-  // Errors: Aborted if the transaction can be retried, AlreadyExists for a duplicate object, and
-  // Unavailable if the connection is lost.
+  // Errors: Aborted if the transaction can be retried, AlreadyExists for a duplicate object,
+  // PermissionDenied, and Unavailable if the connection is lost.
   absl::StatusOr<Rows> Select(const std::string& sql);
   absl::Status Run(const std::string& sql) { return Select(sql).status(); }
   // Returns the first value, or "" if there is no row.
@@ -36,8 +36,11 @@ class Database {
   // Returns all options of this connection but its password, for a program on this machine.
   // The program gets the settings of tools, and then `more_options`.
   std::string CurrentConnectionString(const std::string& more_options = "");
+  // Returns the hosts, the role, the database and the security of this connection, for a server.
+  std::string PeerConnectionString();
   // Returns the search_path of the database and the role.
   absl::StatusOr<std::string> InheritedPath();
+  int version() { return PQserverVersion(connection_.raw()); }
   std::string password() { return PQpass(connection_.raw()); }
 
  private:

@@ -114,6 +114,14 @@ std::optional<uint32_t> FindUnmatched(const LargeObjects& some, const LargeObjec
   return std::nullopt;
 }
 
+std::string DescribeLargeObjects(const LargeObjects& objects) {
+  std::string text;
+  for (const auto& [oid, object] : objects) {
+    text += fmt::format("{} {} {}\n", oid, object.content, object.definition);
+  }
+  return text;
+}
+
 absl::Status CopyLargeObjects(Database& source, Database& target, const LargeObjects& there,
                               const LargeObjects& here) {
   const auto has = [](const LargeObjects& objects, uint32_t oid, const LargeObject& object) {

@@ -22,6 +22,8 @@ using LargeObjects = std::map<uint32_t, LargeObject>;  // by OID
 absl::StatusOr<LargeObjects> ListLargeObjects(Database& database);
 // Returns the first object of `some` that `all` lacks or has with another content.
 std::optional<uint32_t> FindUnmatched(const LargeObjects& some, const LargeObjects& all);
+// Returns a text that changes if one of the objects does.
+std::string DescribeLargeObjects(const LargeObjects& objects);
 // Makes the target's objects, `here`, equal to the source's, `there`. It removes the others.
 absl::Status CopyLargeObjects(Database& source, Database& target, const LargeObjects& there,
                               const LargeObjects& here);

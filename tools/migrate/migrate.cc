@@ -9,28 +9,24 @@
 #include "base/status_macros.h"
 #include "migrate/access.h"
 #include "migrate/cutover.h"
+#include "migrate/fall_back.h"
 #include "migrate/progress_line.h"
 #include "migrate/publication.h"
 #include "migrate/schema_report.h"
 #include "migrate/source_checks.h"
+#include "migrate/switch_back.h"
 
 namespace steno::migrate {
 namespace {
 
 // The name of the subscription, of its slot and of the publication, before the database's OID.
 constexpr char kNamePrefix[] = "steno_migrate_";
+constexpr char kFallBackPrefix[] = "steno_migrate_back_";
 constexpr absl::Duration kPollEvery = absl::Milliseconds(250);
 // A subscription retries by itself; the command gives up if it fails for so long.
 constexpr absl::Duration kFailingMax = absl::Seconds(30);
 // Other schema changes in the cluster may make the schema's transaction fail with 40001.
 constexpr int kAttemptsMax = 5;
-
-shell::ConnectionOptions SourceOptions(const MigrateOptions& options) {
-  shell::ConnectionOptions from;
-  from.url = options.from;
-  from.program = "steno migrate";
-  return from;
-}
 
 // `estimate` comes from the source's statistics, and may be too low.
 std::string CopyBar(int64_t rows, int64_t estimate) {
@@ -42,17 +38,19 @@ std::string CopyBar(int64_t rows, int64_t estimate) {
 
 class Migration {
  public:
-  // Both ends are open, and outlive it. `name` is that of the subscription and the publication.
+  // Both ends are open, and outlive it. `database` is the OID of the target.
   Migration(const MigrateOptions& options, Database* source, Database* target,
-            const std::string& name)
+            const std::string& database)
       : options_(options),
         source_(*source),
         target_(*target),
-        name_(name),
-        publication_(source, name) {}
+        name_(kNamePrefix + database),
+        publication_(source, name_),
+        fall_back_(&options, source, target, kFallBackPrefix + database) {}
 
   absl::Status Run() {
-    if (options_.check) return BeginWithRetries();
+    if (options_.check) return Check();
+    if (options_.switch_back) return SwitchBackIfCutOver();
     ASSIGN_OR_RETURN(Rows status, Status());
     if (status.empty()) {
       RETURN_IF_ERROR(publication_.Lock());
@@ -61,13 +59,17 @@ class Migration {
     ASSIGN_OR_RETURN(const bool published, publication_.Load());
     if (status.empty() && options_.cutover) {
       if (publication_.state().phase == Phase::kVerified) return Complete();
-      return absl::FailedPreconditionError("no migration is running: run without --cutover first");
+      ASSIGN_OR_RETURN(const bool is_followed, fall_back_.HasSubscription());
+      return absl::FailedPreconditionError(
+          is_followed ? "no migration is running: the cutover is over, and the source follows Steno"
+                      : "no migration is running: run without --cutover first");
     }
     if (status.empty()) {
       if (published) RETURN_IF_ERROR(DropLeftovers());
       RETURN_IF_ERROR(BeginWithRetries());
     }
     if (options_.cutover) RETURN_IF_ERROR(RecheckSource(options_, source_, target_));
+    if (options_.fall_back) RETURN_IF_ERROR(CheckFallBack());
     ASSIGN_OR_RETURN(const bool is_following, Follow());
     if (options_.cutover) {
       RETURN_IF_ERROR(CutOver(is_following));
@@ -90,6 +92,46 @@ class Migration {
   absl::Status SetPhase(Phase phase) {
     publication_.state().phase = phase;
     return publication_.Save();
+  }
+
+  // Reports on the next step: the copy, or the cutover if the copy has begun.
+  absl::Status Check() {
+    ASSIGN_OR_RETURN(const Rows status, Status());
+    if (status.empty()) {
+      RETURN_IF_ERROR(BeginWithRetries());
+      return options_.fall_back ? CheckFallBack() : absl::OkStatus();
+    }
+    RETURN_IF_ERROR(publication_.Load().status());
+    RETURN_IF_ERROR(RecheckSource(options_, source_, target_));
+    if (options_.fall_back) RETURN_IF_ERROR(CheckFallBack());
+    const bool is_following = status[0][0] != "disabled";
+    RETURN_IF_ERROR(
+        Cutover(&options_, &source_, &target_, &publication_, is_following).CheckSchemas());
+    if (status[0][0] == "failing" || !is_following) {
+      return absl::FailedPreconditionError(
+          fmt::format("subscription {} is {}. {}", name_, status[0][0], status[0][4]));
+    }
+    fmt::print("The checks find nothing against a cutover, which also compares the rows.\n");
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<std::vector<std::string>> MigratedTables() {
+    ASSIGN_OR_RETURN(std::vector<std::string> tables, source_.Column(kSourceTables));
+    std::erase_if(tables,
+                  [this](const std::string& table) { return publication_.state().IsLeftOut(table); });
+    return tables;
+  }
+
+  absl::Status CheckFallBack() {
+    ASSIGN_OR_RETURN(const auto tables, MigratedTables());
+    return fall_back_.Check(tables);
+  }
+
+  absl::Status SwitchBackIfCutOver() {
+    ASSIGN_OR_RETURN(const bool published, publication_.Load());
+    if (!published) return SwitchBack(options_, source_, target_, &fall_back_);
+    return absl::FailedPreconditionError(
+        "the cutover has not finished. Run it again, or abandon the migration");
   }
 
   // Another cluster may have a database with the same OID, and follow this source.
@@ -166,7 +208,10 @@ class Migration {
           "access would be widened. Change those objects at the source, or the roles in Steno");
     }
     ASSIGN_OR_RETURN(const auto tables, SharedTables());
-    if (options_.check) return target_.Run("ROLLBACK");
+    if (options_.check) {
+      RETURN_IF_ERROR(target_.Run("ROLLBACK"));
+      return publication_.Try(tables);
+    }
     RETURN_IF_ERROR(FollowVersion());
     ASSIGN_OR_RETURN(const auto created, DescribeTarget(target_));
     for (const std::string& line : created) publication_.state().target.insert(FingerprintOf(line));
@@ -309,14 +354,35 @@ class Migration {
     Cutover cutover(&options_, &source_, &target_, &publication_, is_following);
     RETURN_IF_ERROR(cutover.BlockWrites(SourceOptions(options_)));
     if (is_following) RETURN_IF_ERROR(CatchUp());
-    RETURN_IF_ERROR(cutover.Run());
+    // The slot of an earlier attempt may hold changes that came from the source. A new one begins
+    // before the comparison, so each write to Steno is either compared or streamed.
+    RETURN_IF_ERROR(fall_back_.Remove());
+    publication_.state().has_fall_back = false;
+    RETURN_IF_ERROR(publication_.Save());
+    absl::Status status = options_.fall_back ? fall_back_.Publish() : absl::OkStatus();
+    if (status.ok()) status = cutover.Run();
+    if (status.ok() && options_.fall_back) status = fall_back_.Record(cutover.large_objects());
+    if (status.ok()) status = cutover.CheckNoWriter();
+    if (!status.ok()) {
+      status.Update(fall_back_.Remove());
+      return status;
+    }
+    publication_.state().has_fall_back = options_.fall_back;
     RETURN_IF_ERROR(SetPhase(Phase::kVerified));
     return target_.Run("DROP SUBSCRIPTION IF EXISTS " + name_);
   }
 
+  // REQUIRES: Steno's subscription is gone, so nothing that the source applies can come back.
   absl::Status Complete() {
+    if (options_.fall_back && !publication_.state().has_fall_back) {
+      return absl::FailedPreconditionError(
+          "an earlier cutover has ended the subscription without preparing a fall-back. Run "
+          "without --fall-back to finish it");
+    }
+    RETURN_IF_ERROR(options_.fall_back ? fall_back_.Start() : fall_back_.Remove());
     RETURN_IF_ERROR(publication_.Drop());
     fmt::print("The migration is complete. Point the application at Steno.\n");
+    if (options_.fall_back) fall_back_.PrintAdvice();
     return absl::OkStatus();
   }
 
@@ -325,6 +391,7 @@ class Migration {
   Database& target_;
   const std::string name_;
   Publication publication_;
+  FallBack fall_back_;
 };
 
 absl::Status Migrate(const MigrateOptions& options) {
@@ -334,7 +401,7 @@ absl::Status Migrate(const MigrateOptions& options) {
   RETURN_IF_ERROR(target.Open(options.target));
   ASSIGN_OR_RETURN(const std::string database,
                    target.Value("SELECT oid FROM pg_database WHERE datname = current_database()"));
-  return Migration(options, &source, &target, kNamePrefix + database).Run();
+  return Migration(options, &source, &target, database).Run();
 }
 
 }  // namespace

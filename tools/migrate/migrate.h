@@ -3,7 +3,7 @@
 //   report ─► schema ─► publication and subscription ─► copy ─► catch up     ...     cutover
 //
 // All state is in the subscription and the publication (publication.h), so the command can be
-// interrupted and run again.
+// interrupted and run again. The cutover can leave a way back (fall_back.h).
 #pragma once
 
 #include <string>
@@ -19,7 +19,17 @@ struct MigrateOptions {
   bool skip_unsupported = false;
   bool cutover = false;
   bool accept_schema_changes = false;
+  bool fall_back = false;     // after the cutover, the source follows Steno
+  std::string fall_back_url;  // how the source reaches Steno, if not as `target` says
+  bool switch_back = false;
 };
+
+inline shell::ConnectionOptions SourceOptions(const MigrateOptions& options) {
+  shell::ConnectionOptions from;
+  from.url = options.from;
+  from.program = "steno migrate";
+  return from;
+}
 
 // Returns the exit code: 0, or 1 after printing why.
 int RunMigration(const MigrateOptions& options);

@@ -28,9 +28,12 @@ std::string MigrationState::Encode() const {
   const char* const name = phase == Phase::kSubscribing ? "subscribing"
                            : phase == Phase::kVerified  ? "verified"
                                                         : "following";
+  std::string more = has_large_objects ? "large objects\n" : "";
+  if (has_fall_back) more += "fall-back\n";
+  if (!shared_large_objects.empty()) more += "shared " + shared_large_objects + "\n";
   return fmt::format("{}\nschema {}\ndeferred {}\ntarget {}\n{}{}{}", name, fmt::join(schema, " "),
-                     fmt::join(deferred, " "), fmt::join(target, " "),
-                     has_large_objects ? "large objects\n" : "", kLeftOutHeading, left_out);
+                     fmt::join(deferred, " "), fmt::join(target, " "), more, kLeftOutHeading,
+                     left_out);
 }
 
 MigrationState MigrationState::Decode(const std::string& comment) {
@@ -43,9 +46,11 @@ MigrationState MigrationState::Decode(const std::string& comment) {
     if (line == "subscribing") state.phase = Phase::kSubscribing;
     if (line == "verified") state.phase = Phase::kVerified;
     if (line == "large objects") state.has_large_objects = true;
+    if (line == "fall-back") state.has_fall_back = true;
     const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipEmpty());
     if (line.starts_with("schema ")) state.schema.insert(words.begin() + 1, words.end());
     if (line.starts_with("deferred ")) state.deferred.insert(words.begin() + 1, words.end());
+    if (line.starts_with("shared ")) state.shared_large_objects = words.back();
     if (line.starts_with("target ")) state.target.insert(words.begin() + 1, words.end());
   }
   return state;
@@ -101,12 +106,23 @@ absl::Status Publication::CheckWritable() {
   return absl::OkStatus();
 }
 
-absl::Status Publication::Create(const std::vector<std::string>& tables) {
+absl::Status Publication::BeginPublishing(const std::vector<std::string>& tables) {
   ASSIGN_OR_RETURN(const bool with_generated, MustPublishGeneratedColumns(source_));
-  absl::Status published = source_.Run(fmt::format(
+  RETURN_IF_ERROR(source_.Run(fmt::format(
       "BEGIN; CREATE PUBLICATION {} FOR TABLE ONLY {}{}; {}", name_, fmt::join(tables, ", ONLY "),
-      with_generated ? " WITH (publish_generated_columns = stored)" : "", CommentStatement()));
-  if (published.ok()) published = CheckWritable();
+      with_generated ? " WITH (publish_generated_columns = stored)" : "", CommentStatement())));
+  return CheckWritable();
+}
+
+absl::Status Publication::Try(const std::vector<std::string>& tables) {
+  // Under another name, because an interrupted run may have left its publication.
+  absl::Status published = Publication(&source_, name_ + "_check").BeginPublishing(tables);
+  published.Update(source_.Run("ROLLBACK"));
+  return published;
+}
+
+absl::Status Publication::Create(const std::vector<std::string>& tables) {
+  absl::Status published = BeginPublishing(tables);
   published.Update(source_.Run(published.ok() ? "COMMIT" : "ROLLBACK"));
   RETURN_IF_ERROR(published);
   // Creating a slot waits for open transactions. If the command is interrupted meanwhile, a

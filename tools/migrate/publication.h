@@ -1,5 +1,5 @@
-// Publication: what a migration keeps on the source: a publication, a slot of the same name, and
-// the state that later runs need, in the publication's comment.
+// Publication: what a migration keeps on the source, and a fall-back in Steno: a publication, a
+// slot of the same name, and the state that later runs need, in the publication's comment.
 #pragma once
 
 #include <set>
@@ -22,6 +22,10 @@ struct MigrationState {
   std::set<std::string> target;
   // A cutover has begun to copy large objects, so the target's are copies of the source's.
   bool has_large_objects = false;
+  // The cutover that has verified the ends has also prepared a fall-back.
+  bool has_fall_back = false;
+  // The fingerprint of the large objects that both ends had when a fall-back began.
+  std::string shared_large_objects;
   // The tables that the user agreed to leave out, each followed by a newline.
   std::string left_out;
 
@@ -45,6 +49,8 @@ class Publication {
   absl::Status Save();
   // Publishes nothing if the source would then refuse to update one of the tables.
   absl::Status Create(const std::vector<std::string>& tables);
+  // Fails where Create would, but rolls the publication back and creates no slot.
+  absl::Status Try(const std::vector<std::string>& tables);
   // Drops whatever exists of the slot and the publication.
   absl::Status Drop();
 
@@ -54,6 +60,8 @@ class Publication {
  private:
   std::string CommentStatement();
   absl::Status CheckWritable();
+  // Leaves a transaction open, also if it fails.
+  absl::Status BeginPublishing(const std::vector<std::string>& tables);
 
   Database& source_;
   const std::string name_;

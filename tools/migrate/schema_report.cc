@@ -53,7 +53,7 @@ absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
       UNION ALL SELECT 'publication ' || quote_ident(pubname), 'Create it after the cutover'
         FROM pg_publication WHERE pubname !~ '^steno_migrate_'
       UNION ALL SELECT 'subscription ' || quote_ident(subname), 'Create it after the cutover'
-        FROM d JOIN pg_subscription ON subdbid = d.oid
+        FROM d JOIN pg_subscription ON subdbid = d.oid WHERE subname !~ '^steno_migrate_'
       UNION ALL SELECT 'tablespace ' || quote_ident(spcname), 'Steno places data by itself'
         FROM pg_tablespace WHERE spcname !~ '^pg_'
          AND oid IN (SELECT reltablespace FROM pg_class))");

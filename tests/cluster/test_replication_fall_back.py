@@ -1,0 +1,196 @@
+"""steno migrate --fall-back and --switch-back. The round trips interrupt them at random moments."""
+
+import os
+import subprocess
+import threading
+import unittest
+
+import psycopg2
+
+import cluster as c
+import replication as r
+from prerequisites import requires
+from secure_cluster import SecureCluster
+
+SCHEMA = """
+CREATE TABLE t (id serial PRIMARY KEY, v text, twice int GENERATED ALWAYS AS (id * 2) STORED);
+CREATE TABLE log (line text); ALTER TABLE log REPLICA IDENTITY FULL;
+CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM t;
+INSERT INTO t (v) VALUES ('a'), ('b'); INSERT INTO log VALUES ('a');
+SELECT lo_from_bytea(70001, 'kept'), lo_from_bytea(70002, 'removed')"""
+OBJECTS = "(SELECT oid, lo_get(oid) FROM pg_largeobject_metadata)"
+LEFTOVERS = """
+SELECT slot_name FROM pg_replication_slots WHERE database = current_database()
+UNION SELECT pubname FROM pg_publication
+UNION SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid
+       WHERE datname = current_database()"""
+
+
+class MigrationTest(unittest.TestCase):
+    postgres: r.Postgres
+    steno: str
+    pg: str
+
+    def start(self, *flags: str) -> "subprocess.Popen[str]":
+        run = self.enterContext(subprocess.Popen(
+            [c.binary(), "migrate", f"--from={self.pg}", f"--url={self.steno}", *flags], text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            env={**os.environ, "PATH": f"{self.postgres.programs}:{os.environ['PATH']}"}))
+        self.addCleanup(run.kill)
+        return run
+
+    def finish(self, run: "subprocess.Popen[str]", code: int) -> str:
+        output = run.communicate(timeout=r.WAIT_S)[0]
+        self.assertEqual(code, run.returncode, output)
+        return output
+
+    def migrate(self, code: int, *flags: str) -> str:
+        return self.finish(self.start(*flags), code)
+
+    def check_there_and_back(self, *flags: str) -> None:
+        """REQUIRES: SCHEMA has been copied."""
+        r.rows(self.pg, "INSERT INTO log VALUES ('before')")
+        self.assertIn("The source can follow", self.migrate(0, "--check", "--fall-back", *flags))
+        self.assertIn("Schema changes are not sent", self.migrate(0, "--cutover", "--fall-back", *flags))
+        self.assertEqual([], r.rows(self.steno, "SELECT 1 FROM steno.subscription_status()"))
+        (role,), = r.rows(self.pg, "SELECT current_user")
+        r.rows(self.steno, f"""SET ROLE {role}; INSERT INTO t (v) VALUES ('c');
+            UPDATE t SET v = 'z' WHERE id = 1; DELETE FROM t WHERE id = 2; INSERT INTO log VALUES ('after');
+            SELECT lo_unlink(70002), lo_from_bytea(70003, 'new')""")
+        r.wait_until_equal(self.steno, self.pg, "t")
+        r.rows(self.steno, "INSERT INTO log VALUES ('last'); REFRESH MATERIALIZED VIEW total")
+        self.migrate(0, "--switch-back")
+        self.assertEqual(["(a)", "(after)", "(before)", "(last)"], r.contents(self.pg, "log"))
+        for relation in ("t", "log", "total", OBJECTS):
+            self.assertEqual(r.contents(self.steno, relation), r.contents(self.pg, relation))
+        self.assertEqual(*(r.rows(url, "SELECT last_value FROM t_id_seq") for url in (self.steno, self.pg)))
+        self.assertEqual([], r.rows(self.steno, LEFTOVERS) + r.rows(self.pg, LEFTOVERS))
+
+
+class FallBackTest(MigrationTest):
+    node: c.Node
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cluster = cls.enterClassContext(c.Cluster(nodes=1))
+        cluster.start()
+        cls.node = cluster.nodes[0]
+        cls.postgres = cls.enterClassContext(r.Postgres())
+
+    def setUp(self) -> None:
+        self.name = self.id().rpartition(".")[2]
+        self.steno = r.new_database(self.node.url, self.name)
+        self.pg = r.new_database(self.postgres.url, self.name)
+        r.rows(self.pg, SCHEMA)
+
+    def hold(self, url: str, sql: str) -> "psycopg2.extensions.connection":
+        connection = psycopg2.connect(url)
+        self.addCleanup(connection.close)
+        connection.cursor().execute(sql)
+        return connection
+
+    def wait_for_waiter(self, url: str) -> None:
+        c.wait_until(lambda: r.rows(url, "SELECT 1 FROM pg_locks WHERE NOT granted"), r.WAIT_S, "a waiter")
+
+    def test_there_and_back(self) -> None:
+        self.migrate(0, "--check", "--fall-back")
+        self.assertEqual([], r.rows(self.steno, LEFTOVERS) + r.rows(self.pg, LEFTOVERS))
+        self.migrate(0)
+        self.assertIn("the cutover has not finished", self.migrate(1, "--switch-back"))
+        self.check_there_and_back()
+        self.assertIn("there is no fall-back", self.migrate(1, "--switch-back"))
+
+    def test_read_only_source_follows(self) -> None:
+        self.migrate(0)
+        r.rows(self.pg, f"ALTER DATABASE {self.name} SET default_transaction_read_only = on")
+        self.migrate(0, "--cutover", "--fall-back")
+        r.rows(self.steno, "TRUNCATE log; INSERT INTO t (v) VALUES ('c')")
+        self.migrate(0, "--switch-back")
+
+    def test_check_names_what_postgres_cannot_apply(self) -> None:
+        r.rows(self.pg, """
+            CREATE TABLE doc (body json); ALTER TABLE doc REPLICA IDENTITY FULL;
+            CREATE TABLE keyed (v text, g text GENERATED ALWAYS AS (lower(v)) STORED PRIMARY KEY);
+            ALTER TABLE keyed REPLICA IDENTITY FULL;
+            CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+            CREATE TRIGGER again AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION keep();
+            ALTER TABLE t ENABLE ALWAYS TRIGGER again""")
+        self.migrate(0)
+        nowhere = f"--fall-back-url={self.steno}_missing"
+        for step in ("--check", "--cutover"):
+            report = self.migrate(1, step, "--fall-back", nowhere)
+            for text in ("public.doc by column body", "public.keyed by the generated column g",
+                         "ENABLE TRIGGER again", "the source cannot subscribe to Steno"):
+                self.assertIn(text, report)
+        self.migrate(0, "--check")
+        r.rows(self.pg, "CREATE INDEX late ON t (v)")
+        self.assertIn("CREATE INDEX late", self.migrate(1, "--check"))
+        self.migrate(0, "--cutover", "--accept-schema-changes")
+
+    def test_url_of_another_database(self) -> None:
+        self.migrate(0)
+        self.assertIn("reaches another database",
+                      self.migrate(1, "--cutover", "--fall-back", f"--fall-back-url={self.node.url}"))
+        self.migrate(0, "--cutover")
+        self.assertEqual([], r.rows(self.steno, LEFTOVERS))
+
+    def test_source_is_written_after_an_interrupted_cutover(self) -> None:
+        self.migrate(0)
+        # Holds the cutover after it has created Steno's slot.
+        busy = self.hold(self.pg, "ALTER SEQUENCE t_id_seq RENAME TO held")
+        run = self.start("--cutover", "--fall-back")
+        self.wait_for_waiter(self.pg)
+        run.kill()
+        busy.rollback()
+        self.assertTrue(r.rows(self.steno, "SELECT 1 FROM pg_publication"))
+        self.check_there_and_back()
+
+    def test_switch_back_refuses_what_the_source_lacks(self) -> None:
+        self.migrate(0)
+        self.migrate(0, "--cutover", "--fall-back")
+        r.rows(self.steno, "CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1)")
+        self.assertIn("public.late: DIFFERS: only Steno has it", self.migrate(1, "--switch-back"))
+        r.rows(self.pg, "CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1);"
+                        "SELECT lo_create(70009)")
+        self.assertIn("has changed since the cutover", self.migrate(1, "--switch-back"))
+        accept = ("--switch-back", "--accept-schema-changes")
+        self.assertIn("its object 70009 is not Steno's", self.migrate(1, *accept))
+        r.rows(self.pg, "SELECT lo_unlink(70009)")
+
+        busy = self.hold(self.pg, "ALTER SEQUENCE t_id_seq RENAME TO held")
+        run = self.start(*accept)
+        self.wait_for_waiter(self.pg)
+        writer = threading.Thread(target=r.rows, args=(self.steno, "INSERT INTO log VALUES ('late')"))
+        writer.start()
+        self.wait_for_waiter(self.steno)
+        busy.rollback()
+        self.assertIn("is trying to write to public.log", self.finish(run, 1))
+        writer.join()
+        self.migrate(0, *accept)
+        self.assertEqual(["(a)", "(late)"], r.contents(self.pg, "log"))
+
+
+@requires(r.POSTGRES_18, "PostgreSQL 18")
+class OrdinaryRoleTest(MigrationTest):
+    def test_there_and_back(self) -> None:
+        cluster = self.enterContext(SecureCluster(nodes=1))
+        cluster.start()
+        node = cluster.nodes[0]
+        self.postgres = self.enterContext(r.Postgres(18))
+        r.rows(self.postgres.url, """CREATE ROLE keeper; CREATE ROLE porter LOGIN REPLICATION BYPASSRLS;
+                                     GRANT keeper TO porter; ALTER DATABASE defaultdb OWNER TO porter;
+                                     GRANT CREATE ON SCHEMA public TO keeper""")
+        self.steno, self.pg = node.url, self.postgres.url.replace("root@", "porter@")
+        r.rows(self.pg, SCHEMA + "; ALTER TABLE log OWNER TO keeper, ENABLE ROW LEVEL SECURITY, "
+                                 "FORCE ROW LEVEL SECURITY")
+        self.migrate(0)
+        r.rows(self.steno, "CREATE ROLE follower LOGIN REPLICATION PASSWORD 'secret'")
+        url = (f"--fall-back-url=postgresql://follower:secret@localhost:{node.sql_port}/defaultdb"
+               "?sslmode=require")
+        self.assertIn("a member of pg_create_subscription", self.migrate(1, "--check", "--fall-back", url))
+        r.rows(self.postgres.url, "GRANT pg_create_subscription TO porter")
+        self.check_there_and_back(url)
+
+
+if __name__ == "__main__":
+    unittest.main()

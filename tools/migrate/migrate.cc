@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 
 #include "absl/time/clock.h"
 #include "base/status_macros.h"
@@ -14,6 +15,7 @@
 #include "migrate/publication.h"
 #include "migrate/schema_report.h"
 #include "migrate/source_checks.h"
+#include "migrate/source_url.h"
 #include "migrate/switch_back.h"
 
 namespace steno::migrate {
@@ -117,8 +119,8 @@ class Migration {
 
   absl::StatusOr<std::vector<std::string>> MigratedTables() {
     ASSIGN_OR_RETURN(std::vector<std::string> tables, source_.Column(kSourceTables));
-    std::erase_if(tables,
-                  [this](const std::string& table) { return publication_.state().IsLeftOut(table); });
+    std::erase_if(
+        tables, [this](const std::string& table) { return publication_.state().IsLeftOut(table); });
     return tables;
   }
 
@@ -394,7 +396,24 @@ class Migration {
   FallBack fall_back_;
 };
 
-absl::Status Migrate(const MigrateOptions& options) {
+// libpq before 17 refuses this keyword, and the nodes may have such a one. It only saves a round
+// trip: PostgreSQL also accepts the usual negotiation, and sslmode decides about security.
+absl::Status RemoveSslNegotiation(std::string* url) {
+  const std::string value = TakeConnectionOption("sslnegotiation", url).value_or("postgres");
+  if (value == "postgres") return absl::OkStatus();
+  if (value != "direct") return absl::InvalidArgumentError("invalid sslnegotiation: " + value);
+  const char* const inherited = std::getenv("PGSSLMODE");
+  const std::string mode =
+      shell::PartOfUrl(*url, "sslmode").value_or(inherited == nullptr ? "" : inherited);
+  if (mode != "require" && !mode.starts_with("verify-")) {
+    return absl::InvalidArgumentError("sslnegotiation=direct needs sslmode=require or stronger");
+  }
+  fmt::print("TLS is negotiated as with sslnegotiation=postgres.\n");
+  return absl::OkStatus();
+}
+
+absl::Status Migrate(MigrateOptions options) {
+  RETURN_IF_ERROR(RemoveSslNegotiation(&options.from));
   Database source;
   Database target;
   RETURN_IF_ERROR(source.Open(SourceOptions(options)));

@@ -1,7 +1,9 @@
 #include "migrate/access.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -140,14 +142,20 @@ absl::StatusOr<std::optional<std::string>> ScramVerifierOf(Database& source,
 }
 
 absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
-  ASSIGN_OR_RETURN(const auto names, target.Column("SELECT rolname FROM pg_roles"));
-  const std::set<std::string> existing(names.begin(), names.end());
+  ASSIGN_OR_RETURN(const Rows here, target.Select(kRoles));
+  std::map<std::string, std::string> existing;
+  for (const auto& role : here) existing[role[0]] = role[1];
   ASSIGN_OR_RETURN(const Rows roles, source.Select(kRoles));
+  std::vector<std::string> alike;
   for (const auto& role : roles) {
-    if (existing.contains(role[0])) {
+    if (const auto found = existing.find(role[0]); found != existing.end()) {
+      if (found->second == role[1]) {
+        alike.push_back(role[0]);
+        continue;
+      }
       plan->omitted.push_back(
           {"the attributes and password of role " + role[0],
-           "It exists in Steno already, and gets the source role's privileges"});
+           "It exists in Steno with other attributes, and gets the source role's privileges"});
       continue;
     }
     ASSIGN_OR_RETURN(const auto known, ScramVerifierOf(source, role[0]));
@@ -157,6 +165,12 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
     if (known.has_value() || role[2] != "t") continue;
     plan->omitted.push_back({"the password of role " + role[0],
                              "It has no readable SCRAM verifier. Use ALTER ROLE .. PASSWORD"});
+  }
+  if (!alike.empty()) {
+    plan->omitted.push_back(
+        {fmt::format("the passwords of the roles that Steno has already: {}",
+                     fmt::join(alike, ", ")),
+         "They have the same attributes, and get the source roles' privileges"});
   }
   ASSIGN_OR_RETURN(const Rows memberships, source.Select(kMemberships));
   for (const auto& membership : memberships) {

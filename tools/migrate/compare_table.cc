@@ -85,10 +85,13 @@ absl::StatusOr<bool> CompareTable(Database& source, Database& target, const std:
   TableDigest here(&layout);
   absl::Status read_here;
   RETURN_IF_ERROR(ReadBothEnds(source, target, query, &there, &here, &read_here));
-  if (absl::IsUnavailable(read_here)) return read_here;
-  if (!read_here.ok()) {
+  if (absl::IsNotFound(read_here)) {
     fmt::print("  {}: DIFFERS: {}\n", table, std::string(read_here.message()));
     return false;
+  }
+  if (!read_here.ok()) {
+    return absl::Status(read_here.code(), fmt::format("cannot read table {} in Steno: {}", table,
+                                                      std::string(read_here.message())));
   }
   if (there.rows() == here.rows() && there.checksum() == here.checksum()) {
     fmt::print("  {}: {} rows, checksum {:016x}\n", table, there.rows(), there.checksum());

@@ -148,6 +148,20 @@ absl::StatusOr<std::vector<Finding>> FindSideEffects(Database& source) {
       SELECT 'the subscription can become a synchronous standby, which commits wait for',
              'List the standbys by name in synchronous_standby_names, instead of *'
         WHERE strpos(current_setting('synchronous_standby_names'), '*') > 0
+      UNION ALL SELECT format('trigger %I of table %s also fires for the changes Steno applies',
+                              tgname, name),
+             'If it writes, the cutover finds that the ends differ'
+        FROM t JOIN pg_trigger ON tgrelid = t.oid
+       WHERE tgenabled IN ('A', 'R') AND NOT tgisinternal
+      UNION ALL SELECT DISTINCT
+             format('the cutover will fail to refresh view %s if it reads %s', v.oid::regclass,
+                    used.oid::regclass),
+             format('GRANT SELECT ON %s TO %s', used.oid::regclass, v.relowner::regrole)
+        FROM pg_class v JOIN pg_rewrite w ON ev_class = v.oid
+        JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = w.oid
+        JOIN pg_class used ON refclassid = 'pg_class'::regclass AND refobjid = used.oid
+       WHERE v.relkind = 'm' AND v.relispopulated AND used.relkind IN ('r', 'p', 'v', 'm')
+         AND used.oid <> v.oid AND NOT has_any_column_privilege(v.relowner, used.oid, 'SELECT')
       UNION ALL SELECT 'the database has large objects',
              'The cutover copies them while writes are stopped'
         WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
@@ -155,7 +169,9 @@ absl::StatusOr<std::vector<Finding>> FindSideEffects(Database& source) {
                               attname, name),
              'PostgreSQL 18 stems some words differently. Recompute the column after the cutover'
         FROM t JOIN pg_attribute ON attrelid = t.oid AND NOT attisdropped
-       WHERE atttypid = 'tsvector'::regtype AND attgenerated = ''
+        JOIN pg_type y ON y.oid = atttypid
+       WHERE ARRAY[y.oid, typbasetype, typelem]
+             && ARRAY['tsvector'::regtype::oid, 'tsquery'::regtype::oid] AND attgenerated = ''
          AND current_setting('server_version_num')::int >= 180000)"));
 }
 

@@ -178,6 +178,26 @@ class ToolsTest(unittest.TestCase):
         psql(ours, "ALTER SUBSCRIPTION patient ENABLE")
         c.wait_until(lambda: psql(ours, "TABLE t") == "1\n", 60, "the initial copy")
 
+    def test_slot_is_used_during_the_copy(self) -> None:
+        theirs, ours = self.databases("idle_slot")
+        psql(theirs, """CREATE TABLE t (id int); CREATE PUBLICATION p FOR TABLE t;
+                        ALTER SYSTEM SET idle_replication_slot_timeout = 8; SELECT pg_reload_conf()""")
+        self.addCleanup(psql, theirs, "ALTER SYSTEM RESET ALL; SELECT pg_reload_conf()")
+        psql(ours, "CREATE TABLE t (id int)")
+        blocker = psycopg2.connect(ours)
+        blocker.cursor().execute("LOCK t")
+        psql(ours, f"CREATE SUBSCRIPTION idle CONNECTION '{theirs}' PUBLICATION p")
+        self.addCleanup(psql, ours, "DROP SUBSCRIPTION idle")
+        self.addCleanup(blocker.close)
+        since = "SELECT inactive_since FROM pg_replication_slots WHERE slot_name = 'idle' AND NOT active"
+        times: set[str] = set()
+
+        def count_uses() -> int:
+            times.update(psql(theirs, since).splitlines())
+            return len(times)
+        c.wait_until(lambda: count_uses() > 2, 60, "the slot is used again and again")
+        self.assertEqual("0\n", psql(ours, "SELECT copied_tables FROM steno.subscription_status()"))
+
     def test_subscribes_at_every_reported_version(self) -> None:
         schema = """CREATE TABLE t (id int PRIMARY KEY, two int GENERATED ALWAYS AS (id * 2) STORED, v text);
                     CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);

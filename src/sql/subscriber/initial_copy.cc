@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 
+#include "absl/strings/numbers.h"
 #include "base/log.h"
 #include "sql/types/errors.h"
 #include "sql/types/lsn.h"
@@ -88,6 +90,18 @@ Task<SqlStatus> CheckTargetUnchanged(const LocalTable* local, LocalSession* sess
                          "the table was renamed or replaced since the copy began");
 }
 
+// PostgreSQL 18 can invalidate a slot that has been idle for so long. Returns 0 without a limit.
+Task<SqlResult<int64_t>> ReadSlotIdleUsMax(SourceConnection* source) {
+  std::string query =
+      "SELECT setting FROM pg_settings WHERE name = 'idle_replication_slot_timeout'";
+  CO_ASSIGN_OR_RETURN(const SourceRows rows, co_await source->Query(std::move(query)));
+  int32_t seconds = 0;
+  if (!rows.empty() && !absl::SimpleAtoi(rows[0].at(0).value_or(""), &seconds)) {
+    co_return errors::Make(sqlstate::kProtocolViolation, "the publisher sent an invalid timeout");
+  }
+  co_return int64_t{seconds} * 1'000'000;
+}
+
 struct SourceCopy {
   std::string columns;  // quoted, and separated by commas
   bool partitioned = false;
@@ -102,6 +116,18 @@ class InitialCopy {
     CO_ASSIGN_OR_RETURN(const size_t lanes, co_await Plan());
     std::function<SqlStatus()> check = [this] { return Check(); };
     CO_ASSIGN_OR_RETURN(const auto exporter, co_await job_.Connect(/*replication=*/true, check));
+    CO_ASSIGN_OR_RETURN(const int64_t idle_us, co_await ReadSlotIdleUsMax(exporter.get()));
+    if (idle_us == 0) co_return co_await CopyAtSnapshot(exporter.get(), lanes);
+    const Promise<bool> kept;
+    job_.scope->Spawn(job_.env.executor, KeepSlotInUse(idle_us / 4, kept));
+    const SqlResult<uint64_t> copied = co_await CopyAtSnapshot(exporter.get(), lanes);
+    copy_ended_ = true;
+    co_await kept.GetFuture();
+    co_return copied;
+  }
+
+ private:
+  Task<SqlResult<uint64_t>> CopyAtSnapshot(SourceConnection* exporter, size_t lanes) {
     std::string create = fmt::format(
         "CREATE_REPLICATION_SLOT steno_copy_{} TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT",
         job_.status().lease.token);
@@ -116,7 +142,35 @@ class InitialCopy {
     co_return lsn_;
   }
 
- private:
+  // The stream begins only after the copy, which may take longer than the publisher lets a slot be
+  // idle. A failure does not end the copy, because the next attempt may come in time.
+  Task<void> KeepSlotInUse(int64_t every_us, Promise<bool> ended) {
+    for (int64_t due_us = 0; !copy_ended_ && !job_.stopped();) {
+      if (job_.env.now_us() < due_us) {
+        co_await Sleep(kCopyWaitUs * 1000);
+        continue;
+      }
+      due_us = job_.env.now_us() + every_us;
+      const SqlStatus used = co_await UseSlot();
+      if (used.has_value() || job_.stopped()) continue;
+      LOG_WARN("subscriber: cannot keep the slot in use subscription={} error={}",
+               job_.subscription.name, used.error().message);
+    }
+    ended.Set(true);
+  }
+
+  // Advancing a slot to its own position changes nothing but the time of its last use.
+  Task<SqlStatus> UseSlot() {
+    std::function<SqlStatus()> check = [this] { return job_.CheckStop(); };
+    CO_ASSIGN_OR_RETURN(const auto source, co_await job_.Connect(/*replication=*/false, check));
+    std::string query =
+        "SELECT pg_replication_slot_advance(slot_name, confirmed_flush_lsn) FROM "
+        "pg_replication_slots WHERE NOT active AND slot_name = " +
+        QuotedText(job_.subscription.slot);
+    CO_RETURN_IF_ERROR(co_await source->Query(std::move(query)));
+    co_return SqlStatus();
+  }
+
   // Returns the number of lanes. Tables with foreign keys are copied one after the other: each copy
   // changes its table's descriptor, which would fail the copy of a related table at its commit.
   Task<SqlResult<size_t>> Plan() {
@@ -290,6 +344,7 @@ class InitialCopy {
   SubscriptionJob& job_;
   uint64_t lsn_ = 0;
   std::string snapshot_;
+  std::atomic<bool> copy_ended_ = false;
   absl::Mutex mu_;
   std::deque<std::vector<PendingTable>> groups_ ABSL_GUARDED_BY(mu_);
   std::optional<SqlError> error_ ABSL_GUARDED_BY(mu_);  // the first; it ends all lanes

@@ -39,12 +39,21 @@ bool IsCapital(uint32_t code) {
   return (code >= 0xC0 && code < 0xDF) || (code >= 0x100 && code % 2 == 0);
 }
 
+// Whether it is a sign that prose and tables often have. `in_word`: it stands between two letters.
+bool IsUsualSign(std::string_view character, bool in_word) {
+  constexpr std::string_view kAnywhere = "\u00a0’–—";
+  constexpr std::string_view kBesideWords = "‘“”«»…•€£°§©®™µ²½±×";
+  return kAnywhere.find(character) != std::string_view::npos ||
+         (!in_word && kBesideWords.find(character) != std::string_view::npos);
+}
+
 // How many characters above ASCII there are, and how many of them may well be what was written.
 // A wrong code page makes signs of letters, puts capitals into words, mixes scripts in them, or
 // makes words of accented letters alone.
 struct Plausibility {
   size_t all = 0;
   size_t good = 0;
+  size_t signs = 0;  // usual ones, which are not among the good
   void Add(std::string_view text);
 
  private:
@@ -64,7 +73,12 @@ void Plausibility::Add(std::string_view text) {
     text.remove_prefix(character.size());
     const uint32_t code = utf8::Decode(character);
     const Script script = ScriptOf(code);
-    if (character.size() > 1) ++all;
+    if (character.size() > 1) {
+      ++all;
+      const bool letter_follows =
+          !text.empty() && ScriptOf(utf8::Decode(utf8::FirstCharacter(text))) != Script::kNone;
+      if (IsUsualSign(character, before != Script::kNone && letter_follows)) ++signs;
+    }
     if (script == Script::kNone || script == Script::kOther) {
       EndWord(accents, letters);
       accents = letters = 0;
@@ -120,7 +134,9 @@ std::optional<std::vector<std::string>> ReadAs(const std::vector<Line>& lines,
     if (!DecodeText(line.text, encoding, &text).empty()) return std::nullopt;
     plausibility.Add(text);
   }
-  if (plausibility.good * 10 < plausibility.all * 9) return std::nullopt;
+  // Some other code page makes a letter of any sign, which must not rule out the most common one.
+  const size_t signs = encoding == kCodePages[0] ? plausibility.signs : 0;
+  if ((plausibility.good + signs) * 10 < plausibility.all * 9) return std::nullopt;
   return texts;
 }
 

@@ -180,6 +180,12 @@ class TabularRunner : public datadriven::Runner {
 
 STENO_REGISTER_DATA_TESTS(Tabular, "testdata", TabularRunner);
 
+TEST(GuessEncoding, SignsDoNotRuleOutWindows1252) {
+  for (const char* line : {"2013,\xa0Meteor,7", "don\x92t,1", "20\xb0,5 \x80"}) {
+    EXPECT_EQ(GuessEncoding(line).readings.at(0).encoding, "windows-1252") << line;
+  }
+}
+
 TEST(LineMap, FindsTheLinesOfTheFile) {
   LineMap lines;
   for (const int64_t line : {3, 4, 7, 8, 9, 20}) lines.Add(line);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -205,6 +206,36 @@ Vote VoteOfText(const std::vector<Field>& fields, size_t at, const ValuesBelow& 
   return is_code(fields[at]) && below.CountIf(is_code) > 0 ? Vote::kValue : Vote::kEither;
 }
 
+// Returns the text with A for each capital and 9 for each digit, if it looks like a code: B101, DE.
+std::optional<std::string> CodeShapeOf(const Field& field) {
+  std::string shape(TrimValue(field.text));
+  for (char& c : shape) {
+    if (absl::ascii_isupper(static_cast<unsigned char>(c))) c = 'A';
+    if (absl::ascii_isdigit(static_cast<unsigned char>(c))) c = '9';
+  }
+  const bool is_code = shape.find('A') != std::string::npos &&
+                       shape.find_first_not_of("A9-_./") == std::string::npos;
+  return is_code ? std::optional(shape) : std::nullopt;
+}
+
+// Whether the field of the first row is like the values of its column: it recurs among them, or is
+// a code of their shape.
+bool IsLikeItsColumn(std::span<const Row> rows, size_t at) {
+  constexpr size_t kCodesMin = 5;
+  const std::vector<Field>& fields = rows[0].fields;
+  if (LookOf(fields[at]) != Look::kWord) return false;
+  // Files that were joined repeat their whole header.
+  const bool recurs = std::ranges::any_of(rows.subspan(1), [&](const Row& row) {
+    return row.fields.size() == fields.size() && row.fields[at].text == fields[at].text &&
+           !std::ranges::equal(row.fields, fields, {}, &Field::text, &Field::text);
+  });
+  const std::optional<std::string> shape = CodeShapeOf(fields[at]);
+  if (recurs || !shape.has_value()) return recurs;
+  const ValuesBelow below(rows, at);
+  return below.size() >= kCodesMin &&
+         below.IsMost(below.CountIf([&](const Field& one) { return CodeShapeOf(one) == shape; }));
+}
+
 bool AreWrittenAlike(const Field& a, const Field& b) {
   const auto is_capital = [](const Field& field) {
     return absl::ascii_isupper(static_cast<unsigned char>(field.text[0]));
@@ -243,14 +274,17 @@ HeaderVerdict JudgeHeader(std::span<const Row> rows) {
 HeaderVerdict JudgeTextRow(std::span<const Row> rows) {
   bool has_value = false;
   bool has_either = false;
+  size_t alike = 0;
   for (size_t i = 0; i < rows[0].fields.size(); ++i) {
+    alike += IsLikeItsColumn(rows, i) ? 1 : 0;
     const Vote vote = VoteOfText(rows[0].fields, i, ValuesBelow(rows, i));
     if (vote == Vote::kName) return HeaderVerdict::kNames;
     has_value = has_value || vote == Vote::kValue;
     has_either = has_either || vote == Vote::kEither;
   }
-  if (has_value) return HeaderVerdict::kData;
-  return has_either ? HeaderVerdict::kAmbiguous : HeaderVerdict::kNames;
+  // One name may be like its values by chance, such as ID above codes of countries.
+  if (has_value || (alike > 1 && alike * 2 > rows[0].fields.size())) return HeaderVerdict::kData;
+  return has_either || alike > 0 ? HeaderVerdict::kAmbiguous : HeaderVerdict::kNames;
 }
 
 bool OnlyFirstStandsOut(std::span<const Row> rows) {

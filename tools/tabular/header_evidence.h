@@ -26,8 +26,9 @@ inline bool IsData(HeaderVerdict verdict) {
 HeaderVerdict JudgeHeader(std::span<const Row> rows);
 
 // Judges the first of `rows` if it has only text or years, and so looks like names. Returns kData
-// if it has an identifier like those below it, such as a UUID, an e-mail address or a postcode.
-// Returns kAmbiguous if that field could also be a name, and otherwise kNames.
+// if it has an identifier like those below it, such as a UUID, an e-mail address or a postcode, or
+// if most fields recur below or are codes of their columns' shape. Returns kAmbiguous if the
+// evidence is weaker, and otherwise kNames.
 HeaderVerdict JudgeTextRow(std::span<const Row> rows);
 
 // Returns true if the second of `rows` is written like all below it, and the first is not.

@@ -7,6 +7,7 @@
 #include <set>
 #include <span>
 
+#include "absl/strings/str_split.h"
 #include "tabular/column_facts.h"
 #include "tabular/header_evidence.h"
 #include "tabular/moment.h"
@@ -343,6 +344,25 @@ size_t TakeHeaderAt(const std::vector<Row>& rows, int64_t line, Layout* layout) 
   return static_cast<size_t>(header - rows.begin());
 }
 
+// Returns whether the rows, which have one field, look like columns with blanks between them.
+bool HasColumnsBetweenBlanks(std::span<const Row> rows) {
+  constexpr size_t kRowsMin = 3;
+  size_t aligned = 0;
+  std::map<size_t, size_t> with_values;  // rows, by their number of words
+  for (const Row& row : rows) {
+    if (row.fields.size() != 1 || row.fields[0].kind != Field::Kind::kPlain) continue;
+    const std::string text(TrimValue(row.fields[0].text));
+    if (IsTyped({.text = text})) continue;
+    const std::vector<std::string> words = absl::StrSplit(text, ' ', absl::SkipEmpty());
+    const auto is_value = [](const std::string& word) { return IsTyped({.text = word}); };
+    if (text.find("  ") != std::string::npos) ++aligned;
+    if (words.size() > 1 && std::ranges::any_of(words, is_value)) ++with_values[words.size()];
+  }
+  size_t most = aligned;
+  for (const auto& [words, count] : with_values) most = std::max(most, count);
+  return most >= kRowsMin && most * 3 >= rows.size() * 2;
+}
+
 }  // namespace
 
 Layout FindLayout(std::string_view text, const LayoutOptions& options) {
@@ -367,6 +387,12 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   for (size_t i = 0; i < begin; ++i) {
     layout.remarks.push_back(
         fmt::format("line {} is skipped as a title: {}", rows[i].line, Excerpt(rows[i].source)));
+  }
+  if (!separator.has_value() && layout.width == 1 &&
+      HasColumnsBetweenBlanks(std::span(rows).subspan(begin))) {
+    layout.remarks.emplace_back(
+        "each line is read as one value, but blanks may separate columns; --separator=' ' splits "
+        "at each blank, so shorten runs of them first");
   }
   layout.skipped += begin;
   layout.first_line = rows[begin].line;

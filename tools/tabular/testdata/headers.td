@@ -733,3 +733,40 @@ CREATE TABLE t (
 team	0	1	2
 red	0.5	0.25	0.75
 line 1 is read as data, but may be a header; --header=on reads it so
+
+# Words that recur in their columns are values.
+import remarks
+north,red
+south,red
+north,blue
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+north	red
+south	red
+north	blue
+line 1 is read as data, but may be a header; --header=on reads it so
+
+# One code like those below it could also be a name.
+import remarks
+Ash,A100
+Birch,B101
+Cedar,C102
+Elm,E103
+Fir,F104
+Oak,O105
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  ash text,
+  a100 text
+);
+Birch	B101
+Cedar	C102
+Elm	E103
+Fir	F104
+Oak	O105
+line 1 is read as the header, but may be data; --header=off reads it so

@@ -187,3 +187,16 @@ CREATE TABLE t (
 Ann	\N	Ulm	\N
 Bob	Smith	Rome	x
 Eve	Miller	Oslo	y
+
+import remarks
+name  size
+bolt  1.50
+nut   0.25
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  name_size text
+);
+bolt  1.50
+nut   0.25
+each line is read as one value, but blanks may separate columns; --separator=' ' splits at each blank, so shorten runs of them first

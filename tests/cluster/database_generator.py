@@ -44,8 +44,18 @@ class RandomDatabase:
             source.rows(_ROLES)
             self._run(source, program.steps(self._context, _LENGTH, _PRODUCTIONS))
             self._change_access(source)
+            # A view's new owner may be unable to read its tables, and then no dump of it loads.
+            for view, in source.rows("SELECT matviewname FROM pg_matviews WHERE ispopulated ORDER BY 1"):
+                if source.query(f"REFRESH MATERIALIZED VIEW {view}").state:
+                    source.rows(f"REFRESH MATERIALIZED VIEW {view} WITH NO DATA")
             for table, in source.rows(_KEYLESS):
                 source.rows(f"ALTER TABLE {table} REPLICA IDENTITY FULL")
+
+    @staticmethod
+    def add_migrating_role(postgres: r.Postgres) -> str:
+        """Returns the URL of a role that has what a migration needs, but is no superuser."""
+        r.rows(postgres.url, "CREATE ROLE porter LOGIN REPLICATION BYPASSRLS IN ROLE root, alice, bob, staff")
+        return postgres.url.replace("root@", "porter@")
 
     def write(self, port: int, count: int) -> None:
         """Changes rows in the server's defaultdb, which has the schema."""

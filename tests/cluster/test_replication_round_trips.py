@@ -1,8 +1,9 @@
-"""A generated database goes from PostgreSQL through migrate, a subscription, and backup and restore.
+"""A generated database goes from PostgreSQL through migrate and back, a subscription, and backup and restore.
 
 Commands and the node are killed at random moments, while rows change. Each copy must have the dump of
 its original, unless the command fails and names the difference. The seed decides the database and the
-damage, but not how far a command gets before it is killed.
+damage, but not how far a command gets before it is killed. Sixteen seeds in a row cover PostgreSQL 15
+and 18, as the source and then as the subscriber, each reported version, and both kinds of source role.
 
 STENO_ROUND_TRIP_SEED and STENO_ROUND_TRIP_SECONDS choose the first seed, and how long to go on with more.
 """
@@ -21,7 +22,9 @@ from collections.abc import Callable, Iterator
 
 import cluster as c
 import replication as r
+from application import Application
 from database_generator import RandomDatabase
+from prerequisites import requires
 
 DAMAGES = 4
 ROLES = """
@@ -29,19 +32,19 @@ SELECT rolname, rolcanlogin, rolcreatedb, rolinherit, rolsuper, roleid::regrole:
 FROM pg_roles r LEFT JOIN pg_auth_members ON member = r.oid WHERE rolname !~ '^pg_' ORDER BY 1, 6"""
 TABLES = """
 SELECT oid::regclass::text FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'"""
+SLOTS = "SELECT slot_name FROM pg_replication_slots WHERE NOT temporary"
+FALL_BACKS = "SELECT pubname FROM pg_publication WHERE pubname ~ '^steno_migrate_back_'"
+# Steno does not keep this privilege of PostgreSQL 17.
+WITHOUT_MAINTAIN = """
+DO $$DECLARE one record; BEGIN
+  FOR one IN SELECT oid::regclass AS name, grantee FROM pg_class, aclexplode(relacl)
+              WHERE privilege_type = 'MAINTAIN' AND relnamespace = 'public'::regnamespace LOOP
+    EXECUTE format('REVOKE MAINTAIN ON %s FROM %s CASCADE', one.name,
+                   CASE one.grantee WHEN 0 THEN 'PUBLIC' ELSE one.grantee::regrole::text END);
+  END LOOP;
+END$$"""
 # What migrate says about a schema that it cannot keep.
 REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
-
-
-def client(program: str, *arguments: str, text: str = "") -> str:
-    run = subprocess.run([c.postgres_program(program), *arguments], input=text, capture_output=True,
-                         text=True, timeout=r.WAIT_S)
-    assert run.returncode == 0, f"{program}: {run.stderr}"
-    return run.stdout
-
-
-def load(url: str, script: str) -> None:
-    client("psql", "-Xq", "-v", "ON_ERROR_STOP=1", url, text=script)
 
 
 def comparable(dump: str) -> list[str]:
@@ -69,13 +72,29 @@ class RoundTrip(contextlib.ExitStack):
         super().__init__()
         self.seed, self.rng = seed, random.Random(seed)
         self.databases = 0
+        self.version = (18, 15)[seed % 2]
+        self.reported = 15 + (seed // 2 + 2) % 4
+        self.superuser = (seed + seed // 8) % 2 == 1
+        self.followed = False
+
+    def client(self, program: str, *arguments: str, text: str = "") -> str:
+        """Steno reports the version of the program to it."""
+        run = subprocess.run([self.postgres.programs / program, *arguments], input=text, capture_output=True,
+                             text=True, timeout=r.WAIT_S,
+                             env={**os.environ, "PGOPTIONS": f"-c steno.postgres_version={self.version}"})
+        assert run.returncode == 0, f"{program}: {run.stderr}"
+        return run.stdout
+
+    def load(self, url: str, script: str) -> None:
+        self.client("psql", "-Xq", "-v", "ON_ERROR_STOP=1", url, text=script)
 
     def run(self) -> bool:
         """Returns false if migrate has refused the database."""
-        self.postgres = self.enter_context(r.Postgres())
+        self.postgres = self.enter_context(r.Postgres(self.version))
         self.cluster = self.new_cluster()
         self.node = self.cluster.nodes[0]
         self.database = RandomDatabase(self.seed, self.postgres, self.node.sql_port)
+        self.application = Application(self.seed, self.postgres, generated_key=self.seed % 3 == 0)
         if not self.migrate():
             return False
         self.subscribe()
@@ -94,7 +113,7 @@ class RoundTrip(contextlib.ExitStack):
 
     def steno(self, *arguments: str, limit_s: float = r.WAIT_S) -> subprocess.CompletedProcess[str]:
         """Kills the command, with the programs that it has started, once its time is over."""
-        path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
+        path = f"{self.postgres.programs}{os.pathsep}{os.environ['PATH']}"
         with subprocess.Popen([c.binary(), *arguments], text=True, start_new_session=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               env={**os.environ, "PATH": path}) as run:
@@ -123,30 +142,61 @@ class RoundTrip(contextlib.ExitStack):
         self.databases += 1
         scratch = r.new_database(self.postgres.url, f"scratch{self.databases}")
         # The generator's PostgreSQL has its extensions in pg_catalog.
-        load(scratch, re.sub(r"\bpublic\.(citext|gin_trgm_ops)\b", r"pg_catalog.\1", client("pg_dump", url)))
-        return comparable(client("pg_dump", scratch)) + list(map(str, r.rows(url, ROLES)))
+        dump = self.client("pg_dump", "--no-subscriptions", url)
+        self.load(scratch, re.sub(r"\bpublic\.(citext|gin_trgm_ops)\b", r"pg_catalog.\1", dump))
+        for name, in r.rows(scratch, FALL_BACKS):
+            r.rows(scratch, f"DROP PUBLICATION {name}")
+        if self.version >= 17:
+            r.rows(scratch, WITHOUT_MAINTAIN)
+        return comparable(self.client("pg_dump", scratch)) + list(map(str, r.rows(url, ROLES)))
+
+    def assert_ends_equal(self, what: str) -> None:
+        assert_same(what, *map(self.dump_through_postgres, (self.postgres.url, self.node.url)))
 
     def migrate(self) -> bool:
-        command = ["migrate", f"--from={self.postgres.url}", f"--url={self.node.url}"]
-        run = self.interrupted(self.cluster, *command,
-                               between=lambda: self.database.write(self.postgres.port, 3))
-        if run.returncode == 1 and REFUSAL.search(run.stdout):
-            print(f"seed {self.seed}: {run.stdout}")
-            assert not r.rows(self.node.url, TABLES), "a refused migration has left tables"
-            return False
-        assert run.returncode == 0, run.stdout
-        self.database.write(self.postgres.port, 20)
-        run = self.interrupted(self.cluster, *command, "--cutover")
+        source = self.postgres.url if self.superuser else self.database.add_migrating_role(self.postgres)
+        command = ["migrate", f"--from={source}", f"--url={self.node.url}"]
+        # Other roles may subscribe only to a server that asks for a password, which this node does not.
+        as_root = ["migrate", f"--from={self.postgres.url}", f"--url={self.node.url}"]
+        with self.application.running(self.postgres.url):
+            run = self.interrupted(self.cluster, *command,
+                                   between=lambda: self.database.write(self.postgres.port, 3))
+            if run.returncode == 1 and REFUSAL.search(run.stdout):
+                print(f"seed {self.seed}: {run.stdout}")
+                assert not r.rows(self.node.url, TABLES), "a refused migration has left tables"
+                return False
+            assert run.returncode == 0, run.stdout
+            r.rows(self.node.url, f"ALTER DATABASE defaultdb SET steno.postgres_version = {self.reported}")
+            self.database.write(self.postgres.port, 20)
+            self.followed = self.can_fall_back(as_root)
+        cutover = [*as_root, "--fall-back"] if self.followed else command
+        run = self.interrupted(self.cluster, *cutover, "--cutover")
         # A run may be killed after its last step.
         assert run.returncode == 0 or "no migration is running" in run.stdout, run.stdout
-        assert not r.rows(self.postgres.url, "SELECT slot_name FROM pg_replication_slots WHERE NOT temporary")
-        assert_same("migrate", *map(self.dump_through_postgres, (self.postgres.url, self.node.url)))
+        assert not r.rows(self.postgres.url, SLOTS)
+        self.assert_ends_equal("migrate")
+        if self.followed:
+            self.switch_back(as_root)
         return True
+
+    def can_fall_back(self, command: list[str]) -> bool:
+        run = self.steno(*command, "--check", "--fall-back")
+        assert run.returncode == 0 or "PostgreSQL cannot find rows" in run.stdout, run.stdout
+        return run.returncode == 0
+
+    def switch_back(self, command: list[str]) -> None:
+        self.application.write(self.node.url, 20)
+        self.database.write(self.node.sql_port, 20)
+        run = self.interrupted(self.cluster, *command, "--switch-back")
+        assert run.returncode == 0 or "there is no fall-back" in run.stdout, run.stdout
+        assert not r.rows(self.node.url, SLOTS) + r.rows(self.postgres.url, "TABLE pg_subscription")
+        assert not r.rows(self.node.url, FALL_BACKS)
+        self.assert_ends_equal("switch back")
 
     def subscribe(self) -> None:
         source, target = self.node.url, r.new_database(self.node.url, "subscriber")
         # Rows from before a NOT VALID constraint may violate it.
-        load(target, client("pg_dump", "--schema-only", source))
+        self.load(target, self.client("pg_dump", "--schema-only", source))
         for table, name in r.rows(target, "SELECT conrelid::regclass::text, conname FROM pg_constraint "
                                           "WHERE NOT convalidated"):
             r.rows(target, f"ALTER TABLE {table} DROP CONSTRAINT IF EXISTS {name}")
@@ -164,7 +214,7 @@ class RoundTrip(contextlib.ExitStack):
         r.rows(self.node.url, "DROP DATABASE subscriber WITH (FORCE)")
 
     def dump(self, node: c.Node) -> list[str]:
-        return comparable(client("pg_dump", node.url)) + list(map(str, r.rows(node.url, ROLES)))
+        return comparable(self.client("pg_dump", node.url)) + list(map(str, r.rows(node.url, ROLES)))
 
     def back_up_and_restore(self) -> None:
         place = self.cluster.directory / "backups"
@@ -207,11 +257,12 @@ class RoundTrip(contextlib.ExitStack):
         path.write_bytes(intact)
 
 
+@requires(r.POSTGRES_18, "PostgreSQL 18")
 class RoundTripTest(unittest.TestCase):
     def test_copies_equal_their_originals(self) -> None:
         seed = int(os.environ.get("STENO_ROUND_TRIP_SEED", "1"))
         end = time.monotonic() + float(os.environ.get("STENO_ROUND_TRIP_SECONDS", "0"))
-        completed = refused = 0
+        completed = refused = followed = 0
         while not completed or time.monotonic() < end:
             try:
                 with RoundTrip(seed) as trip:
@@ -221,6 +272,8 @@ class RoundTripTest(unittest.TestCase):
                       f"/usr/bin/python3 -B -m unittest {__name__}")
                 raise
             completed, refused, seed = completed + migrated, refused + (not migrated), seed + 1
+            followed += trip.followed
+            self.assertTrue(followed or completed < 8, "migrate refuses most fall-backs")
             self.assertLess(refused, completed + 5, "migrate refuses most databases")
 
 

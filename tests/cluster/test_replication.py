@@ -409,13 +409,41 @@ class ReplicationTest(unittest.TestCase):
                                             id int NOT NULL, v text, UNIQUE (shop, id))""", "FULL")
         self.check_row_of_another_shop("DELETE FROM t")
 
+    def test_row_of_another_shop_in_a_filled_column_in(self) -> None:
+        fills = ["text DEFAULT public.shop()", "shop", "text DEFAULT current_database()", "text"]
+        tables = [f"t{i}" for i in range(len(fills))]
+        r.rows(self.pg, "".join(f"CREATE TABLE {t} (id int PRIMARY KEY, v text);"
+                                f"INSERT INTO {t} VALUES (1, 'a');" for t in tables))
+        r.rows(self.steno, """
+            CREATE FUNCTION shop() RETURNS text RETURN 'new'; CREATE DOMAIN shop AS text DEFAULT 'new';
+            CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS
+              $$ BEGIN NEW.k = 'new'; RETURN NEW; END $$;"""
+               + "".join(f"CREATE TABLE {t} (k {k}, id int, v text, PRIMARY KEY (k, id));"
+                         for t, k in zip(tables, fills))
+               + """CREATE TRIGGER mark BEFORE INSERT ON t3 FOR EACH ROW EXECUTE FUNCTION mark();
+                    ALTER TABLE t3 ENABLE REPLICA TRIGGER mark""")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        for t in tables:
+            (own,), = r.rows(self.steno, f"SELECT k FROM {t}")
+            r.rows(self.steno, f"UPDATE {t} SET k = 'old'")
+            r.rows(self.pg, f"UPDATE {t} SET v = 'b'")
+            self.wait_for_error(f'"{t}" that may have come from elsewhere')
+            r.rows(self.steno, f"UPDATE {t} SET k = '{own}'")
+            r.wait_until_equal(self.pg, self.steno, f"(SELECT id, v FROM {t})")
+
     def test_local_keys_that_keep_working_in(self) -> None:
         keys = ["serial PRIMARY KEY", "int GENERATED ALWAYS AS IDENTITY, PRIMARY KEY (k, id)",
                 "timestamptz DEFAULT now(), PRIMARY KEY (k, id)", "int DEFAULT -1, PRIMARY KEY (k, id)",
                 "char(5) DEFAULT 'it''s', PRIMARY KEY (k, id)",
                 "date DEFAULT '2020-02-03', PRIMARY KEY (k, id)",
                 "numeric(3, 1) DEFAULT 0.25, PRIMARY KEY (k, id)", "real DEFAULT 0.1, PRIMARY KEY (k, id)",
+                "text DEFAULT now()::text, PRIMARY KEY (k, id)",
+                "uuid DEFAULT public.new_id(), PRIMARY KEY (k, id)",
+                "numeric DEFAULT public.epoch(), PRIMARY KEY (k, id)",
                 "int DEFAULT 1, PRIMARY KEY (k, id), UNIQUE (id)"]
+        r.rows(self.steno, """CREATE FUNCTION new_id() RETURNS uuid RETURN gen_random_uuid();
+                              CREATE FUNCTION epoch() RETURNS numeric RETURN extract(epoch FROM now())""")
         tables = [f"t{i}" for i in range(len(keys))]
         r.rows(self.pg, "".join(f"CREATE TABLE {t} (id int PRIMARY KEY, v text);"
                                 f"INSERT INTO {t} VALUES (1, 'a'), (2, 'a');" for t in tables))
@@ -425,6 +453,25 @@ class ReplicationTest(unittest.TestCase):
         r.wait_until_copied(self.steno)
         r.rows(self.steno, f"UPDATE {tables[-1]} SET k = 2")
         r.rows(self.pg, "".join(f"UPDATE {t} SET v = 'b'; DELETE FROM {t} WHERE id = 2;" for t in tables))
+        r.wait_until_equal(self.pg, self.steno, *(f"(SELECT id, v FROM {t})" for t in tables))
+
+    def test_local_keys_with_triggers_keep_working_in(self) -> None:
+        bodies = ["IF TG_OP = 'UPDATE' THEN NEW.k = OLD.k + 1; END IF",
+                  "IF TG_OP = 'INSERT' THEN NEW.k = length(NEW.v); END IF",
+                  "IF TG_OP = 'INSERT' THEN NEW.k = random() * 2; END IF",
+                  "IF TG_OP = 'INSERT' AND NEW.v <> 'a' THEN RAISE 'not new'; END IF"]
+        tables = [f"t{i}" for i in range(len(bodies))]
+        for t, body in zip(tables, bodies):
+            r.rows(self.pg, f"""CREATE TABLE {t} (id int PRIMARY KEY, v text);
+                                INSERT INTO {t} SELECT generate_series(1, 10), 'a'""")
+            r.rows(self.steno, f"""
+                CREATE TABLE {t} (id int, v text, k int DEFAULT 0, PRIMARY KEY (id, k));
+                CREATE FUNCTION f{t}() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN {body}; RETURN NEW; END$$;
+                CREATE TRIGGER fill BEFORE INSERT OR UPDATE ON {t} FOR EACH ROW EXECUTE FUNCTION f{t}();
+                ALTER TABLE {t} ENABLE REPLICA TRIGGER fill""")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "".join(f"UPDATE {t} SET v = v || 'b';" for t in tables) * 3)
         r.wait_until_equal(self.pg, self.steno, *(f"(SELECT id, v FROM {t})" for t in tables))
 
     def test_equal_rows_of_two_shops_in(self) -> None:
@@ -782,6 +829,19 @@ class ReplicationTest(unittest.TestCase):
         self.assertIn("comment on role trusted", report)
         self.assertIn("comment on the database", report)
         self.assertNotIn("password of role trusted", report)
+
+    def test_migrate_lists_equal_roles_together(self) -> None:
+        self.both("CREATE ROLE twin_a; CREATE ROLE twin_b; CREATE ROLE unlike")
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); ALTER ROLE unlike LOGIN")
+        self.pg += "?sslnegotiation=postgres"
+        report = self.migrate(0, "--check")
+        self.assertRegex(report, "that Steno has already: .*twin_a, twin_b")
+        self.assertIn("the attributes and password of role unlike", report)
+
+    def test_migrate_check_warns_of_a_view_that_cannot_be_refreshed(self) -> None:
+        r.rows(self.pg, """CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW m AS TABLE t;
+                           CREATE ROLE heir; ALTER MATERIALIZED VIEW m OWNER TO heir""")
+        self.assertIn("GRANT SELECT ON public.t TO heir", self.migrate(0, "--check"))
 
     def test_migrate_a_table_without_columns(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (); ALTER TABLE t REPLICA IDENTITY FULL;"

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/log.h"
 #include "sql/changes/replication_protocol.h"
@@ -31,14 +32,37 @@ SqlError ForeignRowMatches(const TargetTable& table) {
                                   "have come from elsewhere",
                                   table.name()))
       .WithHint(
-          "A key column that the publisher does not send differs from its default. Correct the "
-          "row or the default, or add a unique index on the publisher's key.");
+          "A key column that the publisher does not send differs from what an insert gives it. "
+          "Correct the row or the default, or add a unique index on the publisher's key.");
 }
 
 // `error` is the text of the previous worker's. Classes 22 and 23 are about a row's values.
 bool IsRowError(std::string_view error) {
   return error.starts_with("22") || error.starts_with("23");
 }
+
+bool IsRefusal(const SqlError& error) {
+  const std::string_view state = error.sqlstate;
+  return IsRowError(state) || state.starts_with("P0") || state == sqlstate::kInsufficientPrivilege;
+}
+
+// Returns a row if column $2 of table $1 is filled from the clock or from the row's other values.
+// A new insert then gives it another value, although the row is the publisher's.
+constexpr char kSelectChangingFill[] = R"sql(
+    WITH c AS (SELECT attrelid, attname, coalesce(pg_get_expr(adbin, adrelid), typdefault) AS fill,
+                      '\mnow\(|current_(date|time)|localtime|_timestamp\(|txid_|_xact_id' AS clock
+                 FROM pg_attribute JOIN pg_type y ON y.oid = atttypid
+                 LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+                WHERE attrelid = $1::text::regclass AND attname = (parse_ident($2))[1])
+    SELECT FROM c WHERE fill ~* clock OR EXISTS (
+        SELECT FROM pg_proc p WHERE pronamespace <> 'pg_catalog'::regnamespace AND prokind = 'f'
+           AND CASE WHEN strpos(fill, quote_ident(proname) || '(') > 0
+                    THEN pg_get_functiondef(p.oid) ~* clock END)
+      OR EXISTS (
+        SELECT FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid, regexp_matches(lower(prosrc),
+               '(?:\n|;|begin|then|else)\s*new\."?(\w+)"?\s*:?=([^;]*)', 'g') m(parts)
+         WHERE tgrelid = attrelid AND tgenabled IN ('A', 'R') AND parts[1] = lower(attname)
+           AND replace(parts[2], 'new.' || parts[1], '') ~ (clock || '|\m(old|new)\.')))sql";
 
 class StreamApplier {
  public:
@@ -225,6 +249,7 @@ class StreamApplier {
       CO_RETURN_IF_ERROR(co_await ReadGeneratedColumns(id, &target));
       CO_ASSIGN_OR_RETURN(target.table,
                           TargetTable::Make(target.remote, target.local, target.generated));
+      CO_RETURN_IF_ERROR(co_await IgnoreChangingFills(&*target.table));
     }
     if (std::ranges::find(written_, target.local.table, &LocalTable::table) == written_.end())
       written_.push_back(target.local);
@@ -265,17 +290,14 @@ class StreamApplier {
     }
     const RemoteRow& new_row = message->new_row;
     const RemoteRow& old_row = message->old_row.has_value() ? *message->old_row : new_row;
-    int64_t foreign_rows = 0;
-    if (table->can_tell_foreign_rows()) {
-      CO_ASSIGN_OR_RETURN(foreign_rows, co_await RunChange(table->SelectForeignRows(old_row)));
-    }
+    CO_ASSIGN_OR_RETURN(const bool is_foreign, co_await MatchesForeignRow(table, &old_row));
     const bool updates = message->type == 'U';
     SqlResult<int64_t> rows =
         co_await RunChange(updates ? table->Update(old_row, new_row) : table->Delete(old_row));
     if (updates && rows.has_value() && *rows == 0 && table->has_fixed_column()) {
       rows = co_await RunChange(table->Replace(old_row, new_row));
     }
-    if (!rows.has_value() || (*rows <= 1 && foreign_rows == 0)) co_return rows;
+    if (!rows.has_value() || (*rows <= 1 && !is_foreign)) co_return rows;
     // An error ends the session, which rolls the statement back.
     if (*rows <= 1) co_return ForeignRowMatches(*table);
     co_return errors::Make(
@@ -285,6 +307,53 @@ class StreamApplier {
         .WithHint(
             "The columns that the publisher sends of its replica identity must be unique here. "
             "Before PostgreSQL 18, it does not send generated columns.");
+  }
+
+  // Returns whether the key matches a row that the subscription would not have inserted like this.
+  Task<SqlResult<bool>> MatchesForeignRow(const TargetTable* table, const RemoteRow* old_row) {
+    if (table->can_tell_foreign_rows()) {
+      CO_ASSIGN_OR_RETURN(const int64_t rows,
+                          co_await RunChange(table->SelectForeignRows(*old_row)));
+      if (rows > 0) co_return true;
+    }
+    if (table->filled_columns().empty()) co_return false;
+    CO_ASSIGN_OR_RETURN(const int64_t matches, co_await RunChange(table->SelectRows(*old_row)));
+    if (matches != 1) co_return false;
+    for (const std::string& column : table->filled_columns()) {
+      CO_RETURN_IF_ERROR(co_await session_.Run(std::string("SAVEPOINT refill")));
+      SqlResult<bool> differs = co_await RefillDiffers(table, old_row, column);
+      // A constraint or a trigger may refuse the insert, and still allow the publisher's change.
+      if (!differs.has_value() && !IsRefusal(differs.error())) co_return differs;
+      CO_RETURN_IF_ERROR(co_await session_.Run(std::string("ROLLBACK TO refill; RELEASE refill")));
+      if (differs.has_value() && *differs) co_return true;
+    }
+    co_return false;
+  }
+
+  // Returns whether inserts agree on a value for the column, and the row has another. A counter or
+  // a random number tells nothing, but the latter can repeat by chance.
+  Task<SqlResult<bool>> RefillDiffers(const TargetTable* table, const RemoteRow* old_row,
+                                      std::string column) {
+    constexpr int kAgreeingInsertsMin = 32;
+    CO_ASSIGN_OR_RETURN(const int64_t first, co_await RunChange(table->Refill(*old_row, column)));
+    if (first == 0) co_return false;
+    for (int i = 1; i < kAgreeingInsertsMin; ++i) {
+      CO_ASSIGN_OR_RETURN(const int64_t next, co_await RunChange(table->Refill(*old_row, column)));
+      if (next > 0) co_return false;
+    }
+    co_return true;
+  }
+
+  Task<SqlStatus> IgnoreChangingFills(TargetTable* table) {
+    const std::set<std::string> columns = table->filled_columns();
+    for (const std::string& column : columns) {
+      BoundStatement select{kSelectChangingFill, {}};
+      select.parameters.emplace_back(table->name());
+      select.parameters.emplace_back(column);
+      CO_ASSIGN_OR_RETURN(const int64_t rows, co_await session_.Run(std::move(select)));
+      if (rows > 0) table->IgnoreFilledColumn(column);
+    }
+    co_return SqlStatus();
   }
 
   Task<SqlResult<int64_t>> RunChange(SqlResult<BoundStatement> statement) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "sql/binder/standalone.h"
 #include "sql/exec/calls/routines.h"
@@ -56,6 +57,18 @@ LocalValue LocalValueOf(const ColumnDescriptor& column) {
   const SqlResult<std::string> text = TextOut(column.type, *value);
   if (!text.has_value()) return {};
   return {.constant = *text};
+}
+
+// The clock and the transaction give one value to all rows of a transaction, but name no origin.
+bool DependsOnTime(const ColumnDescriptor& column) {
+  using enum TypeId;
+  constexpr TypeId kTimes[] = {kDate, kTime, kTimeTz, kTimestamp, kTimestampTz};
+  constexpr std::string_view kCalls[] = {"now(",        "current_date", "current_time", "localtime",
+                                         "_timestamp(", "txid_",        "_xact_id"};
+  const std::string text = absl::AsciiStrToLower(column.default_expr);
+  return std::ranges::count(kTimes, column.type.id) > 0 ||
+         std::ranges::any_of(
+             kCalls, [&](std::string_view call) { return text.find(call) != std::string::npos; });
 }
 
 // Returns the columns of each index that no two rows can agree in.
@@ -165,21 +178,29 @@ void TargetTable::ExamineLocalKeys(const RemoteRelation& remote, const TableDesc
     }
     if (has_nulls) continue;
     // A key like (shop, id) says that rows of several origins share the table.
-    const bool tells_origin = std::ranges::any_of(key, identifies) && !triggers_assign;
+    const bool tells_origin = std::ranges::any_of(key, identifies);
     bool admits_duplicates = false;
     for (const ColumnDescriptor* const column : key) {
       if (is_sent(column)) continue;
       const LocalValue value = LocalValueOf(*column);
       admits_duplicates = admits_duplicates || value.differs_by_row;
-      if (tells_origin && value.constant.has_value() &&
-          EqualityOfColumn(*column) != Equality::kNone) {
+      if (!tells_origin || value.differs_by_row || EqualityOfColumn(*column) == Equality::kNone) {
+        continue;
+      }
+      const bool is_filled =
+          triggers_assign || !column->default_expr.empty() || column->domain != 0;
+      if (value.constant.has_value() && !triggers_assign) {
         own_values_[QuotedName(column->name)] = *value.constant;
+      } else if (is_filled && !DependsOnTime(*column)) {
+        filled_columns_.insert(QuotedName(column->name));
       }
     }
     // Equal rows are then no duplicates: all but one have come from elsewhere.
     if (!admits_duplicates) may_have_duplicates_ = false;
   }
-  if (matches_one_row) own_values_.clear();
+  if (!matches_one_row) return;
+  own_values_.clear();
+  filled_columns_.clear();
 }
 
 TargetTable::Equality TargetTable::EqualityOfColumn(const ColumnDescriptor& column) {
@@ -308,9 +329,28 @@ SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
   return replace;
 }
 
-SqlResult<BoundStatement> TargetTable::SelectForeignRows(const RemoteRow& old_row) const {
+SqlResult<BoundStatement> TargetTable::SelectRows(const RemoteRow& old_row) const {
   BoundStatement select{"SELECT FROM " + name_, {}};
   RETURN_IF_ERROR(AddCondition(old_row, /*picks_one=*/false, &select));
+  return select;
+}
+
+SqlResult<BoundStatement> TargetTable::Refill(const RemoteRow& old_row,
+                                              const std::string& column) const {
+  ASSIGN_OR_RETURN(BoundStatement refill, Delete(old_row));
+  std::vector<std::string> kept = local_columns_;
+  std::erase(kept, column);
+  for (const size_t i : assigned_) kept.push_back(columns_[i].name);
+  refill.sql = fmt::format(
+      "WITH deleted AS ({0} RETURNING *), fresh AS (INSERT INTO {1} ({2}) OVERRIDING SYSTEM VALUE "
+      "SELECT {2} FROM deleted RETURNING {3}) SELECT FROM deleted, fresh WHERE deleted.{3} <> "
+      "fresh.{3}",
+      refill.sql, name_, absl::StrJoin(kept, ", "), column);
+  return refill;
+}
+
+SqlResult<BoundStatement> TargetTable::SelectForeignRows(const RemoteRow& old_row) const {
+  ASSIGN_OR_RETURN(BoundStatement select, SelectRows(old_row));
   std::vector<std::string> terms;
   terms.reserve(own_values_.size());
   for (const auto& [column, text] : own_values_) {

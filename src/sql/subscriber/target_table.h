@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -58,6 +59,14 @@ class TargetTable {
   // Selects the rows that match the publisher's key, but have other values in those columns.
   // REQUIRES: can_tell_foreign_rows().
   SqlResult<BoundStatement> SelectForeignRows(const RemoteRow& old_row) const;
+  // The further columns of such keys whose values only an insert can tell, because a trigger, a
+  // function or a domain fills them. Quoted.
+  const std::set<std::string>& filled_columns() const { return filled_columns_; }
+  void IgnoreFilledColumn(const std::string& column) { filled_columns_.erase(column); }
+  SqlResult<BoundStatement> SelectRows(const RemoteRow& old_row) const;
+  // Inserts the row again without its value in a filled column, and returns a row if it gets
+  // another value there. The caller has to roll that back. REQUIRES: the key matches one row.
+  SqlResult<BoundStatement> Refill(const RemoteRow& old_row, const std::string& column) const;
   // Returns the table's name and the row's key, for error messages.
   std::string DescribeRow(const RemoteRow& row) const;
   SqlError NoReplicaIdentity() const;
@@ -86,6 +95,7 @@ class TargetTable {
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
   // What the publisher's rows have in the key columns that it does not send, by quoted name.
   std::map<std::string, std::string> own_values_;
+  std::set<std::string> filled_columns_;
   bool full_identity_ = false;
   bool may_have_duplicates_ = false;  // the publisher's equal rows can all be here
   bool has_triggers_ = false;

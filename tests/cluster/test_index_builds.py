@@ -168,6 +168,25 @@ class IndexBuildsTest(unittest.TestCase):
         self.assertEqual([], writer.errors)
         self.check_index()
 
+    def test_writer_computes_other_values_than_the_builder(self):
+        self.looks.sql("""
+            CREATE FUNCTION shifted(x int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN
+              IF current_setting('application_name') = 'shifted' THEN RETURN x + 100; END IF;
+              IF x = 3 THEN PERFORM pg_sleep(2); END IF;
+              RETURN x;
+            END $$""")
+        self.looks.sql("CREATE TABLE few (id int PRIMARY KEY, a int);"
+                       "INSERT INTO few VALUES (1, 1), (2, 2), (3, 3), (4, 4)")
+        build = self.begin("CREATE INDEX CONCURRENTLY few_a ON few (shifted(a))")
+        c.wait_until(lambda: self.progress() != "", 60, "the build")
+        time.sleep(0.5)  # until it has read the rows
+        self.writes.sql("SET application_name = shifted;"
+                        "DELETE FROM few WHERE id IN (1, 3); UPDATE few SET a = 20 WHERE id = 2")
+        build.join()
+        valid = "SELECT indisvalid FROM pg_index WHERE indexrelid = 'few_a'::regclass"
+        self.assertEqual("t", self.looks.sql(valid))
+        self.assertEqual("", self.looks.sql("CHECK TABLE few"))
+
     def test_equal_values(self):
         self.looks.sql("UPDATE big SET v = 'v1' WHERE id = 59000")
         left = "SELECT indexrelid::regclass, indisvalid FROM pg_index WHERE indrelid = 'big'::regclass"

@@ -118,6 +118,8 @@ struct IndexDescriptor {
   DescriptorId inherited_from = 0;
   // WITH (m = 16). Only indexes of vectors keep theirs.
   std::vector<std::pair<std::string, std::string>> options = {};
+  // Not public yet, but its build has passed all rows (schema/index/surplus_entries.h). Format 8.
+  bool filled = false;
 
   bool partial() const { return predicate_column != 0; }
 

@@ -15,16 +15,13 @@
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/view_domains_codec.h"
-#include "sql/types/network/network.h"
-#include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
-#include "sql/types/text/citext.h"
-#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
 
 constexpr uint8_t kVirtualColumn = 2;
+constexpr uint8_t kFilledIndex = 2;  // in place of IndexDescriptor::primary
 
 // The first byte of every descriptor: the version of the format, then the kind.
 constexpr uint8_t kNewestVersion = 7;
@@ -57,25 +54,6 @@ uint8_t FirstVersionOf(DescriptorKind kind) {
       return 5;
   }
   return kNewestVersion + 1;
-}
-
-// Types that readers of version 4 do not know, although there are descriptors of older versions
-// with them.
-bool WasWrittenEarly(TypeId id) {
-  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
-  return IsNetwork(element) || (IsRange(element) && !IsOwnType(id));
-}
-
-// The first version whose readers know the type.
-uint8_t FirstVersionOf(TypeId id) {
-  if (IsOwnRangeId(id)) return 7;
-  if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
-  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
-  if (IsTypeOfVersion7(element)) return 7;
-  if (IsCollated(id) || IsOfTextSearch(id) || IsCitext(id)) return 6;
-  if (IsMultirange(element)) return 6;
-  if (WasWrittenEarly(id)) return 5;
-  return id == TypeId::kJsonPath || id == TypeId::kJsonPathArray ? 3 : 1;
 }
 
 DescriptorKind KindOfDescriptor(const Descriptor& descriptor) {
@@ -122,7 +100,7 @@ void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) 
   w.Varint(index.oid);
   w.String(index.name);
   w.Bool(index.unique);
-  w.Bool(index.primary);
+  w.U8(index.filled ? kFilledIndex : static_cast<uint8_t>(index.primary));
   w.U8(static_cast<uint8_t>(index.state));
   w.Varint(index.columns.size());
   for (const IndexColumn& c : index.columns) {
@@ -327,7 +305,7 @@ class Reader : public RecordReader {
     Type type;
     type.id = TypeId{Id()};
     type.typmod = static_cast<int32_t>(Signed());
-    Require(version_ >= FirstVersionOf(type.id) || (!exact_ && WasWrittenEarly(type.id)));
+    Require(version_ >= FirstVersionWithType(type.id) || (!exact_ && WasWrittenEarly(type.id)));
     return type;
   }
   template <typename D>
@@ -372,7 +350,9 @@ class Reader : public RecordReader {
     index.oid = Id();
     index.name = String();
     index.unique = Bool();
-    index.primary = Bool();
+    const uint8_t kind = U8();
+    index.filled = kind == kFilledIndex;
+    index.primary = kind != 0 && !index.filled;
     index.state = State();
     index.columns = List([&] {
       IndexColumn c;

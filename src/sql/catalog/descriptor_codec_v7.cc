@@ -10,7 +10,11 @@
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
 #include "sql/types/network/mac_address.h"
+#include "sql/types/network/network.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 
@@ -178,6 +182,22 @@ void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type) {
   if (!IsOwnRangeId(type->id)) return;
   type->subtype_diff = StoredSql::Name(r.String());
   type->range_collation = r.Id();
+}
+
+bool WasWrittenEarly(TypeId id) {
+  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
+  return IsNetwork(element) || (IsRange(element) && !IsOwnType(id));
+}
+
+uint8_t FirstVersionWithType(TypeId id) {
+  if (IsOwnRangeId(id)) return 7;
+  if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
+  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
+  if (IsTypeOfVersion7(element)) return 7;
+  if (IsCollated(id) || IsOfTextSearch(id) || IsCitext(id)) return 6;
+  if (IsMultirange(element)) return 6;
+  if (WasWrittenEarly(id)) return 5;
+  return id == TypeId::kJsonPath || id == TypeId::kJsonPathArray ? 3 : 1;
 }
 
 }  // namespace steno::sql

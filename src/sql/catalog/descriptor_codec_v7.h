@@ -21,6 +21,10 @@ std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r);
 
 // Whether readers of older versions do not know the type. REQUIRES: it is no array.
 bool IsTypeOfVersion7(TypeId type);
+// The first version whose readers know the type.
+uint8_t FirstVersionWithType(TypeId id);
+// Whether readers of version 4 do not know the type, although older descriptors have it.
+bool WasWrittenEarly(TypeId id);
 
 // The domain that a domain narrows, and the attributes of a range.
 void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type);

@@ -454,6 +454,7 @@ struct IndexRecheck {
   uint32_t index_id = 0;
   std::vector<int> inputs;  // ordinals of all that an entry depends on
   Excluded excluded = Excluded::kTrust;
+  bool varies_any_time = false;  // and not only with the release
 };
 
 // What each row of a table has to keep to, beside NOT NULL and its keys.

@@ -123,7 +123,7 @@ SqlResult<std::vector<IndexRecheck>> IndexRechecksOf(const TableDescriptor& tabl
   const std::vector<int> row_key = RowKeyOrdinals(table);
   for (const IndexDescriptor& index : table.indexes) {
     // While an index is built, most entries are missing.
-    if (index.state != ElementState::kPublic) continue;
+    if (index.state != ElementState::kPublic && !index.filled) continue;
     std::set<int> inputs(row_key.begin(), row_key.end());
     const auto add = [&](uint32_t column_id) {
       const int ordinal = table.OrdinalOf(column_id);
@@ -145,6 +145,7 @@ SqlResult<std::vector<IndexRecheck>> IndexRechecksOf(const TableDescriptor& tabl
     if (std::max(of_key, of_predicate) < least) continue;
     IndexRecheck& recheck = rechecks.emplace_back();
     recheck.index_id = index.id;
+    recheck.varies_any_time = std::max(of_key, of_predicate) == Drift::kAnyTime;
     recheck.inputs.assign(inputs.begin(), inputs.end());
     if (!computes_key) {
       recheck.excluded = IndexRecheck::Excluded::kLookUp;

@@ -16,6 +16,7 @@
 #include "sql/exec/memory_account.h"
 #include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/index/index_expressions.h"
+#include "sql/schema/index/surplus_entries.h"
 #include "sql/schema/index/vector_build.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/statements.h"
@@ -120,6 +121,16 @@ class Filler {
         unique_in_bulk_(!taken_over && context->format >= ClusterFormat::kBoundRoutines) {}
 
   Task<SqlStatus> Run() {
+    CO_RETURN_IF_ERROR(co_await FillAndVerify());
+    Step note = [this] { return NoteIfDue(); };
+    co_return co_await RemoveSurplusEntries(build_.table, build_.index, std::move(note), &context_);
+  }
+
+  // Whether the session that it was taken from goes on itself, so that it is not to be touched.
+  bool lost() const { return lost_; }
+
+ private:
+  Task<SqlStatus> FillAndVerify() {
     SqlStatus filled = co_await Fill();
     if (!filled.has_value() || !unverified_) co_return filled;
     if (unique_in_bulk_) {
@@ -132,10 +143,6 @@ class Filler {
     co_return co_await Fill();
   }
 
-  // Whether the session that it was taken from goes on itself, so that it is not to be touched.
-  bool lost() const { return lost_; }
-
- private:
   // Runs steps up to the last row, or until the bulk steps of a unique index are given up.
   Task<SqlStatus> Fill() {
     for (;;) {
@@ -461,6 +468,7 @@ Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context)
       const auto index = std::ranges::find(table.indexes, build.index, &IndexDescriptor::oid);
       if (index == table.indexes.end()) co_return Gone();
       index->state = ElementState::kPublic;
+      index->filled = false;
       PutTable(std::move(table), context);
       context->txn->Delete(KeyOf(build));
       co_return SqlStatus();

@@ -69,11 +69,8 @@ Task<SqlStatus> PageCheck::Validate(const IndexDescriptor* index, std::vector<En
   co_return SqlStatus();
 }
 
-Task<SqlStatus> PageCheck::Entries(const IndexDescriptor* index, const kv::ScanReply* page) {
-  if (const std::optional<VectorIndex> vectors = VectorIndex::Of(table_, *index)) {
-    VectorCheck check(&*vectors, repairs_, &context_, &damage_);
-    co_return co_await check.FindStray(page);
-  }
+Task<SqlResult<std::vector<PageCheck::Entry>>> PageCheck::StraysIn(const IndexDescriptor* index,
+                                                                   const kv::ScanReply* page) {
   std::vector<Entry> entries(page->rows.size());
   for (size_t i = 0; i < entries.size(); ++i) {
     entries[i].key = page->key(i);
@@ -82,6 +79,37 @@ Task<SqlStatus> PageCheck::Entries(const IndexDescriptor* index, const kv::ScanR
   SqlStatus validated = co_await Validate(index, &entries);
   CO_RETURN_IF_ERROR(validated);
   std::erase_if(entries, [](const Entry& entry) { return entry.valid; });
+  co_return entries;
+}
+
+Task<SqlStatus> PageCheck::FindRowsOfStrays(const IndexDescriptor* index, const kv::ScanReply* page,
+                                            std::set<kv::Key>* rows) {
+  CO_ASSIGN_OR_RETURN(std::vector<Entry> entries, co_await StraysIn(index, page));
+  for (Entry& entry : entries) {
+    if (!entry.row.empty()) rows->insert(std::move(entry.row));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlResult<std::vector<Row>>> PageCheck::LockRows(std::vector<kv::Key> keys) {
+  CO_ASSIGN_OR_RETURN(const auto stored, co_await Get(keys, /*lock=*/true));
+  const RowReader reader(&table_, &table_.primary(), AllOrdinals(table_));
+  std::vector<Row> rows;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const std::optional<std::string>& value = stored[i].value;
+    if (!value.has_value() || reader.Decode(keys[i], *value, &rows.emplace_back())) continue;
+    co_return errors::DataCorrupted("a row of table \"" + table_.name + "\" cannot be read");
+  }
+  CO_RETURN_IF_ERROR(co_await expressions_.Compute(rows));
+  co_return rows;
+}
+
+Task<SqlStatus> PageCheck::Entries(const IndexDescriptor* index, const kv::ScanReply* page) {
+  if (const std::optional<VectorIndex> vectors = VectorIndex::Of(table_, *index)) {
+    VectorCheck check(&*vectors, repairs_, &context_, &damage_);
+    co_return co_await check.FindStray(page);
+  }
+  CO_ASSIGN_OR_RETURN(std::vector<Entry> entries, co_await StraysIn(index, page));
   const RowReader reader(&table_, index, AllOrdinals(table_));
   std::vector<kv::Key> relied_on;
   for (const Entry& entry : entries) {

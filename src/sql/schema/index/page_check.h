@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,14 @@ class PageCheck {
   // Finds what the rows of the page lack in `indexes` and, unless it repairs, in their parents.
   Task<SqlStatus> Rows(std::vector<const IndexDescriptor*> indexes, const kv::ScanReply* page);
 
+  // Adds the primary keys that the stray entries of the page lead to.
+  Task<SqlStatus> FindRowsOfStrays(const IndexDescriptor* index, const kv::ScanReply* page,
+                                   std::set<kv::Key>* rows);
+  // Locks the primary keys. Returns the rows that exist, with what indexes compute of them.
+  Task<SqlResult<std::vector<Row>>> LockRows(std::vector<kv::Key> keys);
+  // Finds the entries that such rows lack.
+  Task<SqlStatus> FindMissing(const IndexDescriptor* index, const std::vector<Row>* rows);
+
   std::vector<Damage> TakeDamage() { return std::move(damage_); }
 
  private:
@@ -46,8 +55,9 @@ class PageCheck {
     bool valid = false;  // that row has exactly this entry
   };
 
+  Task<SqlResult<std::vector<Entry>>> StraysIn(const IndexDescriptor* index,
+                                               const kv::ScanReply* page);
   Task<SqlStatus> Validate(const IndexDescriptor* index, std::vector<Entry>* entries);
-  Task<SqlStatus> FindMissing(const IndexDescriptor* index, const std::vector<Row>* rows);
   Task<SqlStatus> FindOrphans(const ConstraintDescriptor* constraint, const std::vector<Row>* rows);
   Task<SqlResult<std::vector<kv::GetResult>>> Get(std::vector<kv::Key> keys, bool lock);
   std::string Describe(const IndexDescriptor& index, const Row& row) const;

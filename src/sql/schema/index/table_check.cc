@@ -5,14 +5,23 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/temporary.h"
+#include "sql/schema/index/surplus_entries.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 
+namespace {
+
+bool UpkeepRunsBeside(bool temporary, const SchemaContext& context) {
+  return context.alone && !temporary && context.txn->buffered_bytes() == 0;
+}
+
+}  // namespace
+
 Task<SqlStatus> RunUpkeepStep(SchemaStep step, bool temporary, SchemaContext* context) {
-  const bool beside = context->alone && !temporary && context->txn->buffered_bytes() == 0;
-  if (beside) co_return co_await CommitAtLast(std::move(step), {}, context);
+  if (UpkeepRunsBeside(temporary, *context))
+    co_return co_await CommitAtLast(std::move(step), {}, context);
   CO_RETURN_IF_ERROR(context->host->CheckCancel());
   co_return co_await step();
 }
@@ -97,7 +106,9 @@ Task<SqlStatus> TableCheck::MakeValid() {
   if (!unchanged) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(table_.id, &context_));
   for (const IndexDescriptor* const index : Indexes()) {
-    table.indexes[static_cast<size_t>(index - table_.indexes.data())].state = ElementState::kPublic;
+    IndexDescriptor& valid = table.indexes[static_cast<size_t>(index - table_.indexes.data())];
+    valid.state = ElementState::kPublic;
+    valid.filled = false;
   }
   PutTable(std::move(table), &context_);
   co_return SqlStatus();
@@ -112,9 +123,19 @@ Task<SqlStatus> TableCheck::RunOnce() {
     SqlStatus walked = co_await Walk(index);
     CO_RETURN_IF_ERROR(walked);
   }
+  if (dropped_ || altered_.has_value()) co_return SqlStatus();
+  // Writers may have missed the entries that were added, or had one elsewhere.
+  for (const IndexDescriptor* const index : Indexes()) {
+    const bool has_added = index->state != ElementState::kPublic ||
+                           findings_.contains({index->name, Damage::Kind::kMissingEntry});
+    if (!options_.repairs || !has_added || !UpkeepRunsBeside(IsTemporary(table_.id), context_))
+      continue;
+    CO_RETURN_IF_ERROR(
+        co_await RemoveSurplusEntries(table_.id, index->oid, SchemaStep(), &context_));
+  }
   const bool valid = std::ranges::all_of(
       indexes, [](const IndexDescriptor* index) { return index->state == ElementState::kPublic; });
-  if (valid || dropped_ || altered_.has_value()) co_return SqlStatus();
+  if (valid) co_return SqlStatus();
   SchemaStep step = [this] { return MakeValid(); };
   co_return co_await RunUpkeepStep(std::move(step), IsTemporary(table_.id), &context_);
 }

@@ -18,7 +18,7 @@
 #include "sql/catalog/virtual/released_columns.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 
 namespace steno::sql {
 namespace {

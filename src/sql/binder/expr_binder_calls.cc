@@ -587,7 +587,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
                                   ? LeaveOpen(context_, std::move(args[i]))
                                   : CoerceArgument(context_, std::move(args[i]), call.params[i]));
   }
-  if (call.function->asks_sequences && !args.empty()) {
+  if (call.function->calls_host && !args.empty()) {
     ASSIGN_OR_RETURN(args[0], LookUpRelation(context_, std::move(args[0])));
     if (IsConstant(*args[0])) context_.needs_system_catalog = needed_catalog;
   }

@@ -26,7 +26,7 @@ SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view) {
         .At(call.position);
   }
   // Release 0.3 allows several columns only for functions that act on the session.
-  if (function.set_types.empty() || function.asks_sequences) return {};
+  if (function.set_types.empty() || function.calls_host) return {};
   return CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "a set of records outside FROM");
 }
 

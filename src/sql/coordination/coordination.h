@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "sql/coordination/fenced_locks.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/results/notification.h"
 #include "sql/services/commit_hooks.h"
 

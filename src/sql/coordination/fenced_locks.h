@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "sql/coordination/host.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 
 namespace steno::sql {
 

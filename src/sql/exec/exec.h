@@ -114,8 +114,8 @@ struct ExecContext {
   // Waits until unique_rowid() can be called so many times: a function cannot wait itself. May be
   // empty: it cannot be called.
   std::function<Task<SqlStatus>(int64_t calls)> reserve_row_ids;
-  // Null: nextval() and its kin cannot be called.
-  SequenceSource* sequences = nullptr;
+  // Null: functions that make a HostCall cannot be called.
+  SequenceSource* host_calls = nullptr;
   // What the node knows of indexes of vectors; null: nothing is kept between statements.
   VectorIndexes* vector_indexes = nullptr;
   // Runs functions that users made, and triggers; null: there are none.
@@ -161,14 +161,14 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
 
 // What functions in expressions have to wait for, which they cannot do themselves.
 struct Awaited {
-  int64_t row_ids = 0;     // how often unique_rowid() is called for a row, at most
-  bool sequences = false;  // nextval() and its kin
-  bool routines = false;   // functions that users made: then rows are computed one by one
+  int64_t row_ids = 0;      // how often unique_rowid() is called for a row, at most
+  bool host_calls = false;  // see HostCall
+  bool routines = false;    // functions that users made: then rows are computed one by one
   static Awaited By(const ExprList& exprs);
-  bool nothing() const { return row_ids == 0 && !sequences && !routines; }
+  bool nothing() const { return row_ids == 0 && !host_calls && !routines; }
 };
 // Runs `compute`, which evaluates them for `rows` rows, with all that they wait for. It may run
-// several times, as SequenceTape says.
+// several times, as HostCallTape says.
 Task<SqlStatus> ComputeAwaited(ExecContext* context, Awaited awaited, size_t rows,
                                std::function<SqlStatus()> compute);
 

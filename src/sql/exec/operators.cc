@@ -54,7 +54,7 @@ Awaited Awaited::By(const ExprList& exprs) {
   const bool large_objects =
       std::ranges::any_of(exprs, [](const ExprPtr& e) { return AnyNode(*e, IsLargeObjectCall); });
   return {.row_ids = RowIdCalls(exprs),
-          .sequences = CallsSequences(exprs),
+          .host_calls = CallsHost(exprs),
           .routines = large_objects || CallsRoutines(exprs)};
 }
 
@@ -66,7 +66,7 @@ Task<SqlStatus> ComputeAwaited(ExecContext* context, Awaited awaited, size_t row
       return context->reserve_row_ids(awaited.row_ids * static_cast<int64_t>(rows));
     };
   }
-  SequenceSource* const source = awaited.sequences ? context->sequences : nullptr;
+  SequenceSource* const source = awaited.host_calls ? context->host_calls : nullptr;
   co_return co_await EvaluateWithSequences(source, context->eval, std::move(prepare),
                                            std::move(compute),
                                            awaited.routines ? context->routines : nullptr);

@@ -320,7 +320,7 @@ TEST(Project, GivesWholeBatchesOfShortValues) {
 
 class Rounds final : public SequenceSource {
  public:
-  Task<SqlStatus> Run(std::span<const SequenceCall> calls,
+  Task<SqlStatus> Run(std::span<const HostCall> calls,
                       std::vector<SqlResult<int64_t>>* answers) override {
     ++rounds;
     answers->insert(answers->end(), calls.size(), 1);
@@ -339,7 +339,7 @@ TEST(Project, AsksSequencesForWholeBatches) {
   project.inputs.push_back(Values(kText, 8192, [](int) { return Datum::String("X"); }));
   Statement statement;
   Rounds source;
-  statement.context.sequences = &source;
+  statement.context.host_calls = &source;
   EXPECT_EQ(ReadToEnd(project, &statement.context), "");
   EXPECT_LE(source.rounds, 10);
 }

@@ -30,7 +30,7 @@ class ProjectCursor : public Cursor {
         input_(OpenBefore(node.exprs, *node.inputs[0], context)),
         awaited_(Awaited::By(node.exprs)),
         rows_max_(awaited_.routines || ChangesSettings(node.exprs) ? 1 : RowsAtOnce(node.exprs)) {
-    if (awaited_.sequences && SendsMessages(node.exprs)) rows_max_ = 1;
+    if (awaited_.host_calls && SendsMessages(node.exprs)) rows_max_ = 1;
     wide_ = std::any_of(node.exprs.begin(), node.exprs.end(), ComputesWideValue);
     // The rows share a constant, but whoever encodes them copies it.
     int64_t constant_bytes = 0;
@@ -78,7 +78,8 @@ class ProjectCursor : public Cursor {
         if (computed.has_value()) PassOn(&in, out);
       } else {
         std::function<SqlStatus()> compute = [&] {
-          return awaited_.sequences ? ComputeByRow(in, out) : Compute(in, /*passes_on=*/false, out);
+          return awaited_.host_calls ? ComputeByRow(in, out)
+                                     : Compute(in, /*passes_on=*/false, out);
         };
         computed = co_await ComputeAwaited(context_, awaited_, in.rows(), std::move(compute));
       }

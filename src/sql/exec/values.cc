@@ -19,7 +19,7 @@ class ValuesCursor : public Cursor {
     for (size_t i = 0; i < n; ++i) {
       const Awaited row = Awaited::By(node_.rows[next_ + i]);
       awaited.row_ids += row.row_ids;
-      awaited.sequences = awaited.sequences || row.sequences;
+      awaited.host_calls = awaited.host_calls || row.host_calls;
       awaited.routines = awaited.routines || row.routines;
     }
     if (awaited.routines) n = 1;

@@ -63,21 +63,23 @@ class VirtualScanCursor : public Cursor {
   Task<SqlStatus> ReadLastValues() {
     const VirtualTable* table = FindVirtualTable(node_.table->id);
     const bool shown = table != nullptr && ShowsLastValues(*table);
-    if (!shown || context_->sequences == nullptr || context_->snapshot == nullptr) {
+    if (!shown || context_->host_calls == nullptr || context_->snapshot == nullptr) {
       co_return SqlStatus();
     }
-    std::vector<SequenceCall> calls;
+    std::vector<HostCall> calls;
     for (const SequencePtr& sequence : context_->snapshot->sequences) {
-      calls.push_back({.kind = SequenceCall::Kind::kReadCalled, .sequence = sequence->id});
-      calls.push_back({.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id});
+      calls.emplace_back(
+          SequenceCall{.kind = SequenceCall::Kind::kReadCalled, .sequence = sequence->id});
+      calls.emplace_back(
+          SequenceCall{.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id});
     }
     std::vector<SqlResult<int64_t>> answers;
-    SqlStatus run = co_await context_->sequences->Run(calls, &answers);
+    SqlStatus run = co_await context_->host_calls->Run(calls, &answers);
     CO_RETURN_IF_ERROR(run);
     for (size_t i = 0; i < answers.size(); i += 2) {
       // One that was dropped meanwhile has none.
       const bool called = answers[i].has_value() && *answers[i] != 0 && answers[i + 1].has_value();
-      if (called) last_values_[calls[i].sequence] = *answers[i + 1];
+      if (called) last_values_[std::get<SequenceCall>(calls[i]).sequence] = *answers[i + 1];
     }
     co_return SqlStatus();
   }

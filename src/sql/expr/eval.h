@@ -18,7 +18,7 @@
 
 #include "sql/expr/expr.h"
 #include "sql/expr/function_host.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/types/batch.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
@@ -42,7 +42,7 @@ struct EvalContext {
   const FormatSettings* settings = &FormatSettings::Default();
   FunctionHost* session = nullptr;         // null only in tests and constant folding
   const SystemCatalog* catalog = nullptr;  // see session_info.h
-  SequenceCalls* sequences = nullptr;      // null: who evaluates cannot wait for them
+  HostCalls* host_calls = nullptr;         // null: who evaluates cannot wait for them
   RoutineCalls* routines = nullptr;        // likewise, of functions that users made
 
   // What pg_sleep() has asked for so far: kernels do not wait, who runs the expressions does when

@@ -68,10 +68,10 @@ struct FunctionDef {
   // PostgreSQL declares it IMMUTABLE, so indexes may use it, but its result depends on settings.
   // The planner treats it as stable.
   bool reads_settings = false;
-  bool needs_catalog = false;   // uses EvalContext::catalog
-  bool asks_sequences = false;  // uses EvalContext::sequences
-  bool of_extension = false;    // PostgreSQL has it in one: users may make another in its place
-  uint16_t server_topics = 0;   // of FunctionHost::server() that it uses (server_view.h)
+  bool needs_catalog = false;  // uses EvalContext::catalog
+  bool calls_host = false;     // uses EvalContext::host_calls
+  bool of_extension = false;   // PostgreSQL has it in one: users may make another in its place
+  uint16_t server_topics = 0;  // of FunctionHost::server() that it uses (server_view.h)
 
   // The parameters' names, for `name => value`; empty: they have none.
   std::vector<std::string_view> param_names = {};

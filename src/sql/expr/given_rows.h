@@ -1,17 +1,17 @@
-// For kernels whose result comes from the session (sequence_calls.h). Internal to the module.
+// For kernels whose result comes from the session (host_calls.h). Internal to the module.
 #pragma once
 
 #include <memory>
 
 #include "sql/expr/function.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 
 namespace steno::sql {
 
 // Returns the number that answers the call, or NULL after an error.
-Datum AskSession(CallFrame& f, CoordinationCall call);
+Datum AskHost(CallFrame& f, const HostCall& call);
 // Returns the rows that answer the call, or null after an error.
-std::unique_ptr<SetGenerator> AskSessionForRows(CallFrame& f, CoordinationCall call);
+std::unique_ptr<SetGenerator> AskHostForRows(CallFrame& f, const HostCall& call);
 std::unique_ptr<SetGenerator> GenerateRows(SharedRows rows);
 
 }  // namespace steno::sql

@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "sql/expr/function.h"
+#include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/sequence_calls.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {
@@ -18,7 +18,7 @@ bool Decides(const Expr& e) {
 
 // Aggregates and windows cannot wait for a call.
 bool HasAwaitedCall(const Expr& e) {
-  return CallsRoutines(e) || CallsSequences(e);
+  return CallsRoutines(e) || CallsHost(e);
 }
 
 class Lifter {

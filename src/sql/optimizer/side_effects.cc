@@ -5,8 +5,8 @@
 
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/function.h"
+#include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/sequence_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -53,7 +53,7 @@ class EffectFinder {
       (IsVolatileRoutineCall(e) ? routines_write_ : routines_read_) = true;
     } else if (IsLargeObjectCall(e)) {
       routines_write_ = routines_read_ = true;
-    } else if (e.function != nullptr && e.function->asks_sequences) {
+    } else if (e.function != nullptr && e.function->calls_host) {
       calls_services_ = true;
     }
     for (const ExprPtr& arg : e.args) Add(*arg);

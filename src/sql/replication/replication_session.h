@@ -12,7 +12,7 @@
 #include "sql/changes/replication_protocol.h"
 #include "sql/exec/write/operation_log.h"
 #include "sql/expr/function_host.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/replication/slots.h"
 #include "sql/replication/stream_sender.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/catalog/replication/replication_records.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/replication/environment.h"
 #include "sql/schema/schema_change.h"
 

@@ -28,7 +28,7 @@
 #include "runtime/executor.h"
 #include "runtime/task.h"
 #include "sql/expr/function_host.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/services/advisory_record.h"
 #include "sql/types/sql_error.h"
 

@@ -393,10 +393,6 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
     }
     case SequenceKind::kSet:
       co_return co_await Set(call);
-    case SequenceKind::kAdvisory:
-    case SequenceKind::kCoordination:
-    case SequenceKind::kExportSnapshot:
-      co_return errors::FeatureNotSupported("lock and replication functions cannot be called here");
     case SequenceKind::kReadValue:
     case SequenceKind::kReadCalled:
       break;

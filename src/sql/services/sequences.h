@@ -35,9 +35,10 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "kv/api/txn.h"
+#include "runtime/task.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/objects/sequence_value.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/expr/host_calls.h"
 #include "sql/services/sequence_messages.h"
 
 namespace steno::sql {
@@ -138,7 +139,7 @@ class Sequences {
 
 // What a session keeps: currval(), CACHE, and numbers for what is run again.
 // Thread-compatible.
-class SessionSequences final : public SequenceSource {
+class SessionSequences {
  public:
   // Finds a sequence by its OID, for this session's transaction. 42809, 42P01;
   // 25006 where `change`, the function that is to change its value, may not. `reader` as in
@@ -148,8 +149,9 @@ class SessionSequences final : public SequenceSource {
   SessionSequences(Sequences* sequences, Catalog* catalog, Find find)
       : sequences_(*sequences), catalog_(*catalog), find_(std::move(find)) {}
 
+  // As SequenceSource::Run.
   Task<SqlStatus> Run(std::span<const SequenceCall> calls,
-                      std::vector<SqlResult<int64_t>>* answers) override;
+                      std::vector<SqlResult<int64_t>>* answers);
 
   // The client may have seen what was given so far: it will not be given again. Ends all marks.
   void Settle();

@@ -14,7 +14,7 @@ SqlResult<Datum> RoutineTape::Call(const Expr& call, std::span<const Datum> args
     // The expressions took another way than the last time.
     made_.resize(at_);
   }
-  if (sequences_.complete()) {
+  if (host_calls_.complete()) {
     pending_ = Pending{&call, std::vector<Datum>(args.begin(), args.end())};
   }
   return RoutineAwaited();

@@ -75,7 +75,7 @@ class RoutineHost {
 class RoutineTape final : public RoutineCalls {
  public:
   // What the arguments may still rest on.
-  explicit RoutineTape(const SequenceTape* sequences) : sequences_(*sequences) {}
+  explicit RoutineTape(const HostCallTape* host_calls) : host_calls_(*host_calls) {}
 
   void Begin() {
     at_ = 0;
@@ -95,7 +95,7 @@ class RoutineTape final : public RoutineCalls {
     const Expr* call = nullptr;
     std::vector<Datum> args;
   };
-  const SequenceTape& sequences_;
+  const HostCallTape& host_calls_;
   std::vector<Made> made_;
   size_t at_ = 0;
   std::optional<Pending> pending_;

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "base/status_macros.h"
 #include "sql/exec/calls/routines.h"
@@ -9,12 +10,29 @@
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
 
-void SequenceTape::Begin() {
+// Whether the call must not be made with arguments, or in a branch, that a placeholder produced.
+bool NeedsEarlierAnswers(const HostCall& call) {
+  if (const auto* sequence = std::get_if<SequenceCall>(&call)) {
+    return sequence->kind == SequenceCall::Kind::kSet;
+  }
+  return !std::holds_alternative<ExportSnapshotCall>(call);
+}
+
+bool MayReturnRows(const HostCall& call) {
+  return std::holds_alternative<BoxedCall<CoordinationCall>>(call) ||
+         std::holds_alternative<BoxedCall<ReplicationCall>>(call) ||
+         std::holds_alternative<BoxedCall<LargeObjectCall>>(call);
+}
+
+}  // namespace
+
+void HostCallTape::Begin() {
   at_ = 0;
 }
 
-SqlResult<int64_t> SequenceTape::Call(const SequenceCall& call) {
+SqlResult<int64_t> HostCallTape::Call(const HostCall& call) {
   // Where the expressions took another way than the last time, the rest of the tape is not for
   // them.
   if (at_ < calls_.size() && calls_[at_] != call) {
@@ -24,11 +42,7 @@ SqlResult<int64_t> SequenceTape::Call(const SequenceCall& call) {
       answers_.erase(answers_.begin() + static_cast<ptrdiff_t>(at_), answers_.end());
   }
   if (at_ == calls_.size()) {
-    // What it is to be set to may rest on a placeholder, and so may whether a lock is to be taken.
-    const bool is_final = call.kind == SequenceCall::Kind::kSet ||
-                          call.kind == SequenceCall::Kind::kAdvisory ||
-                          call.kind == SequenceCall::Kind::kCoordination;
-    if (is_final && !complete()) {
+    if (!complete() && NeedsEarlierAnswers(call)) {
       return errors::Internal("a value that is still to come");
     }
     calls_.push_back(call);
@@ -38,21 +52,20 @@ SqlResult<int64_t> SequenceTape::Call(const SequenceCall& call) {
   return 1;
 }
 
-SharedRows SequenceTape::Rows() const {
+SharedRows HostCallTape::Rows() const {
   const auto found = rows_.find(at_ - 1);
   return found == rows_.end() ? nullptr : found->second;
 }
 
-Task<SqlStatus> SequenceTape::Fetch(SequenceSource* source) {
+Task<SqlStatus> HostCallTape::Fetch(SequenceSource* source) {
   const size_t known = answers_.size();
-  const std::vector<SequenceCall> missing(calls_.begin() + static_cast<ptrdiff_t>(answers_.size()),
-                                          calls_.end());
+  const std::span<const HostCall> missing = std::span<const HostCall>(calls_).subspan(known);
   SqlStatus run = co_await source->Run(missing, &answers_);
   CO_RETURN_IF_ERROR(run);
   CHECK(complete()) << "a call without an answer";
   // There is one such call at most, as none is made before all others have their answers.
   for (size_t i = known; i < calls_.size(); ++i) {
-    if (calls_[i].kind == SequenceCall::Kind::kCoordination) rows_[i] = source->TakeRows();
+    if (MayReturnRows(calls_[i])) rows_[i] = source->TakeRows();
   }
   co_return run;
 }
@@ -60,9 +73,9 @@ Task<SqlStatus> SequenceTape::Fetch(SequenceSource* source) {
 Task<SqlStatus> EvaluateWithSequences(SequenceSource* source, EvalContext* eval,
                                       std::function<Task<SqlStatus>()> prepare,
                                       std::function<SqlStatus()> compute, RoutineHost* routines) {
-  SequenceTape tape;
+  HostCallTape tape;
   RoutineTape calls(&tape);
-  SequenceCalls* const outer = eval->sequences;
+  HostCalls* const outer = eval->host_calls;
   FunctionHost* const session = eval->session;
   std::optional<SessionTape> known;
   if (session != nullptr) known.emplace(session);
@@ -79,10 +92,10 @@ Task<SqlStatus> EvaluateWithSequences(SequenceSource* source, EvalContext* eval,
       known->Begin();
       eval->session = &*known;
     }
-    eval->sequences = source == nullptr ? nullptr : &tape;
+    eval->host_calls = source == nullptr ? nullptr : &tape;
     eval->routines = routines == nullptr ? nullptr : &calls;
     status = compute();
-    eval->sequences = outer;
+    eval->host_calls = outer;
     eval->session = session;
     eval->routines = nullptr;
     if (tape.complete() && !calls.awaits()) break;

@@ -1,4 +1,4 @@
-// SequenceTape: evaluates expressions that ask sequences (expr/sequence_calls.h).
+// HostCallTape: evaluates expressions that make host calls (expr/host_calls.h).
 //
 //   EvaluateWithSequences(context, compute):
 //     compute() ──► calls that are not on the tape are noted, and give placeholders
@@ -21,7 +21,7 @@
 
 #include "runtime/task.h"
 #include "sql/expr/eval.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 
 namespace steno::sql {
 
@@ -30,23 +30,23 @@ class SequenceSource {
   virtual ~SequenceSource() = default;
   // Makes the calls in their order and appends an answer for each. Fails where none can be had;
   // that a sequence has ended, or has no value yet, is an answer.
-  virtual Task<SqlStatus> Run(std::span<const SequenceCall> calls,
+  virtual Task<SqlStatus> Run(std::span<const HostCall> calls,
                               std::vector<SqlResult<int64_t>>* answers) = 0;
-  // The rows that the last coordination call was answered with; null: it gives none.
+  // The rows that answer the last boxed call; null: it returns none.
   virtual SharedRows TakeRows() { return nullptr; }
 };
 
-class SequenceTape final : public SequenceCalls {
+class HostCallTape final : public HostCalls {
  public:
   void Begin();
-  SqlResult<int64_t> Call(const SequenceCall& call) override;
+  SqlResult<int64_t> Call(const HostCall& call) override;
   SharedRows Rows() const override;
   // Whether all answers since Begin() were real ones.
   bool complete() const { return calls_.size() == answers_.size(); }
   Task<SqlStatus> Fetch(SequenceSource* source);
 
  private:
-  std::vector<SequenceCall> calls_;
+  std::vector<HostCall> calls_;
   std::vector<SqlResult<int64_t>> answers_;  // of the first of them
   std::map<size_t, SharedRows> rows_;        // by the place of their call
   size_t at_ = 0;

@@ -11,13 +11,22 @@ namespace {
 
 using Kind = SequenceCall::Kind;
 
+TEST(HostCall, BoxedCallsCompareByValue) {
+  const auto call = [](uint32_t function) {
+    return HostCall(BoxedCall<LargeObjectCall>(LargeObjectCall{.function = function}));
+  };
+  EXPECT_TRUE(call(1) == call(1));
+  EXPECT_FALSE(call(1) == call(2));
+}
+
 // One sequence that counts up, and what it was asked in how many rounds.
 class Counter final : public SequenceSource {
  public:
-  Task<SqlStatus> Run(std::span<const SequenceCall> calls,
+  Task<SqlStatus> Run(std::span<const HostCall> calls,
                       std::vector<SqlResult<int64_t>>* answers) override {
     ++rounds;
-    for (const SequenceCall& call : calls) {
+    for (const HostCall& asked : calls) {
+      const auto& call = std::get<SequenceCall>(asked);
       if (call.kind == Kind::kNext) ++value;
       if (call.kind == Kind::kSet) value = call.value;
       if (value > last) {
@@ -39,7 +48,7 @@ struct Fixture {
     return Await(EvaluateWithSequences(&counter, &eval, nullptr, std::move(compute)));
   }
   SqlResult<int64_t> Call(Kind kind, int64_t value = 0) {
-    return eval.sequences->Call({.kind = kind, .sequence = 1, .value = value});
+    return eval.host_calls->Call(SequenceCall{.kind = kind, .sequence = 1, .value = value});
   }
 
   Counter counter;
@@ -47,7 +56,7 @@ struct Fixture {
   std::vector<int64_t> values;
 };
 
-TEST(SequenceTape, AsksOnceForAllRows) {
+TEST(HostCallTape, AsksOnceForAllRows) {
   Fixture f;
   const SqlStatus status = f.Run([&]() -> SqlStatus {
     f.values.clear();
@@ -59,11 +68,11 @@ TEST(SequenceTape, AsksOnceForAllRows) {
   EXPECT_TRUE(status.has_value());
   EXPECT_EQ(f.values.back(), 100);
   EXPECT_EQ(f.counter.rounds, 1);
-  EXPECT_EQ(f.eval.sequences, nullptr);
+  EXPECT_EQ(f.eval.host_calls, nullptr);
 }
 
 // A value that depends on another one is asked for when that is there.
-TEST(SequenceTape, SetsByWhatItGot) {
+TEST(HostCallTape, SetsByWhatItGot) {
   Fixture f;
   const SqlStatus status = f.Run([&]() -> SqlStatus {
     ASSIGN_OR_RETURN(const int64_t next, f.Call(Kind::kNext));
@@ -77,7 +86,7 @@ TEST(SequenceTape, SetsByWhatItGot) {
 }
 
 // What fails by a placeholder has not failed, and takes no number twice.
-TEST(SequenceTape, ForgetsFailuresOfPlaceholders) {
+TEST(HostCallTape, ForgetsFailuresOfPlaceholders) {
   Fixture f;
   f.counter.value = 6;
   const SqlStatus status = f.Run([&]() -> SqlStatus {
@@ -92,7 +101,7 @@ TEST(SequenceTape, ForgetsFailuresOfPlaceholders) {
 }
 
 // The end of a sequence fails who asks for more, not who takes another way.
-TEST(SequenceTape, EndOfASequenceIsAnAnswer) {
+TEST(HostCallTape, EndOfASequenceIsAnAnswer) {
   Fixture f;
   f.counter.last = 1;
   const auto take = [&](int count) {

@@ -39,7 +39,7 @@ bool IsPortableFunction(const FunctionDef& f) {
                                   : ClusterFormat::kFirst;
   const bool is_known = f.added_in <= known;
   return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
-         is_known && !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
+         is_known && !f.needs_catalog && !f.calls_host && f.server_topics == 0 &&
          std::ranges::all_of(f.params, IsPortable) &&
          FindBySignature(f.name, f.is_operator, f.params) == &f;
 }

@@ -124,13 +124,12 @@ Datum LsnDistance(CallFrame& f) {
 // Steno has no single log: the position of a commit is its timestamp. The session keeps later
 // commits above the result. Checks, join conditions and aggregates cannot wait for that.
 Datum CurrentPosition(CallFrame& f) {
-  if (f.context.sequences == nullptr) {
+  if (f.context.host_calls == nullptr) {
     return FromLsn(f.context.session == nullptr ? 0 : f.context.session->HybridTime());
   }
-  CoordinationCall call;
-  call.replication = ReplicationCall{.kind = ReplicationCall::Kind::kControlCheckpoint};
-  if (AskSession(f, std::move(call)).is_null()) return Datum::Null();
-  const SharedRows checkpoint = f.context.sequences->Rows();
+  ReplicationCall call{.kind = ReplicationCall::Kind::kControlCheckpoint};
+  if (AskHost(f, BoxedCall<ReplicationCall>(std::move(call))).is_null()) return Datum::Null();
+  const SharedRows checkpoint = f.context.host_calls->Rows();
   return checkpoint == nullptr ? FromLsn(0) : checkpoint->front().front();
 }
 Datum NothingReplayed(CallFrame&) {
@@ -144,7 +143,7 @@ void AddLsnFunctions(FunctionList* out) {
   for (const std::string_view name :
        {"pg_current_wal_lsn", "pg_current_wal_flush_lsn", "pg_current_wal_insert_lsn"}) {
     out->push_back(Fn(name, {}, kLsnType, CurrentPosition, kVolatile));
-    out->back().asks_sequences = true;
+    out->back().calls_host = true;
   }
   for (const std::string_view name : {"pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn"}) {
     out->push_back(Fn(name, {}, kLsnType, NothingReplayed, kVolatile));

@@ -1,8 +1,8 @@
-// Functions about other sessions: advisory locks (see sequence_calls.h), and ending what they run.
+// Functions about other sessions: advisory locks (see host_calls.h), and ending what they run.
 #include <fmt/format.h>
 
 #include "sql/expr/function_lists.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/expr/server_view.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
@@ -27,7 +27,7 @@ AdvisoryCall AdvisoryCallOf(std::string_view name) {
 }
 
 Datum Advisory(CallFrame& f) {
-  if (f.context.sequences == nullptr) {
+  if (f.context.host_calls == nullptr) {
     return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
                                               "() is not supported in this place")
                       .WithHint("Call it in the select list of a subquery."));
@@ -43,8 +43,7 @@ Datum Advisory(CallFrame& f) {
     call.object_id = static_cast<uint32_t>(f.arg(1).as_int());
     call.object_part = 2;
   }
-  const SqlResult<int64_t> answer =
-      f.context.sequences->Call({.kind = SequenceCall::Kind::kAdvisory, .advisory = call});
+  const SqlResult<int64_t> answer = f.context.host_calls->Call(call);
   if (!answer.has_value()) return f.Fail(answer.error());
   if (f.call->function->result == kVoid) return Datum::String("");
   return Datum::Bool(*answer != 0);
@@ -102,7 +101,7 @@ void AddBackendFunctions(FunctionList* out) {
   };
   const auto add = [out](std::string_view name, std::vector<TypeId> params, TypeId result) {
     FunctionDef def = Fn(name, std::move(params), result, Advisory, Volatility::kVolatile);
-    def.asks_sequences = true;
+    def.calls_host = true;
     out->push_back(std::move(def));
   };
   for (const auto& [name, result] : kLocks) {

@@ -1,4 +1,4 @@
-// steno.lock() and its kin, and NOTIFY as a function: see sequence_calls.h. Their names have the
+// steno.lock() and its kin, and NOTIFY as a function: see host_calls.h. Their names have the
 // schema in them.
 #include <algorithm>
 #include <memory>
@@ -15,6 +15,13 @@ namespace {
 
 using enum TypeId;
 using CoordinationKind = CoordinationCall::Kind;
+
+Datum Coordinate(CallFrame& f, CoordinationCall call) {
+  return AskHost(f, BoxedCall<CoordinationCall>(std::move(call)));
+}
+std::unique_ptr<SetGenerator> CoordinateForRows(CallFrame& f, CoordinationCall call) {
+  return AskHostForRows(f, BoxedCall<CoordinationCall>(std::move(call)));
+}
 
 constexpr int64_t kMsPerDay = 86'400'000;
 constexpr int64_t kRowsMax = 1000;
@@ -57,7 +64,7 @@ Datum TakeLock(CallFrame& f) {
   if (!Has(f, 0)) return Datum::Null();
   CoordinationCall call{.kind = CoordinationKind::kLock, .name = TextAt(f, 0)};
   SetTimes(f, 1, &call);
-  return TokenOf(AskSession(f, std::move(call)));
+  return TokenOf(Coordinate(f, std::move(call)));
 }
 // campaign(election, value, ttl, wait)
 Datum Campaign(CallFrame& f) {
@@ -65,27 +72,27 @@ Datum Campaign(CallFrame& f) {
   CoordinationCall call{
       .kind = CoordinationKind::kLock, .name = TextAt(f, 0), .text = TextAt(f, 1)};
   SetTimes(f, 2, &call);
-  return TokenOf(AskSession(f, std::move(call)));
+  return TokenOf(Coordinate(f, std::move(call)));
 }
 Datum Unlock(CallFrame& f) {
-  return IsTrue(AskSession(f, {.kind = CoordinationKind::kUnlock, .name = TextAt(f, 0)}));
+  return IsTrue(Coordinate(f, {.kind = CoordinationKind::kUnlock, .name = TextAt(f, 0)}));
 }
 Datum BreakLock(CallFrame& f) {
-  return IsTrue(AskSession(
+  return IsTrue(Coordinate(
       f, {.kind = CoordinationKind::kBreakLock, .name = TextAt(f, 0), .number = NumberAt(f, 1)}));
 }
 Datum Append(CallFrame& f) {
-  return AskSession(
+  return Coordinate(
       f, {.kind = CoordinationKind::kAppend, .name = TextAt(f, 0), .text = TextAt(f, 1)});
 }
 Datum LastRevision(CallFrame& f) {
-  return AskSession(f, {.kind = CoordinationKind::kRevision});
+  return Coordinate(f, {.kind = CoordinationKind::kRevision});
 }
 Datum Notify(CallFrame& f) {
   if (f.arg(0).is_null()) return Datum::Null();
   const std::string payload = f.arg(1).is_null() ? "" : TextAt(f, 1);
   const Datum sent =
-      AskSession(f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = payload});
+      Coordinate(f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = payload});
   return sent.is_null() ? sent : Datum::String("");
 }
 
@@ -112,16 +119,16 @@ std::unique_ptr<SetGenerator> ReadBehind(CallFrame& f) {
   CoordinationCall call{.kind = kind, .name = TextAt(f, 0), .number = NumberAt(f, 1)};
   call.wait_ms = Has(f, 2) ? WaitOf(f.arg(2)) : 0;
   call.max = std::clamp<int64_t>(NumberAt(f, 3, kRowsMax), 1, kRowsMax);
-  return AskSessionForRows(f, std::move(call));
+  return CoordinateForRows(f, std::move(call));
 }
 std::unique_ptr<SetGenerator> Leader(CallFrame& f) {
-  return AskSessionForRows(f, {.kind = CoordinationKind::kLeader, .name = TextAt(f, 0)});
+  return CoordinateForRows(f, {.kind = CoordinationKind::kLeader, .name = TextAt(f, 0)});
 }
 std::unique_ptr<SetGenerator> Channels(CallFrame& f) {
-  return AskSessionForRows(f, {.kind = CoordinationKind::kChannels});
+  return CoordinateForRows(f, {.kind = CoordinationKind::kChannels});
 }
 std::unique_ptr<SetGenerator> Share(CallFrame& f) {
-  return AskSessionForRows(
+  return CoordinateForRows(
       f, {.kind = CoordinationKind::kShare, .name = TextAt(f, 0), .max = NumberAt(f, 1)});
 }
 
@@ -135,15 +142,13 @@ bool SendsMessages(const ExprList& exprs) {
   return std::ranges::any_of(exprs, [&](const ExprPtr& expr) { return AnyNode(*expr, sends); });
 }
 
-Datum AskSession(CallFrame& f, CoordinationCall call) {
-  if (f.context.sequences == nullptr) {
+Datum AskHost(CallFrame& f, const HostCall& call) {
+  if (f.context.host_calls == nullptr) {
     return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
                                               "() is not supported in this place")
                       .WithHint("Call it in the select list of a subquery."));
   }
-  SequenceCall asked{.kind = SequenceCall::Kind::kCoordination};
-  asked.coordination.call = std::make_shared<const CoordinationCall>(std::move(call));
-  SqlResult<int64_t> answer = f.context.sequences->Call(asked);
+  SqlResult<int64_t> answer = f.context.host_calls->Call(call);
   if (!answer.has_value()) return f.Fail(std::move(answer).error());
   return Datum::Int(*answer);
 }
@@ -152,14 +157,14 @@ std::unique_ptr<SetGenerator> GenerateRows(SharedRows rows) {
   return std::make_unique<GivenRows>(std::move(rows));
 }
 
-std::unique_ptr<SetGenerator> AskSessionForRows(CallFrame& f, CoordinationCall call) {
-  if (AskSession(f, std::move(call)).is_null()) return nullptr;
-  return GenerateRows(f.context.sequences->Rows());
+std::unique_ptr<SetGenerator> AskHostForRows(CallFrame& f, const HostCall& call) {
+  if (AskHost(f, call).is_null()) return nullptr;
+  return GenerateRows(f.context.host_calls->Rows());
 }
 
 void AddCoordinationFunctions(FunctionList* out) {
   const auto add = [out](FunctionDef def) {
-    def.asks_sequences = true;
+    def.calls_host = true;
     out->push_back(std::move(def));
   };
   constexpr Volatility kVolatile = Volatility::kVolatile;

@@ -1,7 +1,7 @@
 // lo_open() and its kin, which the session runs.
 #include "sql/expr/function_lists.h"
 #include "sql/expr/given_rows.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/types/large_object_functions.h"
 
 namespace steno::sql {
@@ -16,8 +16,8 @@ Datum CallOnLargeObject(CallFrame& f) {
       call.strings.emplace_back(arg.as_string());
     }
   }
-  if (AskSession(f, {.large_object = std::move(call)}).is_null()) return Datum::Null();
-  const SharedRows rows = f.context.sequences->Rows();
+  if (AskHost(f, BoxedCall<LargeObjectCall>(std::move(call))).is_null()) return Datum::Null();
+  const SharedRows rows = f.context.host_calls->Rows();
   // A placeholder could lead the evaluation to another call with effects.
   if (rows == nullptr) return f.Fail(errors::Internal("a value that is still to come"));
   return (*rows)[0][0];
@@ -33,7 +33,7 @@ void AddLargeObjectFunctions(FunctionList* out) {
   for (const LargeObjectFunction& one : LargeObjectFunctions()) {
     FunctionDef& def = out->emplace_back(
         Fn(one.name, one.parameters, one.result, CallOnLargeObject, Volatility::kVolatile));
-    def.asks_sequences = true;
+    def.calls_host = true;
     def.oid = one.oid;
   }
 }

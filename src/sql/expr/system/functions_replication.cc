@@ -1,5 +1,5 @@
 // Functions on replication slots, publications and subscriptions. Those that wait are answered by
-// the session (sequence_calls.h).
+// the session (host_calls.h).
 #include <memory>
 #include <set>
 #include <string>
@@ -17,10 +17,8 @@ namespace {
 using enum TypeId;
 using ReplicationKind = ReplicationCall::Kind;
 
-CoordinationCall CallOf(ReplicationCall call) {
-  CoordinationCall wrapped;
-  wrapped.replication = std::move(call);
-  return wrapped;
+HostCall CallOf(ReplicationCall call) {
+  return BoxedCall<ReplicationCall>(std::move(call));
 }
 
 std::string StringArgument(const CallFrame& f, size_t i) {
@@ -33,20 +31,20 @@ std::unique_ptr<SetGenerator> CreateSlotRows(CallFrame& f) {
     f.Fail(errors::FeatureNotSupported("two-phase decoding is not supported"));
     return nullptr;
   }
-  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kCreateSlot,
-                                      .slot = StringArgument(f, 0),
-                                      .plugin = StringArgument(f, 1),
-                                      .temporary = f.size > 2 && f.arg(2).as_bool()}));
+  return AskHostForRows(f, CallOf({.kind = ReplicationKind::kCreateSlot,
+                                   .slot = StringArgument(f, 0),
+                                   .plugin = StringArgument(f, 1),
+                                   .temporary = f.size > 2 && f.arg(2).as_bool()}));
 }
 
 // (src_slot_name, dst_slot_name, temporary, plugin)
 std::unique_ptr<SetGenerator> CopySlotRows(CallFrame& f) {
-  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kCopySlot,
-                                      .slot = StringArgument(f, 1),
-                                      .plugin = f.size > 3 ? StringArgument(f, 3) : "",
-                                      .temporary = f.size > 2 && f.arg(2).as_bool(),
-                                      .source = StringArgument(f, 0),
-                                      .keeps_persistence = f.size == 2}));
+  return AskHostForRows(f, CallOf({.kind = ReplicationKind::kCopySlot,
+                                   .slot = StringArgument(f, 1),
+                                   .plugin = f.size > 3 ? StringArgument(f, 3) : "",
+                                   .temporary = f.size > 2 && f.arg(2).as_bool(),
+                                   .source = StringArgument(f, 0),
+                                   .keeps_persistence = f.size == 2}));
 }
 
 Datum VoidUnlessFailed(const Datum& answer) {
@@ -55,13 +53,13 @@ Datum VoidUnlessFailed(const Datum& answer) {
 
 Datum DropSlotFunction(CallFrame& f) {
   return VoidUnlessFailed(
-      AskSession(f, CallOf({.kind = ReplicationKind::kDropSlot, .slot = StringArgument(f, 0)})));
+      AskHost(f, CallOf({.kind = ReplicationKind::kDropSlot, .slot = StringArgument(f, 0)})));
 }
 
 std::unique_ptr<SetGenerator> AdvanceSlotRows(CallFrame& f) {
-  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kAdvanceSlot,
-                                      .slot = StringArgument(f, 0),
-                                      .lsn = ToLsn(f.arg(1))}));
+  return AskHostForRows(f, CallOf({.kind = ReplicationKind::kAdvanceSlot,
+                                   .slot = StringArgument(f, 0),
+                                   .lsn = ToLsn(f.arg(1))}));
 }
 
 // (slot_name, upto_lsn, upto_nchanges, options...)
@@ -78,22 +76,22 @@ std::unique_ptr<SetGenerator> SlotChangeRows(CallFrame& f) {
   }
   if (!f.arg(1).is_null()) call.lsn = ToLsn(f.arg(1));
   if (!f.arg(2).is_null()) call.changes_max = f.arg(2).as_int();
-  return AskSessionForRows(f, CallOf(std::move(call)));
+  return AskHostForRows(f, CallOf(std::move(call)));
 }
 
 // (subscription, generation, table, previous, lsn)
 Datum AdvanceSubscription(CallFrame& f) {
   return VoidUnlessFailed(
-      AskSession(f, CallOf({.kind = ReplicationKind::kAdvanceSubscription,
-                            .lsn = ToLsn(f.arg(4)),
-                            .subscription = static_cast<uint32_t>(f.arg(0).as_int()),
-                            .generation = static_cast<uint64_t>(f.arg(1).as_int()),
-                            .table = static_cast<uint32_t>(f.arg(2).as_int()),
-                            .previous_lsn = ToLsn(f.arg(3))})));
+      AskHost(f, CallOf({.kind = ReplicationKind::kAdvanceSubscription,
+                         .lsn = ToLsn(f.arg(4)),
+                         .subscription = static_cast<uint32_t>(f.arg(0).as_int()),
+                         .generation = static_cast<uint64_t>(f.arg(1).as_int()),
+                         .table = static_cast<uint32_t>(f.arg(2).as_int()),
+                         .previous_lsn = ToLsn(f.arg(3))})));
 }
 
 std::unique_ptr<SetGenerator> SubscriptionStatusRows(CallFrame& f) {
-  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kSubscriptionStatus}));
+  return AskHostForRows(f, CallOf({.kind = ReplicationKind::kSubscriptionStatus}));
 }
 
 // (transactional, prefix, content, flush). Every message is flushed.
@@ -101,14 +99,14 @@ Datum EmitMessageFunction(CallFrame& f) {
   ReplicationCall call{.kind = f.arg(0).as_bool() ? ReplicationKind::kEmitTransactionalMessage
                                                   : ReplicationKind::kEmitMessage,
                        .options = {StringArgument(f, 1), StringArgument(f, 2)}};
-  if (AskSession(f, CallOf(std::move(call))).is_null()) return Datum::Null();
-  const SharedRows answer = f.context.sequences->Rows();
+  if (AskHost(f, CallOf(std::move(call))).is_null()) return Datum::Null();
+  const SharedRows answer = f.context.host_calls->Rows();
   return answer == nullptr || answer->empty() ? FromLsn(0) : answer->front().front();
 }
 
 template <ReplicationKind kind>
 std::unique_ptr<SetGenerator> ControlRows(CallFrame& f) {
-  return AskSessionForRows(f, CallOf({.kind = kind}));
+  return AskHostForRows(f, CallOf({.kind = kind}));
 }
 
 // pg_class.relfilenode is the relation's OID too.
@@ -176,7 +174,7 @@ void AddEmitAndCopy(FunctionList* out) {
                              EmitMessageFunction, Volatility::kVolatile));
     emit.param_names = {"transactional", "prefix", "message", "flush"};
     emit.defaults = {"false"};
-    emit.asks_sequences = true;
+    emit.calls_host = true;
   }
   for (const size_t count : {2, 3, 4}) {
     FunctionDef& copy =
@@ -185,7 +183,7 @@ void AddEmitAndCopy(FunctionList* out) {
     copy.param_names = {"src_slot_name", "dst_slot_name", "temporary", "plugin"};
     copy.params.resize(count);
     copy.param_names.resize(count);
-    copy.asks_sequences = true;
+    copy.calls_host = true;
   }
 }
 
@@ -193,7 +191,7 @@ void AddEmitAndCopy(FunctionList* out) {
 
 void AddReplicationFunctions(FunctionList* out) {
   const auto add = [out](FunctionDef def) -> FunctionDef& {
-    def.asks_sequences = true;
+    def.calls_host = true;
     return out->emplace_back(std::move(def));
   };
   FunctionDef& create =

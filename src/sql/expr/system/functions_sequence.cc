@@ -1,9 +1,9 @@
-// nextval() and its kin: see sequence_calls.h.
+// nextval() and its kin: see host_calls.h.
 #include <algorithm>
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/given_rows.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/expr/snapshot_id.h"
 #include "sql/types/errors.h"
 
@@ -14,14 +14,7 @@ using enum TypeId;
 using SequenceKind = SequenceCall::Kind;
 
 Datum Ask(CallFrame& f, const SequenceCall& call) {
-  if (f.context.sequences == nullptr) {
-    return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
-                                              "() is not supported in this place")
-                      .WithHint("Call it in the select list of a subquery."));
-  }
-  SqlResult<int64_t> answer = f.context.sequences->Call(call);
-  if (!answer.has_value()) return f.Fail(std::move(answer).error());
-  return Datum::Int(*answer);
+  return AskHost(f, call);
 }
 
 uint32_t SequenceOf(const CallFrame& f) {
@@ -44,7 +37,7 @@ Datum SetValue(CallFrame& f) {
                  .is_called = is_called});
 }
 Datum ExportSnapshot(CallFrame& f) {
-  const Datum raw = Ask(f, {.kind = SequenceKind::kExportSnapshot});
+  const Datum raw = AskHost(f, ExportSnapshotCall{});
   return raw.is_null() ? raw : Datum::String(FormatSnapshotId(static_cast<uint64_t>(raw.as_int())));
 }
 Datum IsCalled(CallFrame& f) {
@@ -62,9 +55,9 @@ Datum LastGivenValue(CallFrame& f) {
 // dropped meanwhile, returns NULLs.
 std::unique_ptr<SetGenerator> SequenceDataRows(CallFrame& f) {
   Row row;
-  if (f.context.sequences != nullptr) {
-    const auto probe =
-        f.context.sequences->Call({.kind = SequenceKind::kReadValue, .sequence = SequenceOf(f)});
+  if (f.context.host_calls != nullptr) {
+    const auto probe = f.context.host_calls->Call(
+        SequenceCall{.kind = SequenceKind::kReadValue, .sequence = SequenceOf(f)});
     const std::string_view state =
         probe.has_value() ? "" : std::string_view(probe.error().sqlstate);
     if (state == sqlstate::kInsufficientPrivilege || state == sqlstate::kUndefinedTable ||
@@ -79,7 +72,7 @@ std::unique_ptr<SetGenerator> SequenceDataRows(CallFrame& f) {
 FunctionDef SequenceFn(std::string_view name, std::vector<TypeId> params, TypeId result,
                        Kernel kernel) {
   FunctionDef def = Fn(name, std::move(params), result, kernel, Volatility::kVolatile);
-  def.asks_sequences = true;
+  def.calls_host = true;
   return def;
 }
 
@@ -97,15 +90,15 @@ const FunctionDef* SequenceIsCalledFunction() {
   return &def;
 }
 
-bool CallsSequences(const Expr& expr) {
+bool CallsHost(const Expr& expr) {
   return AnyNode(expr, [](const Expr& node) {
-    return node.kind == ExprKind::kFunction && node.function->asks_sequences;
+    return node.kind == ExprKind::kFunction && node.function->calls_host;
   });
 }
 
-bool CallsSequences(const ExprList& exprs) {
+bool CallsHost(const ExprList& exprs) {
   return std::any_of(exprs.begin(), exprs.end(),
-                     [](const ExprPtr& expr) { return CallsSequences(*expr); });
+                     [](const ExprPtr& expr) { return CallsHost(*expr); });
 }
 
 void AddSequenceFunctions(FunctionList* out) {

@@ -149,9 +149,9 @@ class DatabaseCopy {
 
   // The stored value is ahead by the numbers that a node has reserved and not yet handed out.
   Task<SqlResult<SequenceValue>> CurrentValue(DescriptorId sequence) {
-    std::vector<SequenceCall> calls;
+    std::vector<HostCall> calls;
     for (const auto kind : {SequenceCall::Kind::kReadCalled, SequenceCall::Kind::kReadValue}) {
-      calls.push_back({.kind = kind, .sequence = sequence, .reader = kRootRoleId});
+      calls.emplace_back(SequenceCall{.kind = kind, .sequence = sequence, .reader = kRootRoleId});
     }
     std::vector<SqlResult<int64_t>> answers;
     CO_RETURN_IF_ERROR(co_await context_.sequences->Run(calls, &answers));

@@ -98,7 +98,8 @@ SqlStatus CheckWithin(std::string_view name, int64_t value, const SequenceDescri
 }
 
 Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, SchemaContext* context) {
-  const SequenceCall call{.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id};
+  const HostCall call =
+      SequenceCall{.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id};
   std::vector<SqlResult<int64_t>> answers;
   SqlStatus run = co_await context->sequences->Run({&call, 1}, &answers);
   CO_RETURN_IF_ERROR(run);

@@ -1,10 +1,12 @@
 #include "sql/session/state/session_calls.h"
 
-#include <algorithm>
 #include <string>
+#include <type_traits>
+#include <variant>
 
 #include "base/status_macros.h"
 #include "sql/replication/replication_session.h"
+#include "sql/services/sequences.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -71,25 +73,58 @@ SqlStatus BeginCall(CallEffect effect, LastingEffects* effects) {
 
 }  // namespace
 
-Task<SqlResult<int64_t>> SessionCalls::Lock(AdvisoryCall call) {
+Task<SqlResult<int64_t>> SessionCalls::Answer(const AdvisoryCall* call) {
   LastingEffects& effects = transaction_->effects();
   effects.NoteIrreversible();
   // Even an attempt that gets no lock counts: its replay could get it. SessionLocks keeps a retry
   // of the statement from counting a lock twice.
-  if (!call.of_transaction) CO_RETURN_IF_ERROR(effects.BeginLasting(/*is_idempotent=*/true));
-  const SqlResult<int64_t> answer = co_await locks_->Run(call);
-  const bool unlocks = call.kind == AdvisoryCall::Kind::kUnlock;
+  if (!call->of_transaction) CO_RETURN_IF_ERROR(effects.BeginLasting(/*is_idempotent=*/true));
+  const SqlResult<int64_t> answer = co_await locks_->Run(*call);
+  const bool unlocks = call->kind == AdvisoryCall::Kind::kUnlock;
   if (unlocks && answer.has_value() && *answer == 0) {
     warn_(errors::Make("01000", std::string("you don't own a lock of type ") +
-                                    (call.shared ? "ShareLock" : "ExclusiveLock")));
+                                    (call->shared ? "ShareLock" : "ExclusiveLock")));
   }
   co_return answer;
 }
 
-Task<SqlResult<int64_t>> SessionCalls::ExportSnapshot() {
+Task<SqlResult<int64_t>> SessionCalls::Answer(const ExportSnapshotCall* /*call*/) {
   const kv::KvResult<kv::Timestamp> at = co_await transaction_->BeginKvIfNeeded()->FixReadTime();
   if (!at.has_value()) co_return FromKvError(at.error());
   co_return static_cast<int64_t>(at->raw());
+}
+
+Task<SqlResult<int64_t>> SessionCalls::Answer(const BoxedCall<CoordinationCall>* call) {
+  CoordinationCall asked = call->get();
+  CO_RETURN_IF_ERROR(BeginCall(EffectOfCall(asked.kind), &transaction_->effects()));
+  co_return co_await coordination_->Run(std::move(asked));
+}
+
+Task<SqlResult<int64_t>> SessionCalls::Answer(const BoxedCall<ReplicationCall>* call) {
+  const ReplicationCall& asked = call->get();
+  CO_RETURN_IF_ERROR(BeginCall(EffectOfCall(asked.kind), &transaction_->effects()));
+  CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(asked));
+  rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
+  co_return int64_t{0};
+}
+
+Task<SqlResult<int64_t>> SessionCalls::Answer(const BoxedCall<LargeObjectCall>* call) {
+  CO_ASSIGN_OR_RETURN(Datum result, co_await large_objects_.Run(&call->get()));
+  rows_ = std::make_shared<const std::vector<Row>>(1, Row{std::move(result)});
+  co_return int64_t{0};
+}
+
+Task<SqlResult<int64_t>> SessionCalls::Dispatch(const HostCall& call) {
+  return std::visit(
+      [this]<typename Call>(const Call& asked) -> Task<SqlResult<int64_t>> {
+        if constexpr (std::is_same_v<Call, SequenceCall>) {
+          CHECK(false) << "sequence calls run in batches";
+          __builtin_unreachable();
+        } else {
+          return Answer(&asked);
+        }
+      },
+      call);
 }
 
 SharedRows SessionCalls::TakeRows() {
@@ -105,43 +140,24 @@ Task<void> SessionCalls::Close() {
   if (replication_ != nullptr) co_await replication_->Close();
 }
 
-Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
+Task<SqlStatus> SessionCalls::Run(std::span<const HostCall> calls,
                                   std::vector<SqlResult<int64_t>>* answers) {
-  const auto is_single = [](const SequenceCall& call) {
-    return call.kind == SequenceCall::Kind::kAdvisory ||
-           call.kind == SequenceCall::Kind::kCoordination ||
-           call.kind == SequenceCall::Kind::kExportSnapshot;
-  };
-  while (!calls.empty()) {
-    if (is_single(calls[0])) {
-      SqlResult<int64_t> answer = 0;
-      if (calls[0].kind == SequenceCall::Kind::kAdvisory) {
-        answer = co_await Lock(calls[0].advisory);
-      } else if (calls[0].kind == SequenceCall::Kind::kExportSnapshot) {
-        answer = co_await ExportSnapshot();
-      } else if (const auto& call = calls[0].coordination.call->large_object; call.has_value()) {
-        CO_ASSIGN_OR_RETURN(Datum result, co_await large_objects_.Run(&*call));
-        rows_ = std::make_shared<const std::vector<Row>>(1, Row{std::move(result)});
-      } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
-        CO_RETURN_IF_ERROR(BeginCall(EffectOfCall(asked->kind), &transaction_->effects()));
-        CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
-        rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
-      } else {
-        CoordinationCall call = *calls[0].coordination.call;
-        CO_RETURN_IF_ERROR(BeginCall(EffectOfCall(call.kind), &transaction_->effects()));
-        answer = co_await coordination_->Run(std::move(call));
-      }
-      // One that was not taken ends the statement: it is not asked again for the same place.
+  for (size_t i = 0; i < calls.size();) {
+    if (!std::holds_alternative<SequenceCall>(calls[i])) {
+      SqlResult<int64_t> answer = co_await Dispatch(calls[i]);
+      // A failure ends the statement, so the call is not repeated.
       CO_RETURN_IF_ERROR(answer);
       answers->push_back(std::move(answer));
-      calls = calls.subspan(1);
+      ++i;
       continue;
     }
-    const auto end = std::find_if(calls.begin(), calls.end(), is_single);
-    const auto count = static_cast<size_t>(end - calls.begin());
-    SqlStatus run = co_await sequences_->Run(calls.first(count), answers);
+    std::vector<SequenceCall> batch;
+    batch.reserve(calls.size() - i);
+    for (; i < calls.size() && std::holds_alternative<SequenceCall>(calls[i]); ++i) {
+      batch.push_back(std::get<SequenceCall>(calls[i]));
+    }
+    SqlStatus run = co_await sequences_->Run(batch, answers);
     CO_RETURN_IF_ERROR(run);
-    calls = calls.subspan(count);
   }
   co_return SqlStatus();
 }

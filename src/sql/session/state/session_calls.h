@@ -16,11 +16,12 @@
 namespace steno::sql {
 
 class ReplicationSession;
+class SessionSequences;
 
 class SessionCalls final : public SequenceSource {
  public:
   // All outlive it. `warn` tells the client.
-  SessionCalls(SequenceSource* sequences, SessionLocks* locks, SessionCoordination* coordination,
+  SessionCalls(SessionSequences* sequences, SessionLocks* locks, SessionCoordination* coordination,
                Transaction* transaction, SessionLargeObjects large_objects,
                std::function<void(SqlError)> warn,
                std::function<std::shared_ptr<ReplicationSession>()> new_replication)
@@ -32,7 +33,7 @@ class SessionCalls final : public SequenceSource {
         warn_(std::move(warn)),
         new_replication_(std::move(new_replication)) {}
 
-  Task<SqlStatus> Run(std::span<const SequenceCall> calls,
+  Task<SqlStatus> Run(std::span<const HostCall> calls,
                       std::vector<SqlResult<int64_t>>* answers) override;
   SharedRows TakeRows() override;
   // Created on first use.
@@ -40,10 +41,16 @@ class SessionCalls final : public SequenceSource {
   Task<void> Close();
 
  private:
-  Task<SqlResult<int64_t>> Lock(AdvisoryCall call);
-  Task<SqlResult<int64_t>> ExportSnapshot();
+  // One for each kind of HostCall that runs alone. The call outlives the task.
+  Task<SqlResult<int64_t>> Answer(const AdvisoryCall* call);
+  Task<SqlResult<int64_t>> Answer(const ExportSnapshotCall* call);
+  Task<SqlResult<int64_t>> Answer(const BoxedCall<CoordinationCall>* call);
+  Task<SqlResult<int64_t>> Answer(const BoxedCall<ReplicationCall>* call);
+  Task<SqlResult<int64_t>> Answer(const BoxedCall<LargeObjectCall>* call);
+  // REQUIRES: it is not a SequenceCall.
+  Task<SqlResult<int64_t>> Dispatch(const HostCall& call);
 
-  SequenceSource* const sequences_;
+  SessionSequences* const sequences_;
   SessionLocks* const locks_;
   SessionCoordination* const coordination_;
   Transaction* const transaction_;

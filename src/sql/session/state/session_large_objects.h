@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sql/catalog/objects/large_objects.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/host_calls.h"
 #include "sql/session/state/identity.h"
 #include "sql/session/state/transaction.h"
 #include "sql/types/large_object_functions.h"

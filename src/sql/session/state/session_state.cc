@@ -124,7 +124,8 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
   types_.set_new_labels(&txn_.changes().new_labels);
   settings_.set_own_types(&types_);
   format_.own_types = &types_;
-  txn_.Attach({&coordination_, &temporary_, tables_.uses(), &sequences_, &locks_, &tables_.shape()});
+  txn_.Attach(
+      {&coordination_, &temporary_, tables_.uses(), &sequences_, &locks_, &tables_.shape()});
   services_.activities->Add(options_.process_id, activity_);
 }
 
@@ -321,7 +322,7 @@ void SessionState::PrepareExec(ExecContext* context) {
     return txn_.IsPrivate(table, index);
   };
   context->reserve_row_ids = [this](int64_t calls) { return row_ids_.Reserve(calls); };
-  context->sequences = &calls_;
+  context->host_calls = &calls_;
   context->routines = routines_;
   context->replica = settings_.replica();
   context->writers = &txn_.writers();

@@ -1,15 +1,17 @@
-// What functions ask of sequences: nextval() and its kin; and, on the same way, advisory locks and
-// what the cluster coordinates: steno.lock() and its kin.
+// Calls that a function cannot complete itself, and hands to the session: sequences, advisory
+// locks, snapshot export, coordination, replication and large objects.
 //
-// A kernel cannot wait, but a sequence's next value is in KV. So an answer may be missing at first:
-// the call notes it, gives a placeholder, and who evaluates gets the answers and evaluates once
-// more (exec/sequence_tape.h). Thread-compatible.
+// A kernel cannot wait, so an answer may be missing at first. The call is then recorded and returns
+// a placeholder; the executor fetches the answers and evaluates again (HostCallTape).
+// Thread-compatible.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "sql/expr/expr.h"
@@ -98,46 +100,56 @@ struct CoordinationCall {
   std::optional<int64_t> ttl_ms;   // none: as long as the session
   std::optional<int64_t> wait_ms;  // none: as long as it takes
   int64_t max = 0;                 // how many rows, or parts
-  std::optional<ReplicationCall> replication = {};   // if set, all other fields are unused
-  std::optional<LargeObjectCall> large_object = {};  // likewise
   friend bool operator==(const CoordinationCall&, const CoordinationCall&) = default;
 };
-// Calls are compared by what they say.
-struct SharedCoordinationCall {
-  std::shared_ptr<const CoordinationCall> call;
-  friend bool operator==(const SharedCoordinationCall& a, const SharedCoordinationCall& b) {
-    return a.call == b.call || (a.call != nullptr && b.call != nullptr && *a.call == *b.call);
-  }
-};
-using SharedRows = std::shared_ptr<const std::vector<Row>>;
 
+// nextval() and related functions.
 struct SequenceCall {
   enum class Kind : uint8_t {
-    kNext,            // nextval
-    kCurrent,         // currval
-    kLast,            // lastval; without a sequence
-    kSet,             // setval: value, is_called
-    kReadValue,       // last_value of the sequence as a table
-    kReadCalled,      // is_called of the same: 0 or 1
-    kAdvisory,        // `advisory`, without a sequence: 1 if it did what it is for, else 0
-    kCoordination,    // `coordination`, without a sequence: a number, or rows
-    kExportSnapshot,  // without a sequence: the raw timestamp at which the transaction reads
+    kNext,        // nextval
+    kCurrent,     // currval
+    kLast,        // lastval; without a sequence
+    kSet,         // setval: value, is_called
+    kReadValue,   // last_value of the sequence as a table
+    kReadCalled,  // is_called of the same: 0 or 1
   };
   Kind kind = Kind::kNext;
   uint32_t sequence = 0;
   int64_t value = 0;
   bool is_called = true;
-  AdvisoryCall advisory = {};
-  SharedCoordinationCall coordination = {};
   uint32_t reader = 0;  // of kReadValue and kReadCalled: whose privileges count; 0: the user's
   friend bool operator==(const SequenceCall&, const SequenceCall&) = default;
 };
 
-class SequenceCalls {
+// pg_export_snapshot(). The answer is the raw timestamp at which the transaction reads.
+struct ExportSnapshotCall {
+  friend bool operator==(const ExportSnapshotCall&, const ExportSnapshotCall&) = default;
+};
+
+// Keeps a large call on the heap, because a batch records a HostCall for each nextval(). Compares
+// by value.
+template <typename Call>
+class BoxedCall {
  public:
-  virtual ~SequenceCalls() = default;
-  virtual SqlResult<int64_t> Call(const SequenceCall& call) = 0;
-  // What the last call was answered with where that is rows; null: a placeholder.
+  explicit BoxedCall(Call call) : call_(std::make_shared<const Call>(std::move(call))) {}
+  const Call& get() const { return *call_; }
+  friend bool operator==(const BoxedCall& a, const BoxedCall& b) { return a.get() == b.get(); }
+
+ private:
+  std::shared_ptr<const Call> call_;
+};
+
+// The answer to an AdvisoryCall is 1 if it succeeded, else 0. Boxed calls may also return rows.
+using HostCall =
+    std::variant<SequenceCall, AdvisoryCall, ExportSnapshotCall, BoxedCall<CoordinationCall>,
+                 BoxedCall<ReplicationCall>, BoxedCall<LargeObjectCall>>;
+using SharedRows = std::shared_ptr<const std::vector<Row>>;
+
+class HostCalls {
+ public:
+  virtual ~HostCalls() = default;
+  virtual SqlResult<int64_t> Call(const HostCall& call) = 0;
+  // The rows that answer the last call; null: a placeholder.
   virtual SharedRows Rows() const { return nullptr; }
 };
 
@@ -146,9 +158,9 @@ class SequenceCalls {
 const FunctionDef* SequenceValueFunction();
 const FunctionDef* SequenceIsCalledFunction();
 
-// Whether any function in the expressions asks sequences.
-bool CallsSequences(const Expr& expr);
-bool CallsSequences(const ExprList& exprs);
+// Whether any function in the expressions makes a HostCall.
+bool CallsHost(const Expr& expr);
+bool CallsHost(const ExprList& exprs);
 
 // Whether the expressions call pg_notify() or steno.append(). Each call repeats the evaluation.
 bool SendsMessages(const ExprList& exprs);

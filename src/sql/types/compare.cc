@@ -7,25 +7,17 @@
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
-#include "sql/types/hstore.h"
 #include "sql/types/json/json.h"
-#include "sql/types/lsn.h"
 #include "sql/types/money.h"
-#include "sql/types/network/mac_address.h"
 #include "sql/types/network/network.h"
 #include "sql/types/numeric/numeric.h"
-#include "sql/types/range/multirange.h"
-#include "sql/types/range/range.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
-#include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
-#include "sql/types/text/ts_query.h"
-#include "sql/types/text/ts_vector.h"
+#include "sql/types/type_ops.h"
 #include "sql/types/values.h"
-#include "sql/types/vector/vector.h"
 
 namespace steno::sql {
 namespace {
@@ -172,18 +164,6 @@ int CompareJsonb(TypeId, const Datum& a, const Datum& b) {
   return CompareJson(*x, *y);
 }
 
-int CompareRange(TypeId type, const Datum& a, const Datum& b) {
-  const int order = KeyOfRange(type, a.as_string()).compare(KeyOfRange(type, b.as_string()));
-  return ThreeWay(order, 0);
-}
-int CompareMultirange(TypeId type, const Datum& a, const Datum& b) {
-  return KeyOfMultirange(type, a.as_string()).compare(KeyOfMultirange(type, b.as_string()));
-}
-
-int CompareSearch(TypeId type, const Datum& a, const Datum& b) {
-  return type == kTsVectorType ? CompareTsVectors(a, b) : CompareTsQueries(a, b);
-}
-
 enum class Family {
   kInt,
   kBool,
@@ -196,13 +176,10 @@ enum class Family {
   kInterval,
   kTimeTz,
   kUuid,
-  kRange,
-  kMultirange,
   kArray,
   kRecord,
   kJsonb,
-  kSearch,
-  kVector,
+  kByOps,
   kNone,
 };
 
@@ -255,14 +232,10 @@ Family FamilyOf(TypeId type) {
   }
   if (type == kCitextType) return Family::kCitext;
   if (IsReg(type) || IsSearchName(type) || type == kMoneyType) return Family::kInt;
-  if (type == kTsVectorType || type == kTsQueryType) return Family::kSearch;
-  if (IsEnum(type) || IsNetwork(type) || IsMacAddress(type)) return Family::kString;
-  if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Family::kString;
-  if (type == kLtreeType) return Family::kString;
-  if (IsVectorType(type)) return Family::kVector;
-  if (IsRange(type)) return Family::kRange;
-  if (IsMultirange(type)) return Family::kMultirange;
+  if (IsEnum(type)) return Family::kString;
   if (IsComposite(type)) return Family::kRecord;
+  if (const TypeOps* ops = OpsOf(type))
+    return ops->compare == nullptr ? Family::kNone : Family::kByOps;
   const TypeId element = ElementOf(type);
   if (element != TypeId::kInvalid && FamilyOf(element) != Family::kNone) return Family::kArray;
   return Family::kNone;
@@ -339,20 +312,14 @@ CompareFn ComparatorFor(TypeId type) {
       return CompareTimeTz;
     case Family::kUuid:
       return CompareUuid;
-    case Family::kRange:
-      return CompareRange;
-    case Family::kMultirange:
-      return CompareMultirange;
     case Family::kArray:
       return CompareArray;
     case Family::kRecord:
       return CompareRecord;
     case Family::kJsonb:
       return CompareJsonb;
-    case Family::kSearch:
-      return CompareSearch;
-    case Family::kVector:
-      return vec::Compare;
+    case Family::kByOps:
+      return OpsOf(type)->compare;
     case Family::kNone:
       break;
   }
@@ -402,10 +369,6 @@ size_t Hash(TypeId type, const Datum& value) {
       return absl::HashOf(TimeTzMoment(value), value.timetz_zone_west_s());
     case Family::kUuid:
       return absl::HashOf(value.as_uuid().bytes);
-    case Family::kRange:
-      return HashString(KeyOfRange(type, value.as_string()));
-    case Family::kMultirange:
-      return HashString(KeyOfMultirange(type, value.as_string()));
     case Family::kArray:
       return HashArray(type, value.as_array());
     case Family::kRecord:
@@ -414,10 +377,8 @@ size_t Hash(TypeId type, const Datum& value) {
       const SqlResult<JsonValue> json = ParseJson(value.as_string());
       return json.has_value() ? HashJson(*json) : HashString(value.as_string());
     }
-    case Family::kSearch:
-      return type == kTsQueryType ? HashTsQuery(value) : HashString(value.as_string());
-    case Family::kVector:
-      return HashString(vec::KeyOf(type, value));
+    case Family::kByOps:
+      return OpsOf(type)->hash(type, value);
     case Family::kNone:
       break;
   }

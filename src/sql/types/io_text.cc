@@ -1,20 +1,13 @@
 #include <charconv>
 
-#include "sql/types/added_types.h"
-#include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
-#include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
-#include "sql/types/lsn.h"
 #include "sql/types/missing_types.h"
-#include "sql/types/network/mac_address.h"
-#include "sql/types/network/network.h"
+#include "sql/types/money.h"
 #include "sql/types/numeric/numeric.h"
-#include "sql/types/range/multirange.h"
-#include "sql/types/range/range.h"
 #include "sql/types/record_in.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
@@ -22,9 +15,7 @@
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
-#include "sql/types/text/ts_query.h"
-#include "sql/types/text/ts_vector.h"
-#include "sql/types/vector/vector.h"
+#include "sql/types/type_ops.h"
 
 namespace steno::sql {
 namespace {
@@ -173,6 +164,8 @@ SqlResult<Datum> ScalarIn(Type type, std::string_view text, const FormatSettings
       return IntDatum(ParseIntegerText(text, type.id));
     case TypeId::kTid:
       return TidIn(text);
+    case kMoneyType:
+      return ParseMoney(text);
     case TypeId::kFloat4: {
       ASSIGN_OR_RETURN(const float v, ParseFloat4(text));
       return Datum::Double(static_cast<double>(v));
@@ -231,31 +224,28 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
       return CoerceString(type, text, StringCoercion::kAssignment);
     case TypeId::kVoid:
       return Datum::String("");
+    case TypeId::kBool:
+    case TypeId::kInt2:
+    case TypeId::kInt4:
+    case TypeId::kInt8:
+    case TypeId::kFloat4:
+    case TypeId::kFloat8:
+    case TypeId::kNumeric:
+    case TypeId::kBytea:
+    case TypeId::kUuid:
+    case TypeId::kJson:
+    case TypeId::kJsonb:
+      return ScalarIn(type, text, settings);
     default:
       break;
   }
   if (IsEnum(type.id)) return EnumIn(type.id, text, settings);
   if (IsComposite(type.id)) return CompositeIn(type, text, settings);
-  if (ElementOf(type.id) != TypeId::kInvalid) return ParseArray(type, text, settings);
   if (IsReg(type.id)) return RegIn(type.id, text, settings);
   if (IsDatetime(type.id)) return DatetimeIn(type, text, settings);
-  if (IsNetwork(type.id)) return ParseNetwork(text, type.id);
-  if (IsBitString(type.id)) {
-    ASSIGN_OR_RETURN(Datum bits, ParseBits(text));
-    return FitBits(type, std::move(bits), /*is_explicit=*/false);
-  }
-  if (IsMacAddress(type.id)) return ParseMacAddress(text, type.id);
-  if (type.id == kLsnType) return ParseLsn(text);
-  if (type.id == kHstoreType) return ParseHstore(text);
-  if (type.id == kMoneyType) return ParseMoney(text);
-  if (IsGeometric(type.id)) return geo::ParseShape(type.id, text);
-  if (IsOfLtree(type.id)) return ltree::Parse(type.id, text);
-  if (IsVectorType(type.id)) return vec::Parse(type, text);
-  if (IsRange(type.id)) return ParseRange(text, type.id, settings);
-  if (IsMultirange(type.id)) return ParseMultirange(text, type.id, settings);
   if (IsSearchName(type.id)) return SearchNameIn(type.id, text, settings);
-  if (type.id == kTsVectorType) return ParseTsVector(text);
-  if (type.id == kTsQueryType) return ParseTsQuery(text);
+  if (const TypeOps* ops = OpsOf(type.id)) return ops->text_in(type, text, settings);
+  if (ElementOf(type.id) != TypeId::kInvalid) return ParseArray(type, text, settings);
   return ScalarIn(type, text, settings);
 }
 
@@ -285,35 +275,31 @@ SqlStatus BytesOut(std::string_view bytes, const FormatSettings& settings, std::
 
 SqlStatus StringOut(TypeId type, const Datum& datum, const FormatSettings& settings,
                     std::string* out) {
-  if (IsRange(type)) return AppendRange(ToRange(type, datum), type, settings, out);
-  if (IsMultirange(type)) return AppendMultirange(datum, type, settings, out);
-  if (IsNetwork(type)) {
-    AppendNetwork(datum, type, out);
-    return {};
-  }
-  if (type == kTsVectorType || type == kTsQueryType) {
-    type == kTsVectorType ? AppendTsVector(datum, out) : AppendTsQuery(datum, out);
-    return {};
-  }
   const std::string_view value = datum.as_string();
-  if (type == TypeId::kBytea) return BytesOut(value, settings, out);
-  if (type == TypeId::kChar) {
-    AppendChar(value, out);
-  } else if (IsMacAddress(type)) {
-    out->append(MacAddressText(datum));
-  } else if (type == kLsnType) {
-    out->append(LsnText(datum));
-  } else if (IsGeometric(type)) {
-    geo::AppendShape(geo::ToShape(type, datum), settings.extra_float_digits, out);
-  } else if (IsVectorType(type)) {
-    vec::AppendText(type, datum, out);
-  } else if (type == kLtreeType) {
-    out->append(ltree::TextOf(datum));
-  } else if (IsEnum(type)) {
-    EnumOut(type, value, settings, out);
-  } else {
-    out->append(value);
+  switch (Uncollated(type)) {
+    case TypeId::kText:
+    case TypeId::kVarchar:
+    case TypeId::kBpchar:
+    case TypeId::kName:
+    case TypeId::kJson:
+    case TypeId::kJsonb:
+      out->append(value);
+      return {};
+    case TypeId::kBytea:
+      return BytesOut(value, settings, out);
+    case TypeId::kChar:
+      AppendChar(value, out);
+      return {};
+    default:
+      break;
   }
+  if (IsEnum(type)) {
+    EnumOut(type, value, settings, out);
+    return {};
+  }
+  const TypeOps* const ops = OpsOf(type);
+  if (ops != nullptr && ops->text_out != nullptr) return ops->text_out(type, datum, settings, out);
+  out->append(value);
   return {};
 }
 

@@ -8,15 +8,10 @@
 #include "base/check.h"
 #include "base/encoding.h"
 #include "base/utf8.h"
-#include "sql/types/bit_string.h"
 #include "sql/types/compare.h"
 #include "sql/types/datetime/datetime.h"
-#include "sql/types/hstore.h"
 #include "sql/types/json/json_key.h"
-#include "sql/types/lsn.h"
 #include "sql/types/money.h"
-#include "sql/types/network/mac_address.h"
-#include "sql/types/network/network.h"
 #include "sql/types/numeric/numeric_key.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
@@ -25,8 +20,8 @@
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
-#include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
+#include "sql/types/type_ops.h"
 #include "sql/types/values.h"
 #include "sql/types/vector/vector.h"
 
@@ -100,10 +95,9 @@ Form FormOf(TypeId type) {
   }
   if (type == kCitextType) return Form::kCitext;
   if (IsReg(type) || IsSearchName(type) || type == kMoneyType) return Form::kInt;
-  if (IsEnum(type) || IsNetwork(type) || IsRange(type) || IsMultirange(type)) return Form::kBytes;
-  if (IsMacAddress(type) || type == kLtreeType) return Form::kBytes;
-  if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Form::kBytes;
+  if (IsEnum(type)) return Form::kBytes;
   if (IsVectorType(type)) return Form::kVector;
+  if (const TypeOps* ops = OpsOf(type)) return ops->is_key_as_bytes ? Form::kBytes : Form::kNone;
   const TypeId element = ElementOf(type);
   if (element != TypeId::kInvalid && FormOf(element) != Form::kNone) return Form::kArray;
   return Form::kNone;

@@ -157,6 +157,8 @@ enum class TypeCategory : char {
   kInternal = 'Z',
 };
 
+struct TypeOps;  // type_ops.h
+
 // One row of pg_type, as far as it does not depend on a database.
 struct TypeInfo {
   TypeId id;
@@ -171,6 +173,7 @@ struct TypeInfo {
   bool preferred;  // typispreferred
   TypeId element;  // typelem: of arrays and vectors, else kInvalid
   TypeId array;    // typarray, or kInvalid
+  const TypeOps* ops = nullptr;
 };
 
 // The built-in types in order of OID.

@@ -224,11 +224,12 @@ class MembersTest(LintTest):
             (finding,) = self.found_with(**smaller)
             self.assertIn(f"a.h:5 Store has {message} at most", finding)
 
-    def test_every_class_of_sql_has_a_limit(self):
-        header = "class Big {\n" + "".join(f"  void F{i}();\n" for i in range(56)) + "};\n"
-        (finding,) = self.found(lambda *arguments: members.check(*arguments, {}),
-                                {"src/sql/a.h": header, "src/net/a.h": header})
-        self.assertIn("src/sql/a.h:1 Big has 56 methods", finding)
+    def test_every_class_outside_tests_has_a_limit(self):
+        body = " {\n" + "".join(f"  void F{i}();\n" for i in range(56)) + "};\n"
+        for path, name in (("src/sql/a.h", "Big"), ("src/net/a.h", "Big"), ("src/net/a.cc", "Server::Impl")):
+            (finding,) = self.found(lambda *arguments: members.check(*arguments, {}),
+                                    {path: f"class {name}{body}", "src/net/a_test.cc": f"class Fake{body}"})
+            self.assertIn(f"{path}:1 {name} has 56 methods", finding)
 
     def test_a_class_that_moved_is_a_finding(self):
         (finding,) = self.found_with(name="Replica")

@@ -17,25 +17,26 @@ class Size:
     files: int  # sources that define its methods
 
 
-# Every class in a header below this directory has DEFAULT, unless LIMITS or an exception names it.
-CHECKED = "src/sql/"
+# Every class outside tests has DEFAULT, unless LIMITS or an exception names it.
 DEFAULT = Size(methods=55, members=35, files=4)
 # Lower a limit when its class shrinks; never raise one.
 LIMITS = {
+    ("src/kv/raft/core.h", "Core"): Size(102, 39, 9),
     ("src/kv/range/replica.h", "Replica"): Size(50, 12, 4),
     ("src/kv/store/store.h", "Store"): Size(45, 18, 4),
     ("src/kv/txn/coordinator.h", "Coordinator"): Size(45, 8, 1),
+    ("src/server/server_impl.h", "Server::Impl"): Size(54, 45, 5),
     ("src/sql/session/session_impl.h", "SessionImpl"): Size(50, 16, 2),
     ("src/sql/session/state/transaction.h", "Transaction"): Size(70, 35, 1),
 }
-_CLASS = re.compile(r"^class (\w+)\b[^;{]*\{(.*?)^\};", re.MULTILINE | re.DOTALL)
+_CLASS = re.compile(r"^class (\w+(?:::\w+)*)\b[^;{]*\{(.*?)^\};", re.MULTILINE | re.DOTALL)
 _BRACES = re.compile(r"\{[^{}]*\}")
 _ANGLES = re.compile(r"<[^<>;]*>")
 _PARENTHESES = re.compile(r"\([^()]*\)")
 # The name of a data member ends in an underscore, and a comma or semicolon ends its declarator.
 _MEMBER = re.compile(r"\b([a-z]\w*_)\s*(?:\[[^\]]*\]\s*)*(?:ABSL_\w+[\s@]*)*(?::\s*\d+\s*)?(?:=[^;,]*)?[;,]")
 _METHOD = re.compile(r"(?<![\w~])(?!ABSL_)([A-Za-z](?:\w*[A-Za-z0-9])?)@")
-_DEFINITION = re.compile(r"^(?:\S[^\n(]*[ *&])?(\w+)::\w+\(", re.MULTILINE)
+_DEFINITION = re.compile(r"^(?:\S[^\n(]*[ *&])?(\w+(?:::\w+)*)::\w+\(", re.MULTILINE)
 
 
 def _collapse(pattern: re.Pattern[str], replacement: str, text: str) -> str:
@@ -75,16 +76,15 @@ def check(tree: Tree, exceptions: Exceptions, limits: dict[tuple[str, str], Size
     files = _defining_files(tree)
     missing = set(limits)
     for path in tree.cxx_paths("src"):
-        if not path.endswith(".h"):
+        if is_test(path):
             continue
         code = tree.code(path)
         for found in _CLASS.finditer(code):
             name = found[1]
-            limit = limits.get((path, name), DEFAULT if path.startswith(CHECKED) else None)
+            limit = limits.get((path, name), DEFAULT)
             missing.discard((path, name))
-            if limit is None:
-                continue
-            size = Size(*_count(name, found[2]), files[path.split("/")[1], name])
+            sources = files[path.split("/")[1], name] if path.endswith(".h") else 1
+            size = Size(*_count(name.split("::")[-1], found[2]), sources)
             too_large = list(_check_class(path, cxx.line_of(code, found.start()), name, size, limit))
             if too_large and not exceptions.allow("class-size", f"{path}:{name}"):
                 findings += too_large

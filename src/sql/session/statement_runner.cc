@@ -49,8 +49,10 @@ SqlStatus StatementRunner::CheckRules(const StatementRow& row, const StatementCa
 
 Task<Outcome> StatementRunner::Dispatch(StatementRow row, const StatementCall* call) {
   if (auditor_.enabled()) return AuditAndDispatch(row, call);
-  // Queries have no rule to check, and save a coroutine.
-  if (row.Has(statement_rule::kReplayable)) return row.handler(call, &parts_, row.tag);
+  // A query that has no rule to check saves a coroutine.
+  const int other_rules = row.rules & ~(statement_rule::kReplayable | statement_rule::kMayBeQuery);
+  if (row.Has(statement_rule::kReplayable) && other_rules == 0)
+    return row.handler(call, &parts_, row.tag);
   return CheckAndDispatch(row, call);
 }
 

@@ -151,9 +151,9 @@ class ApplyCursor : public Cursor {
     const SqlStatus added = keys->rows() == 0 ? SqlStatus() : table->Add(*keys);
     if (!added.has_value()) co_return GiveUp(added.error());
     runs_ += static_cast<int64_t>(keys->rows());
-    context_->work_tables[node_.work_table] = std::move(table);
+    context_->shared.work_tables[node_.work_table] = std::move(table);
     SqlResult<Answers> answers = co_await ReadAnswers(node_.batched.get());
-    context_->work_tables.erase(node_.work_table);
+    context_->shared.work_tables.erase(node_.work_table);
     co_return answers;
   }
 

@@ -89,7 +89,7 @@ namespace {
 class CteScanCursor : public Cursor {
  public:
   CteScanCursor(const CteScanNode& node, ExecContext* context)
-      : node_(node), context_(*context), buffer_(*context->ctes[node.cte]) {}
+      : node_(node), context_(*context), buffer_(*context->shared.ctes[node.cte]) {}
 
   void Want(int64_t rows) override { wanted_ = rows; }
   Task<SqlResult<bool>> Next(Batch* out) override {
@@ -111,10 +111,10 @@ class CteScanCursor : public Cursor {
 }  // namespace
 
 void OpenCtes(const PlannedStatement& plan, ExecContext* context) {
-  context->ctes.clear();
+  context->shared.ctes.clear();
   for (const CtePlan& cte : plan.ctes) {
-    context->ctes.push_back(cte.plan == nullptr ? nullptr
-                                                : std::make_shared<CteBuffer>(&cte, context));
+    context->shared.ctes.push_back(
+        cte.plan == nullptr ? nullptr : std::make_shared<CteBuffer>(&cte, context));
   }
 }
 
@@ -137,7 +137,7 @@ class WithChangesCursor : public Cursor {
     if (!more.has_value() || *more) co_return more;
     for (size_t i = 0; i < plan_.ctes.size(); ++i) {
       if (!plan_.ctes[i].changes) continue;
-      SqlStatus complete = co_await context_.ctes[i]->Complete();
+      SqlStatus complete = co_await context_.shared.ctes[i]->Complete();
       CO_RETURN_IF_ERROR(complete);
     }
     SqlStatus written = co_await queue_->Run();

@@ -30,11 +30,12 @@ Task<SqlStatus> SpillInitPlan(const InitPlan* init, std::vector<Datum> elements,
     if (!more) break;
     CO_RETURN_IF_ERROR(rows.Add(batch));
   }
-  context->spilled_subqueries.push_back(MakeSubquerySearch(std::move(rows), *init->plan, context));
+  context->shared.spilled_subqueries.push_back(
+      MakeSubquerySearch(std::move(rows), *init->plan, context));
   EvalContext& eval = *context->eval;
   eval.spilled_subqueries.resize(eval.exec_params.size());
   eval.spilled_subqueries[static_cast<size_t>(init->exec_param)] =
-      context->spilled_subqueries.back().get();
+      context->shared.spilled_subqueries.back().get();
   co_return SqlStatus();
 }
 
@@ -102,7 +103,7 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
   context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), std::nullopt);
   context->eval->exec_param_errors.clear();
   context->eval->spilled_subqueries.clear();
-  context->spilled_subqueries.clear();
+  context->shared.spilled_subqueries.clear();
   OpenCtes(*plan, context);
   std::unique_ptr<ChangeQueue> changes = MakeChangeQueue(*plan, *context);
   context->changes = changes.get();

@@ -60,6 +60,23 @@ struct TopRows {
   int64_t rows = 0;
 };
 
+// State that the operators of one execution create and share. The members that own cursors come
+// last, because a cursor's destructor may use the others.
+struct SharedOperatorState {
+  // By table. A correlated subquery opens its scans again for each outer row.
+  std::map<DescriptorId, std::shared_ptr<const VirtualRows>> virtual_rows;
+  // What the rounds of recursive unions that are under way read, by RecursiveUnionNode::work_table.
+  std::map<int, std::shared_ptr<const WorkTable>> work_tables;
+  // The cutoff of each top-N that is reading from searches for vectors.
+  std::map<const TopNNode*, std::shared_ptr<const DistanceCutoff>> distance_cutoffs;
+  // What the statement's parts and cascades share for statement triggers, by table and event.
+  std::map<std::pair<DescriptorId, char>, std::shared_ptr<TriggeredChange>> triggered;
+  // What the statement's common table expressions have given so far, by their number.
+  std::vector<std::shared_ptr<CteBuffer>> ctes;
+  // Owns EvalContext::spilled_subqueries.
+  std::vector<std::shared_ptr<SpilledSubquery>> spilled_subqueries;
+};
+
 // What one execution of a statement runs with. Outlives its cursors.
 struct ExecContext {
   // The transaction that reads the rows of `table`.
@@ -79,24 +96,15 @@ struct ExecContext {
   FunctionHost* session = nullptr;
   // For virtual tables; null if the plan reads none.
   const CatalogSnapshot* snapshot = nullptr;
-  // By table. A correlated subquery opens its scans again for each outer row.
-  std::map<DescriptorId, std::shared_ptr<const VirtualRows>> virtual_rows;
   DescriptorId database_id = kDefaultDatabaseId;
   // Fails when the statement is to end: cancelled, timed out. Asked once a batch. May be empty.
   std::function<SqlStatus()> check_cancel;
   MemoryAccount memory;
   Pushdown pushdown = Pushdown::kOff;
-  // What the statement's common table expressions have given so far, by their number.
-  std::vector<std::shared_ptr<CteBuffer>> ctes;
-  // Owns EvalContext::spilled_subqueries.
-  std::vector<std::shared_ptr<SpilledSubquery>> spilled_subqueries;
+  SharedOperatorState shared;
   // Where changes wait until all parts of the statement have read; null: they are written as they
   // come, since there is only one part that changes anything.
   ChangeQueue* changes = nullptr;
-  // What the rounds of recursive unions that are under way read, by RecursiveUnionNode::work_table.
-  std::map<int, std::shared_ptr<const WorkTable>> work_tables;
-  // The cutoff of each top-N that is reading from searches for vectors.
-  std::map<const TopNNode*, std::shared_ptr<const DistanceCutoff>> distance_cutoffs;
   // Where operators put rows that they have no memory for; null: they fail with 53200.
   SpillSpace* spill = nullptr;
   // What each operator does, for EXPLAIN ANALYZE; null: nobody asks.
@@ -124,8 +132,6 @@ struct ExecContext {
   bool replica = false;
   // The session's statements that are changing tables; null if no function can run any.
   OpenWriters* writers = nullptr;
-  // What the statement's parts and cascades share for statement triggers, by table and event.
-  std::map<std::pair<DescriptorId, char>, std::shared_ptr<TriggeredChange>> triggered;
   // Whether checks of a foreign key wait for the commit, and who keeps them until then. Empty: none
   // does.
   std::function<bool(const ConstraintDescriptor&)> is_deferred;

@@ -39,11 +39,11 @@ class RecursiveUnionCursor : public Cursor {
         co_return true;
       }
       if (given_rows_->size() == 0) {
-        context_->work_tables.erase(node_.work_table);
+        context_->shared.work_tables.erase(node_.work_table);
         co_return false;
       }
       round_ = nullptr;  // it reads the table that goes now
-      context_->work_tables[node_.work_table] =
+      context_->shared.work_tables[node_.work_table] =
           std::exchange(given_rows_, std::make_shared<WorkTable>(node_, context_));
       round_ = OpenNode(*node_.inputs[1], context_);
     }
@@ -71,7 +71,7 @@ class RecursiveUnionCursor : public Cursor {
 class WorkTableScanCursor : public Cursor {
  public:
   WorkTableScanCursor(const WorkTableScanNode& node, ExecContext* context)
-      : node_(node), context_(*context), table_(context->work_tables.at(node.work_table)) {}
+      : node_(node), context_(*context), table_(context->shared.work_tables.at(node.work_table)) {}
 
   Task<SqlResult<bool>> Next(Batch* out) override {
     CO_RETURN_IF_ERROR(CheckCancel(context_));

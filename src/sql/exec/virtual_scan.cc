@@ -85,8 +85,8 @@ class VirtualScanCursor : public Cursor {
   }
 
   Task<SqlStatus> Fill() {
-    if (const auto known = context_->virtual_rows.find(node_.table->id);
-        known != context_->virtual_rows.end()) {
+    if (const auto known = context_->shared.virtual_rows.find(node_.table->id);
+        known != context_->shared.virtual_rows.end()) {
       rows_ = known->second;
       co_return SqlStatus();
     }
@@ -99,7 +99,7 @@ class VirtualScanCursor : public Cursor {
     CHECK(table != nullptr) << node_.table->name;
     const VirtualContext context{*context_->snapshot, *context_->session, context_->database_id,
                                  std::move(last_values_), context_->eval->catalog};
-    rows_ = context_->virtual_rows[table->id] = VirtualRows::Of(*table, context);
+    rows_ = context_->shared.virtual_rows[table->id] = VirtualRows::Of(*table, context);
     co_return SqlStatus();
   }
 

@@ -14,7 +14,7 @@ class CutoffCursor : public Cursor {
   CutoffCursor(const TopNNode& top, CursorPtr input, ExecContext* context)
       : top_(top), input_(std::move(input)), context_(*context) {
     // A correlated subquery opens its nodes again for each outer row.
-    context_.distance_cutoffs.erase(&top_);
+    context_.shared.distance_cutoffs.erase(&top_);
   }
 
   Task<SqlResult<bool>> Next(Batch* out) override {
@@ -26,7 +26,7 @@ class CutoffCursor : public Cursor {
   }
   void WantTop(const TopRows& top) override {
     cutoff_ = std::make_shared<DistanceCutoff>(static_cast<size_t>(top.rows));
-    context_.distance_cutoffs[&top_] = cutoff_;
+    context_.shared.distance_cutoffs[&top_] = cutoff_;
     input_->WantTop(top);
   }
   void Close() override { input_->Close(); }

@@ -169,7 +169,7 @@ bool RowTriggers::HasTransitionTables() const {
 
 Task<SqlStatus> RowTriggers::Begin() {
   if (idle_ || shared_ != nullptr) co_return SqlStatus();
-  std::shared_ptr<TriggeredChange>& shared = context_.triggered[{table_->id, event_}];
+  std::shared_ptr<TriggeredChange>& shared = context_.shared.triggered[{table_->id, event_}];
   if (shared == nullptr) shared = std::make_shared<TriggeredChange>();
   shared_ = shared;
   shared_->assigned.insert(shared_->assigned.end(), assigned_.begin(), assigned_.end());
@@ -244,7 +244,7 @@ Task<SqlStatus> RowTriggers::Finish() {
   SqlStatus fired = co_await FireAfterRows();
   CO_RETURN_IF_ERROR(fired);
   const bool last = --shared->open == 0;
-  if (last) context_.triggered.erase({table_->id, event_});
+  if (last) context_.shared.triggered.erase({table_->id, event_});
   if (!Has('a', false)) co_return SqlStatus();
   CO_RETURN_IF_ERROR(MoveRows(old_rows_.Release(), &shared->old_rows));
   CO_RETURN_IF_ERROR(MoveRows(new_rows_.Release(), &shared->new_rows));

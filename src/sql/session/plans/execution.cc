@@ -134,9 +134,9 @@ Task<SqlStatus> Execution::Gather() {
 void Execution::Detach() {
   affected_rows_ = affected_rows();
   cursor_ = nullptr;
-  context_.ctes.clear();
+  context_.shared.ctes.clear();
   eval_.spilled_subqueries.clear();
-  context_.spilled_subqueries.clear();
+  context_.shared.spilled_subqueries.clear();
   context_.txn = nullptr;
   view_ = nullptr;
 }

@@ -234,7 +234,10 @@ class Promise {
   }
 
   // False if the value had been set before; `value` is dropped then.
-  bool Set(T value) const {
+  bool Set(T value) const { return SetOn(nullptr, std::move(value)); }
+  // Like Set, but a waiter that belongs to `current`, the caller's executor, runs at once instead
+  // of being posted. For the last step of a root coroutine, which must hold no lock.
+  bool SetOn(const Executor* current, T value) const {
     std::coroutine_handle<> waiter;
     Executor* executor = nullptr;
     {
@@ -244,7 +247,11 @@ class Promise {
       waiter = std::exchange(state_->waiter, {});
       executor = state_->executor;
     }
-    if (waiter) executor->Post([waiter] { waiter.resume(); });
+    if (waiter && executor == current) {
+      waiter.resume();
+    } else if (waiter) {
+      executor->Post([waiter] { waiter.resume(); });
+    }
     return true;
   }
 

@@ -335,5 +335,24 @@ TEST(AsioExecutor, LendsNoMoreThanItMay) {
   second.done.WaitForNotification();
 }
 
+Task<void> StoreValue(Future<int> future, int* value) {
+  *value = co_await std::move(future);
+}
+
+TEST(Task, SetOnResumesAtOnceOnlyAWaiterOfTheSameExecutor) {
+  QueueExecutor own;
+  QueueExecutor other;
+  TaskScope scope;
+  for (const QueueExecutor* current : {&own, &other}) {
+    const Promise<int> promise;
+    int value = 0;
+    scope.Start(&own, StoreValue(promise.GetFuture(), &value));
+    promise.SetOn(current, 7);
+    EXPECT_EQ(value == 7, current == &own);
+    own.Run();
+    EXPECT_EQ(value, 7);
+  }
+}
+
 }  // namespace
 }  // namespace steno

@@ -18,23 +18,34 @@ Task<void> StopWaitingOf(std::shared_ptr<kv::Txn> txn) {
   co_await txn->StopWaiting();
 }
 
-Task<kv::KvResult<kv::Timestamp>> CommitUnlessCancelled(std::shared_ptr<kv::Txn> txn,
-                                                        std::shared_ptr<Interrupt> interrupt,
-                                                        TaskScope* scope, Executor* executor) {
-  using Outcome = kv::KvResult<kv::Timestamp>;
-  const Promise<Outcome> promise;
-  scope->Start(executor, internal::RunToPromise<Outcome>(txn, txn->Commit(), promise));
-  interrupt->SetWaker([promise, executor, weak = std::weak_ptr(interrupt)] {
-    executor->PostAfter(kCancelledCommitNs, [promise, weak] {
-      const std::shared_ptr<Interrupt> raised = weak.lock();
-      if (raised == nullptr || raised->reason() != Interrupt::Reason::kCancel) return;
-      promise.Set(kv::Error{.kind = kv::ErrorKind::kAmbiguous,
-                            .message = "the wait for the commit was cancelled"});
-    });
+using CommitOutcome = kv::KvResult<kv::Timestamp>;
+
+// Runs apart from the session, which may stop waiting for it.
+Task<void> CommitToPromise(std::shared_ptr<kv::Txn> txn, Executor* executor,
+                           Promise<CommitOutcome> promise) {
+  CommitOutcome outcome = co_await txn->Commit();
+  txn = nullptr;
+  promise.SetOn(executor, std::move(outcome));
+}
+
+void EndWaitIfCancelled(const std::weak_ptr<Interrupt>& weak,
+                        const Promise<CommitOutcome>& promise) {
+  const std::shared_ptr<Interrupt> interrupt = weak.lock();
+  if (interrupt == nullptr || interrupt->reason() != Interrupt::Reason::kCancel) return;
+  promise.Set(kv::Error{.kind = kv::ErrorKind::kAmbiguous,
+                        .message = "the wait for the commit was cancelled"});
+}
+
+// An interrupt ends its waits for reservations, but never rolls it back. Leaves the waker set.
+Task<CommitOutcome> CommitSmall(std::shared_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
+                                TaskScope* scope, Executor* executor) {
+  const Promise<CommitOutcome> promise;
+  interrupt->SetWaker([scope, executor, txn, promise, weak = std::weak_ptr(interrupt)] {
+    scope->Spawn(executor, StopWaitingOf(txn));
+    executor->PostAfter(kCancelledCommitNs, [weak, promise] { EndWaitIfCancelled(weak, promise); });
   });
-  Outcome outcome = co_await promise.GetFuture();
-  interrupt->ClearWaker();
-  co_return outcome;
+  scope->Start(executor, CommitToPromise(std::move(txn), executor, promise));
+  co_return co_await promise.GetFuture();
 }
 
 }  // namespace
@@ -44,16 +55,16 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
     co_return kv::Error{.kind = kv::ErrorKind::kCancelled, .message = "interrupted"};
   }
   const bool takes_long = written_bytes_ >= kLongCommitBytesMin;
-  // A short commit only stops waiting for reservations.
-  if (written_bytes_ > 0) {
+  const bool is_small = written_bytes_ > 0 && !takes_long && !loads_.has_records();
+  if (written_bytes_ > 0 && !is_small) {
     interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_, takes_long] {
       if (takes_long) scope->Start(executor, GiveUp(txn));
       scope->Spawn(executor, StopWaitingOf(txn));
     });
   }
-  auto commit = loads_.has_records() ? loads_.Commit(txn_.get())
-                : is_small_write     ? CommitUnlessCancelled(txn_, interrupt_, scope_, executor_)
-                                     : txn_->Commit();
+  auto commit = is_small               ? CommitSmall(txn_, interrupt_, scope_, executor_)
+                : loads_.has_records() ? loads_.Commit(txn_.get())
+                                       : txn_->Commit();
   kv::KvResult<kv::Timestamp> result = co_await commit;
   if (written_bytes_ > 0) interrupt_->ClearWaker();
   // The commit may still be using the transaction.

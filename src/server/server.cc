@@ -26,6 +26,7 @@
 #include "server/budget/allocator_slack.h"
 #include "server/budget/machine_budget.h"
 #include "server/cluster/advertise.h"
+#include "server/cluster/node_operations.h"
 #include "server/cluster/pending_recovery.h"
 #include "server/disk/copied_store.h"
 #include "server/disk/disk_failure.h"
@@ -272,7 +273,9 @@ absl::StatusOr<NodeStore> Server::Impl::StandIn(const absl::Status& damage) {
   const auto replica = ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Noted();
   const bool alone = std::ranges::all_of(
       options_.join, [this](const std::string& peer) { return peer == advertised_.rpc; });
-  if (!replica.has_value() || alone) return ExplainDamage(damage, options_.store_dir);
+  // With several ranges, nothing tells which replicas it was and must never be again.
+  const bool is_known = replica.has_value() && *replica != store::kSeveralReplicas;
+  if (!is_known || alone) return ExplainDamage(damage, options_.store_dir);
   LOG_ERROR(
       "server: DAMAGED, the store cannot be opened. The node holds no data until it gets it from "
       "the others, by itself. If none has it, go back to a backup; and replace the disk if it "
@@ -345,6 +348,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
       MakeSeams());
   monitor_->Attach(node_.get());
   node_->Start({});
+  RETURN_IF_ERROR(ResumeAdoptions(node_.get(), options_.store_dir, &tasks_, executor_.get()));
   tasks_.Spawn(executor_.get(), monitor_->Run());
   tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));
   disk_watcher_ =

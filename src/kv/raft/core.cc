@@ -75,10 +75,10 @@ void Core::TickLeader() {
   }
 }
 
-bool Core::IsStalled() const {
+bool Core::IsStalled(int periods) const {
   if (!leading() || uncommitted_.empty()) return false;
   const auto bytes = static_cast<int64_t>(uncommitted_.front().bytes);
-  return commit_waited_ns_ >= config_.stall_ns + bytes * config_.stall_ns_per_byte;
+  return commit_waited_ns_ >= periods * config_.stall_ns + bytes * config_.stall_ns_per_byte;
 }
 
 void Core::TickTransfer() {

@@ -181,8 +181,9 @@ class Core {
   ReplicaId transferee() const { return transferee_; }
 
   // Leader: whether it has waited too long for a quorum of followers to take an entry, although
-  // they answer heartbeats. It keeps its lease. The entry may still commit.
-  bool IsStalled() const;
+  // they answer heartbeats. It keeps its lease. The entry may still commit. `periods` multiplies
+  // Config::stall_ns.
+  bool IsStalled(int periods = 1) const;
   // Leader: whether the entry, which is of its term and was sent to `follower`, lacks only that
   // replica to be committed.
   bool CompletesQuorum(ReplicaId follower, uint64_t index) const;

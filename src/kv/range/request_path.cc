@@ -22,6 +22,21 @@ constexpr int64_t kResumedNsMax = 5'000'000;
 // that are busy or have lost their quorum could otherwise starve it.
 constexpr int64_t kThrottledNsMax = 500'000'000;
 constexpr char kStalled[] = "a majority of the range's replicas takes no writes";
+// Followers that are only slow get longer than a node lets its engine stall (server/disk_watch.h).
+constexpr int kSlowStallPeriods = 8;
+
+// Whether waiting for a commit is of no more use.
+bool CannotCommit(const ReplicaParts& parts) {
+  if (!parts.raft.IsStalled()) return false;
+  int voters = 0;
+  int willing = 0;
+  for (const ReplicaDescriptor& replica : parts.state.descriptor().replicas) {
+    if (!replica.is_voter()) continue;
+    ++voters;
+    if (replica.node == parts.options.node || parts.host().TakesWrites(replica.node)) ++willing;
+  }
+  return 2 * willing <= voters || parts.raft.IsStalled(kSlowStallPeriods);
+}
 
 // Translates the concurrency manager's refusals to those of kv/api.
 struct ToRefusal {
@@ -284,7 +299,7 @@ void RequestPath::Evaluate(PendingRequest* pending) {
   if (!refusal && started && pending->term != leader_term_) {
     refusal = kv::NotLeaseholder{LeaderNode(parts_)};
   }
-  if (!refusal && !started && parts_.raft.IsStalled() && kv::InfoOf(pending->first()).writes) {
+  if (!refusal && !started && CannotCommit(parts_) && kv::InfoOf(pending->first()).writes) {
     refusal = kv::Unavailable{kStalled};
   }
   if (refusal) return Finish(id, *std::move(refusal));
@@ -554,7 +569,7 @@ void RequestPath::EndWaits() {
 }
 
 void RequestPath::Tick(int64_t now_ns) {
-  if (parts_.raft.IsStalled()) EndWaits();
+  if (CannotCommit(parts_)) EndWaits();
   parts_.concurrency.Tick(now_ns);
   gate_.Tick(now_ns);
   if (parked_.has_parked() || !parts_.state.intents().empty()) WakeDue(now_ns);

@@ -11,8 +11,8 @@
 // A request that finishes may admit others, which finish and admit more. They run in a loop, never
 // recursively, and the loop yields the strand after a bounded number of them.
 //
-// While Raft is stalled nothing waits: proposers hear that their outcome is unknown, and writes and
-// waiting requests are refused. Proposals keep their latches, so other reads can go on.
+// While the range cannot commit nothing waits: proposers hear that their outcome is unknown, and
+// writes and waiting requests are refused. Proposals keep their latches, so other reads can go on.
 //
 // A transaction commits at most once: its command leaves a record under its id, which a repeated
 // CommitRequest finds. Two copies in flight at the same time meet at their write latches.

@@ -363,6 +363,17 @@ TEST(Store, ALeaderThatCannotCommitEndsAllWaitsAndServesOtherKeys) {
   EXPECT_TRUE(group.Status(1)->serves);
 }
 
+TEST(Store, ACommitOutwaitsFollowersThatAreOnlySlow) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  for (int n : {2, 3}) group.HoldLog(n, true);
+  kv::CommitRequest commit{.writes = {{"slow", "1"}}};
+  commit.expires_at = group.Now(1).Plus(kLongMs * 1000);
+  EXPECT_FALSE(group.Execute(1, {9, 9}, commit, 20'000).has_value());
+  for (int n : {2, 3}) group.HoldLog(n, false);
+  EXPECT_EQ(group.Get("slow"), "1");
+}
+
 TEST(Store, AFollowerWhoseEngineIsSlowTakesInOnlySoMuchAndCatchesUpLater) {
   StoreGroup group(
       {.nodes = 3, .tuning = {.apply_here_bytes_max = 1, .apply_backlog_bytes_max = 8 << 10}});

@@ -156,7 +156,7 @@ SqlResult<Datum> ArrayIn(Type type, std::string_view bytes, const FormatSettings
                                                kArrayDimensionsMax, ")"));
   }
   if (flags != 0 && flags != 1) return errors::InvalidBinary("invalid array flags");
-  if (element != array.element) {
+  if (!MayBeSameType(element, array.element)) {
     return errors::DatatypeMismatch(
         "binary data has array element type " +
         StrCat(static_cast<uint32_t>(element), " (", FormatType(element), ") instead of expected ",
@@ -265,7 +265,22 @@ SqlResult<Datum> OtherIn(Type type, std::string_view bytes) {
   return value;
 }
 
-bool IsStringForm(TypeId id) {
+bool IsIntForm(TypeId id) {
+  return IsInteger(id) || IsUnsignedInt(id) || id == TypeId::kDate || id == TypeId::kTime ||
+         id == TypeId::kTimestamp || id == TypeId::kTimestampTz || id == kMoneyType;
+}
+
+SqlResult<Datum> LtreeIn(TypeId type, std::string_view bytes) {
+  if (!bytes.starts_with(kJsonbVersion)) {
+    return errors::InvalidBinary(StrCat("unsupported ", FormatType(type), " version number"));
+  }
+  RETURN_IF_ERROR(ValidateUtf8(bytes.substr(1)));
+  return ltree::Parse(type, bytes.substr(1));
+}
+
+}  // namespace
+
+bool HasStringAsBinaryForm(TypeId id) {
   switch (id) {
     case TypeId::kText:
     case TypeId::kVarchar:
@@ -287,20 +302,11 @@ bool IsStringForm(TypeId id) {
   }
 }
 
-bool IsIntForm(TypeId id) {
-  return IsInteger(id) || IsUnsignedInt(id) || id == TypeId::kDate || id == TypeId::kTime ||
-         id == TypeId::kTimestamp || id == TypeId::kTimestampTz || id == kMoneyType;
+bool MayBeSameType(TypeId named, TypeId expected) {
+  constexpr TypeId kFirstVaryingOid{10000};
+  expected = Uncollated(expected);
+  return named == expected || named >= kFirstVaryingOid || expected >= kFirstVaryingOid;
 }
-
-SqlResult<Datum> LtreeIn(TypeId type, std::string_view bytes) {
-  if (!bytes.starts_with(kJsonbVersion)) {
-    return errors::InvalidBinary(StrCat("unsupported ", FormatType(type), " version number"));
-  }
-  RETURN_IF_ERROR(ValidateUtf8(bytes.substr(1)));
-  return ltree::Parse(type, bytes.substr(1));
-}
-
-}  // namespace
 
 void AppendSized(Type type, const Datum& value, const FormatSettings& settings, std::string* out) {
   if (value.is_null()) {
@@ -318,7 +324,7 @@ void AppendSized(Type type, const Datum& value, const FormatSettings& settings, 
 SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSettings& settings) {
   type = Uncollated(type);
   if (IsIntForm(type.id)) return IntIn(type, bytes);
-  if (IsStringForm(type.id)) return StringIn(type, bytes);
+  if (HasStringAsBinaryForm(type.id)) return StringIn(type, bytes);
   if (type.id == TypeId::kJsonb) return JsonbIn(bytes);
   if (type.id == TypeId::kJsonPath) return JsonPathIn(bytes);
   if (type.id == TypeId::kNumeric) {

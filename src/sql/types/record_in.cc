@@ -132,7 +132,7 @@ SqlResult<Datum> CompositeFromWire(Type type, std::string_view bytes,
   for (const TypeField& field : *fields) {
     const auto given = static_cast<uint32_t>(in.Int32());
     const int32_t size = in.Int32();
-    if (given != static_cast<uint32_t>(field.type.id)) {
+    if (!MayBeSameType(TypeId{given}, field.type.id)) {
       return errors::DatatypeMismatch(StrCat(
           "binary data has type ", given, " instead of expected ",
           static_cast<uint32_t>(field.type.id), " in record column ", record.values.size() + 1));

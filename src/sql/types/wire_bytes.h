@@ -28,6 +28,13 @@ inline void AppendInt64(int64_t v, std::string* out) {
 // The length as an int32 and the binary form; -1 for NULL.
 void AppendSized(Type type, const Datum& value, const FormatSettings& settings, std::string* out);
 
+// Whether the binary form is the value's string, with nothing around it.
+bool HasStringAsBinaryForm(TypeId id);
+
+// Whether the type that the binary form of an array or a row names can be the expected one. Only
+// PostgreSQL's built-in types have the same OID on every server.
+bool MayBeSameType(TypeId named, TypeId expected);
+
 // Reads past the end give zero and make Done() false, so that callers check once.
 class WireReader {
  public:

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/utf8.h"
+#include "sql/types/text/encoding.h"
 
 namespace steno::pgwire {
 namespace {
@@ -31,7 +32,12 @@ void BackendWriter::U32(uint32_t v) {
 
 void BackendWriter::CString(std::string_view v) {
   // A NUL inside would end the string early and shift every field behind it.
-  out_.append(v.substr(0, v.find('\0')));
+  v = v.substr(0, v.find('\0'));
+  if (encoding_ == nullptr) {
+    out_.append(v);
+  } else {
+    out_.append(sql::EncodeOrReplace(*encoding_, v));
+  }
   out_.push_back('\0');
 }
 

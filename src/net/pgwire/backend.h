@@ -11,6 +11,10 @@
 
 #include "absl/types/span.h"
 
+namespace steno::sql {
+struct TextEncoding;
+}  // namespace steno::sql
+
 namespace steno::pgwire {
 
 enum class TransactionStatus : char { kIdle = 'I', kInBlock = 'T', kFailed = 'E' };
@@ -48,6 +52,9 @@ class BackendWriter {
  public:
   // Appends to `out`, which must outlive the writer.
   explicit BackendWriter(std::string* out) : out_(*out) {}
+
+  // For the names and messages that follow; null: UTF-8. The caller encodes values and COPY data.
+  void set_encoding(const sql::TextEncoding* encoding) { encoding_ = encoding; }
 
   // Startup.
   void AuthenticationOk();
@@ -111,6 +118,7 @@ class BackendWriter {
   void ErrorOrNotice(char type, const ErrorFields& fields);
 
   std::string& out_;
+  const sql::TextEncoding* encoding_ = nullptr;
   size_t message_ = 0;  // where the length word of the open message is
   size_t value_ = 0;    // where the length word of the open value is
 };

@@ -6,6 +6,7 @@
 
 #include "net/tcp/limits.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/encoding.h"
 
 namespace steno::pgwire {
 
@@ -14,6 +15,7 @@ std::optional<sql::SqlError> ClientSink::TakeError() {
 }
 
 void ClientSink::OnColumns(const std::vector<sql::ResultColumn>& columns) {
+  channel_.writer().set_encoding(session_->format_settings().client_encoding);
   WriteRowDescription(columns, *formats_, &channel_.writer());
 }
 
@@ -45,6 +47,7 @@ void ClientSink::OnEmptyQuery() {
 }
 
 void ClientSink::OnNotice(std::string_view severity, const sql::SqlError& notice) {
+  channel_.writer().set_encoding(session_->format_settings().client_encoding);
   WriteNotice(severity, notice, &channel_.writer());
 }
 
@@ -81,7 +84,13 @@ ClientSink::Step ClientSink::TakeCopyMessage(const Received& received, sql::Copy
     case 'c':
     case 'f': {
       sql::CopyInput end{.kind = frame.type == 'c' ? Kind::kDone : Kind::kFail, .data = {}};
-      if (frame.type == 'f') end.data = frame.body.substr(0, frame.body.find('\0'));
+      if (frame.type == 'f') {
+        end.data = frame.body.substr(0, frame.body.find('\0'));
+        if (const sql::TextEncoding* const encoding = session_->client_encoding()) {
+          sql::SqlResult<std::string> text = sql::DecodeText(*encoding, end.data);
+          if (text.has_value()) end.data = *std::move(text);
+        }
+      }
       if (input->data.empty()) {
         *input = std::move(end);
       } else {

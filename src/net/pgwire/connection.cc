@@ -179,6 +179,7 @@ Task<bool> Connection::WaitForMessage(Received* received) {
     busy_since_ns_.reset();
   }
   parser_.Shrink();
+  decoder_.Shrink();
   channel_.Shrink();
   answer_.row.clear();
   Executor* const executor = co_await CurrentExecutor{};
@@ -228,11 +229,16 @@ Task<Connection::Next> Connection::Handle(const Received& received) {
 
 Task<Connection::Next> Connection::HandleFrame(const Frame& frame) {
   if (skip_to_sync_ && frame.type != 'S' && frame.type != 'X') return GoOn();
+  const sql::TextEncoding* const encoding = FollowEncoding();
   auto message = parser_.Parse(frame);
   if (!message.has_value()) {
     return RefuseMessage(frame.type, Make(sqlstate::kProtocolViolation, message.error().message()));
   }
   message_ = *std::move(message);
+  if (encoding != nullptr) {
+    const sql::SqlStatus decoded = decoder_.Decode(*encoding, &message_);
+    if (!decoded.has_value()) return RefuseMessage(frame.type, decoded.error());
+  }
   if (!was_ready_) return Dispatch();
   if (AnswerAtOnce()) return SendAnswer();
   return serving_->LacksRow() ? AnswerSoon() : Dispatch();
@@ -399,7 +405,14 @@ Task<void> Connection::Ready() {
   co_await channel_.Flush();
 }
 
+const sql::TextEncoding* Connection::FollowEncoding() {
+  const sql::TextEncoding* const encoding = serving_->client_encoding();
+  channel_.writer().set_encoding(encoding);
+  return encoding;
+}
+
 void Connection::WriteReady() {
+  FollowEncoding();
   const sql::TransactionStatus status = serving_->status();
   // Portals end with their transaction.
   if (status == sql::TransactionStatus::kIdle) named_portals_.clear();
@@ -434,6 +447,7 @@ void Connection::Fail(const SqlError& error) {
   const auto by_class = classes.find(code.substr(0, 2));
   (by_class != classes.end() ? by_class : classes.find("other"))->second->Increment();
   if (code == sqlstate::kInsufficientPrivilege) host_->NoteDenial(login_, error.message);
+  FollowEncoding();
   WriteError("ERROR", error, &channel_.writer());
 }
 

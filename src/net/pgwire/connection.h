@@ -24,6 +24,7 @@
 #include "auth/scram_server.h"
 #include "net/pgwire/channel.h"
 #include "net/pgwire/client_sink.h"
+#include "net/pgwire/message_decoder.h"
 #include "net/pgwire/rows.h"
 #include "net/tcp/socket.h"
 #include "net/tls/credentials.h"
@@ -176,6 +177,8 @@ class Connection {
   Task<void> OnFunctionCall(const FunctionCall& message);
   Task<void> OnSync();
 
+  // Makes the writer use the session's current encoding, and returns it.
+  const sql::TextEncoding* FollowEncoding();
   // Answers the error of a statement.
   void Fail(const sql::SqlError& error);
   // Answers an error of the extended protocol: what follows up to Sync is skipped.
@@ -194,6 +197,7 @@ class Connection {
   const ConnectionCounters counters_;
   Channel channel_;
   MessageParser parser_;
+  MessageDecoder decoder_;
   FrontendMessage message_;  // the one being dispatched
   ClientSink sink_;
   Login login_;

@@ -195,6 +195,7 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
     session_ = *std::move(session);
   }
   sink_.set_session(serving_);
+  FollowEncoding();
   BackendWriter& writer = channel_.writer();
   writer.AuthenticationOk();
   for (const auto& [name, value] : settings) {

@@ -7,6 +7,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
+#include "sql/types/text/client_values.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/type.h"
 
@@ -60,7 +61,7 @@ sql::SqlStatus WriteValues(size_t columns, Value value, Type type, const ResultF
       writer->Null();
       continue;
     }
-    if (IsPlainText(type(i).id)) {
+    if (settings.client_encoding == nullptr && IsPlainText(type(i).id)) {
       writer->Value(datum.as_string());
       if (is_long()) return refuse(TooLong());
       continue;
@@ -68,11 +69,9 @@ sql::SqlStatus WriteValues(size_t columns, Value value, Type type, const ResultF
     writer->BeginValue();
     // An exception must not leave half a message in the buffer.
     sql::SqlStatus printed = sql::Contain([&]() -> sql::SqlStatus {
-      if (formats.of(i) != WireFormat::kBinary) {
-        return sql::AppendText(type(i), datum, settings, &buffer);
-      }
-      sql::AppendBinary(type(i), datum, settings, &buffer);
-      return {};
+      return formats.of(i) == WireFormat::kBinary
+                 ? sql::AppendClientBinary(type(i), datum, settings, &buffer)
+                 : sql::AppendClientText(type(i), datum, settings, &buffer);
     });
     if (!printed.has_value()) return refuse(std::move(printed).error());
     if (is_long()) return refuse(TooLong());
@@ -134,9 +133,9 @@ sql::SqlStatus WriteFunctionResult(sql::Type type, const sql::Datum& value, sql:
   }
   std::string bytes;
   if (format == WireFormat::kBinary) {
-    sql::AppendBinary(type, value, settings, &bytes);
+    RETURN_IF_ERROR(sql::AppendClientBinary(type, value, settings, &bytes));
   } else {
-    RETURN_IF_ERROR(sql::AppendText(type, value, settings, &bytes));
+    RETURN_IF_ERROR(sql::AppendClientText(type, value, settings, &bytes));
   }
   writer->FunctionCallResponse(bytes);
   return {};

@@ -9,8 +9,9 @@
 #include "sql/catalog/name_list.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/types/errors.h"
-#include "sql/types/io.h"
+#include "sql/types/text/client_values.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/encoding.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {
@@ -18,6 +19,11 @@ namespace {
 
 void AppendCString(std::string_view text, std::string* out) {
   out->append(text).push_back('\0');
+}
+
+void AppendStreamName(std::string_view name, const StreamCatalog& catalog, std::string* out) {
+  const TextEncoding* const encoding = catalog.settings().client_encoding;
+  AppendCString(encoding == nullptr ? std::string(name) : EncodeOrReplace(*encoding, name), out);
 }
 
 SqlResult<std::vector<std::string>> ParsePublicationNames(const std::string& list) {
@@ -127,13 +133,13 @@ class Pgoutput final : public OutputPlugin {
     if (!described_.insert(&table).second) return;
     std::string message = "R";
     AppendBigEndian(table.published->id, &message);
-    AppendCString(table.schema, &message);
-    AppendCString(table.published->name, &message);
+    AppendStreamName(table.schema, catalog, &message);
+    AppendStreamName(table.published->name, catalog, &message);
     message.push_back(table.identity);
     AppendInt16(static_cast<int16_t>(table.columns.size()), &message);
     for (const StreamTable::Column& column : table.columns) {
       message.push_back(column.is_key ? 1 : 0);
-      AppendCString(column.name, &message);
+      AppendStreamName(column.name, catalog, &message);
       AppendBigEndian(static_cast<uint32_t>(Uncollated(column.type.id)), &message);
       AppendInt32(column.type.typmod, &message);
     }
@@ -143,8 +149,8 @@ class Pgoutput final : public OutputPlugin {
       if (name.empty()) continue;
       std::string type = "Y";
       AppendBigEndian(static_cast<uint32_t>(column.type.id), &type);
-      AppendCString(schema, &type);
-      AppendCString(name, &type);
+      AppendStreamName(schema, catalog, &type);
+      AppendStreamName(name, catalog, &type);
       out->AddDescription(commit_, std::move(type));
     }
     out->AddDescription(commit_, std::move(message));
@@ -165,9 +171,9 @@ class Pgoutput final : public OutputPlugin {
       const bool binary = binary_values_ && !IsOwnType(column.type.id);
       value.clear();
       if (binary) {
-        AppendBinary(column.type, datum, catalog.settings(), &value);
+        RETURN_IF_ERROR(AppendClientBinary(column.type, datum, catalog.settings(), &value));
       } else {
-        RETURN_IF_ERROR(AppendText(column.type, datum, catalog.settings(), &value));
+        RETURN_IF_ERROR(AppendClientText(column.type, datum, catalog.settings(), &value));
       }
       tuple.push_back(binary ? 'b' : 't');
       AppendInt32(static_cast<int32_t>(value.size()), &tuple);

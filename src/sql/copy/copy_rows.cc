@@ -11,6 +11,8 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/string_types.h"
+#include "sql/types/text/client_values.h"
+#include "sql/types/text/encoding.h"
 #include "sql/types/text/text_util.h"
 
 namespace steno::sql {
@@ -35,6 +37,23 @@ SqlResult<bool> IsOn(const ast::Option& option, std::string_view alternative = {
   if (text == "false" || text == "off" || text == "0") return false;
   return errors::Make(sqlstate::kSyntaxError,
                       fmt::format("{} requires a Boolean value{}", option.name, alternative));
+}
+
+SqlResult<const TextEncoding*> EncodingOption(const ast::Option& option) {
+  const TextEncoding* const encoding = FindEncoding(option.text);
+  if (encoding == nullptr) {
+    return BadValue("argument to option \"encoding\" must be a valid encoding name")
+        .At(option.position);
+  }
+  RETURN_IF_ERROR(CheckConvertible(*encoding));
+  return encoding;
+}
+
+// The binary format has no lines: the texts in its values are in the client's encoding.
+const TextEncoding* EncodingOfLines(const CopyFormat& format, const FormatSettings& settings) {
+  if (format.binary) return nullptr;
+  if (format.encoding == nullptr) return settings.client_encoding;
+  return format.encoding->converts() ? format.encoding : nullptr;
 }
 
 SqlStatus SetFormat(const ast::Option& option, CopyFormat* format) {
@@ -87,9 +106,7 @@ SqlStatus SetOption(const ast::Option& option, bool* escape_given, CopyFormat* f
       if (!*escape_given) format->escape = c;
     }
   } else if (name == "encoding") {
-    if (option.text != "UTF8" && option.text != "utf8" && option.text != "UTF-8") {
-      return errors::FeatureNotSupported("COPY in another encoding than UTF8 is not supported");
-    }
+    ASSIGN_OR_RETURN(format->encoding, EncodingOption(option));
   } else if (name == "default") {
     if (option.value == ast::Option::Value::kNone)
       return errors::SyntaxError("default requires a parameter", 0);
@@ -220,10 +237,28 @@ CopyRowReader::CopyRowReader(const PlannedCopy* plan, CopyFormat format, Rejecte
       header_(format.header),
       rejected_(*rejected),
       eval_(eval),
+      encoding_(EncodingOfLines(format_, *eval->settings)),
       parser_(std::move(format)) {
   ExprList values = plan->field_defaults;
   for (const Assignment& missing : plan->defaults) values.push_back(missing.value);
   awaited_ = Awaited::By(values);
+}
+
+void CopyRowReader::Feed(std::string_view bytes) {
+  bytes_ += static_cast<int64_t>(bytes.size());
+  if (encoding_ == nullptr) return format_.binary ? binary_.Feed(bytes) : parser_.Feed(bytes);
+  if (!decoded_.has_value()) return;
+  undecoded_.append(bytes);
+  std::string_view rest = undecoded_;
+  std::string text;
+  decoded_ = DecodeSome(*encoding_, &rest, &text);
+  undecoded_.erase(0, undecoded_.size() - rest.size());
+  parser_.Feed(text);
+}
+
+void CopyRowReader::Finish() {
+  if (undecoded_.empty()) return format_.binary ? binary_.Finish() : parser_.Finish();
+  if (decoded_.has_value()) decoded_ = DecodeText(*encoding_, undecoded_).error();
 }
 
 // Where in the input an error arose, as PostgreSQL's CONTEXT tells it.
@@ -282,7 +317,7 @@ SqlResult<bool> CopyRowReader::TakeFields(Row* row) {
     }
     if (!fields_[i].has_value()) continue;
     if (format_.binary) {
-      SqlResult<Datum> value = BinaryIn(column.type, *fields_[i], *eval_->settings);
+      SqlResult<Datum> value = ClientBinaryIn(column.type, *fields_[i], *eval_->settings);
       if (!value.has_value()) return AtLine(value.error(), column.name);
       (*row)[ordinal] = *std::move(value);
       continue;
@@ -310,6 +345,11 @@ SqlResult<bool> CopyRowReader::Next(std::vector<Row>* rows) {
   for (;;) {
     SqlResult<bool> more = format_.binary ? binary_.Next(&fields_) : parser_.Next(&fields_);
     if (!more.has_value()) return AtLine(more.error());
+    if (!*more && !decoded_.has_value() && !parser_.ended()) {
+      SqlError error = decoded_.error();
+      error.context = fmt::format("COPY {}, line {}", table_.name, parser_.line() + 1);
+      return error;
+    }
     if (!*more) return false;
     if (!header_) break;
     header_ = false;
@@ -356,20 +396,31 @@ SqlStatus CopyRowReader::Filter(std::vector<Row>* rows) {
   return {};
 }
 
+CopyRowWriter::CopyRowWriter(const CopyFormat* format, const FormatSettings& settings)
+    : format_(*format), encoding_(EncodingOfLines(*format, settings)) {}
+
+SqlStatus CopyRowWriter::AppendLine(const CopyFormat& format, const CopyFields& fields,
+                                    CopyRows* out) const {
+  const size_t start = out->text.size();
+  AppendCopyLine(format, fields, &out->text);
+  if (encoding_ != nullptr) RETURN_IF_ERROR(EncodeTail(*encoding_, start, &out->text));
+  out->ends.push_back(out->text.size());
+  return {};
+}
+
 void CopyRowWriter::AppendTrailer(CopyRows* out) const {
   if (!format_.binary) return;
   AppendBinaryTrailer(&out->text);
   out->ends.push_back(out->text.size());
 }
 
-void CopyRowWriter::AppendHeader(const std::vector<std::string>& names, CopyRows* out) const {
+SqlStatus CopyRowWriter::AppendHeader(const std::vector<std::string>& names, CopyRows* out) const {
   // It goes in one message with the first row, or with the end: clients count on that.
   if (format_.binary) AppendBinaryHeader(&out->text);
-  if (!format_.header) return;
+  if (!format_.header) return {};
   CopyFormat as_needed = format_;
   as_needed.force_quote.clear();
-  AppendCopyLine(as_needed, CopyFields(names.begin(), names.end()), &out->text);
-  out->ends.push_back(out->text.size());
+  return AppendLine(as_needed, CopyFields(names.begin(), names.end()), out);
 }
 
 SqlStatus CopyRowWriter::Append(const Batch& batch, size_t row, const FormatSettings& settings,
@@ -389,7 +440,7 @@ SqlStatus CopyRowWriter::Append(const Batch& batch, size_t row, const FormatSett
       field.emplace();
     }
     if (format_.binary) {
-      AppendBinary(batch.column(c).type(), value, settings, &*field);
+      RETURN_IF_ERROR(AppendClientBinary(batch.column(c).type(), value, settings, &*field));
     } else {
       RETURN_IF_ERROR(AppendText(batch.column(c).type(), value, settings, &*field));
     }
@@ -399,11 +450,8 @@ SqlStatus CopyRowWriter::Append(const Batch& batch, size_t row, const FormatSett
       return errors::ProgramLimitExceeded("the row is too long to be sent");
     }
   }
-  if (format_.binary) {
-    AppendBinaryRow(fields_, &out->text);
-  } else {
-    AppendCopyLine(format_, fields_, &out->text);
-  }
+  if (!format_.binary) return AppendLine(format_, fields_, out);
+  AppendBinaryRow(fields_, &out->text);
   out->ends.push_back(out->text.size());
   return {};
 }

@@ -32,11 +32,8 @@ class CopyRowReader {
   CopyRowReader(const PlannedCopy* plan, CopyFormat format, RejectedRows* rejected,
                 EvalContext* eval);
 
-  void Feed(std::string_view bytes) {
-    bytes_ += static_cast<int64_t>(bytes.size());
-    format_.binary ? binary_.Feed(bytes) : parser_.Feed(bytes);
-  }
-  void Finish() { format_.binary ? binary_.Finish() : parser_.Finish(); }
+  void Feed(std::string_view bytes);
+  void Finish();
   // WHERE, over rows of the table; null: all are wanted.
   void set_condition(ExprPtr condition) { condition_ = std::move(condition); }
   // Appends the next row to `rows`, without the defaults, unless it is rejected. False: more bytes
@@ -68,6 +65,9 @@ class CopyRowReader {
   std::deque<std::vector<size_t>> defaulted_;
   RejectedRows& rejected_;
   EvalContext* const eval_;
+  const TextEncoding* const encoding_;  // of the lines; null: they are not converted
+  std::string undecoded_;               // the start of a character whose end is in the next message
+  SqlStatus decoded_;                   // an error waits until the lines before it have been read
   CopyParser parser_;
   CopyBinaryParser binary_;
   CopyFields fields_;
@@ -78,18 +78,21 @@ class CopyRowReader {
 // COPY TO: rows as lines. `format` outlives it.
 class CopyRowWriter {
  public:
-  explicit CopyRowWriter(const CopyFormat* format) : format_(*format) {}
+  CopyRowWriter(const CopyFormat* format, const FormatSettings& settings);
 
   // The line of the columns' names, if the format has one.
-  void AppendHeader(const std::vector<std::string>& names, CopyRows* out) const;
+  SqlStatus AppendHeader(const std::vector<std::string>& names, CopyRows* out) const;
   // One row of the batch. 54000 where it is too long.
   SqlStatus Append(const Batch& batch, size_t row, const FormatSettings& settings, CopyRows* out);
   // What comes behind the last row.
   void AppendTrailer(CopyRows* out) const;
 
  private:
+  SqlStatus AppendLine(const CopyFormat& format, const CopyFields& fields, CopyRows* out) const;
+
   const CopyFormat& format_;
-  CopyFields fields_;  // of the last row: for their memory
+  const TextEncoding* const encoding_;  // of the lines; null: they are not converted
+  CopyFields fields_;                   // of the last row: for their memory
 };
 
 }  // namespace steno::sql

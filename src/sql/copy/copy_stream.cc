@@ -132,8 +132,8 @@ Task<SqlResult<int64_t>> CopyOut(CopySource source, CopyFormat format, ResultBuf
   client->OnCopyOut(description);
   const ProgressScope progress(activity, BeginProgress(source.relation, /*from=*/false));
   CopyRows out;
-  CopyRowWriter writer(&format);
-  writer.AppendHeader(source.columns, &out);
+  CopyRowWriter writer(&format, *source.settings);
+  CO_RETURN_IF_ERROR(writer.AppendHeader(source.columns, &out));
   int64_t rows = 0;
   for (;;) {
     Batch batch;

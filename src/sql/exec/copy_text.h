@@ -16,6 +16,8 @@
 
 namespace steno::sql {
 
+struct TextEncoding;
+
 struct CopyFormat {
   bool binary = false;  // copy_binary.h
   bool csv = false;
@@ -28,6 +30,8 @@ struct CopyFormat {
   bool match_header = false;
   // DEFAULT: a field with this text, without quotes, takes its column's default.
   std::optional<std::string> default_marker;
+  // ENCODING; null: the client's. sql/copy converts the lines, so they are UTF-8 here.
+  const TextEncoding* encoding = nullptr;
   // For csv, by the fields' places; shorter lists go on with false.
   std::vector<bool> force_quote;     // in quotes, whatever it is
   std::vector<bool> force_null;      // what looks like NULL is NULL in quotes, too

@@ -8,6 +8,7 @@
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 #include "sql/types/missing_types.h"
+#include "sql/types/text/client_values.h"
 
 namespace steno::sql {
 namespace {
@@ -44,9 +45,8 @@ SqlResult<Datum> DecodeParameter(Type type, WireFormat format, std::string_view 
                                  const FormatSettings& settings) {
   return Contain([&]() -> SqlResult<Datum> {
     const EvaluationScope scope;
-    if (format == WireFormat::kBinary) return BinaryIn(type, bytes, settings);
-    RETURN_IF_ERROR(ValidateUtf8(bytes));
-    return TextIn(type, bytes, settings);
+    if (format == WireFormat::kBinary) return ClientBinaryIn(type, bytes, settings);
+    return ClientTextIn(type, bytes, settings);
   });
 }
 

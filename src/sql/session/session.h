@@ -135,6 +135,9 @@ class Session {
   // How values of this session print (TimeZone, extra_float_digits, bytea_output). Valid until the
   // session's next method; a sink reads it for each batch.
   virtual const FormatSettings& format_settings() const = 0;
+  // The encoding of the client's next message; null: it is not converted. Rows that were held back
+  // keep the one in format_settings().
+  virtual const TextEncoding* client_encoding() const { return nullptr; }
 
   // Ends the running statement with 57014 as soon as it notices. Thread-safe.
   virtual void Cancel() = 0;

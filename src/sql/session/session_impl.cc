@@ -80,7 +80,11 @@ SessionParts SessionImpl::Parts() {
 
 SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) {
   Settings& settings = state_.settings();
-  for (const auto& [name, value] : initial) settings.SetInitial(name, value);
+  const bool has_client = state_.options().cancel_key.has_value();
+  for (const auto& [name, value] : initial) {
+    // Subscriptions and the node's other own sessions always send UTF-8.
+    if (has_client || name != "client_encoding") settings.SetInitial(name, value);
+  }
   RETURN_IF_ERROR(ApplyStartupParameters(state_.options().settings, &settings));
   state_.RefreshFormat();
   settings.TakeChanged();  // the client is told all of them

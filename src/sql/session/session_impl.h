@@ -66,6 +66,9 @@ class SessionImpl final : public Session {
   const FormatSettings& format_settings() const override {
     return state_.client_format().settings();
   }
+  const TextEncoding* client_encoding() const override {
+    return state_.settings().format().client_encoding;
+  }
   void Cancel() override { state_.interrupt().Cancel(); }
   Task<void> Close() override;
 

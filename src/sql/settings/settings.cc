@@ -16,6 +16,7 @@
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/encoding.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -58,18 +59,16 @@ SqlError NotForThisRole(const std::string& name) {
 }
 
 SqlResult<std::string> CheckEncoding(std::string_view value) {
-  std::string plain;
-  for (char c : value) {
-    if (absl::ascii_isalnum(static_cast<unsigned char>(c))) plain.push_back(absl::ascii_tolower(c));
-  }
-  if (plain == "utf8" || plain == "unicode") return std::string("UTF8");
-  // Means that nothing is converted. What is sent must be UTF-8 all the same.
-  if (plain == "sqlascii") return std::string("SQL_ASCII");
-  if (plain.starts_with("latin") || plain.starts_with("win")) {
-    return errors::FeatureNotSupported(
-        fmt::format("conversion between {} and UTF8 is not supported", value));
-  }
-  return Invalid("client_encoding", value);
+  const TextEncoding* const encoding = FindEncoding(value);
+  if (encoding == nullptr) return Invalid("client_encoding", value);
+  RETURN_IF_ERROR(CheckConvertible(*encoding));
+  return std::string(encoding->name);
+}
+
+// Null for UTF8, and for SQL_ASCII, whose clients must send UTF-8 all the same.
+const TextEncoding* ConvertedEncoding(std::string_view name) {
+  const TextEncoding* const encoding = FindEncoding(name);
+  return encoding != nullptr && encoding->converts() ? encoding : nullptr;
 }
 
 constexpr std::pair<std::string_view, DateStyle> kDateStyles[] = {
@@ -117,6 +116,13 @@ std::string ZoneOfHours(double hours) {
   return hours < 0 ? fmt::format("<-{0}>+{0}", text) : fmt::format("<+{0}>-{0}", text);
 }
 
+SqlStatus CheckSelfGrant(const std::string& value) {
+  const auto is_option = [](const std::string& word) { return word == "set" || word == "inherit"; };
+  const auto words = SplitNames(absl::AsciiStrToLower(value));
+  if (words.has_value() && std::ranges::all_of(*words, is_option)) return {};
+  return Invalid("createrole_self_grant", value).WithHint("List set, inherit, both or neither.");
+}
+
 // Values that more than their type decides.
 SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) {
   if (name == "client_encoding") return CheckEncoding(value);
@@ -135,6 +141,7 @@ SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) 
     return Invalid(name, value)
         .WithHint("List classes out of read, write, function, role, ddl, misc, misc_set and all.");
   }
+  if (name == "createrole_self_grant") RETURN_IF_ERROR(CheckSelfGrant(value));
   if (name == "steno.fence") RETURN_IF_ERROR(ParseFences(value));
   if (name == "steno.listen_from" && !value.empty()) {
     int64_t revision = 0;
@@ -516,14 +523,33 @@ static void SetDateStyle(const std::string& value, FormatSettings* format) {
                                                 : DateOrder::kMonthFirst;
 }
 
+// Returns false if the setting is no part of the format.
+static bool ApplyToFormat(const std::string& name, const std::string& value,
+                          FormatSettings* format) {
+  if (name == "TimeZone") {
+    if (auto zone = FindTimeZone(value)) format->time_zone = *zone;
+  } else if (name == "extra_float_digits") {
+    format->extra_float_digits = std::atoi(value.c_str());
+  } else if (name == "bytea_output") {
+    format->bytea_output = value == "escape" ? FormatSettings::ByteaOutput::kEscape
+                                             : FormatSettings::ByteaOutput::kHex;
+  } else if (name == "DateStyle") {
+    SetDateStyle(value, format);
+  } else if (name == "IntervalStyle") {
+    format->interval_style = IntervalStyleOf(value);
+  } else if (name == "client_encoding") {
+    format->client_encoding = ConvertedEncoding(value);
+  } else {
+    return false;
+  }
+  return true;
+}
+
 void Settings::Apply(const std::string& name) {
   const std::string* value = Find(name);
   if (value == nullptr) return;
   reported_changed_ = reported_changed_ || IsReported(name);
-  if (name == "TimeZone") {
-    if (auto zone = FindTimeZone(*value)) format_.time_zone = *zone;
-    ++plan_epoch_;
-  } else if (name == "search_path") {
+  if (name == "search_path") {
     search_path_.clear();
     for (std::string& schema : SplitNames(*value).value_or(std::vector<std::string>())) {
       search_path_.push_back(schema == "$user" ? user_name_ : std::move(schema));
@@ -534,18 +560,7 @@ void Settings::Apply(const std::string& name) {
   } else if (name == "row_security") {
     row_security_ = *value == "on";
     ++plan_epoch_;
-  } else if (name == "extra_float_digits") {
-    format_.extra_float_digits = std::atoi(value->c_str());
-    ++plan_epoch_;
-  } else if (name == "bytea_output") {
-    format_.bytea_output = *value == "escape" ? FormatSettings::ByteaOutput::kEscape
-                                              : FormatSettings::ByteaOutput::kHex;
-    ++plan_epoch_;
-  } else if (name == "DateStyle") {
-    SetDateStyle(*value, &format_);
-    ++plan_epoch_;
-  } else if (name == "IntervalStyle") {
-    format_.interval_style = IntervalStyleOf(*value);
+  } else if (ApplyToFormat(name, *value, &format_)) {
     ++plan_epoch_;
   } else if (int64_t* timeout = TimeoutOf(name, &timeouts_); timeout != nullptr) {
     *timeout = std::atoll(value->c_str());

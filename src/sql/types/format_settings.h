@@ -14,12 +14,22 @@
 
 namespace steno::sql {
 
+struct TextEncoding;  // text/encoding.h
+
+// Where a database has a built-in extension.
+struct ExtensionPlace {
+  std::string schema = "public";
+  bool visible = true;  // the search path has that schema
+  bool created = false;
+};
+
 // How regclass and its kin become names and back; the catalog implements it.
 class RegNames : public OwnTypes {
  public:
   // The name that prints for `oid`, quoted and qualified as needed; nullopt prints the number.
   virtual std::optional<std::string> NameOf(TypeId reg_type, uint32_t oid) const = 0;
   virtual SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name) const = 0;
+  virtual ExtensionPlace PlaceOfExtension(std::string_view /*extension*/) const { return {}; }
 };
 
 // The setting IntervalStyle.
@@ -49,6 +59,8 @@ struct FormatSettings {
   const RegNames* reg_names = nullptr;
   // nullptr: values of enums read and print as markers.
   const OwnTypes* own_types = nullptr;
+  // For text/client_values.h. nullptr: the client's text is not converted.
+  const TextEncoding* client_encoding = nullptr;
 
   int64_t Now() const {
     if (used_now != nullptr) *used_now = true;

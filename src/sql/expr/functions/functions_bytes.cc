@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <string>
 
-#include "absl/strings/ascii.h"
 #include "base/utf8.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/crypto_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
+#include "sql/types/text/encoding.h"
 
 namespace steno::sql {
 namespace {
@@ -56,81 +56,26 @@ Datum SetByte(CallFrame& f) {
   return Datum::String(bytes);
 }
 
-enum class Encoding { kUtf8, kLatin1 };
-
-// Letters and digits count, in any case.
-SqlResult<Encoding> EncodingOf(std::string_view name, std::string_view side) {
-  constexpr std::string_view kOthers[] = {
-      "abc",     "alt",          "big5",     "euccn",     "eucjis2004", "eucjp", "euckr",
-      "euctw",   "gb18030",      "gbk",      "johab",     "koi8",       "koi8r", "koi8u",
-      "mskanji", "muleinternal", "shiftjis", "sjis",      "sqlascii",   "tcvn",  "tcvn5712",
-      "uhc",     "vscii",        "win",      "windows949"};
-  std::string bare;
-  for (const char c : name) {
-    if (absl::ascii_isalnum(static_cast<unsigned char>(c))) bare += absl::ascii_tolower(c);
+SqlResult<const TextEncoding*> EncodingOf(std::string_view name, std::string_view side) {
+  const TextEncoding* const encoding = FindEncoding(name);
+  if (encoding == nullptr) {
+    return errors::InvalidParameterValue(
+        fmt::format("invalid {} encoding name \"{}\"", side, name));
   }
-  if (bare == "utf8" || bare == "unicode") return Encoding::kUtf8;
-  if (bare == "latin1" || bare == "iso88591") return Encoding::kLatin1;
-  const bool known = std::ranges::find(kOthers, bare) != std::end(kOthers) ||
-                     bare.starts_with("latin") || bare.starts_with("iso8859") ||
-                     bare.starts_with("win1") || bare.starts_with("windows1");
-  if (known) {
-    return errors::FeatureNotSupported(
-        fmt::format("conversion between {} and UTF8 is not supported", name));
-  }
-  return errors::InvalidParameterValue(fmt::format("invalid {} encoding name \"{}\"", side, name));
-}
-
-// All characters of Latin 1 are the first ones of Unicode.
-std::string FromLatin1(std::string_view bytes) {
-  std::string text;
-  for (const char c : bytes) {
-    const auto byte = static_cast<uint8_t>(c);
-    if (byte < 0x80) {
-      text.push_back(c);
-    } else {
-      text.push_back(static_cast<char>(0xC0 | byte >> 6));
-      text.push_back(static_cast<char>(0x80 | (byte & 0x3F)));
-    }
-  }
-  return text;
-}
-
-SqlResult<std::string> ToLatin1(std::string_view text) {
-  std::string bytes;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const auto lead = static_cast<uint8_t>(text[i]);
-    if (lead < 0x80) {
-      bytes.push_back(text[i]);
-      continue;
-    }
-    if (lead == 0xC2 || lead == 0xC3) {
-      bytes.push_back(static_cast<char>((lead & 3) << 6 | (text[++i] & 0x3F)));
-      continue;
-    }
-    std::string sequence;
-    const size_t length = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-    for (const char c : text.substr(i, length)) {
-      sequence += fmt::format("{}0x{:02x}", sequence.empty() ? "" : " ", static_cast<uint8_t>(c));
-    }
-    return errors::Make("22P05", fmt::format("character with byte sequence {} in encoding \"UTF8\" "
-                                             "has no equivalent in encoding \"LATIN1\"",
-                                             sequence));
-  }
-  return bytes;
+  RETURN_IF_ERROR(CheckConvertible(*encoding));
+  return encoding;
 }
 
 SqlResult<Datum> ConvertFrom(const Datum& bytes, const Datum& encoding) {
-  ASSIGN_OR_RETURN(const Encoding from, EncodingOf(encoding.as_string(), "source"));
-  const std::string text =
-      from == Encoding::kUtf8 ? std::string(bytes.as_string()) : FromLatin1(bytes.as_string());
+  ASSIGN_OR_RETURN(const TextEncoding* const from, EncodingOf(encoding.as_string(), "source"));
+  ASSIGN_OR_RETURN(const std::string text, DecodeText(*from, bytes.as_string()));
   RETURN_IF_ERROR(ValidateUtf8(text));
   return Datum::String(text);
 }
 SqlResult<Datum> ConvertTo(const Datum& text, const Datum& encoding) {
-  ASSIGN_OR_RETURN(const Encoding to, EncodingOf(encoding.as_string(), "destination"));
-  if (to == Encoding::kUtf8) return Datum::String(text.as_string());
-  ASSIGN_OR_RETURN(const std::string bytes, ToLatin1(text.as_string()));
+  ASSIGN_OR_RETURN(const TextEncoding* const to, EncodingOf(encoding.as_string(), "destination"));
+  std::string bytes(text.as_string());
+  RETURN_IF_ERROR(EncodeTail(*to, 0, &bytes));
   return Datum::String(bytes);
 }
 
@@ -140,6 +85,8 @@ SqlResult<Datum> Convert(const Datum& bytes, const Datum& from, const Datum& to)
   return ConvertTo(text, to);
 }
 SqlResult<Datum> CountCharacters(const Datum& bytes, const Datum& encoding) {
+  ASSIGN_OR_RETURN(const TextEncoding* const from, EncodingOf(encoding.as_string(), "source"));
+  if (from->character_bytes_max == 1) return Datum::Int(std::ssize(bytes.as_string()));
   ASSIGN_OR_RETURN(const Datum text, ConvertFrom(bytes, encoding));
   return Datum::Int(static_cast<int64_t>(utf8::CountCharacters(text.as_string())));
 }

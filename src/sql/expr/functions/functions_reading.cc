@@ -12,6 +12,7 @@
 #include "sql/expr/kernel_call.h"
 #include "sql/types/errors.h"
 #include "sql/types/numeric/numeric.h"
+#include "sql/types/text/encoding.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/type.h"
 #include "sql/types/values.h"
@@ -152,9 +153,9 @@ Datum TypesOfVector(CallFrame& f) {
   return Datum::String(out);
 }
 
-// 6 is UTF8 in PostgreSQL's numbering, the only encoding here.
 Datum EncodingMaxLength(CallFrame& f) {
-  return f.arg(0).as_int() == 6 ? Datum::Int(4) : Datum::Null();
+  const TextEncoding* const encoding = EncodingByNumber(f.arg(0).as_int());
+  return encoding == nullptr ? Datum::Null() : Datum::Int(encoding->character_bytes_max);
 }
 Datum NoCompression(CallFrame&) {
   return Datum::Null();

@@ -271,6 +271,10 @@ extensionOption
   | K_CASCADE
   ;
 
+alterExtension
+  : name=colId (K_SET K_SCHEMA schema=colId | K_UPDATE (K_TO (version=SCONST | word=colId))?)
+  ;
+
 dropExtension
   : K_EXTENSION exists=ifExists? names=nameList behavior=dropBehavior?
   ;
@@ -326,6 +330,7 @@ alterStatement
     | K_SYSTEM system=alterSystem
     | K_DEFAULT defaults=defaultPrivileges
     | collation=alterCollation
+    | K_EXTENSION extension=alterExtension
     | definition=alterDefinition
     | LARGE_KIND colLabel largeObject=plainValue K_OWNER K_TO role=roleName
     | publication=alterPublication
@@ -520,15 +525,19 @@ grantStatement
     ( K_ON code=codeObject K_TO codeRoles=codeGrantees codeOption=grantOptionPhrase?
       (grantedByPhrase codeGrantee)?
     | ( K_ON object=grantObject K_TO roles=granteeList (K_WITH withOption=K_GRANT K_OPTION)?
-      | K_TO roles=granteeList (K_WITH withOption=K_ADMIN K_OPTION)?
-      ) (K_GRANTED K_BY roleName)?
+      | K_TO roles=granteeList (K_WITH roleOptions+=grantRoleOption (COMMA roleOptions+=grantRoleOption)*)?
+      ) (K_GRANTED K_BY grantor=roleName)?
     )
   ;
 
+grantRoleOption
+  : name=(K_ADMIN | K_INHERIT | K_SET) value=(K_OPTION | K_TRUE | K_FALSE)
+  ;
+
 revokeStatement
-  : K_REVOKE (only=(K_GRANT | K_ADMIN) K_OPTION K_FOR)? privileges=privilegeList
+  : K_REVOKE (only=(K_GRANT | K_ADMIN | K_INHERIT | K_SET) K_OPTION K_FOR)? privileges=privilegeList
     ( K_ON code=codeObject K_FROM codeRoles=codeGrantees (grantedByPhrase codeGrantee)?
-    | (K_ON object=grantObject)? K_FROM roles=granteeList (K_GRANTED K_BY roleName)?
+    | (K_ON object=grantObject)? K_FROM roles=granteeList (K_GRANTED K_BY grantor=roleName)?
     )
     behavior=dropBehavior?
   ;

@@ -56,6 +56,23 @@ class VersionTest(unittest.TestCase):
         self.addCleanup(connection.close)
         return connection.server_version // 10000
 
+    def test_a_tenant_cannot_choose_the_createrole_of_15(self) -> None:
+        node().sql("CREATE ROLE tenant LOGIN CREATEROLE; CREATE ROLE neighbor")
+        self.addCleanup(node().sql, "DROP ROLE tenant, neighbor")
+        node().sql("CREATE DATABASE rented OWNER tenant")
+        self.addCleanup(node().sql, "DROP DATABASE rented WITH (FORCE)")
+        node().sql("ALTER DATABASE rented SET steno.postgres_version = 18")
+        for database in "rented", "postgres":
+            connection = psycopg2.connect(node().url, user="tenant", dbname=database,
+                                          options="-c steno.postgres_version=15")
+            self.addCleanup(connection.close)
+            connection.autocommit = True
+            with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
+                connection.cursor().execute("GRANT neighbor TO tenant")
+            if VERSION == 15:
+                with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
+                    connection.cursor().execute("ALTER DATABASE rented RESET ALL")
+
     def test_cluster_database_and_connection(self) -> None:
         self.assertEqual(VERSION, self.version(node().url))
         with c.Cluster(nodes=1) as cluster:

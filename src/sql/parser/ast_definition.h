@@ -222,7 +222,9 @@ struct CreateSchemaStatement final : StatementNode<StatementKind::kCreateSchema>
 struct CreateExtensionStatement final : StatementNode<StatementKind::kCreateExtension> {
   bool if_not_exists = false;
   std::string name;
-  std::string schema;  // empty without WITH SCHEMA
+  std::string schema;   // empty without WITH SCHEMA
+  bool update = false;  // it is ALTER EXTENSION .. UPDATE
+  std::string version;  // of UPDATE TO
 };
 
 // CREATE COLLATION name (options), or FROM another one.
@@ -409,6 +411,11 @@ struct GrantStatement final : StatementNode<StatementKind::kGrant> {
   std::vector<QualifiedName> names;
   Names roles;
   bool with_option = false;
+  // The other options of a role's grant: "inherit" and "set", and "admin" if it is false. REVOKE
+  // INHERIT OPTION FOR and REVOKE SET OPTION FOR turn theirs off.
+  Names options_on;
+  Names options_off;
+  std::string granted_by;  // kept only for roles
   DropBehavior behavior = DropBehavior::kDefault;
 };
 

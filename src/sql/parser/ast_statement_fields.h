@@ -196,6 +196,7 @@ void Fields(const RefreshStatement& n, V&& v) {
 template <typename V>
 void Fields(const CreateExtensionStatement& n, V&& v) {
   v("if-not-exists", n.if_not_exists), v("name", n.name), v("schema", n.schema);
+  v("update", n.update), v("version", n.version);
 }
 template <typename V>
 void Fields(const CreateCollationStatement& n, V&& v) {
@@ -291,6 +292,7 @@ void Fields(const GrantStatement& n, V&& v) {
   v("revoke", n.revoke), v("option-only", n.option_only), v("object", n.object);
   v("routines", n.routines);
   v("all-in-schema", n.all_in_schema), v("names", n.names), v("roles", n.roles);
+  v("on", n.options_on), v("off", n.options_off), v("granted-by", n.granted_by);
   v("with-option", n.with_option), v("behavior", n.behavior), v("privilege", n.privileges);
 }
 template <typename V>

@@ -78,6 +78,7 @@ ast::QualifiedName Plain(std::string name, int position) {
 ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
   if (c->eventTrigger != nullptr) return AlterEventTrigger(c->eventTrigger, Pos(c));
   if (c->definition != nullptr) return AlterDefinition(c->definition, Pos(c));
+  if (c->extension != nullptr) return AlterExtension(c->extension, Pos(c));
   ast::StatementPtr statement;
   if (c->alter != nullptr) {
     ast::ObjectType object = ObjectOf(c->object);
@@ -119,12 +120,11 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
     if (c->holder != nullptr && !Is(c->holder, P::K_DATABASE)) FailNear(c->change->start);
     statement = AlterSetting(c);
   } else if (c->holder != nullptr) {
-    ast::QualifiedName name = Plain(Word(c->name), Pos(c->name));
-    const ast::ObjectType object = ObjectOf(c->holder);
+    const ast::QualifiedName name = Plain(Word(c->name), Pos(c->name));
     if (c->rename != nullptr) {
-      statement = Rename(object, std::move(name), Word(c->newName));
+      statement = Rename(ObjectOf(c->holder), name, Word(c->newName));
     } else {
-      statement = Owner(object, std::move(name), Role(c->role));
+      statement = Owner(ObjectOf(c->holder), name, Role(c->role));
     }
   } else if (c->membership != nullptr) {
     if (!Is(c->user, P::K_GROUP)) FailNear(c->membership);
@@ -610,13 +610,30 @@ ast::StatementPtr TreeBuilder::Grant(P::GrantStatementContext* c) {
   if (c->code != nullptr) return GrantOnCode(std::move(node), c->privileges, c->code, c->codeRoles);
   if (c->object != nullptr) GrantObject(c->object, node.get());
   node->roles = Grantees(c->roles);
+  // The last mention of an option counts.
+  for (auto* option : c->roleOptions) {
+    const std::string name = Text(option->name);
+    const bool on = !Is(option->value, P::K_FALSE);
+    std::erase(node->options_on, name);
+    std::erase(node->options_off, name);
+    if (name == "admin") node->with_option = on;
+    if (name != "admin" || !on) (on ? node->options_on : node->options_off).push_back(name);
+  }
+  if (c->object == nullptr && c->grantor != nullptr) node->granted_by = Role(c->grantor);
   return node;
 }
 
 ast::StatementPtr TreeBuilder::Revoke(P::RevokeStatementContext* c) {
   auto node = MakeNode<ast::GrantStatement>(Pos(c));
   node->revoke = true;
-  node->option_only = c->only != nullptr;
+  const bool of_roles = c->code == nullptr && c->object == nullptr;
+  if (Is(c->only, P::K_INHERIT) || Is(c->only, P::K_SET)) {
+    if (!of_roles) FailNear(c->only);
+    node->options_off.push_back(Text(c->only));
+  } else {
+    node->option_only = c->only != nullptr;
+  }
+  if (of_roles && c->grantor != nullptr) node->granted_by = Role(c->grantor);
   node->privileges = Privileges(c->privileges);
   node->behavior = Behavior(c->behavior);
   if (c->code != nullptr) {

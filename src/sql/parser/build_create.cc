@@ -40,6 +40,22 @@ ast::StatementPtr TreeBuilder::CreateLanguage(P::CreateLanguageContext* c, bool 
   return node;
 }
 
+ast::StatementPtr TreeBuilder::AlterExtension(P::AlterExtensionContext* c, int position) {
+  if (c->schema != nullptr) {
+    auto node = MakeNode<ast::SetSchemaStatement>(position);
+    node->object = ast::ObjectType::kExtension;
+    node->name.name = Word(c->name);
+    node->name.position = Pos(c->name);
+    node->schema = Word(c->schema);
+    return node;
+  }
+  auto node = MakeNode<ast::CreateExtensionStatement>(position);
+  node->update = true;
+  node->name = Word(c->name);
+  node->version = c->version != nullptr ? Text(c->version) : OptionalWord(c->word);
+  return node;
+}
+
 ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
   ast::Persistence persistence = ast::Persistence::kPermanent;
   if (c->persistence != nullptr) {

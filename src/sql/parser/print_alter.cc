@@ -1,3 +1,5 @@
+#include <utility>
+
 #include "absl/strings/ascii.h"
 #include "sql/parser/sql_printer.h"
 
@@ -263,6 +265,7 @@ void SqlPrinter::Node(const ast::GrantStatement& n) {
   const std::string_view option = n.object.has_value() ? "GRANT OPTION" : "ADMIN OPTION";
   out_ += n.revoke ? "REVOKE " : "GRANT ";
   if (n.option_only) Add(option, " FOR ");
+  if (n.revoke && !n.options_off.empty()) Add(n.options_off[0], " OPTION FOR ");
   Join(n.privileges, [this](const ast::GrantStatement::Privilege& privilege) {
     // A privilege's words are keywords, a role's name is an identifier; both read back alike.
     const bool word = privilege.name == "all" || privilege.name == "select" ||
@@ -277,7 +280,17 @@ void SqlPrinter::Node(const ast::GrantStatement& n) {
   GrantObject(n);
   out_ += n.revoke ? " FROM " : " TO ";
   Identifiers(n.roles);
-  if (n.with_option) Add(" WITH ", option);
+  std::string_view separator = " WITH ";
+  if (n.with_option) Add(std::exchange(separator, ", "), option);
+  if (!n.revoke) {
+    for (const std::string& name : n.options_on) Add(std::exchange(separator, ", "), name, " TRUE");
+    for (const std::string& name : n.options_off)
+      Add(std::exchange(separator, ", "), name, " FALSE");
+  }
+  if (!n.granted_by.empty()) {
+    Add(" GRANTED BY ");
+    Identifier(n.granted_by);
+  }
   Behavior(n.behavior);
 }
 

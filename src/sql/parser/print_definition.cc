@@ -365,6 +365,13 @@ void SqlPrinter::Node(const ast::CreateSequenceStatement& n) {
 }
 
 void SqlPrinter::Node(const ast::CreateExtensionStatement& n) {
+  if (n.update) {
+    Add("ALTER EXTENSION ");
+    Identifier(n.name);
+    Add(n.version.empty() ? " UPDATE" : " UPDATE TO ");
+    if (!n.version.empty()) Identifier(n.version);
+    return;
+  }
   out_ += n.if_not_exists ? "CREATE EXTENSION IF NOT EXISTS " : "CREATE EXTENSION ";
   Identifier(n.name);
   if (!n.schema.empty()) {

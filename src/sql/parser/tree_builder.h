@@ -254,6 +254,7 @@ class TreeBuilder {
   ast::StatementPtr AlterCollation(P::AlterCollationContext* c);
   ast::AlterTableAction FieldAction(P::FieldActionContext* c);
   ast::StatementPtr Drop(P::DropStatementContext* c);
+  ast::StatementPtr AlterExtension(P::AlterExtensionContext* c, int position);
   ast::StatementPtr DropExtension(P::DropExtensionContext* c, int position);
   ast::StatementPtr DropCollation(P::DropCollationContext* c, int position);
   ast::StatementPtr Grant(P::GrantStatementContext* c);

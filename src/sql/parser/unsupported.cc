@@ -59,12 +59,6 @@ constexpr Clause kClauses[] = {
     {"alter", "table", {"set", "access", "method"}, "ALTER TABLE SET ACCESS METHOD"},
     {"vacuum", "", {"only"}, "VACUUM ONLY"},
     {"analyze", "", {"only"}, "ANALYZE ONLY"},
-    {"grant", "", {"with", "inherit"}, "WITH INHERIT in a grant of a role"},
-    {"grant", "", {"with", "set"}, "WITH SET in a grant of a role"},
-    {"grant", "", {"with", "admin", "true"}, "WITH ADMIN TRUE in a grant of a role"},
-    {"grant", "", {"with", "admin", "false"}, "WITH ADMIN FALSE in a grant of a role"},
-    {"revoke", "inherit", {"option", "for"}, "REVOKE INHERIT OPTION"},
-    {"revoke", "set", {"option", "for"}, "REVOKE SET OPTION"},
     {"", "", {"collation", "for"}, "COLLATION FOR"},
 };
 
@@ -156,7 +150,7 @@ class Finder {
   // Statements of which the grammar has the plain form. Any other form is unsupported.
   bool IsPartlySupported() const {
     return (Word(0) == "create" && Word(ObjectAt()) == "language") ||
-           (Word(0) == "drop" && Word(1) == "extension");
+           ((Word(0) == "drop" || Word(0) == "alter") && Word(1) == "extension");
   }
 
   // FOREIGN KEY (a, PERIOD b) REFERENCES.

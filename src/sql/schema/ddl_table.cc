@@ -337,7 +337,9 @@ DdlRow Row(const ast::AlterSequenceStatement& s) {
 }
 
 DdlRow Row(const ast::RefreshStatement& s) {
-  return Alters("REFRESH MATERIALIZED VIEW", Run<Refresh>, s.name, Lookup::kRelation, kFirst);
+  DdlRow row = Alters("REFRESH MATERIALIZED VIEW", Run<Refresh>, s.name, Lookup::kRelation, kFirst);
+  row.privileges = {need::OnRelation{s.name, kToMaintain}};
+  return row;
 }
 
 DdlRow Row(const ast::TruncateStatement& s) {
@@ -460,8 +462,11 @@ DdlRow Row(const ast::CreateSchemaStatement& s) {
 }
 
 DdlRow Row(const ast::CreateExtensionStatement& s) {
-  const Needs needs(need::ToCreateExtension{s.name});
-  return {"CREATE EXTENSION",
+  ObjectRef extension{ObjectKind::kExtension};
+  extension.name.name = s.name;
+  const Needs needs = s.update ? Needs(need::OwnerOfObject{std::move(extension)})
+                               : Needs(need::ToCreateExtension{s.name});
+  return {s.update ? "ALTER EXTENSION" : "CREATE EXTENSION",
           Run<CreateExtension>,
           needs,
           kLast,

@@ -75,6 +75,7 @@ struct SchemaContext {
   bool last = true;
   bool alone = true;                     // the statement is all that its transaction does
   ClusterFormat format = kNewestFormat;  // of the cluster; it limits what may be stored
+  int64_t postgres_version = 0;          // see RoleRules::Caller
   SubscriptionWork subscription = SubscriptionWork::kNone;
   EvalContext* eval = nullptr;
   SequenceSource* sequences = nullptr;  // for defaults of rows that are there

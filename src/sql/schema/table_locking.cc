@@ -28,7 +28,7 @@ Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context) {
   context->met_tables.insert(id);
   if (context->locking != TableLocking::kFirst) co_return SqlStatus();
   // A statement that is about to be refused must not hold up the table's writers.
-  constexpr Privileges kEnough[] = {0, privilege::kTruncate, privilege::kReferences};
+  constexpr Privileges kEnough[] = {kToMaintain, privilege::kTruncate, privilege::kReferences};
   for (const Privileges enough : kEnough) {
     const SqlStatus allowed = co_await CheckMayChange(relation, enough, context);
     if (allowed.has_value()) co_return co_await context->locker->LockNow(id);

@@ -180,6 +180,16 @@ std::string EncodeRole(const RoleDescriptor& role) {
     w.Varint(membership.grantor);
     w.Bool(membership.admin);
   }
+  // The rest is of cluster format 8, and is left out if it has the defaults.
+  const bool has_options = std::ranges::any_of(
+      role.member_of, [](const Membership& one) { return one.inherit.has_value() || !one.set; });
+  if (!has_options && role.role_power == RolePower::kUnrecorded) return w.Take();
+  w.U8(static_cast<uint8_t>(role.role_power));
+  for (const Membership& membership : role.member_of) {
+    w.Bool(membership.inherit.has_value());
+    if (membership.inherit.has_value()) w.Bool(*membership.inherit);
+    w.Bool(membership.set);
+  }
   return w.Take();
 }
 
@@ -202,6 +212,13 @@ std::optional<RoleDescriptor> DecodeRole(std::string_view bytes) {
     membership.admin = r.Bool();
     return membership;
   });
+  if (r.AtEnd()) return role;
+  role.role_power = static_cast<RolePower>(r.U8());
+  r.Require(role.role_power <= RolePower::kAdministered);
+  for (Membership& membership : role.member_of) {
+    if (r.Bool()) membership.inherit = r.Bool();
+    membership.set = r.Bool();
+  }
   return Whole(r, std::move(role));
 }
 

@@ -61,8 +61,9 @@ SqlResult<std::vector<AskedRole>> AskedRoles(std::string_view text) {
   std::vector<AskedRole> out;
   for (const auto& [word, option] : Split(text)) {
     const bool usage = absl::EqualsIgnoreCase(word, "usage");
-    if (!usage && !absl::EqualsIgnoreCase(word, "member")) return Unrecognized(word);
-    out.push_back({usage, option});
+    const bool set = absl::EqualsIgnoreCase(word, "set");
+    if (!usage && !set && !absl::EqualsIgnoreCase(word, "member")) return Unrecognized(word);
+    out.push_back({usage, option, set});
   }
   return out;
 }

@@ -15,8 +15,9 @@ struct AskedPrivilege {
   bool grantable = false;
 };
 struct AskedRole {
-  bool usage = false;  // else membership
+  bool usage = false;
   bool admin = false;
+  bool set = false;  // with none of them: membership
 };
 
 // `kind` is that of SystemCatalog::PrivilegeQuestion. 22023 for what objects of the kind have not.

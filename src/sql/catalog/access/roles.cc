@@ -13,6 +13,16 @@
 namespace steno::sql {
 namespace {
 
+struct LaterRole {
+  DescriptorId id;
+  const char* name;
+  int version;
+};
+constexpr LaterRole kLaterRoles[] = {{4550, "pg_use_reserved_connections", 16},
+                                     {kCreateSubscriptionRole, "pg_create_subscription", 16},
+                                     {kMaintainRole, "pg_maintain", 17},
+                                     {6392, "pg_signal_autovacuum_worker", 18}};
+
 std::vector<RoleDescriptor> PredefinedRoles() {
   RoleDescriptor root;
   root.id = kRootRoleId;
@@ -42,6 +52,11 @@ std::vector<RoleDescriptor> PredefinedRoles() {
     }
     out.push_back(std::move(role));
   }
+  for (const LaterRole& later : kLaterRoles) {
+    RoleDescriptor& role = out.emplace_back();
+    role.id = later.id;
+    role.name = later.name;
+  }
   return out;
 }
 
@@ -59,6 +74,11 @@ Privileges GrantableItself(DescriptorId role, const Acl& acl) {
 }
 
 }  // namespace
+
+int FirstVersionOfRole(DescriptorId role) {
+  const auto* const later = std::ranges::find(kLaterRoles, role, &LaterRole::id);
+  return later == std::end(kLaterRoles) ? kOldestRoleVersion : later->version;
+}
 
 Roles::Roles(StoredRoles stored) : stored_(std::move(stored)) {
   for (RoleDescriptor& role : PredefinedRoles()) roles_[role.id] = std::move(role);
@@ -86,15 +106,17 @@ bool Roles::IsSuperuser(DescriptorId role) const {
   return found != nullptr && found->superuser;
 }
 
-bool Roles::Reaches(DescriptorId role, DescriptorId of, bool by_inheritance) const {
+bool Roles::Reaches(DescriptorId role, DescriptorId of, Path path) const {
   if (role == of) return true;
   std::set<DescriptorId> known = {role};
   std::vector<DescriptorId> open = {role};
   while (!open.empty()) {
     const RoleDescriptor* const one = Find(open.back());
     open.pop_back();
-    if (one == nullptr || (by_inheritance && !one->inherits)) continue;
+    if (one == nullptr) continue;
     for (const Membership& membership : one->member_of) {
+      if (path == Path::kInherit && !membership.inherit.value_or(one->inherits)) continue;
+      if (path == Path::kSet && !membership.set) continue;
       if (membership.role == of) return true;
       if (known.insert(membership.role).second) open.push_back(membership.role);
     }
@@ -103,17 +125,21 @@ bool Roles::Reaches(DescriptorId role, DescriptorId of, bool by_inheritance) con
 }
 
 bool Roles::IsMember(DescriptorId role, DescriptorId of) const {
-  return IsSuperuser(role) || Reaches(role, of, /*by_inheritance=*/false);
+  return IsSuperuser(role) || Reaches(role, of, Path::kAnyGrant);
+}
+
+bool Roles::MayBecome(DescriptorId role, DescriptorId other) const {
+  return IsSuperuser(role) || Reaches(role, other, Path::kSet);
 }
 
 bool Roles::Inherits(DescriptorId role, DescriptorId of) const {
-  return IsSuperuser(role) || Reaches(role, of, /*by_inheritance=*/true);
+  return IsSuperuser(role) || Reaches(role, of, Path::kInherit);
 }
 
 std::set<DescriptorId> Roles::WithMembers(DescriptorId role) const {
   std::set<DescriptorId> members = {role};
   for (const auto& [id, other] : roles_) {
-    if (Reaches(id, role, /*by_inheritance=*/false)) members.insert(id);
+    if (Reaches(id, role, Path::kAnyGrant)) members.insert(id);
   }
   return members;
 }
@@ -123,7 +149,7 @@ bool Roles::Administers(DescriptorId role, DescriptorId of) const {
   for (const auto& [id, other] : roles_) {
     for (const Membership& membership : other.member_of) {
       const bool admin = membership.role == of && membership.admin;
-      if (admin && Reaches(role, id, /*by_inheritance=*/false)) return true;
+      if (admin && Reaches(role, id, Path::kAnyGrant)) return true;
     }
   }
   return false;
@@ -146,7 +172,7 @@ Roles::Grantor Roles::BestGrantor(DescriptorId role, DescriptorId owner, const A
   if (Inherits(role, owner)) return {owner, wanted};
   Grantor best{role, GrantableItself(role, acl) & wanted};
   for (const auto& [id, other] : roles_) {
-    if (!Reaches(role, id, /*by_inheritance=*/true)) continue;
+    if (!Reaches(role, id, Path::kInherit)) continue;
     const Privileges may = GrantableItself(id, acl) & wanted;
     if (std::popcount(may) > std::popcount(best.may)) best = {id, may};
   }

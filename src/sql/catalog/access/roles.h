@@ -31,13 +31,26 @@ inline constexpr DescriptorId kCheckpointRole = 4544;
 inline constexpr DescriptorId kDatabaseOwnerRole = 6171;
 inline constexpr DescriptorId kReadAllDataRole = 6181;
 inline constexpr DescriptorId kWriteAllDataRole = 6182;
+// Roles that PostgreSQL 16 and 17 added.
+inline constexpr DescriptorId kCreateSubscriptionRole = 6304;
+inline constexpr DescriptorId kMaintainRole = 6337;
 
+inline constexpr int kOldestRoleVersion = 15;
+// The first version of PostgreSQL that has this predefined role; kOldestRoleVersion for all others.
+int FirstVersionOfRole(DescriptorId role);
+
+// One grant of a role.
 struct Membership {
   DescriptorId role = 0;
   DescriptorId grantor = kRootRoleId;
   bool admin = false;
+  std::optional<bool> inherit = std::nullopt;  // none: as the member's attribute INHERIT says
+  bool set = true;                             // it allows SET ROLE
   friend bool operator==(const Membership&, const Membership&) = default;
 };
+
+// The roles that CREATEROLE reached in the session that gave it: see role_rules.h.
+enum class RolePower : uint8_t { kUnrecorded = 0, kAll = 1, kAdministered = 2 };
 
 struct RoleDescriptor {
   DescriptorId id = 0;
@@ -54,6 +67,7 @@ struct RoleDescriptor {
   // Micros since 2000, until when the password is good; the largest and smallest are infinity.
   std::optional<int64_t> valid_until;
   std::vector<Membership> member_of;
+  RolePower role_power = RolePower::kUnrecorded;
 
   friend bool operator==(const RoleDescriptor&, const RoleDescriptor&) = default;
 };
@@ -101,8 +115,10 @@ class Roles {
   const StoredRoles& stored() const { return stored_; }
 
   bool IsSuperuser(DescriptorId role) const;
-  // Whether it may become the other, by SET ROLE.
+  // Directly or not, and whatever the options of the grants are.
   bool IsMember(DescriptorId role, DescriptorId of) const;
+  // Whether it may become the other, by SET ROLE.
+  bool MayBecome(DescriptorId role, DescriptorId other) const;
   // Whether it has what the other has without that.
   bool Inherits(DescriptorId role, DescriptorId of) const;
   // Returns the role and its direct and indirect members.
@@ -133,7 +149,8 @@ class Roles {
   std::optional<Acl> AclOfNew(DescriptorId owner, DescriptorId schema, ObjectClass object) const;
 
  private:
-  bool Reaches(DescriptorId role, DescriptorId of, bool by_inheritance) const;
+  enum class Path { kAnyGrant, kInherit, kSet };
+  bool Reaches(DescriptorId role, DescriptorId of, Path path) const;
   DescriptorId OwnerOfDatabaseOf(DescriptorId place) const;
 
   StoredRoles stored_;

@@ -11,8 +11,11 @@
 
 namespace steno::sql {
 
+inline int ReportedVersion(const FunctionHost& session) {
+  return std::stoi(session.setting("steno.postgres_version").value_or("15"));
+}
 inline bool ReportsVersion18(const FunctionHost& session) {
-  return session.setting("steno.postgres_version").value_or("") >= "18";
+  return ReportedVersion(session) >= 18;
 }
 
 // pg_dump leaves out exactly the default name, so it is not cut to the length of a name.

@@ -1,10 +1,12 @@
 // Who may do what: roles, memberships, privileges and policies, in pg_catalog and
 // information_schema.
 #include <algorithm>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
@@ -23,9 +25,14 @@ Datum Oids(const std::vector<DescriptorId>& ids) {
   return Datum::FromArray(ArrayValue::Of(TypeId::kOid, std::move(elements)));
 }
 
+// A predefined role of a later version than the session's is listed only if it has members.
 template <typename Fn>
 void ForEachRole(const VirtualContext& context, Fn fn) {
-  for (const auto& [id, role] : context.snapshot.roles->all()) fn(role);
+  const Roles& roles = *context.snapshot.roles;
+  const int version = ReportedVersion(context.session);
+  for (const auto& [id, role] : roles.all()) {
+    if (FirstVersionOfRole(id) <= version || roles.WithMembers(id).size() > 1) fn(role);
+  }
 }
 
 // The columns that pg_roles and pg_authid share. Verifiers are shown to nobody.
@@ -111,14 +118,17 @@ void FillGroups(const VirtualContext& context, RowMaker& row) {
 
 void FillMembers(const VirtualContext& context, RowMaker& row) {
   ForEachRole(context, [&](const RoleDescriptor& role) {
+    std::set<DescriptorId> groups;
     for (const Membership& membership : role.member_of) {
-      row.Int("oid", DefaultOid(role.id, membership.role))
+      const bool is_first = groups.insert(membership.role).second;
+      const DescriptorId part = is_first ? membership.role : ~membership.role * membership.grantor;
+      row.Int("oid", DefaultOid(role.id, part))
           .Int("roleid", membership.role)
           .Int("member", role.id)
           .Int("grantor", membership.grantor)
           .Bool("admin_option", membership.admin)
-          .Bool("inherit_option", role.inherits)
-          .Bool("set_option", true)
+          .Bool("inherit_option", membership.inherit.value_or(role.inherits))
+          .Bool("set_option", membership.set)
           .Emit();
     }
   });

@@ -229,16 +229,21 @@ void FillNamespace(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId relation,
+// Since PostgreSQL 17, the default statistics target is NULL.
+RowMaker& WithStatisticsTarget(const VirtualContext& context, int64_t before_17, RowMaker& row) {
+  return ReportedVersion(context.session) < 17 ? row.Int("attstattarget", before_17) : row;
+}
+
+void EmitAttribute(const VirtualContext& context, RowMaker& row, DescriptorId relation,
                    int64_t number, const ColumnDescriptor& column, bool in_index,
                    Datum acl = Datum::Null(), bool inherited = false) {
   const TypeInfo* info = FindType(column.type.id);
   const bool identity = column.identity != 0 && !in_index;
-  row.Int("attrelid", relation)
+  WithStatisticsTarget(context, -1, row)
+      .Int("attrelid", relation)
       .Text("attname", column.name)
       .Int("atttypid",
            column.domain != 0 ? column.domain : static_cast<int64_t>(Uncollated(column.type.id)))
-      .Int("attstattarget", -1)
       .Int("attlen", info == nullptr ? -1 : info->length)
       .Int("attnum", number)
       .Int("attndims", IsTrueArray(column.type.id) ? 1 : 0)
@@ -253,7 +258,7 @@ void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId 
       .Bool("attislocal", !inherited)
       .Int("attinhcount", inherited ? 1 : 0)
       .Set("attacl", std::move(acl))
-      .Int("attcollation", CollationOidOf(snapshot, column.type.id, column.collation))
+      .Int("attcollation", CollationOidOf(context.snapshot, column.type.id, column.collation))
       .Emit();
 }
 
@@ -264,8 +269,10 @@ DescriptorId ShownDomainOf(const VirtualContext& context, const ViewDescriptor::
 }
 
 // Tools such as pg_dump rely on attnums without gaps.
-void EmitDroppedAttribute(RowMaker& row, DescriptorId relation, uint32_t number) {
-  row.Int("attrelid", relation)
+void EmitDroppedAttribute(const VirtualContext& context, RowMaker& row, DescriptorId relation,
+                          uint32_t number) {
+  WithStatisticsTarget(context, 0, row)
+      .Int("attrelid", relation)
       .Text("attname", "........pg.dropped." + std::to_string(number) + "........")
       .Int("attlen", -1)
       .Int("attnum", number)
@@ -288,25 +295,25 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
     uint32_t next = 1;
     for (const ColumnDescriptor& column : table.columns) {
       if (!IsShown(column)) continue;
-      for (; next < column.id; ++next) EmitDroppedAttribute(row, table.id, next);
+      for (; next < column.id; ++next) EmitDroppedAttribute(context, row, table.id, next);
       next = column.id + 1;
       // Older clients take any letter but "s" for a plain default.
       if (column.computed)
         row.Text("attgenerated",
                  column.is_virtual && ReportsVersion18(context.session) ? "v" : "s");
-      EmitAttribute(context.snapshot, row, table.id, column.id, column, false,
-                    acl_of(table.id, column.id), table.partition_of != 0);
+      EmitAttribute(context, row, table.id, column.id, column, false, acl_of(table.id, column.id),
+                    table.partition_of != 0);
     }
     for (const IndexDescriptor& index : table.indexes) {
       if (!IsShown(table, index)) continue;
       int64_t number = 0;
       for (const IndexColumn& part : index.columns) {
         const auto ordinal = static_cast<size_t>(table.OrdinalOf(part.column_id));
-        EmitAttribute(context.snapshot, row, index.oid, ++number, table.columns[ordinal], true);
+        EmitAttribute(context, row, index.oid, ++number, table.columns[ordinal], true);
       }
       for (const uint32_t id : index.included) {
         const auto ordinal = static_cast<size_t>(table.OrdinalOf(id));
-        EmitAttribute(context.snapshot, row, index.oid, ++number, table.columns[ordinal], true);
+        EmitAttribute(context, row, index.oid, ++number, table.columns[ordinal], true);
       }
     }
   });
@@ -319,7 +326,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       column.default_expr = from.default_expr;
       column.domain = ShownDomainOf(context, from);
       ++number;
-      EmitAttribute(context.snapshot, row, view.id, number, column, false,
+      EmitAttribute(context, row, view.id, number, column, false,
                     acl_of(view.id, static_cast<uint32_t>(number)));
     }
   });
@@ -330,7 +337,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       column.name = field.name;
       column.type = field.type;
       column.domain = field.domain;
-      EmitAttribute(context.snapshot, row, type.id, ++number, column, false);
+      EmitAttribute(context, row, type.id, ++number, column, false);
     }
   });
   ForEachSequence(context, [&](const SequenceDescriptor& sequence) {
@@ -342,7 +349,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       column.name = name;
       column.type = Type{type};
       column.not_null = true;
-      EmitAttribute(context.snapshot, row, sequence.id, ++number, column, false);
+      EmitAttribute(context, row, sequence.id, ++number, column, false);
     }
   });
 }

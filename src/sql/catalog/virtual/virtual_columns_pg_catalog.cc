@@ -22,7 +22,7 @@ constexpr VirtualColumns kTables[] = {
      " amproc regproc!"},
     {"pg_attrdef", 2604, "oid oid!, adrelid oid!, adnum int2!, adbin pg_node_tree!"},
     {"pg_attribute", 1249,
-     "attrelid oid!, attname name!, atttypid oid!, attstattarget int4!, attlen int2!, attnum "
+     "attrelid oid!, attname name!, atttypid oid!, attstattarget int4, attlen int2!, attnum "
      "int2!, attndims int4!, attcacheoff int4!, atttypmod int4!, attbyval bool!, attalign "
      "char!, attstorage char!, attcompression char!, attnotnull bool!, atthasdef bool!, "
      "atthasmissing bool!, attidentity char!, attgenerated char!, attisdropped bool!, "

@@ -482,7 +482,9 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
   const DescriptorId all = AllSchemasOf(context->scope.database_id);
   if (schemas.empty()) schemas.push_back(all);
   for (const DescriptorId owner : owners) {
-    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
+    if (!roles->Inherits(context->scope.user, owner)) {
+      CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
+    }
     CO_ASSIGN_OR_RETURN(auto defaults, co_await DefaultsToChange(owner, context));
     for (const DescriptorId schema : schemas) {
       // For all schemas the list is what holds; for one it is what comes on top.

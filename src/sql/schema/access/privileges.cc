@@ -110,10 +110,19 @@ Task<SqlStatus> CheckOwns(Relation relation, std::string what, SchemaContext* co
   co_return co_await CheckActsAs(OwnerOf(relation), std::move(what), context);
 }
 
+Task<SqlResult<bool>> MaintainsAll(SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  co_return roles->Inherits(context->scope.user, kMaintainRole);
+}
+
 Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaContext* context) {
   const DescriptorId user = context->scope.user;
   if (user == kRootRoleId) co_return SqlStatus();
-  if (enough == 0) {
+  if (enough == kToMaintain) {
+    CO_ASSIGN_OR_RETURN(const bool maintains, co_await MaintainsAll(context));
+    if (maintains) co_return SqlStatus();
+  }
+  if (enough == 0 || enough == kToMaintain) {
     const std::string what = Describe(relation);
     co_return co_await CheckOwns(std::move(relation), what, context);
   }
@@ -171,9 +180,9 @@ Task<SqlStatus> CheckIsSuperuser(std::string denial, SchemaContext* context) {
 }
 
 SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role) {
-  if (roles.IsMember(user, role)) return {};
-  return errors::InsufficientPrivilege(
-      fmt::format("must be member of role \"{}\"", roles.NameOf(role)));
+  if (roles.MayBecome(user, role)) return {};
+  const char* const lacks = roles.IsMember(user, role) ? "able to SET ROLE" : "member of role";
+  return errors::InsufficientPrivilege(fmt::format("must be {} \"{}\"", lacks, roles.NameOf(role)));
 }
 
 Task<SqlResult<bool>> MayShowValues(const TableDescriptor* table, SchemaContext* context) {

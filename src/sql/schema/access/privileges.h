@@ -37,6 +37,10 @@ SqlResult<std::vector<DescriptorId>> FindRoles(const Roles& roles, const ast::Na
 Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> work,
                            SchemaContext* context);
 
+// Whether the user has the privileges of pg_maintain.
+Task<SqlResult<bool>> MaintainsAll(SchemaContext* context);
+// As `enough`: that will do in place of ownership. No grant has this bit.
+inline constexpr Privileges kToMaintain = Privileges{1} << privilege::kCount;
 // 42501 unless the user owns the relation or, where `enough` is not zero, has that privilege on it.
 Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaContext* context);
 // The same for what goes with a relation; `what`: "index i".

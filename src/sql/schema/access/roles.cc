@@ -1,14 +1,16 @@
-// CREATE, ALTER and DROP ROLE, and who is a member of whom.
+// CREATE, ALTER and DROP ROLE.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "auth/verifier.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/objects/event_triggers.h"
+#include "sql/schema/access/memberships.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/database/publications.h"
@@ -125,104 +127,58 @@ class RoleOptionReader {
   std::set<std::string> said_;
 };
 
-bool MayMakeRoles(const Roles& roles, DescriptorId user) {
-  const RoleDescriptor* const role = roles.Find(user);
-  return roles.IsSuperuser(user) || (role != nullptr && role->creates_roles);
+// Since PostgreSQL 16 a role can give these if it has them.
+constexpr std::pair<const char*, bool RoleDescriptor::*> kPassedAttributes[] = {
+    {"createdb", &RoleDescriptor::creates_databases},
+    {"replication", &RoleDescriptor::replicates},
+    {"bypassrls", &RoleDescriptor::bypasses_rows}};
+
+SqlError RefusedOnRole(std::string_view verb, std::string detail) {
+  return Refused(fmt::format("permission denied to {} role", verb)).WithDetail(std::move(detail));
 }
 
-struct Joining {
-  std::vector<DescriptorId> groups;
-  std::vector<DescriptorId> members;
-  bool leaves = false;       // REVOKE
-  bool option_only = false;  // ADMIN OPTION FOR
-  bool admin = false;
-};
-
-// 42501 for who may not say who is in the role.
-SqlStatus CheckAdministers(const Roles& roles, DescriptorId user, DescriptorId group) {
-  if (roles.IsSuperuser(group) && !roles.IsSuperuser(user)) {
-    return Refused("must be superuser to alter superusers");
-  }
-  if (MayMakeRoles(roles, user) || roles.Administers(user, group)) return {};
-  return Refused(fmt::format("must have admin option on role \"{}\"", roles.NameOf(group)));
+SqlError LacksAttribute(std::string_view verb, const char* attribute) {
+  return RefusedOnRole(
+      verb, fmt::format("Only a role that has the attribute {} may {} it.",
+                        absl::AsciiStrToUpper(attribute), verb == "create" ? "give" : "change"));
 }
 
-SqlStatus Join(const Joining& joining, DescriptorId group, const Roles& roles,
-               SchemaContext* context, RoleDescriptor* member) {
-  if (group == kDatabaseOwnerRole || member->id == kDatabaseOwnerRole) {
-    return errors::Make("0LP01", group == kDatabaseOwnerRole
-                                     ? "role \"pg_database_owner\" cannot have explicit members"
-                                     : "role \"pg_database_owner\" cannot be a member of any role");
-  }
-  const std::string name = roles.NameOf(group);
-  const auto held = std::ranges::find(member->member_of, group, &Membership::role);
-  const bool is_member = held != member->member_of.end();
-  if (joining.leaves) {
-    if (!is_member) {
-      context->notice(
-          "WARNING", errors::Make("01000", fmt::format("role \"{}\" is not a member of role \"{}\"",
-                                                       member->name, name)));
-    } else if (joining.option_only) {
-      held->admin = false;
-    } else {
-      member->member_of.erase(held);
+SqlError LacksAdminOption(std::string_view verb, const RoleDescriptor& role) {
+  return RefusedOnRole(
+      verb, fmt::format("This needs CREATEROLE, and ADMIN OPTION on role \"{}\".", role.name));
+}
+
+SqlStatus MayCreate(const Roles& roles, const RoleRules& rules, const RoleDescriptor& role) {
+  const RoleDescriptor& user = *roles.Find(rules.user());
+  if (user.superuser) return {};
+  if (rules.limited()) {
+    if (role.superuser) return LacksAttribute("create", "superuser");
+    for (const auto& [name, attribute] : kPassedAttributes) {
+      if (role.*attribute && !(user.*attribute)) return LacksAttribute("create", name);
     }
     return {};
   }
-  // A superuser reaches all, but by no membership.
-  std::vector<DescriptorId> open = {group};
-  std::set<DescriptorId> known;
-  while (!open.empty()) {
-    const DescriptorId one = open.back();
-    open.pop_back();
-    if (one == member->id) {
-      return errors::Make(
-          "0LP01", fmt::format("role \"{}\" is a member of role \"{}\"", name, member->name));
-    }
-    const RoleDescriptor* const role = roles.Find(one);
-    if (role == nullptr || !known.insert(one).second) continue;
-    for (const Membership& membership : role->member_of) open.push_back(membership.role);
-  }
-  if (!is_member) {
-    member->member_of.push_back({group, context->scope.user, joining.admin});
-  } else if (joining.admin && !held->admin) {
-    held->admin = true;
-  } else {
-    context->notice("NOTICE", errors::Make("00000", fmt::format("role \"{}\" is already a member "
-                                                                "of role \"{}\"",
-                                                                member->name, name)));
-  }
-  return {};
-}
-
-Task<SqlStatus> ChangeMembers(Joining joining, SchemaContext* context) {
-  for (const DescriptorId group : joining.groups) {
-    CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await RolesOf(context));
-    CO_RETURN_IF_ERROR(CheckAdministers(*roles, context->scope.user, group));
-    for (const DescriptorId id : joining.members) {
-      CO_ASSIGN_OR_RETURN(roles, co_await RolesOf(context));
-      RoleDescriptor member = *roles->Find(id);
-      CO_RETURN_IF_ERROR(Join(joining, group, *roles, context, &member));
-      if (member == *roles->Find(id)) continue;
-      PutRole(context->txn, member);
-      CO_RETURN_IF_ERROR(
-          co_await ChangePrivilegesOf(roles->WithMembers(id), RolesChange::kAdds, context));
-    }
-  }
-  co_return SqlStatus();
-}
-
-SqlStatus MayCreate(const Roles& roles, DescriptorId user, const RoleDescriptor& role) {
-  if (roles.IsSuperuser(user)) return {};
   if (role.superuser) return Refused("must be superuser to create superusers");
   if (role.replicates) return Refused("must be superuser to create replication users");
   if (role.bypasses_rows) return Refused("must be superuser to create bypassrls users");
   return {};
 }
 
-SqlStatus MayAlter(const Roles& roles, DescriptorId user, const RoleDescriptor& role,
+SqlStatus MayAlter(const Roles& roles, const RoleRules& rules, const RoleDescriptor& role,
                    const RoleOptionReader& options) {
+  const DescriptorId user = rules.user();
   if (roles.IsSuperuser(user)) return {};
+  const bool own_password = role.id == user && options.SaysOnly("password");
+  if (rules.limited()) {
+    if (role.superuser || options.Says("superuser")) return LacksAttribute("alter", "superuser");
+    if (own_password) return {};
+    if (!rules.MayManage(roles, role.id)) return LacksAdminOption("alter", role);
+    for (const auto& [name, attribute] : kPassedAttributes) {
+      if (options.Says(name) && !(roles.Find(user)->*attribute))
+        return LacksAttribute("alter", name);
+    }
+    return {};
+  }
   if (role.superuser || options.Says("superuser")) {
     return Refused("must be superuser to alter superuser roles or change superuser attribute");
   }
@@ -230,9 +186,14 @@ SqlStatus MayAlter(const Roles& roles, DescriptorId user, const RoleDescriptor& 
     return Refused("must be superuser to alter replication roles or change replication attribute");
   }
   if (options.Says("bypassrls")) return Refused("must be superuser to change bypassrls attribute");
-  if (MayMakeRoles(roles, user)) return {};
-  if (role.id == user && options.SaysOnly("password")) return {};
+  if (own_password || rules.MayManage(roles, role.id)) return {};
   return Refused("permission denied");
+}
+
+// What is recorded with a role whose attribute CREATEROLE the statement sets or clears.
+RolePower PowerGiven(const RoleDescriptor& role, const RoleRules& rules, ClusterFormat format) {
+  if (!role.creates_roles || format < ClusterFormat::kEighth) return RolePower::kUnrecorded;
+  return rules.limited() ? RolePower::kAdministered : RolePower::kAll;
 }
 
 // Whether plans that were made for the role would be others now.
@@ -251,7 +212,9 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   RoleOptionReader options(&role, context);
   CO_RETURN_IF_ERROR(options.Read(create->options));
   CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await RolesOf(context));
-  CO_RETURN_IF_ERROR(MayCreate(*roles, context->scope.user, role));
+  CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
+  CO_RETURN_IF_ERROR(MayCreate(*roles, rules, role));
+  role.role_power = PowerGiven(role, rules, context->format);
   CO_RETURN_IF_ERROR(CheckName(role.name));
   if (roles->Find(std::string_view(role.name)) != nullptr) {
     co_return errors::DuplicateObject("role", role.name);
@@ -262,15 +225,16 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   SqlStatus done = co_await ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(done);
   CO_ASSIGN_OR_RETURN(roles, co_await RolesOf(context));
-  Joining joins{.members = {role.id}};
+  MembershipChange joins{.members = {role.id}};
   CO_ASSIGN_OR_RETURN(joins.groups, FindRoles(*roles, options.groups, *context));
-  Joining takes{.groups = {role.id}};
+  MembershipChange takes{.groups = {role.id}};
   CO_ASSIGN_OR_RETURN(takes.members, FindRoles(*roles, options.members, *context));
-  Joining appoints{.groups = {role.id}, .admin = true};
+  MembershipChange appoints{.groups = {role.id}, .admin = true};
   CO_ASSIGN_OR_RETURN(appoints.members, FindRoles(*roles, options.admins, *context));
-  for (Joining& joining : std::array{joins, takes, appoints}) {
-    if (joining.groups.empty() || joining.members.empty()) continue;
-    done = co_await ChangeMembers(std::move(joining), context);
+  CO_RETURN_IF_ERROR(co_await GrantToCreator(role.id, rules, context));
+  for (MembershipChange& change : std::array{joins, takes, appoints}) {
+    if (change.groups.empty() || change.members.empty()) continue;
+    done = co_await ChangeMembers(std::move(change), rules, context);
     CO_RETURN_IF_ERROR(done);
   }
   co_return std::string("CREATE ROLE");
@@ -292,9 +256,14 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
     co_return errors::SyntaxError("ALTER ROLE has no list of roles", alter->position)
         .WithHint("Use GRANT and REVOKE.");
   }
-  CO_RETURN_IF_ERROR(MayAlter(*roles, context->scope.user, before, options));
+  CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
+  CO_RETURN_IF_ERROR(MayAlter(*roles, rules, before, options));
+  if (options.Says("createrole")) role.role_power = PowerGiven(role, rules, context->format);
   if (id == kRootRoleId && !(role.superuser && role.logs_in)) {
     co_return errors::FeatureNotSupported("role \"root\" must stay a superuser that may log in");
+  }
+  if (role.superuser && !before.superuser) {
+    CO_RETURN_IF_ERROR(co_await RestrictCreatorsOf(id, context));
   }
   PutRole(context->txn, role);
   Task<SqlStatus> change =
@@ -392,7 +361,8 @@ class Leftovers {
   std::string lines_;
 };
 
-SqlStatus MayDrop(const RoleDescriptor& role, const Roles& roles, const SchemaContext& context) {
+SqlStatus MayDrop(const RoleDescriptor& role, const Roles& roles, const RoleRules& rules,
+                  const SchemaContext& context) {
   if (role.id == context.scope.user || role.id == context.session_user) {
     return errors::Make(sqlstate::kObjectInUse, role.id == context.scope.user
                                                     ? "current user cannot be dropped"
@@ -401,6 +371,7 @@ SqlStatus MayDrop(const RoleDescriptor& role, const Roles& roles, const SchemaCo
   if (role.superuser && !roles.IsSuperuser(context.scope.user)) {
     return Refused("must be superuser to drop superusers");
   }
+  if (!rules.MayManage(roles, role.id)) return LacksAdminOption("drop", role);
   if (role.id != kRootRoleId && !IsPredefined(role.name)) return {};
   return errors::Make(
       sqlstate::kDependentObjectsStillExist,
@@ -469,7 +440,7 @@ Task<ResolvedObject> ResolveRole(const ObjectCommand* command, const ObjectRef* 
 }
 
 SqlStatus MayRename(const RoleDescriptor& role, const std::string& name, const Roles& roles,
-                    const SchemaContext& context) {
+                    const RoleRules& rules, const SchemaContext& context) {
   const DescriptorId user = context.scope.user;
   if (role.id == context.session_user || role.id == user) {
     return errors::FeatureNotSupported(role.id == context.session_user
@@ -482,7 +453,7 @@ SqlStatus MayRename(const RoleDescriptor& role, const std::string& name, const R
   if (roles.Find(std::string_view(name)) != nullptr) return errors::DuplicateObject("role", name);
   if (role.superuser && !roles.IsSuperuser(user))
     return Refused("must be superuser to rename superusers");
-  if (!MayMakeRoles(roles, user)) return Refused("permission denied to rename role");
+  if (!rules.MayManage(roles, role.id)) return Refused("permission denied to rename role");
   return {};
 }
 
@@ -490,13 +461,14 @@ Task<SqlStatus> CheckManagesRole(const ObjectCommand* command, CatalogObject obj
                                  SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   const RoleDescriptor& role = *roles->Find(object.address.id);
-  if (command->verb == ObjectCommand::Verb::kDrop) co_return MayDrop(role, *roles, *context);
+  CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
+  if (command->verb == ObjectCommand::Verb::kDrop) co_return MayDrop(role, *roles, rules, *context);
   if (command->verb == ObjectCommand::Verb::kRename)
-    co_return MayRename(role, command->argument, *roles, *context);
+    co_return MayRename(role, command->argument, *roles, rules, *context);
   const DescriptorId user = context->scope.user;
   if (role.superuser && !roles->IsSuperuser(user)) co_return Refused("must be superuser");
-  if (!MayMakeRoles(*roles, user)) co_return Refused("must have CREATEROLE privilege");
-  co_return SqlStatus();
+  if (rules.MayManage(*roles, role.id)) co_return SqlStatus();
+  co_return Refused(rules.limited() ? "permission denied" : "must have CREATEROLE privilege");
 }
 
 Task<SqlStatus> DropRoles(const ObjectCommand*, CatalogObjects objects, SchemaContext* context) {
@@ -526,24 +498,6 @@ ObjectOperations RoleOperations() {
           .rename = RenameRole,
           .is_shared = true,
           .comment = CommentedObject::Part::kWhole};
-}
-
-Task<SqlResult<std::string>> GrantRoles(const ast::GrantStatement* grant, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  Joining joining{
-      .leaves = grant->revoke, .option_only = grant->option_only, .admin = grant->with_option};
-  ast::Names groups;
-  for (const ast::GrantStatement::Privilege& group : grant->privileges) {
-    if (!group.columns.empty()) {
-      co_return errors::Make("0LP01", "column names cannot be included in GRANT/REVOKE ROLE");
-    }
-    groups.push_back(group.name);
-  }
-  CO_ASSIGN_OR_RETURN(joining.groups, FindRoles(*roles, groups, *context));
-  CO_ASSIGN_OR_RETURN(joining.members, FindRoles(*roles, grant->roles, *context));
-  SqlStatus changed = co_await ChangeMembers(std::move(joining), context);
-  CO_RETURN_IF_ERROR(changed);
-  co_return SchemaStatementTag(*grant);
 }
 
 }  // namespace steno::sql

@@ -14,6 +14,7 @@
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/objects/templates.h"
+#include "sql/schema/access/memberships.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/copy_database.h"
 #include "sql/schema/database/publications.h"
@@ -318,6 +319,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   if (IsTemplate(database)) {
     co_return errors::Make(sqlstate::kWrongObjectType, "cannot drop a template database");
   }
+  CO_RETURN_IF_ERROR(co_await KeepRoleLimitsOf(id, context));
   SqlStatus done = co_await CheckNobodyThere(id, name, drop->force, context);
   CO_RETURN_IF_ERROR(done);
   done = co_await DropReplicationOf(id, name, context);

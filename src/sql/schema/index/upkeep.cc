@@ -34,6 +34,7 @@ class UpkeepTargets {
       if (catalog_ == nullptr) {
         CO_ASSIGN_OR_RETURN(catalog_, co_await context_.catalog->LoadSnapshot(context_.txn));
       }
+      CO_ASSIGN_OR_RETURN(maintains_, co_await MaintainsAll(&context_));
       const bool relation = object == ast::ObjectType::kTable || object == ast::ObjectType::kIndex;
       co_return co_await (relation ? FindOne(object, &name) : FindAll(object, &name.name));
     };
@@ -79,6 +80,7 @@ class UpkeepTargets {
     const auto table = std::ranges::find(catalog_->tables, found->entry.id, &TableDescriptor::id);
     if (table == catalog_->tables.end()) co_return errors::UndefinedTable(Dotted(*name));
     AddWithPartitions(*table, found->entry.index_oid);
+    if (maintains_) co_return SqlStatus();
     std::string what = (index ? "index " : "table ") + name->name;
     co_return co_await CheckOwns(*table, std::move(what), &context_);
   }
@@ -100,10 +102,12 @@ class UpkeepTargets {
       const bool inside = place == database || table->schema_id == place;
       if (table->database_id == database && inside && !IsTemporary(table->id)) Add(table, 0);
     }
+    if (maintains_) co_return SqlStatus();
     co_return co_await CheckPlace(place, std::move(what), 0, &context_);
   }
 
   SchemaContext& context_;
+  bool maintains_ = false;
   std::shared_ptr<const CatalogSnapshot> catalog_;
   std::vector<UpkeepTarget> found_;  // by the attempt that is under way
 };

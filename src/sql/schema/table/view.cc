@@ -442,7 +442,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
 }
 
 Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* refresh, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(auto table, co_await LockTable(refresh->name, context));
+  CO_ASSIGN_OR_RETURN(auto table, co_await LockTable(refresh->name, context, kToMaintain));
   if (!table.has_value()) co_return errors::UndefinedTable(Dotted(refresh->name));
   if (!table->is_materialized_view()) {
     co_return errors::FeatureNotSupported(

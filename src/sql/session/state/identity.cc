@@ -134,7 +134,7 @@ SqlStatus Identity::CheckRole(const Roles& roles, std::string_view setting,
   if (roles.Find(role) == nullptr) {
     return errors::InvalidParameterValue("role \"" + settings_.user_name() + "\" does not exist");
   }
-  if (is_role ? roles.IsMember(own, role) : roles.IsSuperuser(own)) return {};
+  if (is_role ? roles.MayBecome(own, role) : roles.IsSuperuser(own)) return {};
   return errors::InsufficientPrivilege(fmt::format("permission denied to set {} \"{}\"",
                                                    is_role ? "role" : "session authorization",
                                                    roles.NameOf(role)));

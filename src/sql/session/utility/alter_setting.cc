@@ -1,6 +1,8 @@
 // ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
 #include "kv/api/defaults.h"
 #include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/access/role_rules.h"
+#include "sql/session/utility/ddl.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"
@@ -20,15 +22,16 @@ SqlResult<DescriptorId> FindNamed(const Roles& roles, const std::string& name,
 }
 
 SqlStatus CheckMayAlter(const Whom& whom, const ast::AlterSettingStatement& alter,
-                        const Roles& roles, DescriptorId user) {
+                        const Roles& roles, const RoleRules& rules) {
+  const DescriptorId user = rules.user();
   if (roles.IsSuperuser(user)) return {};
   if (whom.role != 0) {
     if (roles.IsSuperuser(whom.role)) {
       return errors::InsufficientPrivilege("must be superuser to alter superusers");
     }
-    const RoleDescriptor* const own = roles.Find(user);
-    if (whom.role == user || (own != nullptr && own->creates_roles)) return {};
-    return errors::InsufficientPrivilege("permission denied");
+    if (whom.role == user || rules.MayManage(roles, whom.role)) return {};
+    return errors::InsufficientPrivilege(rules.limited() ? "permission denied to alter role"
+                                                         : "permission denied");
   }
   if (whom.database == 0) {
     return errors::InsufficientPrivilege("must be superuser to alter settings globally");
@@ -105,11 +108,21 @@ Task<SqlStatus> RunAlterSetting(const ast::AlterSettingStatement* alter, const S
     if (!database.has_value()) co_return errors::UndefinedDatabase(alter->database);
     whom.database = database->id;
   }
-  CO_RETURN_IF_ERROR(CheckMayAlter(whom, *alter, *roles, state->settings().user().id));
   CO_ASSIGN_OR_RETURN(InitialSettings settings,
                       co_await LoadInitialSettings(txn, /*to_change=*/true));
+  const DescriptorId user = state->settings().user().id;
+  const RoleRules rules(*roles, settings,
+                        {user, state->database().id, HighestReportedVersion(state)});
+  CO_RETURN_IF_ERROR(CheckMayAlter(whom, *alter, *roles, rules));
   std::map<std::string, std::string>& values = settings.all[whom];
+  const bool limits_roles = whom.role == 0 && ChoosesLimitedRoles(values);
   CO_RETURN_IF_ERROR(ChangeInitial(*alter->change, &values, state));
+  if (limits_roles && !ChoosesLimitedRoles(values) && !roles->IsSuperuser(user) &&
+      HasLimitsByDatabase(*roles)) {
+    co_return errors::InsufficientPrivilege("must be superuser to lower the version of database " +
+                                            alter->database)
+        .WithDetail("Roles with CREATEROLE would gain power over other roles.");
+  }
   if (values.empty()) settings.all.erase(whom);
   PutInitialSettings(txn, settings);
   co_return SqlStatus();

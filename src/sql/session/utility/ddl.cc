@@ -1,6 +1,7 @@
 // DDL: gives sql/schema the session's transaction and services.
 #include "sql/session/utility/ddl.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -42,6 +43,7 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   context->last = call->is_last_message();
   context->scope = state->Scope();
   context->session_user = state->settings().session_user().id;
+  context->postgres_version = HighestReportedVersion(state);
   context->sequences = &state->calls();
   if (!state->routines().is_running()) context->subscription = state->options().subscription;
 }
@@ -115,6 +117,12 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
 }
 
 }  // namespace
+
+int64_t HighestReportedVersion(SessionState* state) {
+  const kv::ClusterSettings* const cluster = state->services().cluster_settings;
+  const int64_t own = std::stoi(*state->settings().Show(kv::kPostgresVersion.name));
+  return cluster == nullptr ? own : std::max(own, cluster->Get(kv::kPostgresVersion));
+}
 
 Task<SqlStatus> ContinueIndexBuild(IndexBuild build, SessionState* state) {
   std::function<Task<SqlStatus>(SchemaContext*)> work = [&](SchemaContext* context) {

@@ -41,7 +41,7 @@ SqlStatus CheckMayLock(const Relation& relation, LockStrength mode, DescriptorId
                                 : kChanges;
   const Privileges held =
       HeldOnRelation(*roles, user, relation, view->AccessOf(IdOf(relation))).granted;
-  if ((held & enough) != 0 || roles->IsSuperuser(user)) return {};
+  if ((held & enough) != 0 || roles->Inherits(user, kMaintainRole)) return {};
   return errors::InsufficientPrivilege("permission denied for " + std::string(KindOf(relation)) +
                                        " " + NameOf(relation));
 }

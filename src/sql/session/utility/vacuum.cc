@@ -92,7 +92,8 @@ Task<SqlStatus> RunVacuum(const ast::VacuumStatement* vacuum, const StatementCal
                       co_await TablesOf(vacuum, state->database().id, catalog));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->identity().LoadRoles());
   std::erase_if(tables, [&](const TablePtr& table) {
-    if (roles->Inherits(state->settings().user().id, table->owner)) return false;
+    const DescriptorId user = state->settings().user().id;
+    if (roles->Inherits(user, table->owner) || roles->Inherits(user, kMaintainRole)) return false;
     state->notices().Send(
         call->out, "WARNING",
         errors::Make("01000", "skipping \"" + table->name +

@@ -22,7 +22,7 @@ DROP EXTENSION a.b
 unsupported feature='DROP EXTENSION'
 
 parse
-ALTER EXTENSION a UPDATE
+ALTER EXTENSION a ADD TABLE t
 ----
 unsupported feature='ALTER EXTENSION'
 

@@ -27,14 +27,17 @@ constexpr char kRoles[] = R"(
            || coalesce(' VALID UNTIL ' || quote_literal(rolvaliduntil::text), ''), rolcanlogin
       FROM pg_roles WHERE rolname !~ '^pg_' ORDER BY 1)";
 
-// GRANT, and whether Steno's memberships, which are those of PostgreSQL 15, would allow more.
+// One GRANT for each membership, with all that its grants allow. Before PostgreSQL 16 they have no
+// options but ADMIN.
 constexpr char kMemberships[] = R"(
-    SELECT DISTINCT format('GRANT %I TO %I', r.rolname, m.rolname)
-           || CASE WHEN admin_option THEN ' WITH ADMIN OPTION' ELSE '' END,
-           coalesce(to_jsonb(a) ->> 'set_option' = 'false'
-                    OR m.rolinherit AND to_jsonb(a) ->> 'inherit_option' = 'false', false)
+    SELECT format('GRANT %I TO %I', r.rolname, m.rolname) || coalesce(' WITH ' || nullif(concat_ws(
+             ', ', CASE WHEN bool_or(admin_option) THEN 'ADMIN OPTION' END,
+             CASE WHEN bool_or((to_jsonb(a) ->> 'inherit_option')::bool) <> m.rolinherit
+                  THEN 'INHERIT ' || (NOT m.rolinherit)::text END,
+             CASE WHEN NOT bool_or((to_jsonb(a) ->> 'set_option')::bool) THEN 'SET false' END),
+             ''), '')
       FROM pg_auth_members a JOIN pg_roles r ON r.oid = roleid JOIN pg_roles m ON m.oid = member
-     WHERE m.rolname !~ '^pg_' ORDER BY 1)";
+     WHERE m.rolname !~ '^pg_' GROUP BY r.rolname, m.rolname, m.rolinherit ORDER BY 1)";
 
 // {0} is the target database's name, as a literal.
 constexpr char kDatabaseAccess[] = R"(
@@ -146,6 +149,12 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
   std::map<std::string, std::string> existing;
   for (const auto& role : here) existing[role[0]] = role[1];
   ASSIGN_OR_RETURN(const Rows roles, source.Select(kRoles));
+  // A role's CREATEROLE has the reach of the version under which it is given.
+  constexpr char kHasLimitedRoles[] =
+      "SELECT current_setting('server_version_num')::int >= 160000 AND "
+      "EXISTS (SELECT FROM pg_roles WHERE rolcreaterole AND NOT rolsuper)";
+  ASSIGN_OR_RETURN(const std::string limited, source.Value(kHasLimitedRoles));
+  if (limited == "t") plan->statements.emplace_back("SET steno.postgres_version = 16");
   std::vector<std::string> alike;
   for (const auto& role : roles) {
     if (const auto found = existing.find(role[0]); found != existing.end()) {
@@ -172,14 +181,9 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
                      fmt::join(alike, ", ")),
          "They have the same attributes, and get the source roles' privileges"});
   }
+  if (limited == "t") plan->statements.emplace_back("RESET steno.postgres_version");
   ASSIGN_OR_RETURN(const Rows memberships, source.Select(kMemberships));
-  for (const auto& membership : memberships) {
-    if (membership[1] == "t") {
-      plan->omitted.push_back({membership[0], "Steno has no memberships without SET or INHERIT"});
-    } else {
-      plan->statements.push_back(membership[0]);
-    }
-  }
+  for (const auto& membership : memberships) plan->statements.push_back(membership[0]);
   return absl::OkStatus();
 }
 

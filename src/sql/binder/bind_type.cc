@@ -2,6 +2,7 @@
 #include <optional>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/access.h"
@@ -71,6 +72,14 @@ SqlResult<Type> FindRowType(const ast::TypeName& name, CatalogView* view, RowTyp
   return type == nullptr ? Type() : Type{type->type_id()};
 }
 
+// The type of an extension that is in the named schema; kInvalid: there is none.
+SqlResult<Type> FindTypeOfExtension(const ast::Names& names, CatalogView* view) {
+  if (names.size() != 2) return Type();
+  const TypeId id = TypeByName(names[1]).value_or(TypeId::kInvalid);
+  ASSIGN_OR_RETURN(const bool is_there, IsExtensionIn(names[0], ExtensionOfType(id), view));
+  return is_there ? Type{id} : Type();
+}
+
 // Whether a user's type or relation hides the built-in type of this name, which `added_in` added.
 SqlResult<bool> IsBuiltInHidden(const ast::Names& names, ClusterFormat added_in,
                                 CatalogView* view) {
@@ -101,7 +110,7 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   // CHAR as a keyword comes as bpchar: this is the quoted name, of the type of one byte.
   const std::string_view known = base == "char" ? std::string_view("\"char\"") : base;
   std::optional<TypeId> id = system ? TypeByName(known) : std::nullopt;
-  // Extensions are in the schema public.
+  // The types of extensions answer to the schema public, wherever they are.
   if (name.names.size() == 2 && name.names[0] == "public" &&
       IsExtensionType(TypeByName(base).value_or(TypeId::kInvalid))) {
     id = TypeByName(base);
@@ -127,6 +136,9 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   }
   if (type.id == TypeId::kInvalid) {
     ASSIGN_OR_RETURN(type, FindRowType(name, view, rows));
+  }
+  if (type.id == TypeId::kInvalid) {
+    ASSIGN_OR_RETURN(type, FindTypeOfExtension(name.names, view));
   }
   if (type.id == TypeId::kInvalid) return UnknownType(Dotted(name.names)).At(name.position);
   const bool is_domain = domain != nullptr && *domain != nullptr;

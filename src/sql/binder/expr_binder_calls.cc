@@ -6,6 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/collations.h"
 #include "sql/binder/expr/declared_collation.h"
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
@@ -230,17 +231,6 @@ ExprList ExprsOf(const AggregateCall& call) {
   return exprs;
 }
 
-namespace {
-
-// The extension vector has aggregates too.
-bool MayBeOfExtension(const std::string& name) {
-  const auto builtins = FindFunctions(name);
-  return name == "avg" || name == "sum" || name == "gen_random_uuid" ||
-         (!builtins.empty() && builtins[0]->of_extension);
-}
-
-}  // namespace
-
 SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   if (e.name.size() > 2) return Unsupported("functions of other databases are", e.position);
@@ -263,7 +253,9 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     ASSIGN_OR_RETURN(ExprPtr routine, BindRoutineCall(e));
     if (routine != nullptr) return routine;
     // Dumps name extensions' functions where PostgreSQL has them: public.uuid_generate_v4().
-    if (e.name[0] != "public" || !MayBeOfExtension(name)) return NoneInSchema(e);
+    ASSIGN_OR_RETURN(const bool of_extension,
+                     NamesExtensionFunction(e.name[0], name, context_.view));
+    if (!of_extension) return NoneInSchema(e);
     if (FindAggregates(name).empty()) return BindFunction(e, name);
   }
   if (e.name == ast::Names{"grouping"}) return BindGrouping(e);

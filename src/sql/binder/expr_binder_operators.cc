@@ -5,6 +5,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr/user_operators.h"
@@ -37,13 +38,12 @@ SqlResult<std::string> RowOperatorName(const ast::OperatorName& op, int position
   return Unsupported("comparing rows by an operator of another schema is", position);
 }
 
-// The schema public has the operators of extensions alone; other names there find none.
-std::string NameFor(const ast::OperatorName& op, const Expr& left, const Expr& right) {
-  const bool of_extension =
-      op.schema == "public" &&
-      (IsExtensionType(left.type.id) || IsExtensionType(right.type.id) ||
-       std::ranges::any_of(FindOperators(op.name), &FunctionDef::of_extension));
-  const bool found = op.schema.empty() || op.schema == "pg_catalog" || of_extension;
+// Other schemas than pg_catalog have the operators of extensions alone; other names find none.
+SqlResult<std::string> NameFor(const BindContext& context, const ast::OperatorName& op,
+                               const Expr& left, const Expr& right) {
+  if (op.schema.empty() || op.schema == "pg_catalog") return op.name;
+  const std::array<TypeId, 2> types = {left.type.id, right.type.id};
+  ASSIGN_OR_RETURN(const bool found, NamesExtensionOperator(op.schema, op.name, types, context));
   return found ? op.name : op.schema + "." + op.name;
 }
 
@@ -82,9 +82,9 @@ SqlResult<ExprPtr> ExprBinder::BindUnary(const ast::UnaryOp& e) {
   ASSIGN_OR_RETURN(ExprPtr own, UserOperator(&context_, this, &e.op, e.position).Apply({operand}));
   if (own != nullptr) return own;
   const std::array<TypeId, 1> types = {operand->type.id};
-  ASSIGN_OR_RETURN(
-      const ResolvedCall call,
-      ResolveBuiltinOperator(context_, NameFor(e.op, *operand, *operand), types, e.position));
+  ASSIGN_OR_RETURN(const std::string name, NameFor(context_, e.op, *operand, *operand));
+  ASSIGN_OR_RETURN(const ResolvedCall call,
+                   ResolveBuiltinOperator(context_, name, types, e.position));
   ASSIGN_OR_RETURN(operand, CoerceArgument(context_, std::move(operand), call.params[0]));
   return MakeFunction(call.function, Type{call.result}, {std::move(operand)}, e.position);
 }
@@ -113,7 +113,7 @@ SqlResult<ExprPtr> ExprBinder::BindBinary(const ast::BinaryOp& e) {
   ASSIGN_OR_RETURN(ExprPtr own,
                    UserOperator(&context_, this, &e.op, e.position).Apply({left, right}));
   if (own != nullptr) return own;
-  const std::string name = NameFor(e.op, *left, *right);
+  ASSIGN_OR_RETURN(const std::string name, NameFor(context_, e.op, *left, *right));
   return MakeComparison(ExprKind::kFunction, name, std::move(left), std::move(right), e.position);
 }
 
@@ -333,7 +333,7 @@ SqlResult<ExprPtr> ExprBinder::BindQuantified(const ast::QuantifiedExpr& e) {
     }
     ASSIGN_OR_RETURN(array, CoerceArgument(context_, std::move(array), ArrayOf(element)));
   }
-  const std::string name = NameFor(e.op, *left, *array);
+  ASSIGN_OR_RETURN(const std::string name, NameFor(context_, e.op, *left, *array));
   return MakeQuantified(name, std::move(left), std::move(array), e.all, e.position);
 }
 

@@ -75,9 +75,10 @@ struct CommentedObject {
     kConstraint = 3,
     kRoutine = 4,
     kTrigger = 5,
-    kLargeObject = 6,    // of a database
-    kEventTrigger = 16,  // of a database
-    kNameFormat = 64,    // not a comment: see objects/name_formats.h
+    kLargeObject = 6,       // of a database
+    kEventTrigger = 16,     // of a database
+    kNameFormat = 64,       // not a comment: see objects/name_formats.h
+    kExtensionSchema = 65,  // nor this: see objects/extensions.h
   };
   DescriptorId object = 0;
   Part part = Part::kWhole;

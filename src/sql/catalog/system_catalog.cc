@@ -17,12 +17,14 @@
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
@@ -30,7 +32,6 @@
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
-#include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -88,8 +89,7 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegProc:
       case TypeId::kRegProcedure: {
         const bool signature = reg_type == TypeId::kRegProcedure;
-        if (const FunctionDef* f = FunctionWithOid(oid))
-          return ShownName(*f, session_.search_path(), signature);
+        if (const FunctionDef* f = FunctionWithOid(oid)) return ShownName(*f, *this, signature);
         const SystemFunction* const f = FindSystemFunction(oid);
         if (f == nullptr) return NameOfRoutine(oid, signature);
         return std::string(f->name) + (signature ? "(" + ArgumentsOf(*f, ",") + ")" : "");
@@ -141,8 +141,8 @@ class SnapshotCatalog final : public SystemCatalog {
         const bool system = parts.size() == 1 || parts[parts.size() - 2] == "pg_catalog";
         const std::optional<TypeId> type = system ? TypeByName(parts.back()) : std::nullopt;
         if (type.has_value()) return static_cast<uint32_t>(*type);
-        const uint32_t own = OwnTypeOid(parts);
-        if (own != 0) return own;
+        if (const uint32_t own = OwnTypeOid(parts); own != 0) return own;
+        if (const uint32_t other = ExtensionTypeOid(parts, *this); other != 0) return other;
         std::vector<std::string> element = parts;
         const bool array = element.back().ends_with("[]");
         if (array) element.back().resize(element.back().size() - 2);
@@ -154,7 +154,7 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegProc:
       case TypeId::kRegProcedure: {
         if (const Routine* routine = FindRoutine(name)) return routine->oid;
-        if (const FunctionDef* builtin = FindBuiltin(name, parts)) return builtin->oid;
+        if (const FunctionDef* builtin = FindBuiltin(name, parts, *this)) return builtin->oid;
         const size_t dot = name.substr(0, name.find('(')).rfind('.');
         const std::string_view bare = dot == name.npos ? name : name.substr(dot + 1);
         const bool system = dot == name.npos || parts[parts.size() - 2] == "pg_catalog";
@@ -184,9 +184,13 @@ class SnapshotCatalog final : public SystemCatalog {
     return oid < kFirstUserId || definitions().IsVisible(oid);
   }
 
+  ExtensionPlace PlaceOfExtension(std::string_view extension) const override {
+    return FindExtensionPlace(snapshot_, database_id_, extension, session_.search_path());
+  }
+
   bool IsTypeVisible(uint32_t type_oid) const override {
     if (IsExtensionType(TypeId{type_oid}))
-      return std::ranges::count(session_.search_path(), "public") > 0;
+      return PlaceOfExtension(ExtensionOfType(TypeId{type_oid})).visible;
     if (const DescriptorId relation = RelationOfRowType(type_oid)) return IsVisible(relation);
     // An array type is where its elements are.
     const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(TypeId{type_oid})));
@@ -199,7 +203,7 @@ class SnapshotCatalog final : public SystemCatalog {
     const auto it = index_->indexes.find(index_oid);
     if (it == index_->indexes.end()) return std::nullopt;
     return Shown(IndexDefinitionOf(snapshot_, *it->second.first, *it->second.second, column, pretty,
-                                   IsTypeVisible(static_cast<uint32_t>(kVectorType))));
+                                   ExtensionPrefix("vector", *this)));
   }
 
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,
@@ -222,7 +226,8 @@ class SnapshotCatalog final : public SystemCatalog {
     if (none) return std::nullopt;
     return Shown(RoutineTextOf(*all, routine, part, SchemaName(snapshot_, all->schema_id),
                                [this](TypeId type, DescriptorId row_of) {
-                                 return row_of == 0 ? QualifiedType(type) : RowTypeName(row_of);
+                                 return row_of == 0 ? QualifiedType(type, *this)
+                                                    : RowTypeName(row_of);
                                }));
   }
 
@@ -294,6 +299,7 @@ class SnapshotCatalog final : public SystemCatalog {
     return std::ranges::any_of(asked, [&](const AskedRole& one) {
       return one.admin   ? roles.Administers(who, of)
              : one.usage ? roles.Inherits(who, of)
+             : one.set   ? roles.MayBecome(who, of)
                          : roles.IsMember(who, of);
     });
   }
@@ -613,21 +619,14 @@ class SnapshotCatalog final : public SystemCatalog {
 
   // A stored expression with the names that are in it now.
   std::string Shown(const std::string& text) const {
-    const std::string shown =
-        WithCitextShown(text, IsTypeVisible(static_cast<uint32_t>(kCitextType)));
-    return ShownSql(shown, *this);
-  }
-
-  std::string QualifiedType(TypeId id) const {
-    const bool is_hidden = IsExtensionType(id) && !IsTypeVisible(static_cast<uint32_t>(id));
-    return (is_hidden ? "public." : "") + FormatType(id);
+    return ShownSql(WithExtensionNames(text, *this), *this);
   }
 
   std::optional<std::string> TypeNameOf(TypeId id) const {
     if (const auto oid = static_cast<uint32_t>(id); IsBuiltinDomain(oid)) return RowTypeName(oid);
     if (!IsOwnType(id)) {
       if (FindType(id) == nullptr) return std::nullopt;
-      return QualifiedType(id);
+      return QualifiedType(id, *this);
     }
     const std::string name = OwnTypeName(EnumOf(id));
     if (name.empty() || FindType(id) == nullptr) return std::nullopt;

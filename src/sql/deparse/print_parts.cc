@@ -141,7 +141,7 @@ void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   // Where PostgreSQL has them, so that it can restore a dump.
   const bool of_vectors = own == log_.aggregates.end() && bound.aggregate != nullptr &&
                           IsVectorType(bound.aggregate->result);
-  if (of_vectors) out_ += "public.";
+  if (of_vectors) Add(QuoteIdentifier(names_.PlaceOfExtension("vector").schema), ".");
   Add(json                           ? std::string(bound.aggregate->name)
       : own != log_.aggregates.end() ? own->second
                                      : QuoteIdentifier(call.name.back()),

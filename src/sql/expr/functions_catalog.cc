@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "sql/expr/aggregate.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/expr/stored_relations.h"
@@ -89,8 +90,8 @@ Datum GetUserById(CallFrame& f) {
 }
 // It is stored as text.
 Datum GetExpr(CallFrame& f) {
-  const bool citext = CatalogOf(f).IsTypeVisible(static_cast<uint32_t>(kCitextType));
-  const std::string text = ShownSql(WithCitextShown(f.arg(0).as_string(), citext), CatalogOf(f));
+  const std::string text =
+      ShownSql(WithExtensionNames(f.arg(0).as_string(), CatalogOf(f)), CatalogOf(f));
   // The parentheses of a partition bound are syntax, and not those of an expression.
   const bool pretty = f.size > 2 && f.arg(2).as_bool() && !text.starts_with("FOR VALUES ");
   return Datum::String(OnLines(pretty ? PrettyText(text) : text));

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "fmt/format.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/bit_string.h"
@@ -16,6 +17,7 @@
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/encoding.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -87,16 +89,18 @@ Datum SetConfig(CallFrame& f) {
 }
 
 Datum EncodingToChar(CallFrame& f) {
-  // 6 is UTF8 in PostgreSQL's numbering, the only encoding here.
-  return Datum::String(f.arg(0).as_int() == 6 ? "UTF8" : "");
+  const TextEncoding* const encoding = EncodingByNumber(f.arg(0).as_int());
+  return Datum::String(encoding == nullptr ? std::string_view() : encoding->name);
 }
 Datum CharToEncoding(CallFrame& f) {
-  const std::string_view name = f.arg(0).as_string();
-  const bool utf8 = name == "UTF8" || name == "utf8" || name == "UTF-8" || name == "utf-8";
-  return Datum::Int(utf8 ? 6 : -1);
+  const TextEncoding* const encoding = FindEncoding(f.arg(0).as_string());
+  return Datum::Int(encoding == nullptr ? -1 : NumberOfEncoding(*encoding));
 }
-// UTF8 is the only one, on both sides.
-Datum ClientEncoding(CallFrame&) {
+Datum ClientEncoding(CallFrame& f) {
+  if (f.context.session == nullptr) return Datum::String("UTF8");
+  return Datum::String(f.context.session->setting("client_encoding").value_or("UTF8"));
+}
+Datum DatabaseEncoding(CallFrame&) {
   return Datum::String("UTF8");
 }
 Datum False(CallFrame&) {
@@ -279,9 +283,8 @@ Datum FormatTypeFunction(CallFrame& f) {
       if (TypeId{oid} == ArrayOf(type)) return Datum::String(std::string(unlimited) + "[]");
     }
   }
-  if (IsExtensionType(TypeId{oid}) && f.context.catalog != nullptr &&
-      !f.context.catalog->IsTypeVisible(oid)) {
-    return Datum::String("public." + name);
+  if (IsExtensionType(TypeId{oid}) && f.context.catalog != nullptr) {
+    return Datum::String(ExtensionPrefix(ExtensionOfType(TypeId{oid}), *f.context.catalog) + name);
   }
   // Only the catalog knows the domains of information_schema.
   if (FindType(TypeId{oid}) == nullptr && f.context.catalog != nullptr) {
@@ -334,7 +337,7 @@ void AddSessionFunctions(FunctionList* out) {
   out->push_back(Fn("pg_encoding_to_char", {kInt4}, kName, EncodingToChar, kSessionStable));
   out->push_back(Fn("pg_char_to_encoding", {kName}, kInt4, CharToEncoding, kSessionStable));
   out->push_back(Fn("pg_client_encoding", {}, kName, ClientEncoding, kSessionStable));
-  out->push_back(Fn("getdatabaseencoding", {}, kName, ClientEncoding, kSessionStable));
+  out->push_back(Fn("getdatabaseencoding", {}, kName, DatabaseEncoding, kSessionStable));
   out->push_back(Fn("pg_is_in_recovery", {}, kBool, False, Volatility::kVolatile));
   out->push_back(Fn("unique_rowid", {}, kInt8, UniqueRowId, Volatility::kVolatile));
   out->push_back(Fn("steno_name_letter", {kName, kInt4}, kChar, NameLetter));

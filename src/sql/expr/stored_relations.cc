@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "sql/expr/extension_names.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -16,20 +17,24 @@ std::string RoutineMarker(const StoredRoutine& routine, std::string_view name) {
   return ToMarker({Reference::Kind::kRoutine, routine.all, routine.oid, std::string(name)});
 }
 
-std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path,
-                      bool with_types) {
-  const bool hidden = function.of_extension && std::ranges::count(search_path, "public") == 0;
-  const std::string name = (hidden ? "public." : "") + std::string(function.name);
+std::string ShownName(const FunctionDef& function, const RegNames& names, bool with_types) {
+  const std::string_view extension = function.of_extension ? ExtensionOfFunction(function) : "";
+  const std::string name = ExtensionPrefix(extension, names) + std::string(function.name);
   if (!with_types) return name;
   std::string types;
   for (const TypeId type : function.params) types += (types.empty() ? "" : ",") + FormatType(type);
   return name + "(" + types + ")";
 }
 
-const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts) {
+const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts,
+                               const RegNames& names) {
   const std::string schema = parts.size() > 1 ? parts[parts.size() - 2] : "pg_catalog";
   const auto overloads = FindFunctions(parts.back().substr(0, parts.back().find('(')));
-  if (overloads.empty() || (schema != "pg_catalog" && schema != "public")) return nullptr;
+  if (overloads.empty()) return nullptr;
+  if (schema != "pg_catalog" && schema != "public") {
+    const std::string_view extension = ExtensionOfFunction(*overloads[0]);
+    if (extension.empty() || names.PlaceOfExtension(extension).schema != schema) return nullptr;
+  }
   const size_t open = text.find('(');
   if (open == std::string_view::npos) return overloads[0];
   const std::string inside(text.substr(open + 1, text.rfind(')') - open - 1));

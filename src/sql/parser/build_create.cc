@@ -82,8 +82,10 @@ ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
     auto node = MakeNode<ast::CreateExtensionStatement>(0);
     node->if_not_exists = c->extension->exists != nullptr;
     node->name = Word(c->extension->name);
-    for (auto* option : c->extension->extensionOption()) {
-      if (option->colId() != nullptr) node->schema = Word(option->colId());
+    // The parser keeps only what has a label, and the options have none.
+    const size_t last = c->extension->stop->getTokenIndex();
+    for (size_t i = c->extension->name->stop->getTokenIndex() + 1; i < last; ++i) {
+      if (tokens_[i].type == static_cast<int>(P::K_SCHEMA)) node->schema = tokens_[++i].value;
     }
     statement = std::move(node);
   } else if (c->schema != nullptr) {

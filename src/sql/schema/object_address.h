@@ -116,6 +116,9 @@ ObjectOperations SchemaOperations();
 ObjectOperations DatabaseOperations();
 ObjectOperations RoleOperations();
 ObjectOperations ExtensionOperations();
+// For a schema that is dropped: its extensions go with it under CASCADE, and else move to public.
+Task<SqlStatus> ReleaseExtensionsIn(DescriptorId schema, const ObjectCommand* drop,
+                                    SchemaContext* context);
 ObjectOperations PublicationOperations();
 ObjectOperations SubscriptionOperations();
 

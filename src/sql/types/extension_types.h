@@ -1,5 +1,5 @@
-// The built-in types that PostgreSQL has in extensions. The catalog shows them in the schema
-// public, and only where their extension has been created.
+// The built-in types that PostgreSQL has in extensions. The catalog shows them in their
+// extension's schema, and only where their extension has been created.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,7 @@
 #include <charconv>
 
+#include "absl/strings/str_replace.h"
+#include "sql/types/added_types.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -77,7 +79,14 @@ void NumberOut(TypeId type, int64_t number, const FormatSettings& settings, std:
   } else if (IsSearchName(type)) {
     const std::optional<std::string> builtin = SearchNameOf(type, static_cast<uint32_t>(number));
     if (!builtin.has_value()) return RegOut(type, number, settings, out);
-    *out += *builtin;
+    if (number != kUnaccentDictionary || settings.reg_names == nullptr) {
+      *out += *builtin;
+      return;
+    }
+    const std::string schema = settings.reg_names->PlaceOfExtension("unaccent").schema;
+    const bool is_plain = schema.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == schema.npos;
+    *out += is_plain ? schema : '"' + absl::StrReplaceAll(schema, {{"\"", "\"\""}}) + '"';
+    *out += ".unaccent";
   } else {
     StrAppend(out, number);
   }

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/expr/search_calls.h"
@@ -70,6 +71,12 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
   if (TextIn(Type{type}, text, FormatSettings::Default()).has_value()) return ExprPtr();
   const std::vector<std::string> parts = SplitRelationName(text);
   const std::string schema = parts.size() > 1 ? parts[parts.size() - 2] : "";
+  if (type == kRegDictionaryType && parts.back() == "unaccent") {
+    // The extension may have moved since the text was stored.
+    const std::string named = context.mode.in_stored_text ? "public" : schema;
+    ASSIGN_OR_RETURN(const bool is_there, IsExtensionIn(named, "unaccent", context.view));
+    if (is_there) return MakeConstant(Type{type}, Datum::Int(kUnaccentDictionary));
+  }
   ASSIGN_OR_RETURN(
       const RoutinePtr object,
       WithPosition(FindSearchObject(SearchClassOf(type), schema, parts.back(), context.view),

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/stored_relations.h"
@@ -80,10 +82,11 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
   if (const SqlResult<ResolvedCall> builtin = ResolveOperatorCall(name_, types);
       builtin.has_value()) {
     const FunctionDef& function = *builtin->function;
-    const bool of_extension =
-        function.of_extension || std::ranges::any_of(function.params, IsExtensionType);
-    if (schema_.empty() || (schema_ == "public" && of_extension))
-      overloads.push_back({nullptr, nullptr, function.params});
+    bool is_there = schema_.empty();
+    if (!is_there) {
+      ASSIGN_OR_RETURN(is_there, IsExtensionIn(schema_, ExtensionOfFunction(function), &view));
+    }
+    if (is_there) overloads.push_back({nullptr, nullptr, function.params});
   }
   ASSIGN_OR_RETURN(const auto named, view.FindRoutines(RoutineClass::kOperator, schema_, name_));
   for (const RoutinePtr& all : named) {
@@ -112,7 +115,9 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   std::vector<TypeId> types;
   for (const ExprPtr& operand : operands) types.push_back(Uncollated(operand->type.id));
   ASSIGN_OR_RETURN(std::vector<Overload> overloads, WithPosition(Overloads(types), position_));
-  const bool may_be_builtin = schema_.empty() || schema_ == "public";
+  ASSIGN_OR_RETURN(const bool of_extension,
+                   NamesExtensionOperator(schema_, name_, types, context_));
+  const bool may_be_builtin = schema_.empty() || schema_ == "public" || of_extension;
   if (may_be_builtin &&
       std::ranges::all_of(overloads, [](const Overload& one) { return one.all == nullptr; }))
     return false;

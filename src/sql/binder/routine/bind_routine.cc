@@ -9,6 +9,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/bind_json.h"
 #include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/range_constructor.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/routine/inline_routine.h"
@@ -589,7 +590,11 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   SqlResult<ResolvedAggregate> built_in =
       errors::UndefinedFunction(direct >= 0 ? e.name.back() : TextOf(call, args));
   // Dumps name the aggregates of vectors where PostgreSQL has them.
-  const bool of_vectors = e.name[0] == "public" && std::ranges::any_of(types, IsVectorType);
+  bool of_vectors = false;
+  if (e.name.size() == 2 && !IsBuiltInSchema(e.name[0]) &&
+      std::ranges::any_of(types, IsVectorType)) {
+    ASSIGN_OR_RETURN(of_vectors, IsExtensionIn(e.name[0], "vector", context_.view));
+  }
   if ((e.name.size() == 1 || IsBuiltInSchema(e.name[0]) || of_vectors) &&
       !FindAggregates(e.name.back()).empty()) {
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);

@@ -19,6 +19,13 @@
 namespace steno::sql {
 namespace {
 
+// Stored text has the objects of users by their ids. So such a name is of an extension that was in
+// that schema, which it may have left since.
+bool HasSchemaOfUser(const ast::Names& name) {
+  return name.size() == 2 && name[0] != "public" && name[0] != "information_schema" &&
+         !IsBuiltInSchema(name[0]) && !name[0].starts_with(kByIdSchema);
+}
+
 bool NamesBuiltIn(const ast::FunctionCall& call) {
   const std::string& name = call.name.back();
   const auto functions = FindFunctions(name);
@@ -28,14 +35,19 @@ bool NamesBuiltIn(const ast::FunctionCall& call) {
            BuiltinRoutine("", name) != nullptr;
   }
   // Dumps name the functions of extensions where PostgreSQL has them.
-  if (call.name.size() != 2 || call.name[0] != "public") return false;
-  if (functions.empty()) return BuiltinRoutine("public", name) != nullptr;
+  if (call.name.size() != 2 || (call.name[0] != "public" && !HasSchemaOfUser(call.name)))
+    return false;
+  if (functions.empty()) {
+    if (HasSchemaOfUser(call.name)) return name == "avg" || name == "sum";
+    return BuiltinRoutine("public", name) != nullptr;
+  }
   return functions[0]->of_extension || name == "gen_random_uuid";
 }
 
 bool NamesAddedType(const ast::TypeName& type) {
   if (type.names.empty()) return false;
   const TypeId id = TypeByName(type.names.back()).value_or(TypeId::kInvalid);
+  if (HasSchemaOfUser(type.names)) return IsExtensionType(id);
   return IsAddedType(id) &&
          (type.names.size() == 1 || (type.names[0] == "public" && IsExtensionType(id)));
 }

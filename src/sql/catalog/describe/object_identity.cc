@@ -66,8 +66,9 @@ class ObjectIdentifier {
     } else if (own != index_.types.end()) {
       name = {own->second.schema, own->second.type->name};
     } else {
-      name = {IsExtensionType(id) ? "public" : "pg_catalog",
-              std::string(GetType(IsTrueArray(id) ? ElementOf(id) : id).name)};
+      name = {
+          IsExtensionType(id) ? names_.PlaceOfExtension(ExtensionOfType(id)).schema : "pg_catalog",
+          std::string(GetType(IsTrueArray(id) ? ElementOf(id) : id).name)};
     }
     Identity out = InSchema("type", name.schema, name.name);
     // The names that the SQL standard gives have no schema.
@@ -241,8 +242,9 @@ class ObjectIdentifier {
   Identity OfSearchObject(TypeId type, uint32_t oid) const {
     const std::string_view kind = NounOf(SearchClassOf(type));
     if (const std::optional<std::string> built_in = SearchNameOf(type, oid)) {
-      return oid == kUnaccentDictionary ? InSchema(kind, "public", "unaccent")
-                                        : InSchema(kind, "pg_catalog", *built_in);
+      return oid == kUnaccentDictionary
+                 ? InSchema(kind, names_.PlaceOfExtension("unaccent").schema, "unaccent")
+                 : InSchema(kind, "pg_catalog", *built_in);
     }
     const std::optional<std::string> shown = names_.NameOf(type, oid);
     if (!shown.has_value()) return Global(kind, "");

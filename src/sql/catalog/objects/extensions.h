@@ -3,11 +3,15 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/extension_list.h"
+#include "sql/types/format_settings.h"
 
 namespace steno::sql {
 
@@ -26,5 +30,23 @@ inline CommentedObject MarkOf(const Extension& extension, DescriptorId database)
   const uint32_t part = database == kDefaultDatabaseId ? 0 : database;
   return {extension.oid, CommentedObject::Part::kWhole, part};
 }
+
+// The record that has the id of the extension's schema, in decimal. Without it, that is public.
+inline CommentedObject SchemaMarkOf(const Extension& extension, DescriptorId database) {
+  return {extension.oid, CommentedObject::Part::kExtensionSchema, database};
+}
+// Returns that id, or 0.
+DescriptorId ChosenSchemaOf(const Extension& extension, DescriptorId database,
+                            const std::map<CommentedObject, std::string>& comments);
+
+// `name` is that of a built-in extension. If its schema is public and the database has none, the
+// id is that of pg_catalog.
+SchemaDescriptor SchemaOfExtension(const CatalogSnapshot& snapshot, DescriptorId database,
+                                   std::string_view name);
+ExtensionPlace FindExtensionPlace(const CatalogSnapshot& snapshot, DescriptorId database,
+                                  std::string_view name,
+                                  const std::vector<std::string>& search_path);
+// The extension's type that a schema and a name stand for, or 0.
+uint32_t ExtensionTypeOid(const std::vector<std::string>& parts, const RegNames& names);
 
 }  // namespace steno::sql

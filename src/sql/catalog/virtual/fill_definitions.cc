@@ -119,8 +119,8 @@ void FillSearchDictionary(const VirtualContext& context, RowMaker& row) {
          rules.language.empty() ? "" : "language = '" + rules.language + "'");
   }
   if (HasUnaccent(context)) {
-    emit(*BuiltinDictionary(kUnaccentDictionary), "unaccent", SchemaOfExtensions(context),
-         kRootRoleId, "rules = 'unaccent'");
+    emit(*BuiltinDictionary(kUnaccentDictionary), "unaccent",
+         SchemaOfExtension(context, "unaccent"), kRootRoleId, "rules = 'unaccent'");
   }
   for (const auto& [all, one] : DefinitionsIn(context, RoutineClass::kSearchDictionary)) {
     std::string options;
@@ -141,7 +141,7 @@ void FillSearchTemplate(const VirtualContext& context, RowMaker& row) {
     const bool of_extension = name == "unaccent" && HasUnaccent(context);
     row.Int("oid", static_cast<int64_t>(method))
         .Text("tmplname", name)
-        .Int("tmplnamespace", of_extension ? SchemaOfExtensions(context) : kPgCatalogId)
+        .Int("tmplnamespace", of_extension ? SchemaOfExtension(context, "unaccent") : kPgCatalogId)
         .Emit();
   }
 }

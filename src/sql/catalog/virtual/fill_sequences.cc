@@ -396,6 +396,7 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
         comment.object_class = CatalogOfRoutines(snapshot, about.object);
         break;
       case Part::kNameFormat:
+      case Part::kExtensionSchema:
         continue;
       case Part::kLargeObject:
         if (about.object != database_id) continue;

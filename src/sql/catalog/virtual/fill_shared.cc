@@ -167,7 +167,7 @@ Datum OidVector(const std::vector<int64_t>& oids) {
 
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                               const IndexDescriptor& index, int column, bool pretty,
-                              bool sees_public) {
+                              std::string_view vector_prefix) {
   if (column > 0) {
     const auto at = static_cast<size_t>(column - 1);
     if (at < index.columns.size()) return IndexColumnText(table, index.columns[at], false, pretty);
@@ -178,9 +178,9 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
   for (const IndexColumn& part : index.columns) {
     columns += (columns.empty() ? "" : ", ") + IndexColumnText(table, part, true, pretty);
   }
-  if (!sees_public && IsVectorMethod(MethodOf(index).name)) {
+  if (IsVectorMethod(MethodOf(index).name)) {
     const size_t class_size = OperatorClassOf(index.columns[0]).size();
-    if (class_size > 0) columns.insert(columns.size() - class_size, "public.");
+    if (class_size > 0) columns.insert(columns.size() - class_size, vector_prefix);
   }
   // Pretty printing leaves out the schema of what the search path finds.
   std::string relation = QuoteIdentifier(table.name);

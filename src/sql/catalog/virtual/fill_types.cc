@@ -14,6 +14,7 @@
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/aggregates/window_function.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/operator_table.h"
 #include "sql/expr/stored_relations.h"
@@ -141,7 +142,7 @@ void FillType(const VirtualContext& context, RowMaker& row) {
     SetFunctions(FunctionsOfType(type.id), row);
     row.Int("oid", static_cast<int64_t>(type.id))
         .Text("typname", type.name)
-        .Int("typnamespace", IsExtensionType(type.id) ? SchemaOfExtensions(context) : kPgCatalogId)
+        .Int("typnamespace", SchemaOfExtension(context, ExtensionOfType(type.id)))
         .Int("typowner", kRootRoleId)
         .Int("typlen", type.length)
         .Bool("typbyval", type.by_value)
@@ -220,7 +221,8 @@ void FillOperator(const VirtualContext& context, RowMaker& row) {
     if (HasHiddenType(context, def->params) || !shown.insert(as.oid).second) continue;
     row.Int("oid", as.oid)
         .Text("oprname", def->name)
-        .Int("oprnamespace", of_extension ? SchemaOfExtensions(context) : kPgCatalogId)
+        .Int("oprnamespace",
+             SchemaOfExtension(context, of_extension ? ExtensionOfFunction(*def) : ""))
         .Int("oprowner", kRootRoleId)
         .Char("oprkind", as.left == TypeId::kInvalid ? 'l' : 'b')
         .Bool("oprcanmerge", as.merges)
@@ -314,7 +316,7 @@ void FillOperatorFamily(const VirtualContext& context, RowMaker& row) {
   for (const OperatorFamily& family : OperatorFamilies()) emit(family, kPgCatalogId);
   if (IsHiddenType(context, kVectorType)) return;
   for (const OperatorClass& one : VectorClasses()) {
-    emit({one.family, one.method, one.name}, SchemaOfExtensions(context));
+    emit({one.family, one.method, one.name}, SchemaOfExtension(context, "vector"));
   }
 }
 
@@ -333,18 +335,17 @@ void FillOperatorClass(const VirtualContext& context, RowMaker& row) {
   };
   for (const OperatorClass& one : OperatorClasses()) emit(one, kPgCatalogId);
   if (IsHiddenType(context, kVectorType)) return;
-  for (const OperatorClass& one : VectorClasses()) emit(one, SchemaOfExtensions(context));
+  for (const OperatorClass& one : VectorClasses()) emit(one, SchemaOfExtension(context, "vector"));
 }
 
 void FillExtension(const VirtualContext& context, RowMaker& row) {
-  const DescriptorId schema = SchemaOfExtensions(context);
   for (const Extension& extension : kExtensions) {
     if (!IsCreated(context, extension)) continue;
     const bool own = &extension == kExtensions;
     row.Int("oid", extension.shown_oid())
         .Text("extname", extension.name)
         .Int("extowner", kRootRoleId)
-        .Int("extnamespace", own ? kPgCatalogId : schema)
+        .Int("extnamespace", SchemaOfExtension(context, extension.name))
         .Bool("extrelocatable", !own)
         .Text("extversion", extension.version)
         .Emit();
@@ -390,11 +391,9 @@ void ForEachType(const VirtualContext& context,
   }
 }
 
-DescriptorId SchemaOfExtensions(const VirtualContext& context) {
-  for (const SchemaDescriptor& one : context.snapshot.schemas) {
-    if (one.database_id == context.database_id && one.name == "public") return one.id;
-  }
-  return kPgCatalogId;
+DescriptorId SchemaOfExtension(const VirtualContext& context, std::string_view extension) {
+  if (extension.empty()) return kPgCatalogId;
+  return SchemaOfExtension(context.snapshot, context.database_id, extension).id;
 }
 
 }  // namespace steno::sql

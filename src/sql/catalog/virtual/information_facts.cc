@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/catalog/objects/extensions.h"
 #include "sql/expr/type_facts.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
@@ -45,6 +46,11 @@ void SetTypeFacts(const VirtualContext& context, Type type, DescriptorId domain,
   // An extension has made it, as users do.
   const bool own = IsExtensionType(type.id);
   row.Text("data_type", array ? "ARRAY" : own ? "USER-DEFINED" : FormatType(type.id));
+  if (own) {
+    const std::string_view extension = ExtensionOfType(type.id);
+    row.Text("udt_schema",
+             SchemaOfExtension(context.snapshot, context.database_id, extension).name);
+  }
   row.Text("udt_name", info == nullptr ? "" : info->name);
   const TypeFacts facts = TypeFactsOf(type);
   const auto set = [&row](const char* column, std::optional<int64_t> value) {

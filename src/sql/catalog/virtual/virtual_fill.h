@@ -90,7 +90,7 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row);
 // The same for pg_operator and pg_cast.
 void FillOwnOperators(const VirtualContext& context, RowMaker& row);
 void FillOwnCasts(const VirtualContext& context, RowMaker& row);
-DescriptorId SchemaOfExtensions(const VirtualContext& context);
+DescriptorId SchemaOfExtension(const VirtualContext& context, std::string_view extension);
 
 void ForEachType(const VirtualContext& context,
                  const std::function<void(const TypeDescriptor&)>& fn);
@@ -164,7 +164,7 @@ Datum OidVector(const std::vector<int64_t>& oids);
 // CREATE UNIQUE INDEX .. / PRIMARY KEY (..): the texts of pg_get_indexdef and pg_get_constraintdef.
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                               const IndexDescriptor& index, int column, bool pretty,
-                              bool sees_public);
+                              std::string_view vector_prefix);
 std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                                    const ConstraintDescriptor& constraint, bool pretty,
                                    const RegNames& names);

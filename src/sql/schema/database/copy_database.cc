@@ -281,6 +281,10 @@ class DatabaseCopy {
       const auto mark = catalog_.comments.find(MarkOf(extension, source_));
       if (mark == catalog_.comments.end()) continue;
       PutComment(txn_, MarkOf(extension, ids_.PlaceId(source_)), mark->second);
+      const DescriptorId schema = ChosenSchemaOf(extension, source_, catalog_.comments);
+      if (schema == 0) continue;
+      PutComment(txn_, SchemaMarkOf(extension, ids_.PlaceId(source_)),
+                 std::to_string(schema == kPgCatalogId ? schema : ids_.PlaceId(schema)));
     }
   }
 

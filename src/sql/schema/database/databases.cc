@@ -337,6 +337,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   CO_RETURN_IF_ERROR(done);
   for (const Extension& extension : kExtensions) {
     PutComment(context->txn, MarkOf(extension, id), std::nullopt);
+    PutComment(context->txn, SchemaMarkOf(extension, id), std::nullopt);
   }
   for (const uint32_t index : {kLargeObjectsIndex, kLargeObjectPagesIndex})
     context->changes->DropIndex(id, index);

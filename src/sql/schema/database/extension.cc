@@ -1,4 +1,6 @@
-// CREATE EXTENSION and DROP EXTENSION.
+// CREATE, ALTER and DROP EXTENSION.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "sql/catalog/objects/extensions.h"
@@ -14,6 +16,7 @@ namespace steno::sql {
 namespace {
 
 Task<SqlResult<bool>> IsCreated(const Extension* extension, SchemaContext* context) {
+  if (extension == nullptr) co_return false;
   if (extension == kExtensions) co_return true;
   CO_ASSIGN_OR_RETURN(const auto comments, co_await ReadComments(context->txn, extension->oid));
   co_return comments.contains(MarkOf(*extension, context->scope.database_id));
@@ -68,10 +71,7 @@ Task<ResolvedObject> ResolveExtension(const ObjectCommand* command, const Object
                                       SchemaContext* context) {
   const std::string& name = ref->name.name;
   const Extension* const extension = FindExtension(name);
-  bool created = false;
-  if (extension != nullptr) {
-    CO_ASSIGN_OR_RETURN(created, co_await IsCreated(extension, context));
-  }
+  CO_ASSIGN_OR_RETURN(const bool created, co_await IsCreated(extension, context));
   if (!created)
     co_return SkipMissing(errors::UndefinedObject("extension", name), *command, context);
   co_return std::optional(CatalogObject{{ObjectKind::kExtension, extension->oid}, name});
@@ -104,14 +104,113 @@ Task<SqlStatus> DropExtensions(const ObjectCommand* command, CatalogObjects obje
     CO_RETURN_IF_ERROR(
         co_await DropUsersOfExtension(object.name, std::move(columns), command->behavior, context));
     PutComment(context->txn, MarkOf(*extension, database), std::nullopt);
+    PutComment(context->txn, SchemaMarkOf(*extension, database), std::nullopt);
   }
   co_return SqlStatus();
+}
+
+// Returns what to record for the schema: 0 for public. 3F000, 55000.
+Task<SqlResult<DescriptorId>> SchemaForExtension(std::string name, SchemaContext* context) {
+  if (name == "public") co_return DescriptorId{0};
+  DescriptorId id = kPgCatalogId;
+  if (name != "pg_catalog") {
+    CO_ASSIGN_OR_RETURN(const auto schema, co_await Catalog::FindSchema(
+                                               context->txn, context->scope.database_id, name));
+    if (!schema.has_value()) co_return errors::UndefinedSchema(name);
+    id = schema->id;
+  }
+  if (context->format >= ClusterFormat::kEighth) co_return id;
+  if (id == kPgCatalogId) co_return DescriptorId{0};
+  co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                         "an extension in another schema than public needs cluster format 8")
+      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
+}
+
+void PutSchemaOfExtension(const Extension& extension, DescriptorId schema, SchemaContext* context) {
+  PutComment(context->txn, SchemaMarkOf(extension, context->scope.database_id),
+             schema == 0 ? std::nullopt : std::optional(std::to_string(schema)));
+  context->changes->changed = true;
+}
+
+// Dumps name an extension's objects by its schema, where the user could define the same names.
+// Other roles may be using them, even if the extension was never created. So the user must have
+// that power already, in the present schema. 42501.
+Task<SqlStatus> CheckMayMove(const Extension* extension, SchemaContext* context) {
+  const DescriptorId database = context->scope.database_id;
+  CO_ASSIGN_OR_RETURN(const bool owns_database, co_await MayUsePlace(database, 0, context));
+  if (owns_database) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
+  const DescriptorId from = SchemaOfExtension(*catalog, database, extension->name).id;
+  if (from == kPgCatalogId) {
+    co_return errors::InsufficientPrivilege(
+        fmt::format("must be owner of extension {}", extension->name));
+  }
+  co_return co_await CheckMayCreateIn(from, context->scope.user, context);
+}
+
+Task<SqlStatus> TryToPlace(const Extension* extension, std::string schema, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaForExtension(schema, context));
+  if (id == 0) co_return SqlStatus();
+  if (id != kPgCatalogId) CO_RETURN_IF_ERROR(co_await CheckMayMove(extension, context));
+  PutSchemaOfExtension(*extension, id, context);
+  co_return SqlStatus();
+}
+
+// Scripts may name a schema that does not exist or cannot be chosen, so that is only a warning.
+Task<SqlStatus> PlaceNewExtension(const Extension* extension, std::string schema,
+                                  SchemaContext* context) {
+  const SqlStatus placed = co_await TryToPlace(extension, schema, context);
+  if (placed.has_value()) co_return SqlStatus();
+  const SqlError& why = placed.error();
+  if (why.sqlstate != "3F000" && why.sqlstate != sqlstate::kObjectNotInPrerequisiteState &&
+      why.sqlstate != sqlstate::kInsufficientPrivilege) {
+    co_return why;
+  }
+  context->notice("WARNING", errors::FeatureNotSupported(
+                                 fmt::format("extension \"{}\" is not created in schema \"{}\"",
+                                             extension->name, schema))
+                                 .WithDetail(why.message)
+                                 .WithHint("Its types and functions are in schema \"public\"."));
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> MoveExtension(CatalogObject object, std::string schema, SchemaContext* context) {
+  const Extension* const extension = FindExtension(object.address.id);
+  if (extension == kExtensions) {
+    co_return errors::FeatureNotSupported("extension \"plpgsql\" does not support SET SCHEMA");
+  }
+  CO_RETURN_IF_ERROR(co_await CheckMayMove(extension, context));
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaForExtension(schema, context));
+  if (id != 0 && id != kPgCatalogId) {
+    CO_RETURN_IF_ERROR(co_await CheckMayCreateIn(id, context->scope.user, context));
+  }
+  PutSchemaOfExtension(*extension, id, context);
+  co_return SqlStatus();
+}
+
+// Each extension has one version.
+Task<SqlResult<std::string>> UpdateExtension(const ast::CreateExtensionStatement* update,
+                                             SchemaContext* context) {
+  const Extension* const extension = FindExtension(update->name);
+  CO_ASSIGN_OR_RETURN(const bool created, co_await IsCreated(extension, context));
+  if (!created) co_return errors::UndefinedObject("extension", update->name);
+  if (!update->version.empty() && update->version != extension->version) {
+    co_return errors::InvalidParameterValue(
+        fmt::format("extension \"{}\" has no update path from version \"{}\" to version \"{}\"",
+                    extension->name, extension->version, update->version));
+  }
+  context->notice(
+      "NOTICE",
+      errors::Make("00000", fmt::format("version \"{}\" of extension \"{}\" is already installed",
+                                        extension->version, extension->name)));
+  co_return std::string("ALTER EXTENSION");
 }
 
 }  // namespace
 
 Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement* create,
                                              SchemaContext* context) {
+  if (create->update) co_return co_await UpdateExtension(create, context);
   const Extension* const extension = FindExtension(create->name);
   if (extension == nullptr) {
     co_return errors::FeatureNotSupported("extension \"" + create->name + "\" is not available");
@@ -126,11 +225,8 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
                std::string(extension->comment));
     NoteObjects({{{ObjectKind::kExtension, extension->oid}, create->name}}, /*dropped=*/false,
                 context);
-    if (!create->schema.empty() && create->schema != "public" && create->schema != "pg_catalog") {
-      SqlError warning = errors::FeatureNotSupported(
-          "extension \"" + create->name + "\" is not created in schema \"" + create->schema + "\"");
-      warning.hint = "Its types and functions are in schema \"public\".";
-      context->notice("WARNING", warning);
+    if (!create->schema.empty()) {
+      CO_RETURN_IF_ERROR(co_await PlaceNewExtension(extension, create->schema, context));
     }
   }
   co_return std::string("CREATE EXTENSION");
@@ -148,11 +244,33 @@ Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context
   co_return co_await CheckManagesExtension(extension, std::move(denial), context);
 }
 
+Task<SqlStatus> ReleaseExtensionsIn(DescriptorId schema, const ObjectCommand* drop,
+                                    SchemaContext* context) {
+  if (context->format < ClusterFormat::kEighth) co_return SqlStatus();
+  for (const Extension& extension : kExtensions) {
+    CO_ASSIGN_OR_RETURN(const auto comments, co_await ReadComments(context->txn, extension.oid));
+    if (ChosenSchemaOf(extension, context->scope.database_id, comments) != schema) continue;
+    if (drop->behavior == ast::DropBehavior::kCascade) {
+      CatalogObjects objects(1);
+      objects[0].address = {ObjectKind::kExtension, extension.oid};
+      objects[0].name = extension.name;
+      CO_RETURN_IF_ERROR(co_await DropExtensions(drop, std::move(objects), context));
+      continue;
+    }
+    PutSchemaOfExtension(extension, 0, context);
+    context->notice("WARNING", errors::Make("01000", fmt::format("extension \"{}\" moves to schema "
+                                                                 "\"public\"",
+                                                                 extension.name)));
+  }
+  co_return SqlStatus();
+}
+
 ObjectOperations ExtensionOperations() {
   return {.noun = "extension",
           .resolve = ResolveExtension,
           .check = CheckOwnsExtension,
-          .drop = DropExtensions};
+          .drop = DropExtensions,
+          .set_schema = MoveExtension};
 }
 
 }  // namespace steno::sql

@@ -269,6 +269,7 @@ Task<SqlStatus> DropSchemas(const ObjectCommand* drop, CatalogObjects objects,
   CO_RETURN_IF_ERROR(co_await Remove(schemas, std::move(relations), std::move(told), context));
   // Definitions in other schemas may have regnamespace literals.
   for (const SchemaDescriptor& schema : schemas) {
+    CO_RETURN_IF_ERROR(co_await ReleaseExtensionsIn(schema.id, drop, context));
     CO_RETURN_IF_ERROR(co_await DropUsersOf(schema.id, 0, "schema " + schema.name,
                                             schemas.size() == 1, drop->behavior, context));
   }

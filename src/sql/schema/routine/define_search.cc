@@ -5,6 +5,7 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
+#include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/schema/routine/definitions.h"
 #include "sql/types/errors.h"
@@ -55,6 +56,10 @@ SqlStatus StartConfiguration(const std::vector<ast::Option>& options, CatalogVie
 SqlResult<std::string> AttributeForDictionary(const ast::QualifiedName& name, CatalogView* view) {
   const SqlResult<uint32_t> builtin = SearchOidOf(kRegDictionaryType, Dotted(name));
   if (builtin.has_value()) return DictionaryAttribute(*builtin);
+  if (name.name == "unaccent") {
+    ASSIGN_OR_RETURN(const bool is_there, IsExtensionIn(name.schema, name.name, view));
+    if (is_there) return DictionaryAttribute(kUnaccentDictionary);
+  }
   ASSIGN_OR_RETURN(const RoutinePtr own,
                    FindSearchObject(RoutineClass::kSearchDictionary, name.schema, name.name, view));
   return DictionaryAttribute(own->id);
@@ -114,7 +119,8 @@ SqlStatus DefineSearchDictionary(const ast::DefinitionStatement& statement, Rout
     if (option.name == "template") {
       if (!creates)
         return errors::InvalidParameterValue("the template of a dictionary cannot be changed");
-      if (value.size() == 2 && (value[0] == "pg_catalog" || value[0] == "public"))
+      if (value.size() == 2 &&
+          (value[0] == "pg_catalog" || value[0] == "public" || value[1] == "unaccent"))
         value.erase(value.begin());
     }
     if (creates && option.value == ast::Option::Value::kNone) value = {"true"};

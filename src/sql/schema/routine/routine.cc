@@ -378,9 +378,12 @@ ObjectOperations RoutineOperations() {
 
 // `error` is why no user-defined function of that name was found.
 static bool MeansBuiltinFunction(const ast::QualifiedName& name, const SqlError& error) {
-  const bool is_missing = error.sqlstate == sqlstate::kUndefinedFunction &&
-                          (name.schema.empty() || name.schema == "public");
-  return (is_missing || IsSystemSchema(name.schema)) && !FindFunctions(name.name).empty();
+  const auto functions = FindFunctions(name.name);
+  if (functions.empty()) return false;
+  const bool may_be_there = name.schema.empty() || name.schema == "public" ||
+                            functions[0]->of_extension || name.name == "gen_random_uuid";
+  return IsSystemSchema(name.schema) ||
+         (error.sqlstate == sqlstate::kUndefinedFunction && may_be_there);
 }
 
 Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,

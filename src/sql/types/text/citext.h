@@ -17,11 +17,6 @@ inline bool IsCitext(TypeId type) {
   return type == kCitextType || type == kCitextArrayType;
 }
 
-// Stored expressions name the schema of citext's operators: without it, PostgreSQL takes those of
-// text where dumps are restored. The text of such an expression for who finds the type without its
-// schema, or does not. Call it before user-defined types get their names, which may be the same.
-std::string WithCitextShown(std::string_view expr, bool visible);
-
 // What two values have in common that are equal.
 std::string FoldCase(std::string_view text);
 

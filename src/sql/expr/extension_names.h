@@ -1,0 +1,26 @@
+// How the names of the built-in extensions' objects are shown. Stored text has them without a
+// schema, or with "public", wherever the extension is. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sql/expr/function.h"
+#include "sql/types/format_settings.h"
+
+namespace steno::sql {
+
+// The extension that has the function or operator in PostgreSQL; empty if there is none.
+std::string_view ExtensionOfFunction(const FunctionDef& function);
+
+// "schema." if the search path does not lead to the extension, else "". Also "" for an empty name.
+std::string ExtensionPrefix(std::string_view extension, const RegNames& names);
+
+// The name of a built-in type, with that prefix.
+std::string QualifiedType(TypeId type, const RegNames& names);
+
+// Qualifies the types, operators and operator classes of extensions in a stored expression as
+// needed. Call it before user-defined types get their names, which may be the same.
+std::string WithExtensionNames(std::string_view expr, const RegNames& names);
+
+}  // namespace steno::sql

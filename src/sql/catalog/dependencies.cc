@@ -13,6 +13,7 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/references.h"
 #include "sql/types/errors.h"
@@ -156,10 +157,12 @@ std::vector<DependencyEntry> EntriesOf(const Relation& relation, ClusterFormat f
   return collector.Take();
 }
 
-std::vector<DependencyEntry> EntriesOf(DescriptorId table, std::vector<Policy> policies,
+// For the policies of a table, or the event triggers of a database.
+template <typename Part>
+std::vector<DependencyEntry> EntriesOf(DescriptorId holder, std::vector<Part> parts,
                                        ClusterFormat format) {
-  EntryCollector collector(table, format);
-  for (Policy& policy : policies) VisitReferences(&policy, &collector);
+  EntryCollector collector(holder, format);
+  for (Part& part : parts) VisitReferences(&part, &collector);
   return collector.Take();
 }
 
@@ -235,13 +238,6 @@ void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Rela
   PutDescriptor(txn, std::visit([](const auto& r) { return Descriptor(*r); }, relation));
 }
 
-void PutDependencies(kv::Txn* txn, const std::vector<DependencyEntry>& before,
-                     const std::vector<DependencyEntry>& entries) {
-  ReplaceEntries(
-      txn, [&](ClusterFormat) { return before; }, [&](ClusterFormat) { return entries; },
-      kNewestFormat);
-}
-
 void DeleteRelation(kv::Txn* txn, const Relation& relation) {
   for (const DependencyEntry& entry : DependenciesOf(relation)) txn->Delete(KeyOf(entry));
   RecordFinalAccess(txn, relation);
@@ -254,6 +250,14 @@ void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<P
   ReplaceEntries(
       txn, [&](ClusterFormat of) { return EntriesOf(table, before, of); },
       [&](ClusterFormat of) { return EntriesOf(table, policies, of); }, format);
+}
+
+void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
+                                 const std::vector<EventTrigger>& before,
+                                 const std::vector<EventTrigger>& triggers) {
+  ReplaceEntries(
+      txn, [&](ClusterFormat of) { return EntriesOf(database, before, of); },
+      [&](ClusterFormat of) { return EntriesOf(database, triggers, of); }, ClusterFormat::kEighth);
 }
 
 Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn) {

@@ -42,7 +42,8 @@
 
 namespace steno::sql {
 
-struct Publication;  // replication/publications.h
+struct EventTrigger;  // objects/event_triggers.h
+struct Publication;   // replication/publications.h
 
 enum class DependencyKind : uint8_t {
   kDefault = 0,
@@ -95,12 +96,12 @@ void DeleteRelation(kv::Txn* txn, const Relation& relation);
 // What changes of the dependencies of a table's policies. Before the table goes: to none.
 void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<Policy>& before,
                            const std::vector<Policy>& policies, ClusterFormat format);
+// The same for the event triggers of a database.
+void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
+                                 const std::vector<EventTrigger>& before,
+                                 const std::vector<EventTrigger>& triggers);
 // Adds the entries that formats before 8 leave out, for all definitions that `txn` sees, and
 // returns whether there were any. REQUIRES: the cluster has format 8 when `txn` commits.
 Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn);
-
-// The same for a dependent that is no relation. Both lists are ascending.
-void PutDependencies(kv::Txn* txn, const std::vector<DependencyEntry>& before,
-                     const std::vector<DependencyEntry>& entries);
 
 }  // namespace steno::sql

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
@@ -222,6 +223,12 @@ void VisitReferences(Publication* publication, ReferenceVisitor* visitor) {
     visitor->VisitId(&entry);
     visitor->VisitContainer(&schema);
   }
+}
+
+void VisitReferences(EventTrigger* trigger, ReferenceVisitor* visitor) {
+  auto& [oid, name, role, event, tags, function, function_oid, enabled] = *trigger;
+  visitor->VisitId(&oid);
+  visitor->VisitObject(PartOwner(DependencyKind::kEventTrigger, oid), &function, &function_oid);
 }
 
 Relation VisitReferences(const Relation& relation, ReferenceVisitor* visitor) {

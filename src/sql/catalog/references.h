@@ -14,6 +14,8 @@
 
 namespace steno::sql {
 
+struct EventTrigger;  // objects/event_triggers.h
+
 // The part of a descriptor that a reference belongs to.
 struct ReferenceOwner {
   struct Part {
@@ -54,6 +56,7 @@ void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor);
 void VisitReferences(RoutineDescriptor* all, ReferenceVisitor* visitor);
 void VisitReferences(Policy* policy, ReferenceVisitor* visitor);
 void VisitReferences(Publication* publication, ReferenceVisitor* visitor);
+void VisitReferences(EventTrigger* trigger, ReferenceVisitor* visitor);
 // Visits a copy of the relation, and returns the copy.
 Relation VisitReferences(const Relation& relation, ReferenceVisitor* visitor);
 

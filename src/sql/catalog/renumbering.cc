@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/types/range/own_ranges.h"
 #include "sql/types/values.h"
@@ -58,6 +59,11 @@ RelationAccess Renumbering::Of(RelationAccess access, const Relation& relation) 
   }
   for (Policy& policy : access.policies) VisitReferences(&policy, this);
   return access;
+}
+
+EventTrigger Renumbering::Of(EventTrigger trigger) {
+  VisitReferences(&trigger, this);
+  return trigger;
 }
 
 Datum Renumbering::Of(const Datum& value) {

@@ -26,6 +26,7 @@ class Renumbering final : private ReferenceVisitor {
   DescriptorId PlaceId(DescriptorId id);
   Relation Of(const Relation& relation);
   RelationAccess Of(RelationAccess access, const Relation& relation);
+  EventTrigger Of(EventTrigger trigger);
   // Arrays and rows carry the types of their parts.
   Datum Of(const Datum& value);
 

@@ -45,17 +45,6 @@ EventTrigger ReadEventTrigger(RecordReader& r) {
   return trigger;
 }
 
-std::vector<DependencyEntry> FunctionsUsedBy(const EventTriggers& triggers, DescriptorId database) {
-  std::vector<DependencyEntry> entries;
-  entries.reserve(triggers.size());
-  for (const EventTrigger& one : triggers) {
-    entries.push_back(
-        {one.function, one.function_oid, DependencyKind::kEventTrigger, database, one.oid});
-  }
-  std::ranges::sort(entries);
-  return entries;
-}
-
 }  // namespace
 
 bool EventTrigger::FiresFor(std::string_view tag, bool replica) const {
@@ -90,7 +79,7 @@ Task<SqlResult<EventTriggers>> ReadEventTriggers(kv::Txn* txn, DescriptorId data
 
 void PutEventTriggers(kv::Txn* txn, DescriptorId database, const EventTriggers& before,
                       EventTriggers triggers) {
-  PutDependencies(txn, FunctionsUsedBy(before, database), FunctionsUsedBy(triggers, database));
+  PutEventTriggerDependencies(txn, database, before, triggers);
   for (const EventTrigger& one : before) {
     if (std::ranges::count(triggers, one.oid, &EventTrigger::oid) > 0) continue;
     PutComment(txn, {database, CommentedObject::Part::kEventTrigger, one.oid}, std::nullopt);

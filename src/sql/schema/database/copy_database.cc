@@ -81,7 +81,7 @@ class DatabaseCopy {
       ids_.Of(relation);
       ids_.Of(catalog_.AccessOf(IdOf(relation)), relation);
     }
-    for (const EventTrigger& trigger : EventTriggersOf(catalog_, source_)) ids_.Id(trigger.oid);
+    for (const EventTrigger& trigger : EventTriggersOf(catalog_, source_)) ids_.Of(trigger);
     CO_ASSIGN_OR_RETURN(const DescriptorId first,
                         co_await AllocateDescriptorIds(context_.db, ids_.ids_needed()));
     ids_.Assign(first);
@@ -268,8 +268,7 @@ class DatabaseCopy {
     EventTriggers triggers = EventTriggersOf(catalog_, source_);
     for (EventTrigger& trigger : triggers) {
       const auto comment = catalog_.comments.find({source_, kPart, trigger.oid});
-      for (DescriptorId* id : {&trigger.oid, &trigger.function, &trigger.function_oid})
-        *id = ids_.Id(*id);
+      trigger = ids_.Of(trigger);
       if (comment != catalog_.comments.end())
         PutComment(txn_, {copy, kPart, trigger.oid}, comment->second);
     }

@@ -179,7 +179,9 @@ TEST_F(Reservations, AreNotLearnedWithSkipLocked) {
 }
 
 TEST_F(Reservations, EndForTransactionsThatOnlyRead) {
-  for (int run = 0; run < txn::SiteState::kRunsToLearn; ++run) ReadMs("BEGIN");
+  // The quick path reads fewer columns than the executor, so each learns by itself. One run in four
+  // takes the executor (SqlConnection).
+  for (int run = 0; run < 4 * txn::SiteState::kRunsToLearn; ++run) ReadMs("BEGIN");
   HoldCounter();
   EXPECT_LT(ReadMs("BEGIN"), 20);
 }
@@ -210,6 +212,88 @@ TEST_F(Reservations, ATransactionThatCannotCommitFailsAtItsNextStatement) {
   EXPECT_EQ(Sql(0, "COMMIT"), "COMMIT");
   Wait(100 * kNsPerMs);
   EXPECT_NE(Sql(1, Counter().read).find("could not serialize"), std::string::npos);
+}
+
+TEST_F(Reservations, ASharedOneHoldsBackOnlyACommit) {
+  const int reader = Leaseholder();
+  const std::string read = "BEGIN; " + Counter().read;
+  const std::string end = "INSERT INTO items DEFAULT VALUES; COMMIT";
+  for (int run = 0; run < txn::SiteState::kRunsToLearn; ++run) {
+    Sql(reader, read);
+    Sql(reader, end);
+  }
+  Sql(reader, read);
+  const auto updated = Start(Follower(), "BEGIN; UPDATE counters SET n = 5 WHERE id = 1");
+  Wait(100 * kNsPerMs);
+  ASSERT_EQ(*updated, "UPDATE 1");
+  const auto committed = Start(Follower(), "COMMIT");
+  Wait(300 * kNsPerMs);
+  EXPECT_EQ(*committed, "");
+  EXPECT_EQ(Sql(reader, end), "COMMIT");
+  Wait(100 * kNsPerMs);
+  EXPECT_EQ(*committed, "COMMIT");
+}
+
+TEST_F(Reservations, ABusyHolderIsPassedAtTheDeadline) {
+  HoldCounter();
+  const auto updated = Start(0, "UPDATE counters SET n = 5 WHERE id = 1");
+  for (int round = 0; round < 30; ++round) {
+    Wait(100 * kNsPerMs);
+    if (round < 8) EXPECT_EQ(*updated, "");
+    EXPECT_EQ(Sql(1, Counter().read), "0");
+  }
+  EXPECT_EQ(*updated, "UPDATE 1");
+}
+
+TEST_F(Reservations, AHolderWhoseGatewayHasCrashedIsPassed) {
+  const int holder = Follower();
+  const int writer = Leaseholder();
+  Sql(holder, "BEGIN; " + Counter().read);
+  cluster_.Crash(holder, CrashKind::kProcess);
+  const auto updated = Start(writer, "UPDATE counters SET n = 5 WHERE id = 1");
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(*updated, "UPDATE 1");
+}
+
+// Inserts into a table without a key take no lock, so they wait at their commit.
+class ReservationsOfALog : public Reservations {
+ protected:
+  ReservationsOfALog() {
+    Sql(0, "CREATE TABLE log (n int)");
+    Sql(0, "ALTER TABLE items SPLIT AT VALUES (0)");
+    // A lease that moves ends all waits, so the leases have to be spread first.
+    Wait(30 * kNsPerSecond);
+    for (int n = 0; n < 3; ++n) Sql(n, "INSERT INTO log VALUES (0); " + Counter().read);
+    // Having written, it is passed only after a second.
+    Sql(1, "BEGIN; INSERT INTO items DEFAULT VALUES; SELECT count(*) FROM log");
+  }
+
+  // Returns the result of a statement that has to wait.
+  std::shared_ptr<std::string> StartWaiting(const std::string& text) {
+    auto result = Start(0, text);
+    Wait(150 * kNsPerMs);
+    EXPECT_EQ(*result, "");
+    return result;
+  }
+};
+
+TEST_F(ReservationsOfALog, ACancelEndsTheWaitOfAReadOrACommit) {
+  for (const char* text : {"BEGIN; SELECT count(*) FROM log", "INSERT INTO log VALUES (1)"}) {
+    const auto result = StartWaiting(text);
+    cluster_.gateway(0, 1).sql->Cancel();
+    Wait(100 * kNsPerMs);
+    ASSERT_NE(*result, "") << text;
+    Sql(0, "ROLLBACK");
+  }
+}
+
+TEST_F(ReservationsOfALog, AStageStopsWaitingWhenItsIntentIsMet) {
+  const auto committed = StartWaiting(
+      "BEGIN; UPDATE counters SET n = 5 WHERE id = 1; INSERT INTO log VALUES (1); COMMIT");
+  const auto read = Start(2, Counter().read);
+  Wait(300 * kNsPerMs);
+  EXPECT_EQ(*committed, "COMMIT");
+  EXPECT_NE(*read, "");
 }
 
 class ReservationsBeforeFinalize : public Reservations {

@@ -21,11 +21,19 @@ constexpr std::array<std::string_view, 6> kExpected = {
     sql::sqlstate::kDiskFull,
 };
 
+constexpr std::array<int, 3> kReservationTimeoutsMs = {0, 60, 5000};
+
 }  // namespace
 
 Task<void> SqlWorkload::RunOp(OpContext context) {
   SqlConnection* const sql = context.gateway.sql;
   sql->UsePrepared(context.rng.Chance(1, 2));
+  // Some sessions wait briefly or never, so that validation still meets conflicts.
+  if (context.rng.Chance(1, 8)) {
+    std::string set = fmt::format("SET steno.reservation_timeout = {}",
+                                  kReservationTimeoutsMs.at(context.rng.Below(3)));
+    Judge(co_await sql->Run(std::move(set)));
+  }
   co_await RunSqlOp(std::move(context));
   co_await sql->Reset();
 }

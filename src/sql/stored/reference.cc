@@ -176,6 +176,7 @@ std::vector<Occurrence> ScanReferences(std::string_view text) {
     }
     found->literal_type = at < close ? literal_type : 0;
     found->is_element = at > 0 && (text[at - 1] == '{' || text[at - 1] == ',');
+    found->in_name = at < close && text[open] == '"';
     at = found->end;
     all.push_back(*std::move(found));
   }

@@ -55,6 +55,7 @@ struct Occurrence {
   size_t end = 0;
   uint32_t literal_type = 0;  // in a literal of regclass or a similar type: the OID of that type
   bool is_element = false;    // it follows the brace or a comma of an array's text
+  bool in_name = false;       // in SQL: between the double quotes of an identifier
 };
 // Markers count wherever they are. Digits count only in a literal that is cast to regclass or a
 // similar type, or is the argument of a sequence function.

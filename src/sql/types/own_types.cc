@@ -116,8 +116,11 @@ std::optional<std::string> PlaceInMarker(TypeId type, std::string_view marker) {
 }
 
 std::string WithOwnNames(std::string_view text, const OwnTypes& types, MarkerContext context) {
+  if (std::ranges::none_of(text, IsEndOfMarker)) return std::string(text);
   return PrintOccurrences(text, [&](const Occurrence& found) -> std::optional<std::string> {
     using enum Reference::Kind;
+    // A user wrote these bytes, and what they would stand for could end the quoted name.
+    if (context == MarkerContext::kSql && found.in_name) return std::nullopt;
     const Reference& reference = found.reference;
     if (reference.kind == kRoutine && !reference.detail.empty()) return reference.detail;
     const TypeId type{reference.id};

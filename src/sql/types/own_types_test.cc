@@ -107,6 +107,8 @@ TEST(OwnTypes, WhatIsStoredNamesAPlace) {
             "('it''s, ok'::mood = ANY ('{sad,\"it''s, ok\"}'::mood[]))");
   EXPECT_EQ(WithOwnNames("Key (m)=(\x02l16404.50\x03)", types, MarkerContext::kMessage),
             "Key (m)=(it's, ok)");
+  const std::string quoted_name = "(\"" + happy + "\" > 0)";
+  EXPECT_EQ(WithOwnNames(quoted_name, types, MarkerContext::kSql), quoted_name);
   // What is no marker, or names nothing, stays.
   for (const char* text :
        {"\x02", "\x02\x03", "\x02t5\x03", "\x02t16408\x03", "\x02l16404.4\x03"}) {

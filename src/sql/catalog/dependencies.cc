@@ -166,15 +166,18 @@ std::vector<DependencyEntry> EntriesOf(DescriptorId holder, std::vector<Part> pa
   return collector.Take();
 }
 
-// `then` and `now` return the entries for a format. All entries of the old definition are deleted,
-// in case the cluster was finalized after the caller had read its format.
+// `then` and `now` return the entries for a format. The cluster may have been finalized after the
+// caller read its format, so entries of format 8 are deleted exactly if they no longer apply.
 template <typename Then, typename Now>
 void ReplaceEntries(kv::Txn* txn, Then then, Now now, ClusterFormat format) {
   const std::vector<DependencyEntry> wanted = now(format);
   const std::vector<DependencyEntry> all = then(ClusterFormat::kEighth);
   const std::vector<DependencyEntry> stored = format < ClusterFormat::kEighth ? then(format) : all;
+  const std::vector<DependencyEntry> valid =
+      format < ClusterFormat::kEighth ? now(ClusterFormat::kEighth) : wanted;
   for (const DependencyEntry& entry : all) {
-    if (!std::binary_search(wanted.begin(), wanted.end(), entry)) txn->Delete(KeyOf(entry));
+    const auto& kept = std::binary_search(stored.begin(), stored.end(), entry) ? wanted : valid;
+    if (!std::binary_search(kept.begin(), kept.end(), entry)) txn->Delete(KeyOf(entry));
   }
   for (const DependencyEntry& entry : wanted) {
     if (!std::binary_search(stored.begin(), stored.end(), entry))
@@ -266,7 +269,9 @@ Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn) {
     const std::vector<DependencyEntry> old =
         EntriesOf(definition..., ClusterFormat::kBoundRoutines);
     for (const DependencyEntry& entry : EntriesOf(definition..., ClusterFormat::kEighth)) {
-      if (std::binary_search(old.begin(), old.end(), entry)) continue;
+      // Release 0.3 wrote fewer entries for expressions than 0.4, so those are all written again.
+      const bool is_of_view = entry.kind == DependencyKind::kView;
+      if (is_of_view && std::binary_search(old.begin(), old.end(), entry)) continue;
       txn->Put(KeyOf(entry), std::string(kNoValue));
       added = true;
     }

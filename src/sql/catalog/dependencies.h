@@ -101,7 +101,7 @@ void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
                                  const std::vector<EventTrigger>& before,
                                  const std::vector<EventTrigger>& triggers);
 // Adds the entries that formats before 8 leave out, for all definitions that `txn` sees, and
-// returns whether there were any. REQUIRES: the cluster has format 8 when `txn` commits.
+// returns whether it wrote any. REQUIRES: the cluster has format 8 when `txn` commits.
 Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn);
 
 }  // namespace steno::sql

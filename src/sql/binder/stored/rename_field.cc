@@ -64,6 +64,7 @@ class FieldRenamer final : public ReferenceVisitor {
     if (!renamed.has_value()) {
       status_ = std::move(renamed).error();
     } else if (*renamed != *stored) {
+      if (!rename_.only_finds) status_ = CheckNoMarker(rename_.to);
       *stored = *std::move(renamed);
       changed_ = true;
     }
@@ -137,10 +138,14 @@ class FieldRenamer final : public ReferenceVisitor {
     Pending pending;
     ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "stored expressions"});
     ASSIGN_OR_RETURN(const ExprPtr bound, binder.Bind(*parsed));
-    bool changed = may_name_column;
+    bool changed = false;
     SqlStatus known;
     const ExprPtr renamed = Rewrite(bound, [&](const ExprPtr& e) -> ExprPtr {
-      if (e->kind == ExprKind::kColumn) return Named(*e, texts.at(e->index));
+      if (e->kind == ExprKind::kColumn) {
+        const std::string& text = texts.at(e->index);
+        changed = changed || (may_name_column && text == QuoteIdentifier(rename_.to));
+        return Named(*e, text);
+      }
       if (e->kind != ExprKind::kField) return nullptr;
       const SqlResult<bool> is_it = rename_.IsField(*e->args[0], e->name, view_);
       if (!is_it.has_value()) known = is_it.error();

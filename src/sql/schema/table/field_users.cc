@@ -9,6 +9,7 @@
 #include "sql/binder/stored/rename_field.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -199,6 +199,29 @@ class PrivilegedTools(unittest.TestCase):
             with self.assertRaisesRegex(AssertionError, error):
                 restore("sly", f"--table={table}", "--as=again")
 
+    def test_only_a_superusers_tools_skip_event_triggers(self) -> None:
+        alice, root = self.database_of_alice("guarded"), self.connect("guarded")
+        root("""CREATE TABLE t AS SELECT 1;
+                CREATE FUNCTION make() RETURNS void LANGUAGE plpgsql SECURITY DEFINER
+                  AS 'BEGIN CREATE TABLE public.made (); END';
+                CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql
+                  AS $$BEGIN RAISE 'trapped'; END$$;
+                CREATE EVENT TRIGGER guard ON ddl_command_start EXECUTE FUNCTION refuse()""")
+        for setting in ("event_triggers = off", "session_replication_role = replica",
+                        "steno.run_as_owner = on"):
+            with self.subTest(setting), self.assertRaisesRegex(psycopg2.Error, "denied|cannot be set"):
+                alice(f"ALTER DATABASE guarded SET {setting}")
+        with contextlib.closing(psycopg2.connect(self.url("guarded", "alice"),
+                                                 options="-c steno.run_as_owner=on")) as posing:
+            for statement in ("CREATE TABLE own ()", "SELECT make()"):
+                with self.subTest(statement), self.assertRaisesRegex(psycopg2.Error, "trapped"), posing:
+                    posing.cursor().execute(statement)
+        restore = self.back_up("guarded")
+        restore("guarded", "--table=t", "--as=again")
+        restore("defaultdb", "--database=guarded", "--as=guarded_again")
+        with self.assertRaisesRegex(psycopg2.Error, "trapped"):
+            self.connect("guarded_again")("CREATE TABLE later ()")
+
     def test_a_database_is_restored_despite_its_settings(self) -> None:
         alice = self.database_of_alice("stale")
         alice("CREATE TABLE t AS SELECT 1")

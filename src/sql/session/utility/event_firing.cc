@@ -15,8 +15,9 @@ bool EventFiring::IsEnabled() const {
   if (events_.mode == DdlEvents::Mode::kSilent || settings.Show("event_triggers") == "off")
     return false;
   // A migration or a restore copies the triggers, and the rows that they have written. Any role can
-  // pose as a tool, but a superuser could turn the triggers off anyway.
-  return !settings.user().superuser || state_.options().subscription != SubscriptionWork::kNone ||
+  // pose as a tool and call a superuser's SECURITY DEFINER function, so the session's user counts.
+  return !settings.session_user().superuser ||
+         state_.options().subscription != SubscriptionWork::kNone ||
          settings.Show(kRunAsOwner.name) != kRunAsOwner.value;
 }
 

@@ -191,6 +191,39 @@ class DumpTest(Dumps):
         self.assertEqual("3\n", self.psql(server_url(), "SELECT count(*) FROM customer"))
 
 
+EVENT_TRIGGERS = """
+CREATE FUNCTION announce() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN RAISE NOTICE '%', TG_TAG; END$$;
+CREATE EVENT TRIGGER indexed ON ddl_command_end WHEN TAG IN ('CREATE INDEX', 'CREATE VIEW')
+  EXECUTE FUNCTION announce();
+CREATE EVENT TRIGGER dropped ON sql_drop EXECUTE FUNCTION announce();
+ALTER EVENT TRIGGER dropped ENABLE REPLICA;
+COMMENT ON EVENT TRIGGER indexed IS 'announces';
+"""
+DROP_EVENT_TRIGGERS = "SET client_min_messages = warning; DROP FUNCTION IF EXISTS announce CASCADE;"
+
+
+class EventTriggersTest(Dumps):
+    def setUp(self) -> None:
+        self.addCleanup(self.psql, server_url(), DROP_EVENT_TRIGGERS)
+        self.psql(server_url(), EVENT_TRIGGERS)
+
+    def test_both_restore_them(self) -> None:
+        dumped = self.dump()
+        peer = Postgres()
+        self.addCleanup(peer.stop)
+        self.psql(peer.url, dumped)
+        self.psql(server_url(), DROP_EVENT_TRIGGERS + dumped)
+        questions = "\\dy+\nCREATE TEMP VIEW one AS SELECT 1;"
+        wanted = self.psql(peer.url, questions, stops=False)
+        self.assertIn("announces", wanted)
+        self.assertIn("NOTICE:  CREATE VIEW", wanted)
+        self.assertEqual(wanted, self.psql(server_url(), questions, stops=False))
+
+    @unittest.skipIf(VERSION < 17, "the setting is of version 17")
+    def test_turning_them_off_gives_no_warning(self) -> None:
+        self.psql(server_url(), "SET event_triggers = off; CREATE TEMP VIEW one AS SELECT 1")
+
+
 PARTITIONED = """
 CREATE EXTENSION IF NOT EXISTS hstore; CREATE EXTENSION IF NOT EXISTS pg_trgm;
 CREATE TABLE owner (id int PRIMARY KEY, place int UNIQUE DEFERRABLE INITIALLY DEFERRED,

@@ -6,18 +6,12 @@
 #include <vector>
 
 #include "sql/types/added_types.h"
-#include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
-#include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
-#include "sql/types/lsn.h"
-#include "sql/types/network/mac_address.h"
-#include "sql/types/network/network.h"
+#include "sql/types/money.h"
 #include "sql/types/numeric/numeric_binary.h"
-#include "sql/types/range/multirange.h"
-#include "sql/types/range/range.h"
 #include "sql/types/record_in.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
@@ -25,16 +19,14 @@
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
-#include "sql/types/text/ts_query.h"
-#include "sql/types/text/ts_vector.h"
+#include "sql/types/type_ops.h"
 #include "sql/types/values.h"
-#include "sql/types/vector/vector.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {
 namespace {
 
-constexpr char kJsonbVersion = 1;  // also of jsonpath and of the types of ltree
+constexpr char kJsonbVersion = 1;  // also of jsonpath
 // As many as PostgreSQL allows.
 constexpr int64_t kArrayElementsMax = 134'217'727;
 
@@ -265,17 +257,14 @@ SqlResult<Datum> OtherIn(Type type, std::string_view bytes) {
   return value;
 }
 
+bool IsFixedForm(TypeId id) {
+  return id == TypeId::kBool || id == TypeId::kFloat4 || id == TypeId::kFloat8 ||
+         id == TypeId::kUuid || id == TypeId::kInterval || id == TypeId::kTimeTz;
+}
+
 bool IsIntForm(TypeId id) {
   return IsInteger(id) || IsUnsignedInt(id) || id == TypeId::kDate || id == TypeId::kTime ||
          id == TypeId::kTimestamp || id == TypeId::kTimestampTz || id == kMoneyType;
-}
-
-SqlResult<Datum> LtreeIn(TypeId type, std::string_view bytes) {
-  if (!bytes.starts_with(kJsonbVersion)) {
-    return errors::InvalidBinary(StrCat("unsupported ", FormatType(type), " version number"));
-  }
-  RETURN_IF_ERROR(ValidateUtf8(bytes.substr(1)));
-  return ltree::Parse(type, bytes.substr(1));
 }
 
 }  // namespace
@@ -325,6 +314,7 @@ SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSetting
   type = Uncollated(type);
   if (IsIntForm(type.id)) return IntIn(type, bytes);
   if (HasStringAsBinaryForm(type.id)) return StringIn(type, bytes);
+  if (IsFixedForm(type.id)) return OtherIn(type, bytes);
   if (type.id == TypeId::kJsonb) return JsonbIn(bytes);
   if (type.id == TypeId::kJsonPath) return JsonPathIn(bytes);
   if (type.id == TypeId::kNumeric) {
@@ -337,19 +327,8 @@ SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSetting
     return TextIn(type, bytes, settings);
   }
   if (IsComposite(type.id)) return CompositeFromWire(type, bytes, settings);
+  if (const TypeOps* ops = OpsOf(type.id)) return ops->binary_in(type, bytes, settings);
   if (ElementOf(type.id) != TypeId::kInvalid) return ArrayIn(type, bytes, settings);
-  if (IsNetwork(type.id)) return NetworkFromWire(bytes, type.id);
-  if (IsBitString(type.id)) return BitsFromWire(type, bytes);
-  if (IsMacAddress(type.id)) return MacAddressFromWire(bytes, type.id);
-  if (type.id == kLsnType) return LsnFromWire(bytes);
-  if (type.id == kHstoreType) return HstoreFromWire(bytes);
-  if (IsGeometric(type.id)) return geo::ShapeFromWire(type.id, bytes);
-  if (IsOfLtree(type.id)) return LtreeIn(type.id, bytes);
-  if (IsVectorType(type.id)) return vec::FromWire(type, bytes);
-  if (IsRange(type.id)) return RangeFromWire(bytes, type.id, settings);
-  if (IsMultirange(type.id)) return MultirangeFromWire(bytes, type.id, settings);
-  if (type.id == kTsVectorType) return TsVectorFromWire(bytes);
-  if (type.id == kTsQueryType) return TsQueryFromWire(bytes);
   return OtherIn(type, bytes);
 }
 
@@ -357,38 +336,29 @@ namespace {
 
 // Values that are kept as strings.
 void StringToWire(Type type, const Datum& value, const FormatSettings& settings, std::string* out) {
-  if (IsBitString(type.id)) {
-    BitsToWire(value.as_string(), out);
-    return;
+  switch (Uncollated(type.id)) {
+    case TypeId::kJsonb:
+    case TypeId::kJsonPath:
+      out->push_back(kJsonbVersion);
+      [[fallthrough]];
+    case TypeId::kText:
+    case TypeId::kVarchar:
+    case TypeId::kBpchar:
+    case TypeId::kName:
+    case TypeId::kBytea:
+    case TypeId::kJson:
+      out->append(value.as_string());
+      return;
+    default:
+      break;
   }
-  if (IsVectorType(type.id)) {
-    vec::ToWire(type.id, value, out);
-    return;
-  }
-  if (type.id == kHstoreType) {
-    HstoreToWire(value, out);
-    return;
-  }
-  if (IsNetwork(type.id)) {
-    NetworkToWire(value, type.id, out);
-    return;
-  }
-  if (IsRange(type.id)) {
-    RangeToWire(ToRange(type.id, value), type.id, settings, out);
-    return;
-  }
-  if (IsMultirange(type.id)) {
-    MultirangeToWire(value, type.id, settings, out);
-    return;
-  }
-  if (IsOfLtree(type.id)) {
-    StrAppend(out, kJsonbVersion, ltree::TextOf(value));
-    return;
-  }
-  if (type.id == TypeId::kJsonb || type.id == TypeId::kJsonPath) out->push_back(kJsonbVersion);
   if (IsEnum(type.id)) {
     // Its text: a label, which no limit cuts.
     CHECK(AppendText(type, value, settings, out).has_value());
+    return;
+  }
+  if (const TypeOps* ops = OpsOf(type.id); ops != nullptr && ops->binary_out != nullptr) {
+    ops->binary_out(type.id, value, settings, out);
     return;
   }
   out->append(value.as_string());

@@ -42,7 +42,7 @@ class CteBuffer;
 class DistanceCutoff;  // distance_cutoff.h
 class OpenWriters;     // open_writers.h
 class RoutineHost;     // routines.h
-class SequenceSource;
+class HostCallSource;
 class SpillSpace;    // spill.h
 struct PlanActuals;  // sql/plan/actuals.h
 struct ReferenceCheck;
@@ -123,7 +123,7 @@ struct ExecContext {
   // empty: it cannot be called.
   std::function<Task<SqlStatus>(int64_t calls)> reserve_row_ids;
   // Null: functions that make a HostCall cannot be called.
-  SequenceSource* host_calls = nullptr;
+  HostCallSource* host_calls = nullptr;
   // What the node knows of indexes of vectors; null: nothing is kept between statements.
   VectorIndexes* vector_indexes = nullptr;
   // Runs functions that users made, and triggers; null: there are none.

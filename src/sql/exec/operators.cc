@@ -3,7 +3,7 @@
 #include <numeric>
 
 #include "absl/hash/hash.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/wide_values.h"
@@ -66,8 +66,8 @@ Task<SqlStatus> ComputeAwaited(ExecContext* context, Awaited awaited, size_t row
       return context->reserve_row_ids(awaited.row_ids * static_cast<int64_t>(rows));
     };
   }
-  SequenceSource* const source = awaited.host_calls ? context->host_calls : nullptr;
-  co_return co_await EvaluateWithSequences(source, context->eval, std::move(prepare),
+  HostCallSource* const source = awaited.host_calls ? context->host_calls : nullptr;
+  co_return co_await EvaluateWithHostCalls(source, context->eval, std::move(prepare),
                                            std::move(compute),
                                            awaited.routines ? context->routines : nullptr);
 }

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "sql/exec/await_test_util.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/returning_rows.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
@@ -318,7 +318,7 @@ TEST(Project, GivesWholeBatchesOfShortValues) {
   EXPECT_THAT(sizes, testing::ElementsAre(16, 128, 880, 1024, 1024, 1024, 1024, 1024, 1024, 1024));
 }
 
-class Rounds final : public SequenceSource {
+class Rounds final : public HostCallSource {
  public:
   Task<SqlStatus> Run(std::span<const HostCall> calls,
                       std::vector<SqlResult<int64_t>>* answers) override {

@@ -13,8 +13,8 @@
 #include "sql/catalog/rows/inverted_index.h"
 #include "sql/catalog/rows/vector_index.h"
 #include "sql/exec/buffers/row_storage.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/calls/routines.h"
-#include "sql/exec/calls/sequence_tape.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/search/vector_writer.h"
 #include "sql/exec/write/change_queue.h"
@@ -97,7 +97,7 @@ SqlStatus RowWriter::Compute(std::vector<Row>* rows) const {
 }
 
 Task<SqlStatus> RowWriter::WithCalls(std::function<SqlStatus()> compute) const {
-  return EvaluateWithSequences(nullptr, context_->eval, nullptr, std::move(compute),
+  return EvaluateWithHostCalls(nullptr, context_->eval, nullptr, std::move(compute),
                                context_->routines);
 }
 

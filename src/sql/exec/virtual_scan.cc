@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/virtual/virtual_rows.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_sieve.h"
 #include "sql/expr/array_lookups.h"

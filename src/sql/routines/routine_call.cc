@@ -574,7 +574,7 @@ Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
     RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
     return {};
   };
-  co_return co_await EvaluateWithSequences(nullptr, &eval, nullptr, std::move(check), &runner_);
+  co_return co_await EvaluateWithHostCalls(nullptr, &eval, nullptr, std::move(check), &runner_);
 }
 
 void RoutineCall::Notice(std::string_view severity, const SqlError& notice) {

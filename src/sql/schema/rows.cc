@@ -136,7 +136,7 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
         return {};
       };
       SqlStatus computed =
-          co_await EvaluateWithSequences(context->sequences, context->eval, nullptr,
+          co_await EvaluateWithHostCalls(context->sequences, context->eval, nullptr,
                                          std::move(compute), calls ? context->routines : nullptr);
       CO_RETURN_IF_ERROR(computed);
       computed = co_await expressions.Compute(mapped);
@@ -193,7 +193,7 @@ Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprPtr condition,
       };
       SqlStatus tested;
       if (calls) {
-        tested = co_await EvaluateWithSequences(nullptr, context->eval, nullptr, std::move(test),
+        tested = co_await EvaluateWithHostCalls(nullptr, context->eval, nullptr, std::move(test),
                                                 context->routines);
       } else {
         tested = test();

@@ -26,8 +26,8 @@
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/replication/subscription_work.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/calls/routines.h"
-#include "sql/exec/calls/sequence_tape.h"
 #include "sql/expr/eval.h"
 #include "sql/parser/ast.h"
 #include "sql/schema/schema_host.h"
@@ -78,7 +78,7 @@ struct SchemaContext {
   int64_t postgres_version = 0;          // see RoleRules::Caller
   SubscriptionWork subscription = SubscriptionWork::kNone;
   EvalContext* eval = nullptr;
-  SequenceSource* sequences = nullptr;  // for defaults of rows that are there
+  HostCallSource* sequences = nullptr;  // for defaults of rows that are there
   RoutineHost* routines = nullptr;      // likewise, and for all else that is computed of rows
   SchemaChanges* changes = nullptr;
   // What expressions look names up in, through the transaction: see BindNames.

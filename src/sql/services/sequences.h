@@ -149,7 +149,7 @@ class SessionSequences {
   SessionSequences(Sequences* sequences, Catalog* catalog, Find find)
       : sequences_(*sequences), catalog_(*catalog), find_(std::move(find)) {}
 
-  // As SequenceSource::Run.
+  // As HostCallSource::Run.
   Task<SqlStatus> Run(std::span<const SequenceCall> calls,
                       std::vector<SqlResult<int64_t>>* answers);
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "runtime/task.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/exec.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/batch.h"

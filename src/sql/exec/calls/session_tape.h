@@ -1,5 +1,5 @@
 // SessionTape: what a session answers expressions that are evaluated more than once
-// (sequence_tape.h). Values that differ from call to call are the same each time, so that an
+// (host_call_tape.h). Values that differ from call to call are the same each time, so that an
 // expression takes the way that it took before. What is done besides is done once.
 //
 // Thread-compatible.

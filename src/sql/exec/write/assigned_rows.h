@@ -16,7 +16,7 @@ class AssignedRows {
   // Each of `inputs` begins with the old row. They outlive it.
   explicit AssignedRows(std::span<const Row> inputs) : inputs_(inputs) {}
 
-  // Replaces rows() by those for the first inputs. A repeated call (sequence_tape.h) takes the same
+  // Replaces rows() by those for the first inputs. A repeated call (HostCallTape) takes the same
   // inputs, so that it makes the same calls.
   SqlStatus Compute(const std::vector<Assignment>& assignments, const RowWriter& writer,
                     EvalContext& eval) {

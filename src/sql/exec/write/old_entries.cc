@@ -14,7 +14,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/rows/vector_index.h"
 #include "sql/catalog/table_codec.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/unique_lookup.h"
@@ -175,7 +175,7 @@ Task<SqlResult<std::vector<Row>>> OldEntries::Compute(std::span<const Row> rows)
       };
       SqlStatus computed;
       if (calls) {
-        computed = co_await EvaluateWithSequences(nullptr, context_.eval, nullptr,
+        computed = co_await EvaluateWithHostCalls(nullptr, context_.eval, nullptr,
                                                   std::move(compute), context_.routines);
       } else {
         computed = compute();

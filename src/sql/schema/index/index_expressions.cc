@@ -41,7 +41,7 @@ Task<SqlStatus> IndexExpressions::ComputeAsOwner(std::span<Row> rows) {
       continue;
     }
     std::function<SqlStatus()> repeatable = evaluate;
-    SqlStatus computed = co_await EvaluateWithSequences(nullptr, context_.eval, nullptr,
+    SqlStatus computed = co_await EvaluateWithHostCalls(nullptr, context_.eval, nullptr,
                                                         std::move(repeatable), context_.routines);
     CO_RETURN_IF_ERROR(computed);
   }

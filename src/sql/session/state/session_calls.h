@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sql/coordination/coordination.h"
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/session/state/session_large_objects.h"
 #include "sql/session/state/transaction.h"
@@ -18,7 +18,7 @@ namespace steno::sql {
 class ReplicationSession;
 class SessionSequences;
 
-class SessionCalls final : public SequenceSource {
+class SessionCalls final : public HostCallSource {
  public:
   // All outlive it. `warn` tells the client.
   SessionCalls(SessionSequences* sequences, SessionLocks* locks, SessionCoordination* coordination,

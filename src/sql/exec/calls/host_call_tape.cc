@@ -1,4 +1,4 @@
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 
 #include <optional>
 #include <utility>
@@ -57,7 +57,7 @@ SharedRows HostCallTape::Rows() const {
   return found == rows_.end() ? nullptr : found->second;
 }
 
-Task<SqlStatus> HostCallTape::Fetch(SequenceSource* source) {
+Task<SqlStatus> HostCallTape::Fetch(HostCallSource* source) {
   const size_t known = answers_.size();
   const std::span<const HostCall> missing = std::span<const HostCall>(calls_).subspan(known);
   SqlStatus run = co_await source->Run(missing, &answers_);
@@ -70,7 +70,7 @@ Task<SqlStatus> HostCallTape::Fetch(SequenceSource* source) {
   co_return run;
 }
 
-Task<SqlStatus> EvaluateWithSequences(SequenceSource* source, EvalContext* eval,
+Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
                                       std::function<Task<SqlStatus>()> prepare,
                                       std::function<SqlStatus()> compute, RoutineHost* routines) {
   HostCallTape tape;

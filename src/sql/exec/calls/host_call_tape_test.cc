@@ -1,4 +1,4 @@
-#include "sql/exec/calls/sequence_tape.h"
+#include "sql/exec/calls/host_call_tape.h"
 
 #include <gtest/gtest.h>
 
@@ -20,7 +20,7 @@ TEST(HostCall, BoxedCallsCompareByValue) {
 }
 
 // One sequence that counts up, and what it was asked in how many rounds.
-class Counter final : public SequenceSource {
+class Counter final : public HostCallSource {
  public:
   Task<SqlStatus> Run(std::span<const HostCall> calls,
                       std::vector<SqlResult<int64_t>>* answers) override {
@@ -45,7 +45,7 @@ class Counter final : public SequenceSource {
 
 struct Fixture {
   SqlStatus Run(std::function<SqlStatus()> compute) {
-    return Await(EvaluateWithSequences(&counter, &eval, nullptr, std::move(compute)));
+    return Await(EvaluateWithHostCalls(&counter, &eval, nullptr, std::move(compute)));
   }
   SqlResult<int64_t> Call(Kind kind, int64_t value = 0) {
     return eval.host_calls->Call(SequenceCall{.kind = kind, .sequence = 1, .value = value});

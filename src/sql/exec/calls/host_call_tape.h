@@ -1,9 +1,9 @@
 // HostCallTape: evaluates expressions that make host calls (expr/host_calls.h).
 //
-//   EvaluateWithSequences(context, compute):
+//   EvaluateWithHostCalls(context, compute):
 //     compute() ──► calls that are not on the tape are noted, and give placeholders
 //         ▲             │
-//         └── answers ──┘ SequenceSource::Run, one round for all that were noted
+//         └── answers ──┘ HostCallSource::Run, one round for all that were noted
 //
 // So a batch of rows costs one round, and exactly as many values as its rows take, also where a
 // call stands in a branch. `compute` runs until all that it asks is on the tape; what it did before
@@ -25,9 +25,9 @@
 
 namespace steno::sql {
 
-class SequenceSource {
+class HostCallSource {
  public:
-  virtual ~SequenceSource() = default;
+  virtual ~HostCallSource() = default;
   // Makes the calls in their order and appends an answer for each. Fails where none can be had;
   // that a sequence has ended, or has no value yet, is an answer.
   virtual Task<SqlStatus> Run(std::span<const HostCall> calls,
@@ -43,7 +43,7 @@ class HostCallTape final : public HostCalls {
   SharedRows Rows() const override;
   // Whether all answers since Begin() were real ones.
   bool complete() const { return calls_.size() == answers_.size(); }
-  Task<SqlStatus> Fetch(SequenceSource* source);
+  Task<SqlStatus> Fetch(HostCallSource* source);
 
  private:
   std::vector<HostCall> calls_;
@@ -57,7 +57,7 @@ class RoutineHost;  // routines.h
 // Runs `compute`, which evaluates with `eval`; before each time it waits for `prepare`, unless that
 // is empty. Without a source calls fail with 0A000, and those of functions that users made without
 // `routines`.
-Task<SqlStatus> EvaluateWithSequences(SequenceSource* source, EvalContext* eval,
+Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
                                       std::function<Task<SqlStatus>()> prepare,
                                       std::function<SqlStatus()> compute,
                                       RoutineHost* routines = nullptr);

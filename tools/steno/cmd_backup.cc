@@ -219,8 +219,6 @@ absl::StatusOr<int64_t> AskFormatMax(const HostFlags& host) {
   ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(host.host, host.certificates()));
   int64_t format_max = INT64_MAX;
   for (const NodeView& node : cluster.nodes) {
-    // A build between two releases may have the number of the earlier one.
-    if (node.report.ok() && node.report->version == kVersionNumber) continue;
     for (const auto& [release, format] : kReleases) {
       if (node.report.ok() && node.report->version.starts_with(release))
         format_max = std::min(format_max, format);

@@ -113,6 +113,25 @@ class StoresTest(unittest.TestCase):
         for definition in definitions:
             self.node.sql(definition)
 
+    def test_event_triggers_wait_for_format_8(self) -> None:
+        definitions = [
+            "CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN RAISE 'fired'; END$$",
+            "CREATE EVENT TRIGGER guard ON ddl_command_end EXECUTE FUNCTION refuse()",
+        ]
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("ALTER SYSTEM SET steno.format = 7")
+        for definition in definitions:
+            with self.subTest(definition), self.assertRaisesRegex(c.SqlError, "needs cluster format 8"):
+                self.node.sql(definition)
+        self.node.sql("ALTER SYSTEM SET steno.format = 8")
+        for definition in definitions:
+            self.node.sql(definition)
+        for node in (self.node, self.restored_copy(self.node)):
+            with self.assertRaisesRegex(c.SqlError, "fired"):
+                node.sql("CREATE TABLE refused ()")
+            with self.assertRaisesRegex(c.SqlError, "other objects depend on it"):
+                node.sql("DROP FUNCTION refuse()")
+
     def test_only_names_from_before_the_upgrade_hide_built_in_ones_for_other_roles(self) -> None:
         def create(function: str) -> None:
             self.node.sql(f"SET ROLE maker; CREATE OR REPLACE FUNCTION {function}(int) RETURNS text "

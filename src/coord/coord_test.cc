@@ -34,6 +34,16 @@ TEST_F(CoordTest, ComparesBeforeItWrites) {
   EXPECT_EQ(Wait(all_.keys.Run(Puts({{"a", "1"}}, 5))).error().problem, Problem::kNoSuchLease);
 }
 
+TEST_F(CoordTest, ChecksManyNestedTransactions) {
+  TxnOp txn = Deletes("a");
+  for (int i = 0; i < 60; ++i) {
+    txn.success.emplace_back(std::make_shared<const TxnOp>(Deletes("k" + std::to_string(i))));
+  }
+  EXPECT_TRUE(Wait(all_.keys.Run(txn)).has_value());
+  txn.success.emplace_back(std::make_shared<const TxnOp>(Puts({{"k7", "1"}})));
+  EXPECT_EQ(Wait(all_.keys.Run(txn)).error().problem, Problem::kKeyTwice);
+}
+
 TEST_F(CoordTest, ManyAtOnceEachHaveARevision) {
   int done = 0;
   std::set<int64_t> revisions;

@@ -192,7 +192,9 @@ std::optional<KeysError> CheckTxn(const TxnOp& txn, size_t left, Written* writte
       if (auto error = CheckOp(op, left - used, &branch)) return error;
     }
     written->puts.insert(branch.puts.begin(), branch.puts.end());
-    for (const KeyRange* range : branch.deletes) written->deletes.push_back(range);
+    written->deletes.insert(written->deletes.end(),
+                            branch.deletes.begin() + std::ssize(before.deletes),
+                            branch.deletes.end());
   }
   return std::nullopt;
 }

@@ -10,6 +10,8 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
      "postgres: READ COMMITTED and version 18; steno: SERIALIZABLE and version 15; else custom. "
      "ALTER SYSTEM, ALTER DATABASE and ALTER ROLE set both through it."},
     {"steno.fence", "The locks, as name:token, that must still be held for a commit to succeed."},
+    {"steno.keep_locks",
+     "Whether locks with a ttl stay until they expire if the session ends without releasing them."},
     {"steno.listen_from", "The revision after which LISTEN replays notifications."},
     {"steno.max_staleness",
      "How old a snapshot queries may read from the nearest replica; 0: always read fresh data."},

@@ -366,6 +366,7 @@ statement_timeout|integer|ms|user|0|0|2147483647|
 stats_fetch_consistency|enum||user|cache|||none,cache,snapshot
 steno.defaults|enum||internal|steno|||steno,postgres
 steno.fence|string||user||||
+steno.keep_locks|bool||user|off|||
 steno.listen_from|string||user||||
 steno.max_staleness|integer|ms|user|0|0|86400000|
 steno.postgres_version|integer||user|15|15|18|

@@ -89,6 +89,11 @@ class KeysTest(Psycopg3Test):
                      "share('/config', 2)", "leader('/secret')"):
             with self.subTest(call), self.assertRaises(errors.InsufficientPrivilege):
                 other.execute(f"SELECT * FROM steno.{call}")
+        other.execute("RESET ROLE; SELECT steno.lock('/lent'); SET ROLE locker")
+        other.execute("SELECT steno.lock('/lent')")
+        with self.assertRaises(errors.InsufficientPrivilege):
+            other.execute("SELECT steno.campaign('/lent', 'x')")
+        other.execute("SELECT steno.unlock('/lent')")
         other.execute("SELECT steno.lock('jobs/a'), steno.lock('jobs/b')")
         other.execute(f"SET steno.fence = '/secret:{token - 1}'")
         with self.assertRaises(errors.Error) as raised:
@@ -203,6 +208,24 @@ class LocksTest(Psycopg3Test):
         self.assert_fenced("BEGIN", write, "RESET steno.fence", "COMMIT")
         self.conn.execute(f"BEGIN; SAVEPOINT s; {write}; ROLLBACK TO s; INSERT INTO t VALUES (2); COMMIT")
         self.assertEqual([(2,)], self.conn.execute("TABLE t").fetchall())
+
+    def test_it_fences_at_each_level_across_ranges(self) -> None:
+        self.create("u", "a int PRIMARY KEY, b int")
+        self.conn.execute("INSERT INTO u VALUES (1, 0), (9, 0)")
+        self.conn.execute("ALTER TABLE u SPLIT AT VALUES (5)")
+        for level in ("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"):
+            for broken in (False, True):
+                with self.subTest(level, broken=broken):
+                    self.conn.execute(f"BEGIN ISOLATION LEVEL {level}; SELECT count(*) FROM u")
+                    token = self.one("SELECT steno.lock('job')")
+                    self.conn.execute("UPDATE u SET b = b + 1")
+                    if broken:
+                        self.other.execute("SELECT steno.break_lock('job', %s)", [token])
+                        self.assert_fenced("COMMIT")
+                    else:
+                        self.conn.execute("COMMIT")
+                    self.conn.execute("SELECT steno.unlock('job')")
+        self.assertEqual(6, self.one("SELECT sum(b) FROM u"))
 
     def test_every_writer_is_fenced(self) -> None:
         self.conn.execute("INSERT INTO t SELECT generate_series(1, 10001)")

@@ -3,6 +3,7 @@
 
 #include "kv/api/txn_retries.h"
 #include "sql/types/sql_error.h"
+#include "sql/types/sqlstate.h"
 
 namespace steno::sql {
 

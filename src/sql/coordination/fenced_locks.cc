@@ -116,13 +116,16 @@ Task<SqlResult<int64_t>> FencedLocks::TakeAgain(CoordinationCall call, Held held
   if (!renewed.has_value()) co_return FromKeysError(renewed.error());
   if (!renewed->has_value()) co_return co_await LockLost(held.lock.name);
   KeepAlive(&held_[held.lock.name], !call.ttl_ms.has_value());
-  if (call.text.empty()) {
-    // Whoever breaks a lock leaves its lease as it is.
-    std::string name = held.lock.name;
-    const auto line = co_await all.locks.Look(std::move(name));
-    if (!line.has_value()) co_return FromKeysError(line.error());
-    if (line->Find(held.lock.token) == nullptr) co_return co_await LockLost(held.lock.name);
-  } else {
+  // Whoever breaks a lock leaves its lease as it is.
+  const auto line = co_await all.locks.Look(held.lock.name);
+  if (!line.has_value()) co_return FromKeysError(line.error());
+  const coord::KeyRecord* const place = line->Find(held.lock.token);
+  if (place == nullptr) co_return co_await LockLost(held.lock.name);
+  if (!call.text.empty()) {
+    // Another role may have taken it, as in a SECURITY DEFINER function.
+    if (call.text != place->value) {
+      CO_RETURN_IF_ERROR(co_await CheckAccess(held.lock.name, kWriteAllDataRole));
+    }
     coord::Lock lock = held.lock;
     const auto set = co_await all.locks.SetValue(std::move(lock), std::move(call.text));
     if (!set.has_value()) co_return FromKeysError(set.error());
@@ -252,13 +255,12 @@ Task<SqlResult<std::vector<Row>>> FencedLocks::Share(CoordinationCall call) {
 // --- Commits ---
 
 bool FencedLocks::has_fences() const {
-  return !held_.empty() || !written_under_.empty() ||
-         !host_.settings->Show("steno.fence").value_or("").empty() ||
+  return !held_.empty() || !written_under_.empty() || !host_.settings->fence().empty() ||
          !host_.advisory_locks->empty();
 }
 
 void FencedLocks::NoteFencedWrite() {
-  const std::string fence = host_.settings->Show("steno.fence").value_or("");
+  const std::string& fence = host_.settings->fence();
   if (written_under_.empty() || written_under_.back() != fence) written_under_.push_back(fence);
 }
 
@@ -296,7 +298,7 @@ Task<SqlStatus> FencedLocks::Guard(kv::Txn* txn) {
     CO_RETURN_IF_ERROR(co_await host_.advisory_locks->GuardCommit(txn));
   }
   if (host_.coordination == nullptr) co_return SqlStatus();
-  CO_RETURN_IF_ERROR(co_await AddNamedFences(host_.settings->Show("steno.fence").value_or("")));
+  CO_RETURN_IF_ERROR(co_await AddNamedFences(host_.settings->fence()));
   for (const std::string& text : written_under_) CO_RETURN_IF_ERROR(co_await AddNamedFences(text));
   for (const auto& [name, held] : held_) names_[coord::FenceOf(held.lock)] = name;
   for (const auto& [fence, name] : names_) {

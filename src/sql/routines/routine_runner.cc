@@ -446,7 +446,7 @@ Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
   const Settings& settings = state_.settings();
   const bool is_maintenance = purpose == Purpose::kMaintenance;
   // After SET ROLE to the owner, the owner's code could still return to the role that logged in.
-  if (owner == settings.user().id && (!is_maintenance || settings.is_login_role())) {
+  if (owner == settings.user().id && (!is_maintenance || owner == settings.login_id())) {
     co_return co_await work();
   }
   CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(owner));

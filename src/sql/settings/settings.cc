@@ -589,6 +589,8 @@ void Settings::Apply(const std::string& name) {
     replica_ = *value == "replica";
   } else if (name == "steno.max_staleness") {
     max_staleness_ms_ = std::atoll(value->c_str());
+  } else if (name == "steno.fence") {
+    fence_ = *value;
   } else if (name == "steno.pushdown") {
     pushdown_ = *value;
   } else if (name == "steno.strict") {

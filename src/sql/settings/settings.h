@@ -116,7 +116,6 @@ class Settings {
   const std::string& user_name() const { return actor_ == nullptr ? user_name_ : actor_->name; }
   bool restricted() const { return actor_ != nullptr && actor_->restricted; }
   DescriptorId login_id() const { return login_id_; }
-  bool is_login_role() const { return user().id == login_id_; }
   const Role& session_user() const { return session_user_; }
   // row_security: off refuses what policies would change.
   bool row_security() const { return row_security_; }
@@ -124,6 +123,8 @@ class Settings {
   bool replica() const { return replica_; }
   // steno.max_staleness; 0: reads are fresh.
   int64_t max_staleness_ms() const { return max_staleness_ms_; }
+  // steno.fence.
+  const std::string& fence() const { return fence_; }
   // steno.pushdown.
   const std::string& pushdown() const { return pushdown_; }
   // steno.strict.
@@ -178,6 +179,7 @@ class Settings {
   bool replica_ = false;
   bool strict_ = false;
   int64_t max_staleness_ms_ = 0;
+  std::string fence_;
   std::string pushdown_;
   bool in_transaction_ = false;
   bool reported_changed_ = true;  // perhaps

@@ -22,6 +22,7 @@
 #include "kv/api/txn.h"
 #include "sql/activity/retry_watch.h"
 #include "sql/exec/memory_account.h"
+#include "sql/services/commit_hooks.h"
 #include "sql/services/open_loads.h"
 #include "sql/session/state/interrupt.h"
 #include "sql/settings/settings.h"
@@ -42,7 +43,7 @@ class SessionTxn final : public kv::Txn {
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
   SessionTxn(std::unique_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
              const Settings* settings, TaskScope* scope, Executor* executor, MemoryPool* memory,
-             OpenLoads loads, TxnShape* shape)
+             OpenLoads loads, TxnShape* shape, CommitHooks* hooks)
       : txn_(std::move(txn)),
         interrupt_(std::move(interrupt)),
         settings_(*settings),
@@ -50,7 +51,8 @@ class SessionTxn final : public kv::Txn {
         executor_(executor),
         memory_(memory),
         loads_(std::move(loads)),
-        shape_(*shape) {}
+        shape_(*shape),
+        hooks_(*hooks) {}
 
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
     if (options.lock == kv::LockStrength::kNone) shape_.NoteRead(key);
@@ -114,11 +116,13 @@ class SessionTxn final : public kv::Txn {
   void Put(kv::Key key, std::string value) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size() + value.size());
     shape_.NoteWrite(key);
+    if (!settings_.fence().empty()) hooks_.NoteFencedWrite();
     txn_->Put(std::move(key), std::move(value));
   }
   void Delete(kv::Key key) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size());
     shape_.NoteWrite(key);
+    if (!settings_.fence().empty()) hooks_.NoteFencedWrite();
     txn_->Delete(std::move(key));
   }
   int64_t buffered_bytes() const override { return txn_->buffered_bytes(); }
@@ -129,6 +133,7 @@ class SessionTxn final : public kv::Txn {
     return txn_->BufferedWritesIn(span);
   }
   Task<kv::KvResult<bool>> BulkWrite(kv::SortedRows rows, bool must_be_absent) override {
+    if (!settings_.fence().empty()) hooks_.NoteFencedWrite();
     return Run(loads_.Write(txn_, std::move(rows), must_be_absent));
   }
   Task<kv::KvResult<bool>> ClearSpan(kv::Span span) override {
@@ -252,6 +257,7 @@ class SessionTxn final : public kv::Txn {
   MemoryShare memory_;
   OpenLoads loads_;
   TxnShape& shape_;
+  CommitHooks& hooks_;
   int64_t written_bytes_ = 0;
   bool abandoned_ = false;
   bool dead_ = false;

@@ -105,9 +105,10 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
 }
 
 std::unique_ptr<SessionTxn> Transaction::NewKv(std::unique_ptr<kv::Txn> txn) const {
-  return std::make_unique<SessionTxn>(
-      std::move(txn), interrupt_, settings_, services_->scope, services_->executor,
-      services_->memory, OpenLoads(services_->dropped_rows, &changes_.created), parts_.shape);
+  return std::make_unique<SessionTxn>(std::move(txn), interrupt_, settings_, services_->scope,
+                                      services_->executor, services_->memory,
+                                      OpenLoads(services_->dropped_rows, &changes_.created),
+                                      parts_.shape, parts_.hooks);
 }
 
 bool Transaction::MayReadStale() const {

@@ -1,6 +1,6 @@
 // ALTER SYSTEM: writes the settings of the cluster (kv/api/cluster_settings.h).
 #include <algorithm>
-#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -16,6 +16,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/sql_retries.h"
 #include "sql/services/cluster_format.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/settings_table.h"
@@ -152,11 +153,20 @@ Task<kv::KvResult<bool>> WriteChanges(std::vector<Change>* changes, kv::Txn* txn
   co_return true;
 }
 
+Task<SqlStatus> CommitChanges(kv::Db* db, std::vector<Change>* changes,
+                              SessionCoordination* coordination) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "ALTER SYSTEM"});
+  const auto written = co_await WriteChanges(changes, txn.get());
+  if (written.has_value()) co_return co_await coordination->CommitBeside(txn.get());
+  co_await txn->Rollback();
+  co_return FromKvError(written.error());
+}
+
 }  // namespace
 
 Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const StatementCall* call,
                                const SessionServices* services, Identity* identity,
-                               Notices* notices) {
+                               Notices* notices, SessionCoordination* coordination) {
   SqlStatus allowed =
       co_await identity->CheckSuperuser("must be superuser to execute ALTER SYSTEM command");
   CO_RETURN_IF_ERROR(allowed);
@@ -164,10 +174,11 @@ Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const Sta
   CO_RETURN_IF_ERROR(CheckAllUpdated(changes, *services));
   CO_RETURN_IF_ERROR(co_await CheckAllReadLevel(&changes, services));
   const std::optional<std::string> asked = changes[0].value;
-  std::function<Task<kv::KvResult<bool>>(kv::Txn*)> write = std::bind_front(WriteChanges, &changes);
-  const kv::TxnOptions options{.label = "ALTER SYSTEM"};
-  const auto written = co_await kv::RunInTxn<bool>(services->db, options, {}, std::move(write));
-  if (!written.has_value()) co_return FromKvError(written.error());
+  for (kv::TxnRetries retries;;) {
+    SqlStatus written = co_await CommitChanges(services->db, &changes, coordination);
+    if (written.has_value()) break;
+    if (!co_await retries.After(RetryKindOf(written.error()))) co_return written;
+  }
   if (changes[0].value != asked) {
     notices->Send(
         call->out, "NOTICE",

@@ -70,7 +70,7 @@ Task<SqlStatus> RunAlterSetting(const ast::AlterSettingStatement* alter, const S
                                 SessionState* state);
 Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const StatementCall* call,
                                const SessionServices* services, Identity* identity,
-                               Notices* notices);
+                               Notices* notices, SessionCoordination* coordination);
 
 // --- Prepared statements and cursors ---
 Task<SqlStatus> RunPrepare(const ast::PrepareStatement* prepare, const StatementCall* call,

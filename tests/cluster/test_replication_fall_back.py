@@ -100,6 +100,26 @@ class FallBackTest(MigrationTest):
         self.check_there_and_back()
         self.assertIn("there is no fall-back", self.migrate(1, "--switch-back"))
 
+    def test_check_does_not_wait_for_maintenance(self) -> None:
+        self.hold(self.pg, "LOCK t IN SHARE UPDATE EXCLUSIVE MODE")
+        self.assertIn("The publication was not tried", self.migrate(0, "--check"))
+
+    def test_steno_is_written_after_an_interrupted_switch_back(self) -> None:
+        self.migrate(0)
+        self.migrate(0, "--cutover", "--fall-back")
+        (name,), = r.rows(self.steno, "SELECT pubname FROM pg_publication")
+        # Holds the switch back at its last step but one.
+        busy = self.hold(self.pg, f"COMMENT ON SUBSCRIPTION {name} IS 'held'")
+        run = self.start("--switch-back")
+        self.wait_for_waiter(self.pg)
+        run.kill()
+        busy.rollback()
+        c.wait_until(lambda: not r.rows(self.pg, LEFTOVERS), r.WAIT_S, "the end of the subscription")
+        r.rows(self.steno, "INSERT INTO log VALUES ('late')")
+        self.assertIn("public.log: DIFFERS", self.migrate(1, "--switch-back"))
+        r.rows(self.pg, "INSERT INTO log VALUES ('late')")
+        self.migrate(0, "--switch-back")
+
     def test_read_only_source_follows(self) -> None:
         self.migrate(0)
         r.rows(self.pg, f"ALTER DATABASE {self.name} SET default_transaction_read_only = on")

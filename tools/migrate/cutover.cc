@@ -169,7 +169,8 @@ absl::Status Cutover::Run() {
   RETURN_IF_ERROR(SyncLargeObjects(large_objects_));
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences(source_, target_));
-  RETURN_IF_ERROR(RefreshViews(source_, target_));
+  ASSIGN_OR_RETURN(const std::string path, source_.InheritedPath());
+  RETURN_IF_ERROR(RefreshViews(source_, target_, path));
   RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects_));
   return CheckNoWriter();
 }

@@ -64,6 +64,7 @@ absl::Status Database::ErrorOfResult(const PGresult* result) {
   const std::string_view state = field == nullptr ? "" : field;
   if (state == "40001" || state == "40P01") return absl::AbortedError(text);
   if (state == "42P01" || state == "42703" || state == "3F000") return absl::NotFoundError(text);
+  if (state == "55P03") return absl::DeadlineExceededError(text);
   if (state == "42501") return absl::PermissionDeniedError(text);
   return state == "42710" ? absl::AlreadyExistsError(text) : absl::InvalidArgumentError(text);
 }

@@ -19,8 +19,8 @@ class Database {
   absl::Status Open(const shell::ConnectionOptions& options);
 
   // Errors: Aborted if the transaction can be retried, AlreadyExists for a duplicate object,
-  // NotFound for a missing schema, table or column, PermissionDenied, and Unavailable if the
-  // connection is lost.
+  // NotFound for a missing schema, table or column, PermissionDenied, DeadlineExceeded after
+  // lock_timeout, and Unavailable if the connection is lost.
   absl::StatusOr<Rows> Select(const std::string& sql);
   absl::Status Run(const std::string& sql) { return Select(sql).status(); }
   // Returns the first value, or "" if there is no row.

@@ -65,7 +65,7 @@ absl::Status FallBack::Check(const std::vector<std::string>& tables) {
     problems.push_back({"the source has the subscription " + name() + " of another migration",
                         "Drop it if that is over"});
   }
-  const absl::Status tried = TrySubscribing().status();
+  absl::Status tried = TrySubscribing().status();
   if (absl::IsUnavailable(tried)) return tried;
   if (!tried.ok()) {
     problems.push_back(

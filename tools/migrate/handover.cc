@@ -103,7 +103,7 @@ absl::Status CopySequences(Database& from, Database& to) {
   return absl::OkStatus();
 }
 
-absl::Status RefreshViews(Database& from, Database& to) {
+absl::Status RefreshViews(Database& from, Database& to, const std::string& path) {
   // They were created in the order of their dependencies.
   constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
   ASSIGN_OR_RETURN(auto views, to.Column(kViews + std::string(" ORDER BY pg_class.oid")));
@@ -111,8 +111,6 @@ absl::Status RefreshViews(Database& from, Database& to) {
   std::erase_if(views,
                 [&](const std::string& view) { return std::ranges::count(populated, view) == 0; });
   // Functions may name tables without their schemas, and policies apply to a view's owner.
-  ASSIGN_OR_RETURN(const std::string path,
-                   from.Value("SELECT reset_val FROM pg_settings WHERE name = 'search_path'"));
   RETURN_IF_ERROR(to.Run("SET row_security = on; SELECT set_config('search_path', " +
                          to.Literal(path) + ", false)"));
   absl::Status status = RefreshInWorkingOrder(to, views);

@@ -35,7 +35,7 @@ bool IsUnchanged(std::string_view whose, std::string_view since,
 
 // Sets the sequences that both ends have.
 absl::Status CopySequences(Database& from, Database& to);
-// Refreshes the materialized views of `to` that have rows in `from`.
-absl::Status RefreshViews(Database& from, Database& to);
+// Refreshes the materialized views of `to` that have rows in `from`, with the search `path`.
+absl::Status RefreshViews(Database& from, Database& to, const std::string& path);
 
 }  // namespace steno::migrate

@@ -96,9 +96,9 @@ absl::Status Publication::CheckWritable() {
                      name_ + "'"));
   RETURN_IF_ERROR(source_.Run("SAVEPOINT probe"));
   for (const std::string& table : tables) {
-    const absl::Status planned =
-        source_.Run("EXPLAIN DELETE FROM ONLY " + table + "; ROLLBACK TO probe");
+    absl::Status planned = source_.Run("EXPLAIN DELETE FROM ONLY " + table + "; ROLLBACK TO probe");
     if (planned.ok()) continue;
+    if (absl::IsDeadlineExceeded(planned)) return planned;
     return absl::FailedPreconditionError(
         fmt::format("publishing table {} would make writes to it fail: {}", table,
                     std::string(planned.message())));
@@ -115,10 +115,15 @@ absl::Status Publication::BeginPublishing(const std::vector<std::string>& tables
 }
 
 absl::Status Publication::Try(const std::vector<std::string>& tables) {
+  // It may wait for a VACUUM or an index build while it holds locks on other tables. DDL would
+  // then wait for those, and the application for the DDL.
+  RETURN_IF_ERROR(source_.Run("SET lock_timeout = '2s'"));
   // Under another name, because an interrupted run may have left its publication.
   absl::Status published = Publication(&source_, name_ + "_check").BeginPublishing(tables);
-  published.Update(source_.Run("ROLLBACK"));
-  return published;
+  RETURN_IF_ERROR(source_.Run("ROLLBACK; RESET lock_timeout"));
+  if (!absl::IsDeadlineExceeded(published)) return published;
+  fmt::print("The publication was not tried, because a table is locked at the source.\n");
+  return absl::OkStatus();
 }
 
 absl::Status Publication::Create(const std::vector<std::string>& tables) {

@@ -67,7 +67,7 @@ absl::StatusOr<Rows> FindIncomparableColumns(Database& source) {
        WHERE key_index IS NULL AND attnum > 0 AND NOT attisdropped AND attgenerated = '')")));
   Rows problems;
   for (const auto& column : columns) {
-    const absl::Status compared = source.Run(
+    absl::Status compared = source.Run(
         fmt::format("SELECT DISTINCT {} FROM ONLY {} WHERE false", column[1], column[0]));
     if (absl::IsUnavailable(compared)) return compared;
     if (compared.ok()) continue;

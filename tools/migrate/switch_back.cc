@@ -31,9 +31,8 @@ class ReverseCutover {
         fall_back_(*fall_back),
         publication_(fall_back->publication()) {}
 
-  // `is_following` is false if the user has dropped the subscription.
+  // `is_following` is false if the user or an interrupted run has dropped the subscription.
   absl::Status Run(bool is_following) {
-    RETURN_IF_ERROR(SetPhase(MigrationState::Phase::kFollowing));
     if (const absl::Status locked = block_.Begin(options_.target, publication_.name());
         !locked.ok()) {
       return absl::FailedPreconditionError("cannot block writes to Steno; have they stopped? " +
@@ -55,17 +54,12 @@ class ReverseCutover {
     ASSIGN_OR_RETURN(const LargeObjects large_objects, ListLargeObjects(target_));
     RETURN_IF_ERROR(ReplaceLargeObjects(large_objects));
     RETURN_IF_ERROR(CopySequences(target_, source_));
-    RETURN_IF_ERROR(RefreshViews(target_, source_));
-    RETURN_IF_ERROR(CheckNoWriter(large_objects));
-    return SetPhase(MigrationState::Phase::kVerified);
+    ASSIGN_OR_RETURN(const std::string path, source_.InheritedPath());
+    RETURN_IF_ERROR(RefreshViews(target_, source_, path));
+    return CheckNoWriter(large_objects);
   }
 
  private:
-  absl::Status SetPhase(MigrationState::Phase phase) {
-    publication_.state().phase = phase;
-    return publication_.Save();
-  }
-
   absl::StatusOr<bool> CompareTables() {
     ASSIGN_OR_RETURN(const auto here, target_.Column(kSourceTables));
     ASSIGN_OR_RETURN(const auto names, source_.Column(kSourceTables));
@@ -158,11 +152,9 @@ absl::Status SwitchBack(const MigrateOptions& options, Database& source, Databas
         "there is no fall-back: the cutover ran without --fall-back, or it has ended since");
   }
   ASSIGN_OR_RETURN(const bool is_following, fall_back->HasSubscription());
-  // While the subscription exists, Steno may have been written since an earlier run verified it.
-  if (is_following || fall_back->publication().state().phase != MigrationState::Phase::kVerified) {
-    // Its locks end before the publication is dropped, which would wait for them.
-    RETURN_IF_ERROR(ReverseCutover(&options, &source, &target, fall_back).Run(is_following));
-  }
+  // Compares the ends even if an earlier run has, because Steno may have been written since. Its
+  // locks end before the publication is dropped, which would wait for them.
+  RETURN_IF_ERROR(ReverseCutover(&options, &source, &target, fall_back).Run(is_following));
   RETURN_IF_ERROR(fall_back->Remove());
   fmt::print(
       "The source has all data again. Allow writes to it, and point the application at it.\n"

@@ -210,6 +210,19 @@ class StoresTest(unittest.TestCase):
         self.node.sql("CREATE DATABASE copied TEMPLATE old")
         self.assertEqual(expected, run(query, database="copied"))
 
+    def test_older_definitions_gain_their_dependencies(self) -> None:
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("""CREATE TYPE only_named AS ENUM ('a'); CREATE SEQUENCE only_called;
+                         CREATE TABLE checked (x text CHECK ('a'::only_named::text <> x),
+                                               n int CHECK (n < nextval('only_called')))""")
+        restored = self.restored_copy(self.node)
+        for node in (self.node, restored):
+            node.sql("ALTER SYSTEM SET steno.format = 8")
+            for drop in ("DROP TYPE only_named", "DROP SEQUENCE only_called"):
+                with self.assertRaises(c.SqlError) as refused:
+                    node.sql(drop)
+                self.assertEqual("2BP01", refused.exception.state)
+
     def restored_copy(self, source: c.Node) -> c.Node:
         other = self.enterContext(c.Cluster(nodes=1))
         other.start()

@@ -78,10 +78,15 @@ std::string WithExtensionSchemas(std::string text, const RegNames& names) {
 
 }  // namespace
 
+// A name that may hold a marker would be expanded in its turn, which could end the literal.
+static std::string NameOrDigits(const std::string& name, uint32_t oid) {
+  return std::ranges::any_of(name, IsEndOfMarker) ? std::to_string(oid) : name;
+}
+
 std::string SearchNameInLiteral(uint32_t oid, const RegNames& names) {
   std::optional<std::string> name = names.NameOf(kRegConfigType, oid);
   if (!name.has_value()) name = names.NameOf(kRegDictionaryType, oid);
-  return absl::StrReplaceAll(name.value_or(std::to_string(oid)), {{"'", "''"}});
+  return absl::StrReplaceAll(NameOrDigits(name.value_or(std::to_string(oid)), oid), {{"'", "''"}});
 }
 
 // Prints the references other than those of types. `names` may be null.
@@ -91,7 +96,7 @@ static std::string PrintObjects(std::string_view text, const RegNames* names) {
   size_t copied = 0;
   for (const Occurrence& found : ScanReferences(text)) {
     const auto& [kind, id, part, detail] = found.reference;
-    if (kind != kRoutine && kind != kObject && kind != kOid) continue;
+    if (found.in_name || (kind != kRoutine && kind != kObject && kind != kOid)) continue;
     out.append(text.substr(copied, found.begin - copied));
     copied = found.end;
     const auto name_of = [names](TypeId type, uint32_t oid, const std::string& otherwise) {
@@ -101,7 +106,8 @@ static std::string PrintObjects(std::string_view text, const RegNames* names) {
     if (kind != kRoutine) {
       const uint32_t oid = kind == kOid ? id : part;
       const TypeId type = found.literal_type == 0 ? TypeId::kRegClass : TypeId{found.literal_type};
-      out += InLiteral(name_of(type, oid, std::to_string(oid)), found.is_element);
+      out +=
+          InLiteral(NameOrDigits(name_of(type, oid, std::to_string(oid)), oid), found.is_element);
     } else if (close != out.npos && close > found.end) {
       const std::string written(text.substr(found.end + 1, close - found.end - 1));
       const std::string sign = name_of(TypeId::kRegOper, part, written);

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <set>
+#include <string_view>
 
 #include "base/rng.h"
 
@@ -14,6 +15,7 @@ class ReservationTableTest : public testing::Test {
  protected:
   using enum ReservationTable::Kind;
   using Numbers = std::vector<uint64_t>;
+  using Events = std::map<std::string_view, uint64_t>;
   static constexpr int64_t kUntilNs = 1000;
 
   static TxnId Txn(uint64_t number) { return {number, 1}; }
@@ -38,6 +40,13 @@ class ReservationTableTest : public testing::Test {
     table_.Release(Txn(txn), 0);
     return Woken();
   }
+  Events Counted() const {
+    Events events;
+    for (size_t i = 0; i < kReservationEvents.size(); ++i) {
+      if (table_.counts()[i] > 0) events[kReservationEvents[i]] = table_.counts()[i];
+    }
+    return events;
+  }
 
   const Span a_ = Span::Point("a");
   const Span b_ = Span::Point("b");
@@ -55,6 +64,7 @@ TEST_F(ReservationTableTest, ExclusiveReadsAndLocksKeepTheirOrder) {
   EXPECT_TRUE(Ask(1, kLock, b_));
   EXPECT_TRUE(Ask(5, kSharedRead, b_));
   for (uint64_t txn = 1; txn <= 3; ++txn) EXPECT_EQ(End(txn), Numbers({txn + 1}));
+  EXPECT_EQ(Counted(), (Events{{"exclusive read waits", 2}, {"lock waits", 1}}));
 }
 
 TEST_F(ReservationTableTest, AWriteWaitsForTheColumnsThatItChanges) {
@@ -64,6 +74,7 @@ TEST_F(ReservationTableTest, AWriteWaitsForTheColumnsThatItChanges) {
   EXPECT_FALSE(Ask(3, kWrite, a_, 2));
   EXPECT_FALSE(Ask(4, kSharedRead, a_, 2));
   EXPECT_EQ(End(1), Numbers({3, 4}));
+  EXPECT_EQ(Counted(), (Events{{"shared read waits", 1}, {"write waits", 1}}));
 }
 
 TEST_F(ReservationTableTest, AWriteThatPassesNamesTheReaderAndVoidsItsEntry) {
@@ -74,6 +85,7 @@ TEST_F(ReservationTableTest, AWriteThatPassesNamesTheReaderAndVoidsItsEntry) {
   EXPECT_EQ(last_->queued.wait, kv::WaitOutcome::kGaveUp);
   EXPECT_EQ(last_->queued.passed, std::vector<TxnId>({Txn(1)}));
   EXPECT_TRUE(Ask(3, kExclusiveRead, a_));
+  EXPECT_EQ(Counted(), (Events{{"write waits", 1}, {"deadlines", 1}}));
 }
 
 TEST_F(ReservationTableTest, InACycleAReadStopsWaitingForALock) {
@@ -81,6 +93,21 @@ TEST_F(ReservationTableTest, InACycleAReadStopsWaitingForALock) {
   EXPECT_TRUE(Ask(2, kExclusiveRead, {"a", "z"}, kv::kAllColumns, {Txn(1)}));
   EXPECT_FALSE(last_->queued.unreserved);
   EXPECT_EQ(End(2), Numbers({1}));
+  EXPECT_EQ(Counted()["cycles at a locker"], 1U);
+}
+
+TEST_F(ReservationTableTest, InACycleAWaiterLeavesItsPlaceInTheQueue) {
+  const Span x = Span::Point("x");
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_TRUE(Ask(3, kExclusiveRead, x));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, {"a", "c"}));
+  EXPECT_FALSE(Ask(3, kExclusiveRead, b_));
+  EXPECT_FALSE(Ask(1, kExclusiveRead, x));
+  EXPECT_EQ(Woken(), Numbers({3}));
+  EXPECT_FALSE(last_->queued.unreserved);
+  EXPECT_EQ(End(3), Numbers({1}));
+  EXPECT_EQ(End(1), Numbers({2}));
+  EXPECT_EQ(Counted(), (Events{{"exclusive read waits", 3}, {"cycles in a queue", 1}}));
 }
 
 TEST_F(ReservationTableTest, InACycleAWriteGoesBeforeTheNewestWaiter) {
@@ -89,6 +116,7 @@ TEST_F(ReservationTableTest, InACycleAWriteGoesBeforeTheNewestWaiter) {
   EXPECT_FALSE(Ask(1, kWrite, b_));
   EXPECT_FALSE(Ask(2, kExclusiveRead, a_));
   EXPECT_EQ(Woken(), Numbers({1}));
+  EXPECT_EQ(Counted()["cycles at a write"], 1U);
 }
 
 TEST_F(ReservationTableTest, AWaiterGoesOnIfTheHolderWaitsForItsLock) {
@@ -98,6 +126,7 @@ TEST_F(ReservationTableTest, AWaiterGoesOnIfTheHolderWaitsForItsLock) {
   table_.BreakCycles(0);
   EXPECT_EQ(Woken(), Numbers({2}));
   EXPECT_TRUE(last_->queued.unreserved);
+  EXPECT_EQ(Counted()["cycles at a reservation"], 1U);
 }
 
 TEST_F(ReservationTableTest, AnIdleHolderIsPassed) {
@@ -109,6 +138,18 @@ TEST_F(ReservationTableTest, AnIdleHolderIsPassed) {
   verdict.idle = exams[0].question.others;
   table_.OnVerdict(exams[0].id, verdict, 0);
   EXPECT_EQ(Woken(), Numbers({2}));
+  EXPECT_EQ(Counted()["idle holders"], 1U);
+}
+
+TEST_F(ReservationTableTest, AStoppedWaitLeavesTheHolderAndOtherWaitersAlone) {
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, a_));
+  EXPECT_FALSE(Ask(3, kExclusiveRead, a_));
+  table_.StopWaiting(Txn(2), 0);
+  EXPECT_EQ(Woken(), Numbers({2}));
+  EXPECT_TRUE(last_->queued.unreserved);
+  EXPECT_EQ(End(1), Numbers({3}));
+  EXPECT_EQ(Counted()["waits stopped"], 1U);
 }
 
 // If all that do not wait end, somebody must wake: no cycle is left to the deadline.

@@ -28,6 +28,7 @@ tests:
       - {series: 'steno_backup_last_success_timestamp_seconds{instance="a"}', values: 0x120}
       - {series: 'steno_txn_restarts_total{instance="a"}', values: 0+1x120}
       - {series: 'steno_txn_commits_total{instance="a"}', values: 0+100x120}
+      - {series: 'steno_txn_unretried_failures_total{instance="a"}', values: 5x60 7x60}
       - {series: 'steno_gc_garbage_versions{instance="a"}', values: 5000x120}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 1h}
@@ -152,6 +153,8 @@ tests:
       - {series: 'steno_console_login_failures_total{instance="a"}', values: 0x40}
       - {series: 'steno_txn_restarts_total{instance="a"}', values: 0+30x40}
       - {series: 'steno_txn_commits_total{instance="a"}', values: 0+60x40}
+      - {series: 'steno_txn_unretried_failures_total{instance="a"}', values: 0x20 2x20}
+      - {series: 'steno_txn_unretried_failures_total{instance="b"}', values: 0x20 1x20}
     alert_rule_test:
       - eval_time: 15m
         alertname: StenoManyClients
@@ -177,6 +180,12 @@ tests:
           - exp_labels: {severity: info}
             exp_annotations:
               summary: One transaction in five has to begin anew; pg_stat_statements says which
+      - eval_time: 15m
+        alertname: StenoFailuresNotRetried
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: An application seems not to retry after error 40001 and may lose data; the console names it
   - name: a healthy cluster does not hide one that is gone
     interval: 1m
     input_series:

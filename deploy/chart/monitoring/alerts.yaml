@@ -171,6 +171,11 @@ groups:
         labels: {severity: info}
         annotations:
           summary: One transaction in five has to begin anew; pg_stat_statements says which
+      - alert: StenoFailuresNotRetried
+        expr: sum by (namespace, job) (increase(steno_txn_unretried_failures_total[1h])) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: An application seems not to retry after error 40001 and may lose data; the console names it
       - alert: StenoOldVersions
         expr: max by (namespace, job) (steno_gc_garbage_versions) > 1e7
         for: 2h

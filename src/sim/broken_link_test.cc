@@ -67,6 +67,18 @@ TEST_F(BrokenLink, IsNotAssumedIfANodeStops) {
   }
 }
 
+TEST_F(BrokenLink, IsNotAssumedIfANodeReturns) {
+  for (int tenths = 0; tenths < 10; ++tenths) {
+    cluster_.Crash(gateway_, CrashKind::kProcess);
+    Wait(3 * kNsPerSecond + tenths * 100 * kNsPerMs);
+    cluster_.Restart(gateway_);
+    for (int i = 0; i < 40; ++i) {
+      Wait(100 * kNsPerMs);
+      for (const int n : cluster_.members()) ASSERT_EQ(cluster_.node(n).relayed_peers(), 0U) << n;
+    }
+  }
+}
+
 class BrokenLinkBeforeFormat8 : public BrokenLink {
  protected:
   BrokenLinkBeforeFormat8() : BrokenLink(ClusterFormat::kBoundRoutines) {}

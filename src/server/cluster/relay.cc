@@ -129,12 +129,14 @@ bool Relay::OnReport(kv::NodeId from, std::string_view body) {
   {
     const int64_t now_ns = context_.clock->MonotonicNs();
     absl::MutexLock lock(&mu_);
-    const auto [entry, is_new] = links_.try_emplace(from);
-    Link& link = entry->second;
+    Link& link = links_[from];
+    // A peer that has just come back needs time to hear this node.
+    const bool is_back =
+        !link.via.valid() && (!link.heard_ns.has_value() || now_ns - *link.heard_ns > kLinkFreshNs);
     link.heard_ns = now_ns;
     link.reaches = std::move(reaches);
-    if (hears_self || is_new) link.confirmed_ns = now_ns;
-    link.is_up = link.is_up || hears_self;
+    if (hears_self || is_back) link.confirmed_ns = now_ns;
+    link.is_up = hears_self || (link.is_up && !is_back);
   }
   Reroute();
   return true;

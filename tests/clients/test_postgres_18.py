@@ -1,5 +1,6 @@
 """The reported version, transaction_timeout, and psql, pg_dump and a server of PostgreSQL 18."""
 
+import contextlib
 import os
 import pathlib
 import re
@@ -72,6 +73,47 @@ class VersionTest(unittest.TestCase):
             if VERSION == 15:
                 with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
                     connection.cursor().execute("ALTER DATABASE rented RESET ALL")
+
+    def as_role(self, role: str, script: str) -> None:
+        connection = psycopg2.connect(node().url, user=role, options="-c steno.postgres_version=18")
+        with contextlib.closing(connection):
+            connection.autocommit = True
+            connection.cursor().execute(script)
+
+    def test_admin_option_ends_with_its_source(self) -> None:
+        node().sql("CREATE ROLE crew; CREATE ROLE boss LOGIN; CREATE ROLE aide LOGIN;"
+                   "CREATE ROLE guest LOGIN; GRANT crew TO boss WITH ADMIN OPTION;"
+                   "GRANT boss TO guest WITH INHERIT FALSE, SET FALSE")
+        self.addCleanup(node().sql, "DROP ROLE crew, boss, aide, guest")
+        with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
+            self.as_role("guest", "GRANT crew TO guest")
+        self.as_role("boss", "GRANT crew TO aide WITH ADMIN OPTION")
+        self.as_role("aide", "GRANT crew TO boss WITH ADMIN OPTION")
+        self.as_role("root", "REVOKE crew FROM boss CASCADE")
+        self.assertEqual("f", node().sql("SELECT pg_has_role('boss', 'crew', 'MEMBER')"))
+
+    def test_a_maintainer_cannot_choose_what_runs_as_the_owner(self) -> None:
+        node().sql("""
+            CREATE ROLE janitor LOGIN IN ROLE pg_maintain; CREATE SCHEMA closet AUTHORIZATION janitor;
+            CREATE SCHEMA hall; GRANT USAGE ON SCHEMA hall TO janitor;
+            CREATE FUNCTION hall.inlined(t text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT lower(t)';
+            CREATE FUNCTION hall.called(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+              AS 'BEGIN RETURN lower(t); END';
+            CREATE MATERIALIZED VIEW hall.v AS SELECT hall.inlined('A') a, hall.called('A') b;
+            CREATE INDEX ON hall.v (hall.inlined(a), hall.called(b))""")
+        self.addCleanup(node().sql, "DROP SCHEMA hall, closet CASCADE; DROP ROLE janitor")
+        self.as_role("janitor", "CREATE FUNCTION closet.lower(text) RETURNS text IMMUTABLE LANGUAGE plpgsql "
+                                "AS 'BEGIN RAISE ''captured''; END'")
+        for command in "REFRESH MATERIALIZED VIEW hall.v", "REINDEX TABLE hall.v":
+            self.as_role("janitor", f"SET search_path = closet, pg_catalog; {command}")
+
+    def test_an_extension_stays_in_the_schema_of_another_role(self) -> None:
+        database = node().sql("SELECT current_database()")
+        node().sql(f"""CREATE ROLE mover LOGIN; GRANT CREATE ON DATABASE {database} TO mover;
+                       CREATE SCHEMA kept; CREATE EXTENSION unaccent SCHEMA kept""")
+        self.addCleanup(node().sql, "DROP SCHEMA kept CASCADE; DROP OWNED BY mover; DROP ROLE mover")
+        with self.assertRaisesRegex(psycopg2.errors.InsufficientPrivilege, "schema kept"):
+            self.as_role("mover", "CREATE SCHEMA mine; ALTER EXTENSION unaccent SET SCHEMA mine")
 
     def test_cluster_database_and_connection(self) -> None:
         self.assertEqual(VERSION, self.version(node().url))

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/expr/object_names.h"
+#include "sql/catalog/access/role_rules.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
@@ -451,8 +452,14 @@ Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
   }
   CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(owner));
   actor.restricted = is_maintenance;
+  bool keeps_path = !is_maintenance || settings.user().superuser || owner == settings.user().id;
+  if (!keeps_path) {
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state_.identity().LoadRoles());
+    keeps_path = HasPowerOfOwner(*roles, settings.user().id, owner, state_.database().id);
+  }
   std::optional<ActingRole> acting(std::in_place, &state_.settings(), std::move(actor));
   const std::optional<FunctionPath> path = state_.function_path();
+  if (!keeps_path) state_.SetFunctionPath("pg_catalog, pg_temp");
   SqlStatus done = co_await work();
   if (!is_maintenance) co_return done;
   state_.function_path() = path;

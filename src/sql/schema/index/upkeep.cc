@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
+#include "sql/catalog/access/role_rules.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
@@ -17,8 +19,9 @@ namespace {
 
 struct UpkeepTarget {
   TablePtr table;
-  std::string prefix;      // its schema, quoted, and a dot
-  DescriptorId index = 0;  // OID; 0: all
+  std::string prefix;       // its schema, quoted, and a dot
+  DescriptorId index = 0;   // OID; 0: all
+  bool is_foreign = false;  // see HasPowerOfOwner
 
   std::string Name(const std::string& name) const { return prefix + QuoteIdentifier(name); }
 };
@@ -52,6 +55,9 @@ class UpkeepTargets {
         std::ranges::find(catalog_->schemas, table->schema_id, &SchemaDescriptor::id);
     const bool named = schema != catalog_->schemas.end();
     found_.push_back({std::move(table), named ? QuoteIdentifier(schema->name) + "." : "", index});
+    const CatalogScope& scope = context_.scope;
+    found_.back().is_foreign = !HasPowerOfOwner(*catalog_->roles, scope.user,
+                                                found_.back().table->owner, scope.database_id);
   }
 
   void AddWithPartitions(const TablePtr& table, DescriptorId index) {
@@ -110,6 +116,29 @@ class UpkeepTargets {
   bool maintains_ = false;
   std::shared_ptr<const CatalogSnapshot> catalog_;
   std::vector<UpkeepTarget> found_;  // by the attempt that is under way
+};
+
+// While it lives, the bodies of inlined functions are bound without the user's search_path.
+class WithoutSearchPath {
+ public:
+  explicit WithoutSearchPath(SchemaContext* context)
+      : context_(*context),
+        path_(std::exchange(context->scope.search_path, {})),
+        view_(context->scope),
+        outer_(std::exchange(context->view, &view_)) {
+    view_.ReadAnew();
+  }
+  ~WithoutSearchPath() {
+    context_.view = outer_;
+    context_.scope.search_path = std::move(path_);
+  }
+  WithoutSearchPath(const WithoutSearchPath&) = delete;
+
+ private:
+  SchemaContext& context_;
+  std::vector<std::string> path_;
+  CatalogView view_;
+  CatalogView* const outer_;
 };
 
 // With `verbose`, reports the table every few seconds, and when it is done.
@@ -203,6 +232,8 @@ Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* reindex, Schem
     targets.all.clear();
   }
   for (size_t i = 0; i < targets.all.size(); ++i) {
+    std::optional<WithoutSearchPath> confined;
+    if (targets.all[i].is_foreign) confined.emplace(context);
     CO_ASSIGN_OR_RETURN(
         const TableCheck::Findings findings,
         co_await RunOnTable(&targets, i, /*repairs=*/true, reindex->verbose, context));

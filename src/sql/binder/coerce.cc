@@ -161,6 +161,22 @@ SqlStatus LogFieldLiterals(BindContext& context, const Expr& row, TypeId target)
   return {};
 }
 
+// A stored ROW(..)::type has NULL for the attributes that the type has gained since.
+SqlResult<ExprPtr> WithAddedFields(const BindContext& context, const ExprPtr& e, TypeId target) {
+  const bool runs_stored = context.mode.in_stored_text && !context.mode.prints();
+  if (!runs_stored || context.view == nullptr || e->kind != ExprKind::kRow || !e->value.is_null() ||
+      !IsComposite(target)) {
+    return e;
+  }
+  ASSIGN_OR_RETURN(const TypePtr type,
+                   context.view->FindType(static_cast<DescriptorId>(EnumOf(target))));
+  if (type == nullptr || type->fields.size() <= e->args.size()) return e;
+  auto row = std::make_shared<Expr>(*e);
+  for (size_t i = e->args.size(); i < type->fields.size(); ++i)
+    row->args.push_back(MakeNull(type->fields[i].type));
+  return ExprPtr(std::move(row));
+}
+
 ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
   // Clients know of no collation.
   const TypeId plain = Uncollated(target.id);
@@ -222,6 +238,7 @@ SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, in
   if (added_in > ClusterFormat::kFirst) {
     RETURN_IF_ERROR(CheckNewSyntax(context.view, added_in, "this cast to " + FormatType(target)));
   }
+  ASSIGN_OR_RETURN(e, WithAddedFields(context, e, target.id));
   ASSIGN_OR_RETURN(ExprPtr out,
                    TryCoerce(context, std::move(e), target, CastContext::kExplicit, false));
   if (out == nullptr) return errors::CannotCast(from, target).At(position);

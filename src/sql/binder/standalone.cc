@@ -12,6 +12,8 @@
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
@@ -67,6 +69,34 @@ SqlError CannotStore(const StoredSql& text, const SqlResult<ExprPtr>& read) {
   if (!read.has_value() && IsNeedsLoading(read.error())) return read.error();
   return errors::FeatureNotSupported("an expression that is stored as " + SqlForMessage(text) +
                                      " is not supported");
+}
+
+// Returns a composite constant as ROW(..)::type, and an array of them as ARRAY[..]. Stored text is
+// read without the fields of composite types, which their literals would need.
+ExprPtr WithRowConstructors(const ExprPtr& e) {
+  if (!IsConstant(*e) || e->value.is_null()) return e;
+  auto made = std::make_shared<Expr>();
+  made->type = e->type;
+  if (IsTrueArray(e->type.id) && IsComposite(ElementOf(e->type.id))) {
+    const ArrayValue& array = e->value.as_array();
+    if (array.dimensions.size() != 1 || array.dimensions[0].lower_bound != 1) return e;
+    made->kind = ExprKind::kArray;
+    for (const Datum& element : array.elements)
+      made->args.push_back(WithRowConstructors(MakeConstant(Type{ElementOf(e->type.id)}, element)));
+    return made;
+  }
+  if (!IsComposite(e->type.id)) return e;
+  const RecordValue& record = e->value.as_record();
+  auto row = std::make_shared<Expr>();
+  row->kind = ExprKind::kRow;
+  row->type = Type{TypeId::kRecord};
+  for (size_t i = 0; i < record.values.size(); ++i) {
+    row->args.push_back(
+        WithRowConstructors(MakeConstant(Uncollated(record.types[i]), record.values[i])));
+  }
+  made->kind = ExprKind::kCast;
+  made->args.push_back(std::move(row));
+  return made;
 }
 
 }  // namespace
@@ -132,7 +162,7 @@ SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDe
 
 StoredSql StoredText(const ExprPtr& e) {
   ExprPrinter printer({});
-  printer.Print(*e, /*implicit=*/false);
+  printer.Print(*Rewrite(e, WithRowConstructors), /*implicit=*/false);
   return StoredSql::Expression(printer.Take());
 }
 

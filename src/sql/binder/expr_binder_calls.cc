@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr/collations.h"
 #include "sql/binder/expr/declared_collation.h"
 #include "sql/binder/expr/extension_schemas.h"
@@ -95,7 +96,7 @@ std::string Plural(std::string_view construct) {
 
 bool Same(const ExprPtr& a, const ExprPtr& b) {
   if (a == nullptr || b == nullptr) return a == b;
-  return Equal(*a, *b) && VolatilityOf(*a) != Volatility::kVolatile;
+  return Equal(*a, *b) && !AnyNode(*a, IsVolatileCall);
 }
 
 bool SameCall(const AggregateCall& a, const AggregateCall& b) {

@@ -154,7 +154,7 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
 
 // PostgreSQL carries a statement's actions out in this order, and so `DROP DEFAULT, TYPE .., SET
 // DEFAULT ..` works in any.
-enum class Pass { kDrop, kTypes, kAddColumns, kColumns, kConstraints, kRest };
+enum class Pass { kDrop, kTypes, kAddColumns, kExpressions, kColumns, kConstraints, kRest };
 
 Pass PassOf(const AlterAction& action) {
   using Type = AlterAction::Type;
@@ -167,8 +167,9 @@ Pass PassOf(const AlterAction& action) {
     case Type::kDropExpression:
       return Pass::kDrop;
     case Type::kAlterType:
-    case Type::kSetExpression:
       return Pass::kTypes;
+    case Type::kSetExpression:
+      return Pass::kExpressions;
     case Type::kAddColumn:
       return Pass::kAddColumns;
     case Type::kSetDefault:
@@ -182,10 +183,15 @@ Pass PassOf(const AlterAction& action) {
   }
 }
 
-// Runs the actions, which are all of Pass::kTypes or a single other one.
+// All actions of such a pass share one rewrite of the table.
+bool RewritesRows(Pass pass) {
+  return pass == Pass::kTypes || pass == Pass::kExpressions;
+}
+
+// Runs the actions, which are all those of a pass that rewrites rows, or a single other one.
 Task<SqlStatus> RunStep(std::vector<const AlterAction*> step, TableDescriptor* table,
                         SchemaContext* context) {
-  if (PassOf(*step[0]) == Pass::kTypes) return ChangeTypes(step, table, context);
+  if (RewritesRows(PassOf(*step[0]))) return ChangeTypes(step, table, context);
   return RunAction(step[0], table, context);
 }
 
@@ -229,10 +235,8 @@ Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescripto
     SqlStatus done = co_await CheckPartitionAction(actions[i], alter->only, table, context);
     CO_RETURN_IF_ERROR(done);
     step.push_back(actions[i]);
-    if (i + 1 < actions.size() && PassOf(*actions[i]) == Pass::kTypes &&
-        PassOf(*actions[i + 1]) == Pass::kTypes) {
-      continue;
-    }
+    const Pass pass = PassOf(*actions[i]);
+    if (RewritesRows(pass) && i + 1 < actions.size() && PassOf(*actions[i + 1]) == pass) continue;
     done = co_await RunStep(step, table, context);
     if (done.has_value() && !alter->only) done = co_await RunBelow(step, table, context);
     CO_RETURN_IF_ERROR(done);

@@ -287,11 +287,12 @@ class Dropping {
 
   Task<SqlStatus> RemovePart(DependencyEntry entry, TableDescriptor* table) {
     if (entry.kind == DependencyKind::kColumnType) {
+      RemoveIndexesOfHidden(entry.dependent_part, table);
+      if (table->OrdinalOf(entry.dependent_part) < 0) co_return SqlStatus();  // went with another
       AlterAction drop;
       drop.type = AlterAction::Type::kDropColumn;
       drop.name = ColumnName(*table, entry.dependent_part);
       drop.behavior = ast::DropBehavior::kCascade;
-      if (table->OrdinalOf(entry.dependent_part) < 0) co_return SqlStatus();  // went with another
       // Partitions depend on the type themselves, but a key cannot lose a column.
       if (table->is_partitioned() && table->partition_of == 0) {
         SqlStatus free = co_await CheckPartitionAction(&drop, /*only=*/false, table, &context_);
@@ -321,6 +322,18 @@ class Dropping {
     TableDescriptor going;
     TableDescriptor* parent = open_ != nullptr && entry.object == open_->id ? open_ : &going;
     co_return co_await RemoveForeignKey(table, entry.dependent_part, parent, &context_);
+  }
+
+  // The hidden column of an index expression goes with the last index that uses it.
+  void RemoveIndexesOfHidden(uint32_t column_id, TableDescriptor* table) {
+    const int ordinal = table->OrdinalOf(column_id);
+    if (ordinal < 0 || !table->columns[static_cast<size_t>(ordinal)].only_in_indexes()) return;
+    std::vector<DescriptorId> oids;
+    for (const IndexDescriptor& index : table->indexes) {
+      if (std::ranges::count(index.columns, column_id, &IndexColumn::column_id) > 0)
+        oids.push_back(index.oid);
+    }
+    for (const DescriptorId oid : oids) RemoveIndex(oid, table);
   }
 
   // One on an expression or a condition. An exclusion constraint goes with its index.

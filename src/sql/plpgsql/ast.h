@@ -26,6 +26,7 @@ struct Variable {
   std::string type;
   std::vector<std::string> collation;  // with its schema; empty: that of the arguments
   int like = -1;                       // a variable whose type it has: "a%TYPE"
+  bool is_array = false;               // of the type above: "a%TYPE[]"
   bool constant = false;
   bool not_null = false;
   Sql value;                    // DEFAULT

@@ -1,10 +1,34 @@
 // What stands before BEGIN.
 #include <algorithm>
+#include <cctype>
 
 #include "sql/plpgsql/statement_parser.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql::plpgsql {
+namespace {
+
+// Takes "[]", "[3]" or "ARRAY" from behind %TYPE or %ROWTYPE.
+void TakeArrayBounds(Variable* variable) {
+  std::string lower = variable->type;
+  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const size_t percent = lower.rfind('%');
+  const size_t word = lower.find("type", percent);
+  if (word == std::string::npos) return;
+  const size_t end = word + std::string_view("type").size();
+  std::string bounds = lower.substr(end);
+  std::erase_if(bounds, [](unsigned char c) { return std::isspace(c) || std::isdigit(c); });
+  std::string_view rest = bounds;
+  if (rest.starts_with("array")) rest.remove_prefix(std::string_view("array").size());
+  while (rest.starts_with("[]")) rest.remove_prefix(2);
+  if (bounds.empty() || !rest.empty()) return;
+  variable->is_array = !std::string_view(lower).substr(0, end).ends_with("rowtype");
+  // A table's name stands for the type of its rows.
+  variable->type.resize(variable->is_array ? end : percent);
+  if (!variable->is_array) variable->type += "[]";
+}
+
+}  // namespace
 
 SqlStatus StatementParser::Options() {
   while (in_.TakeSymbol("#")) {
@@ -91,6 +115,7 @@ SqlStatus StatementParser::Declaration(std::vector<int>* variables) {
     variable.constant = in_.Take("constant");
     const Token other = in_.Peek();
     ASSIGN_OR_RETURN(variable.type, TypeText({":=", "=", "default", "not", "collate"}));
+    TakeArrayBounds(&variable);
     const size_t percent = variable.type.find('%');
     const bool same = percent != std::string::npos && other.is_name() &&
                       variable.type.find('.') == std::string::npos;

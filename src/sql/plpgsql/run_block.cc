@@ -36,6 +36,19 @@ TypeId TypeOfTarget(const Target& target, const Slot& slot) {
   return field < 0 ? TypeId::kInvalid : slot.shape->types[static_cast<size_t>(field)].id;
 }
 
+// An empty slot for arrays of what `element` holds.
+SqlResult<Slot> SlotOfArray(const Slot& element) {
+  if (IsTrueArray(element.type.id)) return element;
+  const TypeId array = ArrayOf(element.type.id);
+  if (element.domain != 0 || element.type.id == TypeId::kRecord || array == TypeId::kInvalid) {
+    return errors::FeatureNotSupported("an array of this %TYPE is not supported")
+        .WithHint("Write the name of the type.");
+  }
+  Slot slot;
+  slot.type = Type{array, element.type.typmod};
+  return slot;
+}
+
 }  // namespace
 
 void AddContext(std::string line, std::string* context) {
@@ -55,6 +68,9 @@ Task<SqlStatus> Interpreter::Declare(const Statement* s) {
     } else {
       CO_ASSIGN_OR_RETURN(SlotOf(number), co_await host_.Declare(variable));
       SlotOf(number).Collate(frame_.collation);
+    }
+    if (variable->is_array) {
+      CO_ASSIGN_OR_RETURN(SlotOf(number), SlotOfArray(SlotOf(number)));
     }
     for (const int parameter : variable->parameters) {
       CO_ASSIGN_OR_RETURN(SlotOf(parameter), co_await host_.Declare(&VariableOf(parameter)));

@@ -115,6 +115,28 @@ class VersionTest(unittest.TestCase):
         with self.assertRaisesRegex(psycopg2.errors.InsufficientPrivilege, "schema kept"):
             self.as_role("mover", "CREATE SCHEMA mine; ALTER EXTENSION unaccent SET SCHEMA mine")
 
+    def test_a_new_extension_does_not_move_to_where_its_creator_could_replace_it(self) -> None:
+        database = node().sql("SELECT current_database()")
+        node().sql(f"CREATE ROLE placer LOGIN; GRANT CREATE ON DATABASE {database} TO placer")
+        self.addCleanup(node().sql, "DROP OWNED BY placer CASCADE; DROP ROLE placer;"
+                                    "DROP EXTENSION IF EXISTS pgcrypto")
+        where = "SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'pgcrypto'"
+        self.as_role("placer", "CREATE SCHEMA own; CREATE EXTENSION pgcrypto SCHEMA own")
+        self.assertEqual("public", node().sql(where))
+        node().sql("GRANT CREATE ON SCHEMA public TO placer")
+        self.as_role("placer", "DROP EXTENSION pgcrypto; CREATE EXTENSION pgcrypto SCHEMA own")
+        self.assertEqual("own", node().sql(where))
+
+    def test_a_creator_does_not_become_a_superuser_with_its_role(self) -> None:
+        # At 15, this is the grant that a creator gets before format 8.
+        node().sql("SET steno.postgres_version = 15; CREATE ROLE maker LOGIN CREATEROLE;"
+                   "CREATE ROLE made; GRANT made TO maker WITH ADMIN OPTION")
+        self.addCleanup(node().sql, "DROP ROLE maker, made")
+        self.as_role("maker", "SET ROLE made")
+        self.as_role("root", "ALTER ROLE made SUPERUSER")
+        with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
+            self.as_role("maker", "SET ROLE made")
+
     def test_cluster_database_and_connection(self) -> None:
         self.assertEqual(VERSION, self.version(node().url))
         with c.Cluster(nodes=1) as cluster:

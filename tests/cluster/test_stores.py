@@ -3,6 +3,7 @@ wrong rows. content.sql made them, dump.sql prints all that they hold."""
 
 import pathlib
 import random
+import re
 import shutil
 import subprocess
 import tarfile
@@ -222,6 +223,20 @@ class StoresTest(unittest.TestCase):
                 with self.assertRaises(c.SqlError) as refused:
                     node.sql(drop)
                 self.assertEqual("2BP01", refused.exception.state)
+
+    def test_definitions_of_release_0_4_gain_their_dependencies(self) -> None:
+        self.unpack("definitions7.tar.xz")
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        objects = re.findall(r"CREATE ((?:TYPE|SEQUENCE) \w+)", (STORES / "definitions7.sql").read_text())
+        restored = self.restored_copy(self.node)
+        self.node.sql("ALTER SYSTEM SET steno.format = 8")
+        for how, node in {"finalized": self.node, "restored": restored}.items():
+            for name in objects:
+                with self.subTest(how, name=name), self.assertRaisesRegex(c.SqlError, "2BP01"):
+                    node.sql(f"DROP {name}")
+            node.sql("; ".join(f"DROP {name} CASCADE" for name in objects))
+            self.assertEqual("a|", node.sql("INSERT INTO item (x, n) VALUES ('a'::other, 9) RETURNING x, y"))
 
     def restored_copy(self, source: c.Node) -> c.Node:
         other = self.enterContext(c.Cluster(nodes=1))

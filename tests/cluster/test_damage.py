@@ -65,8 +65,11 @@ class DamageTest(unittest.TestCase):
         damage(broken)
         for node in cluster.nodes:
             self.check_rows(node)
+        # If its leases had moved before these reads, only an audit meets the damage.
+        others[0].sql("ALTER SYSTEM SET steno.audit_interval = '3s'")
         c.wait_until(lambda: "its data comes from other nodes" in broken.log_text(),
                      REBUILD_TIMEOUT_S, "an empty store")
+        others[0].sql("ALTER SYSTEM RESET steno.audit_interval")
         c.wait_until(lambda: broken.health() == 200 and len(cluster.replicas()) == 3,
                      REBUILD_TIMEOUT_S, "three replicas again")
         c.wait_until(cluster.whole, REBUILD_TIMEOUT_S, "three replicas of each range")

@@ -30,14 +30,17 @@ class AdvisoryLossTest(unittest.TestCase):
             holder = wire.Connection(own.sql_port, "root", "defaultdb")
             self.addCleanup(holder.close)
             holder.simple("SELECT pg_advisory_lock(1)")
+            # On a busy machine, starting psql can take longer than the function sleeps.
+            rival = wire.Connection(other.sql_port, "root", "defaultdb")
+            self.addCleanup(rival.close)
 
             def wait_for_run(number: int) -> None:
-                c.wait_until(lambda: other.sql("SELECT last_value - 10 FROM runs") == str(number), 20,
-                             "the function runs", 0.02)
+                c.wait_until(lambda: rival.simple("SELECT last_value - 10 FROM runs").rows == [[str(number)]],
+                             20, "the function runs", 0.02)
             writing = pool.submit(holder.extended, "INSERT INTO work SELECT slow(v) FROM t")
             wait_for_run(0)
             # The first commit fails, and the second run is stopped until the lock has passed on.
-            other.sql("UPDATE t SET v = 1 + (SELECT count(*) FROM work)")
+            self.assertIsNone(rival.simple("UPDATE t SET v = 1 + (SELECT count(*) FROM work)").error)
             wait_for_run(1)
             own.pause()
             try:

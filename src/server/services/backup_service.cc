@@ -251,7 +251,14 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
     co_return answer;
   }
   if (answer.upto.empty()) {
-    CO_ASSIGN_OR_RETURN(answer.upto, co_await PinPresent());
+    // Rows that are cleared after the backup's time would fail it, so the hold has to come first.
+    const kv::Timestamp began = db_->Now();
+    co_await Hold(began);
+    const absl::StatusOr<kv::Timestamp> pinned = co_await PinPresent();
+    if (!pinned.ok()) co_return pinned.status();
+    answer.upto = *pinned;
+    co_await Hold(answer.upto);
+    co_await Release(began);
     answer.settled = co_await Settle(answer.upto);
   }
   if (query.after >= answer.upto) {

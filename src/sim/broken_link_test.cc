@@ -70,7 +70,7 @@ TEST_F(BrokenLink, IsNotAssumedIfANodeStops) {
 TEST_F(BrokenLink, IsNotAssumedIfANodeReturns) {
   for (int tenths = 0; tenths < 10; ++tenths) {
     cluster_.Crash(gateway_, CrashKind::kProcess);
-    Wait(3 * kNsPerSecond + tenths * 100 * kNsPerMs);
+    Wait(3 * kNsPerSecond + 100 * kNsPerMs * tenths);
     cluster_.Restart(gateway_);
     for (int i = 0; i < 40; ++i) {
       Wait(100 * kNsPerMs);

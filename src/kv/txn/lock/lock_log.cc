@@ -13,6 +13,18 @@ void LockLog::Add(const kv::Key& key, kv::LockStrength mode) {
   if (entries_.size() - indexed_ > kUnindexedMax) Index();
 }
 
+void LockLog::AddGuardAt(uint64_t place, const kv::Key& key) {
+  const auto at = std::ranges::upper_bound(entries_, place, {}, &Entry::number);
+  if (std::cmp_less(at - entries_.begin(), indexed_)) {
+    kv::LockSet& modes = modes_[key];
+    if ((modes & kv::SetOf(kv::LockStrength::kNone)) != 0) return;
+    modes |= kv::SetOf(kv::LockStrength::kNone);
+    ++indexed_;
+  }
+  entries_.insert(at, {key, kv::LockStrength::kNone, place});
+  if (entries_.size() - indexed_ > kUnindexedMax) Index();
+}
+
 bool LockLog::Has(const kv::Key& key) const {
   const auto unindexed = std::span(entries_).subspan(indexed_);
   return modes_.contains(key) || std::ranges::find(unindexed, key, &Entry::key) != unindexed.end();

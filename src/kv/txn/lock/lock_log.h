@@ -21,6 +21,10 @@ class LockLog {
 
   // kNone stands for a guard on the key.
   void Add(const kv::Key& key, kv::LockStrength mode);
+  // Returns a place in the order, after all marks so far and before all later ones.
+  uint64_t Reserve() { return added_++; }
+  // REQUIRES: Add was given no guard since the place was reserved.
+  void AddGuardAt(uint64_t place, const kv::Key& key);
   bool Has(const kv::Key& key) const;
   uint64_t mark() const { return added_; }
   // Removes what was new since the mark and returns it, the latest first.

@@ -201,17 +201,33 @@ void TxnLocks::KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* r
   answered_ = true;
 }
 
-void TxnLocks::NoteGuard(ReadView* view, const kv::Guard& guard) {
-  view->reads.Add(kv::Span::Point(guard.key));
+bool TxnLocks::IsHeldUntilCommit(const kv::Guard& guard) const {
   const bool ends =
       guard.for_statement && txn_.options().isolation == kv::Isolation::kReadCommitted;
-  if (!txn_.is_weak() || ends) return;
-  held_.Add(guard.key, guard.version, LockStrength::kNone);
-  log_.Add(guard.key, LockStrength::kNone);
+  return txn_.is_weak() && !ends;
+}
+
+void TxnLocks::LogGuards(std::span<const kv::Guard> guards) {
+  // A function can set a savepoint while the guards of its caller's statement are still pending.
+  const std::optional<uint64_t> place = std::exchange(before_mark_, std::nullopt);
+  for (const kv::Guard& guard : guards) {
+    if (!IsHeldUntilCommit(guard)) continue;
+    if (place.has_value()) {
+      log_.AddGuardAt(*place, guard.key);
+    } else {
+      log_.Add(guard.key, LockStrength::kNone);
+    }
+  }
+}
+
+void TxnLocks::NoteGuard(ReadView* view, const kv::Guard& guard) {
+  view->reads.Add(kv::Span::Point(guard.key));
+  if (IsHeldUntilCommit(guard)) held_.Add(guard.key, guard.version, LockStrength::kNone);
 }
 
 kv::LockMarkPtr TxnLocks::MarkLocks() {
   has_marks_ = true;
+  if (!before_mark_.has_value()) before_mark_ = log_.Reserve();
   auto mark = std::make_shared<LocksAt>();
   mark->log = log_.mark();
   mark->kept = views_.kept_count();

@@ -2,8 +2,11 @@
 // them up before it ends. Thread-compatible.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -60,6 +63,9 @@ class TxnLocks {
 
   // --- For the commit ---
   HeldKeys& held() { return held_; }
+  // A statement relies on the guards. They belong to its savepoint, even if they are proven later.
+  // The first call after MarkLocks has to include all guards that were pending at the mark.
+  void LogGuards(std::span<const kv::Guard> guards);
   // The guard was proven in the view.
   void NoteGuard(ReadView* view, const kv::Guard& guard);
   kv::HeldKeys KeysToProve() const;
@@ -81,6 +87,8 @@ class TxnLocks {
   Task<void> StopWaiting();
 
  private:
+  bool IsHeldUntilCommit(const kv::Guard& guard) const;
+
   const TxnContext* const context_;
   TxnState& txn_;
   ReadViews& views_;
@@ -89,6 +97,8 @@ class TxnLocks {
   LockLog log_;
   bool answered_ = false;  // an answer has come to a request for locks
   bool has_marks_ = false;
+  // The log's place just before the first mark since the last LogGuards, if there is one.
+  std::optional<uint64_t> before_mark_;
   std::vector<Future<bool>> releases_;
   std::set<kv::Key, std::less<>> present_;
   kv::Timestamp present_at_;

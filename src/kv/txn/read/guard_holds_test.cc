@@ -112,6 +112,53 @@ TEST(GuardHolds, MayEndWhileLocksAreTakenAgain) {
   }
 }
 
+enum class FirstUse {
+  kCoveredByHold,  // a statement before the savepoint, for which the gateway need not ask
+  kPending,        // the statement that sets the savepoint, which has read nothing yet
+  kAfterSavepoint,
+};
+
+// Uses the schema under a savepoint and rolls back. The schema changes before the commit.
+Task<void> CommitAfterRollbackAndChange(kv::Db* db, kv::Isolation level, FirstUse first,
+                                        bool* committed) {
+  const auto version = co_await WriteKey(db, Schema(), "a table");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
+  co_await Sleep(kSettledNs);
+  for (int i = 0; i < 3; ++i) (void)co_await Use(db, *version, 0);
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "user", .isolation = level});
+  const kv::GetOptions insert = {.lock = kv::LockStrength::kExclusive, .newest = true};
+  if (first != FirstUse::kAfterSavepoint) txn->AddGuard({Schema(), *version});
+  if (first == FirstUse::kCoveredByHold) {
+    EXPECT_TRUE((co_await txn->Get(GuardedRow(1), insert)).has_value());
+  }
+  txn->Put(GuardedRow(1), "used");
+  co_await Sleep(3'000 * kNsPerMs);  // the hold runs out
+
+  const kv::LockMarkPtr mark = txn->MarkLocks();
+  txn->RelyOnGuards();
+  txn->BeginView(kv::ViewTime::kMovable);
+  txn->AddGuard({Schema(), *version});
+  txn->MarkLocks();  // an inner mark does not keep the guard from the outer rollback
+  EXPECT_TRUE((co_await txn->Get(GuardedRow(2), insert)).has_value());
+  txn->ReleaseLocksSince(*mark);
+
+  EXPECT_TRUE((co_await WriteKey(db, Schema(), "a table with an index")).has_value());
+  *committed = (co_await txn->Commit()).has_value();
+}
+
+TEST(GuardHolds, RollbackToSavepointDropsOnlyLaterGuards) {
+  for (const auto level : {kv::Isolation::kReadCommitted, kv::Isolation::kRepeatableRead}) {
+    for (const FirstUse first :
+         {FirstUse::kCoveredByHold, FirstUse::kPending, FirstUse::kAfterSavepoint}) {
+      StoreGateways all(kv::keys::TableSpan(52).start);
+      bool committed = false;
+      all.Run(CommitAfterRollbackAndChange(&all.db(11), level, first, &committed));
+      EXPECT_EQ(committed, first == FirstUse::kAfterSavepoint)
+          << "level " << static_cast<int>(level) << ", first use " << static_cast<int>(first);
+    }
+  }
+}
+
 // Relies on what has changed a moment ago as well.
 Task<void> UseBoth(kv::Db* db, kv::Guard settled, kv::Guard fresh, int row) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "user"});

@@ -106,6 +106,8 @@ class SkippedGets {
 
 std::vector<kv::Guard> ReadSender::GuardsToSend(Timestamp read_ts,
                                                 std::span<const kv::Guard> more) {
+  locks_.LogGuards(guards_);
+  locks_.LogGuards(more);
   std::vector<kv::Guard> all = relied_;
   all.insert(all.end(), guards_.begin(), guards_.end());
   all.insert(all.end(), more.begin(), more.end());
@@ -280,6 +282,7 @@ Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(ReadViewPtr vi
 }
 
 Task<KvResult<bool>> ReadSender::LockOutsideView(std::vector<kv::Request> requests) {
+  locks_.LogGuards(guards_);
   // These have to hold at the time of the current view.
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
@@ -380,6 +383,7 @@ Task<bool> ReadSender::TryMove(Timestamp to) {
 }
 
 void ReadSender::RelyOnGuards() {
+  locks_.LogGuards(guards_);
   relied_.insert(relied_.end(), guards_.begin(), guards_.end());
   guards_.clear();
 }

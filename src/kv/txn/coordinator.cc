@@ -105,7 +105,10 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   if (options.lock == LockStrength::kKeyExclusive && options.newest) views_.RenewChecks();
   const bool may_change = options.locks_only_absence && get->value.has_value();
   if (txn_.is_weak() && options.lock != LockStrength::kNone && !key_share && !may_change) {
-    locks_.held().Add(key, get->value.has_value() ? get->version : Timestamp(), options.lock);
+    // A read that began below the limit may have a view of its own, which no commit validates.
+    if (!locks_.held().full() || !*counts) {
+      locks_.held().Add(key, get->value.has_value() ? get->version : Timestamp(), options.lock);
+    }
     locks_.held().NoteLocking(view.time.read_ts());
   }
   txn_.NoteRead();

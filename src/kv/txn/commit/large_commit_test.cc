@@ -49,6 +49,41 @@ Task<std::string> WriteAll(kv::Db* db, std::string value, int rows = kRows) {
   co_return committed.has_value() ? "committed" : committed.error().message;
 }
 
+constexpr int kInserted = 8;
+
+// Checks and inserts rows. A split drops the locks from row `taken` on, and another transaction
+// inserts that row.
+Task<void> InsertBesideInsert(kv::Db* db, kv::Isolation level, int taken, bool* committed) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "large", .isolation = level});
+  std::vector<kv::Key> keys;
+  keys.reserve(kInserted);
+  for (int i = 0; i < kInserted; ++i) keys.push_back(Row(i));
+  const kv::GetOptions insert = {.lock = kv::LockStrength::kExclusive, .newest = true};
+  EXPECT_TRUE((co_await txn->MultiGet(keys, insert)).has_value());
+  for (const kv::Key& key : keys) txn->Put(key, "large");
+
+  EXPECT_TRUE((co_await db->SplitAt(Row(taken))).has_value());
+  const std::unique_ptr<kv::Txn> other = db->Begin({.label = "other"});
+  EXPECT_TRUE((co_await other->Get(Row(taken), insert)).has_value());
+  other->Put(Row(taken), "other");
+  EXPECT_TRUE((co_await other->Commit()).has_value());
+  *committed = (co_await txn->Commit()).has_value();
+}
+
+TEST(LockLimit, ValidatesEveryKeyOfTheReadThatReachesIt) {
+  for (const auto level : {kv::Isolation::kReadCommitted, kv::Isolation::kRepeatableRead}) {
+    // Below the limit, in the batch that reaches it, in the next batch, and a row of nobody else.
+    for (const int taken : {1, 4, 7, kInserted}) {
+      StoreGateways all(Row(kRows));
+      all.thresholds = {.batch_keys = 5, .locks = 3};
+      bool committed = false;
+      all.Run(InsertBesideInsert(&all.db(11), level, taken, &committed));
+      EXPECT_EQ(committed, taken == kInserted)
+          << "level " << static_cast<int>(level) << ", row " << taken;
+    }
+  }
+}
+
 // How many rows there are, and whether all say the same.
 Task<std::string> ReadAll(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "reader"});

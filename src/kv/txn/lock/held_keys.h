@@ -6,8 +6,8 @@
 // others, would both commit. So the locks themselves have to have lasted (kv::HeldKeys::since).
 // Whoever has lost them takes them again, and proves all that he has read.
 //
-// Beyond `max` keys no more are noted: then the transaction proves all that it has read, in few
-// spans. Thread-compatible.
+// From `max` keys on it is full: the transaction proves all that it has read, in few spans, and
+// adds only keys that those reads may not cover. Thread-compatible.
 #pragma once
 
 #include <algorithm>
@@ -32,10 +32,9 @@ class HeldKeys {
 
   // The first version that was seen counts: a later one says that a lock was lost.
   void Add(const kv::Key& key, kv::Timestamp version, kv::LockStrength lock) {
-    if (full()) return;
     Held& held = keys_.try_emplace(key, Held{version, lock}).first->second;
     held.lock = std::max(held.lock, lock);
-    overflown_ = keys_.size() >= max_;
+    overflown_ = overflown_ || keys_.size() >= max_;
   }
   // The key's locks, and with kNone its guard, are only these any more.
   void Reduce(const kv::Key& key, kv::LockSet modes) {

@@ -297,7 +297,10 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
     table->indexes.push_back(std::move(index));
   }
   for (const IndexDescriptor& index : hidden) context->changes->DropIndex(table->id, index.id);
-  if (before == nullptr || added.empty()) co_return SqlStatus();
+  // Only a table that the catalog does not have yet is certain to have no rows.
+  const bool is_new = before == nullptr && !context->relations.contains(table->id);
+  if (is_new || added.empty()) co_return SqlStatus();
+  if (before == nullptr) before = table;
   std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
   co_return co_await FillIndexes(before, table, std::move(added), std::move(same), context);
 }
@@ -396,8 +399,8 @@ Task<SqlStatus> RemoveForeignKey(TableDescriptor* table, DescriptorId constraint
   PutComment(context->txn, {table->id, CommentedObject::Part::kConstraint, constraint_oid},
              std::nullopt);
   table->constraints.erase(found);
-  // An index that nothing needs any more goes; none is made.
-  SqlStatus kept = co_await KeepReferenceIndexes(nullptr, table, context);
+  // Another key may have shared its index, and then gets one of its own.
+  SqlStatus kept = co_await KeepReferenceIndexes(table, table, context);
   CO_RETURN_IF_ERROR(kept);
   const bool still = std::ranges::any_of(table->constraints, [&](const KeyConstraint& c) {
     return IsForeign(c) && c.referenced_table == parent_id;

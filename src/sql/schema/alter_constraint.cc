@@ -369,13 +369,15 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
     DeleteNamespaceEntry(context->txn, table->schema_id, constraint.name);
     std::erase_if(table->indexes,
                   [&](const IndexDescriptor& index) { return index.id == constraint.index_id; });
-    DropUnusedComputed(table);
   }
   PutComment(context->txn, {table->id, CommentedObject::Part::kConstraint, constraint.oid},
              std::nullopt);
   std::erase_if(table->constraints,
                 [&](const ConstraintDescriptor& c) { return c.oid == constraint.oid; });
-  co_return co_await KeepReferenceIndexes(&before, table, context);
+  CO_RETURN_IF_ERROR(co_await KeepReferenceIndexes(&before, table, context));
+  // Last, because it moves columns away from their places in `before`.
+  if (constraint.index_id != 0) DropUnusedComputed(table);
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

@@ -202,6 +202,12 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
     nulls_not_distinct = !primary && given->nulls_not_distinct;
     if (name.empty()) name = given->name;
     columns = TakeIndex(*given, table, context);
+    if (attributes.deferrable || attributes.initially_deferred) {
+      // No foreign key can refer to a deferrable key.
+      const std::string what = "index " + constraint->using_index;
+      CO_RETURN_IF_ERROR(co_await DropReferencesWithoutIndex(
+          table, table, what, what, ast::DropBehavior::kRestrict, context));
+    }
   }
   const TableDescriptor before = *table;
   CO_ASSIGN_OR_RETURN(IndexDescriptor index, IndexOver(*table, columns, primary));

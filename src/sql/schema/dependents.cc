@@ -288,7 +288,9 @@ class Dropping {
   Task<SqlStatus> RemovePart(DependencyEntry entry, TableDescriptor* table) {
     if (entry.kind == DependencyKind::kColumnType) {
       RemoveIndexesOfHidden(entry.dependent_part, table);
-      if (table->OrdinalOf(entry.dependent_part) < 0) co_return SqlStatus();  // went with another
+      if (table->OrdinalOf(entry.dependent_part) < 0) {  // went with another
+        co_return co_await KeepReferenceIndexes(table, table, &context_);
+      }
       AlterAction drop;
       drop.type = AlterAction::Type::kDropColumn;
       drop.name = ColumnName(*table, entry.dependent_part);
@@ -307,7 +309,7 @@ class Dropping {
     }
     if (entry.kind == DependencyKind::kIndex) {
       RemoveIndex(entry.dependent_part, table);
-      co_return SqlStatus();
+      co_return co_await KeepReferenceIndexes(table, table, &context_);
     }
     if (entry.kind == DependencyKind::kCheck) {
       PutComment(context_.txn,

@@ -89,6 +89,12 @@ SqlResult<const IndexDescriptor*> IndexForKey(const std::string& name,
         .WithDetail("Cannot create a primary key or unique constraint using such an index.");
   };
   if (!index->unique) return refuse("is not a unique index");
+  for (const IndexColumn& part : index->columns) {
+    if (!table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].hidden) continue;
+    return errors::Make(sqlstate::kWrongObjectType,
+                        fmt::format("index \"{}\" contains expressions", name))
+        .WithDetail("Cannot create a primary key or unique constraint using such an index.");
+  }
   const bool descending =
       std::ranges::any_of(index->columns, [](const IndexColumn& c) { return c.descending; });
   if (descending) {
@@ -104,6 +110,16 @@ SqlResult<const IndexDescriptor*> IndexForKey(const std::string& name,
 // UNIQUE USING INDEX: the index becomes the constraint's, and takes its name.
 Task<SqlStatus> AdoptIndex(const ast::Constraint* constraint, IndexDescriptor adopted,
                            TableDescriptor* table, SchemaContext* context) {
+  // No row is checked here, so the index has to cover all of them.
+  if (adopted.state != ElementState::kPublic) {
+    co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                           fmt::format("index \"{}\" is not valid", adopted.name));
+  }
+  if (adopted.partial()) {
+    co_return errors::Make(sqlstate::kWrongObjectType,
+                           fmt::format("\"{}\" is a partial index", adopted.name))
+        .WithDetail("Cannot create a primary key or unique constraint using such an index.");
+  }
   ConstraintDescriptor made;
   made.kind = ConstraintDescriptor::Kind::kUnique;
   made.name = constraint->name.empty() ? adopted.name : constraint->name;

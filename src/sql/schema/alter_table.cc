@@ -8,6 +8,7 @@
 
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
+#include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/table_options.h"
@@ -216,6 +217,39 @@ Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescri
   co_return co_await ChangePartitions(table, &change, context);
 }
 
+// Checks the foreign keys that refer to the step's columns, if the table is partitioned.
+Task<SqlStatus> CheckKeysToPartitioned(std::vector<const AlterAction*> step,
+                                       const TableDescriptor* table, SchemaContext* context) {
+  if (!table->is_partitioned()) co_return SqlStatus();
+  for (const DescriptorId id : table->referencing_tables) {
+    CO_ASSIGN_OR_RETURN(const TableDescriptor child, co_await LockTable(id, context));
+    for (const ConstraintDescriptor& key : child.constraints) {
+      if (key.referenced_table != table->id || !key.validated) continue;
+      const bool changed = std::ranges::any_of(step, [&](const AlterAction* action) {
+        const ColumnDescriptor* const column = table->FindColumn(action->name);
+        return column != nullptr && std::ranges::count(key.referenced_column_ids, column->id) > 0;
+      });
+      if (changed) CO_RETURN_IF_ERROR(co_await CheckForeignKey(&child, key.oid, context));
+    }
+  }
+  co_return SqlStatus();
+}
+
+// Once all its partitions are rewritten, checks the keys to the table and to those above and below.
+Task<SqlStatus> CheckKeysToTree(std::vector<const AlterAction*> step, const TableDescriptor* table,
+                                SchemaContext* context) {
+  for (DescriptorId id = table->partition_of; id != 0;) {
+    CO_ASSIGN_OR_RETURN(const TableDescriptor above, co_await LockTable(id, context));
+    CO_RETURN_IF_ERROR(co_await CheckKeysToPartitioned(step, &above, context));
+    id = above.partition_of;
+  }
+  CO_RETURN_IF_ERROR(co_await CheckKeysToPartitioned(step, table, context));
+  const PartitionChange check = [&](const TableDescriptor*, TableDescriptor* below) {
+    return CheckKeysToPartitioned(step, below, context);
+  };
+  co_return co_await ChangePartitions(table, &check, context);
+}
+
 Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
                            SchemaContext* context) {
   std::vector<const AlterAction*> actions;
@@ -237,9 +271,13 @@ Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescripto
     step.push_back(actions[i]);
     const Pass pass = PassOf(*actions[i]);
     if (RewritesRows(pass) && i + 1 < actions.size() && PassOf(*actions[i + 1]) == pass) continue;
+    const uint32_t old_primary = table->primary().id;
     done = co_await RunStep(step, table, context);
     if (done.has_value() && !alter->only) done = co_await RunBelow(step, table, context);
     CO_RETURN_IF_ERROR(done);
+    if (RewritesRows(pass) && table->primary().id != old_primary) {
+      CO_RETURN_IF_ERROR(co_await CheckKeysToTree(step, table, context));
+    }
     step.clear();
   }
   co_return SqlStatus();

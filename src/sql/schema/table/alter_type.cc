@@ -272,7 +272,8 @@ class TypeChange {
         if (!foreign || constraint.referenced_table != table_.id) continue;
         if (!ChangesAny(constraint.referenced_column_ids)) continue;
         CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, child, table_, context_));
-        if (!rewritten || !constraint.validated) continue;
+        // Partitions still have their old rows: ALTER TABLE checks once it has rewritten them.
+        if (!rewritten || !constraint.validated || table_.is_partitioned()) continue;
         SqlStatus checked = co_await CheckForeignKey(&child, constraint.oid, &context_);
         CO_RETURN_IF_ERROR(checked);
       }

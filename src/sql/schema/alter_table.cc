@@ -5,12 +5,15 @@
 
 #include <algorithm>
 #include <deque>
+#include <memory>
+#include <utility>
 
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/schema/table/row_types.h"
 #include "sql/schema/table/table_options.h"
 #include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
@@ -250,6 +253,19 @@ Task<SqlStatus> CheckKeysToTree(std::vector<const AlterAction*> step, const Tabl
   co_return co_await ChangePartitions(table, &check, context);
 }
 
+// Stored values of a row type hold their fields by position. A new column that takes the place of
+// a dropped one would hide the drop from the check at the end of the statement.
+Task<SqlStatus> CheckRowTypesSoFar(const TableDescriptor* table, SchemaContext* context) {
+  auto row_types = context->row_types;
+  Relation stored = std::exchange(context->relations.at(table->id),
+                                  std::make_shared<const TableDescriptor>(*table));
+  SqlStatus checked = co_await CheckRowTypes(context);
+  context->relations.at(table->id) = std::move(stored);
+  row_types.merge(context->row_types);
+  context->row_types = std::move(row_types);
+  co_return checked;
+}
+
 Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
                            SchemaContext* context) {
   std::vector<const AlterAction*> actions;
@@ -265,12 +281,17 @@ Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescripto
   }
   std::ranges::stable_sort(actions, {}, [](const AlterAction* a) { return PassOf(*a); });
   std::vector<const AlterAction*> step;
+  bool has_dropped = false;
   for (size_t i = 0; i < actions.size(); ++i) {
     SqlStatus done = co_await CheckPartitionAction(actions[i], alter->only, table, context);
     CO_RETURN_IF_ERROR(done);
     step.push_back(actions[i]);
     const Pass pass = PassOf(*actions[i]);
     if (RewritesRows(pass) && i + 1 < actions.size() && PassOf(*actions[i + 1]) == pass) continue;
+    has_dropped = has_dropped || actions[i]->type == AlterAction::Type::kDropColumn;
+    if (pass == Pass::kAddColumns && std::exchange(has_dropped, false)) {
+      CO_RETURN_IF_ERROR(co_await CheckRowTypesSoFar(table, context));
+    }
     const uint32_t old_primary = table->primary().id;
     done = co_await RunStep(step, table, context);
     if (done.has_value() && !alter->only) done = co_await RunBelow(step, table, context);

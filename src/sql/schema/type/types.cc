@@ -6,6 +6,7 @@
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
@@ -198,11 +199,14 @@ SqlError UsedByColumn(const TypeDescriptor& type, std::string_view table, std::s
 Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto dependents, co_await DependentsOf(context->txn, type->id));
   for (const DependencyEntry& entry : dependents) {
-    const bool of_field = entry.kind == DependencyKind::kDomain;
+    const bool of_field =
+        entry.kind == DependencyKind::kDomain || entry.kind == DependencyKind::kView;
     if (entry.kind != DependencyKind::kColumnType && !of_field) continue;
     CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry.dependent, context));
     if (!HasValuesOfType(relation, entry)) continue;
-    if (const TypePtr around = AsType(relation)) {
+    const TypePtr around =
+        entry.kind == DependencyKind::kView ? RowTypeOf(relation) : AsType(relation);
+    if (around != nullptr) {
       SqlStatus unused = co_await CheckNoColumns(around.get(), context);
       CO_RETURN_IF_ERROR(unused);
       continue;
@@ -440,9 +444,14 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
                             : TestValues(type.get(), condition, failure, sqlstate, context));
       CO_RETURN_IF_ERROR(tested);
     }
-    if (entry.kind != DependencyKind::kColumnType) continue;
+    const bool of_view = entry.kind == DependencyKind::kView;
+    if (entry.kind != DependencyKind::kColumnType && !of_view) continue;
+    CO_ASSIGN_OR_RETURN(const Relation user, co_await LockRelation(entry.dependent, context));
+    const TypePtr rows = RowTypeOf(user);
+    if (rows == nullptr || !HasValuesOfType(user, entry)) continue;
+    CO_RETURN_IF_ERROR(co_await CheckNoColumns(rows.get(), context));
+    if (of_view) continue;
     CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(entry.dependent, context));
-    if (!HasValuesOfType(std::make_shared<const TableDescriptor>(table), entry)) continue;
     const int ordinal = table.OrdinalOf(entry.dependent_part);
     const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
     if (IsDomainArray(column.domain)) co_return UsedByColumn(*domain, table.name, column.name);

@@ -147,7 +147,7 @@ Task<SqlResult<TableDescriptor>> FindParent(ast::QualifiedName name, const Table
     CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry->entry.id, context));
     found = AsTable(relation);
   }
-  if (found == nullptr) {
+  if (found == nullptr || found->is_materialized_view()) {
     co_return errors::Make(sqlstate::kWrongObjectType,
                            fmt::format("referenced relation \"{}\" is not a table", name.name));
   }

@@ -355,6 +355,20 @@ Task<SqlResult<std::string>> AlterRelation(const ast::AlterTableStatement* alter
   co_return SchemaStatementTag(*alter);
 }
 
+// The columns of a materialized view are those of its query.
+SqlStatus CheckKeepsColumnsOfQuery(const AlterAction& action, const TableDescriptor& table) {
+  if (!table.is_materialized_view()) return {};
+  std::string_view name;
+  if (action.type == AlterAction::Type::kAddColumn) name = "ADD COLUMN";
+  if (action.type == AlterAction::Type::kDropColumn) name = "DROP COLUMN";
+  if (action.type == AlterAction::Type::kAlterType) name = "ALTER COLUMN ... SET DATA TYPE";
+  if (name.empty()) return {};
+  return errors::Make(sqlstate::kWrongObjectType,
+                      fmt::format("ALTER action {} cannot be performed on relation \"{}\"", name,
+                                  table.name))
+      .WithDetail("This operation is not supported for materialized views.");
+}
+
 Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry found,
                            SchemaContext* context) {
   using Type = AlterAction::Type;
@@ -435,6 +449,7 @@ Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
   }
   for (const AlterAction& action : alter->actions) {
     CO_RETURN_IF_ERROR(CheckTypedTableAction(action, *table));
+    CO_RETURN_IF_ERROR(CheckKeepsColumnsOfQuery(action, *table));
   }
   SqlStatus done = co_await ChangeTable(alter, *std::move(table), context);
   CO_RETURN_IF_ERROR(done);

@@ -114,8 +114,10 @@ SqlResult<kv::Span> Exclusions::SpanFor(const Exclusion& exclusion, const Row& r
   // Without its upper bound it sorts before all that begin there.
   std::string key(KeyOfRange(type, first.as_string()));
   key.pop_back();
+  // The index leaves out the tail of a value, so there has to be one.
+  key.append(RangeTailBytes(type), '\0');
   Row bound = row;
-  bound[ordinal] = Datum::String(RangeOfKey(type, std::move(key)));
+  bound[ordinal] = Datum::String(key);
   span.end = EntriesWith(*table_, *exclusion.index, bound, exclusion.equal + 1).start;
   return span;
 }

@@ -654,7 +654,11 @@ Task<SqlStatus> RowWriter::AddBulk(std::span<const Row> rows) {
     SqlStatus sent = co_await bulk_->Send();
     CO_RETURN_IF_ERROR(sent);
   }
-  co_return SqlStatus();
+  if (context_->changes == nullptr) co_return SqlStatus();
+  // The next part of the statement checks its keys against these rows.
+  SqlStatus arrived = co_await bulk_->Finish();
+  bulk_.reset();
+  co_return arrived;
 }
 
 // Later rows are buffered. The outcome is kept, because the function that asks for the rows may

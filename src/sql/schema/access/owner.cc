@@ -165,15 +165,19 @@ SqlResult<Acl> Without(const std::vector<DescriptorId>& roles, DescriptorId owne
   return acl;
 }
 
-SqlStatus TakeFrom(const std::vector<DescriptorId>& roles, DescriptorId owner, const Roles& all,
-                   RelationAccess* access) {
+SqlStatus TakeFrom(const std::vector<DescriptorId>& roles, const Relation& relation,
+                   const Roles& all, RelationAccess* access) {
+  const DescriptorId owner = OwnerOf(relation);
   if (access->acl.has_value()) {
     ASSIGN_OR_RETURN(access->acl, Without(roles, owner, *access->acl, all));
   }
   for (auto& [column, acl] : access->columns) {
     ASSIGN_OR_RETURN(acl, Without(roles, owner, acl, all));
   }
-  std::erase_if(access->columns, [](const auto& column) { return column.second.empty(); });
+  // A function without a list has the default, which lets every role execute it.
+  if (!std::holds_alternative<RoutinePtr>(relation)) {
+    std::erase_if(access->columns, [](const auto& column) { return column.second.empty(); });
+  }
   std::erase_if(access->policies, [&](Policy& policy) {
     const size_t theirs =
         std::erase_if(policy.roles, [&](DescriptorId role) { return IsIn(roles, role); });
@@ -216,7 +220,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
     const std::optional<Relation> relation = RelationOf(*found);
     if (!relation.has_value() || DatabaseOf(*relation) != here) continue;
     RelationAccess access = before;
-    CO_RETURN_IF_ERROR(TakeFrom(*roles, OwnerOf(*relation), all, &access));
+    CO_RETURN_IF_ERROR(TakeFrom(*roles, *relation, all, &access));
     if (access == before) continue;
     CO_ASSIGN_OR_RETURN(Relation locked, co_await LockRelation(id, context));
     PutRelationAccess(context->txn, id, access);
@@ -285,6 +289,8 @@ Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaCo
     co_return errors::InsufficientPrivilege(drops ? "permission denied to drop objects"
                                                   : "permission denied to reassign objects");
   }
+  // The new owner's SECURITY DEFINER functions would be a way to become it.
+  if (!drops && !roles->IsSuperuser(user)) CO_RETURN_IF_ERROR(CheckIsMember(*roles, user, to));
   if (IsIn(from, kRootRoleId)) {
     co_return errors::Make(
         sqlstate::kDependentObjectsStillExist,

@@ -247,6 +247,15 @@ class PrivilegedTools(unittest.TestCase):
             "has_sequence_privilege('app', 'again_id_seq', 'USAGE') FROM again WHERE title = 'Y'"))
         self.assertEqual([], self.connect("docs", "reader")("TABLE again"))
 
+    def test_the_names_of_a_restored_table_stay_names(self) -> None:
+        self.database_of_alice("names")("""CREATE TABLE u (a int);
+            CREATE INDEX "x USING btree(a);ALTER ROLE alice SUPERUSER;--" ON u (a);
+            CREATE INDEX "y"" USING z" ON u (a DESC)""")
+        self.back_up("names")("names", "--table=u", "--as=again")
+        self.assertEqual([(False, 2)], self.connect("names")(
+            "SELECT rolsuper, (SELECT count(*) FROM pg_indexes WHERE tablename = 'again') "
+            "FROM pg_roles WHERE rolname = 'alice'"))
+
     def test_a_subscription_runs_functions_as_their_owner(self) -> None:
         source, alice = self.database_of_alice("source"), self.database_of_alice("target")
         source("CREATE TABLE t (i int PRIMARY KEY); INSERT INTO t VALUES (1)")

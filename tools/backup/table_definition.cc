@@ -34,6 +34,16 @@ std::string Literal(std::string_view text) {
   return out + "'";
 }
 
+// Returns the part of CREATE INDEX after the table. The quoted names before it may contain USING.
+std::string_view FromUsingOn(std::string_view definition) {
+  bool quoted = false;
+  for (; !definition.empty(); definition.remove_prefix(1)) {
+    if (!quoted && definition.starts_with(" USING ")) break;
+    if (definition.front() == '"') quoted = !quoted;
+  }
+  return definition;
+}
+
 void AppendCopyField(std::string_view text, std::string* out) {
   for (const char c : text) {
     switch (c) {
@@ -311,7 +321,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     if (!text.has_value()) continue;
     before_.push_back(fmt::format("CREATE {}INDEX {}ON {}{}", index.unique ? "UNIQUE " : "",
                                   renamed ? "" : QuoteIdentifier(index.name) + " ", name_,
-                                  text->substr(std::min(text->find(" USING "), text->size()))));
+                                  FromUsingOn(*text)));
   }
   AddOptions();
   AddRemarks();

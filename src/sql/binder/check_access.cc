@@ -146,10 +146,12 @@ SqlResult<std::vector<PolicySet>> PoliciesFor(const BindContext& context, Descri
       "query would be affected by row-level security policy for table \"" + table.name + "\"");
 }
 
-bool HoldsFor(const Policy& policy, const Roles& roles, DescriptorId user, char command) {
-  const bool named = policy.roles.empty() || std::ranges::any_of(policy.roles, [&](DescriptorId r) {
-                       return roles.Inherits(user, r);
-                     });
+bool HoldsFor(const Policy& policy, const Roles& roles, DescriptorId user, char command,
+              DescriptorId database) {
+  const auto includes_user = [&](DescriptorId role) {
+    return roles.Inherits(user, role == kDatabaseOwnerRole ? roles.PlaceOf(database).owner : role);
+  };
+  const bool named = policy.roles.empty() || std::ranges::any_of(policy.roles, includes_user);
   return named && (policy.command == '*' || policy.command == command);
 }
 
@@ -165,7 +167,7 @@ SqlResult<std::vector<std::pair<std::string, ExprPtr>>> ConditionsFor(
   ExprList any;
   std::vector<std::pair<std::string, ExprPtr>> all;
   for (const Policy& policy : set.access->policies) {
-    if (!HoldsFor(policy, *set.roles, user, command)) continue;
+    if (!HoldsFor(policy, *set.roles, user, command, table.database_id)) continue;
     const bool check = written && !policy.allowed.empty();
     const StoredSql& stored = check ? policy.allowed : policy.visible;
     // Without a condition for these rows, a policy neither admits nor restricts any.

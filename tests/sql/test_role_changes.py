@@ -61,6 +61,19 @@ class RoleChanges:
                 self.expect(None, gone, sql.format(own))
         self.expect(["1"], gone, "SELECT 1")
 
+    def test_policy_for_the_owner_of_the_database(self):
+        self.administer("""
+            CREATE USER host; CREATE TABLE level AS SELECT generate_series(1, 2) AS n;
+            GRANT SELECT ON level TO PUBLIC; ALTER TABLE level ENABLE ROW LEVEL SECURITY;
+            CREATE POLICY everyone ON level USING (true);
+            CREATE POLICY lowest ON level AS RESTRICTIVE TO pg_database_owner USING (n = 1)""")
+        host = self.log_in("host")
+        self.expect([], host, "PREPARE levels AS SELECT count(*) FROM level")
+        self.expect(["2"], host, "EXECUTE levels")
+        self.administer("ALTER DATABASE defaultdb OWNER TO host")
+        self.addCleanup(self.administer, "ALTER DATABASE defaultdb OWNER TO root")
+        self.expect(["1"], host, "EXECUTE levels")
+
     def test_renamed_role_has_its_new_name(self):
         self.administer("""
             CREATE USER ann; CREATE TABLE note AS SELECT unnest('{ann,former_ann}'::name[]) AS owner;
@@ -125,6 +138,12 @@ class SameNodeTest(RoleChanges, unittest.TestCase):
     def setUpClass(cls):
         port = cls.enterClassContext(logic_servers.StenoServer()).port
         cls.use(port, port)
+
+    def test_no_role_has_the_name_of_a_keyword(self):
+        self.administer("CREATE ROLE unreserved")
+        for own in ("current_user", "current_role", "session_user"):
+            self.expect("42939", self.root, f'CREATE ROLE "{own}"')
+            self.expect("42939", self.root, f'ALTER ROLE unreserved RENAME TO "{own}"')
 
 
 class OtherNodeTest(RoleChanges, unittest.TestCase):

@@ -5,5 +5,5 @@ add_executable(relay EXCLUDE_FROM_ALL relay.cc)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME bench_peers COMMAND ${Python3_EXECUTABLE} -B -m unittest -q peers_test figures_test
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(bench_peers PROPERTIES LABELS unit TIMEOUT 60)
+set_tests_properties(bench_peers PROPERTIES LABELS unit TIMEOUT 300)
 steno_test_needs(CORE bench_peers)

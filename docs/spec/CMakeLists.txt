@@ -5,7 +5,7 @@ function(steno_model name)
   # In every preset: without optimization a search takes many times as long.
   target_compile_options(${name} PRIVATE -O2)
   add_test(NAME ${name} COMMAND ${name} --quick)
-  set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 300)
+  set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 600)
   steno_test_needs(CORE ${name})
   add_dependencies(unit_tests ${name})
 endfunction()

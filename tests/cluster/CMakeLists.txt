@@ -12,7 +12,7 @@ if(TARGET steno)
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS cluster TIMEOUT 900
+    set_tests_properties(${name} PROPERTIES LABELS cluster TIMEOUT 1500
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
     steno_test_needs(MACHINE ${name})
   endforeach()

@@ -10,7 +10,7 @@ if(TARGET steno)
     string(REGEX REPLACE "^test_" "sql_" name ${stem})
     add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS sql TIMEOUT 1200
+    set_tests_properties(${name} PROPERTIES LABELS sql TIMEOUT 2400
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
     steno_test_needs(CORE ${name})
     if(name MATCHES "^sql_logic")

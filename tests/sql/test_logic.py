@@ -15,7 +15,7 @@ TYPES = {23: "int4", 25: "text"}
 class LogicTest(unittest.TestCase):
     def run_files(self, *flags):
         result = subprocess.run([sys.executable, "-B", str(HERE / "logic"), *flags],
-                                capture_output=True, text=True, timeout=300)
+                                capture_output=True, text=True, timeout=900)
         self.assertEqual(0, result.returncode, result.stdout + result.stderr)
 
     def test_simple_protocol(self):

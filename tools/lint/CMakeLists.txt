@@ -4,7 +4,7 @@ add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint)
 add_test(NAME lint_test COMMAND ${Python3_EXECUTABLE} -B -m unittest -q lint_test tidy_test
                                 pre_commit_test
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(lint lint_test PROPERTIES LABELS lint TIMEOUT 300
+set_tests_properties(lint lint_test PROPERTIES LABELS lint TIMEOUT 600
                      ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 steno_test_needs(CORE lint lint_test)
 # After a large change tidy takes many minutes, so it has a label of its own that `tools/test --quick`

@@ -8,7 +8,7 @@
 #include "base/log.h"
 #include "kv/api/cluster_formats.h"
 #include "sql/exec/memory_account.h"
-#include "sql/expr/snapshot_id.h"
+#include "sql/expr/system/snapshot_id.h"
 #include "sql/replication/closing.h"
 #include "sql/replication/log_maintenance.h"
 #include "sql/replication/subscriptions.h"

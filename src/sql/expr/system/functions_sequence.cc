@@ -4,7 +4,7 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/given_rows.h"
 #include "sql/expr/host_calls.h"
-#include "sql/expr/snapshot_id.h"
+#include "sql/expr/system/snapshot_id.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

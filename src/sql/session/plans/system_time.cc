@@ -12,7 +12,7 @@
 #include "base/status_macros.h"
 #include "sql/binder/standalone.h"
 #include "sql/expr/eval.h"
-#include "sql/expr/snapshot_id.h"
+#include "sql/expr/system/snapshot_id.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"

@@ -601,12 +601,13 @@ Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
   co_return references_.Removed(table_.get(), rows);
 }
 
-Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows) {
+Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows,
+                                   std::span<const DescriptorId> exited) {
   CO_ASSIGN_OR_RETURN(const std::vector<Row> stored,
                       co_await AsStored(old_rows, {}, /*deletes=*/false));
   SqlStatus removed = co_await Remove(stored);
   if (!removed.has_value() || references_.idle()) co_return removed;
-  co_return co_await references_.Replaced(table_.get(), stored, new_rows);
+  co_return co_await references_.Replaced(table_.get(), stored, new_rows, exited);
 }
 
 Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {

@@ -104,8 +104,9 @@ class RowWriter {
   // Removes locked rows. 27000 if another statement has updated one.
   Task<SqlStatus> Delete(std::span<const Row> rows);
   // The same for rows of a partition that go on in another one, as `new_rows`. To the foreign keys
-  // that refer to them, this is an update.
-  Task<SqlStatus> MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  // that refer to them, this is an update, unless they reference one of the `exited` partitions.
+  Task<SqlStatus> MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows,
+                          std::span<const DescriptorId> exited);
   // Sends what waits for a bulk write; later rows are buffered.
   Task<SqlStatus> EndBulk();
   // At the end of the statement: sends what waits for a bulk write, and does what foreign keys ask

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <span>
 #include <utility>
 
 #include "sql/binder/change/limit_errors.h"
@@ -90,6 +91,12 @@ SqlStatus FindChildIndexes(ForeignKey* key) {
   return errors::DataCorrupted("foreign key \"" + key->constraint.name + "\" has lost an index");
 }
 
+// What a change does to the keys that one foreign key references.
+struct KeyChange {
+  bool removes = false;
+  bool updates = false;
+};
+
 class Gatherer {
  public:
   explicit Gatherer(CatalogView* view) : view_(*view) {}
@@ -141,8 +148,9 @@ class Gatherer {
   // Calls `visit` with each foreign key that the change of its parent concerns.
   SqlStatus ForEachChild(
       const TableDescriptor& parent, const TableChange& change,
-      const std::function<SqlStatus(const TablePtr&, const Constraint&, bool moves)>& visit) {
-    if (!MovesKeys(parent, change) || !EnforcesForeignKeys(parent)) return {};
+      const std::function<SqlStatus(const TablePtr&, const Constraint&, KeyChange)>& visit) {
+    if (!EnforcesForeignKeys(parent)) return {};
+    if (!MovesKeys(parent, change) && losing_rows_.empty()) return {};
     // A key to a partitioned table is one to each of its partitions.
     ASSIGN_OR_RETURN(std::vector<TablePtr> referenced, AncestorsOf(parent, &view_));
     referenced.push_back(tables_.at(parent.id));
@@ -155,9 +163,11 @@ class Gatherer {
           // Actions go through the table that declares the key, so rows can change partitions.
           if (declared.inherited_from != 0) continue;
           const Constraint constraint = ReferringTo(parent, *table, declared);
-          const bool moves =
-              Meet(change.assigned, OrdinalsOf(parent, constraint.referenced_column_ids));
-          if (change.deletes || moves) RETURN_IF_ERROR(visit(child, constraint, moves));
+          const KeyChange keys{
+              .removes = change.deletes || losing_rows_.contains(table->id),
+              .updates =
+                  Meet(change.assigned, OrdinalsOf(parent, constraint.referenced_column_ids))};
+          if (keys.removes || keys.updates) RETURN_IF_ERROR(visit(child, constraint, keys));
         }
       }
     }
@@ -181,7 +191,12 @@ class Gatherer {
   void AddChangeOfLeaves(const PartitionTree& tree, const TableChange& change) {
     const bool updates = !change.assigned.empty();
     const bool may_lose_rows = updates && std::ranges::any_of(tree.leaves(), MaySkipInserts);
+    const size_t known = losing_rows_.size();
+    for (const PartitionTree::Node& node : std::span(tree.nodes()).subspan(1)) {
+      if (updates && !node.table->referencing_tables.empty()) losing_rows_.insert(node.table->id);
+    }
     for (const PartitionTree::Leaf& leaf : tree.leaves()) {
+      if (losing_rows_.size() > known) open_.push_back(leaf.table->id);
       TableChange of_leaf{.inserts = change.inserts || updates,
                           .deletes = change.deletes || may_lose_rows};
       for (const int ordinal : change.assigned) of_leaf.assigned.insert(leaf.OrdinalOf(ordinal));
@@ -196,10 +211,10 @@ class Gatherer {
       open_.pop_back();
       AddUnassignedChanges(*tables_.at(id), &changes_.at(id));
       const TableChange change = changes_.at(id);
-      const auto visit = [&](const TablePtr& child, const Constraint& constraint, bool moves) {
-        const bool deletes = change.deletes && constraint.on_delete == 'c';
-        const bool assigns = (change.deletes && !deletes && Writes(constraint.on_delete)) ||
-                             (moves && Writes(constraint.on_update));
+      const auto visit = [&](const TablePtr& child, const Constraint& constraint, KeyChange keys) {
+        const bool deletes = keys.removes && constraint.on_delete == 'c';
+        const bool assigns = (keys.removes && !deletes && Writes(constraint.on_delete)) ||
+                             (keys.updates && Writes(constraint.on_update));
         TableChange next{.deletes = deletes};
         if (assigns) {
           const std::vector<int> ordinals = OrdinalsOf(*child, constraint.column_ids);
@@ -243,7 +258,8 @@ class Gatherer {
       ASSIGN_OR_RETURN(const size_t key, KeyOf(table, constraint));
       changed.references.push_back(key);
     }
-    const auto visit = [&](const TablePtr& child, const Constraint& constraint, bool) -> SqlStatus {
+    const auto visit = [&](const TablePtr& child, const Constraint& constraint,
+                           KeyChange) -> SqlStatus {
       ASSIGN_OR_RETURN(const size_t key, KeyOf(child, constraint));
       changed.referenced_by.push_back(key);
       return {};
@@ -278,6 +294,8 @@ class Gatherer {
   std::map<DescriptorId, TableChange> changes_;
   std::vector<DescriptorId> open_;            // whose changes have grown since they were followed
   std::map<DescriptorId, TablePtr> written_;  // by actions
+  // Referenced partitions out of which an update may move rows.
+  std::set<DescriptorId> losing_rows_;
   // In out_->keys, by the constraint and the table that it refers to.
   std::map<std::pair<DescriptorId, DescriptorId>, size_t> places_;
   std::shared_ptr<ForeignKeys> out_ = std::make_shared<ForeignKeys>();

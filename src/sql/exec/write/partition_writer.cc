@@ -13,6 +13,31 @@
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+// Returns the leaf and the partitions above it, without the root, that foreign keys reference.
+std::vector<DescriptorId> ReferencedPartitionsOf(const PartitionTree::Leaf& leaf,
+                                                 const PartitionTree& tree) {
+  const auto id_of = [](const PartitionTree::Node& node) { return node.table->id; };
+  std::vector<DescriptorId> ids;
+  for (const TableDescriptor* table = leaf.table.get(); table->id != id_of(tree.nodes()[0]);) {
+    if (!table->referencing_tables.empty()) ids.push_back(table->id);
+    table = std::ranges::find(tree.nodes(), table->partition_of, id_of)->table.get();
+  }
+  return ids;
+}
+
+// Returns the referenced partitions that a moving row leaves. `to` is null if it fits no partition.
+std::vector<DescriptorId> ExitedPartitions(const PartitionTree::Leaf& from,
+                                           const PartitionTree::Leaf* to,
+                                           const PartitionTree& tree) {
+  std::vector<DescriptorId> exited = ReferencedPartitionsOf(from, tree);
+  if (exited.empty() || to == nullptr) return exited;
+  for (const DescriptorId id : ReferencedPartitionsOf(*to, tree)) std::erase(exited, id);
+  return exited;
+}
+
+}  // namespace
 
 SqlResult<bool> IsInBounds(std::span<const PartitionCheck> bounds, std::span<const Datum> row,
                            EvalContext& eval) {
@@ -202,24 +227,28 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
     std::vector<Row> after;
   };
   std::map<size_t, Changed> staying;
-  std::map<size_t, Changed> leaving;
+  // By the leaf and the exited partitions.
+  std::map<std::pair<size_t, std::vector<DescriptorId>>, Changed> leaving;
   std::vector<Row> arriving;
   for (size_t i = 0; i < old_rows.size(); ++i) {
     const PartitionTree::Leaf& leaf = *tree_.LeafNamedBy(old_rows[i]);
-    const bool moves = tree_.LeafNamedBy(new_rows[i]) != &leaf;
+    const PartitionTree::Leaf* const to = tree_.LeafNamedBy(new_rows[i]);
+    const bool moves = to != &leaf;
     if (moves && upserts_) {
       co_return errors::FeatureNotSupported("invalid ON UPDATE specification")
           .WithDetail(
               "The result tuple would appear in a different partition than the original tuple.");
     }
-    Changed& changed = (moves ? leaving : staying)[leaf.number];
+    Changed& changed =
+        moves ? leaving[{leaf.number, ExitedPartitions(leaf, to, tree_)}] : staying[leaf.number];
     changed.before.push_back(leaf.FromRoot(old_rows[i]));
     changed.after.push_back(leaf.FromRoot(new_rows[i]));
     if (moves) arriving.push_back(new_rows[i]);
   }
   // Rows leave first and arrive last, so that rows can exchange keys.
-  for (const auto& [leaf, changed] : leaving) {
-    SqlStatus removed = co_await WriterOf(leaf).MoveOut(changed.before, changed.after);
+  for (const auto& [from, changed] : leaving) {
+    const auto& [leaf, exited] = from;
+    SqlStatus removed = co_await WriterOf(leaf).MoveOut(changed.before, changed.after, exited);
     CO_RETURN_IF_ERROR(removed);
   }
   for (auto& [leaf, changed] : staying) {

@@ -116,6 +116,12 @@ std::optional<kv::Span> ChildSpan(const ForeignKey& key, Row values) {
   return EntriesWith(*key.child, *key.child->FindIndex(key.child_index), row, columns);
 }
 
+// Returns the table that REFERENCES names. `key.parent` may be one of its partitions.
+DescriptorId DeclaredParent(const ForeignKey& key) {
+  return std::ranges::find(key.child->constraints, key.constraint.oid, &ConstraintDescriptor::oid)
+      ->referenced_table;
+}
+
 SqlError MixedNulls(const ForeignKey& key) {
   SqlError mixed = errors::ForeignKeyMissing(key.child->name, key.constraint.name, "", "", "");
   mixed.detail = "MATCH FULL does not allow mixing of null and nonnull key values.";
@@ -339,7 +345,8 @@ Task<SqlStatus> ReferenceKeeper::Added(const TableDescriptor* table, std::span<c
 
 Task<SqlStatus> ReferenceKeeper::Replaced(const TableDescriptor* table,
                                           std::span<const Row> old_rows,
-                                          std::span<const Row> new_rows) {
+                                          std::span<const Row> new_rows,
+                                          std::span<const DescriptorId> exited) {
   const auto changed = keys_->tables.find(table->id);
   if (changed == keys_->tables.end()) co_return SqlStatus();
   for (const size_t place : changed->second.references) {
@@ -353,6 +360,10 @@ Task<SqlStatus> ReferenceKeeper::Replaced(const TableDescriptor* table,
     CO_RETURN_IF_ERROR(found);
   }
   for (const size_t place : changed->second.referenced_by) {
+    if (!exited.empty() && std::ranges::count(exited, DeclaredParent(keys_->keys[place])) > 0) {
+      CO_RETURN_IF_ERROR(AddRemoved(place, old_rows));
+      continue;
+    }
     const std::vector<int>& ordinals = keys_->keys[place].parent_ordinals;
     for (size_t i = 0; i < new_rows.size(); ++i) {
       if (Same(*table, ordinals, old_rows[i], new_rows[i])) continue;
@@ -368,12 +379,14 @@ Task<SqlStatus> ReferenceKeeper::Replaced(const TableDescriptor* table,
 SqlStatus ReferenceKeeper::Removed(const TableDescriptor* table, std::span<const Row> rows) {
   const auto changed = keys_->tables.find(table->id);
   if (changed == keys_->tables.end()) return {};
-  for (const size_t place : changed->second.referenced_by) {
-    for (const Row& row : rows) {
-      Row values = ValuesOf(row, keys_->keys[place].parent_ordinals);
-      if (HasNull(values)) continue;
-      RETURN_IF_ERROR(AddLeft(place, /*removed=*/true, std::move(values)));
-    }
+  for (const size_t place : changed->second.referenced_by) RETURN_IF_ERROR(AddRemoved(place, rows));
+  return {};
+}
+
+SqlStatus ReferenceKeeper::AddRemoved(size_t key, std::span<const Row> rows) {
+  for (const Row& row : rows) {
+    Row values = ValuesOf(row, keys_->keys[key].parent_ordinals);
+    if (!HasNull(values)) RETURN_IF_ERROR(AddLeft(key, /*removed=*/true, std::move(values)));
   }
   return {};
 }

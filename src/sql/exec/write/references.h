@@ -64,8 +64,10 @@ class ReferenceKeeper {
   void BeginWrite() { write_begin_ = left_.size(); }
   // What was written to a table, in full rows. REQUIRES: !idle().
   Task<SqlStatus> Added(const TableDescriptor* table, std::span<const Row> rows);
+  // `exited`: the partitions that the rows move out of. For keys to these, the rows are deleted.
   Task<SqlStatus> Replaced(const TableDescriptor* table, std::span<const Row> old_rows,
-                           std::span<const Row> new_rows);
+                           std::span<const Row> new_rows,
+                           std::span<const DescriptorId> exited = {});
   SqlStatus Removed(const TableDescriptor* table, std::span<const Row> rows);
   // At the end of the statement, when all else is written.
   Task<SqlStatus> Finish();
@@ -80,6 +82,7 @@ class ReferenceKeeper {
   };
 
   SqlStatus AddLeft(size_t key, bool removed, Row values);
+  SqlStatus AddRemoved(size_t key, std::span<const Row> rows);
   SqlStatus AddCheck(size_t key, Row values, bool parent_left);
   Task<SqlStatus> LockLeft(const std::vector<Left>* left);
   // Runs the actions, and leaves their checks and AFTER triggers to Finish.

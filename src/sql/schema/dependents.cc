@@ -575,6 +575,16 @@ Task<SqlStatus> DropReferencesWithoutIndex(const TableDescriptor* without, Table
   co_return co_await dropping.Remove(std::move(parts));
 }
 
+Task<SqlStatus> DropIdentitySequence(Relation sequence, TableDescriptor* table,
+                                     SchemaContext* context) {
+  // The same statement may have dropped a default that used it.
+  PutTable(*table, context);
+  CO_ASSIGN_OR_RETURN(std::string what, co_await KindAndName(sequence, context));
+  std::vector<Relation> going = {std::move(sequence)};
+  co_return co_await Drop(std::move(going), std::move(what), ast::DropBehavior::kRestrict, table, 0,
+                          {}, {}, context);
+}
+
 Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::DropBehavior behavior,
                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table->id));

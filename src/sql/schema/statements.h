@@ -239,6 +239,9 @@ Task<SqlStatus> DropReferencesWithoutIndex(const TableDescriptor* without, Table
 // from *table; else 2BP01, as above.
 Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
                                  ast::DropBehavior behavior, SchemaContext* context);
+// Drops the sequence of a column of *table that is no identity any more. 2BP01 if it is in use.
+Task<SqlStatus> DropIdentitySequence(Relation sequence, TableDescriptor* table,
+                                     SchemaContext* context);
 // Drops what belongs to a column that is about to go from *table, as above.
 Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::DropBehavior behavior,
                             SchemaContext* context);

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "sql/catalog/dependencies.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
@@ -71,12 +70,8 @@ Task<SqlStatus> AlterIdentity(const AlterAction* action, TableDescriptor* table,
   }
   column.identity = 0;
   column.identity_sequence = 0;
-  DeleteNamespaceEntry(context->txn, sequence.schema_id, sequence.name);
-  context->changes->DropIndex(sequence.id, sequence.value_id);
-  SqlStatus silent = co_await DeleteComments(context->txn, sequence.id);
-  CO_RETURN_IF_ERROR(silent);
-  DeleteRelation(context->txn, std::make_shared<const SequenceDescriptor>(std::move(sequence)));
-  co_return SqlStatus();
+  co_return co_await DropIdentitySequence(
+      std::make_shared<const SequenceDescriptor>(std::move(sequence)), table, context);
 }
 
 }  // namespace steno::sql

@@ -209,6 +209,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   }
   std::string name = constraint->name;
   bool nulls_not_distinct = constraint->nulls_not_distinct;
+  std::vector<uint32_t> included;
   if (!constraint->using_index.empty()) {
     CO_ASSIGN_OR_RETURN(const IndexDescriptor* given, IndexForKey(constraint->using_index, *table));
     const ast::ConstraintAttributes& attributes = constraint->attributes;
@@ -217,6 +218,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
     }
     nulls_not_distinct = !primary && given->nulls_not_distinct;
     if (name.empty()) name = given->name;
+    included = given->included;
     columns = TakeIndex(*given, table, context);
     if (attributes.deferrable || attributes.initially_deferred) {
       // No foreign key can refer to a deferrable key.
@@ -227,6 +229,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   }
   const TableDescriptor before = *table;
   CO_ASSIGN_OR_RETURN(IndexDescriptor index, IndexOver(*table, columns, primary));
+  index.included = std::move(included);
   CO_RETURN_IF_ERROR(Include(constraint->include, *table, &index));
   ConstraintDescriptor made = KeyConstraintOf(*constraint, &index);
   index.nulls_not_distinct = nulls_not_distinct;

@@ -27,7 +27,8 @@ const ConstraintDescriptor* ConstraintOfIndex(const TableDescriptor& table,
 }
 
 // Equal for indexes of a table and its partition that hold the same.
-std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& index) {
+std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& index,
+                           bool with_classes) {
   const auto text = [&](uint32_t id) {
     const ColumnDescriptor& column = ColumnWithId(table, id);
     return column.hidden ? "=" + column.default_expr.bytes() : "\"" + column.name;
@@ -37,8 +38,8 @@ std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& 
                                                 key != nullptr && key->deferrable),
                                     index.partial() ? text(index.predicate_column) : ""};
   for (const IndexColumn& part : index.columns) {
-    parts.push_back(
-        fmt::format("{} {} {}", text(part.column_id), part.descending, part.operator_class));
+    parts.push_back(fmt::format("{} {} {}", text(part.column_id), part.descending,
+                                with_classes ? part.operator_class : ""));
   }
   for (const uint32_t id : index.included) parts.push_back(text(id));
   return fmt::format("{}", fmt::join(parts, "\n"));
@@ -49,9 +50,12 @@ bool CanAttach(const TableDescriptor& parent, const IndexDescriptor& of_parent,
   const ConstraintDescriptor* const wanted = ConstraintOfIndex(parent, of_parent);
   const ConstraintDescriptor* const key = ConstraintOfIndex(table, index);
   const bool complete = index.state == ElementState::kPublic || table.is_partitioned();
+  // USING INDEX can give a key an operator class, which a partition's key cannot declare.
+  const bool with_classes = wanted == nullptr;
   return table.IsNamed(index) && index.inherited_from == 0 && complete &&
          (wanted == nullptr || (key != nullptr && key->kind == wanted->kind)) &&
-         IndexSignature(parent, of_parent) == IndexSignature(table, index);
+         IndexSignature(parent, of_parent, with_classes) ==
+             IndexSignature(table, index, with_classes);
 }
 
 void MarkAttached(const TableDescriptor& parent, const IndexDescriptor& of_parent,
@@ -180,7 +184,6 @@ class Heir {
                         co_await UnusedName(std::move(parts), table_.schema_id, &none, &context_));
     CO_ASSIGN_OR_RETURN(index.oid, co_await AllocateDescriptorIds(context_.db, 1));
     index.id = index.oid;
-    index.state = ElementState::kPublic;
     PutNamespaceEntry(context_.txn, table_.schema_id, index.name,
                       {NamespaceEntry::Kind::kIndex, table_.id, index.oid});
     context_.changes->AddIndex(table_.id, index.id);

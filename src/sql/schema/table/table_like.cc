@@ -28,6 +28,7 @@ class IndexCopier {
   IndexDescriptor Copy(const IndexDescriptor& from) {
     IndexDescriptor index = from;
     index.inherited_from = 0;
+    index.state = ElementState::kPublic;
     for (IndexColumn& part : index.columns) part.column_id = IdOf(part.column_id, true);
     for (uint32_t& id : index.included) id = IdOf(id, true);
     if (index.partial()) index.predicate_column = IdOf(index.predicate_column, false);

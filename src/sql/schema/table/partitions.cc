@@ -41,8 +41,7 @@ SqlStatus CheckSameColumn(const ColumnDescriptor& wanted, const TableDescriptor&
     problem = fmt::format("column \"{}\" in child table must be marked NOT NULL", wanted.name);
   } else if (wanted.computed && !column->computed) {
     problem = fmt::format("column \"{}\" in child table must be a generated column", wanted.name);
-  } else if (column->computed &&
-             (!wanted.computed || column->default_expr != wanted.default_expr)) {
+  } else if (column->computed && !wanted.computed) {
     problem = fmt::format("column \"{}\" in child table has a conflicting generation expression",
                           wanted.name);
   }

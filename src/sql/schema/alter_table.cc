@@ -266,6 +266,14 @@ Task<SqlStatus> CheckRowTypesSoFar(const TableDescriptor* table, SchemaContext* 
   co_return checked;
 }
 
+// Removes the partitions' copies of dropped constraints, which their rewrite would check.
+Task<SqlStatus> DropConstraintsBelow(TableDescriptor* table, SchemaContext* context) {
+  PutTable(*table, context);
+  CO_RETURN_IF_ERROR(co_await SyncPartitions(table->id, context));
+  CO_ASSIGN_OR_RETURN(*table, co_await LockTable(table->id, context));
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
                            SchemaContext* context) {
   std::vector<const AlterAction*> actions;
@@ -291,6 +299,9 @@ Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescripto
     has_dropped = has_dropped || actions[i]->type == AlterAction::Type::kDropColumn;
     if (pass == Pass::kAddColumns && std::exchange(has_dropped, false)) {
       CO_RETURN_IF_ERROR(co_await CheckRowTypesSoFar(table, context));
+    }
+    if (RewritesRows(pass) && table->is_partitioned() && PassOf(*actions[0]) == Pass::kDrop) {
+      CO_RETURN_IF_ERROR(co_await DropConstraintsBelow(table, context));
     }
     const uint32_t old_primary = table->primary().id;
     done = co_await RunStep(step, table, context);

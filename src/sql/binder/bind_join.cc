@@ -6,6 +6,7 @@
 #include "sql/binder/combine.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/query_log.h"
+#include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
 
 namespace steno::sql {
@@ -112,13 +113,13 @@ JoinType TypeOf(ast::Join::Type type) {
   return JoinType::kInner;
 }
 
-// Whether a conjunct of `condition` calls a user's function, which a join cannot wait for, and
+// Whether a conjunct of `condition` calls a function that a join cannot wait for, and
 // cannot become a filter of the side that may be missing. `kept` is the other side.
 bool CallsRoutinesOver(const ExprPtr& condition, const LogicalNode& kept) {
   ExprList conjuncts;
   SplitConjuncts(condition, &conjuncts);
   return std::ranges::any_of(conjuncts, [&](const ExprPtr& one) {
-    if (!CallsRoutines(*one)) return false;
+    if (!CallsRoutines(*one) && !CallsHost(*one)) return false;
     std::set<int> used;
     CollectColumns(*one, &used);
     return VolatilityOf(*one) == Volatility::kVolatile ||

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/expr/function.h"
+#include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
@@ -166,8 +167,8 @@ void PushIntoJoin(LogicalPtr& node, ExprList above) {
   switch (join.type) {
     case JoinType::kInner:
       on.insert(on.end(), above.begin(), above.end());
-      // Joins do not wait for functions that users made.
-      above = TakeIf(&on, [](const Expr& e) { return CallsRoutines(e); });
+      // Joins do not wait for functions that users made, or that the session runs.
+      above = TakeIf(&on, [](const Expr& e) { return CallsRoutines(e) || CallsHost(e); });
       for (LogicalPtr& input : join.inputs) Strengthen(*input, on);
       to_left = TakeIf(&on, left_only);
       to_right = TakeIf(&on, right_only);

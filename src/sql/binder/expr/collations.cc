@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -68,8 +69,20 @@ std::string_view SearchOf(const FunctionDef& function) {
   return found == list.end() ? std::string_view() : found->what;
 }
 
-bool ChangesCase(const FunctionDef& function) {
-  constexpr std::string_view kNames[] = {"lower", "upper", "initcap"};
+// Returns the operator that the function is, or is named after; "" if there is none.
+std::string_view TextOperatorOf(const FunctionDef& function) {
+  using Named = std::pair<std::string_view, std::string_view>;
+  static constexpr Named kComparisons[] = {{"texteq", "="},   {"textne", "<>"}, {"text_lt", "<"},
+                                           {"text_le", "<="}, {"text_gt", ">"}, {"text_ge", ">="}};
+  if (function.is_operator) return function.name;
+  const auto* const found = std::ranges::find(kComparisons, function.name, &Named::first);
+  return found == std::end(kComparisons) ? std::string_view() : found->second;
+}
+
+// Whether the function takes the collation from the types of its arguments.
+bool ReadsRules(const FunctionDef& function) {
+  constexpr std::string_view kNames[] = {"lower", "upper", "initcap", "text_larger",
+                                         "text_smaller"};
   return !function.is_operator && std::ranges::count(kNames, function.name) != 0;
 }
 
@@ -98,9 +111,8 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
   const FunctionDef& function = *call->function;
   const bool of_texts =
       std::ranges::all_of(*args, [](const ExprPtr& arg) { return IsCollatable(arg->type.id); });
-  const FunctionDef* const comparison = function.is_operator && args->size() == 2 && of_texts
-                                            ? FindCollatedOperator(function.name)
-                                            : nullptr;
+  const FunctionDef* const comparison =
+      args->size() == 2 && of_texts ? FindCollatedOperator(TextOperatorOf(function)) : nullptr;
   if (comparison != nullptr) {
     if (rules == kOpenCollation) return OpenCollation("string comparison");
     // "C" is how texts compare anyway.
@@ -109,7 +121,7 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
     if (by != Collation::kDefault) call->function = comparison;
     return {};
   }
-  if (ChangesCase(function)) {
+  if (ReadsRules(function)) {
     if (rules == kOpenCollation) return OpenCollation(std::string(function.name) + "() function");
     for (ExprPtr& arg : *args) arg = WithRules(arg, rules);
   }

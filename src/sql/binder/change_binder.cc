@@ -117,12 +117,17 @@ void NoteChangeOf(const ChangeTarget& target, std::string_view what, BindContext
   }
 }
 
+bool IsStoredTarget(const ast::QualifiedName& name) {
+  return name.schema == kByIdSchema && LastColumnIn(name.name) != 0;
+}
+
 // A view with such triggers: they see its rows, and nothing else is written.
 SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries,
                                       const ast::QualifiedName& name, const std::string& alias,
                                       const ViewDescriptor& view, std::string_view what) {
   ChangeTarget target;
   target.names = context->names;
+  target.is_qualified = IsStoredTarget(name);
   target.user = context->user;
   target.first_use = context->uses.size();
   ASSIGN_OR_RETURN(target.from,
@@ -161,6 +166,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   }
   ChangeTarget target;
   target.names = context->names;
+  target.is_qualified = IsStoredTarget(name);
   target.first_use = context->uses.size();
   const DescriptorId user = context->user;
   ast::QualifiedName table = name;

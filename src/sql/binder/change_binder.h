@@ -46,6 +46,8 @@ struct ChangeTarget {
   TableInstance instance;
   std::optional<ViewTarget> view;
   NameLog* names = nullptr;  // BindContext::names
+  // The statement is stored, with the table before each column.
+  bool is_qualified = false;
 
   // The ordinal of a column that the statement writes. 42703 `column "x" of relation "t" does not
   // exist`; 0A000 for a view's column that is computed.

@@ -1,5 +1,6 @@
 // RETURNING old and new: the row before and after the change.
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "sql/binder/change_binder.h"
@@ -54,7 +55,7 @@ SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
     mention.name = !written.empty() ? written : old ? "old" : "new";
     if (written.empty()) {
       if (items.empty() || scope->HasTable(mention.name) || mention.name == names.new_row) continue;
-      mention.is_column = scope->FindHere(mention.name) != -1;
+      mention.is_column = !is_qualified && scope->FindHere(mention.name) != -1;
       mention.Look(items);
       if (mention.first.empty()) continue;
       ASSIGN_OR_RETURN(const bool is_variable, IsVariableName(*context, mention.first));
@@ -62,6 +63,8 @@ SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
     }
     RETURN_IF_ERROR(
         CheckNewSyntax(context->view, ClusterFormat::kBoundRoutines, "RETURNING with OLD or NEW"));
+    // Hides none, but keeps a column that got the name later from capturing it.
+    if (is_qualified) scope->HideColumnsAfter(UINT32_MAX);
     RETURN_IF_ERROR(AddRowVersion(context, old ? rows.old_row : rows.new_row, mention.name, scope));
   }
   return {};

@@ -115,7 +115,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                  .cluster = access_.get(),
                                  .cluster_settings = &cluster_settings_,
                                  .sources = seams_.sources,
-                                 .system_id = options_.system_id});
+                                 .system_id = options_.system_id,
+                                 .large_change_rows = options_.large_change_rows});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));
   });

@@ -118,6 +118,7 @@ struct NodeOptions {
   int64_t max_offset_us = hlc::kMaxOffsetUsDefault;
   store::Tuning tuning;
   txn::Thresholds thresholds;
+  int64_t large_change_rows = sql::kLargeChangeRows;
   // See store::StoreOptions.
   int64_t reserve_bytes = 0;
   // See sql::SessionFactoryOptions.

@@ -116,7 +116,8 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .spill = options.spill,
                 .cluster_settings = options.cluster_settings,
                 .sources = options.sources,
-                .system_id = options.system_id},
+                .system_id = options.system_id,
+                .large_change_rows = options.large_change_rows},
       rng_(options.rng) {
   activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);
   own_sessions_.Spawn(

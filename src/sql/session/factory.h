@@ -46,6 +46,7 @@ struct SessionFactoryOptions {
   // Outlives the factory; null: the node cannot subscribe.
   SourceConnector* sources = nullptr;
   uint64_t system_id = 0;  // identifies the cluster to consumers of changes
+  int64_t large_change_rows = kLargeChangeRows;
 };
 
 // Sessions must be closed and destroyed before it. It is to be destroyed the way a TaskScope is.

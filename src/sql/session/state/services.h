@@ -4,6 +4,7 @@
 
 #include "base/memory_pool.h"
 #include "kv/api/cluster_settings.h"
+#include "kv/api/limits.h"
 #include "kv/api/txn.h"
 #include "runtime/executor.h"
 #include "runtime/task.h"
@@ -29,6 +30,9 @@ class StatementStats;
 class Statistics;
 class SharedNotifications;
 class VectorIndexes;
+
+// The unit of the sizes at which a statement locks its table instead of rows (LargeChange).
+inline constexpr int64_t kLargeChangeRows = kTxnLocksMax / 10;
 
 // What the sessions of a node share. All outlive them.
 struct SessionServices {
@@ -61,6 +65,7 @@ struct SessionServices {
   // See ReplicationEnv.
   SourceConnector* sources = nullptr;
   uint64_t system_id = 0;
+  int64_t large_change_rows = kLargeChangeRows;
 };
 
 struct ReplicationEnv;  // sql/replication/environment.h

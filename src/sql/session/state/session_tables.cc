@@ -6,7 +6,6 @@
 
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
-#include "kv/api/limits.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/services/cluster_format.h"
@@ -22,12 +21,11 @@ constexpr LockStrength kAgainstWriters = LockStrength::kTableExclusive;
 constexpr int64_t kPatienceFirstNs = 100'000'000;
 constexpr int64_t kPatienceMaxNs = 3'200'000'000;
 constexpr int64_t kLookEveryNs = 20'000'000;
-// Leaves room below kTxnLocksMax for the rest of the transaction.
-constexpr int64_t kStatementLocksMax = kTxnLocksMax / 10 * 9;
-constexpr int64_t kWastedLocksMax = 10'000;
+// Both multiply large_change_rows. This one leaves room below kTxnLocksMax for other statements.
+constexpr int64_t kStatementLocksFactor = 9;
 // At READ COMMITTED, a retry locks its rows again while other writers change the next ones, so a
 // large statement may hardly advance.
-constexpr int64_t kRetriedLocksMax = 5 * kTxnLocksMax;
+constexpr int64_t kRetriedLocksFactor = 50;
 
 // Whether statements on rows may be in its way.
 bool KeepsRowsOff(LockStrength mode) {
@@ -315,8 +313,9 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   }
   for (const TableDescriptor* one : stored) locks.tables.push_back(kv::keys::TableSpan(one->id));
   const Attempts& attempts = tables_.attempts_;
-  const bool starves = attempts.statement == statement_ && attempts.last != txn->id() &&
-                       attempts.rows > kWastedLocksMax;
+  const int64_t large = tables_.services_.large_change_rows;
+  const bool starves =
+      attempts.statement == statement_ && attempts.last != txn->id() && attempts.rows > large;
   if (needs_table_ || starves) {
     for (const TableDescriptor* one : stored) {
       CO_RETURN_IF_ERROR(co_await tables_.Lock(one, kAgainstWriters, kv::WaitPolicy::kBlock));
@@ -325,7 +324,7 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   } else if (transaction.looks_again() && !transaction.changes().changed &&
              IsKnownToHaveFormat(tables_.services_.cluster_settings,
                                  kv::ClusterFormat::kPlacement)) {
-    locks.max = kStatementLocksMax;
+    locks.max = kStatementLocksFactor * large;
     if (locks_before_ == nullptr) locks_before_ = txn->MarkLocks();
   }
   co_return SqlStatus();
@@ -334,8 +333,9 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
 void SessionTables::LargeChange::End(bool failed) {
   SessionTxn* const txn = tables_.txn_.BeginKvIfNeeded();
   const SessionTxn::RowLocks locks = std::exchange(txn->row_locks(), std::move(outer_));
-  if (locks.asked > kWastedLocksMax) retried_locks_ += locks.asked;
-  const bool is_too_much = locks.asked > locks.max || retried_locks_ > kRetriedLocksMax;
+  const int64_t large = tables_.services_.large_change_rows;
+  if (locks.asked > large) retried_locks_ += locks.asked;
+  const bool is_too_much = locks.asked > locks.max || retried_locks_ > kRetriedLocksFactor * large;
   if (failed && is_too_much && !needs_table_ && locks_before_ != nullptr) {
     // Writers that wait for these rows would keep the table from us.
     txn->ReleaseLocksSince(*locks_before_);

@@ -47,6 +47,7 @@ void Clients::Begin(int c) {
   context.rng = rng_.Fork();
   context.now_ns = [scheduler = scheduler_] { return scheduler->now_ns(); };
   Workload* workload = workloads_[rng_.Below(workloads_.size())];
+  client.workload = workload->name();
   cluster_->SpawnClient(n, Run(workload, std::move(context), c, client.op));
 }
 
@@ -67,6 +68,20 @@ void Clients::OnCrash(int n) {
   for (int c = 0; c < options_.clients; ++c) {
     if (clients_[c].busy && clients_[c].node == n) End(c, clients_[c].op);
   }
+}
+
+std::vector<Clients::Request> Clients::OpenRequests() const {
+  std::vector<Request> open;
+  for (int c = 0; c < options_.clients; ++c) {
+    const Client& client = clients_[c];
+    if (!client.busy || cluster_->paused(client.node)) continue;
+    open.push_back({.client = c,
+                    .node = client.node,
+                    .op = client.op,
+                    .statement = cluster_->gateway(client.node, c).sql->answers(),
+                    .workload = client.workload});
+  }
+  return open;
 }
 
 bool Clients::WaitUntilIdle(int64_t deadline_ns) {

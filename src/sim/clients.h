@@ -3,7 +3,9 @@
 // unanswered. Thread-compatible.
 #pragma once
 
+#include <compare>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "base/rng.h"
@@ -34,11 +36,24 @@ class Clients {
   // Runs the simulation until none is under way. False: some still is at the deadline.
   bool WaitUntilIdle(int64_t deadline_ns);
 
+  // What a client waits for: a statement, or a whole operation of a workload without SQL.
+  struct Request {
+    int client = 0;
+    int node = 0;
+    uint64_t op = 0;
+    uint64_t statement = 0;
+    std::string_view workload;
+    friend auto operator<=>(const Request&, const Request&) = default;
+  };
+  // Omits those on paused nodes, which cannot answer.
+  std::vector<Request> OpenRequests() const;
+
  private:
   struct Client {
     bool busy = false;
     int node = 0;
     uint64_t op = 0;  // counts, so that an answer is told from one of an earlier operation
+    std::string_view workload;
   };
 
   void Begin(int c);

@@ -259,6 +259,7 @@ void SimCluster::Restart(int n) {
       .id = id(n),
       .tuning = options_.tuning,
       .thresholds = options_.thresholds,
+      .large_change_rows = options_.large_change_rows,
       .reserve_bytes = options_.disks_fill ? kDiskReserveBytes : 0,
       .dropped_rows = options_.dropped_rows,
       .replace_after_ns = options_.replace_after_ns,

@@ -50,6 +50,7 @@ struct ClusterOptions {
                                  .piece_keys = 20,
                                  .reclaim_versions = 500}};
   txn::Thresholds thresholds = {};
+  int64_t large_change_rows = sql::kLargeChangeRows;
   int64_t statement_memory_bytes = INT64_MAX;
   // Commits treat neighboring keys as if their replication factors differed.
   bool mixes_factors = false;

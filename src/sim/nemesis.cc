@@ -85,6 +85,12 @@ void Nemesis::PlanNext() {
   });
 }
 
+void Nemesis::Hold() {
+  stopped_ = true;
+  network_->SetWeather({});
+  for (int n = 0; n < cluster_->size(); ++n) SetDiskSpeed(n, DiskSpeed{});
+}
+
 void Nemesis::StopAll() {
   stopped_ = true;
   network_->MendAll();

@@ -70,6 +70,9 @@ class Nemesis {
   // Before the start: makes that many ranges begin at rows. False: not by then.
   bool SplitBetweenRows(int borders, Convergence* convergence, int64_t deadline_ns);
   void Start();
+  // No fault begins any more, and the present ones last until StopAll(). Only slow disks and bad
+  // weather end, because no bound holds for a statement that is slow but advances.
+  void Hold();
   // All faults are over: every node runs that is not lost, the network is whole, clocks and disks
   // are good.
   void StopAll();

@@ -32,6 +32,9 @@ constexpr auto kFaultDrawnLate = static_cast<size_t>(Fault::kSplit);
 constexpr int64_t kSetupNs = 60 * kNsPerSecond;
 // The safety phase ends then, even if operations are left.
 constexpr int64_t kSafetyNs = 120 * kNsPerSecond;
+// "Bounded waits" in docs/guarantees.md.
+constexpr int64_t kRequestBoundNs = 30 * kNsPerSecond;
+constexpr int64_t kSlowReplicaNs = 60 * kNsPerSecond;
 
 // What a seed draws before anything runs.
 struct Drawn {
@@ -46,6 +49,8 @@ struct Drawn {
   // The upgrade is finalized once only so many operations are left to begin.
   std::optional<int> finalize_at_ops_left;
   bool checks_health = false;
+  // The faults are held after the safety phase has lasted this long.
+  std::optional<int64_t> hold_after_ns;
   RegionRoundTripsUs round_trips_us = {};
   ClusterOptions cluster;
 };
@@ -246,13 +251,16 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   drawn.round_trips_us = DrawDistances(seed, &rng);
   DrawUpgrade(options, seed, &rng, &drawn);
   DrawLongFaults(options, seed, &drawn);
+  if (Chosen(drawn.workloads, "sql_table_lock")) drawn.cluster.large_change_rows = 1;
+  if (options.hold_faults) drawn.hold_after_ns = rng.Between(2'000, 20'000) * kNsPerMs;
   return drawn;
 }
 
 std::string ReplayLine(const SimOptions& options, uint64_t seed) {
-  return fmt::format("replay: steno sim --seed={} --ops={} --faults={} --workload={}", seed,
+  return fmt::format("replay: steno sim --seed={} --ops={} --faults={} --workload={}{}", seed,
                      options.ops, absl::StrJoin(options.faults, ","),
-                     absl::StrJoin(options.workloads, ","));
+                     absl::StrJoin(options.workloads, ","),
+                     options.hold_faults ? " --hold-faults" : "");
 }
 
 // A failed CHECK ends the process: the replay line is ready before it happens.
@@ -292,7 +300,7 @@ class Run {
 
   SimReport Execute() {
     cluster_.Start();
-    if (Setup() && SafetyPhase() && Recover()) Judge();
+    if (Setup() && SafetyPhase() && HoldFaults() && Recover()) Judge();
     SimReport report;
     cluster_.CollectStats();
     report.violations = violations_;
@@ -341,7 +349,7 @@ class Run {
   }
 
   bool SafetyPhase() {
-    const int64_t end_ns = scheduler_.now_ns() + kSafetyNs;
+    const int64_t end_ns = scheduler_.now_ns() + drawn_.hold_after_ns.value_or(kSafetyNs);
     clients_.Start();
     nemesis_.Start();
     while (!clients_.all_begun() && scheduler_.now_ns() < end_ns && violations_.empty()) {
@@ -351,6 +359,34 @@ class Run {
         for (std::string& what : health_.Look()) Violation(std::move(what));
       }
       if (clients_.ops_left() <= drawn_.finalize_at_ops_left.value_or(-1)) upgrade_.TryToFinalize();
+    }
+    return violations_.empty();
+  }
+
+  // New operations begin for a while, so that requests meet both fresh and settled faults.
+  bool HoldFaults() {
+    static constexpr int64_t kNewOperationsNs = 15 * kNsPerSecond;
+    if (!drawn_.hold_after_ns.has_value()) return true;
+    nemesis_.Hold();
+    const int64_t bound_ns =
+        kRequestBoundNs + (drawn_.faults.contains(Fault::kStallDisk) ? kSlowReplicaNs : 0);
+    const int64_t stop_ns = scheduler_.now_ns() + kNewOperationsNs;
+    std::map<Clients::Request, int64_t> first_seen_ns;
+    while (violations_.empty()) {
+      const int64_t now_ns = scheduler_.now_ns();
+      const std::vector<Clients::Request> open = clients_.OpenRequests();
+      if (now_ns >= stop_ns) clients_.Stop();
+      if (clients_.all_begun() && open.empty()) break;
+      for (const Clients::Request& request : open) {
+        const int64_t waited_ns = now_ns - first_seen_ns.emplace(request, now_ns).first->second;
+        if (waited_ns > 0) ++cluster_.counters()["seconds waited under held faults"];
+        if (waited_ns <= bound_ns) continue;
+        Violation(fmt::format("{}: client {} has had no answer from n{} for {} s", request.workload,
+                              request.client, request.node + 1, waited_ns / kNsPerSecond));
+      }
+      // If all nodes are down, there is no other event.
+      scheduler_.After(kNsPerSecond, kWorld, [] {});
+      while (scheduler_.now_ns() < now_ns + kNsPerSecond) scheduler_.RunNext();
     }
     return violations_.empty();
   }

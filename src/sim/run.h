@@ -26,6 +26,8 @@ struct SimOptions {
   std::vector<std::string> faults = {"all"};
   // Names of workload.h, or "all".
   std::vector<std::string> workloads = {"all"};
+  // The faults of one moment last, and every request must still end within its bound.
+  bool hold_faults = false;
   // Prints faults as they strike, and the nodes' logs.
   bool trace = false;
   // Prints what each run has drawn, and the counters of all.

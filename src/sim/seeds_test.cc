@@ -184,6 +184,30 @@ TEST(SimSeeds, LargeCommitsWithANodeLost) {
   EXPECT_GE(counted["faults: lose"], 40u);
 }
 
+TEST(SimSeeds, LargeChangesLockTheTableAtEveryLevel) {
+  Counters counted;
+  const SimOptions options = {.seed = 20001,
+                              .seeds = 3,
+                              .ops = 120,
+                              .faults = {"crash", "split", "drain"},
+                              .workloads = {"sql_table_lock"}};
+  EXPECT_EQ(RunSim(options, &counted), 0);
+  for (const std::string level : {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}) {
+    EXPECT_GT(counted["sql_table_lock: locked at " + level], 0U) << level;
+  }
+}
+
+TEST(SimSeeds, RequestsEndWhileFaultsLast) {
+  Counters counted;
+  const SimOptions options = {
+      .seed = 21001,
+      .seeds = 6,
+      .workloads = {"register", "bank", "sql_bank", "sql_register", "sql_index", "sql_bulk"},
+      .hold_faults = true};
+  EXPECT_EQ(RunSim(options, &counted), 0);
+  EXPECT_GT(counted["seconds waited under held faults"], 0U);
+}
+
 // Replicas move, and are destroyed, while ranges split and nodes crash.
 TEST(SimSeeds, NodesComeAndGo) {
   const Names faults = {"join", "decommission", "zone", "split", "crash", "partition"};

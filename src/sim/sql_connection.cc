@@ -175,6 +175,7 @@ Task<SqlAnswer> SqlConnection::RunInPortions(std::string text, int64_t portion) 
 
 SqlAnswer SqlConnection::Answer(const std::string& asked, const sql::SqlStatus& status,
                                 SqlRows rows) {
+  ++answers_;
   if (!status.has_value()) {
     observe_(fmt::format("{}: {} {}", asked, status.error().sqlstate, status.error().message));
     return status.error();

@@ -56,6 +56,8 @@ class SqlConnection {
   }
   // Rolls back if a transaction is open, so that the next user of the connection finds none.
   Task<void> Reset();
+  // How many statements have ended, with rows or an error.
+  uint64_t answers() const { return answers_; }
   sql::SessionFactory& sessions() const { return *sessions_; }
 
  private:
@@ -77,6 +79,7 @@ class SqlConnection {
   bool use_prepared_ = false;
   std::map<std::string, std::string> prepared_;  // text -> name
   uint64_t runs_ = 0;
+  uint64_t answers_ = 0;
 };
 
 }  // namespace steno::sim

@@ -20,6 +20,7 @@
 #include "sim/sql_register_workload.h"
 #include "sim/sql_replace_workload.h"
 #include "sim/sql_stream_workload.h"
+#include "sim/sql_table_lock_workload.h"
 #include "sim/sql_unique_workload.h"
 #include "sim/sql_vector_workload.h"
 #include "sim/unique_workload.h"
@@ -95,6 +96,7 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "append_impatient",
                                                            "sql_stream",
                                                            "sql_stream_skipping",
+                                                           "sql_table_lock",
                                                            "sql_vector"};
   return names;
 }
@@ -138,6 +140,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
     return std::make_unique<SqlStreamWorkload>(name != "sql_stream", std::move(fail));
   }
   if (name == "sql_vector") return std::make_unique<SqlVectorWorkload>(std::move(fail));
+  if (name == "sql_table_lock") return std::make_unique<SqlTableLockWorkload>(std::move(fail));
   if (name == "sql_bulk") return std::make_unique<SqlBulkWorkload>(std::move(fail));
   if (name == "sql_predicate") return std::make_unique<SqlPredicateWorkload>(std::move(fail));
   if (name == "keys" || name == "keys_unchecked") {

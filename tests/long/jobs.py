@@ -11,6 +11,8 @@ _THREADED = "^(runtime|storage|store|link|rpc|server|cluster_pgbench_kill|cluste
 JOBS = [
     Job("generator", "tests/sql/generator --seed {seed} --seconds {seconds}", share=6),
     Job("simulator", "build/release/steno sim --seed={seed} --seeds=100", share=4),
+    Job("held_faults", "build/release/steno sim --hold-faults --seed={seed} --seeds=100"),
+    Job("table_locks", "build/release/steno sim --workload=sql_table_lock --seed={seed} --seeds=50"),
     Job("contexts", "tests/sql/logic --sample=100 --pairs --seed={seed}", share=2),
     Job("dependencies", "tests/sql/dependency_matrix.py --full", repeats=False),
     Job("dumps", "tests/sql/logic --context=dump", repeats=False),

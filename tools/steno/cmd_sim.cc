@@ -29,6 +29,8 @@ void AddSimCommand(CLI::App& app, int* exit_code) {
               "; or these special ones, some of which fail on purpose to test the checkers: " +
               absl::StrJoin(sim::SpecialWorkloadNames(), ","))
       ->delimiter(',');
+  AddSwitch(command, "hold-faults", options->hold_faults,
+            "Let the faults of a random moment last, and check that every request still ends");
   AddSwitch(command, "trace", options->trace, "Print the injected faults and the nodes' logs");
   command->callback([options, exit_code] { *exit_code = sim::RunSim(*options); });
 }

@@ -79,6 +79,19 @@ store::Tuning TuningOf(const ServerOptions& options, const MemoryBudget& memory)
           .raft_buffer_bytes = static_cast<uint64_t>(memory.raft_buffers)};
 }
 
+// The limits of locks and read spans stay, because other sessions notice when they are exceeded.
+void UseSmallThresholds(NodeOptions* node) {
+  node->thresholds = {.memory_bytes = 512,
+                      .point_intents = 2,
+                      .command_keys = 8,
+                      .command_bytes = 1024,
+                      .chunk_keys = 16,
+                      .record_spans = 2,
+                      .batch_keys = 2,
+                      .present_keys = 1};
+  node->tuning.sizes = {.scan_rows = 3, .page_bytes = 512, .resolve_keys = 4, .remove_keys = 4};
+}
+
 }  // namespace
 
 Server::Impl::Impl(ServerOptions options)
@@ -335,17 +348,17 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
   identity_ = identity;
   transport_.SetIdentity(identity);
-  node_ = std::make_unique<Node>(
-      NodeOptions{.id = identity.node,
-                  .lost_replica = store_.lost_replica,
-                  .max_offset_us = options_.max_offset_ms * 1000,
-                  .tuning = TuningOf(options_, memory_),
-                  .reserve_bytes = options_.disk_reserve_mb << 20,
-                  .replace_after_ns = options_.replace_after_s * 1'000'000'000,
-                  .locality = options_.locality,
-                  .system_id = Checksum(identity.cluster_id) >> 1,
-                  .statement_memory_bytes = memory_.statements},
-      MakeSeams());
+  NodeOptions node{.id = identity.node,
+                   .lost_replica = store_.lost_replica,
+                   .max_offset_us = options_.max_offset_ms * 1000,
+                   .tuning = TuningOf(options_, memory_),
+                   .reserve_bytes = options_.disk_reserve_mb << 20,
+                   .replace_after_ns = options_.replace_after_s * 1'000'000'000,
+                   .locality = options_.locality,
+                   .system_id = Checksum(identity.cluster_id) >> 1,
+                   .statement_memory_bytes = memory_.statements};
+  if (options_.small_thresholds) UseSmallThresholds(&node);
+  node_ = std::make_unique<Node>(std::move(node), MakeSeams());
   monitor_->Attach(node_.get());
   node_->Start({});
   RETURN_IF_ERROR(ResumeAdoptions(node_.get(), options_.store_dir, &tasks_, executor_.get()));

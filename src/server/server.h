@@ -58,6 +58,8 @@ struct ServerOptions {
   int store_shards = 0;    // 0: see StoreShardsOf
   // Files that may be open; 0: as many as the process may have, whose limit is raised.
   int64_t files_max = 0;
+  // For tests: a few rows take the paths of large transactions and scans.
+  bool small_thresholds = false;
 };
 
 // How a process ends when its disk fails, or hangs, so that a supervisor can tell.

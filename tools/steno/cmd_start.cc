@@ -193,6 +193,8 @@ void AddStartCommands(CLI::App& app, int* exit_code) {
     auto flags = std::make_shared<StartFlags>();
     flags->server.init_if_empty = single;
     AddFlags(command, flags.get(), single);
+    // Only tests use it, and the empty group hides it from the help.
+    command->add_flag("--small-thresholds", flags->server.small_thresholds)->group("");
     if (single) AddDefaultsFlag(command, flags->defaults);
     command->callback([&app, flags, exit_code] { *exit_code = Run(app, flags.get()); });
   }

@@ -137,6 +137,7 @@ class HistoryTest(unittest.TestCase):
         # As many changes as changed names, but no rename.
         cluster.sql("ALTER TYPE address ADD ATTRIBUTE zip text")
         for misread in (f"CREATE TABLE c AS SELECT * FROM {past}",
+                        f"PREPARE q (int) AS SELECT a, $1 FROM {past}; CREATE TABLE c AS EXECUTE q (1)",
                         f"DO $$ DECLARE v address; BEGIN SELECT a INTO v FROM {past}; END $$"):
             with self.assertRaisesRegex(c.SqlError, "0A000.*had other fields"):
                 cluster.sql(misread)

@@ -35,32 +35,47 @@ bool TakesValues(const ast::Statement& statement) {
          !ast::As<ast::CreateTableAsStatement>(statement).materialized_view;
 }
 
+std::vector<TypeId> ParameterTypesOf(const PreparedStatement& statement) {
+  if (statement.parameters.empty()) return statement.declared;
+  std::vector<TypeId> types;
+  types.reserve(statement.parameters.size());
+  for (const Type& type : statement.parameters) types.push_back(type.id);
+  return types;
+}
+
+SqlError PreparedIsNoSelect() {
+  return errors::Make(sqlstate::kWrongObjectType, "prepared statement is not a SELECT");
+}
+
 }  // namespace
 
 Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* call,
                                                            const ast::Statement* statement) {
   Source source;
+  const FormatSettings settings = state_.format();
+  PlanOptions options;
+  options.settings = &settings;
+  const PreparedStatement& whole = *call->statement;
+  PreparedPtr prepared;
   if (statement->kind == ast::StatementKind::kExecute) {
     const auto* execute = &ast::As<ast::ExecuteStatement>(*statement);
-    CO_ASSIGN_OR_RETURN(const PreparedPtr prepared, statements_.Get(execute->name));
-    SqlStatus planned = co_await planner_.EnsureCurrentPlan(prepared.get());
-    CO_RETURN_IF_ERROR(planned);
+    CO_ASSIGN_OR_RETURN(prepared, statements_.Get(execute->name));
+    statement = prepared->statement();
+    if (statement == nullptr || !IsPlanned(*statement)) co_return PreparedIsNoSelect();
+    CO_RETURN_IF_ERROR(co_await planner_.EnsureCurrentPlan(prepared.get()));
     source.plan = prepared->plan;
     CO_ASSIGN_OR_RETURN(source.parameters, co_await planner_.ArgumentsOf(execute, prepared));
   } else {
-    const FormatSettings settings = state_.format();
-    PlanOptions options;
-    options.settings = &settings;
-    const PreparedStatement& whole = *call->statement;
     const bool takes_values = TakesValues(*whole.statement());
     options.parameters_allowed = takes_values && whole.takes_parameters;
     if (takes_values) options.variables = whole.variables;
     // Without data, the query gives only its columns.
     options.checks_access = whole.statement()->kind != ast::StatementKind::kCreateTableAs ||
                             ast::As<ast::CreateTableAsStatement>(*whole.statement()).with_data;
-    options.parameter_types = whole.declared;
-    if (!whole.parameters.empty()) options.parameter_types.clear();
-    for (const Type& type : whole.parameters) options.parameter_types.push_back(type.id);
+  }
+  // A prepared plan that reads the past, which is never cacheable, has not seen today's types.
+  if (source.plan == nullptr || !source.plan->cacheable) {
+    options.parameter_types = ParameterTypesOf(prepared != nullptr ? *prepared : whole);
     std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
       ASSIGN_OR_RETURN(source.plan, PlanStatement(*statement, options, view));
       for (const OutputColumn& column : source.plan->columns) {
@@ -69,15 +84,12 @@ Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* 
       return {};
     };
     std::function<bool()> is_told = [] { return true; };
-    SqlStatus bound = co_await catalog_.Bind(std::move(bind), std::move(is_told));
-    CO_RETURN_IF_ERROR(bound);
-    if (takes_values) {
-      source.parameters = whole.ValuesOr(call->parameters);
-    }
+    CO_RETURN_IF_ERROR(co_await catalog_.Bind(std::move(bind), std::move(is_told)));
   }
-  if (source.plan->tag != StatementTag::kSelect) {
-    co_return errors::Make(sqlstate::kWrongObjectType, "prepared statement is not a SELECT");
+  if (prepared == nullptr && TakesValues(*whole.statement())) {
+    source.parameters = whole.ValuesOr(call->parameters);
   }
+  if (source.plan->tag != StatementTag::kSelect) co_return PreparedIsNoSelect();
   co_return source;
 }
 

@@ -26,15 +26,15 @@
 namespace steno::coord {
 
 struct Coordination {
-  // All outlive it. `self` is a number that no other process has; `peers` may be null. To be
-  // destroyed the way a TaskScope is.
+  // All outlive it. `self` is a number that no other process has; `peers` and `memory` may be
+  // null. To be destroyed the way a TaskScope is.
   Coordination(kv::Db* db_in, const Clock* clock, Executor* executor_in, uint64_t self,
-               Peers* peers = nullptr)
+               Peers* peers = nullptr, MemoryPool* memory = nullptr)
       : db(db_in),
         executor(executor_in),
         directory(peers),
         hub(db, clock, executor, &scope, peers),
-        keys(db, &hub, executor, &scope),
+        keys(db, &hub, executor, &scope, memory),
         relay(
             db, &hub, peers, clock, self, executor, &scope,
             [this](TxnOp txn, Keys::Done done, Origin origin) {
@@ -42,7 +42,7 @@ struct Coordination {
             },
             [this, self](uint64_t message) { return keys.CloseMessage(self, message); }),
         leases(db, &keys, clock, self, executor, &scope),
-        locks(&keys, &leases, executor, &scope),
+        locks(db, &keys, &leases, executor, &scope),
         feed(&keys, &hub, executor, &scope),
         notifications(db, &hub, executor, &scope) {}
 

@@ -317,7 +317,7 @@ KeyChange KeyState::Delete(const std::string& key) {
 
 RangeAnswer KeyState::Select(const RangeOp& op) {
   if (auto selected = selected_.extract(&op)) return std::move(selected.mapped());
-  RangeSelector selector(&op);
+  RangeSelector selector(&op, &memory_);
   for (const KeyRecord* record : In(op.range)) selector.Add(*record);
   return std::move(selector).Finish();
 }
@@ -328,6 +328,9 @@ KeysResult<TxnAnswer> Evaluate(const TxnOp& txn, int64_t revision, KeyState* sta
   Evaluator evaluator(revision, state, &own);
   RETURN_IF_ERROR(evaluator.Prepare(txn));
   TxnAnswer answer = evaluator.Run(txn);
+  if (state->memory().exhausted()) {
+    return KeysError{Problem::kTooLarge, RequestMemory::Exhausted().message};
+  }
   for (KeyChange& change : own) changes->push_back(std::move(change));
   return answer;
 }

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "coord/request.h"
+#include "coord/request_memory.h"
 
 namespace steno::coord {
 
@@ -52,6 +53,11 @@ struct KeyChange {
 
 class KeyState {
  public:
+  // `pool` outlives it; null: no limit.
+  explicit KeyState(MemoryPool* pool = nullptr) : memory_(pool) {}
+  // Once it is exhausted, the state must be discarded with all its changes.
+  RequestMemory& memory() { return memory_; }
+
   void Load(KeyRecord record);
   // What stands there cannot be read: whoever needs it fails, and nobody else.
   void LoadDamaged(std::string key) { damaged_.insert(std::move(key)); }
@@ -76,6 +82,7 @@ class KeyState {
  private:
   void Set(RecordPtr record);
 
+  RequestMemory memory_;
   std::map<std::string, RecordPtr, std::less<>> keys_;
   std::map<int64_t, std::set<std::string>> leased_;  // by lease
   std::set<std::string, std::less<>> damaged_;

@@ -228,7 +228,8 @@ Task<void> Feed::Run() {
       Give(*std::move(page), has_previous);
       continue;
     }
-    if (page.error().problem == Problem::kCompacted) {
+    // Each listener then reads for itself, and only those that need the missing changes fail.
+    if (page.error().problem == Problem::kCompacted || page.error().problem == Problem::kTooLarge) {
       const KeysResult<Revisions> last = co_await keys_->Last();
       if (last.has_value()) MissAll(last->last);
     }

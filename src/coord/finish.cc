@@ -21,7 +21,7 @@ Task<kv::KvResult<bool>> LoadCommitted(kv::Db* db, const std::vector<kv::Write>*
   for (const kv::Write& write : *writes) {
     const std::optional<std::string> key = DecodeKeyRow(write.key);
     if (!key.has_value()) co_return Damaged();
-    wanted.Add(*key, /*with_value=*/true);
+    wanted.Add(*key, /*with_value=*/false);
   }
   const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
   const kv::KvResult<bool> loaded = co_await Load(reader.get(), &wanted, state);

@@ -46,24 +46,49 @@ Task<KeysResult<std::vector<Event>>> ReadPage(kv::Txn* txn, std::optional<kv::Sp
   co_return events;
 }
 
-// The records as the changes at those revisions left them; none where that is gone.
-using Change = std::pair<int64_t, std::string>;
-Task<KeysResult<std::vector<std::optional<KeyRecord>>>> ReadChanges(kv::Txn* txn,
-                                                                    std::vector<Change> changes) {
+// Visits the record that each of these rows of the history has left, or none if the row is gone,
+// until `visit` returns false.
+Task<KeysResult<bool>> ReadChanges(kv::Txn* txn, std::vector<kv::Key> rows,
+                                   std::function<bool(std::optional<KeyRecord>)> visit) {
+  bool damaged = false;
+  const auto take = [&](size_t i, const std::optional<std::string>& value) {
+    if (!value.has_value()) return visit(std::nullopt);
+    std::optional<Event> event = DecodeEvent(rows[i], *value);
+    damaged = !event.has_value();
+    if (!event.has_value()) return false;
+    return event->deleted ? visit(std::nullopt) : visit(std::move(event->now));
+  };
+  const kv::KvResult<bool> read = co_await GetEach(txn, &rows, take);
+  if (!read.has_value()) co_return FromKvError(read.error());
+  if (damaged) co_return DamagedHistory();
+  co_return true;
+}
+
+// Small changes may replace large values, so this may end the page at an earlier revision.
+Task<KeysResult<bool>> AddPrevious(kv::Txn* txn, RequestMemory* memory, Keys::Page* page) {
+  std::vector<Event>& events = page->events;
   std::vector<kv::Key> rows;
-  rows.reserve(changes.size());
-  for (const auto& [revision, key] : changes) rows.push_back(EventRow(revision, key));
-  std::vector<kv::Key> asked = rows;
-  const auto found = co_await txn->MultiGet(std::move(asked), {});
-  if (!found.has_value()) co_return FromKvError(found.error());
-  std::vector<std::optional<KeyRecord>> records(rows.size());
-  for (size_t i = 0; i < rows.size(); ++i) {
-    if (!(*found)[i].value.has_value()) continue;
-    std::optional<Event> event = DecodeEvent(rows[i], *(*found)[i].value);
-    if (!event.has_value()) co_return DamagedHistory();
-    if (!event->deleted) records[i] = std::move(event->now);
-  }
-  co_return records;
+  rows.reserve(events.size());
+  for (const Event& event : events)
+    rows.push_back(EventRow(event.previous_revision, event.now.key));
+  size_t bytes = 0;
+  const auto add = [&](std::optional<KeyRecord> record) {
+    const size_t at = page->previous.size();
+    if (bytes >= kPageBytes && events[at].now.mod_revision != events[at - 1].now.mod_revision) {
+      page->upto = events[at].now.mod_revision - 1;
+      events.resize(at);
+      return false;
+    }
+    if (record.has_value()) {
+      bytes += record->key.size() + record->value.size();
+      memory->Add(RequestMemory::CostOf(*record));
+    }
+    page->previous.push_back(std::move(record));
+    return !memory->exhausted();
+  };
+  CO_RETURN_IF_ERROR(co_await ReadChanges(txn, std::move(rows), add));
+  if (memory->exhausted()) co_return FromKvError(RequestMemory::Exhausted());
+  co_return true;
 }
 
 Task<KeysResult<Revisions>> ReadLast(kv::Txn* txn) {
@@ -91,11 +116,15 @@ Task<kv::KvResult<bool>> KeepReplaced(kv::Db* db, const std::vector<KeyChange>* 
   if (old.empty()) co_return true;
   // `txn` would read its own changes, and a change may lack the value that it replaces.
   const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
-  CO_ASSIGN_OR_RETURN(const auto events,
-                      co_await reader->MultiGet(std::move(rows), {.only_presence = true}));
+  std::vector<bool> in_history(rows.size());
+  const auto note = [&in_history](size_t i, const std::optional<std::string>& value) {
+    in_history[i] = value.has_value();
+    return true;
+  };
+  CO_RETURN_IF_ERROR(co_await GetEach(reader.get(), &rows, note));
   const int64_t now_us = db->Now().wall_us();
   for (size_t i = 0; i < old.size() && txn->buffered_bytes() < kBufferedBytesMax; ++i) {
-    if (events[i].value.has_value()) continue;
+    if (in_history[i]) continue;
     const kv::Key row = KeyRow(old[i]->key);
     CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await reader->Get(row, {}));
     if (!stored.value.has_value()) continue;
@@ -126,11 +155,11 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
       }
     }
   }
-  RangeSelector selector(&range);
+  KeyState now(memory_);
+  RangeSelector selector(&range, &now.memory());
   const auto select_unchanged = [&](const KeyRecord& record) {
     if (!changed.contains(record.key)) selector.Add(record);
   };
-  KeyState now;
   KeyRange keys = range.range;
   if (keys.point()) keys.end = keys.key + '\0';
   const std::optional<int64_t> count = pages_.Find(range, range.revision);
@@ -140,19 +169,19 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
       co_await ScanKeys(txn.get(), &keys, &now, select_unchanged, enough);
   if (!scanned.has_value()) co_return FromKvError(scanned.error());
   if (now.IsDamaged(range.range)) co_return DamagedHistory();
-  // A few at a time, as each may have a large value.
-  constexpr size_t kChangesAtOnce = 64;
-  for (auto it = changed.begin(); it != changed.end();) {
-    std::vector<Change> some;
-    for (; it != changed.end() && some.size() < kChangesAtOnce; ++it) {
-      if (it->second != 0) some.emplace_back(it->second, it->first);
-    }
-    CO_ASSIGN_OR_RETURN(const auto records, co_await ReadChanges(txn.get(), std::move(some)));
-    for (const std::optional<KeyRecord>& record : records) {
-      if (!record.has_value()) co_return Compacted(revisions);
-      selector.Add(*record);
-    }
+  std::vector<kv::Key> rows;
+  for (const auto& [key, revision] : changed) {
+    if (revision != 0) rows.push_back(EventRow(revision, key));
   }
+  bool is_whole = true;
+  const auto select = [&](const std::optional<KeyRecord>& record) {
+    is_whole = record.has_value();
+    if (record.has_value()) selector.Add(*record);
+    return is_whole && !now.memory().exhausted();
+  };
+  CO_RETURN_IF_ERROR(co_await ReadChanges(txn.get(), std::move(rows), select));
+  if (!is_whole) co_return Compacted(revisions);
+  if (now.memory().exhausted()) co_return FromKvError(RequestMemory::Exhausted());
   co_await txn->Rollback();
   TxnAnswer answer{.succeeded = true, .revision = revisions.last};
   RangeAnswer page = std::move(selector).Finish();
@@ -166,7 +195,7 @@ Task<KeysResult<Keys::Page>> Keys::History(HistoryQuery query) {
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "keys", .read_only = true});
   CO_ASSIGN_OR_RETURN(const Revisions revisions, co_await ReadLast(txn.get()));
   hub_->Note(revisions.last);
-  if (query.after + 1 < revisions.compacted) {
+  if (query.after < revisions.compacted - 1) {
     int64_t first = revisions.compacted;
     if (query.is_quick) {
       CO_ASSIGN_OR_RETURN(const Revisions swept, co_await Swept());
@@ -180,6 +209,7 @@ Task<KeysResult<Keys::Page>> Keys::History(HistoryQuery query) {
   std::optional<kv::Span> span;
   if (query.after < last) span = EventRows(query.after + 1, last);
   const auto max = static_cast<size_t>(std::max<int64_t>(query.max, 1));
+  RequestMemory memory(memory_);
   bool full = false;
   size_t bytes = 0;
   while (span.has_value() && !full) {
@@ -193,18 +223,14 @@ Task<KeysResult<Keys::Page>> Keys::History(HistoryQuery query) {
         full = true;
         break;
       }
+      if (!memory.Add(RequestMemory::CostOf(event.now))) {
+        co_return FromKvError(RequestMemory::Exhausted());
+      }
       bytes += event.now.key.size() + event.now.value.size();
       page.events.push_back(std::move(event));
     }
   }
-  if (query.wants_previous) {
-    std::vector<Change> before;
-    before.reserve(page.events.size());
-    for (const Event& event : page.events) {
-      before.emplace_back(event.previous_revision, event.now.key);
-    }
-    CO_ASSIGN_OR_RETURN(page.previous, co_await ReadChanges(txn.get(), std::move(before)));
-  }
+  if (query.wants_previous) CO_RETURN_IF_ERROR(co_await AddPrevious(txn.get(), &memory, &page));
   co_await txn->Rollback();
   co_return page;
 }

@@ -81,12 +81,12 @@ kv::KvResult<Revisions> RevisionsIn(const kv::GetResult& record) {
   return *revisions;
 }
 
+}  // namespace
+
 Task<kv::KvResult<Revisions>> ReadRevisions(kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(const kv::GetResult record, co_await txn->Get(RevisionsKey(), {}));
   co_return RevisionsIn(record);
 }
-
-}  // namespace
 
 KeysError FromKvError(const kv::Error& error) {
   switch (error.kind) {
@@ -131,17 +131,65 @@ Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version
 
 Task<kv::KvResult<bool>> ScanKeys(kv::Txn* txn, const KeyRange* range, KeyState* state,
                                   std::function<void(KeyRecord)> visit, int64_t max) {
-  co_return co_await ScanAll(
-      txn, range->Rows(),
-      [&](kv::KeyView row, std::string_view value) { return VisitRow(row, value, state, visit); },
-      max);
+  const auto take = [&](kv::KeyView row, std::string_view value) {
+    return VisitRow(row, value, state, visit) && !state->memory().exhausted();
+  };
+  kv::KvResult<bool> scanned = co_await ScanAll(txn, range->Rows(), take, max);
+  if (state->memory().exhausted()) co_return RequestMemory::Exhausted();
+  co_return scanned;
+}
+
+Task<kv::KvResult<bool>> GetEach(kv::Txn* txn, const std::vector<kv::Key>* rows, RowVisitor visit) {
+  constexpr ptrdiff_t kRowsAtOnce = 2048;
+  constexpr int64_t kBytesAtOnce = 4 << 20;
+  ptrdiff_t count = kRowsAtOnce;
+  for (auto next = rows->begin(); next != rows->end();) {
+    std::vector<kv::Key> some(next, next + std::min(count, rows->end() - next));
+    CO_ASSIGN_OR_RETURN(const auto found,
+                        co_await txn->MultiGet(std::move(some), {.bytes_max = kBytesAtOnce}));
+    // A single row is never skipped.
+    count = found[0].skipped ? 1 : kRowsAtOnce;
+    for (const kv::GetResult& row : found) {
+      if (row.skipped) break;
+      if (!visit(static_cast<size_t>(next++ - rows->begin()), row.value)) co_return true;
+    }
+  }
+  co_return true;
+}
+
+static Task<kv::KvResult<bool>> LoadSingleKeys(kv::Txn* txn, const Wanted* wanted,
+                                               KeyState* state) {
+  std::vector<kv::Key> rows;
+  rows.reserve(wanted->keys.size());
+  for (const auto& [key, with_value] : wanted->keys) rows.push_back(KeyRow(key));
+  const auto load = [&](KeyRecord record) {
+    if (wanted->keys.at(record.key)) {
+      state->memory().Add(RequestMemory::CostOf(record));
+    } else {
+      // A range may have loaded it with its value.
+      if (state->Find(record.key) != nullptr) return;
+      // It is not charged, because the end of a lease must not fail.
+      std::string().swap(record.value);
+    }
+    state->Load(std::move(record));
+  };
+  const auto take = [&](size_t i, const std::optional<std::string>& value) {
+    if (value.has_value()) VisitRow(rows[i], *value, state, load);
+    return !state->memory().exhausted();
+  };
+  CO_RETURN_IF_ERROR(co_await GetEach(txn, &rows, take));
+  if (state->memory().exhausted()) co_return RequestMemory::Exhausted();
+  co_return true;
 }
 
 Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* state) {
-  const auto load = [state](KeyRecord record) { state->Load(std::move(record)); };
-  const auto load_without_value = [state](KeyRecord record) {
-    std::string().swap(record.value);
+  const auto load = [state](KeyRecord record) {
+    state->memory().Add(RequestMemory::CostOf(record));
     state->Load(std::move(record));
+  };
+  const auto load_without_value = [&load](KeyRecord record) {
+    std::string().swap(record.value);
+    load(std::move(record));
   };
   // First, so that a record with its value replaces one without.
   for (const Wanted::Range& range : wanted->ranges) {
@@ -152,21 +200,12 @@ Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* stat
     if (range.with_values) CO_RETURN_IF_ERROR(co_await ScanKeys(txn, &range.keys, state, load));
   }
   for (const RangeOp* op : wanted->selections) {
-    RangeSelector selector(op);
+    RangeSelector selector(op, &state->memory());
     const auto select = [&selector](const KeyRecord& record) { selector.Add(record); };
     CO_RETURN_IF_ERROR(co_await ScanKeys(txn, &op->range, state, select));
     state->LoadSelection(op, std::move(selector).Finish());
   }
-  std::vector<kv::Key> rows;
-  rows.reserve(wanted->keys.size());
-  for (const auto& [key, with_value] : wanted->keys) rows.push_back(KeyRow(key));
-  if (!rows.empty()) {
-    std::vector<kv::Key> asked = rows;
-    CO_ASSIGN_OR_RETURN(const auto found, co_await txn->MultiGet(std::move(asked), {}));
-    for (size_t i = 0; i < rows.size(); ++i) {
-      if (found[i].value.has_value()) VisitRow(rows[i], *found[i].value, state, load);
-    }
-  }
+  CO_RETURN_IF_ERROR(co_await LoadSingleKeys(txn, wanted, state));
   std::vector<kv::Key> leases;
   leases.reserve(wanted->leases.size());
   for (const int64_t lease : wanted->leases) leases.push_back(LeaseRow(lease));
@@ -206,11 +245,12 @@ void Write(const KeyChange& change, int64_t revision, int64_t now_us, kv::Txn* t
 
 // --- Rounds ---
 
-Keys::Keys(kv::Db* db, Hub* hub, Executor* executor, TaskScope* scope)
+Keys::Keys(kv::Db* db, Hub* hub, Executor* executor, TaskScope* scope, MemoryPool* memory)
     : db_(db),
       hub_(hub),
       executor_(executor),
       scope_(scope),
+      memory_(memory),
       combiner_(executor, scope, kOrdersMax, [this](Orders* orders) { return Work(orders); }),
       closings_(executor, scope, kOrdersMax, [this](auto* closings) { return Close(closings); }) {}
 
@@ -426,7 +466,10 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
   CO_ASSIGN_OR_RETURN(const Revisions before, co_await TakeTurn(txn, &version));
   if (version != known_at_) ForgetKnown();
   known_at_ = version;
-  Round round{.revisions = before, .now_us = db_->Now().wall_us(), .txn = txn.get()};
+  Round round{.state = KeyState(memory_),
+              .revisions = before,
+              .now_us = db_->Now().wall_us(),
+              .txn = txn.get()};
   Wanted wanted;
   for (const Order& order : *orders) {
     if (const auto* request = std::get_if<TxnOp>(&order.what)) Collect(*request, &wanted);
@@ -438,6 +481,7 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
   std::vector<KeysResult<TxnAnswer>> answers;
   answers.reserve(orders->size());
   for (const Order& order : *orders) answers.push_back(EvaluateOnce(order, &round));
+  if (round.state.memory().exhausted()) co_return RequestMemory::Exhausted();
   CO_RETURN_IF_ERROR(co_await KeepReplaced(db_, &round.changes, before.compacted, txn.get()));
   WriteMade(round);
   const bool changes = round.revisions.last != before.last;
@@ -461,9 +505,9 @@ Task<kv::KvResult<std::optional<TxnAnswer>>> Keys::ReadNextPage(kv::Txn* reader,
                                                                 int64_t revision) {
   const std::optional<int64_t> count = pages_.Find(*op, revision);
   if (!count.has_value()) co_return std::optional<TxnAnswer>();
-  RangeSelector selector(op);
+  KeyState state(memory_);
+  RangeSelector selector(op, &state.memory());
   const auto select = [&selector](const KeyRecord& record) { selector.Add(record); };
-  KeyState state;
   CO_RETURN_IF_ERROR(co_await ScanKeys(reader, &op->range, &state, select, op->limit));
   if (state.IsDamaged(op->range)) co_return Damaged("record of a key");
   RangeAnswer page = std::move(selector).Finish();
@@ -483,7 +527,7 @@ Task<KeysResult<TxnAnswer>> Keys::Read(TxnOp txn) {
   Collect(txn, &wanted);
   for (kv::TxnRetries retries;;) {
     const std::unique_ptr<kv::Txn> reader = db_->Begin({.label = "keys", .read_only = true});
-    KeyState state;
+    KeyState state(memory_);
     const kv::KvResult<Revisions> revisions = co_await ReadRevisions(reader.get());
     kv::KvResult<bool> loaded = true;
     if (revisions.has_value() && range != nullptr) {

@@ -47,8 +47,8 @@ class Keys {
   // Gets the answer on any thread, and must not wait.
   using Done = absl::AnyInvocable<void(KeysResult<TxnAnswer>)>;
 
-  // All outlive it; what it has begun ends with `scope`.
-  Keys(kv::Db* db, Hub* hub, Executor* executor, TaskScope* scope);
+  // All outlive it; what it has begun ends with `scope`. `memory` may be null.
+  Keys(kv::Db* db, Hub* hub, Executor* executor, TaskScope* scope, MemoryPool* memory);
 
   Task<KeysResult<TxnAnswer>> Run(TxnOp txn);
   // The same for many at once, and for another process, which may ask what has become of it.
@@ -89,7 +89,8 @@ class Keys {
     // Also what was compacted a moment ago, and is there still.
     bool is_quick = false;
   };
-  // Changes behind a revision, in order. kCompacted where not all of them are there any more.
+  // Changes behind a revision, in order. kCompacted where not all of them are there any more;
+  // kTooLarge if a revision does not fit into memory.
   Task<KeysResult<Page>> History(HistoryQuery query);
   // Forgets what was before the revision, in the background.
   Task<KeysResult<bool>> Compact(int64_t revision);
@@ -168,6 +169,7 @@ class Keys {
   Hub* const hub_;
   Executor* const executor_;
   TaskScope* const scope_;
+  MemoryPool* const memory_;
   std::atomic<int64_t> no_turns_until_us_ = 0;  // by the clock of the database
   PageCounts pages_;
   absl::Mutex mu_;
@@ -184,12 +186,17 @@ class Keys {
 // --- For who writes keys in a transaction of its own ---
 
 KeysError FromKvError(const kv::Error& error);
+Task<kv::KvResult<Revisions>> ReadRevisions(kv::Txn* txn);
 // With the lock, so that nobody else changes keys until the transaction ends; as they are now,
 // whatever it has read before.
 // `version`: when they were written, if it is given.
 Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version = nullptr);
 // The same, but where the lock belongs to a node that has ended nobody waits for it.
 Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn);
+// Reads the rows a few MiB at a time, and calls `visit` with the index and the value of each, in
+// order, until it returns false.
+using RowVisitor = std::function<bool(size_t, const std::optional<std::string>&)>;
+Task<kv::KvResult<bool>> GetEach(kv::Txn* txn, const std::vector<kv::Key>* rows, RowVisitor visit);
 // Reads what is wanted. A record that is damaged is only noted in the state.
 Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* state);
 // Calls `visit` for each record of a range that is not a single key, or for the first `max`.

@@ -25,6 +25,7 @@ class KnownKeys {
     return &young_.insert(std::move(node)).position->second;
   }
   void Set(const std::string& key, const KeyFacts& facts) {
+    if (key.size() > kKeyBytesMax) return;
     if (young_.size() >= kYoungMax) old_ = std::exchange(young_, {});
     young_[key] = facts;
   }
@@ -36,6 +37,7 @@ class KnownKeys {
  private:
   // What is not asked for while so many others are goes.
   static constexpr size_t kYoungMax = 1 << 15;
+  static constexpr size_t kKeyBytesMax = 256;
 
   // What is known best is in `young_`; the same key may be in `old_`, too.
   absl::flat_hash_map<std::string, KeyFacts> young_;

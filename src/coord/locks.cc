@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/status_macros.h"
+#include "kv/api/txn_retries.h"
 
 namespace steno::coord {
 namespace {
@@ -66,6 +68,32 @@ Task<void> RepeatRemoval(std::function<Task<KeysResult<bool>>()> removal) {
   }
 }
 
+// Any role can name any prefix, so this keeps nothing of the other keys below it.
+Task<kv::KvResult<Locks::Line>> ReadLine(kv::Db* db, std::string name) {
+  const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
+  CO_ASSIGN_OR_RETURN(const Revisions revisions, co_await ReadRevisions(reader.get()));
+  std::vector<KeyRecord> places;
+  const auto add = [&](KeyRecord record) {
+    if (record.lease == 0 || record.key != KeyOf(name, record.lease)) return;
+    if (!places.empty()) {
+      if (record.create_revision < places[0].create_revision) std::swap(record, places[0]);
+      std::string().swap(record.value);
+    }
+    places.push_back(std::move(record));
+  };
+  const KeyRange range = KeyRange::Prefix(name + "/");
+  KeyState state;
+  CO_RETURN_IF_ERROR(co_await ScanKeys(reader.get(), &range, &state, add));
+  co_await reader->Rollback();
+  if (state.IsDamaged(range)) {
+    co_return kv::Error{.kind = kv::ErrorKind::kInternal, .message = "a damaged record of a key"};
+  }
+  std::ranges::sort(places, {}, [](const KeyRecord& place) {
+    return std::tie(place.create_revision, place.key);
+  });
+  co_return Locks::Line{.places = std::move(places), .revision = revisions.last};
+}
+
 }  // namespace
 
 const KeyRecord* Locks::Line::Find(int64_t token) const {
@@ -120,21 +148,9 @@ Task<KeysResult<Lock>> Locks::Enter(std::string name, std::string value, int64_t
 }
 
 Task<KeysResult<Locks::Line>> Locks::Look(std::string name) {
-  const std::string prefix = name + "/";
-  RangeOp range;
-  range.range = KeyRange::Prefix(prefix);
-  range.order = RangeOp::Order::kAscending;
-  range.target = Field::kCreate;
-  TxnOp txn;
-  txn.success.emplace_back(std::move(range));
-  CO_ASSIGN_OR_RETURN(TxnAnswer answer, co_await keys_->Run(std::move(txn)));
-  Line line{.places = {}, .revision = answer.revision};
-  for (KeyRecord& record : std::get<RangeAnswer>(answer.answers[0]).keys) {
-    // Other keys below the name, and places of longer names, are none of this line.
-    const bool stands = record.lease != 0 && record.key == KeyOf(name, record.lease);
-    if (stands) line.places.push_back(std::move(record));
-  }
-  co_return line;
+  kv::KvResult<Line> line = co_await kv::RetryTxn<Line>({}, [&] { return ReadLine(db_, name); });
+  if (!line.has_value()) co_return FromKvError(line.error());
+  co_return *std::move(line);
 }
 
 Task<KeysResult<bool>> Locks::SetValue(Lock lock, std::string value) {

@@ -34,15 +34,16 @@ struct Lock {
 class Locks {
  public:
   // All outlive it; what it has begun ends with `scope`.
-  Locks(Keys* keys, Leases* leases, Executor* executor, TaskScope* scope)
-      : keys_(keys), leases_(leases), executor_(executor), scope_(scope) {}
+  Locks(kv::Db* db, Keys* keys, Leases* leases, Executor* executor, TaskScope* scope)
+      : db_(db), keys_(keys), leases_(leases), executor_(executor), scope_(scope) {}
 
   // Takes the last place in the line, with a lease of its own; `value` tells others who it is.
   Task<KeysResult<Lock>> Enter(std::string name, std::string value, int64_t ttl_ms);
   // The same with a lease that is there, which keeps the place that it has, with the new value.
   Task<KeysResult<Lock>> EnterWith(std::string name, std::string value, int64_t lease);
   struct Line {
-    // Keys, each made at the revision that is its token. The first one holds the lock.
+    // Keys, each made at the revision that is its token. The first one holds the lock, and
+    // only it has its value.
     std::vector<KeyRecord> places;
     int64_t revision = 0;  // as of which
     // Null: the place is lost.
@@ -70,6 +71,7 @@ class Locks {
   using Removal = std::function<Task<KeysResult<bool>>()>;
   Task<KeysResult<bool>> Remove(Removal removal);
 
+  kv::Db* const db_;
   Keys* const keys_;
   Leases* const leases_;
   Executor* const executor_;

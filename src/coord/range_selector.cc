@@ -53,10 +53,13 @@ bool RangeSelector::Before(const KeyRecord& a, const KeyRecord& b) const {
 void RangeSelector::Add(const KeyRecord& record) {
   ++answer_.count;
   if (op_.count_only || !IsAskedFor(op_, record)) return;
+  if (memory_ != nullptr && memory_->exhausted()) return;
   // After a cut, the first `limit` records are sorted.
   if (answer_.more && !Before(record, answer_.keys[static_cast<size_t>(op_.limit) - 1])) return;
   KeyRecord& kept = answer_.keys.emplace_back(record);
   if (!NeedsValues(op_)) std::string().swap(kept.value);
+  spare_bytes_ -= RequestMemory::CostOf(kept);
+  if (memory_ != nullptr && spare_bytes_ < 0) memory_->Add(-std::exchange(spare_bytes_, 0));
   if (op_.limit > 0 && std::ssize(answer_.keys) / 2 >= op_.limit) SortAndCut();
 }
 
@@ -64,7 +67,9 @@ void RangeSelector::SortAndCut() {
   const auto before = [this](const KeyRecord& a, const KeyRecord& b) { return Before(a, b); };
   if (!std::ranges::is_sorted(answer_.keys, before)) std::ranges::sort(answer_.keys, before);
   if (op_.limit <= 0 || std::ssize(answer_.keys) <= op_.limit) return;
-  answer_.keys.resize(static_cast<size_t>(op_.limit));
+  for (; std::ssize(answer_.keys) > op_.limit; answer_.keys.pop_back()) {
+    spare_bytes_ += RequestMemory::CostOf(answer_.keys.back());
+  }
   answer_.more = true;
 }
 

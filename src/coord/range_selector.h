@@ -6,13 +6,15 @@
 #include <cstddef>
 
 #include "coord/request.h"
+#include "coord/request_memory.h"
 
 namespace steno::coord {
 
 class RangeSelector {
  public:
-  // `op` outlives the selector.
-  explicit RangeSelector(const RangeOp* op) : op_(*op) {}
+  // Both outlive the selector. The answer is incomplete if `memory` is exhausted.
+  explicit RangeSelector(const RangeOp* op, RequestMemory* memory = nullptr)
+      : op_(*op), memory_(memory) {}
 
   void Add(const KeyRecord& record);
   RangeAnswer Finish() &&;
@@ -23,6 +25,8 @@ class RangeSelector {
   void SortAndCut();
 
   const RangeOp& op_;
+  RequestMemory* const memory_;
+  int64_t spare_bytes_ = 0;  // charged for records that were cut since
   RangeAnswer answer_;
 };
 

@@ -103,7 +103,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                          seams_.engine, &ranges_);
   access_->set_monitor(seams_.monitor);
   coordination_ = std::make_unique<coord::Coordination>(db_.get(), seams_.clock, seams_.executor,
-                                                        seams_.rng.Next() | 1, access_.get());
+                                                        seams_.rng.Next() | 1, access_.get(),
+                                                        &statement_memory_);
   sessions_ = std::make_unique<sql::SessionFactoryImpl>(
       db_.get(), &catalog_,
       sql::SessionFactoryOptions{.rng = seams_.rng.Fork(),

@@ -173,12 +173,13 @@ class WatchStream final : public coord::Feed::Listener {
   }
 
   // Says to a watch that it cannot go on, and forgets it.
-  void Cancel(int64_t id, int64_t revision, int64_t compacted) {
+  void Cancel(int64_t id, int64_t revision, int64_t compacted, const std::string& reason = "") {
     Leave(&watches_[id]);
     watches_.erase(id);
     pb::WatchNews news = NewsOf(id, revision);
     news.set_canceled(true);
     news.set_compacted(compacted);
+    news.set_reason(reason);
     Send(news);
   }
 
@@ -261,7 +262,8 @@ class WatchStream final : public coord::Feed::Listener {
       for (const auto& change : *joined->missed) Add(change->event, change->previous, watch, &news);
       SendEvents(news);
       watch.after = std::max(watch.after, joined->upto);
-      co_return true;
+      if (news.events_size() == 0) co_return true;
+      co_return co_await call_->Drained();
     }
     while (watch.after < joined->upto) {
       coord::Keys::HistoryQuery query{.range = watch.range,
@@ -274,6 +276,10 @@ class WatchStream final : public coord::Feed::Listener {
         const auto now = co_await all->keys.Last();
         if (now.has_value()) Cancel(id, now->last, now->compacted);
         co_return now.has_value();
+      }
+      if (!page.has_value() && page.error().problem == coord::Problem::kTooLarge) {
+        Cancel(id, watch.after, 0, page.error().message);
+        co_return true;
       }
       if (!page.has_value()) co_return false;
       pb::WatchNews news = NewsOf(id, page->upto);

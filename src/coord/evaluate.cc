@@ -73,6 +73,8 @@ class Evaluator {
           return KeysError{Problem::kNotSupported,
                            "older revisions cannot be read inside of a transaction"};
         }
+        // The requested revision precedes the transaction's own writes.
+        if (range->revision > 0) state_.LoadSelection(range, state_.Select(*range));
       } else if (const auto* inner = std::get_if<TxnPtr>(&op)) {
         RETURN_IF_ERROR(Prepare(**inner));
       }

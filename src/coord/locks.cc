@@ -37,6 +37,7 @@ TxnOp PutPlace(const Lock& lock, std::string value) {
   put.key = lock.key;
   put.value = std::move(value);
   put.lease = lock.lease;
+  put.keeps_lease = lock.lease == 0;
   TxnOp txn = IfKeyHas(lock.key, Field::kCreate, lock.token);
   txn.success.emplace_back(std::move(put));
   return txn;

@@ -66,6 +66,21 @@ class EtcdGatewayTest(unittest.TestCase):
     def test_there_are_no_alarms(self):
         for action in ("GET", 0):
             self.assertNotIn("alarms", self.post("maintenance/alarm", action=action, memberID="0"))
+        self.post("maintenance/alarm", 501, action="ACTIVATE", alarm="NOSPACE")
+
+    def test_a_read_at_a_revision_ignores_the_writes_of_its_transaction(self):
+        key = encoded("/then")
+        revision = self.post("kv/put", key=key, value=encoded("old"))["header"]["revision"]
+        answer = self.post("kv/txn", success=[{"request_put": {"key": key, "value": encoded("new")}},
+                                              {"request_range": {"key": key, "revision": revision}}])
+        self.assertEqual(encoded("old"), answer["responses"][1]["response_range"]["kvs"][0]["value"])
+
+    def test_a_proclamation_that_names_no_lease_keeps_the_leader(self):
+        leader = self.post("election/campaign", name=encoded("chair"))["leader"]
+        lease = leader.pop("lease")
+        self.post("election/proclaim", leader=leader, value=encoded("new"))
+        self.assertEqual(lease, self.post("election/leader", name=encoded("chair"))["kv"]["lease"])
+        self.post("lease/revoke", ID=lease)
 
     def test_nested_transactions_are_answered_or_refused_before_they_run(self):
         for depth, status in ((30, 200), (31, 400), (32, 400), (45, 400)):

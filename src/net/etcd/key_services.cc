@@ -130,12 +130,13 @@ Task<absl::Status> TellStatus(const Host* host, Asked<pb::StatusQuestion> asked,
   co_return absl::OkStatus();
 }
 
-// There is never an alarm, nor anything to be defragmented.
-template <typename Request, typename Out>
-void AddNothing(Host* host, h2::Server* server, std::string path) {
-  AddCall<Request, Out>(host, server, std::move(path), [host](Asked<Request> asked, Out* out) {
-    return FillNow(host, asked.all, out->mutable_header());
-  });
+// There is never an alarm.
+Task<absl::Status> TellAlarms(const Host* host, Asked<pb::AlarmRequest> asked,
+                              pb::AlarmAnswer* out) {
+  if (asked.request.action() == pb::AlarmRequest::ACTIVATE) {
+    co_return ToStatus({coord::Problem::kNotSupported, "alarms cannot be activated"});
+  }
+  co_return co_await FillNow(host, asked.all, out->mutable_header());
 }
 
 }  // namespace
@@ -156,8 +157,14 @@ void AddKeyServices(Host* host, h2::Server* server) {
       [host](Asked<pb::StatusQuestion> asked, pb::ServerStatus* out) {
         return TellStatus(host, asked, out);
       });
-  AddNothing<pb::AlarmRequest, pb::AlarmAnswer>(host, server, maintenance + "Alarm");
-  AddNothing<pb::DefragmentRequest, pb::DefragmentAnswer>(host, server, maintenance + "Defragment");
+  AddCall<pb::AlarmRequest, pb::AlarmAnswer>(
+      host, server, maintenance + "Alarm",
+      [host](auto asked, pb::AlarmAnswer* out) { return TellAlarms(host, asked, out); });
+  // There is nothing to defragment.
+  AddCall<pb::DefragmentRequest, pb::DefragmentAnswer>(
+      host, server, maintenance + "Defragment", [host](auto asked, pb::DefragmentAnswer* out) {
+        return FillNow(host, asked.all, out->mutable_header());
+      });
 }
 
 }  // namespace steno::etcd

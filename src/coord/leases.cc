@@ -34,6 +34,9 @@ constexpr size_t kTtlsMax = 1 << 17;
 // More leases are looked through less often.
 constexpr int64_t kFewLeases = 10'000;
 constexpr int64_t kLookEveryUs = 3'000'000;
+// The top bits of the ids of LeaseOwner::kSqlLock.
+constexpr int64_t kOwnerMask = int64_t{0x7fff} << 48;
+constexpr int64_t kSqlLockTag = int64_t{0x5351} << 48;
 
 kv::Error CorruptLease() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a damaged record of leases"};
@@ -62,6 +65,10 @@ int64_t DeadlineAt(int64_t time_us, int64_t ttl_ms) {
 }
 
 }  // namespace
+
+LeaseOwner OwnerOfLease(int64_t lease) {
+  return (lease & kOwnerMask) == kSqlLockTag ? LeaseOwner::kSqlLock : LeaseOwner::kEtcdClient;
+}
 
 Leases::Leases(kv::Db* db, Keys* keys, const Clock* clock, uint64_t self, Executor* executor,
                TaskScope* scope)
@@ -98,7 +105,7 @@ Task<kv::KvResult<bool>> Leases::TryGrant(LeaseRecord* lease) {
   co_return true;
 }
 
-Task<KeysResult<LeaseRecord>> Leases::Grant(int64_t lease, int64_t ttl_ms) {
+Task<KeysResult<LeaseRecord>> Leases::Grant(int64_t lease, int64_t ttl_ms, LeaseOwner owner) {
   if (ttl_ms > kTtlMsMax) {
     co_return KeysError{Problem::kLeaseTooLong, "a lease lives for 9,000,000,000 s at most"};
   }
@@ -107,6 +114,8 @@ Task<KeysResult<LeaseRecord>> Leases::Grant(int64_t lease, int64_t ttl_ms) {
     if (lease == 0) {
       absl::MutexLock lock(&mu_);
       record.id = static_cast<int64_t>(rng_.Next() >> 1) | 1;
+      if (owner == LeaseOwner::kSqlLock) record.id = (record.id & ~kOwnerMask) | kSqlLockTag;
+      if (OwnerOfLease(record.id) != owner) continue;
     }
     const kv::KvResult<bool> granted =
         co_await kv::RetryTxn<bool>({}, [&] { return TryGrant(&record); });

@@ -38,6 +38,10 @@ namespace steno::coord {
 inline constexpr int64_t kTtlMsMin = 1000;
 inline constexpr int64_t kTtlMsMax = int64_t{9'000'000'000} * 1000;
 
+// The id of a lease tells who has made it.
+enum class LeaseOwner : uint8_t { kEtcdClient, kSqlLock };
+LeaseOwner OwnerOfLease(int64_t lease);
+
 class Leases {
  public:
   using Renewed = KeysResult<std::optional<LeaseRecord>>;
@@ -50,7 +54,8 @@ class Leases {
          TaskScope* scope);
 
   // `lease` 0: one is chosen. It lives for kTtlMsMin at least. Gives its number.
-  Task<KeysResult<LeaseRecord>> Grant(int64_t lease, int64_t ttl_ms);
+  Task<KeysResult<LeaseRecord>> Grant(int64_t lease, int64_t ttl_ms,
+                                      LeaseOwner owner = LeaseOwner::kEtcdClient);
   // From now on it lives for its time again, or for another one, if that is given. nullopt: it has
   // ended.
   Task<Renewed> Renew(int64_t lease, std::optional<int64_t> ttl_ms = std::nullopt);

@@ -134,11 +134,12 @@ Task<KeysResult<Lock>> Locks::EnterWith(std::string name, std::string value, int
   }
 }
 
-Task<KeysResult<Lock>> Locks::Enter(std::string name, std::string value, int64_t ttl_ms) {
+Task<KeysResult<Lock>> Locks::Enter(std::string name, std::string value, int64_t ttl_ms,
+                                    LeaseOwner owner) {
   // After a stall a short lease has ended before it has its place.
   constexpr int kAttempts = 5;
   for (int attempt = 1;; ++attempt) {
-    CO_ASSIGN_OR_RETURN(const LeaseRecord lease, co_await leases_->Grant(0, ttl_ms));
+    CO_ASSIGN_OR_RETURN(const LeaseRecord lease, co_await leases_->Grant(0, ttl_ms, owner));
     const KeysResult<Lock> lock = co_await EnterWith(name, value, lease.id);
     if (lock.has_value()) co_return lock;
     // It may stand in the line although it failed.
@@ -186,7 +187,13 @@ Task<KeysResult<bool>> Locks::Break(std::string name, int64_t token) {
   co_return co_await Succeeds(keys_, std::move(erase));
 }
 
-Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name) {
+bool IsData(const KeyRecord& record, bool owners_known) {
+  if (!IsPlace(record)) return true;
+  return owners_known && !record.value.empty() &&
+         OwnerOfLease(record.lease) != LeaseOwner::kSqlLock;
+}
+
+Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name, bool owners_known) {
   if (name.starts_with('/')) co_return true;
   const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
   kv::Span span = KeyRange::Prefix(name.substr(0, name.find('/')) + "/").Rows();
@@ -196,7 +203,7 @@ Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name) {
     if (!page.has_value()) co_return FromKvError(page.error());
     for (size_t i = 0; i < page->rows.rows.size() && !found; ++i) {
       const std::optional<KeyRecord> record = DecodeKey(page->rows.key(i), page->rows.value(i));
-      found = !record.has_value() || !IsPlace(*record);
+      found = !record.has_value() || IsData(*record, owners_known);
     }
     more = page->resume.has_value();
     if (more) span.start = *page->resume;

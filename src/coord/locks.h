@@ -38,7 +38,8 @@ class Locks {
       : db_(db), keys_(keys), leases_(leases), executor_(executor), scope_(scope) {}
 
   // Takes the last place in the line, with a lease of its own; `value` tells others who it is.
-  Task<KeysResult<Lock>> Enter(std::string name, std::string value, int64_t ttl_ms);
+  Task<KeysResult<Lock>> Enter(std::string name, std::string value, int64_t ttl_ms,
+                               LeaseOwner owner = LeaseOwner::kEtcdClient);
   // The same with a lease that is there, which keeps the place that it has, with the new value.
   Task<KeysResult<Lock>> EnterWith(std::string name, std::string value, int64_t lease);
   struct Line {
@@ -78,9 +79,12 @@ class Locks {
   TaskScope* const scope_;
 };
 
-// Whether a place of the lock would lie among keys that are not locks: below a leading slash,
-// or below a first path segment that has such keys.
-Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name);
+// Whether the key is more than a lock that all roles share: it is not a place, or an etcd client
+// has published a value in it. Before format 8, `owners_known` is false and no place counts.
+bool IsData(const KeyRecord& record, bool owners_known);
+// Whether a place of the lock would lie below a leading slash, or below a first path segment that
+// has data.
+Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name, bool owners_known);
 
 // What a commit relies on so that it fails once the lock is lost.
 kv::Key FenceOf(const Lock& lock);

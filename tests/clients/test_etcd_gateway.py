@@ -82,6 +82,20 @@ class EtcdGatewayTest(unittest.TestCase):
         self.assertEqual(lease, self.post("election/leader", name=encoded("chair"))["kv"]["lease"])
         self.post("lease/revoke", ID=lease)
 
+    def test_values_of_etcd_clients_are_closed_to_other_roles(self):
+        sql = self.cluster.sql
+        sql("CREATE ROLE visitor")
+        lease = self.post("lease/grant", TTL=600)["ID"]
+        self.post("election/campaign", name=encoded("primary"), value=encoded("a\0b"), lease=lease)
+        for call in ("leader('primary')", "campaign('primary', 'x', wait => '0')", "lock('primary/a')"):
+            with self.subTest(call), self.assertRaisesRegex(c.SqlError, "permission denied"):
+                sql(f"SET ROLE visitor; SELECT steno.{call}")
+        with self.assertRaisesRegex(c.SqlError, "not valid UTF-8"):
+            sql("SELECT steno.leader('primary')")
+        self.post("lock/lock", name=encoded("shared"), lease=lease)
+        self.assertIn("-1", sql("SET ROLE visitor; SELECT coalesce(steno.lock('shared', wait => '0'), -1)"))
+        self.post("lease/revoke", ID=lease)
+
     def test_nested_transactions_are_answered_or_refused_before_they_run(self):
         for depth, status in ((30, 200), (31, 400), (32, 400), (45, 400)):
             key = encoded(f"/nested/{depth}")

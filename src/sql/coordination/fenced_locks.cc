@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "base/utf8.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/catalog.h"
 #include "sql/services/advisory_locks.h"
+#include "sql/services/cluster_format.h"
 #include "sql/settings/fences.h"
 #include "sql/types/errors.h"
 
@@ -38,11 +40,16 @@ FencedLocks::~FencedLocks() {
   for (auto& [name, held] : held_) KeepAlive(&held, /*keeps=*/false);
 }
 
-Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role) {
+Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
+                                         const coord::KeyRecord* shown) {
   std::string message = "permission denied for lock \"" + name + "\"";
   SqlStatus allowed = co_await host_.check_superuser(std::move(message), role);
   if (allowed.has_value() || allowed.error().sqlstate != "42501") co_return allowed;
-  const auto among_data = co_await coord::IsAmongData(host_.coordination->db, std::move(name));
+  kv::Db* const db = host_.coordination->db;
+  CO_ASSIGN_OR_RETURN(const bool owners_known, co_await ReadHasFormat(db, host_.cluster_settings,
+                                                                      kv::ClusterFormat::kEighth));
+  if (shown != nullptr && coord::IsData(*shown, owners_known)) co_return allowed;
+  const auto among_data = co_await coord::IsAmongData(db, std::move(name), owners_known);
   if (!among_data.has_value()) co_return FromKeysError(among_data.error());
   if (!*among_data) co_return SqlStatus();
   co_return std::move(allowed).error().WithHint(
@@ -61,8 +68,9 @@ Task<SqlError> FencedLocks::LockLost(std::string name) {
   if (line->places.empty()) co_return std::move(error).WithDetail("Nobody holds it now.");
   const coord::KeyRecord& holder = line->places[0];
   // steno.fence can name any lock.
-  const SqlStatus may_read = co_await CheckAccess(name, kReadAllDataRole);
-  const std::string who = may_read.has_value() ? holder.value : "another client";
+  const SqlStatus may_read = co_await CheckAccess(name, kReadAllDataRole, &holder);
+  const bool shows = may_read.has_value() && utf8::FindInvalid(holder.value).empty();
+  const std::string who = shows ? holder.value : "another client";
   co_return std::move(error).WithDetail("It is held by " + who + " with the token " +
                                         std::to_string(holder.create_revision) + ".");
 }
@@ -154,7 +162,8 @@ Task<SqlResult<int64_t>> FencedLocks::Lock(CoordinationCall call) {
   std::string name = call.name;
   CO_RETURN_IF_ERROR(co_await CheckAccess(name, kWriteAllDataRole));
   std::string value = call.text.empty() ? host_.label : call.text;
-  const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), ttl_ms);
+  const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), ttl_ms,
+                                                coord::LeaseOwner::kSqlLock);
   if (!entered.has_value()) co_return FromKeysError(entered.error());
   coord::Lock lock = *entered;
   SqlResult<bool> held = co_await WaitInLine(std::move(lock), ttl_ms, call.wait_ms);
@@ -212,8 +221,12 @@ Task<SqlResult<std::vector<Row>>> FencedLocks::Leader(std::string name) {
   if (!line.has_value()) co_return FromKeysError(line.error());
   std::vector<Row> rows;
   if (line->places.empty()) co_return rows;
-  CO_RETURN_IF_ERROR(co_await CheckAccess(std::move(name), kReadAllDataRole));
   const coord::KeyRecord& first = line->places[0];
+  CO_RETURN_IF_ERROR(co_await CheckAccess(std::move(name), kReadAllDataRole, &first));
+  if (!utf8::FindInvalid(first.value).empty()) {
+    co_return errors::Make("22021", "the leader's value is not valid UTF-8")
+        .WithHint("Read it from steno.locks or steno.kv.");
+  }
   rows.push_back({Datum::String(first.value), Datum::Int(first.create_revision)});
   co_return rows;
 }
@@ -230,7 +243,8 @@ Task<SqlResult<std::vector<Row>>> FencedLocks::Share(CoordinationCall call) {
     std::string name = call.name;
     CO_RETURN_IF_ERROR(co_await CheckAccess(name, kWriteAllDataRole));
     std::string value = host_.label;
-    const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), kOwnTtlMs);
+    const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), kOwnTtlMs,
+                                                  coord::LeaseOwner::kSqlLock);
     if (!entered.has_value()) co_return FromKeysError(entered.error());
     Held& mine = held_[call.name];
     mine.lock = *entered;

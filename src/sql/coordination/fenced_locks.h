@@ -63,7 +63,9 @@ class FencedLocks {
   };
 
   // 42501 if the lock's keys would lie among data of steno.kv, unless the user has that role.
-  Task<SqlStatus> CheckAccess(std::string name, DescriptorId role);
+  // `shown` is a place that the caller has read, and that may be gone by now.
+  Task<SqlStatus> CheckAccess(std::string name, DescriptorId role,
+                              const coord::KeyRecord* shown = nullptr);
   // Until the lock is held. False: no time is left.
   Task<SqlResult<bool>> WaitInLine(coord::Lock lock, int64_t ttl_ms,
                                    std::optional<int64_t> wait_ms);

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "coord/coordination.h"
+#include "kv/api/cluster_settings.h"
 #include "sql/settings/settings.h"
 
 namespace steno::sql {
@@ -18,6 +19,7 @@ class SharedNotifications;
 struct CoordinationHost {
   coord::Coordination* coordination = nullptr;  // null: everything is refused
   const Settings* settings = nullptr;
+  const kv::ClusterSettings* cluster_settings = nullptr;
   // Returns the session's KV transaction, which it begins if necessary.
   std::function<kv::Txn*()> transaction;
   uint32_t database = 0;

@@ -93,6 +93,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
           [this](bool waits) { NoteLockWait(waits); }),
       coordination_({.coordination = services->coordination,
                      .settings = &settings_,
+                     .cluster_settings = services->cluster_settings,
                      .transaction = [this] { return txn_.BeginKvIfNeeded(); },
                      .database = database_.id,
                      .process = options_.process_id,

@@ -94,6 +94,9 @@ class FenceTest(unittest.TestCase):
                 seen = subprocess.run(watch, capture_output=True, text=True, timeout=30)
                 self.assertEqual("put\t/w/a\tx\nput\t/w/b\ty\\n\n", seen.stdout)
                 self.assertEqual(9, seen.returncode)
+                with open("/dev/full", "w") as full:
+                    failed = subprocess.run(watch[:watch.index("--")], stdout=full, timeout=30)
+                self.assertEqual(1, failed.returncode)
                 self.assertFalse(state.exists())
                 state.write_text("junk\n")
                 failed = subprocess.run(watch, capture_output=True, text=True, timeout=30)

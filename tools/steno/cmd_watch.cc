@@ -104,11 +104,13 @@ class Watcher {
       std::fprintf(stderr, "steno: %s", error.c_str());
       return kExitUsage;
     }
-    if (std::ifstream file(flags_.state); !flags_.state.empty() && file) {
+    // A file that cannot be read must not pass for a first run, which would skip changes.
+    if (std::error_code error; std::filesystem::exists(flags_.state, error) || error) {
+      std::ifstream file(flags_.state);
       std::string place;
       std::getline(file, place);
       if (!absl::SimpleAtoi(place, &flags_.after) || flags_.after < 0) {
-        std::fprintf(stderr, "steno: %s holds no place\n", flags_.state.c_str());
+        std::fprintf(stderr, "steno: %s holds no place, or cannot be read\n", flags_.state.c_str());
         return kExitUsage;
       }
     }
@@ -156,8 +158,10 @@ class Watcher {
       }
       int status = 0;
       if (flags_.command.empty()) {
-        std::fputs(text.c_str(), stdout);
-        std::fflush(stdout);
+        if (std::fputs(text.c_str(), stdout) == EOF || std::fflush(stdout) != 0) {
+          std::perror("steno: cannot write to standard output");
+          return kExitFailed;
+        }
       } else {
         status = RunWith(flags_.command, revision, text);
       }

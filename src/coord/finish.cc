@@ -10,6 +10,16 @@
 namespace steno::coord {
 namespace {
 
+struct FinishedSpans {
+  kv::Span key_rows = AllKeyRows();
+  kv::Span unplaced = UnplacedNotifications();
+};
+
+const FinishedSpans& SpansToFinish() {
+  static const auto& spans = *new FinishedSpans;
+  return spans;
+}
+
 kv::Error Damaged() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a damaged record of a key"};
 }
@@ -76,9 +86,15 @@ void PlaceNotifications(const std::vector<kv::Write>& sent, int64_t revision, in
 
 }  // namespace
 
+int64_t FinishBytes(kv::KeyView key, size_t value_bytes) {
+  const auto& [key_rows, unplaced] = SpansToFinish();
+  const auto bytes = static_cast<int64_t>(key.size() + value_bytes);
+  if (key_rows.Contains(key)) return 512 + 3 * bytes;
+  return unplaced.Contains(key) ? 128 + 2 * bytes : 0;
+}
+
 Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
-  static const auto& key_rows = *new kv::Span(AllKeyRows());
-  static const auto& unplaced = *new kv::Span(UnplacedNotifications());
+  const auto& [key_rows, unplaced] = SpansToFinish();
   Finished finished;
   if (!txn->HasBufferedWriteIn(key_rows) && !txn->HasBufferedWriteIn(unplaced)) co_return finished;
   const std::vector<kv::Write> changed = txn->BufferedWritesIn(key_rows);

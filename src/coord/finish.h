@@ -16,5 +16,7 @@ struct Finished {
 };
 // Puts the revision into what `txn` has buffered, and adds the history.
 Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn);
+// Estimates the memory that Finish needs for a buffered write, even if that has spilled.
+int64_t FinishBytes(kv::KeyView key, size_t value_bytes);
 
 }  // namespace steno::coord

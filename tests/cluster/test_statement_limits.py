@@ -105,6 +105,22 @@ class NodeTest(unittest.TestCase):
         self.client.run("DEALLOCATE ALL")
         self.assertLess(self.used_bytes(), IDLE_BYTES_MAX)
 
+    def test_keys_and_notifications_count(self):
+        self.assertIn("53200", self.client.run(block("t text := repeat('x', 7000)", """
+            FOR i IN 1..3000 LOOP PERFORM pg_notify('c', i || t); END LOOP""")))
+        put = "INSERT INTO steno.kv (key, value) VALUES ('big/{}', repeat('x', 1000000)::bytea);"
+        for i in range(30):
+            self.assertNotIn("ERROR", self.client.run(put.format(i)))
+        self.assertEqual("0", self.node.sql("SELECT count(*) FROM steno.leader('big')"))
+        watch = "SELECT count(previous) FROM steno.watch('big/', {})"
+        start = int(self.node.sql("SELECT steno.revision()"))
+        for i in range(8):
+            self.client.run(f"DELETE FROM steno.kv WHERE key = 'big/{i}'")
+        self.assertEqual("5", self.node.sql(watch.format(start)))
+        self.assertEqual("3", self.node.sql(watch.format(start + 5)))
+        self.node.sql("DELETE FROM steno.kv")
+        self.assertRegex(self.client.run(watch.format(start + 8)), r"54000.*--sql-memory")
+
     def test_listeners_share_a_bounded_backlog(self):
         notify = block("t text := repeat('x', 7000)",
                        "FOR i IN 1..700 LOOP PERFORM pg_notify('c', i || t); END LOOP")

@@ -25,6 +25,8 @@ constexpr size_t kChannelBytesMax = 63;
 constexpr size_t kPayloadBytesMax = 7999;
 // A result ends with the position that reaches this size.
 constexpr int64_t kNotificationsBytesMax = 8 << 20;
+// A commit that needs no more than this does not depend on what other statements use.
+constexpr int64_t kUnchargedCommitBytes = 16 << 20;
 
 SqlError NotHere() {
   return errors::FeatureNotSupported("coordination is not supported here");
@@ -375,11 +377,20 @@ std::vector<Notification> SessionCoordination::TakeNotifications() {
 void SessionCoordination::RollbackTo(Marks mark) {
   if (mark.listens < listen_changes_.size()) listen_changes_.resize(mark.listens);
   locks_.RollbackTo(mark.fences);
+  commit_bytes_ = mark.commit_bytes;
+}
+
+void SessionCoordination::NoteWrite(kv::KeyView key, size_t value_bytes) {
+  commit_bytes_ += coord::FinishBytes(key, value_bytes);
 }
 
 Task<SqlStatus> SessionCoordination::BeforeCommit(kv::Txn* txn) {
   changed_ = placed_ = 0;
   if (host_.coordination != nullptr && txn->buffered_bytes() > 0) {
+    MemoryShare memory(host_.notifications->memory());
+    if (commit_bytes_ > kUnchargedCommitBytes && !memory.Add(commit_bytes_)) {
+      co_return NodeOutOfMemory(memory.limit_bytes());
+    }
     const auto finished =
         co_await coord::Finish(host_.coordination->db, &host_.coordination->keys, txn);
     if (!finished.has_value()) co_return FromKvError(finished.error());
@@ -406,6 +417,7 @@ Task<void> SessionCoordination::AfterEnd(bool committed) {
   if (committed && changed_ != 0) host_.coordination->hub.NoteOwn(changed_);
   changed_ = placed_ = 0;
   next_number_ = 1;
+  commit_bytes_ = 0;
   const std::vector<ListenChange> changes = std::exchange(listen_changes_, {});
   if (committed && !changes.empty()) ApplyListenChanges(changes);
   if (locks_.EndTransaction()) co_await locks_.ReleaseUnlocked();

@@ -47,8 +47,9 @@ class SessionCoordination final : public CommitHooks {
   Task<SqlStatus> CommitBeside(kv::Txn* txn);
 
   // --- CommitHooks ---
-  Marks Mark() const override { return {listen_changes_.size(), locks_.Mark()}; }
+  Marks Mark() const override { return {listen_changes_.size(), locks_.Mark(), commit_bytes_}; }
   void RollbackTo(Marks mark) override;
+  void NoteWrite(kv::KeyView key, size_t value_bytes) override;
   void NoteFencedWrite() override { locks_.NoteFencedWrite(); }
   Task<SqlStatus> BeforeCommit(kv::Txn* txn) override;
   SqlError Explain(SqlError error, const kv::Error& failure) override {
@@ -75,6 +76,7 @@ class SessionCoordination final : public CommitHooks {
   const CoordinationHost host_;
   FencedLocks locks_{&host_};
   SharedRows rows_;
+  int64_t commit_bytes_ = 0;  // the memory that coord::Finish will need
 
   std::set<std::string> channels_;
   std::vector<ListenChange> listen_changes_;  // they apply when the transaction commits

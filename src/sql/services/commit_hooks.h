@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 #include "kv/api/txn.h"
 #include "runtime/task.h"
@@ -16,9 +17,12 @@ class CommitHooks {
   struct Marks {
     size_t listens = 0;
     size_t fences = 0;
+    int64_t commit_bytes = 0;
   };
   virtual Marks Mark() const = 0;
   virtual void RollbackTo(Marks mark) = 0;
+  // The transaction buffers a write.
+  virtual void NoteWrite(kv::KeyView key, size_t value_bytes) = 0;
   // The transaction writes while steno.fence is set.
   virtual void NoteFencedWrite() = 0;
   // Writes what goes with the transaction's writes, or says why they may not be committed.

@@ -117,12 +117,14 @@ class SessionTxn final : public kv::Txn {
     written_bytes_ += static_cast<int64_t>(key.size() + value.size());
     shape_.NoteWrite(key);
     if (!settings_.fence().empty()) hooks_.NoteFencedWrite();
+    hooks_.NoteWrite(key, value.size());
     txn_->Put(std::move(key), std::move(value));
   }
   void Delete(kv::Key key) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size());
     shape_.NoteWrite(key);
     if (!settings_.fence().empty()) hooks_.NoteFencedWrite();
+    hooks_.NoteWrite(key, 0);
     txn_->Delete(std::move(key));
   }
   int64_t buffered_bytes() const override { return txn_->buffered_bytes(); }

@@ -19,6 +19,7 @@ namespace {
 // ST001: a lock that the transaction relies on is lost. Trying again does not help.
 constexpr char kLockLost[] = "ST001";
 constexpr int64_t kOwnTtlMs = 10'000;
+constexpr int64_t kFreshUs = 100'000;
 constexpr int64_t kForEverMs = int64_t{100} * 366 * 86'400'000;
 // What waits looks again after so long, whatever it was told.
 constexpr int64_t kLookAgainMs = 10'000;
@@ -162,12 +163,15 @@ Task<SqlResult<int64_t>> FencedLocks::Lock(CoordinationCall call) {
   std::string name = call.name;
   CO_RETURN_IF_ERROR(co_await CheckAccess(name, kWriteAllDataRole));
   std::string value = call.text.empty() ? host_.label : call.text;
+  const int64_t began_us = all.db->Now().wall_us();
   const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), ttl_ms,
                                                 coord::LeaseOwner::kSqlLock);
   if (!entered.has_value()) co_return FromKeysError(entered.error());
   coord::Lock lock = *entered;
   SqlResult<bool> held = co_await WaitInLine(std::move(lock), ttl_ms, call.wait_ms);
-  if (held.has_value() && *held) {
+  // Renewals are paced, and a new lease lasts until the first one in the background.
+  const bool is_fresh = !call.ttl_ms.has_value() && all.db->Now().wall_us() - began_us < kFreshUs;
+  if (held.has_value() && *held && !is_fresh) {
     // From now on it has its whole time.
     const auto renewed = co_await all.leases.Renew(entered->lease);
     if (renewed.has_value() && !renewed->has_value()) held = co_await LockLost(call.name);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/binder/stored/parse_stored.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
 #include "sql/types/values.h"
@@ -32,6 +33,8 @@ SqlResult<PreparedPtr> HelperCalls::Prepare(std::string_view text, std::vector<T
   statement->source = std::make_shared<const std::string>(text);
   ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
                    Parse(*statement->source, TextOrigin::kInternal));
+  // The text comes from a stored definition, so the session's operators must not change it.
+  MarkStored(parsed[0].statement.get());
   statement->parsed = std::move(parsed[0]);
   statement->declared = std::move(parameters);
   return kept = std::move(statement);

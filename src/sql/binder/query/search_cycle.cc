@@ -12,6 +12,7 @@ namespace steno::sql {
 namespace {
 
 // An expression that is written here: errors point to the clause that asks for it.
+// Its functions and operators need their schema, because it may be part of another role's view.
 SqlResult<ExprPtr> BindText(BindContext* context, const Scope& scope, const std::string& text,
                             int position) {
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(text, TextOrigin::kInternal));
@@ -43,10 +44,10 @@ class WayBinder {
     const std::string name = QuoteIdentifier(search.sequence);
     if (search.depth_first) {
       return Add(search.sequence, "ARRAY[ROW(" + fields + ")]",
-                 "array_append(" + name + ", ROW(" + fields + "))", search.position);
+                 "pg_catalog.array_append(" + name + ", ROW(" + fields + "))", search.position);
     }
     return Add(search.sequence, "ROW(0::bigint, " + fields + ")",
-               "ROW((" + name + ").f1 + 1, " + fields + ")", search.position);
+               "ROW((" + name + ").f1 OPERATOR(pg_catalog.+) 1, " + fields + ")", search.position);
   }
 
   SqlStatus Add(const ast::CycleClause& cycle) {
@@ -63,11 +64,11 @@ class WayBinder {
     const std::string otherwise = cycle.otherwise == nullptr ? "false" : ToSql(*cycle.otherwise);
     const std::string path = QuoteIdentifier(cycle.path);
     RETURN_IF_ERROR(Add(cycle.mark, "CASE WHEN false THEN " + value + " ELSE " + otherwise + " END",
-                        "CASE WHEN ROW(" + fields + ") = ANY (" + path + ") THEN " + value +
-                            " ELSE " + otherwise + " END",
+                        "CASE WHEN ROW(" + fields + ") OPERATOR(pg_catalog.=) ANY (" + path +
+                            ") THEN " + value + " ELSE " + otherwise + " END",
                         cycle.position));
     return Add(cycle.path, "ARRAY[ROW(" + fields + ")]",
-               "array_append(" + path + ", ROW(" + fields + "))", cycle.position);
+               "pg_catalog.array_append(" + path + ", ROW(" + fields + "))", cycle.position);
   }
 
   std::vector<WayColumn> Take() { return std::move(way_); }
@@ -213,7 +214,8 @@ SqlStatus AddWayColumns(BindContext* context, const ast::CommonTableExpr& member
     auto filter = std::make_unique<LogicalFilter>();
     ASSIGN_OR_RETURN(
         filter->predicate,
-        BindText(context, scope, QuoteIdentifier(cycle.mark) + " <> " + value, cycle.position));
+        BindText(context, scope, QuoteIdentifier(cycle.mark) + " OPERATOR(pg_catalog.<>) " + value,
+                 cycle.position));
     filter->columns = (*second)->columns;
     filter->inputs.push_back(std::move(*second));
     *second = std::move(filter);

@@ -72,7 +72,16 @@ class RoleChanges:
         self.expect(["2"], host, "EXECUTE levels")
         self.administer("ALTER DATABASE defaultdb OWNER TO host")
         self.addCleanup(self.administer, "ALTER DATABASE defaultdb OWNER TO root")
+        if isinstance(self, PostgresTest):
+            self.expect([], host, "DISCARD PLANS")  # not every minor release does so by itself
         self.expect(["1"], host, "EXECUTE levels")
+        self.administer("""
+            CREATE FUNCTION twice(int) RETURNS int RETURN 2 * $1; REVOKE ALL ON FUNCTION twice FROM PUBLIC;
+            GRANT ALL ON FUNCTION twice TO pg_database_owner;
+            REVOKE ALL ON level FROM PUBLIC; GRANT SELECT (n) ON level TO pg_database_owner""")
+        self.expect(["2"], host, "SELECT twice(n) FROM level")
+        self.administer("ALTER TABLE level OWNER TO pg_database_owner")
+        self.expect(["2"], host, "EXECUTE levels")
 
     def test_renamed_role_has_its_new_name(self):
         self.administer("""

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sql/catalog/access/asked_privileges.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/describe/definition_names.h"
 #include "sql/catalog/describe/object_identity.h"
@@ -561,8 +562,8 @@ class SnapshotCatalog final : public SystemCatalog {
     const auto acl = access.columns.find(oid);
     const DescriptorId owner = all.Find(oid)->owner;
     const bool usual = acl == access.columns.end();
-    return snapshot_.roles->HeldBy(role, owner,
-                                   usual ? DefaultAcl(ObjectClass::kFunction, owner) : acl->second);
+    return HeldInDatabase(*snapshot_.roles, all.database_id, role, owner,
+                          usual ? DefaultAcl(ObjectClass::kFunction, owner) : acl->second);
   }
 
   std::optional<std::string> NameOfRoutine(uint32_t oid, bool signature) const {
@@ -590,7 +591,7 @@ class SnapshotCatalog final : public SystemCatalog {
   Roles::Held HeldOnType(DescriptorId role, const TypeDescriptor& type) const {
     const Acl acl =
         snapshot_.AccessOf(type.id).acl.value_or(DefaultAcl(ObjectClass::kType, type.owner));
-    return snapshot_.roles->HeldBy(role, type.owner, acl);
+    return HeldInDatabase(*snapshot_.roles, type.database_id, role, type.owner, acl);
   }
 
   // The name of a relation or a domain.

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "sql/catalog/access/database_owner.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -15,10 +16,11 @@ SqlStatus CheckMayExecute(CatalogView* view, DescriptorId user, const RoutineDes
   const Roles* const roles = view->FindRoles(user);
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(user)) return {};
-  const auto may = [user](const Roles& of, const Routine& routine, const RelationAccess& by) {
+  const auto may = [&](const Roles& of, const Routine& routine, const RelationAccess& by) {
     const auto acl = by.columns.find(routine.oid);
     return acl == by.columns.end() || of.IsSuperuser(user) ||
-           (of.HeldBy(user, routine.owner, acl->second).granted & privilege::kExecute) != 0;
+           (HeldInDatabase(of, all.database_id, user, routine.owner, acl->second).granted &
+            privilege::kExecute) != 0;
   };
   const bool allowed =
       may(*roles, *all.Find(oid), access) &&

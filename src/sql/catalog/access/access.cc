@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/virtual/monitor_tables.h"
 
@@ -101,6 +102,12 @@ bool IsConfidential(std::string_view name) {
   return std::ranges::count(kNames, name) > 0;
 }
 
+Roles::Held HeldByList(const Roles& roles, DescriptorId role, const Relation& relation,
+                       const Acl& acl) {
+  const DescriptorId database = std::visit([](const auto& r) { return r->database_id; }, relation);
+  return HeldInDatabase(roles, database, role, OwnerOf(relation), acl);
+}
+
 // Whether a predefined role lets `role` read the confidential relation.
 bool IsOpenedByRole(const Roles& roles, DescriptorId role, std::string_view name) {
   if (name == "pg_shmem_allocations" || name == "pg_backend_memory_contexts") {
@@ -128,17 +135,11 @@ Acl AclOf(const Relation& relation, const RelationAccess& access) {
 Roles::Held HeldOnRelation(const Roles& roles, DescriptorId role, const Relation& relation,
                            const RelationAccess& access) {
   const Acl acl = AclOf(relation, access);
-  Roles::Held held = roles.HeldBy(role, OwnerOf(relation), acl);
+  Roles::Held held = HeldByList(roles, role, relation, acl);
   const TablePtr table = AsTable(relation);
   if (table != nullptr && table->is_virtual) {
     if (IsOpenedByRole(roles, role, table->name)) held.granted |= privilege::kSelect;
     return held;
-  }
-  // The owner of a database is the one member of pg_database_owner there.
-  const DescriptorId database = std::visit([](const auto& r) { return r->database_id; }, relation);
-  if (std::ranges::count(acl, kDatabaseOwnerRole, &AclItem::grantee) > 0 &&
-      roles.OwnsPlace(role, database)) {
-    held.granted |= roles.HeldBy(kDatabaseOwnerRole, OwnerOf(relation), acl).granted;
   }
   if (roles.Inherits(role, kReadAllDataRole)) held.granted |= privilege::kSelect;
   if (roles.Inherits(role, kWriteAllDataRole)) {
@@ -158,7 +159,7 @@ Roles::Held HeldOnColumn(const Roles& roles, DescriptorId role, const Relation& 
   }
   const auto own = access.columns.find(column);
   if (own == access.columns.end()) return held;
-  const Roles::Held more = roles.HeldBy(role, OwnerOf(relation), own->second);
+  const Roles::Held more = HeldByList(roles, role, relation, own->second);
   return {held.granted | more.granted, held.grantable | more.grantable};
 }
 
@@ -320,7 +321,9 @@ bool PoliciesHold(const Roles& roles, DescriptorId user, const TableDescriptor& 
   if (!access.row_security || roles.IsSuperuser(user)) return false;
   const RoleDescriptor* const role = roles.Find(user);
   if (role != nullptr && role->bypasses_rows) return false;
-  return access.forced_row_security || !roles.Inherits(user, table.owner);
+  const bool owns = roles.Inherits(user, table.owner) ||
+                    (table.owner == kDatabaseOwnerRole && roles.OwnsPlace(user, table.database_id));
+  return access.forced_row_security || !owns;
 }
 
 }  // namespace steno::sql

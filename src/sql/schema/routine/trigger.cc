@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/binder/routine/check_routine.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/schema/access/privileges.h"
@@ -135,7 +136,9 @@ Task<SqlStatus> FindFunction(const ast::TriggerStatement* create, TriggerDescrip
   const auto acl = access.columns.find(found->oid);
   const bool may =
       acl == access.columns.end() || roles->IsSuperuser(user) ||
-      (roles->HeldBy(user, found->routine().owner, acl->second).granted & privilege::kExecute) != 0;
+      (HeldInDatabase(*roles, found->all->database_id, user, found->routine().owner, acl->second)
+           .granted &
+       privilege::kExecute) != 0;
   if (!may) {
     co_return errors::InsufficientPrivilege("permission denied for function " +
                                             std::string(RoutineName(*found->all)));

@@ -148,12 +148,6 @@ class SameNodeTest(RoleChanges, unittest.TestCase):
         port = cls.enterClassContext(logic_servers.StenoServer()).port
         cls.use(port, port)
 
-    def test_no_role_has_the_name_of_a_keyword(self):
-        self.administer("CREATE ROLE unreserved")
-        for own in ("current_user", "current_role", "session_user"):
-            self.expect("42939", self.root, f'CREATE ROLE "{own}"')
-            self.expect("42939", self.root, f'ALTER ROLE unreserved RENAME TO "{own}"')
-
 
 class OtherNodeTest(RoleChanges, unittest.TestCase):
     @classmethod

@@ -57,6 +57,10 @@ std::unique_ptr<ast::RenameStatement> Rename(ast::ObjectType object, ast::Qualif
   return node;
 }
 
+ast::StatementPtr RenameRole(ast::QualifiedName name, std::string to) {
+  return Rename(ast::ObjectType::kRole, std::move(name), std::move(to));
+}
+
 std::unique_ptr<ast::AlterOwnerStatement> Owner(ast::ObjectType object, ast::QualifiedName name,
                                                 std::string owner) {
   auto node = MakeNode<ast::AlterOwnerStatement>(0);
@@ -134,8 +138,8 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
     for (auto* member : c->members->items) node->roles.push_back(Role(member));
     statement = std::move(node);
   } else if (c->rename != nullptr) {
-    statement =
-        Rename(ast::ObjectType::kRole, Plain(Role(c->role), Pos(c->role)), Word(c->newName));
+    if (c->role->special != nullptr) FailNear(c->role->special);
+    statement = RenameRole(Plain(Role(c->role), Pos(c->role)), Word(c->newName));
   } else {
     auto node = MakeNode<ast::AlterRoleStatement>(0);
     node->name = Role(c->role);
@@ -488,7 +492,7 @@ ast::StatementPtr TreeBuilder::AlterCollation(P::AlterCollationContext* c) {
     return node;
   }
   if (Is(c->change->word, P::K_RENAME)) return Rename(object, Qualified(c->name), Word(c->to));
-  return Owner(object, Qualified(c->name), Word(c->to));
+  return Owner(object, Qualified(c->name), Role(c->to->word));
 }
 
 ast::StatementPtr TreeBuilder::Refresh(P::RefreshStatementContext* c) {

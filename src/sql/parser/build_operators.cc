@@ -136,7 +136,7 @@ ast::StatementPtr TreeBuilder::AlterDefinition(P::AlterDefinitionContext* c, int
     node->op = c->rename != nullptr  ? DefinitionOp::kRename
                : c->owner != nullptr ? DefinitionOp::kOwner
                                      : DefinitionOp::kSetSchema;
-    node->to = Word(c->to);
+    node->to = c->owner != nullptr ? Role(c->to->word) : Word(c->to);
   }
   return node;
 }

@@ -45,7 +45,7 @@ ast::StatementPtr TreeBuilder::AlterPublication(P::AlterPublicationContext* c) {
   node->names.push_back(Word(c->name));
   if (c->change != nullptr) {
     node->op = Is(c->change->word, P::K_RENAME) ? Op::kRename : Op::kOwner;
-    node->to = Word(c->to);
+    node->to = node->op == Op::kOwner ? Role(c->to->word) : Word(c->to);
   } else if (c->objects != nullptr) {
     node->op = Is(c->verb, P::K_ADD) ? Op::kAdd : Is(c->verb, P::K_DROP) ? Op::kRemove : Op::kSet;
     PublishedObjects(c->objects, node.get());
@@ -81,7 +81,7 @@ ast::StatementPtr TreeBuilder::AlterSubscription(P::AlterSubscriptionContext* c)
   node->options = Definitions(c->options);
   if (c->change != nullptr) {
     node->op = Is(c->change->word, P::K_RENAME) ? Op::kRename : Op::kOwner;
-    node->to = Word(c->to);
+    node->to = node->op == Op::kOwner ? Role(c->to->word) : Word(c->to);
   } else if (c->list != nullptr) {
     node->op = Is(c->list->word, P::K_SET)   ? Op::kSetPublications
                : Is(c->list->word, P::K_ADD) ? Op::kAddPublications

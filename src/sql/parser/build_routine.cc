@@ -1,4 +1,5 @@
 // Builds statements about functions and procedures, DO and CALL.
+#include "absl/strings/match.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_builder.h"
 #include "sql/types/errors.h"
@@ -113,6 +114,7 @@ void TreeBuilder::RoutineResult(P::RoutineResultContext* c, ast::CreateRoutineSt
 ast::Names TreeBuilder::RoutineSetting(P::RoutineSettingContext* c) {
   std::string name;
   for (auto* part : c->name->parts) name += (name.empty() ? "" : ".") + Word(part);
+  if (absl::EqualsIgnoreCase(name, "search_path")) name = "search_path";
   if (Is(c->assign, P::K_ZONE)) {
     if (name != "time") FailNear(c->assign);
     name = "timezone";
@@ -212,7 +214,7 @@ ast::StatementPtr TreeBuilder::AlterRoutine(P::AlterRoutineContext* c) {
   }
   node->object = RoutineKindOf(c->kind->word);
   node->routines.push_back(RoutineRef(c->routine));
-  node->to = OptionalWord(c->to);
+  node->to = node->op == Op::kOwner ? Role(c->to->word) : OptionalWord(c->to);
   for (auto* option : c->options) node->options.push_back(RoutineOption(option));
   return node;
 }
@@ -258,7 +260,7 @@ ast::StatementPtr TreeBuilder::GrantOnCode(std::unique_ptr<ast::GrantStatement> 
   CheckCodePrivileges(privileges, object->routines != nullptr);
   for (auto* role : roles->items) {
     ExpectNameAfter(role->group, P::K_GROUP, role->name);
-    grant->roles.push_back(Word(role->name));
+    grant->roles.push_back(Role(role->name->word));
   }
   if (object->routines == nullptr) {
     grant->all_in_schema = object->many != nullptr;

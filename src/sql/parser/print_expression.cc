@@ -1,5 +1,6 @@
 #include "sql/parser/parser.h"
 #include "sql/parser/precedence.h"
+#include "sql/parser/role_keywords.h"
 #include "sql/parser/sql_printer.h"
 #include "sql/parser/visit.h"
 
@@ -102,7 +103,7 @@ void SqlPrinter::Exprs(const ast::ExprList& list) {
 }
 
 void SqlPrinter::Identifier(std::string_view name) {
-  out_ += QuoteIdentifier(name);
+  out_ += ast::IsRoleKeyword(name) ? std::string(name.substr(1)) : QuoteIdentifier(name);
 }
 
 void SqlPrinter::String(std::string_view text) {

@@ -1,6 +1,7 @@
 #include "sql/parser/tree_builder.h"
 
 #include "absl/strings/numbers.h"
+#include "sql/parser/role_keywords.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -120,8 +121,14 @@ ast::Names TreeBuilder::Labels(const std::vector<P::ColLabelContext*>& words) {
   return names;
 }
 
+std::string TreeBuilder::Role(const antlr4::Token* token) {
+  if (Is(token, P::K_SESSION_USER)) return std::string(ast::kSessionUserKeyword);
+  const bool is_current = Is(token, P::K_CURRENT_USER) || Is(token, P::K_CURRENT_ROLE);
+  return is_current ? std::string(ast::kCurrentUserKeyword) : Text(token);
+}
+
 std::string TreeBuilder::Role(P::RoleNameContext* c) {
-  return c->name != nullptr ? Word(c->name) : Text(c->special);
+  return c->name != nullptr ? Word(c->name) : Role(c->special);
 }
 
 ast::Names TreeBuilder::Roles(P::RoleNamesContext* c) {

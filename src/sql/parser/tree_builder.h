@@ -98,6 +98,7 @@ class TreeBuilder {
   std::vector<ast::QualifiedName> QualifiedList(P::QualifiedNamesContext* c);
   ast::Names NameList(P::NameListContext* c);
   static ast::Names Labels(const std::vector<P::ColLabelContext*>& words);
+  static std::string Role(const antlr4::Token* token);
   std::string Role(P::RoleNameContext* c);
   ast::Names Roles(P::RoleNamesContext* c);
   ast::Option MakeOption(const antlr4::Token* name, P::OptionValueContext* value);

@@ -221,6 +221,7 @@ template <typename Base>
 std::string PrintRoot(const Base& base) {
   std::string out;
   NodePrinter::PrintAny(&out, 0, "", base);
+  std::erase(out, '\0');  // see role_keywords.h
   return out;
 }
 

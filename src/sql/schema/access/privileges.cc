@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
+#include "sql/parser/role_keywords.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
 
@@ -67,9 +68,9 @@ Task<SqlResult<RolesPtr>> RolesToChangePlace(DescriptorId place, SchemaContext* 
 SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
                                  const SchemaContext& context) {
   DescriptorId id = context.scope.user;
-  if (name == "session_user") {
+  if (name == ast::kSessionUserKeyword) {
     id = context.session_user;
-  } else if (name != "current_user" && name != "current_role") {
+  } else if (name != ast::kCurrentUserKeyword) {
     const RoleDescriptor* const role = roles.Find(std::string_view(name));
     if (role == nullptr) return errors::UndefinedRole(name);
     id = role->id;

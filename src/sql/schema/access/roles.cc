@@ -31,10 +31,7 @@ bool IsPredefined(std::string_view name) {
 }
 
 SqlStatus CheckName(const std::string& name) {
-  // Statements take these for the session's own roles even if they are quoted, as in a dump.
-  const bool is_keyword =
-      name == "current_user" || name == "current_role" || name == "session_user";
-  if (name != "public" && name != "none" && !is_keyword && !IsPredefined(name)) return {};
+  if (name != "public" && name != "none" && !IsPredefined(name)) return {};
   SqlError reserved = errors::Make("42939", fmt::format("role name \"{}\" is reserved", name));
   if (IsPredefined(name)) reserved.detail = "Role names starting with \"pg_\" are reserved.";
   return reserved;

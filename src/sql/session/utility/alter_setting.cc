@@ -2,6 +2,7 @@
 #include "kv/api/defaults.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/role_rules.h"
+#include "sql/parser/role_keywords.h"
 #include "sql/session/utility/ddl.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/ignored_settings.h"
@@ -15,8 +16,8 @@ using Whom = InitialSettings::Whom;
 
 SqlResult<DescriptorId> FindNamed(const Roles& roles, const std::string& name,
                                   const Settings& settings) {
-  if (name == "current_user" || name == "current_role") return settings.user().id;
-  if (name == "session_user") return settings.session_user().id;
+  if (name == ast::kCurrentUserKeyword) return settings.user().id;
+  if (name == ast::kSessionUserKeyword) return settings.session_user().id;
   if (const RoleDescriptor* const role = roles.Find(std::string_view(name))) return role->id;
   return errors::Make("42704", "role \"" + name + "\" does not exist");
 }

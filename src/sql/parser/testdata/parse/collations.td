@@ -15,7 +15,7 @@ ALTER COLLATION c OWNER TO CURRENT_USER;
 ALTER COLLATION s.c RENAME TO d;
 ALTER COLLATION c SET SCHEMA s
 ----
-alter-owner object=collation name=c owner='current_user'
+alter-owner object=collation name=c owner='CURRENT_USER'
 rename object=collation relation=collation name=s.c to='d'
 set-schema object=collation name=c schema='s'
 

@@ -3,7 +3,7 @@
 parse
 GRANT ALL PRIVILEGES ON PROCEDURE p, s.q(int) TO GROUP a, user, CURRENT_USER GRANTED BY GROUP b
 ----
-routine op=grant object=procedure roles=a."user"."current_user"
+routine op=grant object=procedure roles=a."user"."CURRENT_USER"
   routine name=p any
   routine name=s.q argument=integer
 

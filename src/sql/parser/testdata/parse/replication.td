@@ -87,7 +87,7 @@ publication op=add names=p schemas=s
 publication op=set names=p
   table name=a
 publication op=rename names=p to='q'
-publication op=owner names=p to='session_user'
+publication op=owner names=p to='SESSION_USER'
 
 parse
 DROP PUBLICATION p CASCADE; COMMENT ON PUBLICATION p IS 'x'

@@ -550,7 +550,7 @@ ALTER PROCEDURE p OWNER TO CURRENT_USER;
 ALTER AGGREGATE a(*) RENAME TO all;
 ALTER ROUTINE r RESET a ROWS 5
 ----
-routine op=owner object=procedure to='current_user'
+routine op=owner object=procedure to='CURRENT_USER'
   routine name=p any
 routine op=rename object=aggregate to='all'
   routine name=a

@@ -11,6 +11,7 @@
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
+#include "sql/expr/system/identity_value.h"
 #include "sql/parser/parser.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"
@@ -126,7 +127,12 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
   if (text.empty()) return MakeNull(column.type);
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
   BindContext context = ContextOfStored(view);
-  return BindDefaultWith(&context, *parsed, column);
+  ASSIGN_OR_RETURN(ExprPtr value, BindDefaultWith(&context, *parsed, column));
+  if (column.identity == 0) return value;
+  return Rewrite(value, [](const ExprPtr& node) -> ExprPtr {
+    if (node->kind != ExprKind::kFunction || !node->function->calls_host) return nullptr;
+    return MakeFunction(IdentityValueFunction(), node->type, node->args);
+  });
 }
 
 SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table,

@@ -117,7 +117,7 @@ struct SequenceCall {
   uint32_t sequence = 0;
   int64_t value = 0;
   bool is_called = true;
-  uint32_t reader = 0;  // of kReadValue and kReadCalled: whose privileges count; 0: the user's
+  uint32_t reader = 0;  // of kNext and the reads: whose privileges count; 0: the user's
   friend bool operator==(const SequenceCall&, const SequenceCall&) = default;
 };
 

@@ -307,7 +307,7 @@ SequenceValue& SessionSequences::OwnValue(const SequenceDescriptor& sequence) {
 }
 
 // Sees to it that so many values are ready, or all that the sequence has.
-Task<SqlStatus> SessionSequences::Reserve(DescriptorId id, int64_t count) {
+Task<SqlStatus> SessionSequences::Reserve(DescriptorId id, int64_t count, DescriptorId reader) {
   std::function<Task<Sequences::Answer<Sequences::Runs>>(KnownSequence)> take =
       [&](KnownSequence known) -> Task<Sequences::Answer<Sequences::Runs>> {
     const int64_t missing = count - CountOf(held_[id].ready) - CountOf(held_[id].again);
@@ -319,7 +319,7 @@ Task<SqlStatus> SessionSequences::Reserve(DescriptorId id, int64_t count) {
     return sequences_.Next(std::move(known), wanted);
   };
   CO_ASSIGN_OR_RETURN(const Sequences::Runs runs,
-                      co_await Ask<Sequences::Runs>(id, "nextval()", std::move(take)));
+                      co_await Ask<Sequences::Runs>(id, "nextval()", std::move(take), reader));
   std::deque<SequenceRun>& ready = held_[id].ready;
   ready.insert(ready.end(), runs.begin(), runs.end());
   co_return SqlStatus();
@@ -420,11 +420,14 @@ Task<SqlStatus> SessionSequences::Run(std::span<const SequenceCall> calls,
         std::find_if(calls.begin() + static_cast<ptrdiff_t>(i), calls.end(), looks) -
         calls.begin());
     std::map<DescriptorId, int64_t> counts;
+    std::map<DescriptorId, DescriptorId> readers;  // 0 if any call needs the user's privileges
     for (size_t k = i; k < end; ++k) {
-      if (moves_on(calls[k])) ++counts[calls[k].sequence];
+      if (!moves_on(calls[k])) continue;
+      const bool is_first = ++counts[calls[k].sequence] == 1;
+      if (is_first || calls[k].reader == 0) readers[calls[k].sequence] = calls[k].reader;
     }
     for (const auto& [id, count] : counts) {
-      SqlStatus reserved = co_await Reserve(id, count);
+      SqlStatus reserved = co_await Reserve(id, count, readers[id]);
       CO_RETURN_IF_ERROR(reserved);
     }
     const size_t stop = end == i ? i + 1 : end;

@@ -189,7 +189,7 @@ class SessionSequences {
 
   // The value of a temporary sequence, which is the session's alone.
   SequenceValue& OwnValue(const SequenceDescriptor& sequence);
-  Task<SqlStatus> Reserve(DescriptorId id, int64_t count);
+  Task<SqlStatus> Reserve(DescriptorId id, int64_t count, DescriptorId reader);
   // Calls `ask` until the sequence is as it was known to be.
   template <typename T>
   Task<SqlResult<T>> Ask(DescriptorId id, std::string_view change,

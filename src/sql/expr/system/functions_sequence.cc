@@ -4,6 +4,7 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/given_rows.h"
 #include "sql/expr/host_calls.h"
+#include "sql/expr/system/identity_value.h"
 #include "sql/expr/system/snapshot_id.h"
 #include "sql/types/errors.h"
 
@@ -25,6 +26,10 @@ template <SequenceKind kind>
 Datum AskSequence(CallFrame& f) {
   const auto reader = static_cast<uint32_t>(f.size > 1 ? f.arg(1).as_int() : 0);
   return Ask(f, {.kind = kind, .sequence = SequenceOf(f), .reader = reader});
+}
+Datum NextIdentityValue(CallFrame& f) {
+  constexpr uint32_t kRoot = 10;  // kRootRoleId, which this layer cannot include
+  return Ask(f, {.kind = SequenceKind::kNext, .sequence = SequenceOf(f), .reader = kRoot});
 }
 Datum LastValue(CallFrame& f) {
   return Ask(f, {.kind = SequenceKind::kLast});
@@ -77,6 +82,11 @@ FunctionDef SequenceFn(std::string_view name, std::vector<TypeId> params, TypeId
 }
 
 }  // namespace
+
+const FunctionDef* IdentityValueFunction() {
+  static const FunctionDef def = SequenceFn("nextval", {kRegClass}, kInt8, NextIdentityValue);
+  return &def;
+}
 
 const FunctionDef* SequenceValueFunction() {
   static const FunctionDef def = SequenceFn("steno_sequence_value", {kRegClass, kOid}, kInt8,

@@ -10,14 +10,28 @@
 namespace steno::sql {
 namespace {
 
+Task<SqlResult<bool>> MayInsertInto(DescriptorId table, DescriptorId user, RolesPtr roles,
+                                    kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const auto found,
+                      co_await Catalog::ReadDescriptor(txn, table, /*lock=*/false));
+  const auto relation = found.has_value() ? RelationOf(*found) : std::nullopt;
+  if (!relation.has_value()) co_return false;
+  CO_ASSIGN_OR_RETURN(const RelationAccess access, co_await ReadRelationAccess(txn, table));
+  const Privileges held = HeldOnRelation(*roles, user, *relation, access).granted;
+  co_return (held & privilege::kInsert) != 0;
+}
+
+// The caller reports it if `found` is no sequence.
 Task<SqlStatus> CheckSequencePrivilege(Catalog* catalog, DescriptorId user,
-                                       CatalogView::Loaded loaded, std::string_view change,
-                                       kv::Txn* txn) {
+                                       const SqlResult<CatalogView::Loaded>* found,
+                                       std::string_view change, kv::Txn* txn) {
+  if (!found->has_value()) co_return SqlStatus();
+  const CatalogView::Loaded& loaded = **found;
+  if (!loaded.relation.has_value()) co_return SqlStatus();
   const Relation& relation = *loaded.relation;
   const SequencePtr sequence = AsSequence(relation);
-  // Who may insert into a table may have the next value of its identity column.
-  if (user == kRootRoleId || (sequence->identity && change == "nextval()")) co_return SqlStatus();
-  // Nor does its owner wait for a read of the roles, while nobody has taken anything from him.
+  if (sequence == nullptr || user == kRootRoleId) co_return SqlStatus();
+  // The owner need not wait for a read of the roles while nothing has been revoked.
   const bool as_it_was = loaded.access == nullptr || !loaded.access->acl.has_value();
   if (sequence->owner == user && as_it_was) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await catalog->LoadRoles(txn));
@@ -28,6 +42,11 @@ Task<SqlStatus> CheckSequencePrivilege(Catalog* catalog, DescriptorId user,
   if (change == "setval()") enough = privilege::kUpdate;
   if ((HeldOnRelation(*roles, user, relation, access).granted & enough) != 0) {
     co_return SqlStatus();
+  }
+  if (sequence->identity && change == "nextval()") {
+    CO_ASSIGN_OR_RETURN(const bool inserts,
+                        co_await MayInsertInto(sequence->owner_table, user, roles, txn));
+    if (inserts) co_return SqlStatus();
   }
   co_return errors::InsufficientPrivilege("permission denied for sequence " + sequence->name);
 }
@@ -49,18 +68,17 @@ Task<SqlResult<KnownSequence>> FindSequence(const SessionServices* services,
     txn = beside.get();
   }
   auto loaded = co_await services->catalog->LoadRelation(txn, id);
-  // What changes it proves that it is as it was known to be; what only looks does so here.
-  if (change.empty() && loaded.has_value() && user != kRootRoleId) {
+  SqlStatus allowed =
+      co_await CheckSequencePrivilege(services->catalog, user, &loaded, change, txn);
+  // Only a change of the value checks that the cached descriptor is current.
+  if ((change.empty() || !allowed.has_value()) && loaded.has_value() && user != kRootRoleId) {
     kv::Key key = kv::keys::Descriptor(id);
     const auto newest = co_await txn->Get(std::move(key), kv::GetOptions());
     if (newest.has_value() && newest->version != loaded->version) {
       services->catalog->Forget(id);
       loaded = co_await services->catalog->LoadRelation(txn, id);
+      allowed = co_await CheckSequencePrivilege(services->catalog, user, &loaded, change, txn);
     }
-  }
-  SqlStatus allowed;
-  if (loaded.has_value() && loaded->relation.has_value() && AsSequence(*loaded->relation)) {
-    allowed = co_await CheckSequencePrivilege(services->catalog, user, *loaded, change, txn);
   }
   if (beside != nullptr) co_await beside->Rollback();
   CO_RETURN_IF_ERROR(loaded);

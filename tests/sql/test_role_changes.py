@@ -134,6 +134,46 @@ class RoleChanges:
         self.administer("ALTER ROLE demoted NOSUPERUSER")
         self.expect(DENIED, demoted, "ALTER ROLE demoted SET lo_compat_privileges = on")
 
+    def test_set_config_follows_memberships(self):
+        self.administer("""
+            CREATE USER guest; CREATE ROLE staff; CREATE TABLE memo AS SELECT 7 AS n; CREATE SEQUENCE ticket;
+            GRANT ALL ON memo, ticket TO staff;
+            CREATE FUNCTION read_memo() RETURNS int LANGUAGE plpgsql AS $$DECLARE result int; BEGIN
+                PERFORM set_config('role', 'staff', true); result := (TABLE memo);
+                PERFORM set_config('role', 'none', true); RETURN result; END$$""")
+        guest = self.log_in("guest")
+        for sql, allowed in (
+                ("SELECT set_config('role', 'staff', true), set_config('role', 'none', true)",
+                 ["staff", "none"]),
+                ("SELECT set_config('role', 'staff', true), nextval('ticket')", ["staff", "1"]),
+                ("SELECT read_memo()", ["7"])):
+            self.administer("GRANT staff TO guest")
+            self.expect(allowed, guest, sql)
+            self.administer("REVOKE staff FROM guest")
+            self.expect(DENIED, guest, sql)
+        self.expect(["1"], self.root, "SELECT last_value FROM ticket")
+
+    def test_sequences_need_a_privilege(self):
+        self.administer("""
+            CREATE USER clerk; CREATE TABLE bill (id int GENERATED ALWAYS AS IDENTITY);
+            CREATE VIEW new_bill AS TABLE bill; GRANT INSERT ON new_bill TO clerk""")
+        clerk = self.log_in("clerk")
+        self.expect([], clerk, "INSERT INTO new_bill DEFAULT VALUES")
+        self.expect(DENIED, clerk, "SELECT nextval('bill_id_seq')")
+        self.administer("GRANT USAGE ON bill_id_seq TO clerk")
+        self.expect(["2"], clerk, "SELECT nextval('bill_id_seq')")
+
+    def test_role_with_the_name_of_a_keyword(self):
+        self.administer("CREATE SCHEMA passed; CREATE FUNCTION passed() RETURNS int RETURN 1")
+        for own in ("current_user", "current_role", "session_user"):
+            self.administer(f'CREATE ROLE "{own}"')
+            for written, owner in ((f'"{own}"', own), (own, "root")):
+                self.expect([owner, owner], self.root, f"""
+                    ALTER SCHEMA passed OWNER TO {written}; ALTER FUNCTION passed OWNER TO {written};
+                    SELECT pg_get_userbyid(nspowner), pg_get_userbyid(proowner) FROM pg_namespace, pg_proc
+                    WHERE nspname = 'passed' AND proname = 'passed'""")
+            self.administer(f'ALTER ROLE "{own}" RENAME TO renamed; DROP ROLE renamed')
+
 
 class PostgresTest(RoleChanges, unittest.TestCase):
     @classmethod

@@ -257,6 +257,7 @@ Task<SqlStatus> RoutineRunner::FinishCursorsBefore(CompiledRoutine* definer) {
 Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
   if (depth_ >= kDepthMax) co_return TooDeep();
+  if (!state_.identity().is_verified()) CO_RETURN_IF_ERROR(co_await state_.identity().Verify());
   const Routine& routine = compiled->routine;
   if (auditor_.enabled() && compiled->all != nullptr) {
     CO_RETURN_IF_ERROR(co_await auditor_.RecordCall(compiled->all, routine.oid));
@@ -264,9 +265,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   // A volatile function sees the rows that its caller has changed so far.
   OpenWriters& writers = state_.txn().writers();
   const bool is_volatile = routine.volatility == 'v';
-  if (is_volatile && compiled->uses_tables) {
-    CO_RETURN_IF_ERROR(co_await writers.Flush());
-  }
+  if (is_volatile && compiled->uses_tables) CO_RETURN_IF_ERROR(co_await writers.Flush());
   std::optional<OpenWriters::Seal> seal;
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
   std::optional<WithoutSnapshot> sees_all_writes;

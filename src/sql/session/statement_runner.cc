@@ -56,6 +56,30 @@ Task<Outcome> StatementRunner::Dispatch(StatementRow row, const StatementCall* c
   return CheckAndDispatch(row, call);
 }
 
+Task<Outcome> StatementRunner::VerifyAndDispatch(const StatementCall* call) {
+  CO_RETURN_IF_ERROR(co_await state_.identity().Verify());
+  co_return co_await Dispatch(RowOf(*call), call);
+}
+
+Task<Outcome> StatementRunner::VerifyOutcome(Outcome outcome, ResultBuffer* out) {
+  Identity& identity = state_.identity();
+  SqlStatus verified;
+  if (!identity.is_verified()) verified = co_await identity.VerifyFinally();
+  if (identity.has_refusal()) {
+    const SqlResult<bool> is_allowed = co_await identity.RecheckRefusal();
+    if (!is_allowed.has_value()) {
+      verified = is_allowed.error();
+    } else if (*is_allowed && !outcome.has_value() && txn_.has_kv()) {
+      // It is retried like a statement with a stale plan.
+      txn_.BeginKvIfNeeded()->Note(
+          {.kind = kv::ErrorKind::kGuardFailed, .message = "the roles have changed"});
+    }
+  }
+  if (verified.has_value() || !outcome.has_value()) co_return outcome;
+  out->TakeLastTag();
+  co_return verified.error();
+}
+
 Task<Outcome> StatementRunner::AuditAndDispatch(StatementRow row, const StatementCall* call) {
   const absl::Cleanup end = [this] { auditor_.End(); };
   CO_RETURN_IF_ERROR(co_await auditor_.Begin(call, row.tag));
@@ -103,12 +127,8 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
 
   state_.client_format().Hold(true);
   std::get<SessionCatalog*>(parts_)->Unload();
-  if (outcome.has_value() && !state_.identity().is_verified()) {
-    const SqlStatus verified = co_await state_.identity().Verify();
-    if (!verified.has_value()) {
-      call.out->TakeLastTag();
-      outcome = verified.error();
-    }
+  if (!state_.identity().is_verified() || state_.identity().has_refusal()) {
+    outcome = co_await VerifyOutcome(std::move(outcome), call.out);
   }
   // The client of a simple query is told the columns of each attempt.
   if (call.simple) call.statement->described = false;

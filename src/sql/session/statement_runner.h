@@ -20,12 +20,15 @@ class StatementRunner final : public NestedRunner {
   // as it is, for TxnDriver to decide.
   Task<Outcome> Run(StatementCall call);
   Task<Outcome> RunNested(const StatementCall* call) override {
-    return Dispatch(RowOf(*call), call);
+    return state_.identity().is_verified() ? Dispatch(RowOf(*call), call) : VerifyAndDispatch(call);
   }
 
  private:
   SqlStatus CheckRules(const StatementRow& row, const StatementCall& call) const;
   Task<Outcome> Dispatch(StatementRow row, const StatementCall* call);
+  Task<Outcome> VerifyAndDispatch(const StatementCall* call);
+  // Checks what a statement has decided by the cached roles.
+  Task<Outcome> VerifyOutcome(Outcome outcome, ResultBuffer* out);
   Task<Outcome> AuditAndDispatch(StatementRow row, const StatementCall* call);
   Task<Outcome> CheckAndDispatch(StatementRow row, const StatementCall* call);
 

@@ -4,12 +4,17 @@
 
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
+#include "sql/session/state/identity.h"
 
 namespace steno::sql {
 
 Execution::Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings settings,
-                     FunctionHost* session, std::shared_ptr<const LoadedCatalog> catalog)
-    : plan_(std::move(plan)), catalog_(std::move(catalog)), settings_(settings) {
+                     FunctionHost* session, Identity* identity,
+                     std::shared_ptr<const LoadedCatalog> catalog)
+    : identity_(*identity),
+      plan_(std::move(plan)),
+      catalog_(std::move(catalog)),
+      settings_(settings) {
   eval_.parameters = std::move(parameters);
   eval_.settings = &settings_;
   eval_.session = session;
@@ -24,6 +29,7 @@ Execution::Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings
 
 Task<SqlStatus> Execution::Open() {
   SqlResult<CursorPtr> cursor = co_await OpenPlan(plan_.get(), &context_);
+  if (!identity_.is_verified()) CO_RETURN_IF_ERROR(co_await identity_.Verify());
   CO_RETURN_IF_ERROR(cursor);
   cursor_ = *std::move(cursor);
   co_return co_await Pause();
@@ -41,6 +47,8 @@ Task<SqlResult<bool>> Execution::Pull(int64_t max_rows, Batch* out) {
   if (view_ != nullptr) context_.txn->UseView(view_);
   cursor_->Want(max_rows);
   SqlResult<bool> more = co_await cursor_->Next(out);
+  // Policies may test current_user, and an error can show a row too.
+  if (!identity_.is_verified()) CO_RETURN_IF_ERROR(co_await identity_.Verify());
   CO_RETURN_IF_ERROR(more);
   ended_ = !*more;
   if (eval_.sleep_micros > 0) {

@@ -17,10 +17,13 @@
 
 namespace steno::sql {
 
+class Identity;
+
 class Execution {
  public:
   Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings settings,
-            FunctionHost* session, std::shared_ptr<const LoadedCatalog> catalog);
+            FunctionHost* session, Identity* identity,
+            std::shared_ptr<const LoadedCatalog> catalog);
   Execution(const Execution&) = delete;
 
   ExecContext& context() { return context_; }
@@ -72,6 +75,7 @@ class Execution {
   void Detach();
   Task<SqlStatus> Pause();
 
+  Identity& identity_;
   const PlanPtr plan_;
   const std::shared_ptr<const LoadedCatalog> catalog_;
   const FormatSettings settings_;

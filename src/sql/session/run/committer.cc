@@ -64,6 +64,10 @@ Task<SqlStatus> Committer::Prepare() {
 
 Task<SqlStatus> Committer::Commit() {
   SqlStatus status = co_await Prepare();
+  if (!state_.identity().is_verified()) {
+    SqlStatus verified = co_await state_.identity().VerifyFinally();
+    if (status.has_value()) status = std::move(verified);
+  }
   if (status.has_value()) {
     const WaitScope wait(&state_.activity(), Activity::Wait::kCommit);
     status = co_await txn_.Commit();

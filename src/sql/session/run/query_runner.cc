@@ -207,8 +207,9 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   }
   if (plan->server_topics != 0)
     CO_RETURN_IF_ERROR(co_await inspector_.Refresh(plan->server_topics));
-  auto execution = std::make_unique<Execution>(std::move(plan), std::move(parameters),
-                                               state_.format(), state_.host(), std::move(catalog));
+  auto execution =
+      std::make_unique<Execution>(std::move(plan), std::move(parameters), state_.format(),
+                                  state_.host(), &state_.identity(), std::move(catalog));
   ExecContext& context = execution->context();
   state_.PrepareExec(&context);
   execution->set_view(txn_.view());

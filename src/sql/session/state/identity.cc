@@ -48,8 +48,7 @@ bool Identity::FollowCachedRoles() {
 }
 
 void Identity::Follow(RolesPtr roles) {
-  // Verify has yet to compare what the statement has assumed with the current roles.
-  if (roles == followed_ || !is_verified_) return;
+  if (roles == followed_) return;
   followed_ = std::move(roles);
   settings_.UpdateRoles([this](DescriptorId role) {
     return Settings::Actor{{role, followed_->IsSuperuser(role)}, followed_->NameOf(role)};
@@ -116,46 +115,58 @@ SqlResult<Settings::Role> Identity::FindRole(std::string_view setting, const std
         uncommitted_ != nullptr && uncommitted_->Find(std::string_view(name)) != nullptr;
     roles = is_own ? uncommitted_ : CachedRoles();
   }
-  const RoleDescriptor* const role = roles->Find(std::string_view(name));
-  if (role == nullptr) {
-    return errors::InvalidParameterValue("role \"" + name + "\" does not exist");
-  }
-  RETURN_IF_ERROR(CheckRole(*roles, setting, role->id));
   const DescriptorId own = setting == "role" ? settings_.session_user().id : settings_.login_id();
-  if (!is_current && role->id != own) RequireVerification();
-  return Settings::Role{role->id, role->superuser};
+  Claim claim{.user = own, .setting = std::string(setting), .role_name = name};
+  if (const SqlStatus allowed = CheckClaim(*roles, claim); !allowed.has_value()) {
+    if (!is_current) refused_ = std::move(claim);
+    return allowed.error();
+  }
+  const RoleDescriptor& role = *roles->Find(std::string_view(name));
+  claim.role = role.id;
+  if (!is_current && role.id != own) claims_.insert(std::move(claim));
+  return Settings::Role{role.id, role.superuser};
 }
 
-SqlStatus Identity::CheckRole(const Roles& roles, std::string_view setting,
-                              DescriptorId role) const {
-  const bool is_role = setting == "role";
-  const DescriptorId own = is_role ? settings_.session_user().id : settings_.login_id();
-  if (role == own) return {};
-  if (roles.Find(role) == nullptr) {
-    return errors::InvalidParameterValue("role \"" + settings_.user_name() + "\" does not exist");
+void Identity::ClaimSuperuser(const std::string& setting) {
+  const DescriptorId user = settings_.user().id;
+  if (user != kRootRoleId) claims_.insert({.user = user, .setting = setting});
+}
+
+SqlStatus Identity::CheckClaim(const Roles& roles, const Claim& claim) {
+  if (!claim.role_name.has_value()) {
+    if (roles.IsSuperuser(claim.user)) return {};
+    return errors::InsufficientPrivilege(
+        fmt::format("permission denied to set parameter \"{}\"", claim.setting));
   }
-  if (is_role ? roles.MayBecome(own, role) : roles.IsSuperuser(own)) return {};
+  const RoleDescriptor* const role = roles.Find(std::string_view(*claim.role_name));
+  if (role == nullptr || (claim.role != 0 && role->id != claim.role)) {
+    return errors::InvalidParameterValue("role \"" + *claim.role_name + "\" does not exist");
+  }
+  if (role->id == claim.user) return {};
+  const bool is_role = claim.setting == "role";
+  if (is_role ? roles.MayBecome(claim.user, role->id) : roles.IsSuperuser(claim.user)) return {};
   return errors::InsufficientPrivilege(fmt::format("permission denied to set {} \"{}\"",
                                                    is_role ? "role" : "session authorization",
-                                                   roles.NameOf(role)));
-}
-
-SqlStatus Identity::CheckCurrentRoles(const Roles& roles) const {
-  RETURN_IF_ERROR(CheckRole(roles, "session_authorization", settings_.session_user().id));
-  RETURN_IF_ERROR(CheckRole(roles, "role", settings_.user().id));
-  if (settings_.user().superuser && !roles.IsSuperuser(settings_.user().id)) {
-    return errors::InsufficientPrivilege("role \"" + settings_.user_name() +
-                                         "\" is no superuser any more");
-  }
-  return {};
+                                                   role->name));
 }
 
 Task<SqlStatus> Identity::Verify() {
-  CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await LoadRoles());
-  is_verified_ = true;
-  SqlStatus verified = CheckCurrentRoles(*roles);
-  Follow(std::move(roles));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await LoadRoles());
+  for (const Claim& claim : claims_) CO_RETURN_IF_ERROR(CheckClaim(*roles, claim));
+  claims_.clear();
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> Identity::VerifyFinally() {
+  SqlStatus verified = co_await Verify();
+  claims_.clear();
   co_return verified;
+}
+
+Task<SqlResult<bool>> Identity::RecheckRefusal() {
+  const std::optional<Claim> refused = std::exchange(refused_, std::nullopt);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await LoadRoles());
+  co_return refused.has_value() && CheckClaim(*roles, *refused).has_value();
 }
 
 }  // namespace steno::sql

@@ -3,6 +3,8 @@
 // Thread-compatible.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,19 +36,38 @@ class Identity {
   Task<SqlResult<Settings::Actor>> FindActor(DescriptorId role);
 
   // Implements Settings::FindRole. It cannot wait, so it uses the roles that set_current_roles has
-  // provided, or else the cached ones. In that case Verify must follow the statement.
+  // provided, or else the cached ones. That is a claim, which Verify has to confirm.
   SqlResult<Settings::Role> FindRole(std::string_view setting, const std::string& name);
   void set_current_roles(RolesPtr roles) { current_roles_ = std::move(roles); }
 
-  bool is_verified() const { return is_verified_; }
-  void RequireVerification() { is_verified_ = false; }
-  // Checks against the current roles that the session may be who it has become. 22023, 42501.
+  // The user has changed a setting that only superusers may change.
+  void ClaimSuperuser(const std::string& setting);
+
+  // Until it is, no function, statement or host call may begin, no row may be returned, and nothing
+  // may commit: the statement could go back to its own role before it ends.
+  bool is_verified() const { return claims_.empty(); }
+  // Checks the claims against the current roles. 22023, 42501. A false claim stays, so that
+  // catching the error gains nothing.
   Task<SqlStatus> Verify();
+  // Also drops the claims. After a failure, the caller must fail the transaction.
+  Task<SqlStatus> VerifyFinally();
+
+  // Whether FindRole has refused a role by the cached roles.
+  bool has_refusal() const { return refused_.has_value(); }
+  // Forgets that refusal, and returns whether the current roles allow what was refused.
+  Task<SqlResult<bool>> RecheckRefusal();
 
  private:
-  // 42501 unless `setting` may be set to the role.
-  SqlStatus CheckRole(const Roles& roles, std::string_view setting, DescriptorId role) const;
-  SqlStatus CheckCurrentRoles(const Roles& roles) const;
+  // Says that `user` may change `setting`.
+  struct Claim {
+    DescriptorId user = 0;
+    std::string setting;
+    std::optional<std::string> role_name = std::nullopt;  // none: a setting of superusers
+    DescriptorId role = 0;                                // that had the name; 0: unknown
+    friend auto operator<=>(const Claim&, const Claim&) = default;
+  };
+
+  static SqlStatus CheckClaim(const Roles& roles, const Claim& claim);
   SqlStatus CheckNotReplaced(const Roles& roles) const;
   void Follow(RolesPtr roles);
 
@@ -57,7 +78,8 @@ class Identity {
   RolesPtr followed_;         // that the settings agree with
   RolesPtr uncommitted_;      // with the transaction's own changes, if LoadRoles has read them
   RolesPtr current_roles_;
-  bool is_verified_ = true;
+  std::set<Claim> claims_;
+  std::optional<Claim> refused_;
 };
 
 }  // namespace steno::sql

@@ -142,6 +142,7 @@ Task<void> SessionCalls::Close() {
 
 Task<SqlStatus> SessionCalls::Run(std::span<const HostCall> calls,
                                   std::vector<SqlResult<int64_t>>* answers) {
+  if (!identity_->is_verified()) CO_RETURN_IF_ERROR(co_await identity_->Verify());
   for (size_t i = 0; i < calls.size();) {
     if (!std::holds_alternative<SequenceCall>(calls[i])) {
       SqlResult<int64_t> answer = co_await Dispatch(calls[i]);

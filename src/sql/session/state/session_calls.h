@@ -10,6 +10,7 @@
 #include "sql/coordination/coordination.h"
 #include "sql/exec/calls/host_call_tape.h"
 #include "sql/services/advisory_locks.h"
+#include "sql/session/state/identity.h"
 #include "sql/session/state/session_large_objects.h"
 #include "sql/session/state/transaction.h"
 
@@ -22,13 +23,14 @@ class SessionCalls final : public HostCallSource {
  public:
   // All outlive it. `warn` tells the client.
   SessionCalls(SessionSequences* sequences, SessionLocks* locks, SessionCoordination* coordination,
-               Transaction* transaction, SessionLargeObjects large_objects,
+               Transaction* transaction, Identity* identity, SessionLargeObjects large_objects,
                std::function<void(SqlError)> warn,
                std::function<std::shared_ptr<ReplicationSession>()> new_replication)
       : sequences_(sequences),
         locks_(locks),
         coordination_(coordination),
         transaction_(transaction),
+        identity_(identity),
         large_objects_(large_objects),
         warn_(std::move(warn)),
         new_replication_(std::move(new_replication)) {}
@@ -54,6 +56,7 @@ class SessionCalls final : public HostCallSource {
   SessionLocks* const locks_;
   SessionCoordination* const coordination_;
   Transaction* const transaction_;
+  Identity* const identity_;
   SessionLargeObjects large_objects_;
   const std::function<void(SqlError)> warn_;
   const std::function<std::shared_ptr<ReplicationSession>()> new_replication_;

@@ -110,7 +110,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
                      .notifications = services->notifications,
                      .advisory_locks = &locks_}),
       calls_(
-          &sequences_, &locks_, &coordination_, &txn_,
+          &sequences_, &locks_, &coordination_, &txn_, &identity_,
           SessionLargeObjects(services, &settings_, &txn_, &identity_, database_.id),
           [this](SqlError warning) { notices_.Warn(std::move(warning)); },
           std::move(callbacks.new_replication)),
@@ -194,7 +194,7 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
   const SettingDefinition* const setting = FindSettingDefinition(name);
   const bool privileged =
       setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
-  if (privileged && settings_.user().id != kRootRoleId) identity_.RequireVerification();
+  if (privileged && settings_.user().superuser) identity_.ClaimSuperuser(setting->name);
   if (IsHiddenBy(function_path_, name)) {
     ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));
     SetFunctionPath(std::move(text));

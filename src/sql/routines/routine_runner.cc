@@ -13,6 +13,7 @@
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/settings/acting_role.h"
 #include "sql/settings/audit_settings.h"
+#include "sql/settings/set_clauses.h"
 #include "sql/settings/settings_table.h"
 #include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
@@ -57,6 +58,10 @@ bool SetsAuditing(const Routine& routine) {
   });
 }
 
+bool NamesUser(const std::optional<FunctionPath>& path) {
+  return path.has_value() && path->text.find("$user") != std::string::npos;
+}
+
 // See kRunAsOwner.
 bool IsConfined(const Routine& routine, const Settings& settings) {
   return routine.owner != kRootRoleId && settings.user().superuser &&
@@ -77,20 +82,10 @@ SqlStatus CheckMayRunGivenSql(const RoutineDescriptor& all, const Settings& sett
 // Any role can write an audit setting into a SET clause, so the function's owner must be allowed to
 // change it. The caller need not be.
 SqlStatus SetForRoutine(const std::string& name, const std::string& value,
-                        const Settings::Actor& owner, Settings* settings) {
+                        const Settings::Actor& owner, Settings* settings, SetClauses* clauses) {
   std::optional<ActingRole> acting;
   if (IsAuditSetting(CanonicalSettingName(name))) acting.emplace(settings, owner);
-  return settings->Set(name, value, /*local=*/true);
-}
-
-void UndoSetClauses(const std::vector<std::pair<std::string, std::string>>& before,
-                    const Settings::Actor& owner, Settings* settings) {
-  for (const auto& [name, value] : before) {
-    // A plain SET in the function outlasts it.
-    if (!settings->IsLocal(CanonicalSettingName(name))) continue;
-    // It was valid before.
-    if (!SetForRoutine(name, value, owner, settings).has_value()) continue;
-  }
+  return clauses->Apply(name, value);
 }
 
 }  // namespace
@@ -284,8 +279,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (routine.security_definer || owner.restricted) definer.emplace(&state_.settings(), owner);
   const auto acting_path = state_.function_path();
   const LoadedCatalogPtr catalog = state_.names();
-  std::vector<std::pair<std::string, std::string>> before;
-  bool has_path = false;
+  SetClauses clauses(&state_.settings());
+  bool has_path = definer.has_value() && NamesUser(acting_path);
+  if (has_path) state_.SetFunctionPath(acting_path->text);
   SqlStatus set;
   for (const auto& [name, value] : routine.settings) {
     if (name == "search_path") {
@@ -294,11 +290,10 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
       continue;
     }
     if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
-    before.emplace_back(name, state_.settings().Show(name).value_or(""));
-    set = SetForRoutine(name, value, owner, &state_.settings());
+    set = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
     if (!set.has_value()) break;
   }
-  if (!before.empty()) state_.RefreshFormat();
+  if (!clauses.empty()) state_.RefreshFormat();
   ++depth_;
   committing_ += out->may_commit ? 1 : 0;
   SqlStatus run = set;
@@ -313,12 +308,12 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
     SqlStatus handed_over = cursors_.HandOver(run.has_value());
     if (run.has_value()) run = std::move(handed_over);
   }
-  UndoSetClauses(before, owner, &state_.settings());
+  clauses.Undo();
   // Names print as the caller's path has them.
   const bool other_path = has_path && state_.function_path() != acting_path;
   if (other_path) state_.set_names(catalog);
   definer.reset();  // undoes the settings of a restricted function
-  if (!before.empty() || other_path || owner.restricted) state_.RefreshFormat();
+  if (!clauses.empty() || other_path || owner.restricted) state_.RefreshFormat();
   if (has_path) state_.function_path() = acting_path;
   co_return run;
 }

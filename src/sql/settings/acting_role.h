@@ -1,7 +1,7 @@
 // ActingRole: the only way to make a session act as another role than the one it has chosen.
 //
 // While it lives, Settings::user() returns that role, so plans, definitions and all other privilege
-// checks follow it, and SET ROLE is refused.
+// checks follow it, as does "$user", and SET ROLE is refused.
 //
 //   SECURITY DEFINER function       the function's owner
 //   action of a foreign key         the owner of the referencing table
@@ -29,10 +29,12 @@ class ActingRole {
         undoes_settings_(actor_.restricted) {
     actor_.restricted = actor_.restricted || settings_.restricted();
     outer_ = std::exchange(settings_.actor_, &actor_);
+    settings_.search_path_ = PathForUser(settings_.written_path_, settings_.user_name());
   }
   ~ActingRole() {
     if (undoes_settings_) settings_.RollbackTo(mark_);
     settings_.actor_ = outer_;
+    settings_.search_path_ = PathForUser(settings_.written_path_, settings_.user_name());
   }
   ActingRole(const ActingRole&) = delete;
 

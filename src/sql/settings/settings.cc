@@ -171,6 +171,10 @@ IntervalStyle IntervalStyleOf(std::string_view value) {
   return value == "iso_8601" ? IntervalStyle::kIso8601 : IntervalStyle::kPostgres;
 }
 
+std::string CustomName(std::string_view name) {
+  return absl::AsciiStrToLower(std::string(name));
+}
+
 bool IsIdentity(std::string_view name) {
   return name == "role" || name == "session_authorization";
 }
@@ -240,6 +244,11 @@ std::string JoinNames(const std::vector<std::string>& names) {
     text += name.empty() ? "\"\"" : QuoteIdentifier(name);
   }
   return text;
+}
+
+std::vector<std::string> PathForUser(std::vector<std::string> path, const std::string& user) {
+  std::ranges::replace(path, std::string("$user"), user);
+  return path;
 }
 
 Settings::Settings(std::string user, const kv::ClusterSettings* cluster) : cluster_(cluster) {
@@ -336,7 +345,7 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
   const SettingDefinition* setting = FindSettingDefinition(name);
   if (setting == nullptr) {
     if (name.find('.') == std::string_view::npos) return errors::UndefinedSetting(name);
-    return std::pair(std::string(name), std::string(value));
+    return std::pair(CustomName(name), std::string(value));
   }
   if (!startup || setting->context == SettingDefinition::Context::kInternal ||
       setting->cluster != nullptr) {
@@ -405,9 +414,11 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   const SettingDefinition* setting = FindSettingDefinition(name);
   if (setting == nullptr) {
     if (name.find('.') == std::string_view::npos) return errors::UndefinedSetting(name);
-    MakeKnown(std::string(name));
-    Put(true, std::string(name), std::nullopt);
-    Put(false, std::string(name), std::nullopt);
+    const std::string custom = CustomName(name);
+    if (local) return Set(custom, startup_.contains(custom) ? startup_.at(custom) : "", true);
+    MakeKnown(custom);
+    Put(true, custom, std::nullopt);
+    Put(false, custom, std::nullopt);
     return {};
   }
   RETURN_IF_ERROR(CheckChangeable(*setting));
@@ -550,10 +561,8 @@ void Settings::Apply(const std::string& name) {
   if (value == nullptr) return;
   reported_changed_ = reported_changed_ || IsReported(name);
   if (name == "search_path") {
-    search_path_.clear();
-    for (std::string& schema : SplitNames(*value).value_or(std::vector<std::string>())) {
-      search_path_.push_back(schema == "$user" ? user_name_ : std::move(schema));
-    }
+    written_path_ = SplitNames(*value).value_or(std::vector<std::string>());
+    search_path_ = PathForUser(written_path_, user_name());
     ++plan_epoch_;
   } else if (IsIdentity(name)) {
     TakeIdentity();
@@ -616,7 +625,7 @@ bool Settings::ShowsNotice(std::string_view severity) const {
 std::optional<std::string> Settings::Show(std::string_view name) const {
   const SettingDefinition* setting = FindSettingDefinition(name);
   if (setting != nullptr) return ShowSetting(*setting, ValueOf(*setting));
-  const std::string* value = Find(std::string(name));
+  const std::string* value = Find(CustomName(name));
   return value == nullptr ? std::nullopt : std::optional(*value);
 }
 

@@ -139,6 +139,7 @@ class Settings {
  private:
   friend class ActingRole;
   friend class CarriedSettings;
+  friend class SetClauses;
   using Values = std::map<std::string, std::string>;  // by canonical name
   struct Change {
     bool local;
@@ -202,6 +203,7 @@ class Settings {
   std::string default_isolation_;
   kv::Isolation isolation_ = kv::Isolation::kSerializable;
   std::string min_messages_ = "notice";
+  std::vector<std::string> written_path_;  // with "$user"
   std::vector<std::string> search_path_;
   uint64_t plan_epoch_ = 0;
 };
@@ -211,5 +213,8 @@ bool IsOfTransaction(std::string_view name);
 
 // Names of search_path and its kin as one text, quoted where needed.
 std::string JoinNames(const std::vector<std::string>& names);
+
+// Replaces "$user" in a search path.
+std::vector<std::string> PathForUser(std::vector<std::string> path, const std::string& user);
 
 }  // namespace steno::sql

@@ -1,5 +1,6 @@
 #include "sql/catalog/access/initial_settings.h"
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
@@ -29,7 +30,10 @@ InitialSettings::Values InitialSettings::For(DescriptorId role, DescriptorId dat
   for (const Whom& whom : {Whom{0, 0}, Whom{0, database}, Whom{role, 0}, Whom{role, database}}) {
     const auto it = all.find(whom);
     if (it == all.end()) continue;
-    for (const auto& [name, value] : it->second) values[name] = value;
+    for (const auto& [name, value] : it->second) {
+      // The names of custom settings are stored as written, but their case does not count.
+      values[name.find('.') == std::string::npos ? name : absl::AsciiStrToLower(name)] = value;
+    }
   }
   return values;
 }

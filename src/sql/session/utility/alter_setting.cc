@@ -1,4 +1,5 @@
 // ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
+#include "absl/strings/match.h"
 #include "kv/api/defaults.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/role_rules.h"
@@ -41,10 +42,14 @@ SqlStatus CheckMayAlter(const Whom& whom, const ast::AlterSettingStatement& alte
   return errors::InsufficientPrivilege("must be owner of database " + alter.database);
 }
 
+void EraseSpellings(const std::string& name, std::map<std::string, std::string>* values) {
+  std::erase_if(*values, [&](const auto& one) { return absl::EqualsIgnoreCase(one.first, name); });
+}
+
 SqlStatus RemoveInitial(const std::string& name, std::map<std::string, std::string>* values,
                         const Settings& settings) {
   RETURN_IF_ERROR(settings.CheckMayReset(name, values->contains(name)));
-  values->erase(name);
+  EraseSpellings(name, values);
   if (name != kv::kDefaultsName) return {};
   for (const kv::NamedDefault& one : kv::kNamedDefaults) {
     values->erase(std::string(one.setting->name));
@@ -83,6 +88,7 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
   if (std::optional<SqlError> warning = WarningIfIgnored(name, text)) {
     state->notices().Send(state->notices().client(), "WARNING", *warning);
   }
+  EraseSpellings(name, values);
   (*values)[name] = text;
   return {};
 }

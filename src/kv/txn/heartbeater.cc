@@ -13,13 +13,11 @@ void Heartbeater::Touch(const kv::TxnMeta& txn, const std::vector<kv::Key>& keys
   {
     absl::MutexLock lock(&mu_);
     auto [it, added] = txns_.try_emplace(txn.id);
-    if (added) it->second.meta = txn;
-    const int64_t now_ns = clock_->MonotonicNs();
-    if (!added) {
-      int64_t& longest = it->second.longest_silence_ns;
-      longest = std::max(longest, now_ns - it->second.last_ns);
+    // A later request does not replace a heartbeat: it may reach only some ranges with locks.
+    if (added) {
+      it->second.meta = txn;
+      it->second.last_ns = clock_->MonotonicNs();
     }
-    it->second.last_ns = now_ns;
     for (const kv::Key& key : keys) it->second.locks.Add(kv::Span::Point(key));
     start = !std::exchange(running_, true);
   }
@@ -85,7 +83,11 @@ Task<void> Heartbeater::Beat(kv::TxnMeta meta, std::vector<kv::Span> locks) {
   const auto it = txns_.find(id);
   if (it == txns_.end()) co_return;
   it->second.under_way = false;
-  if (response.ok()) it->second.last_ns = clock_->MonotonicNs();
+  if (!response.ok()) co_return;
+  Vouched& txn = it->second;
+  const int64_t now_ns = clock_->MonotonicNs();
+  txn.longest_silence_ns = std::max(txn.longest_silence_ns, now_ns - txn.last_ns);
+  txn.last_ns = now_ns;
 }
 
 }  // namespace steno::txn

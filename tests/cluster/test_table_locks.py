@@ -70,6 +70,17 @@ class TableLocksTest(unittest.TestCase):
                     return answer.split()
         raise AssertionError(answer)
 
+    def test_repeatable_read_notices_a_row_lock_that_a_split_has_dropped(self) -> None:
+        lock = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT id FROM t WHERE id = {} FOR UPDATE NOWAIT"
+        for row, work in ((3, "UPDATE t SET n = 1 WHERE id = 1"), (2, "SELECT 1")):
+            with c.Client(self.cluster.nodes[0]) as first, c.Client(self.cluster.nodes[1]) as second:
+                first.run(lock.format(row))
+                self.cluster.sql(f"ALTER TABLE t SPLIT AT VALUES ({row})")
+                first.run("SELECT count(*) FROM t")
+                second.run(lock.format(row) + f"; INSERT INTO t VALUES ({row + 10}, 0); COMMIT")
+                # The savepoint rules out a replay.
+                self.assertIn("40001", first.run(f"SAVEPOINT s; {work}; COMMIT"))
+
     def test_a_large_update_at_read_committed_gets_past_a_writer(self) -> None:
         self.cluster.sql("INSERT INTO t SELECT i, 0 FROM generate_series(4, 120000) i")
         writers = Writers(self.cluster.nodes[1:2], spread=120000)

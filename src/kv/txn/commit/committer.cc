@@ -245,7 +245,7 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
     co_return co_await SendCommit(std::move(batch), present_at);
   }
   // Ranges cannot split under its span intents, so this comes first. But a new range has none of
-  // the locks that a READ COMMITTED transaction has to prove.
+  // the locks that a transaction at a weaker level has to prove.
   if (std::get<kv::CommitRequest>(batch.requests[0]).held.since.empty()) {
     co_await SplitAhead(context_->loads, writes.get(), txn_.given_up());
   }
@@ -278,7 +278,8 @@ Task<KvResult<bool>> Committer::ProveLocks() {
   if (!sender_.deferred().rows().empty()) co_return co_await sender_.deferred().Run();
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
   // What one statement has read is of one moment, whatever it has locked.
-  if (!read_committed || views_.count() == 1) co_return true;
+  if (read_committed && views_.count() == 1) co_return true;
+  if (!txn_.is_weak() || !locks_.MustProveLocks()) co_return true;
   // Beyond the limit, rows were read without the locks that were asked for.
   if (locks_.held().full() && txn_.locks_asked() > 0)
     CO_RETURN_IF_ERROR(co_await views_.ProveAll(views_.highest_read()));
@@ -287,8 +288,13 @@ Task<KvResult<bool>> Committer::ProveLocks() {
   batch.txn = views_.Meta();
   batch.txn.read_ts = std::max(views_.highest_read(), context_->clock->Now());
   batch.txn.uncertainty_limit = batch.txn.read_ts;
+  kv::HeldKeys held = locks_.KeysToProve();
+  // A snapshot stays valid if the schema changes later.
+  std::erase_if(held.keys, [&](const kv::Guard& guard) {
+    return !read_committed && locks_.held().keys().at(guard.key).lock == LockStrength::kNone;
+  });
   batch.requests.emplace_back(
-      kv::RefreshRequest{.spans = {}, .from = batch.txn.read_ts, .held = locks_.KeysToProve()});
+      kv::RefreshRequest{.spans = {}, .from = batch.txn.read_ts, .held = std::move(held)});
   const RoutedResponse response = co_await context_->router->Send(batch);
   if (response.ok() || co_await LockAgain(&batch)) co_return true;
   co_return ToError(response.refusal());

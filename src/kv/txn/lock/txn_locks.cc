@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "kv/api/cluster_features.h"
+#include "kv/api/keys.h"
 #include "kv/api/lock_modes.h"
 #include "kv/txn/lock/deadlock_watch.h"
 
@@ -283,9 +284,21 @@ std::vector<kv::Key> TxnLocks::TakePresent() {
   return keys;
 }
 
+bool TxnLocks::MustProveLocks() const {
+  if (txn_.options().isolation == kv::Isolation::kReadCommitted) return true;
+  // The commits of these validate the reads that they rely on.
+  if (txn_.options().background || held_.full()) return false;
+  // A write to the row makes a second holder of its lock fail.
+  return std::ranges::any_of(held_.keys(), [this](const auto& entry) {
+    const LockStrength lock = entry.second.lock;
+    return lock != LockStrength::kNone && !kv::IsOfTable(lock) &&
+           entry.first.starts_with(kv::keys::kTablePrefix) &&
+           txn_.writes().Find(entry.first) == nullptr;
+  });
+}
+
 kv::HeldKeys TxnLocks::KeysToProve() const {
-  const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
-  kv::HeldKeys held = held_.ToProve(read_committed);
+  kv::HeldKeys held = held_.ToProve(MustProveLocks());
   // Older than any lease.
   if (!held.since.empty() && context_->heartbeater->WasSilent(txn_.id())) held.since = Timestamp(1);
   return held;

@@ -69,6 +69,8 @@ class TxnLocks {
   // The guard was proven in the view.
   void NoteGuard(ReadView* view, const kv::Guard& guard);
   kv::HeldKeys KeysToProve() const;
+  // At the weaker levels: whether the locks must have lasted, and not only the versions.
+  bool MustProveLocks() const;
   // The key was read for its presence alone.
   void NotePresent(const kv::Key& key, kv::Timestamp read_ts);
   // Whether a read that finds the key absent contradicts one that found it present. The commit

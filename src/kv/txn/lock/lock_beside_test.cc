@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <utility>
 #include <variant>
 
 #include "kv/txn/store_gateways_test_util.h"
@@ -45,6 +46,25 @@ TEST(LockBeside, IsGivenBackWhereTheTransactionHasFailedMeanwhile) {
     return beside ? 300 * kNsPerMs : 0;
   };
   all.Run(FailWhileItLocks(&all));
+}
+
+Task<void> UseOneTableAndLockAnother(kv::Db* db, kv::Key used, kv::Key locked, int* deadlocks) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({});
+  co_await txn->LockBeside(std::move(used), kv::LockStrength::kTableAccessShare);
+  co_await Sleep(100 * kNsPerMs);
+  const auto got =
+      co_await txn->Get(std::move(locked), {.lock = kv::LockStrength::kTableAccessExclusive});
+  if (!got.has_value() && got.error().kind == kv::ErrorKind::kDeadlock) ++*deadlocks;
+  co_await txn->Rollback();
+  co_await Sleep(100 * kNsPerMs);
+}
+
+TEST(LockBeside, TakesPartInDeadlocksAcrossRanges) {
+  StoreGateways all("m");
+  int deadlocks = 0;
+  all.Spawn(UseOneTableAndLockAnother(&all.db(11), "a", "z", &deadlocks));
+  all.Run(UseOneTableAndLockAnother(&all.db(12), "z", "a", &deadlocks));
+  EXPECT_EQ(deadlocks, 1);
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ Task<void> SendUnlock(Router* router, kv::TxnId txn, std::vector<kv::KeyModes> k
 }  // namespace
 
 void TxnLocks::BeginWait(const std::vector<kv::Key>& keys) {
-  context_->deadlocks->Asks(txn_.id(), keys, answered_);
+  context_->deadlocks->Asks(txn_.id(), keys, answered_ || claims_table_);
 }
 
 void TxnLocks::NotePresent(const kv::Key& key, kv::Timestamp read_ts) {
@@ -137,6 +137,7 @@ kv::GetOptions TxnLocks::WithRoomForPresence(kv::GetOptions options, size_t keys
 void TxnLocks::LogLock(const kv::Key& key, const kv::GetOptions& options) {
   if (options.lock != LockStrength::kNone) {
     log_.Add(key, options.lock);
+    claims_table_ |= kv::LocksConflict(options.lock, LockStrength::kTableRowExclusive);
     const bool writes =
         options.lock == LockStrength::kExclusive || options.lock == LockStrength::kKeyExclusive;
     if (writes) txn_.reservations().NoteWrite(key);

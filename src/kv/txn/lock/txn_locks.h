@@ -97,7 +97,10 @@ class TxnLocks {
   HeldKeys held_;
   LockedRows locked_rows_;
   LockLog log_;
+  UnloggedLocks unlogged_;
   bool answered_ = false;  // an answer has come to a request for locks
+  // It may wait for locks that LockBeside took, whose holders do not look for deadlocks.
+  bool claims_table_ = false;
   bool has_marks_ = false;
   // The log's place just before the first mark since the last LogGuards, if there is one.
   std::optional<uint64_t> before_mark_;

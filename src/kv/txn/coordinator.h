@@ -72,7 +72,7 @@ class Coordinator final : public kv::Txn {
   void ValidateReadsIn(kv::Span rows) override { views_.ValidateReadsIn(std::move(rows)); }
   Task<void> StopWaiting() override { return locks_.StopWaiting(); }
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
-    return txn_.LockBeside(std::move(key), lock);
+    return locks_.LockBeside(std::move(key), lock);
   }
   Task<kv::KvResult<kv::Timestamp>> FixReadTime() override { return views_.FixReadTime(); }
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "kv/api/table_lock_mark.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plan/foreign_keys.h"
@@ -71,12 +73,30 @@ bool AnyChange(const PlannedStatement& plan, Ask ask) {
          });
 }
 
-// kNone: there is none.
-LockStrength StrongestOf(kv::LockSet modes) {
-  for (auto i = static_cast<uint8_t>(kStrongest); i >= static_cast<uint8_t>(kWeakest); --i) {
-    if ((modes & kv::SetOf(static_cast<LockStrength>(i))) != 0) return static_cast<LockStrength>(i);
+bool LocksRowsOf(const PhysicalNode* node, DescriptorId table) {
+  if (node == nullptr) return false;
+  if (node->kind == PhysicalKind::kScan) {
+    const auto& scan = As<ScanNode>(*node);
+    if (scan.lock.strength != LockStrength::kNone && StoresRowsOf(table, *scan.table)) return true;
+  } else if (node->kind == PhysicalKind::kLockRows) {
+    for (const LockRowsNode::Target& target : As<LockRowsNode>(*node).targets) {
+      if (StoresRowsOf(table, *target.table)) return true;
+    }
   }
-  return LockStrength::kNone;
+  return std::ranges::any_of(
+      node->inputs, [table](const PhysicalPtr& input) { return LocksRowsOf(input.get(), table); });
+}
+
+bool LocksRowsOf(const PlannedStatement& plan, DescriptorId table) {
+  const auto locks = [table](const auto& part) { return LocksRowsOf(part.plan.get(), table); };
+  return LocksRowsOf(plan.root.get(), table) || std::ranges::any_of(plan.ctes, locks) ||
+         std::ranges::any_of(plan.init_plans, locks);
+}
+
+DescriptorId TableOfLockKey(kv::KeyView key) {
+  uint64_t table = 0;
+  key.remove_prefix(1);
+  return DecodeUint64(&key, &table) ? static_cast<DescriptorId>(table) : 0;
 }
 
 bool IsRelation(DescriptorId id) {
@@ -104,7 +124,8 @@ LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table) {
                            change.table->partition_of != 0 || change.table->tree != nullptr;
                        return LooksInto(change, table) || (has_bounds && is_partitioned);
                      });
-  return locks ? LockStrength::kTableRowShare : LockStrength::kTableAccessShare;
+  return locks || LocksRowsOf(plan, table) ? LockStrength::kTableRowShare
+                                           : LockStrength::kTableAccessShare;
 }
 
 bool MustLast(const PlannedStatement& plan, const Dependency& dependency) {
@@ -153,14 +174,24 @@ TableUses::Mark TableUses::Save() const {
   return {plans_, modes_};
 }
 
-void TableUses::Rewind(Mark mark) {
+void TableUses::Rewind(Mark mark, kv::Txn* txn, const kv::LockMark* locks) {
+  bool ends_claims = false;
   {
     absl::MutexLock lock(&mu_);
     plans_ = std::move(mark.plans);
-    if (modes_ == mark.modes) return;
-    modes_ = mark.modes;
+    ends_claims = modes_ != mark.modes;
+    if (ends_claims) modes_ = mark.modes;
   }
-  locks_.EndClaims(process_, mark.modes);
+  if (locks != nullptr) {
+    kv::TableLockMark with_tables;
+    with_tables.requested = locks;
+    with_tables.modes_in_use = [this](kv::KeyView key) {
+      const absl::MutexLock lock(&mu_);
+      return ModesOn(TableOfLockKey(key));
+    };
+    txn->ReleaseLocksSince(with_tables);
+  }
+  if (ends_claims) locks_.EndClaims(process_, mark.modes);
 }
 
 bool TableUses::Has(DescriptorId table, kv::LockSet modes) const {
@@ -194,13 +225,12 @@ std::vector<TableClaim> TableUses::List() const {
   return list;
 }
 
-std::pair<std::shared_ptr<kv::Txn>, LockStrength> TableUses::Against(
-    const TableClaim& claim) const {
+std::pair<std::shared_ptr<kv::Txn>, kv::LockSet> TableUses::Against(const TableClaim& claim) const {
   absl::MutexLock lock(&mu_);
   if (txn_ == nullptr || claim.process == process_) return {};
-  const LockStrength mode = StrongestOf(ModesOn(claim.table) & kv::ConflictsOf(claim.mode));
-  if (mode == LockStrength::kNone) return {};
-  return {txn_, mode};
+  const auto modes = static_cast<kv::LockSet>(ModesOn(claim.table) & kv::ConflictsOf(claim.mode));
+  if (modes == 0) return {};
+  return {txn_, modes};
 }
 
 void TableLocks::Add(std::shared_ptr<TableUses> uses) {
@@ -343,8 +373,13 @@ Task<void> TableLocks::LockForUsers(std::vector<TableClaim> claims) {
     absl::MutexLock lock(&mu_);
     for (const TableClaim& claim : claims) {
       for (const auto& [process, session] : sessions_) {
-        auto [txn, mode] = session->Against(claim);
-        if (txn != nullptr) uses.push_back({std::move(txn), TableLockKey(claim.table), mode});
+        // All modes, because a rollback to a savepoint may release the strongest.
+        const auto [txn, modes] = session->Against(claim);
+        for (auto i = static_cast<uint8_t>(kWeakest); i <= static_cast<uint8_t>(kStrongest); ++i) {
+          const auto mode = static_cast<LockStrength>(i);
+          if ((modes & kv::SetOf(mode)) != 0)
+            uses.push_back({txn, TableLockKey(claim.table), mode});
+        }
       }
     }
   }

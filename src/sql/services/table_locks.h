@@ -70,19 +70,20 @@ class TableUses {
   // The KV transaction has ended.
   void End() ABSL_LOCKS_EXCLUDED(mu_);
 
-  // For savepoints. Rewind ends the uses and claims that came after Save.
+  // For savepoints. Rewind ends the uses and claims that came after Save. It also releases their
+  // locks in `txn`, and the row locks since `locks`, unless that is null.
   struct Mark {
     std::vector<PlanPtr> plans;
     std::map<DescriptorId, kv::LockSet> modes;
   };
   Mark Save() const ABSL_LOCKS_EXCLUDED(mu_);
-  void Rewind(Mark mark) ABSL_LOCKS_EXCLUDED(mu_);
+  void Rewind(Mark mark, kv::Txn* txn, const kv::LockMark* locks) ABSL_LOCKS_EXCLUDED(mu_);
 
   // Whether it was noted in one of the modes, other than by a plan.
   bool Has(DescriptorId table, kv::LockSet modes) const ABSL_LOCKS_EXCLUDED(mu_);
   std::vector<TableClaim> List() const ABSL_LOCKS_EXCLUDED(mu_);
-  // The transaction, if it uses the table in modes that conflict; and the strongest of these.
-  std::pair<std::shared_ptr<kv::Txn>, kv::LockStrength> Against(const TableClaim& claim) const
+  // The transaction, if it uses the table in modes that conflict; and these modes.
+  std::pair<std::shared_ptr<kv::Txn>, kv::LockSet> Against(const TableClaim& claim) const
       ABSL_LOCKS_EXCLUDED(mu_);
   int32_t process() const { return process_; }
 

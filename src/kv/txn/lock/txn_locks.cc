@@ -65,6 +65,11 @@ void TxnLocks::MayLock(const std::vector<Key>& keys) {
   txn_.KeepLocksAlive(views_.Meta(), keys);
 }
 
+Task<void> TxnLocks::LockBeside(Key key, LockStrength lock) {
+  unlogged_.Add(key, lock);
+  return txn_.LockBeside(std::move(key), lock);
+}
+
 bool TxnLocks::GivenUp(const std::vector<Key>& locks) {
   if (!txn_.ended()) return false;
   // They may have been granted after the rollback came.
@@ -243,7 +248,8 @@ kv::LockMarkPtr TxnLocks::MarkLocks() {
 
 void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
   if (txn_.ended() || txn_.failed() || !context_->features->Has(kv::Feature::kPlacement)) return;
-  const auto& then = static_cast<const LocksAt&>(mark);
+  const auto* const tables = dynamic_cast<const kv::TableLockMark*>(&mark);
+  const auto& then = static_cast<const LocksAt&>(tables != nullptr ? *tables->requested : mark);
   views_.CutBackKept(then.kept);
   if (views_.checks() != nullptr && then.checks.has_value()) {
     views_.checks()->recent.Clear();
@@ -257,8 +263,13 @@ void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
       if (undone.mode == LockStrength::kKeyShare) present_.erase(undone.key);
     }
     if (undone.mode == LockStrength::kNone) continue;
-    keys.push_back({std::move(undone.key), kv::SetOf(undone.mode)});
+    if (tables != nullptr && kv::IsOfTable(undone.mode)) {
+      unlogged_.Add(undone.key, undone.mode);
+    } else {
+      keys.push_back({std::move(undone.key), kv::SetOf(undone.mode)});
+    }
   }
+  if (tables != nullptr) unlogged_.TakeUnused(*tables, &keys);
   if (keys.empty() || !txn_.may_hold_locks()) return;
   locked_rows_.Clear();
   const Promise<bool> done;

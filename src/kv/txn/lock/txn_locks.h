@@ -13,6 +13,7 @@
 #include "kv/txn/lock/held_keys.h"
 #include "kv/txn/lock/lock_log.h"
 #include "kv/txn/lock/locked_rows.h"
+#include "kv/txn/lock/unlogged_locks.h"
 #include "kv/txn/read/read_views.h"
 
 namespace steno::txn {
@@ -46,6 +47,8 @@ class TxnLocks {
   void LogLock(const kv::Key& key, const kv::GetOptions& options);
   // Notes that a request may lock these keys, and keeps the locks alive.
   void MayLock(const std::vector<kv::Key>& keys);
+  // See kv::Txn. Thread-safe.
+  Task<void> LockBeside(kv::Key key, kv::LockStrength lock);
   // The releases in flight, which a request for locks must not overtake.
   std::vector<Future<bool>> TakeReleases() { return std::exchange(releases_, {}); }
   // Tells deadlock detection that a request for these keys is sent.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "kv/api/cluster_formats.h"
@@ -118,15 +119,19 @@ Task<SqlStatus> SessionTables::WaitForClaimed(const PlannedStatement* plan,
                                               std::set<DescriptorId>* locked) {
   if (txn_.reads_past()) co_return SqlStatus();
   // The written table first: a schema change, too, locks it before those that it refers to.
-  std::vector<std::pair<LockStrength, DescriptorId>> wanted;
+  // Likewise, a partitioned table comes before its partitions.
+  std::vector<std::tuple<LockStrength, bool, DescriptorId>> wanted;
   for (const TableClaim& claim : services_.table_locks->ClaimsOfOthers(uses_->process())) {
     const LockStrength mode = ModeOf(*plan, claim.table);
     if (kv::LocksConflict(claim.mode, mode) && locked->insert(claim.table).second) {
-      wanted.emplace_back(mode, claim.table);
+      const auto used =
+          std::ranges::lower_bound(plan->dependencies, claim.table, {}, &Dependency::id);
+      wanted.emplace_back(mode, used->kind == Dependency::Kind::kPartitionedTable, claim.table);
     }
   }
   std::ranges::sort(wanted, std::greater());
-  for (const auto& [mode, table] : wanted) CO_RETURN_IF_ERROR(co_await WaitFor(table, mode));
+  for (const auto& [mode, is_partitioned, table] : wanted)
+    CO_RETURN_IF_ERROR(co_await WaitFor(table, mode));
   co_return SqlStatus();
 }
 
@@ -190,7 +195,10 @@ Task<SqlStatus> SessionTables::Lock(const TableDescriptor* table, LockStrength m
     SqlStatus claimed = co_await Claim(table->id, mode);
     CO_RETURN_IF_ERROR(claimed);
   }
-  if (strong || services_.table_locks->any()) {
+  // A claim that comes after the second look finds the note.
+  if (!strong && !IsClaimedAgainst(table->id, mode)) uses_->Note(txn->shared(), table->id, mode);
+  const bool asks = strong || IsClaimedAgainst(table->id, mode);
+  if (asks) {
     kv::Key key = TableLockKey(table->id);
     const auto got = co_await txn->Get(std::move(key), {.lock = mode, .wait = wait});
     if (!got.has_value() && got.error().kind == kv::ErrorKind::kLockNotAvailable) {
@@ -206,7 +214,7 @@ Task<SqlStatus> SessionTables::Lock(const TableDescriptor* table, LockStrength m
     const auto fixed = co_await txn->FixReadTime();
     if (!fixed.has_value()) co_return FromKvError(fixed.error());
   }
-  if (!strong) co_return SqlStatus();
+  if (!asks) co_return SqlStatus();
   // Should the lock get lost with its range's leader, two who had it cannot both commit.
   if (kv::LocksConflict(mode, mode)) txn->Delete(TableLockKey(table->id));
   kv::Span kept;
@@ -325,7 +333,10 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
              IsKnownToHaveFormat(tables_.services_.cluster_settings,
                                  kv::ClusterFormat::kPlacement)) {
     locks.max = kStatementLocksFactor * large;
-    if (locks_before_ == nullptr) locks_before_ = txn->MarkLocks();
+    if (locks_before_ == nullptr) {
+      locks_before_ = txn->MarkLocks();
+      uses_before_ = tables_.uses_->Save();
+    }
   }
   co_return SqlStatus();
 }
@@ -338,7 +349,7 @@ void SessionTables::LargeChange::End(bool failed) {
   const bool is_too_much = locks.asked > locks.max || retried_locks_ > kRetriedLocksFactor * large;
   if (failed && is_too_much && !needs_table_ && locks_before_ != nullptr) {
     // Writers that wait for these rows would keep the table from us.
-    txn->ReleaseLocksSince(*locks_before_);
+    tables_.uses_->Rewind(uses_before_, txn, locks_before_.get());
     needs_table_ = true;
   }
   Attempts& attempts = tables_.attempts_;

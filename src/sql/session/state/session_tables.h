@@ -56,6 +56,7 @@ class SessionTables final : public TableLocker {
     const void* const statement_;
     SessionTxn::RowLocks outer_;
     kv::LockMarkPtr locks_before_;  // the first attempt, because attempts keep their locks
+    TableUses::Mark uses_before_;
     int64_t retried_locks_ = 0;
     bool needs_table_ = false;
   };

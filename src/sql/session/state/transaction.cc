@@ -448,8 +448,7 @@ void Transaction::RollbackTo(size_t level) {
   const SavepointState& savepoint = savepoints_.back();
   kv_->ForgetError();
   kv_->RollbackTo(savepoint.token);
-  if (savepoint.row_locks != nullptr) kv_->ReleaseLocksSince(*savepoint.row_locks);
-  parts_.table_uses->Rewind(savepoint.table_locks);
+  parts_.table_uses->Rewind(savepoint.table_locks, kv_.get(), savepoint.row_locks.get());
   parts_.locks->RestoreCounts(savepoint.advisory_locks);
   settings_->RollbackTo(savepoint.settings_mark);
   const SchemaChanges& then = savepoint.changes;

@@ -50,8 +50,12 @@ Task<SqlResult<PlanPtr>> PlanCopyTo(const ast::CopyStatement* copy, DescriptorId
     return {};
   };
   std::function<bool()> is_told = [] { return true; };
-  SqlStatus bound = co_await catalog->Bind(std::move(bind), std::move(is_told));
-  CO_RETURN_IF_ERROR(bound);
+  CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
+  const SessionTxn* const kv = state->txn().BeginKvIfNeeded();
+  const int64_t requests = kv->costs().requests;
+  CO_RETURN_IF_ERROR(co_await state->tables().Use(plan));
+  // It may have waited for a schema change.
+  if (kv->costs().requests != requests) CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
   catalog->AddGuards(dependencies);
   if (!plan->returns_rows) {
     co_return errors::FeatureNotSupported("COPY query must have a RETURNING clause");

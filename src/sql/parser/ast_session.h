@@ -159,7 +159,8 @@ struct VacuumStatement final : StatementNode<StatementKind::kVacuum> {
 };
 
 struct LockTableStatement final : StatementNode<StatementKind::kLockTable> {
-  std::vector<QualifiedName> tables;
+  using Table = TruncateStatement::Table;
+  std::vector<Table> tables;
   std::string mode = "access exclusive";
   bool nowait = false;
 };

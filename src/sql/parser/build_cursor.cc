@@ -136,8 +136,8 @@ ast::StatementPtr TreeBuilder::Vacuum(P::VacuumStatementContext* c) {
 ast::StatementPtr TreeBuilder::Lock(P::LockStatementContext* c) {
   auto node = MakeNode<ast::LockTableStatement>(Pos(c));
   for (auto* item : c->tables) {
-    bool only = false;
-    node->tables.push_back(Relation(item, &only));
+    ast::LockTableStatement::Table& table = node->tables.emplace_back();
+    table.name = Relation(item, &table.only);
   }
   node->nowait = c->nowait != nullptr;
   if (c->words.empty()) return node;

@@ -286,7 +286,10 @@ void SqlPrinter::Node(const ast::VacuumStatement& n) {
 
 void SqlPrinter::Node(const ast::LockTableStatement& n) {
   out_ += "LOCK TABLE ";
-  NameList(n.tables);
+  Join(n.tables, [this](const ast::LockTableStatement::Table& table) {
+    AddIf(table.only, "ONLY ");
+    Name(table.name);
+  });
   Add(" IN ", n.mode, " MODE", n.nowait ? " NOWAIT" : "");
 }
 

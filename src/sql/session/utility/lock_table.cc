@@ -46,6 +46,21 @@ SqlStatus CheckMayLock(const Relation& relation, LockStrength mode, DescriptorId
                                        " " + NameOf(relation));
 }
 
+// The privilege on a partitioned table covers its partitions.
+SqlStatus AddWithPartitions(const TablePtr& table, CatalogView* catalog,
+                            std::vector<TablePtr>* tables) {
+  tables->push_back(table);
+  SqlStatus status;
+  // It goes on after a failure, so that the view loads all missing partitions in one round.
+  for (const Partition& partition : table->partitioning.partitions) {
+    const SqlResult<TablePtr> below = catalog->FindTable(partition.id);
+    SqlStatus added =
+        below.has_value() ? AddWithPartitions(*below, catalog, tables) : SqlStatus(below.error());
+    if (status.has_value()) status = std::move(added);
+  }
+  return status;
+}
+
 // Adds the relation to `tables`, or for a view the tables below it.
 SqlStatus AddTablesToLock(const Relation& relation, LockStrength mode, DescriptorId user,
                           CatalogView* catalog,
@@ -53,7 +68,8 @@ SqlStatus AddTablesToLock(const Relation& relation, LockStrength mode, Descripto
                           std::vector<TablePtr>* tables) {
   if (!seen->emplace(IdOf(relation), user).second) return {};
   RETURN_IF_ERROR(CheckMayLock(relation, mode, user, catalog));
-  if (TablePtr table = AsTable(relation)) tables->push_back(std::move(table));
+  if (const TablePtr table = AsTable(relation))
+    RETURN_IF_ERROR(AddWithPartitions(table, catalog, tables));
   const ViewPtr view = AsView(relation);
   if (view == nullptr || view->id < kFirstUserId) return {};
   const DescriptorId reader =
@@ -76,21 +92,31 @@ Task<SqlStatus> RunLockTable(const ast::LockTableStatement* lock, const Statemen
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     found_tables.clear();
     std::set<std::pair<DescriptorId, DescriptorId>> seen;
-    for (const ast::QualifiedName& name : lock->tables) {
+    for (const auto& [name, only] : lock->tables) {
       ASSIGN_OR_RETURN(const Relation relation,
                        view->FindRelation(name.catalog, name.schema, name.name));
+      if (only && AsTable(relation) != nullptr) {
+        RETURN_IF_ERROR(CheckMayLock(relation, mode, view->scope().user, view));
+        found_tables.push_back(AsTable(relation));
+        continue;
+      }
       RETURN_IF_ERROR(
           AddTablesToLock(relation, mode, view->scope().user, view, &seen, &found_tables));
     }
     return {};
   };
-  SqlStatus found = co_await catalog->Bind(std::move(bind), [] { return true; });
-  CO_RETURN_IF_ERROR(found);
   const kv::WaitPolicy wait = lock->nowait ? kv::WaitPolicy::kError : kv::WaitPolicy::kBlock;
-  for (const TablePtr& table : found_tables) {
-    if (table->is_virtual || IsTemporary(table->id)) continue;
-    SqlStatus locked = co_await tables->Lock(table.get(), mode, wait);
-    CO_RETURN_IF_ERROR(locked);
+  const std::function<bool()> is_told = [] { return true; };
+  // The previous holder may have given a name to another table, or a table new storage.
+  std::set<std::pair<DescriptorId, uint32_t>> locked;
+  for (bool has_locked = true; std::exchange(has_locked, false);) {
+    CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
+    for (const TablePtr& table : found_tables) {
+      if (table->is_virtual || IsTemporary(table->id)) continue;
+      if (!locked.emplace(table->id, table->primary().id).second) continue;
+      CO_RETURN_IF_ERROR(co_await tables->Lock(table.get(), mode, wait));
+      has_locked = true;
+    }
   }
   co_return SqlStatus();
 }

@@ -9,6 +9,7 @@
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_writer.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_set.h"
 #include "sql/exec/write/row_triggers.h"
 #include "sql/types/errors.h"
@@ -177,6 +178,8 @@ class InsertCursor : public Cursor {
     for (size_t next = 0; next < upserted.size();) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, upserted.Take(&next));
+      CO_RETURN_IF_ERROR(
+          co_await LockRowsLosingKeys(&writer_.table(), chunk.old_rows, chunk.new_rows, context_));
       CO_RETURN_IF_ERROR(co_await writer_.Update(chunk.old_rows, std::move(chunk.new_rows)));
     }
     if (in_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
@@ -338,6 +341,8 @@ class InsertCursor : public Cursor {
       CO_RETURN_IF_ERROR(upserted_.Add(std::move(old_row), std::move(rows[0])));
       co_return true;
     }
+    CO_RETURN_IF_ERROR(
+        co_await LockRowsLosingKeys(&writer_.table(), std::span(&old_row, 1), rows, context_));
     SqlStatus written = co_await writer_.Update(std::span(&old_row, 1), std::move(rows));
     CO_RETURN_IF_ERROR(written);
     co_return true;

@@ -4,7 +4,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/exec/spare_rows.h"
-#include "sql/exec/write/key_presence.h"
+#include "sql/exec/write/key_locks.h"
 
 namespace steno::sql {
 namespace {
@@ -64,7 +64,7 @@ class LockRowsCursor : public Cursor {
     if (keys.empty()) co_return SqlStatus();
     const kv::GetOptions options{
         .lock = target.lock.strength, .wait = target.lock.wait, .locks_max = locks_max};
-    auto got = co_await GetPresence(context_->txn, std::move(keys), options);
+    auto got = co_await LockStoredRows(target.table.get(), std::move(keys), options, context_);
     if (!got.has_value()) co_return FromKvError(got.error());
     if (got->size() < rows.size()) skipped->resize(rows[got->size()]);
     for (size_t i = 0; i < got->size(); ++i) {

@@ -9,7 +9,9 @@
 #include "kv/api/limits.h"
 #include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/temporary.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/types/errors.h"
 
@@ -44,6 +46,24 @@ Task<SqlStatus> CutAtByteLimit(kv::Txn* txn, const std::vector<kv::Key>* keys,
   if (!again.has_value()) co_return FromKvError(again.error());
   const auto first = std::ranges::find(*again, false, &kv::GetResult::skipped);
   if (first != again->end()) results->resize(places[static_cast<size_t>(first - again->begin())]);
+  co_return SqlStatus();
+}
+
+// At REPEATABLE READ, a transaction can insert a primary key that another has deleted since the
+// snapshot. The snapshot's index entries would then lead to the new row. A lock in the snapshot
+// meets that deletion, and fails if what was read is outdated.
+Task<SqlStatus> CheckOwnRows(const TableDescriptor* table, const std::vector<kv::Key>* keys,
+                             const std::vector<kv::GetResult>* rows, ExecContext* context) {
+  if (table->HasHiddenKey() || IsTemporary(table->id) || !table->as_of.empty())
+    co_return SqlStatus();
+  std::vector<kv::Key> own;
+  for (size_t i = 0; i < rows->size(); ++i) {
+    if (!(*rows)[i].skipped && (*rows)[i].version.empty()) own.push_back((*keys)[i]);
+  }
+  if (own.empty() || IsolationOf(*context) != kv::Isolation::kRepeatableRead) co_return SqlStatus();
+  const kv::GetOptions options{.lock = kv::LockStrength::kExclusive, .columns = kv::kLockOnly};
+  const auto got = co_await GetPresence(context->txn, std::move(own), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
   co_return SqlStatus();
 }
 
@@ -128,6 +148,11 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
                                .bytes_max = 2 * kFetchBytesMax};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
+  out.rows_read = context_->TxnFor(*table_)->last_read();
+  if (!newest_ && will_lock_ == kv::LockStrength::kNone &&
+      context_->TxnFor(*table_)->buffered_bytes() > 0) {
+    CO_RETURN_IF_ERROR(co_await CheckOwnRows(table_.get(), &primary_keys, &*got, context_));
+  }
   int64_t bytes = 0;
   for (size_t i = 0; i < primary_keys.size() && !(*got)[i].skipped; ++i) {
     Row row;
@@ -150,7 +175,6 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
     primary_keys.resize(out.rows.size());
   }
   out.keys = std::move(primary_keys);
-  out.rows_read = context_->TxnFor(*table_)->last_read();
   co_return out;
 }
 
@@ -292,7 +316,7 @@ Task<kv::KvResult<std::vector<kv::GetResult>>> RowSource::LockKeys(std::vector<k
   const bool has_read_all = direct() ? is_primary() && reader_->ColumnsRead() == kv::kAllColumns
                                      : primary_->ColumnsRead() == kv::kAllColumns;
   if (has_read_all && !newest_) options.columns = kv::kLockOnly;
-  return GetPresence(context_->TxnFor(*table_), std::move(keys), options);
+  return LockStoredRows(table_.get(), std::move(keys), options, context_);
 }
 
 Task<SqlStatus> RowSource::Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped) {

@@ -161,9 +161,12 @@ class ScanCursor : public Cursor {
   }
 
   Task<SqlStatus> ReadPoints() {
+    // FOR KEY SHARE has to check the row's other unique keys; see LockStoredRows.
+    const bool shares_keys =
+        node_.lock.strength == kv::LockStrength::kKeyShare && node_.table->indexes.size() > 1;
     // Not where some of many may not be wanted.
-    const bool lock_in_get =
-        node_.points && source_.is_primary() && (wanted_ == 0 || spans_.size() == 1);
+    const bool lock_in_get = node_.points && !shares_keys && source_.is_primary() &&
+                             (wanted_ == 0 || spans_.size() == 1);
     const auto page_rows = node_.points ? size_t{0} : static_cast<size_t>(PageRows());
     const size_t most = std::min(page_rows == 0 ? SIZE_MAX : page_rows, source_.keys_per_get());
     std::vector<kv::Key> keys;

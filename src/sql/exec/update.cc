@@ -109,6 +109,7 @@ class ChangeCursor : public Cursor {
   }
 
   Task<SqlStatus> Run() {
+    if (change_ == ChangeQueue::Change::kDelete) pending_.NoteDeletionsLocked();
     SqlStatus status = co_await triggers_.Begin();
     CO_RETURN_IF_ERROR(status);
     const bool one_by_one = CallsFunctions() || returning_.reads_session();

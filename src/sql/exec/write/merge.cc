@@ -93,6 +93,9 @@ class MergeCursor : public Cursor {
   Task<SqlStatus> Run() {
     SqlStatus begun = co_await Begin();
     CO_RETURN_IF_ERROR(begun);
+    const bool updates =
+        std::ranges::count(node_.whens, Action::kUpdate, &MergeNode::When::action) > 0;
+    if (!updates) pending_.NoteDeletionsLocked();
     Batch batch;
     RowBuffer gathered(RowStorageOf(*context_));  // each row ends with the number of its WHEN
     for (;;) {
@@ -106,7 +109,8 @@ class MergeCursor : public Cursor {
       CO_RETURN_IF_ERROR(given);
       if (!changed.empty()) {
         // A locked value is the one that was read, or the transaction fails.
-        kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
+        const kv::GetOptions options{.lock = updates ? kv::LockStrength::kExclusive
+                                                     : kv::LockStrength::kKeyExclusive};
         auto got = co_await GetPresence(context_->txn, std::move(changed), options);
         if (!got.has_value()) co_return FromKvError(got.error());
       }

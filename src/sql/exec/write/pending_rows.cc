@@ -4,6 +4,7 @@
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/key_locks.h"
 
 namespace steno::sql {
 
@@ -86,6 +87,9 @@ Task<SqlStatus> PendingRows::Write() {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
     CO_ASSIGN_OR_RETURN(std::vector<Row> rows, removed.TakeChunk(&next));
     CO_RETURN_IF_ERROR(DropOverruled(&rows, nullptr));
+    if (!deletions_locked_) {
+      CO_RETURN_IF_ERROR(co_await LockRowsLosingKeys(&writer_.table(), rows, {}, &context_));
+    }
     if (!rows.empty()) CO_RETURN_IF_ERROR(co_await writer_.Delete(rows));
   }
   if (deletes_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
@@ -96,6 +100,8 @@ Task<SqlStatus> PendingRows::Write() {
     CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, updated.Take(&next));
     CO_RETURN_IF_ERROR(DropOverruled(&chunk.old_rows, &chunk.new_rows));
     if (chunk.new_rows.empty()) continue;
+    CO_RETURN_IF_ERROR(
+        co_await LockRowsLosingKeys(&writer_.table(), chunk.old_rows, chunk.new_rows, &context_));
     CO_RETURN_IF_ERROR(co_await writer_.Update(chunk.old_rows, std::move(chunk.new_rows)));
   }
   if (in_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());

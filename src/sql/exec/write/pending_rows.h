@@ -26,6 +26,8 @@ class PendingRows {
     return updated_.Add(std::move(old_row), std::move(new_row));
   }
   SqlStatus Delete(Row row) { return removed_.Add(std::move(row)); }
+  // The caller has locked the rows that it deletes FOR UPDATE, which saves Write a request.
+  void NoteDeletionsLocked() { deletions_locked_ = true; }
 
   // RowWriter::Announce for all rows. REQUIRES: the statement has a ChangeQueue.
   Task<SqlStatus> Announce();
@@ -45,6 +47,7 @@ class PendingRows {
   RowBuffer added_;
   // A row needs a unique key that a later row may still give up, so the rest waits for the end.
   bool waits_for_end_ = false;
+  bool deletions_locked_ = false;
   const OpenWriters::Buffer registration_;
 };
 

@@ -1,0 +1,190 @@
+#include "sql/exec/write/key_locks.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/status_macros.h"
+#include "kv/api/keys.h"
+#include "kv/api/lock_only.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/rows/partition_tree.h"
+#include "sql/catalog/temporary.h"
+#include "sql/exec/write/key_presence.h"
+#include "sql/expr/function_host.h"
+#include "sql/types/compare.h"
+
+namespace steno::sql {
+namespace {
+
+using LockResults = kv::KvResult<std::vector<kv::GetResult>>;
+
+// Returns the columns of the secondary indexes that a foreign key could reference.
+std::vector<int> UniqueKeyOrdinals(const TableDescriptor& table) {
+  std::vector<int> ordinals;
+  const auto is_expression = [&table](const IndexColumn& part) {
+    return table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].only_in_indexes();
+  };
+  for (const IndexDescriptor& index : table.indexes) {
+    if (!index.unique || index.primary || index.partial()) continue;
+    if (std::ranges::any_of(index.columns, is_expression)) continue;
+    for (const IndexColumn& part : index.columns)
+      ordinals.push_back(table.OrdinalOf(part.column_id));
+  }
+  std::ranges::sort(ordinals);
+  ordinals.erase(std::ranges::unique(ordinals).begin(), ordinals.end());
+  return ordinals;
+}
+
+// Returns `table`, or the partition of it that has the key.
+const TableDescriptor& TableStoring(const TableDescriptor* table, kv::KeyView key) {
+  uint64_t id = 0;
+  key.remove_prefix(1);
+  if (table->tree == nullptr || !DecodeUint64(&key, &id)) return *table;
+  const PartitionTree::Leaf* const leaf = table->tree->FindLeaf(static_cast<DescriptorId>(id));
+  return leaf == nullptr ? *table : *leaf->table;
+}
+
+bool LosesKey(const TableDescriptor& table, const Row& before, const Row& after) {
+  const PartitionTree::Leaf* const leaf =
+      table.tree == nullptr ? nullptr : table.tree->LeafNamedBy(before);
+  if (leaf != nullptr && table.tree->LeafNamedBy(after) != leaf) return true;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    if (before[i].is_null() || !after[i].is_null()) continue;
+    const auto ordinal = static_cast<int>(i);
+    const std::vector<int> unique = UniqueKeyOrdinals(leaf == nullptr ? table : *leaf->table);
+    if (std::ranges::count(unique, leaf == nullptr ? ordinal : leaf->OrdinalOf(ordinal)) > 0)
+      return true;
+  }
+  return false;
+}
+
+bool HaveSameUniqueKeys(const TableDescriptor& table, kv::KeyView key, const kv::GetResult& a,
+                        const kv::GetResult& b) {
+  if (!a.value.has_value() || !b.value.has_value()) return a.value == b.value;
+  const std::vector<int> ordinals = UniqueKeyOrdinals(table);
+  const RowReader reader(&table, &table.primary(), ordinals);
+  Row first;
+  Row second;
+  if (!reader.Decode(key, *a.value, &first) || !reader.Decode(key, *b.value, &second)) return false;
+  for (size_t i = 0; i < ordinals.size(); ++i) {
+    if (first[i].is_null() != second[i].is_null()) return false;
+    const TypeId type = table.columns[static_cast<size_t>(ordinals[i])].type.id;
+    if (!first[i].is_null() && Compare(type, first[i], second[i]) != 0) return false;
+  }
+  return true;
+}
+
+Task<LockResults> ShareKeys(const TableDescriptor* table, std::vector<kv::Key> keys,
+                            kv::GetOptions options, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(auto locked, co_await GetPresence(txn, keys, options));
+  std::vector<size_t> places;
+  std::vector<kv::Key> checked;
+  for (size_t i = 0; i < locked.size(); ++i) {
+    if (locked[i].version.empty() || UniqueKeyOrdinals(TableStoring(table, keys[i])).empty())
+      continue;
+    places.push_back(i);
+    checked.push_back(keys[i]);
+  }
+  if (checked.empty()) co_return locked;
+  const kv::GetOptions newest{.lock = kv::LockStrength::kKeyShare, .newest = true};
+  CO_ASSIGN_OR_RETURN(const auto versions, co_await GetPresence(txn, checked, newest));
+  for (size_t i = 0; i < checked.size(); ++i) {
+    if (versions[i].version == locked[places[i]].version) continue;
+    const kv::Key& key = checked[i];
+    CO_ASSIGN_OR_RETURN(const kv::GetResult seen, co_await txn->Get(key, kv::GetOptions()));
+    CO_ASSIGN_OR_RETURN(const kv::GetResult now, co_await txn->Get(key, newest));
+    if (HaveSameUniqueKeys(TableStoring(table, key), key, seen, now)) continue;
+    // This mode meets the newer version, so the row is skipped or the statement fails.
+    const kv::GetOptions stronger{.lock = kv::LockStrength::kShared, .wait = options.wait};
+    CO_ASSIGN_OR_RETURN(locked[places[i]], co_await txn->Get(key, stronger));
+  }
+  co_return locked;
+}
+
+constexpr kv::GetOptions kForReference = {.lock = kv::LockStrength::kKeyShare,
+                                          .only_presence = true};
+
+// Returns the primary key in an entry of a secondary index.
+std::optional<kv::Key> RowKeyOfEntry(const TableDescriptor& table, kv::KeyView key,
+                                     std::string_view value) {
+  for (const IndexDescriptor& index : table.indexes) {
+    if (index.primary || !key.starts_with(kv::keys::IndexPrefix(table.id, index.id))) continue;
+    kv::Key primary;
+    if (RowReader(&table, &index, {}).PrimaryKey(key, value, &primary)) return primary;
+  }
+  return std::nullopt;
+}
+
+// A deletion locks the row before its entries, so the other order would deadlock with it.
+Task<LockResults> ShareRowsAndEntries(const TableDescriptor* table, std::vector<kv::Key> keys,
+                                      kv::Txn* txn) {
+  kv::GetOptions of_rows = kForReference;
+  of_rows.columns = kv::kLockOnly;
+  std::vector<kv::GetResult> entries(keys.size());
+  for (int round = 0; round < 2; ++round) {
+    // The locking read may find newer entries than the snapshot has.
+    const kv::GetOptions options = round == 0 ? kv::GetOptions() : kForReference;
+    CO_ASSIGN_OR_RETURN(auto got, co_await GetPresence(txn, keys, options, SIZE_MAX));
+    std::vector<kv::Key> rows;
+    for (size_t i = 0; i < keys.size(); ++i) {
+      const std::optional<std::string>& value = got[i].value;
+      if (!value.has_value() || value == entries[i].value) continue;
+      std::optional<kv::Key> row = RowKeyOfEntry(TableStoring(table, keys[i]), keys[i], *value);
+      if (row.has_value()) rows.push_back(*std::move(row));
+    }
+    if (!rows.empty()) CO_RETURN_IF_ERROR(co_await GetPresence(txn, std::move(rows), of_rows));
+    entries = std::move(got);
+  }
+  co_return entries;
+}
+
+}  // namespace
+
+kv::Isolation IsolationOf(const ExecContext& context) {
+  if (context.session == nullptr) return kv::Isolation::kSerializable;
+  const std::optional<std::string> level = context.session->setting("transaction_isolation");
+  if (!level.has_value() || *level == "serializable") return kv::Isolation::kSerializable;
+  return *level == "repeatable read" ? kv::Isolation::kRepeatableRead
+                                     : kv::Isolation::kReadCommitted;
+}
+
+Task<SqlStatus> LockRowsLosingKeys(const TableDescriptor* table, std::span<const Row> old_rows,
+                                   std::span<const Row> new_rows, ExecContext* context) {
+  if (IsTemporary(table->id)) co_return SqlStatus();
+  std::vector<kv::Key> keys;
+  for (size_t i = 0; i < old_rows.size(); ++i) {
+    if (new_rows.empty() || LosesKey(*table, old_rows[i], new_rows[i])) {
+      keys.push_back(PrimaryKeyOf(*table, old_rows[i]));
+    }
+  }
+  if (keys.empty()) co_return SqlStatus();
+  const kv::GetOptions options{
+      .lock = kv::LockStrength::kKeyExclusive, .newest = true, .columns = kv::kLockOnly};
+  const auto got = co_await GetPresence(context->txn, std::move(keys), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  co_return SqlStatus();
+}
+
+Task<LockResults> LockStoredRows(const TableDescriptor* table, std::vector<kv::Key> keys,
+                                 kv::GetOptions options, ExecContext* context) {
+  kv::Txn* const txn = context->TxnFor(*table);
+  // SERIALIZABLE validates the whole row.
+  if (options.lock != kv::LockStrength::kKeyShare ||
+      IsolationOf(*context) == kv::Isolation::kSerializable) {
+    return GetPresence(txn, std::move(keys), options);
+  }
+  return ShareKeys(table, std::move(keys), options, txn);
+}
+
+Task<LockResults> GetReferencedKeys(const TableDescriptor* table, uint32_t index_id,
+                                    std::vector<kv::Key> keys, ExecContext* context) {
+  if (index_id == table->primary().id || IsolationOf(*context) == kv::Isolation::kSerializable) {
+    return GetPresence(context->txn, std::move(keys), kForReference);
+  }
+  return ShareRowsAndEntries(table, std::move(keys), context->txn);
+}
+
+}  // namespace steno::sql

@@ -12,6 +12,7 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/pending_rows.h"
 #include "sql/exec/write/row_triggers.h"
@@ -229,8 +230,8 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
                                            ExecContext* context) {
   std::vector<kv::Key> keys;
   for (const Row& one : *values) keys.push_back(ParentKey(*key, one));
-  const kv::GetOptions options = {.lock = kv::LockStrength::kKeyShare, .only_presence = true};
-  auto got = co_await GetPresence(context->txn, std::move(keys), options);
+  auto got =
+      co_await GetReferencedKeys(key->parent.get(), key->parent_index, std::move(keys), context);
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<bool> present;
   for (const kv::GetResult& result : *got) present.push_back(result.value.has_value());

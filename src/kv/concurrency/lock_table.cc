@@ -38,6 +38,12 @@ bool Covers(kv::LockSet held, LockStrength strength) {
   return (kv::ConflictsOf(strength) & ~off) == 0;
 }
 
+// Small transactions have a reserve, so that a large one cannot stop all writes to the range.
+int64_t LockLimitFor(const LockTxn& txn, int64_t locks_max) {
+  const bool is_small = std::ssize(txn.held) < locks_max / 1024;
+  return is_small ? locks_max + (locks_max / 4) : locks_max;
+}
+
 }  // namespace
 
 size_t LockTable::KeyHash::operator()(KeyView key) const {
@@ -141,7 +147,8 @@ LockTable::Result LockTable::Acquire(RequestId request, const TxnId& txn, std::s
     key = GetKey(lock.key);
   }
   const bool grantable = Grantable(key, owner, lock.strength);
-  if (grantable && FindHolder(key, owner) == nullptr && locks_ >= options_.locks_max) {
+  if (grantable && FindHolder(key, owner) == nullptr &&
+      locks_ >= LockLimitFor(*owner, options_.locks_max)) {
     EraseIfFree(key);
     EraseIfIdle(owner);
     return Overloaded{absl::StrCat("the range holds ", locks_, " locks already")};

@@ -271,6 +271,20 @@ TEST(LockTable, LetsGoOfManyLocksAtOnce) {
   table.CheckInvariants();
 }
 
+TEST(LockTable, KeepsRoomForSmallTransactions) {
+  LockTable::Options options = kOptions;
+  options.locks_max = 2048;
+  LockTable table(options);
+  LockTable::Effects effects;
+  for (int i = 0; i <= options.locks_max; ++i) {
+    const std::string key = std::to_string(i);
+    table.Acquire(RequestId(1), TxnId{1, 1}, "", {.key = key}, 0, &effects);
+  }
+  EXPECT_EQ(table.locks(), options.locks_max);
+  table.Acquire(RequestId(2), TxnId{1, 2}, "", {.key = "other"}, 0, &effects);
+  EXPECT_EQ(table.locks(), options.locks_max + 1);
+}
+
 TEST(LockTable, ForgetsAbortsAfterAWhileAndBeyondALimit) {
   LockTable::Options options = kOptions;
   options.aborted_memory_max = 2;

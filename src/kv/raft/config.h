@@ -40,6 +40,8 @@ struct Config {
   // stuck. A large entry gets more time, for slow links.
   int64_t stall_ns = 8'000'000'000;
   int64_t stall_ns_per_byte = 4'000;
+  // A follower lags if it takes longer to get an entry that is committed.
+  int64_t lag_ns = 2'000'000'000;
 
   // Followers learn a new commit index at once, in an empty append if nothing else travels. Else
   // with the next append or heartbeat, which saves a message for each write.

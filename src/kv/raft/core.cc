@@ -67,6 +67,7 @@ void Core::TickLeader() {
   if (commit() < log_.persisted()) commit_waited_ns_ += config_.tick_ns;
   for (auto& [id, progress] : tracker_.all()) {
     if (progress.match() < log_.persisted()) progress.waited_ns += config_.tick_ns;
+    progress.TrackLag(commit(), config_.tick_ns, config_.lag_ns);
   }
   TickTransfer();
   if (leading() && ++election_elapsed_ticks_ >= config_.election_ticks) {

@@ -27,6 +27,8 @@ struct FollowerView {
   int64_t acked_sent_at_ns = 0;
   // It lacks entries and has taken none for some seconds, although it may answer heartbeats.
   bool stuck = false;
+  // It is seconds behind the commits, although it may be catching up.
+  bool lags = false;
 
   bool IsLive(int64_t now_ns) const {
     return acked_sent_at_ns != 0 && now_ns - acked_sent_at_ns <= kFollowerSilenceNs;

@@ -82,7 +82,8 @@ RangeView Replica::View() const {
                               .probing = progress.state() == ProgressState::kProbe,
                               .gets_snapshot = progress.state() == ProgressState::kSnapshot,
                               .acked_sent_at_ns = progress.acked_sent_at_ns,
-                              .stuck = progress.waited_ns >= options_.raft.stall_ns});
+                              .stuck = progress.waited_ns >= options_.raft.stall_ns,
+                              .lags = progress.lags()});
   }
   return view;
 }

@@ -28,7 +28,8 @@ cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cl
                              size_t nodes) {
   std::set<raft::ReplicaId> current = {view.id};
   for (const range::FollowerView& follower : view.followers) {
-    const bool is_behind = follower.stuck || follower.match + kCurrentLagMax < view.commit;
+    const bool is_behind =
+        follower.stuck || follower.lags || follower.match + kCurrentLagMax < view.commit;
     if (follower.IsLive(cluster.now_ns) && !is_behind) current.insert(follower.id);
   }
   return cluster::CountCurrentVoters(*view.descriptor, current, nodes);

@@ -68,6 +68,18 @@ TEST(Store, NeverReportsALeaderWithoutReportingTheMissingVoter) {
   }));
 }
 
+TEST(Store, ReportsAFollowerThatIsFewEntriesButSecondsBehind) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  group.SetFreeBytes(3, 0);
+  group.time().Run(500);
+  ASSERT_TRUE(PutMany(&group, 5, 10));
+  group.time().Run(3'000);
+  EXPECT_TRUE(group.store(1).state().recovering);
+  group.SetFreeBytes(3, 1 << 30);
+  EXPECT_TRUE(group.time().RunUntil(5'000, [&] { return !group.store(1).state().recovering; }));
+}
+
 // A stream that stalls must not be forgotten because another replica needs one as well.
 TEST(Store, SendsSnapshotsToTwoFollowersAtATime) {
   constexpr uint64_t kPart = 600'000;  // more than a chunk, less than the state

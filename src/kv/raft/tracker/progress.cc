@@ -97,6 +97,14 @@ void Progress::ForgetMatch(uint64_t hint) {
   next_ = next;
 }
 
+void Progress::TrackLag(uint64_t commit, int64_t tick_ns, int64_t window_ns) {
+  due_for_ns_ += tick_ns;
+  if (match_ < due_ && due_for_ns_ < window_ns) return;
+  overdue_ = match_ < due_;
+  due_ = commit;
+  due_for_ns_ = 0;
+}
+
 void Progress::CheckInvariants() const {
   CHECK_LT(match_, next_);
   CHECK(state_ == ProgressState::kReplicate || inflights_.size() == 0);

@@ -26,7 +26,8 @@ enum class ProgressState { kProbe, kReplicate, kSnapshot };
 
 class Progress {
  public:
-  Progress(uint64_t next, Inflights inflights) : next_(next), inflights_(std::move(inflights)) {}
+  Progress(uint64_t next, Inflights inflights)
+      : next_(next), due_(next - 1), inflights_(std::move(inflights)) {}
 
   ProgressState state() const { return state_; }
   // The follower's log is known to equal the leader's up to here, durably.
@@ -58,6 +59,12 @@ class Progress {
   // An answer to a heartbeat shows that the follower lives: a probe may be repeated.
   void Unpause() { probe_sent_ = false; }
 
+  // Call it on each tick of the leader. The follower has `window_ns` to reach `commit`.
+  void TrackLag(uint64_t commit, int64_t tick_ns, int64_t window_ns);
+  // Whether it has missed its last such deadline, or has met none yet. The number of entries that
+  // it lacks says little, because each may have megabytes.
+  bool lags() const { return overdue_ && match_ < due_; }
+
   void CheckInvariants() const;
   // "replicate match=5 next=8 inflight=2 paused", as in test data.
   std::string ToString() const;
@@ -79,6 +86,9 @@ class Progress {
   ProgressState state_ = ProgressState::kProbe;
   uint64_t match_ = 0;
   uint64_t next_;
+  uint64_t due_;
+  int64_t due_for_ns_ = 0;
+  bool overdue_ = true;
   uint64_t pending_snapshot_ = 0;
   bool probe_sent_ = false;
   Inflights inflights_;

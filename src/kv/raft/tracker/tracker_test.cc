@@ -29,6 +29,23 @@ Progress NewProgress(uint64_t next) {
   return Progress(next, Inflights(2, 1000));
 }
 
+TEST(RaftProgress, LagsUntilItReachesARecentCommit) {
+  Progress p = NewProgress(10);
+  const auto tick = [&p](uint64_t commit) { p.TrackLag(commit, /*tick_ns=*/1, /*window_ns=*/2); };
+  EXPECT_TRUE(p.lags());
+  p.Acknowledge(10);
+  tick(20);
+  tick(30);
+  EXPECT_FALSE(p.lags());
+  tick(30);
+  EXPECT_TRUE(p.lags());
+  p.Acknowledge(29);
+  tick(31);
+  EXPECT_TRUE(p.lags());
+  p.Acknowledge(30);
+  EXPECT_FALSE(p.lags());
+}
+
 TEST(RaftProgress, ProbeSendsOneAppendAtATime) {
   Progress p = NewProgress(10);
   EXPECT_FALSE(p.paused());

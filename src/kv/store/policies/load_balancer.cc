@@ -44,7 +44,7 @@ std::vector<kv::NodeId> TransferTargets(const range::RangeView& view, int64_t no
   for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
     const range::FollowerView* const follower = view.Follower(other.id);
     if (!other.is_voter() || follower == nullptr || !follower->IsLive(now_ns)) continue;
-    if (follower->match + kLagMax >= view.commit) nodes.push_back(other.node);
+    if (!follower->lags && follower->match + kLagMax >= view.commit) nodes.push_back(other.node);
   }
   return nodes;
 }

@@ -69,7 +69,11 @@ void Core::TickLeader() {
     if (progress.match() < log_.persisted()) progress.waited_ns += config_.tick_ns;
     progress.TrackLag(commit(), config_.tick_ns, config_.lag_ns);
   }
-  TickTransfer();
+  if (transferee_.valid() && ++transfer_elapsed_ticks_ >= config_.election_ticks) {
+    transferee_ = ReplicaId{};
+    // Without its lease it would be a leader that cannot serve.
+    if (lease_forfeited_) BecomeFollower(term(), ReplicaId{});
+  }
   if (leading() && ++election_elapsed_ticks_ >= config_.election_ticks) {
     election_elapsed_ticks_ = 0;
     if (!tracker_.TakeQuorumActive(config_.id)) BecomeFollower(term(), ReplicaId{});
@@ -80,16 +84,6 @@ bool Core::IsStalled(int periods) const {
   if (!leading() || uncommitted_.empty()) return false;
   const auto bytes = static_cast<int64_t>(uncommitted_.front().bytes);
   return commit_waited_ns_ >= periods * config_.stall_ns + bytes * config_.stall_ns_per_byte;
-}
-
-void Core::TickTransfer() {
-  if (!transferee_.valid() || ++transfer_elapsed_ticks_ < config_.election_ticks) return;
-  if (lease_forfeited_) {
-    // Without its lease it would be a leader that cannot serve.
-    BecomeFollower(term(), ReplicaId{});
-  } else {
-    transferee_ = ReplicaId{};
-  }
 }
 
 ProposeResult Core::Propose(Payload data, int64_t now_ns) {
@@ -117,6 +111,14 @@ TransferResult Core::TransferLeadership(ReplicaId to, int64_t now_ns) {
     flush_owed_ = true;
   }
   return TransferResult::kStarted;
+}
+
+void Core::StepDown() {
+  // Its log is the longest, so it would win any election that it starts.
+  constexpr int kElectionsLeftToOthers = 4;
+  CHECK(leading());
+  BecomeFollower(term(), ReplicaId{});
+  election_timeout_ticks_ *= kElectionsLeftToOthers;
 }
 
 bool Core::ExtendLeaseUntil(uint64_t value, int64_t now_ns) {

@@ -111,6 +111,8 @@ class Core {
   // if `to` does not catch up within an election timeout; once TimeoutNow is sent there is no way
   // back, and this replica steps down at the timeout.
   TransferResult TransferLeadership(ReplicaId to, int64_t now_ns);
+  // Leader: becomes a follower, and lets the others campaign first.
+  void StepDown();
   // Starts an election now. False if this replica is leader, is no voter, has committed changes of
   // the configuration to apply, or promised an earlier leader to wait.
   bool Campaign(int64_t now_ns);
@@ -227,7 +229,6 @@ class Core {
   // node.cc
   void Advance(int64_t now_ns);
   void TickLeader();
-  void TickTransfer();
   void BecomeFollower(uint64_t term, ReplicaId leader);
   void StartTerm(uint64_t term);
   void ResetElectionTimer();

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/apply/command.h"
+#include "kv/range/stall.h"
 
 namespace steno::range {
 
@@ -112,6 +113,11 @@ void Replica::Tick() {
     if (!may_lead) GiveLeadershipAway();
     ContinueTransfer();
     raft_.Tick(now_ns);
+    if (ShouldStepDown(parts_)) {
+      LOG_WARN("range: the leader steps down because its entries reach no majority range={}",
+               options_.range.value());
+      raft_.StepDown();
+    }
     CollectRecords();
   } else if (may_lead) {
     // A follower that may not lead gets no ticks, so it never campaigns.

@@ -10,6 +10,7 @@
 #include "kv/range/declare.h"
 #include "kv/range/leases/check_read.h"
 #include "kv/range/leases/read_leases.h"
+#include "kv/range/stall.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
@@ -22,21 +23,6 @@ constexpr int64_t kResumedNsMax = 5'000'000;
 // that are busy or have lost their quorum could otherwise starve it.
 constexpr int64_t kThrottledNsMax = 500'000'000;
 constexpr char kStalled[] = "a majority of the range's replicas takes no writes";
-// Followers that are only slow get longer than a node lets its engine stall (server/disk_watch.h).
-constexpr int kSlowStallPeriods = 8;
-
-// Whether waiting for a commit is of no more use.
-bool CannotCommit(const ReplicaParts& parts) {
-  if (!parts.raft.IsStalled()) return false;
-  int voters = 0;
-  int willing = 0;
-  for (const ReplicaDescriptor& replica : parts.state.descriptor().replicas) {
-    if (!replica.is_voter()) continue;
-    ++voters;
-    if (replica.node == parts.options.node || parts.host().TakesWrites(replica.node)) ++willing;
-  }
-  return 2 * willing <= voters || parts.raft.IsStalled(kSlowStallPeriods);
-}
 
 // Translates the concurrency manager's refusals to those of kv/api.
 struct ToRefusal {

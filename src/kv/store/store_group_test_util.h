@@ -82,6 +82,8 @@ class StoreGroup {
   // What the store has called on_fatal with; OK if it has not.
   absl::Status fatal(int n) const { return nodes_.at(n)->fatal; }
   void Cut(int n, bool cut) { nodes_.at(n)->cut = cut; }
+  // Longer frames from the node are lost.
+  void LimitFrames(int n, size_t bytes) { nodes_.at(n)->frame_bytes_max = bytes; }
   // How long frames to and from the node take.
   void SetDelay(int n, int64_t ms) { nodes_.at(n)->delay_ms = ms; }
   // Bytes of the frames that have reached the node's machine, in all its lives.
@@ -176,6 +178,7 @@ class StoreGroup {
     storage::MemFileSystem files;
     kv::Transport::Handler handler;
     bool cut = false;
+    size_t frame_bytes_max = SIZE_MAX;
     int64_t delay_ms = 1;
     uint64_t received_bytes = 0;
     bool applier_held = false;
@@ -228,6 +231,7 @@ class StoreGroup::End : public kv::Transport {
 inline void StoreGroup::Send(int from, int to, std::string frame) {
   Node& target = *nodes_.at(to);
   if (nodes_.at(from)->cut || target.cut || target.life == nullptr) return;
+  if (frame.size() > nodes_.at(from)->frame_bytes_max) return;
   target.received_bytes += frame.size();
   const int64_t delay_ms = std::max(nodes_.at(from)->delay_ms, target.delay_ms);
   time_.At(target.life->number, delay_ms * kMs,

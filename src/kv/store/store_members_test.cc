@@ -80,6 +80,17 @@ TEST(Store, ReportsAFollowerThatIsFewEntriesButSecondsBehind) {
   EXPECT_TRUE(group.time().RunUntil(5'000, [&] { return !group.store(1).state().recovering; }));
 }
 
+TEST(Store, ReplacesALeaderThatSendsHeartbeatsButLosesItsEntries) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  group.LimitFrames(1, 1500);
+  const std::string value(2000, 'v');
+  // This commit expires just before the leader steps down.
+  EXPECT_FALSE(group.Put("large", value));
+  ASSERT_TRUE(group.Put("large", value));
+  EXPECT_EQ(group.Get("large"), value);
+}
+
 // A stream that stalls must not be forgotten because another replica needs one as well.
 TEST(Store, SendsSnapshotsToTwoFollowersAtATime) {
   constexpr uint64_t kPart = 600'000;  // more than a chunk, less than the state

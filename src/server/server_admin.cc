@@ -227,12 +227,12 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
     report.self = self->second;
   }
   const auto samples = node_->clock_monitor().Samples();
-  for (const auto& [peer, status] : node_->messenger().Peers()) {
+  for (const auto& [peer, alive] : LivenessOfMembers(node_.get())) {
     rpc::PeerReport& out = report.peers.emplace_back();
     const auto address = known.find(peer);
     if (address != known.end()) out.address = address->second;
     out.address.node = peer;
-    out.alive = status.alive;
+    out.alive = alive;
     if (const auto sample = samples.find(peer); sample != samples.end()) {
       out.clock_offset_us = sample->second.offset_us;
       out.rtt_us = sample->second.rtt_us;
@@ -299,6 +299,10 @@ Task<console::ClusterReport> Server::Impl::Survey() {
       console::NodeReport& report = reports.emplace_back();
       report.node = answer.node;
       if (answer.text.has_value()) console::DecodeReport(*answer.text, &report);
+    }
+    for (const auto& [member, alive] : LivenessOfMembers(node)) {
+      if (std::ranges::count(reports, member.value(), &console::NodeReport::node) > 0) continue;
+      reports.emplace_back().node = member.value();
     }
   }
   const std::map<kv::NodeId, rpc::NodeAddress> known = membership_->Known();

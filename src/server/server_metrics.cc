@@ -14,6 +14,7 @@
 #include "server/disk/spill_directory.h"
 #include "server/file_budget.h"
 #include "server/server_impl.h"
+#include "server/services/health_service.h"
 #include "sql/subscriber/replication_service.h"
 
 namespace steno::server {
@@ -286,9 +287,9 @@ void Server::Impl::AddClusterMetrics() {
                        [this]() -> double {
                          absl::MutexLock lock(&mu_);
                          if (node_ == nullptr) return 0;
-                         const auto peers = node_->messenger().Peers();
+                         const auto peers = LivenessOfMembers(node_.get());
                          return static_cast<double>(std::ranges::count_if(
-                             peers, [](const auto& peer) { return !peer.second.alive; }));
+                             peers, [](const auto& peer) { return !peer.second; }));
                        });
 }
 

@@ -1,6 +1,7 @@
 """A node that has lost its disk comes back as a new one: it does not vote under the old name, and takes
 the place of the lost one's replica."""
 
+import re
 import shutil
 import subprocess
 import unittest
@@ -65,9 +66,17 @@ class LostNodeTest(unittest.TestCase):
         spare = c.Node(self.cluster.directory, "spare", c.free_ports(3))
         spare.join = away.join
         self.cluster.nodes.append(spare)
-        spare.start()
+        spare.start(f"--replace-after={REPLACE_AFTER_S}")
         c.wait_until(lambda: len(self.cluster.replicas()) == 3 and old not in self.cluster.replicas(),
                      REPLACED_TIMEOUT_S, f"another node in the place of node {old}")
+        # After a restart of all others, only its record says that it is a member.
+        others = self.cluster.alive()
+        for node in others:
+            node.kill()
+        for node in others:
+            node.start(f"--replace-after={REPLACE_AFTER_S}")
+        c.wait_until(lambda: re.findall("! (.*)", self.node_command("status").stdout)
+                     == [f"node {old} does not answer"], REPLACED_TIMEOUT_S, "it is still reported")
         away.start()
         self.cluster.wait_serving(away)
         c.wait_until(lambda: away.health() == 200, 20, "clients are sent to it")

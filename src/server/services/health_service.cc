@@ -32,6 +32,16 @@ size_t SecondsUntilNextAssessment(const health::ClusterHealth& health) {
 
 }  // namespace
 
+std::map<kv::NodeId, bool> LivenessOfMembers(Node* node) {
+  std::map<kv::NodeId, bool> members;
+  for (const auto& [peer, status] : node->messenger().Peers()) members[peer] = status.alive;
+  for (const auto& [id, record] : node->registry().records().value_or(kv::NodeRecords())) {
+    if (record.status != kv::NodeStatus::kRemoved) members.try_emplace(id, false);
+  }
+  members.erase(kv::NodeId(node->access().node()));
+  return members;
+}
+
 Task<std::vector<store::RangeStatus>> RangeStatusesOf(Node* node) {
   const Promise<std::vector<store::RangeStatus>> promise;
   node->store().Status(

@@ -2,6 +2,7 @@
 // current. It sends no request to any range, so it works without a quorum. Thread-safe.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,9 @@ class Node;
 // The inquiry that AnswerReplicaQuestion answers.
 inline constexpr char kReplicaQuestion[] = "\x97";
 
+// The other nodes that are not decommissioned, and whether each answers. Gossip alone forgets a
+// lost node once all others have restarted.
+std::map<kv::NodeId, bool> LivenessOfMembers(Node* node);
 Task<std::vector<store::RangeStatus>> RangeStatusesOf(Node* node);
 Task<std::string> AnswerReplicaQuestion(Node* node);
 // The health of the cluster as `node` sees it now. If it is null, all is unknown.

@@ -52,6 +52,20 @@ class LostNodeTest(unittest.TestCase):
         self.assertEqual("30", lost.sql("SELECT sum(v) FROM t"))
         lost.sql("INSERT INTO t VALUES (3, 30)")
 
+    def test_commands_do_not_take_a_stranger_for_a_member(self):
+        first, second, _ = self.cluster.nodes
+        first.kill()
+        shutil.rmtree(first.store)
+        first.join = first.rpc
+        first.start()
+        c.wait_until(lambda: "waiting to be" in self.node_command("status").stdout, 30, "its start")
+        refused = self.node_command("decommission", str(second.number()))
+        self.assertEqual(1, refused.returncode, refused.stdout)
+        self.assertIn("reaches no quorum", refused.stderr)
+        c.wait_until(self.cluster.init, c.START_TIMEOUT_S, "a second cluster")
+        status = self.node_command("status", asked=second).stdout
+        self.assertIn("a node of another cluster is there", status)
+
     def test_a_node_is_found_by_any_of_its_addresses(self):
         node = self.cluster.nodes[2]
         for address in (f"127.0.0.1:{node.sql_port}", f"localhost:{node.sql_port}",
@@ -115,8 +129,8 @@ class LostNodeTest(unittest.TestCase):
         c.wait_until(lambda: self.node_command("status").returncode == 0, 20, "all is well")
         self.assertNotIn(f"node {lost} ", self.node_command("status").stdout)
 
-    def node_command(self, *arguments):
-        host = self.cluster.nodes[0].rpc
+    def node_command(self, *arguments, asked=None):
+        host = (asked or self.cluster.nodes[0]).rpc
         return subprocess.run([c.binary(), "node", *arguments, "--insecure", f"--host={host}"],
                               capture_output=True, text=True, timeout=60)
 

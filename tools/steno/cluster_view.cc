@@ -16,14 +16,18 @@ namespace {
 
 constexpr int64_t kTimeoutMs = 5000;
 
-NodeView AskNode(const rpc::NodeAddress& address, const rpc::Certificates& certificates) {
+NodeView AskNode(const rpc::NodeAddress& address, const std::string& cluster_id,
+                 const rpc::Certificates& certificates) {
   NodeView view{.node = address.node, .address = address.rpc};
   if (address.rpc.empty()) {
     view.report = absl::UnavailableError("no running node knows its address");
     return view;
   }
   view.report = rpc::AdminClient(address.rpc, kTimeoutMs, certificates).Status();
-  if (view.report.ok() && view.report->self.node != address.node) {
+  if (!view.report.ok()) return view;
+  if (!view.report->cluster_id.empty() && view.report->cluster_id != cluster_id) {
+    view.report = absl::NotFoundError("a node of another cluster is there");
+  } else if (view.report->self.node != address.node) {
     view.successor = view.report->self.node;
     view.report = absl::NotFoundError("another node is there");
   }
@@ -86,7 +90,7 @@ absl::StatusOr<ClusterView> AskCluster(const std::string& host,
   ClusterView view;
   view.nodes.push_back({.node = first->self.node, .address = host, .report = first});
   for (const rpc::PeerReport& peer : first->peers)
-    view.nodes.push_back(AskNode(peer.address, certificates));
+    view.nodes.push_back(AskNode(peer.address, first->cluster_id, certificates));
   std::ranges::sort(view.nodes, {}, &NodeView::node);
   return view;
 }

@@ -31,6 +31,13 @@ bool IsMember(const ClusterView& cluster, kv::NodeId node) {
   return std::ranges::find(cluster.nodes, node, &NodeView::node) != cluster.nodes.end();
 }
 
+// A node that has joined no cluster, or has restarted without a quorum, knows few others or none.
+absl::Status CheckKnowsMembers(const ClusterView& cluster) {
+  if (cluster.HasPlanner() || !cluster.Health().HasLostCatalog()) return absl::OkStatus();
+  return absl::UnavailableError(
+      "the cluster's nodes are not known, because the node that was asked reaches no quorum");
+}
+
 // An address names every node that has had it.
 std::set<kv::NodeId> NodesKnownAs(const ClusterView& cluster, const std::string& name) {
   std::set<kv::NodeId> found;
@@ -74,7 +81,9 @@ absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster, cons
                     "node, give its id",
                     name, unknown->node.value()));
   }
-  if (found.empty()) fmt::print("node {} is none of the cluster's nodes: nothing to do\n", name);
+  if (!found.empty()) return found;
+  RETURN_IF_ERROR(CheckKnowsMembers(cluster));
+  fmt::print("node {} is none of the cluster's nodes: nothing to do\n", name);
   return found;
 }
 
@@ -85,7 +94,10 @@ absl::StatusOr<ClusterView> AskAgain(const ClusterView& before, const std::set<k
   for (const NodeView& node : before.nodes) {
     if (leaving.contains(node.node) || node.address.empty()) continue;
     view = AskCluster(node.address, certificates);
-    if (view.ok() && view->HasPlanner()) break;
+    if (!view.ok()) continue;
+    const absl::Status known = CheckKnowsMembers(*view);
+    if (known.ok()) break;
+    view = known;
   }
   return view;
 }
@@ -115,7 +127,7 @@ int WaitUntilRemoved(ClusterView cluster, const std::set<kv::NodeId>& leaving,
       if (!left.contains(node)) continue;
       if (listed.contains(node)) unlisted = 0;
       const size_t replicas = cluster.ReplicasOn(node);
-      if (!IsMember(cluster, node)) {
+      if (!IsMember(cluster, node) && !listed.contains(node) && replicas == 0) {
         fmt::print("node {} is decommissioned\n", node.value());
         left.erase(node);
       } else if (std::exchange(left[node], replicas) != replicas) {

@@ -76,6 +76,27 @@ absl::Status AddReplicas(kv::NodeId node, const rpc::StatusReport& report, Survi
   return absl::OkStatus();
 }
 
+// A replica whose node was down may name voters that have left its range since. One that merely
+// waits for a split or a snapshot is reported, because a request for its vote creates it.
+void NoteAbsentVoters(const ClusterView& cluster, Survivors* survivors) {
+  std::set<std::pair<uint64_t, kv::NodeId>> held;
+  std::set<uint64_t> led;
+  for (const NodeView& node : cluster.nodes) {
+    if (!node.report.ok()) continue;
+    for (const rpc::RangeReport& range : node.report->ranges) {
+      held.emplace(range.range_id, node.node);
+      if (range.leader) led.insert(range.range_id);
+    }
+  }
+  for (cluster::SurvivingReplica& replica : survivors->replicas) {
+    const uint64_t id = replica.descriptor.id.value();
+    if (led.contains(id)) continue;
+    for (const range::ReplicaDescriptor& member : replica.descriptor.replicas) {
+      if (!held.contains({id, member.node})) replica.absent_from.insert(member.node);
+    }
+  }
+}
+
 absl::StatusOr<Survivors> AskSurvivors(const HostFlags& flags) {
   ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(flags.host, flags.certificates()));
   Survivors survivors;
@@ -90,6 +111,7 @@ absl::StatusOr<Survivors> AskSurvivors(const HostFlags& flags) {
     RETURN_IF_ERROR(AddReplicas(node.node, *node.report, &survivors));
   }
   for (const auto& [node, address] : survivors.addresses) survivors.lost.erase(node);
+  if (!survivors.lost.empty()) NoteAbsentVoters(cluster, &survivors);
   return survivors;
 }
 

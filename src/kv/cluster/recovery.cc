@@ -67,8 +67,10 @@ std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& re
   std::map<kv::Key, kv::Key> taken;
   for (const SurvivingReplica* replica : best_first) {
     const range::RangeDescriptor& descriptor = replica->descriptor;
+    std::set<kv::NodeId> voting = survivors;
+    for (const kv::NodeId node : replica->absent_from) voting.erase(node);
     // If it has a quorum, it catches up by itself with the splits that it has missed.
-    const bool recovers = HasQuorum(descriptor, survivors);
+    const bool recovers = HasQuorum(descriptor, voting);
     for (const kv::Span& span : TakeRest(descriptor.span, &taken)) {
       if (!recovers) add(descriptor, span, replica->node, replica);
     }

@@ -19,6 +19,8 @@ struct SurvivingReplica {
   range::RangeDescriptor descriptor;
   uint64_t commit = 0;
   uint64_t last_index = 0;
+  // Survivors that cannot vote in this range, even if `descriptor` says so: they have no replica.
+  std::set<kv::NodeId> absent_from = {};
 };
 
 struct RecoveredRange {

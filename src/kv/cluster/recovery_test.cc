@@ -52,6 +52,12 @@ TEST(Recovery, LeavesARangeThatHasAQuorum) {
   EXPECT_THAT(Recovered({Survivor(1, 1, {}, 1, {1, 2, 3})}), ElementsAre());
 }
 
+TEST(Recovery, DoesNotCountAVoterThatHasDeletedItsReplica) {
+  SurvivingReplica outdated = Survivor(1, 1, {}, 1, {1, 2, 3});
+  outdated.absent_from = {kv::NodeId(2)};
+  EXPECT_THAT(Recovered({outdated}), ElementsAre("same from \\x02 on n1"));
+}
+
 TEST(Recovery, TakesTheLongestLog) {
   EXPECT_THAT(Recovered({Survivor(1, 1, {}, 1, {1, 2, 3, 4, 5}),
                          Survivor(2, 1, {}, 1, {1, 2, 3, 4, 5}, 11)}),

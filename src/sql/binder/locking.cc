@@ -95,6 +95,7 @@ void CollectStrict(const Expr& e, ColumnSet* out) {
     case ExprKind::kCast:
       return all();
     case ExprKind::kFunction:
+    case ExprKind::kRoutine:
       if (e.function->strict && e.function->set_kernel == nullptr) all();
       return;
     case ExprKind::kInList:

@@ -322,8 +322,7 @@ void QueryPrinter::Key(const ExprPtr& e) {
   }
   // Else they could be taken for CUBE (..) and the like.
   const bool call = (e->name.starts_with(kWrittenPart) && ShapeOf(*e) == Shape::kWord) ||
-                    (e->kind == ExprKind::kFunction && !e->function->is_operator &&
-                     !(e->flag && e->args.empty())) ||
+                    (IsAnyCall(*e) && !e->function->is_operator && !(e->flag && e->args.empty())) ||
                     (e->kind == ExprKind::kCast && !e->flag && CastsByFunction(*e));
   const bool group = style_.pretty || call;
   if (group) out_ += '(';

@@ -25,7 +25,7 @@ SqlError TakeError(EvalContext& context) {
 // Whether every node below may be evaluated for all rows: no node decides whether another runs. (A
 // search for rows could be, but the evaluator of rows has the tables for it.)
 bool RunsByColumn(const Expr& e) {
-  if (e.kind == ExprKind::kFunction) return !IsRowInCall(e);
+  if (IsAnyCall(e)) return !IsRowInCall(e);
   return e.kind == ExprKind::kCast;
 }
 

@@ -75,6 +75,7 @@ class RowEvaluator {
       case ExprKind::kExecParam:
         return EvalExecParam(e.index);
       case ExprKind::kFunction:
+      case ExprKind::kRoutine:
       case ExprKind::kCast:
         return EvalCall(e);
       case ExprKind::kAnd:
@@ -444,7 +445,7 @@ Datum EvalNode(const Expr& e, std::span<const Datum> row, EvalContext& context,
 }
 
 Datum ApplyNode(const Expr& e, std::span<const Datum> args, EvalContext& context) {
-  if (e.kind == ExprKind::kFunction) {
+  if (IsAnyCall(e)) {
     if (e.function->strict) {
       for (const Datum& arg : args) {
         if (arg.is_null()) return Datum::Null();

@@ -157,7 +157,7 @@ bool IsRowIndependent(const Expr& e) {
 bool Equal(const Expr& a, const Expr& b) {
   if (&a == &b) return true;
   if (a.kind != b.kind || a.type != b.type || a.index != b.index || a.function != b.function ||
-      a.negated != b.negated || a.args.size() != b.args.size()) {
+      a.routine != b.routine || a.negated != b.negated || a.args.size() != b.args.size()) {
     return false;
   }
   const bool only_syntax = a.kind == ExprKind::kFunction || a.kind == ExprKind::kCast;

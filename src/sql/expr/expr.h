@@ -57,6 +57,16 @@ enum class ExprKind {
                 // declared type of a row variable, or -1
   kField,       // field number `index` of args[0], a row; name: its name
   kRowCompare,  // args: left and right of each pair; function: the operator (<, <=, >, >=)
+  kRoutine,     // routine, args, name; function: how it is evaluated (routine_calls.h)
+};
+
+// The user-defined function that a kRoutine node calls.
+struct CalledRoutine {
+  uint32_t descriptor = 0;  // the id of the descriptor with all overloads of its name
+  uint32_t oid = 0;
+  bool is_volatile = false;
+  bool is_variadic = false;  // the last argument is the array of a VARIADIC parameter
+  friend bool operator==(const CalledRoutine&, const CalledRoutine&) = default;
 };
 
 struct Expr;
@@ -69,6 +79,7 @@ struct Expr {
   ExprList args;
   Datum value;
   int index = -1;
+  CalledRoutine routine;
   const FunctionDef* function = nullptr;  // static storage
   Cast cast{};
   CastContext cast_context = CastContext::kExplicit;
@@ -102,6 +113,10 @@ ExprPtr MakeCaseTest(Type type);
 // --- Questions ---
 inline bool IsConstant(const Expr& e) {
   return e.kind == ExprKind::kConstant;
+}
+// Whether it calls a function, built in or user-defined.
+inline bool IsAnyCall(const Expr& e) {
+  return e.kind == ExprKind::kFunction || e.kind == ExprKind::kRoutine;
 }
 inline bool IsNullConstant(const Expr& e) {
   return IsConstant(e) && e.value.is_null();

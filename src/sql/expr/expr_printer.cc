@@ -148,6 +148,7 @@ ExprPrinter::Shape ExprPrinter::ShapeOf(const Expr& e) const {
   if (IsCollate(e)) return Shape::kOther;
   switch (e.kind) {
     case ExprKind::kFunction:
+    case ExprKind::kRoutine:
       return e.function->is_operator || e.name.starts_with(kOperatorCall) ? Shape::kOperator
                                                                           : Shape::kWord;
     case ExprKind::kCast:
@@ -232,6 +233,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kExecParam:
       return Add(fmt::format("${}", e.index));
     case ExprKind::kFunction:
+    case ExprKind::kRoutine:
       if (e.name.starts_with(kOperatorCall)) return Operator(e);
       if (IsRoutineCall(e)) return Routine(e);
       return e.function->is_operator ? Operator(e) : Function(e);
@@ -348,12 +350,12 @@ void ExprPrinter::Routine(const Expr& e) {
   while (!style_.folded && count > 0 && e.args[count - 1]->name == kLeftOut) --count;
   for (size_t i = 0; i < count; ++i) {
     if (i > 0) out_ += ", ";
-    if (e.flag && i + 1 == e.args.size()) out_ += "VARIADIC ";
+    if (e.routine.is_variadic && i + 1 == e.args.size()) out_ += "VARIADIC ";
     Print(*e.args[i], true);
   }
   out_ += ')';
   // The binder's own calls take SQL with the catalog's private names, and no text has a zero byte.
-  if (IsRoutineCall(e) && RoutineOf(e) <= kPresentPolicyCall) std::erase(out_, '\0');
+  if (IsRoutineCall(e) && e.routine.oid <= kPresentPolicyCall) std::erase(out_, '\0');
 }
 
 void ExprPrinter::Function(const Expr& e) {
@@ -361,13 +363,13 @@ void ExprPrinter::Function(const Expr& e) {
   if (e.function == OwnRangeConstructor() || e.function == OwnMultirangeConstructor()) {
     Expr call = e;
     call.name = FormatType(e.type);
-    call.flag = e.args.size() == 1 && IsTrueArray(e.args[0]->type.id);
+    call.routine.is_variadic = e.args.size() == 1 && IsTrueArray(e.args[0]->type.id);
     return Routine(call);
   }
   if (TakesVariadicArray(*e.function)) {
     Expr call = e;
     call.name = e.function->name;
-    call.flag = true;
+    call.routine.is_variadic = true;
     return Routine(call);
   }
   if (!e.flag || !SqlSyntax(e)) Call(QuoteIdentifier(e.function->name), e);

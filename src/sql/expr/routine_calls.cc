@@ -93,16 +93,11 @@ const FunctionDef* RoutineFunction(bool strict, bool returns_set) {
   return &AllDefinitions().all[(returns_set ? 2 : 0) + (strict ? 1 : 0)];
 }
 
-bool IsRoutineCall(const Expr& expr) {
-  if (expr.kind != ExprKind::kFunction) return false;
-  const auto& all = AllDefinitions().all;
-  return expr.function >= all.data() && expr.function < all.data() + all.size();
-}
-
-ExprPtr MakeRoutineCall(uint32_t oid, std::string name, const FunctionDef* function, Type result,
-                        ExprList args, int position) {
+ExprPtr MakeRoutineCall(CalledRoutine routine, std::string name, const FunctionDef* function,
+                        Type result, ExprList args, int position) {
   auto call = std::make_shared<Expr>(*MakeFunction(function, result, std::move(args), position));
-  call->value = Datum::Int(oid);
+  call->kind = ExprKind::kRoutine;
+  call->routine = routine;
   call->name = std::move(name);
   return call;
 }

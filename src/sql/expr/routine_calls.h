@@ -1,10 +1,8 @@
-// Functions that users made, as expressions call them.
+// Calls of user-defined functions in expressions: ExprKind::kRoutine.
 //
-// Such a call is a kFunction node over one of the definitions below: its `value` is the routine's
-// OID, its `index` the id of the descriptor, its `name` how it prints, and `negated` says that it
-// may change something. What it gives takes a coroutine to find out, and a kernel cannot wait: so
-// it asks RoutineCalls, which fails with RoutineAwaited() where it does not know the value yet; who
-// evaluates has the call made and evaluates once more (exec/routines.h).
+// Running one takes a coroutine, and a kernel cannot wait. So the kernel asks RoutineCalls, which
+// fails with RoutineAwaited() if it does not know the value yet; the operator then makes the call
+// and evaluates the expression again (exec/calls/routines.h).
 //
 // Thread-compatible.
 #pragma once
@@ -30,17 +28,16 @@ SqlError RoutineAwaited();
 // The definition for a function of this kind. All are volatile to the planner, so that they stay
 // where somebody waits for them.
 const FunctionDef* RoutineFunction(bool strict, bool returns_set);
-bool IsRoutineCall(const Expr& expr);
+inline bool IsRoutineCall(const Expr& expr) {
+  return expr.kind == ExprKind::kRoutine;
+}
 // Whether the function is declared VOLATILE.
 inline bool IsVolatileRoutineCall(const Expr& expr) {
-  return IsRoutineCall(expr) && expr.negated;
-}
-inline uint32_t RoutineOf(const Expr& call) {
-  return static_cast<uint32_t>(call.value.as_int());
+  return IsRoutineCall(expr) && expr.routine.is_volatile;
 }
 
-ExprPtr MakeRoutineCall(uint32_t oid, std::string name, const FunctionDef* function, Type result,
-                        ExprList args, int position);
+ExprPtr MakeRoutineCall(CalledRoutine routine, std::string name, const FunctionDef* function,
+                        Type result, ExprList args, int position);
 
 // Calls that the binder makes up, under numbers that no function has. Their first arguments are
 // constants with SQL for the session to run (routines/helper_calls.h).

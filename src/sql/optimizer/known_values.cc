@@ -21,7 +21,7 @@ bool KnowsTimeAlone(const Expr& e) {
 bool IsSimple(const Expr& e) {
   if (IsReg(e.type.id)) return false;  // names of the catalog
   const bool leaf = e.kind == ExprKind::kConstant || e.kind == ExprKind::kParameter;
-  const bool harmless = leaf || e.kind == ExprKind::kFunction || e.kind == ExprKind::kCast;
+  const bool harmless = leaf || IsAnyCall(e) || e.kind == ExprKind::kCast;
   return harmless && std::ranges::all_of(e.args, [](const ExprPtr& a) { return IsSimple(*a); });
 }
 
@@ -37,8 +37,8 @@ std::optional<std::string> KnownValues::KeyOf(const Expr& e, Type column) {
     return std::nullopt;
   }
   const bool evaluable = !AnyNode(e, [](const Expr& node) {
-    return node.kind == ExprKind::kFunction &&
-           node.function->volatility != Volatility::kImmutable && !KnowsTimeAlone(node);
+    return IsAnyCall(node) && node.function->volatility != Volatility::kImmutable &&
+           !KnowsTimeAlone(node);
   });
   if (!evaluable || (context_ == nullptr && !IsConstant(e))) return std::nullopt;
   EvalContext constants;

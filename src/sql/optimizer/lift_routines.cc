@@ -86,7 +86,7 @@ class Lifter {
   bool IsSteadyCall(const Expr& call) const {
     if (!IsRoutineCall(call) || call.function->set_kernel != nullptr) return false;
     return !AnyNode(call, [this](const Expr& n) {
-      if (IsRoutineCall(n)) return n.negated;
+      if (IsRoutineCall(n)) return n.routine.is_volatile;
       if (n.kind == ExprKind::kExecParam) return !own_.contains(n.index);
       return n.kind == ExprKind::kColumn ||
              (n.kind == ExprKind::kFunction && n.function->volatility == Volatility::kVolatile);

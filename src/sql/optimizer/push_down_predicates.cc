@@ -98,6 +98,7 @@ bool IsNullWith(const Expr& e, const IdSet& nulls) {
     case ExprKind::kColumn:
       return nulls.contains(e.index);
     case ExprKind::kFunction:
+    case ExprKind::kRoutine:
       return e.function->strict && e.function->set_kernel == nullptr &&
              std::ranges::any_of(e.args, arg);
     case ExprKind::kCast:

@@ -470,8 +470,7 @@ class TreeMaker {
 
   static void DescribeFunctionScan(const FunctionScanNode& node, ExplainNode* out) {
     const Expr& call = *node.calls[0].call;
-    const std::string name =
-        call.kind == ExprKind::kFunction ? std::string(call.function->name) : node.alias;
+    const std::string name = IsAnyCall(call) ? std::string(call.function->name) : node.alias;
     NameOn("Function Scan", name, node.alias, out);
   }
 

@@ -42,7 +42,7 @@ SqlResult<PreparedPtr> HelperCalls::Prepare(std::string_view text, std::vector<T
 
 Task<SqlResult<Datum>> HelperCalls::Run(RoutineCall* host, const Expr* call,
                                         std::vector<Datum> args) {
-  if (RoutineOf(*call) == kFoldCall) co_return co_await Fold(host, call, std::move(args));
+  if (call->routine.oid == kFoldCall) co_return co_await Fold(host, call, std::move(args));
   std::vector<TypeId> types;
   for (size_t i = 1; i < args.size(); ++i) types.push_back(call->args[i]->type.id);
   CO_ASSIGN_OR_RETURN(PreparedPtr condition, Prepare(args[0].as_string(), std::move(types)));

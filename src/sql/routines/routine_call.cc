@@ -353,9 +353,8 @@ Task<SqlResult<std::vector<Rows::Output>>> RoutineCall::OutputsOf(PlanPtr plan) 
   if (call == nullptr || !IsRoutineCall(*call)) {
     co_return errors::Internal("a CALL that calls no procedure");
   }
-  CO_ASSIGN_OR_RETURN(
-      const CompiledPtr called,
-      co_await runner_.Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  CO_ASSIGN_OR_RETURN(const CompiledPtr called,
+                      co_await runner_.Find(call->routine.descriptor, call->routine.oid, nullptr));
   std::vector<Rows::Output> outputs;
   const std::vector<Routine::Parameter>& parameters = called->routine.parameters;
   for (size_t i = 0; i < parameters.size(); ++i) {

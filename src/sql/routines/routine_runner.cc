@@ -322,13 +322,13 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
                                                                std::vector<Datum> args,
                                                                CompiledPtr* compiled,
                                                                bool may_commit) {
-  const auto id = static_cast<DescriptorId>(call->index);
+  const DescriptorId id = call->routine.descriptor;
   std::optional<Transaction::InPresent> present;
   if (state_.txn().is_historical()) {
-    CO_ASSIGN_OR_RETURN(const bool needs_present, co_await NeedsPresent(id, RoutineOf(*call)));
+    CO_ASSIGN_OR_RETURN(const bool needs_present, co_await NeedsPresent(id, call->routine.oid));
     if (needs_present) present.emplace(&state_.txn());
   }
-  CO_ASSIGN_OR_RETURN(*compiled, co_await Find(id, RoutineOf(*call), nullptr));
+  CO_ASSIGN_OR_RETURN(*compiled, co_await Find(id, call->routine.oid, nullptr));
   CO_RETURN_IF_ERROR(CheckMayRunGivenSql(*(*compiled)->all, state_.settings()));
   *compiled = InstanceFor(*compiled, call->args, state_.format());
   const Routine& routine = (*compiled)->routine;
@@ -366,7 +366,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
 }
 
 Task<SqlResult<Datum>> RoutineRunner::Call(const Expr* call, std::vector<Datum> args) {
-  const uint32_t oid = RoutineOf(*call);
+  const uint32_t oid = call->routine.oid;
   if (oid == kPolicyCall || oid == kPresentPolicyCall || oid == kFoldCall) {
     if (depth_ >= kDepthMax) co_return TooDeep();
     std::optional<Transaction::InPresent> present;
@@ -469,9 +469,8 @@ const Expr* ProcedureCall(const PhysicalNode& node) {
 }
 
 Task<SqlResult<bool>> RoutineRunner::MayCommit(const Expr* call) {
-  CO_ASSIGN_OR_RETURN(
-      const CompiledPtr compiled,
-      co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  CO_ASSIGN_OR_RETURN(const CompiledPtr compiled,
+                      co_await Find(call->routine.descriptor, call->routine.oid, nullptr));
   if (!compiled->may_commit.has_value())
     compiled->may_commit = MayEndTransaction(compiled->routine);
   co_return *compiled->may_commit;

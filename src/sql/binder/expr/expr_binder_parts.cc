@@ -133,7 +133,7 @@ void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
       fields.push_back({FieldName(*row, i), row->args[i]->type});
     }
   } else if (IsRoutineCall(e)) {
-    for (const RoutineField& field : context->routine_results.at(RoutineOf(e)).fields) {
+    for (const RoutineField& field : context->routine_results.at(e.routine.oid).fields) {
       fields.push_back({field.name, field.type});
     }
   } else if (e.kind == ExprKind::kFunction) {
@@ -343,7 +343,7 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
     return out;
   }
   if (IsRoutineCall(*value)) {
-    for (const RoutineField& field : context_.routine_results.at(RoutineOf(*value)).fields) {
+    for (const RoutineField& field : context_.routine_results.at(value->routine.oid).fields) {
       out.push_back({field.name, FieldNode(value, out.size(), field.name, field.type, position)});
     }
     if (!out.empty()) return out;

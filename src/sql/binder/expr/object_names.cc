@@ -12,8 +12,7 @@ namespace {
 using HoldsNames = std::function<bool(TypeId)>;
 
 bool MayUseNames(const Expr& e, const HoldsNames& holds) {
-  const bool converts =
-      e.kind == ExprKind::kFunction || e.kind == ExprKind::kCast || e.kind == ExprKind::kRow;
+  const bool converts = IsAnyCall(e) || e.kind == ExprKind::kCast || e.kind == ExprKind::kRow;
   const TypeId result = e.type.id;
   // A default is bound apart from its statement, and may look a name up.
   if (e.kind == ExprKind::kCast && holds(result) && IsStringType(e.args[0]->type.id)) return true;

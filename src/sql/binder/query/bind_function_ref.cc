@@ -245,10 +245,9 @@ class FromCalls {
   // Describes a function that users made.
   SqlResult<FromCall> OfRoutine(ExprPtr call, std::string name,
                                 std::vector<std::pair<std::string, Type>> columns) const {
-    const RoutineResult& result = context_.routine_results.at(RoutineOf(*call));
+    const RoutineResult& result = context_.routine_results.at(call->routine.oid);
     // Stored queries call it by its number.
-    ASSIGN_OR_RETURN(const RoutinePtr all,
-                     context_.view->FindRoutines(static_cast<DescriptorId>(call->index)));
+    ASSIGN_OR_RETURN(const RoutinePtr all, context_.view->FindRoutines(call->routine.descriptor));
     if (all != nullptr) name = RoutineName(*all);
     if (result.is_open == columns.empty()) {
       return errors::SyntaxError(
@@ -266,7 +265,7 @@ class FromCalls {
       out.names.push_back(field.name.empty() ? name : field.name);
       out.types.push_back(result.is_row ? field.type : call->type);
     }
-    if (all != nullptr && result.is_row) NoteRows(*all, RoutineOf(*call), &out);
+    if (all != nullptr && result.is_row) NoteRows(*all, call->routine.oid, &out);
     out.plain_value = !result.is_row;
     out.named_by_alias = out.plain_value && result.fields[0].name.empty();
     if (result.is_open) {

@@ -633,7 +633,8 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   ASSIGN_OR_RETURN(ExprList values, FoldArguments(context_, *found.routine, with_state->parameters,
                                                   with_state->result));
   const std::string name = QuoteIdentifier(RoutineName(*found.all));
-  *fold = std::make_shared<Expr>(*MakeRoutineCall(kFoldCall, name, RoutineFunction(false, false),
+  *fold = std::make_shared<Expr>(*MakeRoutineCall({.oid = kFoldCall}, name,
+                                                  RoutineFunction(false, false),
                                                   Type{with_result->result}, {}, e.position));
   (*fold)->args = std::move(values);
   if (context_.names != nullptr) {
@@ -663,15 +664,16 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
   ASSIGN_OR_RETURN(RoutineResult result, ResultOf(concrete.value_or(routine), context_.view));
   std::string name = QuoteIdentifier(RoutineName(*all));
   if (context_.mode.prints()) name = RoutineMarker({all->id, routine.oid}, name);
-  auto call = std::make_shared<Expr>(*MakeRoutineCall(
-      routine.oid, std::move(name), RoutineFunction(routine.strict, routine.returns_set), type,
-      std::move(args), position));
-  call->index = static_cast<int>(all->id);
-  call->negated = routine.volatility == 'v';
-  const auto variadic = std::ranges::find(routine.parameters, 'v', &Routine::Parameter::mode);
-  call->flag = variadic != routine.parameters.end();
+  const CalledRoutine called{
+      .descriptor = all->id,
+      .oid = routine.oid,
+      .is_volatile = routine.volatility == 'v',
+      .is_variadic = std::ranges::count(routine.parameters, 'v', &Routine::Parameter::mode) > 0};
+  ExprPtr call =
+      MakeRoutineCall(called, std::move(name), RoutineFunction(routine.strict, routine.returns_set),
+                      type, std::move(args), position);
   context_.routine_results.insert_or_assign(routine.oid, std::move(result));
-  if (!routine.returns_set) return ExprPtr(std::move(call));
+  if (!routine.returns_set) return call;
   return PlaceSet(std::move(call), std::string(RoutineName(*all)));
 }
 

@@ -60,11 +60,11 @@ SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
   const ExprPtr rest = Rewrite(value, [&](const ExprPtr& node) -> ExprPtr {
     if (node->function != nullptr && node->function->reads_settings) return RowOfArguments(*node);
     if (!IsRoutineCall(*node)) return nullptr;
-    const SqlResult<RoutinePtr> all = view->FindRoutines(static_cast<DescriptorId>(node->index));
+    const SqlResult<RoutinePtr> all = view->FindRoutines(node->routine.descriptor);
     if (!all.has_value()) {
       known = all.error();
     } else {
-      const Routine* const routine = *all == nullptr ? nullptr : (*all)->Find(RoutineOf(*node));
+      const Routine* const routine = *all == nullptr ? nullptr : (*all)->Find(node->routine.oid);
       immutable = immutable && routine != nullptr && routine->volatility == 'i';
     }
     return RowOfArguments(*node);

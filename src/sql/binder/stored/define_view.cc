@@ -258,8 +258,7 @@ void CollectNeeded(const Expr& e, bool printed, std::set<int>* ids) {
   if (printed && e.kind == ExprKind::kRow && !e.value.is_null()) return;
   if (e.kind == ExprKind::kColumn) ids->insert(e.index);
   const TypeId type = e.type.id;
-  const bool converts =
-      e.kind == ExprKind::kCast || (e.kind == ExprKind::kFunction && !IsRoutineCall(e));
+  const bool converts = e.kind == ExprKind::kCast || e.kind == ExprKind::kFunction;
   const bool prints = converts && e.args.size() == 1 &&
                       (IsStringType(type) || type == TypeId::kJson || type == TypeId::kJsonb);
   // An outer join wraps the row in a CASE, which may be cast to record.

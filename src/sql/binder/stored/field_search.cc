@@ -62,8 +62,8 @@ SqlResult<bool> FieldRename::IsField(const Expr& row, const std::string& name,
   if (IsComposite(declared)) return static_cast<DescriptorId>(EnumOf(declared)) == type;
   if (!IsRoutineCall(row) || !relation.has_value()) return false;
   // A function returns the row of a table as a record.
-  ASSIGN_OR_RETURN(const RoutinePtr all, view->FindRoutines(static_cast<DescriptorId>(row.index)));
-  const Routine* const routine = all == nullptr ? nullptr : all->Find(RoutineOf(row));
+  ASSIGN_OR_RETURN(const RoutinePtr all, view->FindRoutines(row.routine.descriptor));
+  const Routine* const routine = all == nullptr ? nullptr : all->Find(row.routine.oid);
   return routine != nullptr && routine->result_row_of == RelationOfRowType(type);
 }
 

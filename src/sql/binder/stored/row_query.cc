@@ -43,7 +43,7 @@ ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& a
   const std::string query =
       "SELECT " + text + " FROM (SELECT " + columns + ") AS " + QuoteIdentifier(alias);
   args[0] = MakeConstant(Type{TypeId::kText}, Datum::String(query));
-  return MakeRoutineCall(call, "policy", RoutineFunction(/*strict=*/false, false), type,
+  return MakeRoutineCall({.oid = call}, "policy", RoutineFunction(/*strict=*/false, false), type,
                          std::move(args), 0);
 }
 

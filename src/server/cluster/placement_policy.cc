@@ -60,7 +60,7 @@ void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOw
     const kv::Span span = kv::keys::TableSpan(table->id);
     policy->factors[span.start] = {span.end, *factor};
     // A streamed table can be written only while its operation log can.
-    if (!sql::IsStreamed(*table) || *factor < cluster::kReplicationFactor) continue;
+    if (!table->streamed || *factor < cluster::kReplicationFactor) continue;
     auto& [log_end, log_factor] = policy->factors[sql::OperationLogs().start];
     log_end = sql::OperationLogs().end;
     log_factor = std::max<uint32_t>(log_factor, *factor);

@@ -31,6 +31,7 @@
 #include <vector>
 
 #include "kv/api/types.h"
+#include "sql/catalog/stored_order.h"
 #include "sql/stored/stored_sql.h"
 #include "sql/types/id_ranges.h"
 #include "sql/types/own_types.h"
@@ -88,6 +89,9 @@ struct ColumnDescriptor {
   friend bool operator==(const ColumnDescriptor&, const ColumnDescriptor&) = default;
 };
 
+// See rows/index_method.h.
+enum class IndexMethodId : uint8_t { kBtree, kHash, kGist, kGin, kBrin, kSpgist, kIvfflat, kHnsw };
+
 struct IndexColumn {
   uint32_t column_id = 0;
   bool descending = false;
@@ -120,6 +124,7 @@ struct IndexDescriptor {
   std::vector<std::pair<std::string, std::string>> options = {};
   // Not public yet, but its build has passed all rows (schema/index/surplus_entries.h). Format 8.
   bool filled = false;
+  IndexMethodId method = IndexMethodId::kBtree;
 
   bool partial() const { return predicate_column != 0; }
 
@@ -260,6 +265,10 @@ struct TableDescriptor {
   DescriptorId identity_index = 0;  // the OID of REPLICA IDENTITY USING INDEX
   // Changes when all rows are replaced, so that change streams can tell TRUNCATE from a rewrite.
   uint32_t truncations = 0;
+  // Writers record their operations in the operation log (replication/streamed_tables.h).
+  bool streamed = false;
+  // False after DISABLE TRIGGER ALL: changes of its rows neither check foreign keys nor cascade.
+  bool enforces_foreign_keys = true;
   // Not stored: set in the copy of a partitioned table that statements use (WithPartitions).
   std::shared_ptr<const PartitionTree> tree;
   // Not stored: stands for a view that INSTEAD OF triggers write.
@@ -268,6 +277,7 @@ struct TableDescriptor {
   bool is_virtual = false;
   // Not stored: if set, this is the table of that time, and its rows are read at that time.
   kv::Timestamp as_of;
+  StoredOrder stored_order;
 
   bool is_materialized_view() const { return !query.text.empty(); }
   // As pg_class.reloftype; see TypeDescriptor::type_id.

@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/templates.h"
+#include "sql/catalog/option_codec.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/view_domains_codec.h"
@@ -108,7 +109,7 @@ void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) 
     w.Bool(c.descending);
     if (version < 3) continue;
     w.Bool(c.nulls_moved);
-    w.String(c.operator_class);
+    w.String(PackOperatorClass(index, c));
   }
   if (version >= 2) w.Bool(index.hidden);
   if (version < 3) return;
@@ -188,7 +189,7 @@ void WriteTable(RecordWriter& w, uint8_t version, const TableDescriptor& t) {
   for (const IndexDescriptor& i : t.indexes) WriteIndex(w, version, i);
   w.Varint(t.constraints.size());
   for (const ConstraintDescriptor& c : t.constraints) WriteConstraint(w, version, c);
-  WriteOptions(w, t.options);
+  WriteOptions(w, PackTableOptions(t));
   if (version >= 2) w.Ids(t.referencing_tables);
   if (version < 3) return;
   WriteQuery(w, t.query);
@@ -360,7 +361,7 @@ class Reader : public RecordReader {
       c.descending = Bool();
       if (version_ < 3) return c;
       c.nulls_moved = Bool();
-      c.operator_class = String();
+      c.operator_class = UnpackOperatorClass(String(), &index.method);
       return c;
     });
     if (version_ >= 2) index.hidden = Bool();
@@ -407,7 +408,7 @@ class Reader : public RecordReader {
     t.columns = List([&] { return Column(); });
     t.indexes = List([&] { return Index(); });
     t.constraints = List([&] { return Constraint(); });
-    t.options = ReadOptions(*this);
+    UnpackTableOptions(ReadOptions(*this), &t);
     if (version_ >= 2) t.referencing_tables = Ids();
     if (version_ >= 3) {
       t.query = Query();

@@ -68,7 +68,7 @@ void VisitColumn(const TableDescriptor& table, ColumnDescriptor* column,
 
 void VisitIndex(IndexDescriptor* index, ReferenceVisitor* visitor) {
   auto& [id, oid, name, unique, primary, columns, state, hidden, included, predicate_column,
-         inverted, nulls_not_distinct, inherited_from, options, filled] = *index;
+         inverted, nulls_not_distinct, inherited_from, options, filled, method] = *index;
   visitor->VisitId(&oid);
   visitor->VisitId(&inherited_from);
 }
@@ -139,8 +139,8 @@ void VisitRoutine(Routine* routine, bool is_function, ReferenceVisitor* visitor)
 void VisitReferences(TableDescriptor* table, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, columns, indexes, constraints,
          next_column_id, next_index_id, options, referencing_tables, query, populated, triggers,
-         partitioning, partition_of, of_type, replica_identity, identity_index, truncations, tree,
-         is_view, is_virtual, as_of] = *table;
+         partitioning, partition_of, of_type, replica_identity, identity_index, truncations,
+         streamed, enforces_foreign_keys, tree, is_view, is_virtual, as_of, stored_order] = *table;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   for (ColumnDescriptor& column : columns) VisitColumn(*table, &column, visitor);
   for (IndexDescriptor& index : indexes) VisitIndex(&index, visitor);

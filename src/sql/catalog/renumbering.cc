@@ -5,7 +5,6 @@
 
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/event_triggers.h"
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/types/range/own_ranges.h"
 #include "sql/types/values.h"
 
@@ -49,7 +48,7 @@ Relation Renumbering::Of(const Relation& relation) {
   Relation copy = VisitReferences(relation, this);
   if (AsTable(copy) == nullptr) return copy;
   auto table = std::make_shared<TableDescriptor>(*AsTable(copy));
-  SetStreamed(table.get(), false);
+  table->streamed = false;
   return TablePtr(std::move(table));
 }
 

@@ -3,8 +3,6 @@
 #include <map>
 #include <set>
 
-#include "sql/catalog/replication/streamed_tables.h"
-
 namespace steno::sql {
 
 CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog& after) {
@@ -16,7 +14,7 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
   };
   const auto is_logged = [&](const StreamTable& table) {
     const StreamTable* const then = before.FindStored(table.stored->id);
-    return IsStreamed(*(then == nullptr ? table : *then).stored);
+    return (then == nullptr ? table : *then).stored->streamed;
   };
   CatalogCommit plan;
   std::map<DescriptorId, uint32_t> primary_indexes;

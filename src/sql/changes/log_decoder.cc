@@ -65,7 +65,7 @@ SqlResult<const StreamCatalog*> LogDecoder::CurrentCatalog() {
 
 bool LogDecoder::ComesFromVersions(const TableDescriptor& table) const {
   const StreamTable* const earlier = before_.tables->FindStored(table.id);
-  return !IsStreamed(earlier == nullptr ? table : *earlier->stored);
+  return !(earlier == nullptr ? table : *earlier->stored).streamed;
 }
 
 SqlStatus LogDecoder::Decode(const LogEntry& entry) {

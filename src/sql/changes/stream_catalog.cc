@@ -295,7 +295,7 @@ Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database
          at = tables.find(at->second->partition_of)) {
       captured = captured || IsInAnyOf(PublicationsOf(snapshot, database), *at->second);
     }
-    if (captured == IsStreamed(*table)) continue;
+    if (captured == table->streamed) continue;
     (captured ? mismarked.unmarked : mismarked.needless).push_back(id);
   }
   return mismarked;

@@ -451,7 +451,7 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     CO_RETURN_IF_ERROR(co_await RemoveOpen(std::move(changes.open), new_rows));
   }
   // A change stream must not show a row taking a key before the update that frees it.
-  if (in_chunks() && !postponed_->empty() && IsStreamed(*table_)) {
+  if (in_chunks() && !postponed_->empty() && table_->streamed) {
     co_return co_await Postpone(old_rows, std::move(new_rows));
   }
   if (changes.moves_unique_keys) {

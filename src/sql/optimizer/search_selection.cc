@@ -92,7 +92,7 @@ class SearchFinder {
         const int ordinal = table.OrdinalOf(index->columns[i].column_id);
         const TypeId type = table.columns[static_cast<size_t>(ordinal)].type.id;
         if (IsIndexed(operand, ordinal) &&
-            CanSearch(TokenizerOf(table, index->columns[i]), op, type, value->type.id)) {
+            CanSearch(TokenizerOf(table, *index, index->columns[i]), op, type, value->type.id)) {
           return IndexSearch{index->id, i, std::string(op), value, false, {}};
         }
       }

@@ -6,7 +6,6 @@
 
 #include "absl/synchronization/mutex.h"
 #include "sql/catalog/replication/leading_entries.h"
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
 #include "sql/schema/database/publications.h"
@@ -256,7 +255,7 @@ Task<SqlStatus> ChangeFeed::AdvanceBy(uint64_t length) {
 Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   Tables tables;
   for (const StreamTable& table : catalog_.tables->tables()) {
-    if (!IsStreamed(*table.stored)) tables.push_back(&table);
+    if (!table.stored->streamed) tables.push_back(&table);
   }
   ChangeWindow window(resolved_, upto);
   SqlStatus status = co_await Gather(tables, &window);

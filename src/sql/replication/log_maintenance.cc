@@ -70,8 +70,8 @@ Task<SqlResult<bool>> ChangeMark(const MarkChange* change, std::shared_ptr<kv::T
   }
   CO_ASSIGN_OR_RETURN(auto stored, co_await Catalog::ReadDescriptor(txn.get(), id, /*lock=*/false));
   auto* const table = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr;
-  if (table == nullptr || IsStreamed(*table) == change->streamed) co_return true;
-  SetStreamed(table, change->streamed);
+  if (table == nullptr || table->streamed == change->streamed) co_return true;
+  table->streamed = change->streamed;
   ++table->version;
   PutDescriptor(txn.get(), *stored);
   co_return true;

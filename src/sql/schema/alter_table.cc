@@ -86,7 +86,7 @@ Task<SqlStatus> AddConstraint(const AlterAction* action, TableDescriptor* table,
 
 SqlStatus ResetOptions(const AlterAction& action, TableDescriptor* table) {
   for (const ast::Option& option : action.options) {
-    std::erase_if(table->options, [&](const auto& other) { return other.first == option.name; });
+    ResetTableOption(option.name, table);
   }
   return {};
 }

@@ -58,6 +58,7 @@ class IndexBuilder {
         view_(context.view),
         format_(context.format) {
     index.unique = create.unique;
+    index.method = FindIndexMethod(create.method).value_or(IndexMethodId::kBtree);
     index.nulls_not_distinct = create.unique && create.nulls_not_distinct;
   }
 
@@ -145,9 +146,6 @@ class IndexBuilder {
       RETURN_IF_ERROR(CheckKeyType(column));
       ASSIGN_OR_RETURN(part.operator_class, ClassNameOf(element.operator_class, column));
     }
-    if (!create_.method.empty() && create_.method != "btree") {
-      part.operator_class = create_.method + " " + part.operator_class;
-    }
     part.descending = element.direction == ast::SortItem::Direction::kDesc;
     const bool nulls_first = element.nulls == ast::SortItem::Nulls::kFirst;
     part.nulls_moved =
@@ -218,8 +216,7 @@ class IndexBuilder {
 }  // namespace
 
 SqlStatus CheckMethod(const ast::CreateIndexStatement& create) {
-  if (!create.method.empty() && std::ranges::find(kIndexMethods, create.method,
-                                                  &IndexMethod::name) == std::end(kIndexMethods)) {
+  if (!create.method.empty() && !FindIndexMethod(create.method).has_value()) {
     return errors::UndefinedObject("access method", create.method);
   }
   const bool ordered = create.method.empty() || create.method == "btree";

@@ -10,7 +10,6 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/types/errors.h"
 
@@ -149,7 +148,7 @@ class Gatherer {
   SqlStatus ForEachChild(
       const TableDescriptor& parent, const TableChange& change,
       const std::function<SqlStatus(const TablePtr&, const Constraint&, KeyChange)>& visit) {
-    if (!EnforcesForeignKeys(parent)) return {};
+    if (!parent.enforces_foreign_keys) return {};
     if (!MovesKeys(parent, change) && losing_rows_.empty()) return {};
     // A key to a partitioned table is one to each of its partitions.
     ASSIGN_OR_RETURN(std::vector<TablePtr> referenced, AncestorsOf(parent, &view_));
@@ -254,7 +253,7 @@ class Gatherer {
       if (!IsForeign(constraint)) continue;
       const bool concerned =
           change.inserts || Meet(change.assigned, OrdinalsOf(*table, constraint.column_ids));
-      if (!concerned || !EnforcesForeignKeys(*table)) continue;
+      if (!concerned || !table->enforces_foreign_keys) continue;
       ASSIGN_OR_RETURN(const size_t key, KeyOf(table, constraint));
       changed.references.push_back(key);
     }

@@ -220,16 +220,15 @@ bool IsOperatorAmong(std::string_view op, std::initializer_list<std::string_view
 
 }  // namespace
 
-Tokenizer TokenizerOf(const TableDescriptor& table, const IndexColumn& part) {
+Tokenizer TokenizerOf(const TableDescriptor& table, const IndexDescriptor& index,
+                      const IndexColumn& part) {
   const TypeId type = TypeOfPart(table, part).id;
-  if (IsVectorMethod(part.operator_class.substr(0, part.operator_class.find(' ')))) {
-    return Tokenizer::kNone;
-  }
-  if (OperatorClassOf(part).ends_with("_trgm_ops")) return Tokenizer::kTrigrams;
+  if (IsVectorMethod(MethodOf(index).name)) return Tokenizer::kNone;
+  if (part.operator_class.ends_with("_trgm_ops")) return Tokenizer::kTrigrams;
   if (type == kTsVectorType) return Tokenizer::kLexemes;
   if (type == kHstoreType) return Tokenizer::kHstore;
   if (type == TypeId::kJsonb) {
-    return OperatorClassOf(part) == "jsonb_path_ops" ? Tokenizer::kJsonPaths : Tokenizer::kJson;
+    return part.operator_class == "jsonb_path_ops" ? Tokenizer::kJsonPaths : Tokenizer::kJson;
   }
   if (!IsKeyType(type)) return Tokenizer::kNone;
   return IsTrueArray(type) ? Tokenizer::kElements : Tokenizer::kWhole;
@@ -270,7 +269,8 @@ std::vector<kv::Key> InvertedKeysOf(const TableDescriptor& table, const IndexDes
     const IndexColumn& part = index.columns[i];
     const Datum& value = row[static_cast<size_t>(table.OrdinalOf(part.column_id))];
     if (value.is_null()) continue;
-    for (std::string& token : TokensOf(TokenizerOf(table, part), TypeOfPart(table, part), value)) {
+    for (std::string& token :
+         TokensOf(TokenizerOf(table, index, part), TypeOfPart(table, part), value)) {
       keys.push_back(TokenKey(prefix, i, std::move(token)).append(suffix));
     }
   }
@@ -292,7 +292,7 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
   const TokenQueryMaker maker(kv::keys::IndexPrefix(table.id, index.id), column);
   if (value.is_null()) return maker.Any({});
   const Type type = TypeOfPart(table, index.columns[column]);
-  switch (TokenizerOf(table, index.columns[column])) {
+  switch (TokenizerOf(table, index, index.columns[column])) {
     case Tokenizer::kElements:
       return maker.OfArray(op, type, value);
     case Tokenizer::kJson:

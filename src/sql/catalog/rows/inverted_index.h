@@ -30,7 +30,8 @@ enum class Tokenizer {
   kHstore,  // the keys, alone and with their values
   kWhole,   // btree_gin: the value itself
 };
-Tokenizer TokenizerOf(const TableDescriptor& table, const IndexColumn& part);
+Tokenizer TokenizerOf(const TableDescriptor& table, const IndexDescriptor& index,
+                      const IndexColumn& part);
 // Returns whether a search for `column op value` can use the tokens.
 bool CanSearch(Tokenizer tokenizer, std::string_view op, TypeId column, TypeId value);
 

@@ -27,7 +27,7 @@ CellId CellOfBytes(std::string_view bytes) {
 
 std::optional<vec::Metric> MetricOfIndex(const IndexDescriptor& index) {
   if (!index.inverted || !IsVectorMethod(MethodOf(index).name)) return std::nullopt;
-  return MetricOfVectorClass(OperatorClassOf(index.columns[0]));
+  return MetricOfVectorClass(index.columns[0].operator_class);
 }
 
 }  // namespace

@@ -3,9 +3,9 @@
 
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/not_null_constraints.h"
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
@@ -54,11 +54,18 @@ bool IsForeign(const ConstraintDescriptor& c) {
 
 Datum OptionsOf(const std::vector<std::pair<std::string, std::string>>& options) {
   std::vector<Datum> texts;
+  texts.reserve(options.size());
   for (const auto& [name, value] : options) {
-    if (name != kStreamedOption) texts.push_back(Datum::String(name + "=" + value));
+    texts.push_back(Datum::String(std::string(name).append("=").append(value)));
   }
   if (texts.empty()) return Datum::Null();
   return Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(texts)));
+}
+
+Datum OptionsOf(const TableDescriptor& table) {
+  NamedValues options = table.options;
+  if (!table.enforces_foreign_keys) options.push_back(ForeignKeysOffOption());
+  return OptionsOf(options);
 }
 
 // What WITH says before the query, and WITH CHECK OPTION behind it.
@@ -146,7 +153,7 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
         // some.
         .Bool("relhastriggers", !table.referencing_tables.empty() || !table.triggers.empty() ||
                                     std::ranges::any_of(table.constraints, IsForeign))
-        .Set("reloptions", OptionsOf(table.options))
+        .Set("reloptions", OptionsOf(table))
         .Emit();
     FillIndexClasses(table, row);
   });
@@ -393,7 +400,7 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
             table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
         keys.push_back(column.only_in_indexes() ? 0 : part.column_id);
         classes.push_back(
-            OperatorClassFor(MethodOf(index).oid, OperatorClassOf(part), column.type.id));
+            OperatorClassFor(MethodOf(index).oid, part.operator_class, column.type.id));
         collations.push_back(CollationOidOf(context.snapshot, column.type.id, column.collation));
         if (column.only_in_indexes()) {
           expressions += (expressions.empty() ? "" : ", ") + column.default_expr.bytes();

@@ -75,7 +75,7 @@ std::string IndexColumnText(const TableDescriptor& table, const IndexColumn& par
   }
   if (!whole) return out;
   out += collation;
-  if (const std::string_view given = OperatorClassOf(part); !given.empty()) {
+  if (const std::string_view given = part.operator_class; !given.empty()) {
     out.append(" ").append(given);
   }
   if (part.descending) out += " DESC";
@@ -179,7 +179,7 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
     columns += (columns.empty() ? "" : ", ") + IndexColumnText(table, part, true, pretty);
   }
   if (IsVectorMethod(MethodOf(index).name)) {
-    const size_t class_size = OperatorClassOf(index.columns[0]).size();
+    const size_t class_size = index.columns[0].operator_class.size();
     if (class_size > 0) columns.insert(columns.size() - class_size, vector_prefix);
   }
   // Pretty printing leaves out the schema of what the search path finds.

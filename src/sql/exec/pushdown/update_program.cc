@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pushdown/program_codec.h"
@@ -59,10 +58,9 @@ bool OnlyReplacesValue(const UpdateNode& update) {
     return e->kind == ExprKind::kColumn || IsConstant(*e);
   };
   // The commit of a change to one of the steno schema's tables writes more (coord/finish.h).
-  return table.id >= kFirstUserId && !table.is_view && table.tree == nullptr &&
-         !IsStreamed(table) && table.triggers.empty() && update.rules.computed.empty() &&
-         update.rules.bounds.empty() && std::ranges::all_of(table.columns, is_public) &&
-         HasPortableKey(table, table.primary()) &&
+  return table.id >= kFirstUserId && !table.is_view && table.tree == nullptr && !table.streamed &&
+         table.triggers.empty() && update.rules.computed.empty() && update.rules.bounds.empty() &&
+         std::ranges::all_of(table.columns, is_public) && HasPortableKey(table, table.primary()) &&
          std::ranges::none_of(update.assignments, is_keyed) &&
          std::ranges::all_of(update.returning, is_plain);
 }

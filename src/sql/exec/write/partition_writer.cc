@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
@@ -140,7 +139,7 @@ void PartitionWriter::LogInserts(const Shares& shares, const std::vector<bool>* 
   std::map<size_t, std::pair<const TableDescriptor*, const Row*>> by_place;
   for (const auto& [leaf, share] : shares) {
     const TableDescriptor* const table = tree_.leaves()[leaf].table.get();
-    for (size_t i = 0; IsStreamed(*table) && i < share.places.size(); ++i) {
+    for (size_t i = 0; table->streamed && i < share.places.size(); ++i) {
       if (inserted != nullptr && !(*inserted)[share.places[i]]) continue;
       by_place[share.places[i]] = {table, &share.rows[i]};
     }
@@ -154,7 +153,7 @@ Task<SqlStatus> PartitionWriter::Insert(std::span<const Row> rows) {
   CO_ASSIGN_OR_RETURN(Shares shares, co_await SharesOf(rows));
   for (auto& [leaf, share] : shares) {
     std::vector<Row> own =
-        IsStreamed(WriterOf(leaf).table()) ? share.rows : std::exchange(share.rows, {});
+        WriterOf(leaf).table().streamed ? share.rows : std::exchange(share.rows, {});
     SqlStatus written = co_await WriterOf(leaf).Insert(std::move(own));
     CO_RETURN_IF_ERROR(written);
   }

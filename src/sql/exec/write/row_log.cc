@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/exec/charges.h"
 #include "sql/exec/row_writer.h"
 
@@ -11,7 +10,7 @@ namespace steno::sql {
 void RowLog::Add(const TableDescriptor& table, const Row* old_row, const Row* new_row,
                  UpdatePart part) {
   constexpr size_t kCollectedBytesMax = 256 << 10;
-  if (!IsStreamed(table)) return;
+  if (!table.streamed) return;
   using Kind = LogEntry::Kind;
   LogEntry entry{.kind = old_row == nullptr   ? Kind::kInsert
                          : new_row == nullptr ? Kind::kDelete
@@ -39,7 +38,7 @@ void RowLog::Flush() {
 }
 
 void RowWriter::LogInserts(std::span<const Row> rows) {
-  if (!logs_inserts_ || !IsStreamed(*table_)) return;
+  if (!logs_inserts_ || !table_->streamed) return;
   RowLog log(context_);
   for (const Row& row : rows) log.Add(*table_, nullptr, &row);
   log.Flush();
@@ -59,7 +58,7 @@ std::vector<MovedKeys> RowWriter::MovedKeysOf(std::span<const Row> old_rows,
 
 void RowWriter::LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,
                            bool keys_move) {
-  if (!IsStreamed(*table_)) return;
+  if (!table_->streamed) return;
   std::vector<MovedKeys> keys =
       keys_move ? MovedKeysOf(old_rows, new_rows) : std::vector<MovedKeys>(new_rows.size());
   RowLog log(context_);
@@ -72,7 +71,7 @@ void RowWriter::LogUpdates(std::span<const Row> old_rows, std::span<const Row> n
 // Ordering them takes the unique keys of all rows in memory.
 SqlStatus RowWriter::LogUpdates(const RowPairs& rows) {
   constexpr int64_t kOrderedKeyBytes = 128;
-  if (!IsStreamed(*table_)) return {};
+  if (!table_->streamed) return {};
   Charges charges(context_);
   std::vector<MovedKeys> keys;
   for (size_t next = 0; next < rows.size();) {

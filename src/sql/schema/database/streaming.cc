@@ -76,11 +76,11 @@ Task<SqlStatus> MarkEach(std::vector<DescriptorId> ids, Capture capture, const P
   while (!ids.empty()) {
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(ids.back(), context));
     ids.pop_back();
-    if (IsStreamed(table)) continue;
+    if (table.streamed) continue;
     for (const Partition& partition : table.partitioning.partitions) ids.push_back(partition.id);
     CO_ASSIGN_OR_RETURN(const bool owes, co_await OwesRows(&table, capture, before, context));
     if (owes) continue;
-    SetStreamed(&table, true);
+    table.streamed = true;
     PutTable(std::move(table), context);
   }
   co_return SqlStatus();
@@ -118,7 +118,7 @@ Task<SqlResult<std::vector<DescriptorId>>> FindUnmarked(std::vector<DescriptorId
                         co_await Catalog::ReadDescriptor(txn, id, /*lock=*/false));
     if (!stored.has_value()) continue;
     if (const auto* const table = std::get_if<TableDescriptor>(&*stored)) {
-      if (IsPublishable(*table) && !IsStreamed(*table)) unmarked.insert(id);
+      if (IsPublishable(*table) && !table->streamed) unmarked.insert(id);
       for (const Partition& partition : table->partitioning.partitions) ids.push_back(partition.id);
       continue;
     }
@@ -163,7 +163,7 @@ Task<SqlStatus> MarkStreamedTables(SchemaContext* context) {
   std::vector<DescriptorId> ids;
   for (const auto& [id, relation] : context->relations) {
     const TablePtr table = AsTable(relation);
-    if (table != nullptr && IsPublishable(*table) && !IsStreamed(*table) &&
+    if (table != nullptr && IsPublishable(*table) && !table->streamed &&
         context->txn->HasBufferedWriteIn(kv::Span::Point(kv::keys::Descriptor(id)))) {
       ids.push_back(id);
     }
@@ -200,7 +200,7 @@ void LogTruncate(const ast::TruncateStatement& statement,
   if (statement.behavior == ast::DropBehavior::kCascade) entry.flags |= LogEntry::kCascade;
   if (statement.restart_identity) entry.flags |= LogEntry::kRestartIdentity;
   for (const TableDescriptor& table : tables) {
-    if (IsStreamed(table)) entry.tables.push_back(table.id);
+    if (table.streamed) entry.tables.push_back(table.id);
   }
   if (entry.tables.empty()) return;
   std::string bytes;

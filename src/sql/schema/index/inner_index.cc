@@ -95,9 +95,9 @@ SqlStatus CheckIndexesOver(const TableDescriptor& table, const ColumnDescriptor&
     for (const IndexColumn& part : index.columns) {
       if (part.column_id != column.id) continue;
       if (IsVectorMethod(MethodOf(index).name)) {
-        RETURN_IF_ERROR(VectorIndexClass(MethodOf(index).name, OperatorClassOf(part), column.type));
+        RETURN_IF_ERROR(VectorIndexClass(MethodOf(index).name, part.operator_class, column.type));
       } else if (index.inverted || IsUnfilledInverted(table, index)) {
-        RETURN_IF_ERROR(InvertedClass(MethodOf(index).name, OperatorClassOf(part), column.type.id));
+        RETURN_IF_ERROR(InvertedClass(MethodOf(index).name, part.operator_class, column.type.id));
       } else {
         RETURN_IF_ERROR(CheckKeyType(column));
       }

@@ -5,7 +5,6 @@
 
 #include "sql/binder/routine/check_routine.h"
 #include "sql/catalog/access/database_owner.h"
-#include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
@@ -206,7 +205,7 @@ SqlStatus Switch(const ast::TriggerStatement& statement, Relation relation, bool
                                      .WithHint("Only a superuser can disable them."));
     } else {
       auto switched = std::make_shared<TableDescriptor>(*table);
-      SetEnforcesForeignKeys(switched.get(), state != 'D' || !references);
+      switched->enforces_foreign_keys = state != 'D' || !references;
       relation = TablePtr(std::move(switched));
     }
   }
@@ -227,7 +226,7 @@ Task<SqlStatus> SwitchInPartitions(const ast::TriggerStatement* statement, Descr
       if (from == parent->triggers.end() || (!all && from->name != statement->name)) continue;
       trigger.enabled = from->enabled;
     }
-    if (all && !statement->only_user) SetEnforcesForeignKeys(below, EnforcesForeignKeys(*parent));
+    if (all && !statement->only_user) below->enforces_foreign_keys = parent->enforces_foreign_keys;
     co_return SqlStatus();
   };
   co_return co_await ChangePartitions(&table, &follow, context);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/binder/stored/computed.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/table/foreign_key.h"
@@ -36,7 +37,8 @@ std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& 
   const ConstraintDescriptor* const key = ConstraintOfIndex(table, index);
   std::vector<std::string> parts = {fmt::format("{}{}{}", index.unique, index.nulls_not_distinct,
                                                 key != nullptr && key->deferrable),
-                                    index.partial() ? text(index.predicate_column) : ""};
+                                    index.partial() ? text(index.predicate_column) : "",
+                                    std::string(MethodOf(index).name)};
   for (const IndexColumn& part : index.columns) {
     parts.push_back(fmt::format("{} {} {}", text(part.column_id), part.descending,
                                 with_classes ? part.operator_class : ""));

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/status_macros.h"
+#include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/types/errors.h"
 
@@ -50,15 +51,24 @@ SqlStatus SetTableOptions(const std::vector<ast::Option>& options, TableDescript
                           const SchemaContext& context) {
   for (const ast::Option& option : options) {
     RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
+    ResetTableOption(option.name, table);
+    if (std::pair(option.name, option.text) == ForeignKeysOffOption()) {
+      table->enforces_foreign_keys = false;
+      continue;
+    }
     if (!IsKnownTableOption(option.name)) {
       context.notice("WARNING",
                      errors::Make("01000", "unrecognized parameter \"" + option.name + "\"")
                          .WithDetail("It is stored, but has no effect."));
     }
-    std::erase_if(table->options, [&](const auto& other) { return other.first == option.name; });
     table->options.emplace_back(option.name, option.text);
   }
   return {};
+}
+
+void ResetTableOption(const std::string& name, TableDescriptor* table) {
+  std::erase_if(table->options, [&](const auto& option) { return option.first == name; });
+  if (name == ForeignKeysOffOption().first) table->enforces_foreign_keys = true;
 }
 
 }  // namespace steno::sql

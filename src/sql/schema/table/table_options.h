@@ -11,4 +11,6 @@ namespace steno::sql {
 SqlStatus SetTableOptions(const std::vector<ast::Option>& options, TableDescriptor* table,
                           const SchemaContext& context);
 
+void ResetTableOption(const std::string& name, TableDescriptor* table);
+
 }  // namespace steno::sql

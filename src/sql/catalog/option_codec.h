@@ -1,0 +1,20 @@
+// Fields of tables and indexes that are stored inside older ones, where every release reads and
+// keeps them. Internal to descriptor_codec.cc.
+#pragma once
+
+#include <string>
+
+#include "sql/catalog/descriptor.h"
+
+namespace steno::sql {
+
+// `streamed` and `enforces_foreign_keys` are stored as options of the table.
+NamedValues PackTableOptions(const TableDescriptor& table);
+void UnpackTableOptions(NamedValues stored, TableDescriptor* table);
+
+// Any method but btree is stored before each column's operator class: "gin jsonb_path_ops".
+std::string PackOperatorClass(const IndexDescriptor& index, const IndexColumn& column);
+// Sets *method if `stored` has one, and returns the class.
+std::string UnpackOperatorClass(const std::string& stored, IndexMethodId* method);
+
+}  // namespace steno::sql

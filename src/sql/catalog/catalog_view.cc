@@ -34,7 +34,7 @@ std::string Dotted(std::string_view schema, std::string_view name) {
 // As by name, the result is a table, a view or a sequence, although any descriptor has an id.
 SqlResult<Relation> FindReadableRelation(DescriptorId id, CatalogView* view) {
   ASSIGN_OR_RETURN(Relation found, view->FindRelation(id));
-  if (AsType(found) == nullptr && AsRoutine(found) == nullptr) return found;
+  if (IsQueryable(found)) return found;
   return errors::UndefinedTable(std::to_string(id));
 }
 
@@ -122,6 +122,11 @@ const RelationAccess& CatalogSnapshot::AccessOf(DescriptorId relation) const {
   static const RelationAccess nothing;
   const auto it = access.find(relation);
   return it == access.end() ? nothing : it->second;
+}
+
+const CollationDescriptor* FindOwnCollation(const CatalogSnapshot& catalog, DescriptorId oid) {
+  const auto found = std::ranges::find(catalog.collations, oid, &CollationDescriptor::id);
+  return found == catalog.collations.end() ? nullptr : found->get();
 }
 
 const Roles* CatalogView::FindRoles(DescriptorId user) {
@@ -295,7 +300,7 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
                           "cannot open relation \"" + std::string(name) + "\"")
           .WithDetail("This operation is not supported for indexes.");
     }
-    const bool relation = found->relation.has_value() && AsType(*found->relation) == nullptr;
+    const bool relation = found->relation.has_value() && IsQueryable(*found->relation);
     // A relation may take the name of a type that is skipped.
     if (!relation && found->relation.has_value()) RETURN_IF_ERROR(Use(*found));
     if (!relation) continue;
@@ -321,29 +326,41 @@ const CatalogView::Loaded* CatalogView::Look(std::string_view schema, std::strin
   return &it->second;
 }
 
+template <typename Ptr>
+SqlResult<Ptr> CatalogView::FindFirst(std::string_view schema, std::string_view key) {
+  const std::vector<std::string> only = {std::string(schema)};
+  for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
+    if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
+    const Loaded* found = Look(candidate, key);
+    if (found == nullptr) return NeedsLoading();
+    if (found->schema_missing && !schema.empty()) return errors::UndefinedSchema(schema);
+    if (!found->relation.has_value()) continue;
+    if (!std::holds_alternative<Ptr>(*found->relation)) continue;
+    ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
+    if (!visible && schema.empty()) continue;
+    if (!visible) return errors::InsufficientPrivilege("permission denied for schema " + candidate);
+    ASSIGN_OR_RETURN(const Relation object, Use(*found));
+    return std::get<Ptr>(object);
+  }
+  return Ptr();
+}
+
+SqlResult<CollationPtr> CatalogView::FindCollation(std::string_view schema, std::string_view name) {
+  return FindFirst<CollationPtr>(schema, CollationKey(name));
+}
+
 SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_view name) {
   if (schema == kByIdSchema) {
     DescriptorId id = 0;
     std::from_chars(name.data(), name.data() + name.size(), id);
     return FindType(id);
   }
-  const std::vector<std::string> only = {std::string(schema)};
-  for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
-    if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
-    const Loaded* found = Look(candidate, name);
-    if (found == nullptr) return NeedsLoading();
-    if (found->schema_missing && !schema.empty()) return errors::UndefinedSchema(schema);
-    if (!found->relation.has_value()) continue;
-    if (AsType(*found->relation) == nullptr) continue;
-    ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
-    if (!visible && schema.empty()) continue;
-    if (!visible) return errors::InsufficientPrivilege("permission denied for schema " + candidate);
-    ASSIGN_OR_RETURN(const Relation type, Use(*found));
-    return AsType(type);
-  }
+  ASSIGN_OR_RETURN(TypePtr own, FindFirst<TypePtr>(schema, name));
+  if (own != nullptr) return own;
   // These come last, so that they hide no type that a user created under release 0.3.
-  const bool is_standard =
-      std::ranges::count(schema.empty() ? scope_.search_path : only, kInformationSchema) > 0;
+  const bool is_standard = schema.empty()
+                               ? std::ranges::count(scope_.search_path, kInformationSchema) > 0
+                               : schema == kInformationSchema;
   return is_standard ? BuiltinDomain(name) : TypePtr();
 }
 
@@ -418,18 +435,27 @@ TypePtr CatalogView::KnownType(DescriptorId id) const {
   return nullptr;
 }
 
-std::vector<TypePtr> CatalogView::types() const {
-  std::vector<TypePtr> out;
+template <typename Ptr>
+std::vector<Ptr> CatalogView::AllLoaded() const {
+  std::vector<Ptr> out;
   for (const auto& [at, past] : past_) {
-    for (TypePtr& type : past->types()) {
-      if (!by_id_.contains(type->id)) out.push_back(std::move(type));
+    for (Ptr& one : past->template AllLoaded<Ptr>()) {
+      if (!by_id_.contains(one->id)) out.push_back(std::move(one));
     }
   }
   for (const auto& [id, loaded] : by_id_) {
     if (!loaded.relation.has_value()) continue;
-    if (TypePtr type = AsType(*loaded.relation)) out.push_back(std::move(type));
+    if (const Ptr* const one = std::get_if<Ptr>(&*loaded.relation)) out.push_back(*one);
   }
   return out;
+}
+
+std::vector<TypePtr> CatalogView::types() const {
+  return AllLoaded<TypePtr>();
+}
+
+std::vector<CollationPtr> CatalogView::collations() const {
+  return AllLoaded<CollationPtr>();
 }
 
 std::string CatalogView::SchemaName(DescriptorId id) const {

@@ -110,6 +110,7 @@ struct CatalogSnapshot {
   std::vector<ViewPtr> views;             // of all databases
   std::vector<TypePtr> types;             // of all databases
   std::vector<RoutinePtr> routines;       // of all databases
+  std::vector<CollationPtr> collations;   // of all databases
   std::map<CommentedObject, std::string> comments;
   RolesPtr roles = std::make_shared<const Roles>(StoredRoles());
   std::map<DescriptorId, RelationAccess> access;  // of relations, where it is not the default
@@ -123,6 +124,20 @@ struct CatalogSnapshot {
 
   const RelationAccess& AccessOf(DescriptorId relation) const;
 };
+
+// Returns null if no user-defined collation has the OID.
+const CollationDescriptor* FindOwnCollation(const CatalogSnapshot& catalog, DescriptorId oid);
+
+// Calls `visit` with the snapshot's list for each alternative of Relation.
+template <typename Snapshot, typename Visit>
+void ForEachRelationList(Snapshot& catalog, const Visit& visit) {
+  const auto visit_all = [&](auto&... lists) {
+    static_assert(sizeof...(lists) == std::variant_size_v<Relation>);
+    (visit(lists), ...);
+  };
+  visit_all(catalog.types, catalog.collations, catalog.routines, catalog.sequences, catalog.tables,
+            catalog.views);
+}
 
 class CatalogView {
  public:
@@ -157,6 +172,8 @@ class CatalogView {
   SqlResult<Relation> FindRelation(DescriptorId id);
   // The type that users made under the name; null: there is none.
   SqlResult<TypePtr> FindType(std::string_view schema, std::string_view name);
+  // The user-defined collation of that name; null: there is none.
+  SqlResult<CollationPtr> FindCollation(std::string_view schema, std::string_view name);
   // The functions that users made under the name, in the order of the search path.
   SqlResult<std::vector<RoutinePtr>> FindRoutines(std::string_view schema, std::string_view name);
   // The same for operators and the other definitions.
@@ -237,6 +254,7 @@ class CatalogView {
   std::shared_ptr<const CatalogSnapshot> snapshot() const { return snapshot_; }
   // All types that users made which were loaded.
   std::vector<TypePtr> types() const;
+  std::vector<CollationPtr> collations() const;
   // The views that At() has made, however deeply nested.
   std::vector<CatalogView*> past_views() const;
 
@@ -247,6 +265,11 @@ class CatalogView {
   void UseRolesVersion(DescriptorId id, kv::Timestamp version);
   // Whether the user may look for names in the schema that it was found in. Needs roles.
   SqlResult<bool> MaySee(const Relation& relation);
+  // The first visible object of that kind in the schema, or else in the search path; may be null.
+  template <typename Ptr>
+  SqlResult<Ptr> FindFirst(std::string_view schema, std::string_view key);
+  template <typename Ptr>
+  std::vector<Ptr> AllLoaded() const;
   // What the name stands for in one schema; null and a need while not loaded.
   const Loaded* Look(std::string_view schema, std::string_view name);
 

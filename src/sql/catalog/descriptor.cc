@@ -84,21 +84,23 @@ RoutinePtr AsRoutine(const Relation& relation) {
   return routines == nullptr ? nullptr : *routines;
 }
 
+CollationPtr AsCollation(const Relation& relation) {
+  const CollationPtr* collation = std::get_if<CollationPtr>(&relation);
+  return collation == nullptr ? nullptr : *collation;
+}
+
+bool IsQueryable(const Relation& relation) {
+  return std::holds_alternative<TablePtr>(relation) || std::holds_alternative<ViewPtr>(relation) ||
+         std::holds_alternative<SequencePtr>(relation);
+}
+
 const Routine* RoutineDescriptor::Find(DescriptorId oid) const {
   const auto it = std::ranges::find(routines, oid, &Routine::oid);
   return it == routines.end() ? nullptr : &*it;
 }
 
-std::string RoutineKey(std::string_view name) {
-  return kRoutinePrefix + std::string(name);
-}
-
-std::string CollationKey(std::string_view name) {
-  return kCollationPrefix + std::string(name);
-}
-
 std::string_view RoutineName(const RoutineDescriptor& routines) {
-  return std::string_view(routines.name).substr(1);
+  return NameInKey(routines.name);
 }
 
 DescriptorId SchemaOf(const Relation& relation) {
@@ -116,32 +118,32 @@ std::string ColumnName(const Relation& relation, uint32_t number) {
 }
 
 std::string_view KindOf(const Relation& relation) {
-  if (const TablePtr table = AsTable(relation)) {
-    return table->is_materialized_view() ? "materialized view" : "table";
-  }
-  if (AsSequence(relation) != nullptr) return "sequence";
-  if (const RoutinePtr all = AsRoutine(relation)) return NounOf(RoutineClassOf(*all));
-  if (AsView(relation) != nullptr) return "view";
-  return AsType(relation)->is_collation() ? "collation" : "type";
+  struct Noun {
+    std::string_view operator()(const TablePtr& table) const {
+      return table->is_materialized_view() ? "materialized view" : "table";
+    }
+    std::string_view operator()(const SequencePtr&) const { return "sequence"; }
+    std::string_view operator()(const ViewPtr&) const { return "view"; }
+    std::string_view operator()(const TypePtr&) const { return "type"; }
+    std::string_view operator()(const RoutinePtr& all) const {
+      return NounOf(RoutineClassOf(*all));
+    }
+    std::string_view operator()(const CollationPtr&) const { return "collation"; }
+  };
+  return std::visit(Noun(), relation);
 }
 
 std::optional<Relation> RelationOf(Descriptor descriptor) {
-  if (auto* table = std::get_if<TableDescriptor>(&descriptor)) {
-    return std::make_shared<const TableDescriptor>(std::move(*table));
-  }
-  if (auto* sequence = std::get_if<SequenceDescriptor>(&descriptor)) {
-    return std::make_shared<const SequenceDescriptor>(std::move(*sequence));
-  }
-  if (auto* view = std::get_if<ViewDescriptor>(&descriptor)) {
-    return std::make_shared<const ViewDescriptor>(std::move(*view));
-  }
-  if (auto* type = std::get_if<TypeDescriptor>(&descriptor)) {
-    return std::make_shared<const TypeDescriptor>(std::move(*type));
-  }
-  if (auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {
-    return std::make_shared<const RoutineDescriptor>(std::move(*routines));
-  }
-  return std::nullopt;
+  return std::visit(
+      []<typename T>(T& one) -> std::optional<Relation> {
+        if constexpr (std::is_same_v<T, DatabaseDescriptor> ||
+                      std::is_same_v<T, SchemaDescriptor>) {
+          return std::nullopt;
+        } else {
+          return std::make_shared<const T>(std::move(one));
+        }
+      },
+      descriptor);
 }
 
 }  // namespace steno::sql

@@ -354,8 +354,7 @@ struct ViewDescriptor {
   friend bool operator==(const ViewDescriptor&, const ViewDescriptor&) = default;
 };
 
-// An enum, a composite type, a domain, or a range or multirange (types/own_ranges.h). Also CREATE
-// COLLATION, which is kept as a type under a name that no type has: see CollationKey.
+// An enum, a composite type, a domain, or a range or multirange (types/own_ranges.h).
 struct TypeDescriptor {
   // What each value of a domain has to hold.
   struct Check {
@@ -378,27 +377,35 @@ struct TypeDescriptor {
   DescriptorId base_domain = 0;  // the domain that it narrows, if any; `base` is that one's
   bool not_null = false;
   bool composite = false;
-  // Collations: pg_collation.collprovider, 'i' or 'c'; else 0.
-  char collation_provider = 0;
-  bool deterministic = true;
   StoredSql default_expr;
   std::vector<Check> checks;
   std::vector<TypeField> fields;  // of a composite type
-  std::string locale;             // of a collation, as written
-  std::string collation_version;
   // A range's options, only shown: the function as stored expressions name it, the collation's OID.
   StoredSql subtype_diff;
   DescriptorId range_collation = 0;
 
-  bool is_collation() const { return collation_provider != 0; }
-  std::string_view shown_name() const {
-    return std::string_view(name).substr(is_collation() ? 1 : 0);
-  }
   bool is_domain() const { return base.id != TypeId::kInvalid; }
   TypeId type_id() const { return TypeId{composite ? id + 2 : id}; }
   DescriptorId array_id() const { return static_cast<DescriptorId>(type_id()) + 1; }
 
   friend bool operator==(const TypeDescriptor&, const TypeDescriptor&) = default;
+};
+
+// CREATE COLLATION.
+struct CollationDescriptor {
+  DescriptorId id = 0;
+  DescriptorId schema_id = 0;
+  DescriptorId database_id = 0;
+  std::string name;  // see CollationKey
+  DescriptorId owner = kRootRoleId;
+  uint32_t version = 1;  // counts changes of this descriptor
+  char provider = 0;     // as pg_collation.collprovider: i, c
+  std::string locale;    // as written
+  bool deterministic = true;
+  Collation rules = {};
+  std::string rules_version;  // as ColumnDescriptor::collation_version
+
+  friend bool operator==(const CollationDescriptor&, const CollationDescriptor&) = default;
 };
 
 // CREATE FUNCTION or CREATE PROCEDURE.
@@ -471,12 +478,14 @@ struct RoutineDescriptor {
 
   friend bool operator==(const RoutineDescriptor&, const RoutineDescriptor&) = default;
 };
-// No name that is text has it.
+
+// Only relations and types compete for names. In the namespace and in their descriptors, the names
+// of other objects begin with a byte for their kind that no text has.
 inline constexpr char kRoutinePrefix = '\xff';
 std::string RoutineKey(std::string_view name);
-// The same for collations.
-inline constexpr char kCollationPrefix = '\xfe';
 std::string CollationKey(std::string_view name);
+// Returns the name of any kind of object as SQL writes it.
+std::string_view NameInKey(std::string_view key);
 std::string_view RoutineName(const RoutineDescriptor& routines);
 
 struct SchemaDescriptor {
@@ -498,16 +507,17 @@ struct DatabaseDescriptor {
 
 using Descriptor =
     std::variant<DatabaseDescriptor, SchemaDescriptor, TableDescriptor, SequenceDescriptor,
-                 ViewDescriptor, TypeDescriptor, RoutineDescriptor>;
+                 ViewDescriptor, TypeDescriptor, RoutineDescriptor, CollationDescriptor>;
 using TablePtr = std::shared_ptr<const TableDescriptor>;
 using SequencePtr = std::shared_ptr<const SequenceDescriptor>;
 using ViewPtr = std::shared_ptr<const ViewDescriptor>;
 using TypePtr = std::shared_ptr<const TypeDescriptor>;
 using RoutinePtr = std::shared_ptr<const RoutineDescriptor>;
+using CollationPtr = std::shared_ptr<const CollationDescriptor>;
 
 // What a name in a schema may stand for, but for indexes. Never null. Types are among them, as a
-// relation and a type of one name exclude each other; functions, under names that no relation has.
-using Relation = std::variant<TablePtr, SequencePtr, ViewPtr, TypePtr, RoutinePtr>;
+// relation and a type of one name exclude each other; for the others, see NameInKey.
+using Relation = std::variant<TablePtr, SequencePtr, ViewPtr, TypePtr, RoutinePtr, CollationPtr>;
 
 DescriptorId IdOf(const Descriptor& descriptor);
 DescriptorId IdOf(const Relation& relation);
@@ -523,6 +533,9 @@ SequencePtr AsSequence(const Relation& relation);
 ViewPtr AsView(const Relation& relation);
 TypePtr AsType(const Relation& relation);
 RoutinePtr AsRoutine(const Relation& relation);
+CollationPtr AsCollation(const Relation& relation);
+// Whether it is a table, a view or a sequence.
+bool IsQueryable(const Relation& relation);
 // nullopt for databases and schemas.
 std::optional<Relation> RelationOf(Descriptor descriptor);
 
@@ -548,6 +561,7 @@ struct NamespaceEntry {
   DescriptorId index_oid = 0;  // of an index
   friend bool operator==(const NamespaceEntry&, const NamespaceEntry&) = default;
 };
+NamespaceEntry NamespaceEntryOf(const Relation& relation);
 std::string EncodeNamespaceEntry(const NamespaceEntry& entry);
 std::optional<NamespaceEntry> DecodeNamespaceEntry(std::string_view bytes);
 

@@ -1,5 +1,5 @@
-// Descriptors and entries of the namespace as bytes. What is added comes last in its part, under a
-// new version of the format; the readers of older ones leave it out.
+// Descriptors as bytes. What is added comes last in its part, under a new version of the format;
+// the readers of older ones leave it out.
 //
 // While a cluster is updated node by node, older nodes read what newer ones write. So a descriptor
 // is written in the oldest version that holds all of it, and only those tables are closed to older
@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
+#include "sql/catalog/descriptor_head.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/templates.h"
@@ -17,6 +18,7 @@
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/view_domains_codec.h"
 #include "sql/types/range/own_ranges.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -27,7 +29,6 @@ constexpr uint8_t kFilledIndex = 2;  // in place of IndexDescriptor::primary
 // The first byte of every descriptor: the version of the format, then the kind.
 constexpr uint8_t kNewestVersion = 7;
 constexpr uint8_t kOldestVersion = 1;
-constexpr uint8_t kEntryVersion = 1;  // of entries of the namespace
 enum class DescriptorKind : uint8_t {
   kDatabase = 0,
   kSchema = 1,
@@ -58,8 +59,12 @@ uint8_t FirstVersionOf(DescriptorKind kind) {
 }
 
 DescriptorKind KindOfDescriptor(const Descriptor& descriptor) {
-  // The kinds are numbered in the order of the variant.
-  return static_cast<DescriptorKind>(descriptor.index());
+  using enum DescriptorKind;
+  // In the order of the variant. A collation is stored as a type.
+  constexpr DescriptorKind kKinds[] = {kDatabase, kSchema, kTable,   kSequence,
+                                       kView,     kType,   kRoutine, kType};
+  static_assert(std::size(kKinds) == std::variant_size_v<Descriptor>);
+  return kKinds[descriptor.index()];
 }
 
 void WriteType(RecordWriter& w, Type type) {
@@ -259,7 +264,9 @@ void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& al
   }
 }
 
-void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t) {
+// Types and collations share one record, which has the fields of both.
+void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t,
+                  const CollationDescriptor& collation = {}) {
   WriteHead(w, t);
   w.Varint(t.labels.size());
   for (const EnumLabel& label : t.labels) {
@@ -285,10 +292,10 @@ void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t) {
     if (version >= 7) w.Varint(field.domain);
   }
   if (version < 6) return;
-  w.U8(static_cast<uint8_t>(t.collation_provider));
-  w.String(t.locale);
-  w.Bool(t.deterministic);
-  w.String(t.collation_version);
+  w.U8(static_cast<uint8_t>(collation.provider));
+  w.String(collation.locale);
+  w.Bool(collation.deterministic);
+  w.String(collation.rules_version);
   if (version >= 7) WriteTypeAdditions(w, t);
 }
 
@@ -510,7 +517,7 @@ class Reader : public RecordReader {
     Require(version_ >= 7 || !UsesNewMeanings(r));
     return r;
   }
-  TypeDescriptor OwnType() {
+  Descriptor TypeOrCollation() {
     TypeDescriptor t;
     ReadHead(&t);
     Require(version_ >= 7 || !IsOwnRangeId(t.id));
@@ -537,12 +544,15 @@ class Reader : public RecordReader {
     });
     // Composite types in version 6 are on disks without what collations added to it.
     if (version_ < 6 || AtEnd()) return t;
-    t.collation_provider = static_cast<char>(U8());
-    t.locale = String();
-    t.deterministic = Bool();
-    t.collation_version = String();
+    auto collation = WithHeadOf<CollationDescriptor>(t);
+    collation.provider = static_cast<char>(U8());
+    collation.locale = String();
+    collation.deterministic = Bool();
+    collation.rules_version = String();
     if (version_ >= 7) ReadTypeAdditions(*this, &t);
-    return t;
+    if (collation.provider == 0) return t;
+    collation.rules = CollationOf(t.base.id);
+    return collation;
   }
   SequenceDescriptor Sequence() {
     SequenceDescriptor s;
@@ -586,6 +596,10 @@ std::string Encode(uint8_t version, const Descriptor& descriptor) {
     WriteView(w, version, *view);
   } else if (const auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {
     WriteRoutines(w, version, *routines);
+  } else if (const auto* collation = std::get_if<CollationDescriptor>(&descriptor)) {
+    auto type = WithHeadOf<TypeDescriptor>(*collation);
+    type.base = Type{WithCollation(TypeId::kText, collation->rules)};
+    WriteOwnType(w, version, type, *collation);
   } else {
     WriteOwnType(w, version, std::get<TypeDescriptor>(descriptor));
   }
@@ -629,7 +643,7 @@ std::optional<Descriptor> Decode(std::string_view bytes, bool exact) {
       out = r.View();
       break;
     case DescriptorKind::kType:
-      out = r.OwnType();
+      out = r.TypeOrCollation();
       break;
     case DescriptorKind::kRoutine:
       out = r.Routines();
@@ -657,28 +671,6 @@ bool NeedsFormat6(const Descriptor& descriptor) {
 
 std::optional<Descriptor> DecodeDescriptor(std::string_view bytes) {
   return Decode(bytes, /*exact=*/false);
-}
-
-std::string EncodeNamespaceEntry(const NamespaceEntry& entry) {
-  RecordWriter w;
-  w.U8(kEntryVersion);
-  w.U8(static_cast<uint8_t>(entry.kind));
-  w.Varint(entry.id);
-  w.Varint(entry.index_oid);
-  return w.Take();
-}
-
-std::optional<NamespaceEntry> DecodeNamespaceEntry(std::string_view bytes) {
-  Reader r(bytes);
-  if (r.U8() != kEntryVersion) return std::nullopt;
-  NamespaceEntry entry;
-  const uint8_t kind = r.U8();
-  if (kind > static_cast<uint8_t>(NamespaceEntry::Kind::kRoutine)) return std::nullopt;
-  entry.kind = static_cast<NamespaceEntry::Kind>(kind);
-  entry.id = r.Id();
-  entry.index_oid = r.Id();
-  if (!r.AtEnd()) return std::nullopt;
-  return entry;
 }
 
 }  // namespace steno::sql

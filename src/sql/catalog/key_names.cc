@@ -10,7 +10,6 @@
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/types/row_codec.h"
 
@@ -73,10 +72,8 @@ std::optional<DescriptorId> TakeLeadingId(kv::KeyView* key) {
 
 std::string DescribeObject(DescriptorId id, const RelationById& relations, const Roles* roles) {
   if (const std::optional<Relation> relation = relations(id)) {
-    if (const RoutinePtr routine = AsRoutine(*relation)) {
-      return "function \"" + std::string(RoutineName(*routine)) + "\"";
-    }
-    return std::string(KindOf(*relation)) + " \"" + NameOf(*relation) + "\"";
+    return std::string(KindOf(*relation)) + " \"" + std::string(NameInKey(NameOf(*relation))) +
+           "\"";
   }
   if (roles != nullptr && roles->Find(id) != nullptr) return "role \"" + roles->NameOf(id) + "\"";
   return "the object with OID " + std::to_string(id);
@@ -124,10 +121,7 @@ std::string DescribeCatalogKey(kv::KeyView key, const RelationById& relations, c
   }
   std::string name;
   if (!TakeLeadingId(&key).has_value() || !DecodeBytes(&key, &name)) return "the catalog";
-  if (name.starts_with(kRoutinePrefix) || name.starts_with(kCollationPrefix) ||
-      IsDefinitionKey(name))
-    name.erase(0, 1);
-  return "what the name \"" + name + "\" refers to";
+  return "what the name \"" + std::string(NameInKey(name)) + "\" refers to";
 }
 
 TablePtr TableOfKey(std::string_view key, const TableById& tables) {

@@ -178,8 +178,7 @@ void VisitReferences(ViewDescriptor* view, ReferenceVisitor* visitor) {
 
 void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, labels, base, base_domain, not_null,
-         composite, collation_provider, deterministic, default_expr, checks, fields, locale,
-         collation_version, subtype_diff, range_collation] = *type;
+         composite, default_expr, checks, fields, subtype_diff, range_collation] = *type;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   const ReferenceOwner whole = PartOwner(DependencyKind::kDomain, 0);
   visitor->VisitType(whole, &base, &base_domain);
@@ -199,6 +198,12 @@ void VisitReferences(RoutineDescriptor* all, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, routines] = *all;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   for (Routine& routine : routines) VisitRoutine(&routine, HoldsFunctions(*all), visitor);
+}
+
+void VisitReferences(CollationDescriptor* collation, ReferenceVisitor* visitor) {
+  auto& [id, schema_id, database_id, name, role, version, provider, locale, deterministic, rules,
+         rules_version] = *collation;
+  VisitIdentity(&id, &schema_id, &database_id, visitor);
 }
 
 void VisitReferences(Policy* policy, ReferenceVisitor* visitor) {

@@ -62,8 +62,9 @@ class SnapshotCatalog final : public SystemCatalog {
     const DescriptorId relation = RelationOfRowType(static_cast<uint32_t>(type));
     if (index_->relations.contains(relation)) return RowTypeName(relation);
     const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(type)));
-    if (it == index_->types.end()) return "";
-    std::string name = QuoteIdentifier(it->second.type->shown_name());
+    if (it == index_->types.end())
+      return definitions().OwnCollationName(static_cast<uint32_t>(type)).value_or("");
+    std::string name = QuoteIdentifier(it->second.type->name);
     return IsTypeVisible(it->first) ? name : QuoteIdentifier(it->second.schema) + "." + name;
   }
 

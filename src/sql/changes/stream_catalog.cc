@@ -41,9 +41,7 @@ SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& 
           if (relation->id == id) loaded.relation = relation;
         }
       };
-      look(snapshot->types);
-      look(snapshot->routines);
-      look(snapshot->tables);
+      ForEachRelationList(*snapshot, look);
       view.Provide(id, std::move(loaded));
     }
     if (view.needs_roles()) view.ProvideRoles(snapshot->roles, /*cached=*/false);

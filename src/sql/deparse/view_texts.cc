@@ -23,11 +23,7 @@ class SnapshotTexts final : public QueryTexts {
     const auto add = [this](const auto& list) {
       for (const auto& one : list) relations_.emplace(one->id, one);
     };
-    add(snapshot->tables);
-    add(snapshot->sequences);
-    add(snapshot->views);
-    add(snapshot->types);
-    add(snapshot->routines);
+    ForEachRelationList(*snapshot, add);
   }
 
   std::optional<std::string> TextOf(const StoredQuery& query,

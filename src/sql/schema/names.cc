@@ -213,8 +213,8 @@ Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, Schema
   auto taken = co_await Catalog::FindEntry(context->txn, schema_id, name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);
   if (!taken->has_value()) co_return SqlStatus();
-  if (name.starts_with(kCollationPrefix))
-    co_return errors::DuplicateObject("collation", name.substr(1));
+  if (name == CollationKey(NameInKey(name)))
+    co_return errors::DuplicateObject("collation", NameInKey(name));
   if ((*taken)->kind == NamespaceEntry::Kind::kType) {
     co_return errors::Make(sqlstate::kDuplicateObject,
                            fmt::format("type \"{}\" already exists", name));

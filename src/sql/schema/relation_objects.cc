@@ -28,9 +28,9 @@ ObjectKind ObjectKindOf(const Relation& relation) {
     return table->is_materialized_view() ? ObjectKind::kMaterializedView : ObjectKind::kTable;
   }
   if (const TypePtr type = AsType(relation)) {
-    if (type->is_collation()) return ObjectKind::kCollation;
     return type->is_domain() ? ObjectKind::kDomain : ObjectKind::kType;
   }
+  if (AsCollation(relation) != nullptr) return ObjectKind::kCollation;
   return AsView(relation) != nullptr ? ObjectKind::kView : ObjectKind::kSequence;
 }
 
@@ -156,6 +156,7 @@ Task<SqlResult<CatalogObjects>> ListRelations(ObjectKind kind, const CatalogSnap
   add(catalog->views);
   add(catalog->sequences);
   add(catalog->types);
+  add(catalog->collations);
   co_return objects;
 }
 

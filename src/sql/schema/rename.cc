@@ -31,13 +31,6 @@ Task<SqlStatus> RenameIndex(uint32_t index_id, std::string name, TableDescriptor
 
 namespace {
 
-NamespaceEntry::Kind EntryKindOf(const Relation& relation) {
-  using Kind = NamespaceEntry::Kind;
-  if (AsTable(relation) != nullptr) return Kind::kTable;
-  if (AsSequence(relation) != nullptr) return Kind::kSequence;
-  return AsView(relation) != nullptr ? Kind::kView : Kind::kType;
-}
-
 // Returns the table or view with the new name of its column, once all stored SQL has followed.
 template <typename T>
 Task<SqlResult<T>> WithColumnRenamed(const ast::RenameStatement* rename, T table_or_view,
@@ -140,7 +133,7 @@ Task<SqlStatus> RenameRelation(CatalogObject object, std::string name, SchemaCon
   if (object.address.kind == ObjectKind::kCollation) name = CollationKey(name);
   CO_RETURN_IF_ERROR(co_await CheckNameIsFree(object.schema, name, context));
   DeleteNamespaceEntry(context->txn, object.schema, NameOf(relation));
-  PutNamespaceEntry(context->txn, object.schema, name, {EntryKindOf(relation), IdOf(relation), 0});
+  PutNamespaceEntry(context->txn, object.schema, name, NamespaceEntryOf(relation));
   std::visit(
       [&](const auto& before) {
         auto renamed = std::make_shared<std::remove_cvref_t<decltype(*before)>>(*before);

@@ -100,10 +100,10 @@ SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* vie
     if (known != nullptr) return FoundCollation{known->oid, known->rules};
   }
   if (view == nullptr || schema == kSystemSchema) return NoCollation(name);
-  const SqlResult<TypePtr> own = view->FindType(schema, CollationKey(name.back()));
+  const SqlResult<CollationPtr> own = view->FindCollation(schema, name.back());
   if (!own.has_value() && own.error().sqlstate != sqlstate::kInvalidSchemaName) return own.error();
   if (!own.has_value() || *own == nullptr) return NoCollation(name);
-  return FoundCollation{(*own)->id, CollationOf((*own)->base.id)};
+  return FoundCollation{(*own)->id, (*own)->rules};
 }
 
 SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {

@@ -39,7 +39,9 @@ MaybeObject ObjectWithOid(TypeId type, DescriptorId oid, const CatalogSnapshot& 
       if (std::ranges::count(table->indexes, oid, &IndexDescriptor::oid) > 0)
         return LiteralObject{oid, table->id, true};
     }
-  } else if (type == TypeId::kRegType || type == TypeId::kRegCollation) {
+  } else if (type == TypeId::kRegCollation) {
+    if (FindOwnCollation(catalog, oid) != nullptr) return LiteralObject{oid, oid};
+  } else if (type == TypeId::kRegType) {
     if (const DescriptorId relation = RelationOfRowType(oid)) return LiteralObject{oid, relation};
     const auto id = static_cast<DescriptorId>(EnumOf(TypeId{oid}));
     if (std::ranges::count(catalog.types, id, &TypeDescriptor::id) > 0)
@@ -69,7 +71,7 @@ SqlResult<MaybeObject> FindLiteralObject(const BindContext& context, TypeId type
     const SqlResult<Relation> found =
         is_number ? view.FindRelation(oid) : view.FindRelation(parts[0], parts[1], parts[2]);
     if (found.has_value()) {
-      if (AsType(*found) != nullptr || AsRoutine(*found) != nullptr) return MaybeObject();
+      if (!IsQueryable(*found)) return MaybeObject();
       const DescriptorId id = IdOf(*found);
       return MaybeObject({id, id < kFirstUserId ? 0 : id});
     }

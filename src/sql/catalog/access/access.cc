@@ -82,10 +82,10 @@ bool LacksColumn(const Relation& relation, int number) {
 }
 
 ObjectClass ClassOf(const Relation& relation) {
-  return AsSequence(relation) != nullptr  ? ObjectClass::kSequence
-         : AsType(relation) != nullptr    ? ObjectClass::kType
-         : AsRoutine(relation) != nullptr ? ObjectClass::kFunction
-                                          : ObjectClass::kTable;
+  if (AsSequence(relation) != nullptr) return ObjectClass::kSequence;
+  if (IsQueryable(relation)) return ObjectClass::kTable;
+  // Kinds without privileges count as types, which no GRANT .. ON ALL includes.
+  return AsRoutine(relation) != nullptr ? ObjectClass::kFunction : ObjectClass::kType;
 }
 
 namespace {

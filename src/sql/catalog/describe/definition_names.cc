@@ -101,10 +101,7 @@ std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId
   if (reg_type == TypeId::kRegCollation) {
     if (const NamedCollation* const known = FindNamedCollation(oid))
       return QuoteIdentifier(known->name);
-    const auto is_it = [oid](const TypePtr& type) {
-      return type->id == oid && type->is_collation();
-    };
-    if (std::ranges::any_of(snapshot_.types, is_it)) return types.OwnTypeName(TypeId{oid});
+    return OwnCollationName(oid);
   }
   if (!is_operator && !IsSearchName(reg_type)) return std::nullopt;
   const RoutineDescriptor* const all = HolderOfDefinition(snapshot_, oid);
@@ -117,6 +114,15 @@ std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId
   if (reg_type == TypeId::kRegOperator)
     name += WithOwnNames(OperandsText(*all->Find(oid)), types, MarkerContext::kSql);
   return name;
+}
+
+std::optional<std::string> DefinitionNames::OwnCollationName(DescriptorId oid) const {
+  const CollationDescriptor* const own = FindOwnCollation(snapshot_, oid);
+  if (own == nullptr || own->database_id != database_) return std::nullopt;
+  std::string name = QuoteIdentifier(NameInKey(own->name));
+  const SqlResult<uint32_t> found = CollationOid(name);
+  if (found.has_value() && *found == oid) return name;
+  return QuoteIdentifier(SchemaName(snapshot_, own->schema_id)) + "." + name;
 }
 
 bool DefinitionNames::Reaches(const std::vector<std::string>& name, DescriptorId schema) const {
@@ -162,10 +168,10 @@ SqlResult<uint32_t> DefinitionNames::CollationOid(std::string_view text) const {
   if (known != nullptr && Reaches(name, kPgCatalogId)) return known->oid;
   for (const std::string& schema :
        name.size() > 1 ? std::vector{name[name.size() - 2]} : search_path_) {
-    for (const TypePtr& type : snapshot_.types) {
-      if (type->database_id == database_ && type->name == CollationKey(name.back()) &&
-          SchemaName(snapshot_, type->schema_id) == schema)
-        return type->id;
+    for (const CollationPtr& own : snapshot_.collations) {
+      if (own->database_id == database_ && own->name == CollationKey(name.back()) &&
+          SchemaName(snapshot_, own->schema_id) == schema)
+        return own->id;
     }
   }
   return errors::Make(sqlstate::kUndefinedObject, "collation \"" + absl::StrJoin(name, ".") +

@@ -29,6 +29,7 @@ class DefinitionNames {
   bool IsVisible(DescriptorId oid) const;
   // As RegNames has them, for regoper, regoperator, regcollation, regconfig and regdictionary.
   std::optional<std::string> NameOf(TypeId reg_type, DescriptorId oid, const OwnTypes& types) const;
+  std::optional<std::string> OwnCollationName(DescriptorId oid) const;
   // `types` resolves the operands of an operator. 42704, 42883, 42725.
   SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name, const RegNames& types) const;
 

@@ -230,9 +230,9 @@ class SnapshotFacts final : public RelationFacts {
   std::optional<std::string> VersionOfCollation(uint32_t oid) const override {
     if (const NamedCollation* const known = FindNamedCollation(oid))
       return CollationVersion(known->rules);
-    const auto found = index_.types.find(oid);
-    if (found == index_.types.end() || !found->second.type->is_collation()) return std::nullopt;
-    return CollationVersion(CollationOf(found->second.type->base.id));
+    const CollationDescriptor* const own = FindOwnCollation(snapshot_, oid);
+    if (own == nullptr) return std::nullopt;
+    return CollationVersion(own->rules);
   }
 
   bool IsSuperuser(uint32_t role) const override { return snapshot_.roles->IsSuperuser(role); }

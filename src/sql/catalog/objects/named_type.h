@@ -1,4 +1,4 @@
-// A user-defined type as a statement was planned with it.
+// A user-defined type or collation as a statement was planned with it.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 namespace steno::sql {
 
 struct NamedType {
-  TypePtr type;
+  DescriptorId id = 0;
+  TypePtr type;      // null for a collation
   std::string name;  // quoted, and qualified if the search path does not find it
 };
 

@@ -48,11 +48,9 @@ SqlStatus AddDescriptor(size_t number, CatalogRecord* record, CatalogSnapshot* s
     record->relation = RelationOf(*std::move(descriptor));
   }
   const Relation& relation = *record->relation;
-  if (TablePtr table = AsTable(relation)) snapshot->tables.push_back(std::move(table));
-  if (SequencePtr s = AsSequence(relation)) snapshot->sequences.push_back(std::move(s));
-  if (ViewPtr view = AsView(relation)) snapshot->views.push_back(std::move(view));
-  if (TypePtr type = AsType(relation)) snapshot->types.push_back(std::move(type));
-  if (RoutinePtr r = AsRoutine(relation)) snapshot->routines.push_back(std::move(r));
+  ForEachRelationList(*snapshot, [&]<typename Ptr>(std::vector<Ptr>& list) {
+    if (const Ptr* const one = std::get_if<Ptr>(&relation)) list.push_back(*one);
+  });
   return {};
 }
 

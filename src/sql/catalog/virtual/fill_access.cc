@@ -364,12 +364,12 @@ void FillUsageGrants(const VirtualContext& context, RowMaker& row) {
                        .Emit();
                  });
   });
-  for (const TypePtr& type : context.snapshot.types) {
-    if (!kPublics || !type->is_collation() || type->database_id != context.database_id) continue;
-    SetGrant(context, {kPublicRole, type->owner}, privilege::kUsage, /*grantable=*/false, row);
+  for (const CollationPtr& collation : context.snapshot.collations) {
+    if (!kPublics || collation->database_id != context.database_id) continue;
+    SetGrant(context, {kPublicRole, collation->owner}, privilege::kUsage, /*grantable=*/false, row);
     row.Text("object_catalog", database)
-        .Text("object_schema", SchemaName(context.snapshot, type->schema_id))
-        .Text("object_name", type->shown_name())
+        .Text("object_schema", SchemaName(context.snapshot, collation->schema_id))
+        .Text("object_name", NameInKey(collation->name))
         .Text("object_type", "COLLATION")
         .Emit();
   }

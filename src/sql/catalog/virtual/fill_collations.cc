@@ -23,20 +23,20 @@ void FillCollation(const VirtualContext& context, RowMaker& row) {
     if (c.provider == 'i') row.Text("colliculocale", c.locale).Text("colllocale", c.locale);
     row.Emit();
   }
-  for (const TypePtr& c : context.snapshot.types) {
-    if (!c->is_collation() || c->database_id != context.database_id) continue;
-    const bool icu = c->collation_provider == 'i';
+  for (const CollationPtr& c : context.snapshot.collations) {
+    if (c->database_id != context.database_id) continue;
+    const bool icu = c->provider == 'i';
     row.Int("oid", c->id)
-        .Text("collname", c->shown_name())
+        .Text("collname", NameInKey(c->name))
         .Int("collnamespace", c->schema_id)
         .Int("collowner", c->owner)
-        .Char("collprovider", c->collation_provider)
+        .Char("collprovider", c->provider)
         .Bool("collisdeterministic", c->deterministic)
         .Int("collencoding", icu ? -1 : kUtf8);
     if (icu)
       row.Text("colliculocale", c->locale)
           .Text("colllocale", c->locale)
-          .Text("collversion", c->collation_version);
+          .Text("collversion", c->rules_version);
     if (!icu) row.Text("collcollate", c->locale).Text("collctype", c->locale);
     row.Emit();
   }
@@ -50,9 +50,9 @@ struct CollationName {
 std::vector<CollationName> AllNames(const VirtualContext& context) {
   std::vector<CollationName> out;
   for (const NamedCollation& c : NamedCollations()) out.push_back({"pg_catalog", c.name});
-  for (const TypePtr& c : context.snapshot.types) {
-    if (!c->is_collation() || c->database_id != context.database_id) continue;
-    out.push_back({SchemaName(context.snapshot, c->schema_id), std::string(c->shown_name())});
+  for (const CollationPtr& c : context.snapshot.collations) {
+    if (c->database_id != context.database_id) continue;
+    out.push_back({SchemaName(context.snapshot, c->schema_id), std::string(NameInKey(c->name))});
   }
   return out;
 }
@@ -104,8 +104,8 @@ DescriptorId CollationOidOf(const CatalogSnapshot& snapshot, TypeId type, Descri
   const auto all = NamedCollations();
   const auto known = std::ranges::find(all, rules, &NamedCollation::rules);
   if (known != all.end()) return known->oid;
-  for (const TypePtr& own : snapshot.types) {
-    if (own->is_collation() && CollationOf(own->base.id) == rules) return own->id;
+  for (const CollationPtr& own : snapshot.collations) {
+    if (own->rules == rules) return own->id;
   }
   return kDefaultCollationOid;
 }
@@ -115,10 +115,9 @@ std::optional<std::pair<std::string, std::string>> CollationNameOf(const Catalog
   if (const NamedCollation* const known = FindNamedCollation(oid)) {
     return std::pair<std::string, std::string>("pg_catalog", known->name);
   }
-  const auto own = std::ranges::find_if(
-      snapshot.types, [&](const TypePtr& type) { return type->id == oid && type->is_collation(); });
-  if (own == snapshot.types.end()) return std::nullopt;
-  return std::pair(SchemaName(snapshot, (*own)->schema_id), std::string((*own)->shown_name()));
+  const CollationDescriptor* const own = FindOwnCollation(snapshot, oid);
+  if (own == nullptr) return std::nullopt;
+  return std::pair(SchemaName(snapshot, own->schema_id), std::string(NameInKey(own->name)));
 }
 
 }  // namespace steno::sql

@@ -106,9 +106,10 @@ Address ReferencedObject(const VirtualContext& context, const DependencyEntry& e
     object.id = entry.object_part;
   const auto used = std::ranges::find(context.snapshot.types, entry.object, &TypeDescriptor::id);
   if (used != context.snapshot.types.end()) {
-    object = {(*used)->is_collation() ? kCollationClass : kTypeClass,
-              static_cast<DescriptorId>((*used)->type_id())};
+    object = {kTypeClass, static_cast<DescriptorId>((*used)->type_id())};
   }
+  if (FindOwnCollation(context.snapshot, entry.object) != nullptr)
+    object = {kCollationClass, entry.object};
   if (const int64_t catalog = CatalogOfRoutines(context.snapshot, entry.object))
     object = {catalog, entry.object_part};
   if (std::ranges::binary_search(context.snapshot.schemas, entry.object, {},
@@ -308,11 +309,7 @@ std::set<DescriptorId> CommentedInOtherDatabases(const CatalogSnapshot& snapshot
   const auto add_all = [&](const auto& objects) {
     for (const auto& one : objects) add(one->id, one->database_id);
   };
-  add_all(snapshot.tables);
-  add_all(snapshot.views);
-  add_all(snapshot.sequences);
-  add_all(snapshot.types);
-  add_all(snapshot.routines);
+  ForEachRelationList(snapshot, add_all);
   for (const SchemaDescriptor& schema : snapshot.schemas) add(schema.id, schema.database_id);
   for (const auto& [database, publications] : snapshot.publications) {
     for (const Publication& publication : *publications) add(publication.oid, database);
@@ -418,10 +415,10 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
           comment.oid = extension->shown_oid();
           comment.object_class = kExtensionClass;
         }
-        for (const TypePtr& type : snapshot.types) {
-          if (is_it(*type))
-            comment.object_class = type->is_collation() ? kCollationClass : kTypeClass;
-        }
+        if (std::ranges::count(snapshot.types, about.object, &TypeDescriptor::id) > 0)
+          comment.object_class = kTypeClass;
+        if (FindOwnCollation(snapshot, about.object) != nullptr)
+          comment.object_class = kCollationClass;
         for (const auto& [database, publications] : snapshot.publications) {
           if (std::ranges::count(*publications, about.object, &Publication::oid) > 0)
             comment.object_class = kPublicationClass;

@@ -387,7 +387,7 @@ void ForEachType(const VirtualContext& context,
                  const std::function<void(const TypeDescriptor&)>& fn) {
   for (const TypePtr& type : BuiltinDomains()) fn(*type);
   for (const TypePtr& type : context.snapshot.types) {
-    if (type->database_id == context.database_id && !type->is_collation()) fn(*type);
+    if (type->database_id == context.database_id) fn(*type);
   }
 }
 

@@ -10,10 +10,9 @@
 
 namespace steno::sql {
 
-// The name without the prefix that a collation has in the catalog.
+// The name without the prefix that its kind may have in the catalog.
 inline std::string PlainNameOf(const Relation& relation) {
-  const TypePtr type = AsType(relation);
-  return type == nullptr ? NameOf(relation) : std::string(type->shown_name());
+  return std::string(NameInKey(NameOf(relation)));
 }
 
 // Who is who, as the transaction reads it.

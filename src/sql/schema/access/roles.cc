@@ -292,6 +292,7 @@ class Leftovers {
     for (const auto& view : catalog_.views) Add(Relation(view));
     for (const auto& sequence : catalog_.sequences) Add(Relation(sequence));
     for (const auto& type : catalog_.types) Add(Relation(type));
+    for (const auto& collation : catalog_.collations) Add(Relation(collation));
     for (const auto& routines : catalog_.routines) Add(*routines);
     const Roles& roles = *catalog_.roles;
     for (const SchemaDescriptor& schema : catalog_.schemas) Add(schema.id, "schema " + schema.name);

@@ -34,11 +34,7 @@ std::vector<Relation> RelationsOfDatabase(const CatalogSnapshot& catalog, Descri
       if (one->database_id == database && !IsTemporary(one->id)) relations.emplace_back(one);
     }
   };
-  add(catalog.types);
-  add(catalog.routines);
-  add(catalog.sequences);
-  add(catalog.tables);
-  add(catalog.views);
+  ForEachRelationList(catalog, add);
   return relations;
 }
 

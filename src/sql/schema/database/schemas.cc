@@ -350,18 +350,14 @@ class Mover {
       co_return co_await MoveName(sequence->schema_id, sequence->name,
                                   {NamespaceEntry::Kind::kSequence, id, 0});
     }
-    if (const ViewPtr view = AsView(relation)) {
-      ViewDescriptor moved = *view;
-      moved.schema_id = to_;
-      PutChanged(std::make_shared<const ViewDescriptor>(std::move(moved)), &context_);
-      co_return co_await MoveName(view->schema_id, view->name,
-                                  {NamespaceEntry::Kind::kView, id, 0});
-    }
-    const TypePtr type = AsType(relation);
-    TypeDescriptor moved = *type;
-    moved.schema_id = to_;
-    PutChanged(std::make_shared<const TypeDescriptor>(std::move(moved)), &context_);
-    co_return co_await MoveName(type->schema_id, type->name, {NamespaceEntry::Kind::kType, id, 0});
+    std::visit(
+        [this]<typename T>(const std::shared_ptr<const T>& before) {
+          T moved = *before;
+          moved.schema_id = to_;
+          PutChanged(std::make_shared<const T>(std::move(moved)), &context_);
+        },
+        relation);
+    co_return co_await MoveName(SchemaOf(relation), NameOf(relation), NamespaceEntryOf(relation));
   }
 
  private:

@@ -18,16 +18,6 @@ namespace {
 
 using ListedIdentity = SystemCatalog::ObjectIdentity;
 
-// Calls `visit` with the snapshot's list for each kind of relation.
-template <typename Snapshot, typename Visit>
-void ForEachRelationList(Snapshot& catalog, Visit visit) {
-  visit(catalog.tables);
-  visit(catalog.views);
-  visit(catalog.sequences);
-  visit(catalog.types);
-  visit(catalog.routines);
-}
-
 // Returns the objects of these relations, or of those among them that the catalog has.
 std::map<DescriptorId, ListedObjects> ListAll(const DdlEffects& effects,
                                               const CatalogSnapshot& catalog) {
@@ -190,6 +180,9 @@ class CommandReport {
       if (!found->second.has_value() ||
           (tag_ == "CREATE VIEW" && AsView(*found->second)->version != view->version))
         Add("CREATE VIEW", {kRelationClass, view->id});
+    }
+    for (const CollationPtr& collation : after_.catalog().collations) {
+      if (IsNew(collation->id)) Add(tag_, {kCollationClass, collation->id});
     }
     for (const TypePtr& type : after_.catalog().types) {
       if (!IsNew(type->id)) continue;

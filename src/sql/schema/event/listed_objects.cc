@@ -51,11 +51,11 @@ class ObjectLister {
 
   void Add(const SequenceDescriptor& sequence) { AddRelation(sequence.owner_table); }
 
+  void Add(const CollationDescriptor& collation) {
+    out_.push_back({{kCollationClass, id_}, {std::string(NameInKey(collation.name))}, schema_});
+  }
+
   void Add(const TypeDescriptor& type) {
-    if (type.is_collation()) {
-      out_.push_back({{kCollationClass, id_}, {std::string(type.shown_name())}, schema_});
-      return;
-    }
     AddType(static_cast<uint32_t>(type.type_id()),
             IsMultirange(type.type_id()) ? RangePartnerOf(id_) : 0);
     AddType(type.array_id(), id_);

@@ -125,8 +125,7 @@ std::string DescribeRoutine(const RoutineDescriptor& all, const Routine& routine
 
 std::string ShownName(const Relation& relation) {
   if (const RoutinePtr all = AsRoutine(relation)) return SignatureOf(*all, all->routines[0]);
-  const TypePtr type = AsType(relation);
-  return QuoteIdentifier(type == nullptr ? NameOf(relation) : type->shown_name());
+  return QuoteIdentifier(NameInKey(NameOf(relation)));
 }
 
 Task<SqlResult<std::string>> PrefixOf(DescriptorId schema, SchemaContext* context) {

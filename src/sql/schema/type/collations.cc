@@ -1,4 +1,4 @@
-// CREATE COLLATION. Collations are kept as types, see TypeDescriptor.
+// CREATE COLLATION.
 #include "sql/binder/expr/collations.h"
 
 #include <fmt/format.h>
@@ -63,7 +63,7 @@ SqlResult<Collation> LibcRules(const std::string& locale) {
       .WithHint("Languages are known to provider = icu.");
 }
 
-SqlStatus Define(const std::vector<ast::Option>& written, TypeDescriptor* collation) {
+SqlStatus Define(const std::vector<ast::Option>& written, CollationDescriptor* collation) {
   ASSIGN_OR_RETURN(auto options, OptionsOf(written));
   const std::string provider = absl::AsciiStrToLower(
       options.contains("provider") ? options["provider"] : std::string("libc"));
@@ -72,7 +72,7 @@ SqlStatus Define(const std::vector<ast::Option>& written, TypeDescriptor* collat
                         fmt::format("unrecognized collation provider: {}", provider));
   }
   const bool icu = provider == "icu";
-  collation->collation_provider = icu ? 'i' : 'c';
+  collation->provider = icu ? 'i' : 'c';
   if (options.contains("deterministic")) {
     ASSIGN_OR_RETURN(collation->deterministic, ReadBool(options["deterministic"]));
   }
@@ -92,28 +92,29 @@ SqlStatus Define(const std::vector<ast::Option>& written, TypeDescriptor* collat
   ASSIGN_OR_RETURN(const Collation rules,
                    icu ? IcuCollation(collation->locale, collation->deterministic)
                        : LibcRules(collation->locale));
-  collation->base = Type{WithCollation(TypeId::kText, rules)};
-  collation->collation_version = CollationVersion(rules);
+  collation->rules = rules;
+  collation->rules_version = CollationVersion(rules);
   return {};
 }
 
 // CREATE COLLATION .. FROM.
-SqlStatus CopyOf(const ast::Names& from, CatalogView* view, TypeDescriptor* collation) {
+SqlStatus CopyOf(const ast::Names& from, CatalogView* view, CollationDescriptor* collation) {
   ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(from, view));
   if (found.oid == kDefaultCollationOid) {
     return errors::Make(kInvalidDefinition, "collation \"default\" cannot be copied");
   }
   if (const NamedCollation* const known = FindNamedCollation(found.oid)) {
-    collation->collation_provider = known->provider;
+    collation->provider = known->provider;
     collation->locale = known->locale;
   } else {
-    const TypePtr own = view->KnownType(found.oid);
-    collation->collation_provider = own->collation_provider;
+    ASSIGN_OR_RETURN(const Relation source, view->FindRelation(found.oid));
+    const CollationPtr own = AsCollation(source);
+    collation->provider = own->provider;
     collation->locale = own->locale;
   }
   collation->deterministic = IsDeterministic(found.rules);
-  collation->base = Type{WithCollation(TypeId::kText, found.rules)};
-  collation->collation_version = CollationVersion(found.rules);
+  collation->rules = found.rules;
+  collation->rules_version = CollationVersion(found.rules);
   return {};
 }
 
@@ -150,7 +151,7 @@ void NoteCollationVersions(TableDescriptor* table) {
 Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement* create,
                                              SchemaContext* context) {
   const std::string tag = "CREATE COLLATION";
-  TypeDescriptor collation;
+  CollationDescriptor collation;
   std::function<SqlStatus()> define = [&] {
     return create->from.empty() ? Define(create->options, &collation)
                                 : CopyOf(create->from, context->view, &collation);
@@ -167,13 +168,13 @@ Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement
   collation.database_id = context->scope.database_id;
   collation.owner = context->scope.user;
   collation.name = CollationKey(create->name.name);
-  // Its number is one that a type could have.
+  // Markers name it as they name a type, so its id must be one that a type could have.
   CO_ASSIGN_OR_RETURN(const DescriptorId first,
                       co_await AllocateDescriptorIds(context->db, kOwnTypeStep));
   collation.id = (first + kOwnTypeStep - 1) / kOwnTypeStep * kOwnTypeStep;
-  PutNamespaceEntry(context->txn, collation.schema_id, collation.name,
-                    {NamespaceEntry::Kind::kType, collation.id, 0});
-  PutChanged(std::make_shared<const TypeDescriptor>(std::move(collation)), context);
+  const Relation created = std::make_shared<const CollationDescriptor>(std::move(collation));
+  PutNamespaceEntry(context->txn, SchemaOf(created), NameOf(created), NamespaceEntryOf(created));
+  PutChanged(created, context);
   co_return tag;
 }
 

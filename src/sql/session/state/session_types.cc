@@ -9,16 +9,17 @@ namespace steno::sql {
 SessionTypes::Following::~Following() {
   const CatalogView& view = **types_.view_;
   for (const TypePtr& type : view.types()) types_.known_[type->id] = FromView(view, type);
+  for (const CollationPtr& one : view.collations()) types_.known_[one->id] = FromView(view, one);
   types_.view_ = outer_;
 }
 
 // The schema is left out where the name is found without it, or was never asked for.
-NamedType SessionTypes::FromView(const CatalogView& view, TypePtr type) {
-  std::string name = QuoteIdentifier(type->shown_name());
-  const std::string schema = view.SchemaName(type->schema_id);
+NamedType SessionTypes::FromView(const CatalogView& view, const Relation& object) {
+  std::string name = QuoteIdentifier(NameInKey(NameOf(object)));
+  const std::string schema = view.SchemaName(SchemaOf(object));
   const bool visible = schema.empty() || std::ranges::count(view.scope().search_path, schema) > 0;
   if (!visible) name = QuoteIdentifier(schema) + "." + name;
-  return {std::move(type), std::move(name)};
+  return {IdOf(object), AsType(object), std::move(name)};
 }
 
 NamedType SessionTypes::Find(TypeId type) const {
@@ -42,6 +43,11 @@ const std::vector<TypeField>* SessionTypes::FieldsOf(TypeId type) const {
 }
 
 std::string SessionTypes::OwnTypeName(TypeId type) const {
+  if (view_ != nullptr) {
+    for (const CollationPtr& one : (*view_)->collations()) {
+      if (TypeId{one->id} == type) return FromView(**view_, one).name;
+    }
+  }
   return Find(type).name;
 }
 
@@ -60,7 +66,7 @@ std::vector<NamedType> SessionTypes::UsedBy(const std::vector<Dependency>& depen
 }
 
 void SessionTypes::Restore(const std::vector<NamedType>& types) {
-  for (const NamedType& named : types) known_[named.type->id] = named;
+  for (const NamedType& named : types) known_[named.id] = named;
 }
 
 SqlError SessionTypes::WithNames(SqlError error) const {

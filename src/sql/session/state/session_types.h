@@ -56,7 +56,7 @@ class SessionTypes final : public OwnTypes {
   void set_new_labels(const Labels* labels) { new_labels_ = labels; }
 
  private:
-  static NamedType FromView(const CatalogView& view, TypePtr type);
+  static NamedType FromView(const CatalogView& view, const Relation& object);
   // Without a type: it is not known.
   NamedType Find(TypeId type) const;
 

@@ -232,6 +232,11 @@ SqlStatus CatalogView::UseTypes(const Relation& relation) {
       if (routine.aggregate.has_value()) add(routine.aggregate->state, 0);
       for (const Routine::Parameter& parameter : routine.parameters) add(parameter.type, 0);
     }
+  } else if (const DefinitionPtr all = AsDefinition(relation)) {
+    for (const CatalogDefinition& one : all->definitions) {
+      for (const SignatureType& operand : SignatureTypesOf(one)) add(operand.type, 0);
+      if (const auto* op = std::get_if<OperatorDefinition>(&one.details)) add(op->result.type, 0);
+    }
   }
   // All that is missing is asked for at once.
   bool missing = false;
@@ -364,17 +369,10 @@ SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_vi
   return is_standard ? BuiltinDomain(name) : TypePtr();
 }
 
-SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(std::string_view schema,
-                                                             std::string_view name) {
-  return FindRoutines(RoutineClass::kFunction, schema, name);
-}
-
-SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(RoutineClass of,
-                                                             std::string_view schema,
-                                                             std::string_view name) {
-  std::vector<RoutinePtr> out;
+template <typename Ptr>
+SqlResult<std::vector<Ptr>> CatalogView::FindEvery(std::string_view schema, std::string_view key) {
+  std::vector<Ptr> out;
   const std::vector<std::string> only = {std::string(schema)};
-  const std::string key = DefinitionKey(of, name);
   bool missing = false;
   for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
     if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
@@ -389,22 +387,43 @@ SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(RoutineClass of,
       return errors::InsufficientPrivilege("permission denied for schema " + std::string(schema));
     }
     ASSIGN_OR_RETURN(const Relation relation, Use(*found));
-    out.push_back(AsRoutine(relation));
+    out.push_back(std::get<Ptr>(relation));
   }
   if (missing) return NeedsLoading();
   return out;
 }
 
-SqlResult<RoutinePtr> CatalogView::FindRoutines(DescriptorId id) {
-  if (RoutinePtr builtin = BuiltinRoutine(id)) return builtin;
+SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(std::string_view schema,
+                                                             std::string_view name) {
+  return FindEvery<RoutinePtr>(schema, RoutineKey(name));
+}
+
+SqlResult<std::vector<DefinitionPtr>> CatalogView::FindDefinitions(DefinitionClass of,
+                                                                   std::string_view schema,
+                                                                   std::string_view name) {
+  return FindEvery<DefinitionPtr>(schema, DefinitionKey(of, name));
+}
+
+template <typename Ptr>
+SqlResult<Ptr> CatalogView::FindById(DescriptorId id) {
   const auto it = by_id_.find(id);
   if (it == by_id_.end()) {
     needed_ids_.insert(id);
     return NeedsLoading();
   }
-  if (!it->second.relation.has_value()) return RoutinePtr();
-  ASSIGN_OR_RETURN(const Relation relation, Use(it->second));
-  return AsRoutine(relation);
+  const Loaded& loaded = it->second;
+  if (!loaded.relation.has_value() || !std::holds_alternative<Ptr>(*loaded.relation)) return Ptr();
+  ASSIGN_OR_RETURN(const Relation object, Use(loaded));
+  return std::get<Ptr>(object);
+}
+
+SqlResult<RoutinePtr> CatalogView::FindRoutines(DescriptorId id) {
+  if (RoutinePtr builtin = BuiltinRoutine(id)) return builtin;
+  return FindById<RoutinePtr>(id);
+}
+
+SqlResult<DefinitionPtr> CatalogView::FindDefinitions(DescriptorId id) {
+  return FindById<DefinitionPtr>(id);
 }
 
 SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
@@ -413,14 +432,7 @@ SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
     ASSIGN_OR_RETURN(const TypePtr element, FindType(StoredDomainOf(id)));
     return ArrayOfDomain(element);
   }
-  const auto it = by_id_.find(id);
-  if (it == by_id_.end()) {
-    needed_ids_.insert(id);
-    return NeedsLoading();
-  }
-  if (!it->second.relation.has_value() || AsType(*it->second.relation) == nullptr) return TypePtr();
-  ASSIGN_OR_RETURN(const Relation type, Use(it->second));
-  return AsType(type);
+  return FindById<TypePtr>(id);
 }
 
 TypePtr CatalogView::KnownType(DescriptorId id) const {

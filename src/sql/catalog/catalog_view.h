@@ -94,23 +94,23 @@ struct NamedObject {
   friend auto operator<=>(const NamedObject&, const NamedObject&) = default;
 };
 
-enum class RoutineClass : char;  // definitions.h
-struct EventTrigger;             // event_triggers.h
-struct InitialSettings;          // initial_settings.h
-struct Publication;              // publications.h
-class SnapshotMemo;              // snapshot_memo.h
+struct EventTrigger;     // event_triggers.h
+struct InitialSettings;  // initial_settings.h
+struct Publication;      // publications.h
+class SnapshotMemo;      // snapshot_memo.h
 
 // Every descriptor of the cluster, as of one read: what virtual tables and catalog functions see.
 // Each list is ordered by id.
 struct CatalogSnapshot {
   std::vector<DatabaseDescriptor> databases;
-  std::vector<SchemaDescriptor> schemas;  // of all databases; without the virtual ones
-  std::vector<TablePtr> tables;           // of all databases; without the virtual ones
-  std::vector<SequencePtr> sequences;     // of all databases
-  std::vector<ViewPtr> views;             // of all databases
-  std::vector<TypePtr> types;             // of all databases
-  std::vector<RoutinePtr> routines;       // of all databases
-  std::vector<CollationPtr> collations;   // of all databases
+  std::vector<SchemaDescriptor> schemas;   // of all databases; without the virtual ones
+  std::vector<TablePtr> tables;            // of all databases; without the virtual ones
+  std::vector<SequencePtr> sequences;      // of all databases
+  std::vector<ViewPtr> views;              // of all databases
+  std::vector<TypePtr> types;              // of all databases
+  std::vector<RoutinePtr> routines;        // of all databases
+  std::vector<CollationPtr> collations;    // of all databases
+  std::vector<DefinitionPtr> definitions;  // of all databases
   std::map<CommentedObject, std::string> comments;
   RolesPtr roles = std::make_shared<const Roles>(StoredRoles());
   std::map<DescriptorId, RelationAccess> access;  // of relations, where it is not the default
@@ -135,8 +135,8 @@ void ForEachRelationList(Snapshot& catalog, const Visit& visit) {
     static_assert(sizeof...(lists) == std::variant_size_v<Relation>);
     (visit(lists), ...);
   };
-  visit_all(catalog.types, catalog.collations, catalog.routines, catalog.sequences, catalog.tables,
-            catalog.views);
+  visit_all(catalog.types, catalog.collations, catalog.routines, catalog.definitions,
+            catalog.sequences, catalog.tables, catalog.views);
 }
 
 class CatalogView {
@@ -177,10 +177,11 @@ class CatalogView {
   // The functions that users made under the name, in the order of the search path.
   SqlResult<std::vector<RoutinePtr>> FindRoutines(std::string_view schema, std::string_view name);
   // The same for operators and the other definitions.
-  SqlResult<std::vector<RoutinePtr>> FindRoutines(RoutineClass of, std::string_view schema,
-                                                  std::string_view name);
+  SqlResult<std::vector<DefinitionPtr>> FindDefinitions(DefinitionClass of, std::string_view schema,
+                                                        std::string_view name);
   // By id. Null: there are none.
   SqlResult<RoutinePtr> FindRoutines(DescriptorId id);
+  SqlResult<DefinitionPtr> FindDefinitions(DescriptorId id);
   // By id, for what the catalog stores and what clients declare. Null: there is none.
   SqlResult<TypePtr> FindType(DescriptorId id);
   // The same, as far as it is known already.
@@ -268,6 +269,12 @@ class CatalogView {
   // The first visible object of that kind in the schema, or else in the search path; may be null.
   template <typename Ptr>
   SqlResult<Ptr> FindFirst(std::string_view schema, std::string_view key);
+  // All of them, for the kinds that are overloaded across schemas.
+  template <typename Ptr>
+  SqlResult<std::vector<Ptr>> FindEvery(std::string_view schema, std::string_view key);
+  // Returns null if no object of that kind has the id.
+  template <typename Ptr>
+  SqlResult<Ptr> FindById(DescriptorId id);
   template <typename Ptr>
   std::vector<Ptr> AllLoaded() const;
   // What the name stands for in one schema; null and a need while not loaded.

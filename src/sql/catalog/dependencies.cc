@@ -95,7 +95,9 @@ class EntryCollector : public ReferenceVisitor {
   void VisitType(const ReferenceOwner& owner, Type* type, DescriptorId* declared) override {
     Add(owner, {type->id == TypeId::kRecord ? *declared : StoredDomainOf(*declared)});
     // A signature also depends on the type that its domain is based on.
-    if (*declared == 0 || owner.routine != nullptr)
+    const bool of_signature =
+        !owner.parts.empty() && owner.parts[0].kind == DependencyKind::kSignature;
+    if (*declared == 0 || of_signature)
       Add(owner, {DescriptorOfType(static_cast<uint32_t>(type->id))});
   }
 

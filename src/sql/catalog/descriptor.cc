@@ -89,6 +89,11 @@ CollationPtr AsCollation(const Relation& relation) {
   return collation == nullptr ? nullptr : *collation;
 }
 
+DefinitionPtr AsDefinition(const Relation& relation) {
+  const DefinitionPtr* all = std::get_if<DefinitionPtr>(&relation);
+  return all == nullptr ? nullptr : *all;
+}
+
 bool IsQueryable(const Relation& relation) {
   return std::holds_alternative<TablePtr>(relation) || std::holds_alternative<ViewPtr>(relation) ||
          std::holds_alternative<SequencePtr>(relation);
@@ -97,6 +102,15 @@ bool IsQueryable(const Relation& relation) {
 const Routine* RoutineDescriptor::Find(DescriptorId oid) const {
   const auto it = std::ranges::find(routines, oid, &Routine::oid);
   return it == routines.end() ? nullptr : &*it;
+}
+
+DefinitionClass DefinitionDescriptor::definition_class() const {
+  return ClassOfDefinitionKey(name).value();
+}
+
+const CatalogDefinition* DefinitionDescriptor::Find(DescriptorId oid) const {
+  const auto it = std::ranges::find(definitions, oid, &CatalogDefinition::oid);
+  return it == definitions.end() ? nullptr : &*it;
 }
 
 std::string_view RoutineName(const RoutineDescriptor& routines) {
@@ -125,8 +139,9 @@ std::string_view KindOf(const Relation& relation) {
     std::string_view operator()(const SequencePtr&) const { return "sequence"; }
     std::string_view operator()(const ViewPtr&) const { return "view"; }
     std::string_view operator()(const TypePtr&) const { return "type"; }
-    std::string_view operator()(const RoutinePtr& all) const {
-      return NounOf(RoutineClassOf(*all));
+    std::string_view operator()(const RoutinePtr&) const { return "function"; }
+    std::string_view operator()(const DefinitionPtr& all) const {
+      return NounOf(all->definition_class());
     }
     std::string_view operator()(const CollationPtr&) const { return "collation"; }
   };

@@ -31,6 +31,7 @@
 #include <vector>
 
 #include "kv/api/types.h"
+#include "sql/catalog/definition.h"
 #include "sql/catalog/stored_order.h"
 #include "sql/stored/stored_sql.h"
 #include "sql/types/id_ranges.h"
@@ -463,13 +464,12 @@ struct Routine {
   friend bool operator==(const Routine&, const Routine&) = default;
 };
 
-// All functions and procedures of one name in a schema. Relations have names of their own, so this
-// one begins with kRoutinePrefix in the namespace. For other prefixes, see definitions.h.
+// All functions and procedures of one name in a schema.
 struct RoutineDescriptor {
   DescriptorId id = 0;
   DescriptorId schema_id = 0;
   DescriptorId database_id = 0;
-  std::string name;  // with the prefix
+  std::string name;  // see RoutineKey
   DescriptorId owner = kRootRoleId;
   uint32_t version = 1;  // counts changes of this descriptor
   std::vector<Routine> routines;
@@ -479,11 +479,44 @@ struct RoutineDescriptor {
   friend bool operator==(const RoutineDescriptor&, const RoutineDescriptor&) = default;
 };
 
+struct CatalogDefinition {
+  DescriptorId oid = 0;
+  DescriptorId owner = kRootRoleId;
+  DefinitionDetails details;
+  StoredOrder stored_order = {};
+
+  // REQUIRES: it is of that class.
+  template <typename Details>
+  const Details& As() const {
+    return std::get<Details>(details);
+  }
+
+  friend bool operator==(const CatalogDefinition&, const CatalogDefinition&) = default;
+};
+
+// See definition.h.
+struct DefinitionDescriptor {
+  DescriptorId id = 0;
+  DescriptorId schema_id = 0;  // or the database, for the classes that are in no schema
+  DescriptorId database_id = 0;
+  std::string name;  // see DefinitionKey
+  DescriptorId owner = kRootRoleId;
+  uint32_t version = 1;  // counts changes of this descriptor
+  std::vector<CatalogDefinition> definitions;
+
+  DefinitionClass definition_class() const;
+  const CatalogDefinition* Find(DescriptorId oid) const;
+
+  friend bool operator==(const DefinitionDescriptor&, const DefinitionDescriptor&) = default;
+};
+
 // Only relations and types compete for names. In the namespace and in their descriptors, the names
 // of other objects begin with a byte for their kind that no text has.
-inline constexpr char kRoutinePrefix = '\xff';
 std::string RoutineKey(std::string_view name);
 std::string CollationKey(std::string_view name);
+std::string DefinitionKey(DefinitionClass of, std::string_view name);
+// Returns nullopt for the key of another kind of object.
+std::optional<DefinitionClass> ClassOfDefinitionKey(std::string_view key);
 // Returns the name of any kind of object as SQL writes it.
 std::string_view NameInKey(std::string_view key);
 std::string_view RoutineName(const RoutineDescriptor& routines);
@@ -505,19 +538,21 @@ struct DatabaseDescriptor {
   friend bool operator==(const DatabaseDescriptor&, const DatabaseDescriptor&) = default;
 };
 
-using Descriptor =
-    std::variant<DatabaseDescriptor, SchemaDescriptor, TableDescriptor, SequenceDescriptor,
-                 ViewDescriptor, TypeDescriptor, RoutineDescriptor, CollationDescriptor>;
+using Descriptor = std::variant<DatabaseDescriptor, SchemaDescriptor, TableDescriptor,
+                                SequenceDescriptor, ViewDescriptor, TypeDescriptor,
+                                RoutineDescriptor, CollationDescriptor, DefinitionDescriptor>;
 using TablePtr = std::shared_ptr<const TableDescriptor>;
 using SequencePtr = std::shared_ptr<const SequenceDescriptor>;
 using ViewPtr = std::shared_ptr<const ViewDescriptor>;
 using TypePtr = std::shared_ptr<const TypeDescriptor>;
 using RoutinePtr = std::shared_ptr<const RoutineDescriptor>;
 using CollationPtr = std::shared_ptr<const CollationDescriptor>;
+using DefinitionPtr = std::shared_ptr<const DefinitionDescriptor>;
 
 // What a name in a schema may stand for, but for indexes. Never null. Types are among them, as a
 // relation and a type of one name exclude each other; for the others, see NameInKey.
-using Relation = std::variant<TablePtr, SequencePtr, ViewPtr, TypePtr, RoutinePtr, CollationPtr>;
+using Relation =
+    std::variant<TablePtr, SequencePtr, ViewPtr, TypePtr, RoutinePtr, CollationPtr, DefinitionPtr>;
 
 DescriptorId IdOf(const Descriptor& descriptor);
 DescriptorId IdOf(const Relation& relation);
@@ -525,7 +560,7 @@ const std::string& NameOf(const Relation& relation);
 DescriptorId SchemaOf(const Relation& relation);
 // The name of a column by its number; "" where there is none.
 std::string ColumnName(const Relation& relation, uint32_t number);
-// "table", "sequence", "view", "materialized view", "type", "collation" or "function".
+// As messages name it: "table", "materialized view", "function", "text search dictionary".
 std::string_view KindOf(const Relation& relation);
 // Null where it is another kind of relation.
 TablePtr AsTable(const Relation& relation);
@@ -534,6 +569,7 @@ ViewPtr AsView(const Relation& relation);
 TypePtr AsType(const Relation& relation);
 RoutinePtr AsRoutine(const Relation& relation);
 CollationPtr AsCollation(const Relation& relation);
+DefinitionPtr AsDefinition(const Relation& relation);
 // Whether it is a table, a view or a sequence.
 bool IsQueryable(const Relation& relation);
 // nullopt for databases and schemas.

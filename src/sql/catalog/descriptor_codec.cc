@@ -7,10 +7,10 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "sql/catalog/definition_codec.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/descriptor_head.h"
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/option_codec.h"
@@ -60,9 +60,9 @@ uint8_t FirstVersionOf(DescriptorKind kind) {
 
 DescriptorKind KindOfDescriptor(const Descriptor& descriptor) {
   using enum DescriptorKind;
-  // In the order of the variant. A collation is stored as a type.
-  constexpr DescriptorKind kKinds[] = {kDatabase, kSchema, kTable,   kSequence,
-                                       kView,     kType,   kRoutine, kType};
+  // In the order of the variant. A collation is stored as a type, and definitions as functions.
+  constexpr DescriptorKind kKinds[] = {kDatabase, kSchema,  kTable, kSequence, kView,
+                                       kType,     kRoutine, kType,  kRoutine};
   static_assert(std::size(kKinds) == std::variant_size_v<Descriptor>);
   return kKinds[descriptor.index()];
 }
@@ -475,12 +475,14 @@ class Reader : public RecordReader {
       return t;
     });
   }
-  RoutineDescriptor Routines() {
+  Descriptor RoutinesOrDefinitions() {
     RoutineDescriptor all;
     ReadHead(&all);
     all.routines = List([&] { return OneRoutine(); });
-    Require(all.name.starts_with(kRoutinePrefix) || (version_ >= 7 && IsDefinitionKey(all.name)));
-    return all;
+    if (all.name == RoutineKey(RoutineName(all))) return all;
+    std::optional<DefinitionDescriptor> definitions = UnpackDefinitions(all);
+    Require(version_ >= 7 && definitions.has_value());
+    return std::move(definitions).value_or(DefinitionDescriptor());
   }
   Routine OneRoutine() {
     Routine r;
@@ -596,6 +598,8 @@ std::string Encode(uint8_t version, const Descriptor& descriptor) {
     WriteView(w, version, *view);
   } else if (const auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {
     WriteRoutines(w, version, *routines);
+  } else if (const auto* definitions = std::get_if<DefinitionDescriptor>(&descriptor)) {
+    WriteRoutines(w, version, PackDefinitions(*definitions));
   } else if (const auto* collation = std::get_if<CollationDescriptor>(&descriptor)) {
     auto type = WithHeadOf<TypeDescriptor>(*collation);
     type.base = Type{WithCollation(TypeId::kText, collation->rules)};
@@ -646,7 +650,7 @@ std::optional<Descriptor> Decode(std::string_view bytes, bool exact) {
       out = r.TypeOrCollation();
       break;
     case DescriptorKind::kRoutine:
-      out = r.Routines();
+      out = r.RoutinesOrDefinitions();
       break;
   }
   if (!r.AtEnd()) return std::nullopt;

@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/types/range/own_ranges.h"
 
@@ -112,7 +111,7 @@ void VisitAggregate(const ReferenceOwner& owner, Routine::Aggregate* aggregate,
   }
 }
 
-void VisitRoutine(Routine* routine, bool is_function, ReferenceVisitor* visitor) {
+void VisitRoutine(Routine* routine, ReferenceVisitor* visitor) {
   auto& [oid, role, procedure, plpgsql, parameters, result, result_row_of, returns_set, volatility,
          parallel, strict, security_definer, leakproof, cost, rows, settings, source, body,
          aggregate] = *routine;
@@ -126,13 +125,37 @@ void VisitRoutine(Routine* routine, bool is_function, ReferenceVisitor* visitor)
   visitor->VisitType(owner, &result, &result_row_of);
   visitor->VisitSql(owner, &body);
   if (aggregate.has_value()) VisitAggregate(owner, &*aggregate, visitor);
-  if (is_function) return;
-  for (auto& [attribute, value] : settings) {
-    StoredSql name = StoredSql::Name(std::move(value));
-    visitor->VisitSql(owner, &name);
-    value = name.bytes();
-  }
 }
+
+struct DefinitionReferences {
+  void operator()(OperatorDefinition& op) const {
+    auto& [operands, result, function, commutator, negator, restrict_estimator, join_estimator,
+           merges, hashes] = op;
+    for (auto& [type, declared] : operands) visitor->VisitType(owner, &type, &declared);
+    visitor->VisitType(owner, &result.type, &result.declared);
+    visitor->VisitSql(owner, &function);
+  }
+  void operator()(CastDefinition& cast) const {
+    auto& [source, target, context, method, function] = cast;
+    visitor->VisitType(owner, &source.type, &source.declared);
+    visitor->VisitType(owner, &target.type, &target.declared);
+    visitor->VisitSql(owner, &function);
+  }
+  void operator()(SearchConfigurationDefinition& configuration) const {
+    auto& [mappings] = configuration;
+    for (auto& [token_type, dictionary] : mappings) {
+      DescriptorId descriptor = dictionary;
+      visitor->VisitObject(owner, &descriptor, &dictionary);
+    }
+  }
+  void operator()(SearchDictionaryDefinition& dictionary) const {
+    [[maybe_unused]] auto& [template_name, options] = dictionary;
+  }
+  void operator()(SearchListEntry&) const {}
+
+  ReferenceOwner owner;
+  ReferenceVisitor* visitor = nullptr;
+};
 
 }  // namespace
 
@@ -197,13 +220,22 @@ void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor) {
 void VisitReferences(RoutineDescriptor* all, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, routines] = *all;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
-  for (Routine& routine : routines) VisitRoutine(&routine, HoldsFunctions(*all), visitor);
+  for (Routine& routine : routines) VisitRoutine(&routine, visitor);
 }
 
 void VisitReferences(CollationDescriptor* collation, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, provider, locale, deterministic, rules,
          rules_version] = *collation;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
+}
+
+void VisitReferences(DefinitionDescriptor* all, ReferenceVisitor* visitor) {
+  auto& [id, schema_id, database_id, name, role, version, definitions] = *all;
+  VisitIdentity(&id, &schema_id, &database_id, visitor);
+  for (auto& [oid, owner, details, stored_order] : definitions) {
+    visitor->VisitId(&oid);
+    std::visit(DefinitionReferences{PartOwner(DependencyKind::kSignature, oid), visitor}, details);
+  }
 }
 
 void VisitReferences(Policy* policy, ReferenceVisitor* visitor) {

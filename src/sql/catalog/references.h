@@ -55,6 +55,7 @@ void VisitReferences(ViewDescriptor* view, ReferenceVisitor* visitor);
 void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor);
 void VisitReferences(RoutineDescriptor* all, ReferenceVisitor* visitor);
 void VisitReferences(CollationDescriptor* collation, ReferenceVisitor* visitor);
+void VisitReferences(DefinitionDescriptor* all, ReferenceVisitor* visitor);
 void VisitReferences(Policy* policy, ReferenceVisitor* visitor);
 void VisitReferences(Publication* publication, ReferenceVisitor* visitor);
 void VisitReferences(EventTrigger* trigger, ReferenceVisitor* visitor);

@@ -530,8 +530,7 @@ class SnapshotCatalog final : public SystemCatalog {
     }
     for (const std::string& schema : schemas) {
       for (const RoutinePtr& all : snapshot_.routines) {
-        const bool named = all->database_id == database_id_ && HoldsFunctions(*all) &&
-                           RoutineName(*all) == parts.back() &&
+        const bool named = all->database_id == database_id_ && RoutineName(*all) == parts.back() &&
                            SchemaName(snapshot_, all->schema_id) == schema;
         if (!named) continue;
         for (const Routine& routine : all->routines) {

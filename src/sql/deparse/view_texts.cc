@@ -74,7 +74,7 @@ class SnapshotTexts final : public QueryTexts {
     for (const StoredQuery::Use& use : query.uses) {
       const auto found = relations_.find(use.relation);
       if (found == relations_.end() ||
-          NameOf(found->second) != DefinitionKey(RoutineClass::kCast, ""))
+          NameOf(found->second) != DefinitionKey(DefinitionClass::kCast, ""))
         continue;
       CatalogView::Loaded loaded;
       loaded.relation = found->second;

@@ -16,48 +16,50 @@ namespace {
 
 SqlResult<DictionaryRules> DictionaryWithOid(DescriptorId oid, CatalogView* view) {
   if (std::optional<DictionaryRules> builtin = BuiltinDictionary(oid)) return *std::move(builtin);
-  ASSIGN_OR_RETURN(const RoutinePtr own, view->FindRoutines(oid));
+  ASSIGN_OR_RETURN(const DefinitionPtr own, view->FindDefinitions(oid));
   if (own == nullptr) return errors::UndefinedObject("text search dictionary", std::to_string(oid));
-  return RulesOfDictionary(own->routines[0]);
+  return RulesOfDictionary(oid, own->definitions[0].As<SearchDictionaryDefinition>());
 }
 
-SqlResult<SearchRules> RulesOfSearchObject(const RoutineDescriptor& object, CatalogView* view) {
+SqlResult<SearchRules> RulesOfSearchObject(const DefinitionDescriptor& object, CatalogView* view) {
   SearchRules rules{object.id};
-  if (RoutineClassOf(object) == RoutineClass::kSearchDictionary) {
-    ASSIGN_OR_RETURN(rules.dictionaries.emplace_back(), RulesOfDictionary(object.routines[0]));
+  if (object.definition_class() == DefinitionClass::kSearchDictionary) {
+    ASSIGN_OR_RETURN(
+        rules.dictionaries.emplace_back(),
+        RulesOfDictionary(object.id, object.definitions[0].As<SearchDictionaryDefinition>()));
     return rules;
   }
-  for (const auto& [token_type, stored] : object.routines[0].settings) {
-    ASSIGN_OR_RETURN(const DictionaryRules dictionary,
-                     DictionaryWithOid(DictionaryIn(stored), view));
-    rules.Add(*WordKindNamed(token_type), dictionary);
+  for (const auto& [token_type, oid] :
+       object.definitions[0].As<SearchConfigurationDefinition>().mappings) {
+    ASSIGN_OR_RETURN(const DictionaryRules dictionary, DictionaryWithOid(oid, view));
+    rules.Add(token_type, dictionary);
   }
   return rules;
 }
 
 }  // namespace
 
-SqlResult<RoutinePtr> FindSearchObject(RoutineClass of, const std::string& schema,
-                                       const std::string& name, CatalogView* view) {
+SqlResult<DefinitionPtr> FindSearchObject(DefinitionClass of, const std::string& schema,
+                                          const std::string& name, CatalogView* view) {
   if (schema == kByIdSchema) {
-    ASSIGN_OR_RETURN(RoutinePtr stored, view->FindRoutines(RoutineNamedById(name).all));
-    if (stored != nullptr) return stored;
+    ASSIGN_OR_RETURN(DefinitionPtr stored, view->FindDefinitions(RoutineNamedById(name).all));
+    if (stored != nullptr && stored->definition_class() == of) return stored;
     return errors::UndefinedObject(NounOf(of), name);
   }
-  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, view->FindRoutines(of, schema, name));
+  ASSIGN_OR_RETURN(const std::vector<DefinitionPtr> named, view->FindDefinitions(of, schema, name));
   if (!named.empty()) return named[0];
   return errors::UndefinedObject(NounOf(of), schema.empty() ? name : schema + "." + name);
 }
 
-SqlResult<std::vector<RoutinePtr>> AllSearchObjects(CatalogView* view) {
+SqlResult<std::vector<DefinitionPtr>> AllSearchObjects(CatalogView* view) {
   ASSIGN_OR_RETURN(const auto list,
-                   view->FindRoutines(RoutineClass::kSearchList, kDatabaseScope, ""));
-  std::vector<RoutinePtr> objects;
+                   view->FindDefinitions(DefinitionClass::kSearchList, kDatabaseScope, ""));
+  std::vector<DefinitionPtr> objects;
   if (list.empty()) return objects;
   // All that is missing is asked for at once.
   SqlStatus loaded;
-  for (const Routine& listed : list[0]->routines) {
-    const SqlResult<RoutinePtr> object = view->FindRoutines(listed.oid);
+  for (const CatalogDefinition& listed : list[0]->definitions) {
+    const SqlResult<DefinitionPtr> object = view->FindDefinitions(listed.oid);
     if (!object.has_value()) loaded = object.error();
     if (object.has_value() && *object != nullptr) objects.push_back(*object);
   }
@@ -78,7 +80,7 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
     if (is_there) return MakeConstant(Type{type}, Datum::Int(kUnaccentDictionary));
   }
   ASSIGN_OR_RETURN(
-      const RoutinePtr object,
+      const DefinitionPtr object,
       WithPosition(FindSearchObject(SearchClassOf(type), schema, parts.back(), context.view),
                    literal.position));
   const std::string marker = ToMarker({Reference::Kind::kRoutine, object->id, object->id});
@@ -90,7 +92,7 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
   auto constant = std::make_shared<Expr>(literal);
   constant->type = Type{type};
   constant->value = Datum::Int(object->id);
-  constant->name = QuoteIdentifier(RoutineName(*object));
+  constant->name = QuoteIdentifier(NameInKey(object->name));
   if (context.mode.prints())
     constant->name = RoutineMarker({object->id, object->id}, constant->name);
   return ExprPtr(std::move(constant));
@@ -104,18 +106,18 @@ SqlResult<ExprPtr> WithSearchRules(BindContext& context, ExprPtr call) {
       is_given && IsConstant(*call->args[0]) ? call->args[0].get() : nullptr;
   if (constant != nullptr && (constant->value.is_null() || constant->value.as_int() < kFirstUserId))
     return call;
-  std::vector<RoutinePtr> objects;
+  std::vector<DefinitionPtr> objects;
   if (constant != nullptr && !constant->name.empty()) {
     ASSIGN_OR_RETURN(
         objects.emplace_back(),
-        context.view->FindRoutines(static_cast<DescriptorId>(constant->value.as_int())));
+        context.view->FindDefinitions(static_cast<DescriptorId>(constant->value.as_int())));
   } else {
     ASSIGN_OR_RETURN(objects, AllSearchObjects(context.view));
   }
-  const RoutineClass wanted = SearchClassOf(is_given ? function.params[0] : kRegConfigType);
+  const DefinitionClass wanted = SearchClassOf(is_given ? function.params[0] : kRegConfigType);
   std::string packed;
-  for (const RoutinePtr& object : objects) {
-    if (object == nullptr || RoutineClassOf(*object) != wanted) continue;
+  for (const DefinitionPtr& object : objects) {
+    if (object == nullptr || object->definition_class() != wanted) continue;
     ASSIGN_OR_RETURN(const SearchRules rules, RulesOfSearchObject(*object, context.view));
     PackSearchRules(rules, &packed);
   }

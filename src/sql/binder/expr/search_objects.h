@@ -11,10 +11,10 @@
 namespace steno::sql {
 
 // Returns the user-defined configuration or dictionary. No schema means the search path. 42704.
-SqlResult<RoutinePtr> FindSearchObject(RoutineClass of, const std::string& schema,
-                                       const std::string& name, CatalogView* view);
+SqlResult<DefinitionPtr> FindSearchObject(DefinitionClass of, const std::string& schema,
+                                          const std::string& name, CatalogView* view);
 // All of the database. The plan then also depends on there being no others.
-SqlResult<std::vector<RoutinePtr>> AllSearchObjects(CatalogView* view);
+SqlResult<std::vector<DefinitionPtr>> AllSearchObjects(CatalogView* view);
 
 // Returns null unless `type` is regconfig or regdictionary and the literal is no built-in one.
 SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, TypeId type);

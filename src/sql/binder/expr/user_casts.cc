@@ -14,16 +14,10 @@ namespace steno::sql {
 namespace {
 
 // Returns null if the database has none.
-SqlResult<RoutinePtr> CastsOfDatabase(CatalogView* view) {
-  ASSIGN_OR_RETURN(const auto found, view->FindRoutines(RoutineClass::kCast, kDatabaseScope, ""));
-  return found.empty() ? RoutinePtr() : found[0];
-}
-
-CastContext ContextOfCast(const Routine& cast) {
-  const std::string letter = AttributeOf(cast, "context");
-  return letter == "i"   ? CastContext::kImplicit
-         : letter == "a" ? CastContext::kAssignment
-                         : CastContext::kExplicit;
+SqlResult<DefinitionPtr> CastsOfDatabase(CatalogView* view) {
+  ASSIGN_OR_RETURN(const auto found,
+                   view->FindDefinitions(DefinitionClass::kCast, kDatabaseScope, ""));
+  return found.empty() ? DefinitionPtr() : found[0];
 }
 
 bool MayReplaceBuiltinCast(TypeId from, TypeId to) {
@@ -32,10 +26,10 @@ bool MayReplaceBuiltinCast(TypeId from, TypeId to) {
 }
 
 // Arrays without a cast of their own take that of their elements.
-const Routine* ChooseUserCast(const RoutineDescriptor& casts, TypeId from, TypeId to) {
-  const Routine* of_elements = nullptr;
-  for (const Routine& cast : casts.routines) {
-    const std::vector<TypeId> types = DeclaredTypes(cast);
+const CatalogDefinition* ChooseUserCast(const DefinitionDescriptor& casts, TypeId from, TypeId to) {
+  const CatalogDefinition* of_elements = nullptr;
+  for (const CatalogDefinition& cast : casts.definitions) {
+    const std::vector<TypeId> types = DeclaredSignature(cast);
     if (types[0] == from && types[1] == to) return &cast;
     if (types[0] == ElementOf(from) && types[1] == ElementOf(to)) of_elements = &cast;
   }
@@ -57,9 +51,9 @@ SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId t
   return value;
 }
 
-void LogCastAsCall(const ast::TypeCast* written, const std::string& function, NameLog* log) {
-  std::string name = function.substr(function.find('.') + 1);
-  if (const auto own = StoredSql::Name(function).Find(Reference::Kind::kRoutine)) {
+void LogCastAsCall(const ast::TypeCast* written, const StoredSql& function, NameLog* log) {
+  std::string name = function.bytes().substr(function.bytes().find('.') + 1);
+  if (const auto own = function.Find(Reference::Kind::kRoutine)) {
     name = ToMarker({Reference::Kind::kRoutine, own->id, own->part});
     log->routine_constants.emplace_back(own->id, own->part);
   }
@@ -88,10 +82,10 @@ ExprPtr CastUnlessNull(const BindContext& context, const ExprPtr& value, const E
 SqlResult<ExprPtr> WithJsonCast(BindContext& context, const ExprPtr& value) {
   const TypeId from = value->type.id;
   if (!IsOwnType(from) || IsRowType(from) || IsTrueArray(from)) return value;
-  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
-  const Routine* const cast =
+  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(context.view));
+  const CatalogDefinition* const cast =
       casts == nullptr ? nullptr : ChooseUserCast(*casts, from, TypeId::kJson);
-  if (cast == nullptr || AttributeOf(*cast, "function").empty()) return value;
+  if (cast == nullptr || cast->As<CastDefinition>().function.empty()) return value;
   ASSIGN_OR_RETURN(const ExprPtr json,
                    ExplicitCast(context, value, Type{TypeId::kJson}, value->position));
   return CastUnlessNull(context, value, json);
@@ -124,12 +118,15 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
   const bool has_builtin = builtin.has_value() && builtin->context <= cast_context;
   if (has_builtin && (context.mode.in_stored_text || !MayReplaceBuiltinCast(from, to)))
     return ExprPtr();
-  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
-  const Routine* const cast = casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
-  if (cast == nullptr || ContextOfCast(*cast) > cast_context) return ExprPtr();
-  const std::string function = AttributeOf(*cast, "function");
+  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(context.view));
+  const CatalogDefinition* const cast =
+      casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
+  if (cast == nullptr) return ExprPtr();
+  const auto& details = cast->As<CastDefinition>();
+  if (details.context > cast_context) return ExprPtr();
+  const StoredSql& function = details.function;
   if (function.empty() && has_builtin) return ExprPtr();
-  const bool by_element = cast->parameters[1].type.id != to;
+  const bool by_element = details.target.type.id != to;
   if (by_element && !function.empty()) {
     return Unsupported("casting an array by the cast function of its elements is", value->position);
   }
@@ -143,10 +140,9 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
   }
   Pending pending;
   ExprBinder binder(&context, nullptr, nullptr, &pending, {.construct = "casts"});
-  ASSIGN_OR_RETURN(ExprPtr result,
-                   function.empty()
-                       ? CastThroughText(context, value, to, by_element)
-                       : binder.CallStored(StoredSql::Name(function), {value}, value->position));
+  ASSIGN_OR_RETURN(ExprPtr result, function.empty()
+                                       ? CastThroughText(context, value, to, by_element)
+                                       : binder.CallStored(function, {value}, value->position));
   return TryCoerce(context, std::move(result), target, cast_context,
                    cast_context != CastContext::kExplicit);
 }
@@ -177,11 +173,11 @@ SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogV
   const bool is_about_types =
       error.sqlstate == sqlstate::kUndefinedFunction || error.sqlstate == sqlstate::kCannotCoerce;
   if (view == nullptr || !is_about_types) return pairs;
-  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(view));
+  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(view));
   if (casts == nullptr) return pairs;
-  for (const Routine& cast : casts->routines) {
-    if (ContextOfCast(cast) != CastContext::kImplicit) continue;
-    const std::vector<TypeId> types = DeclaredTypes(cast);
+  for (const CatalogDefinition& cast : casts->definitions) {
+    if (cast.As<CastDefinition>().context != CastContext::kImplicit) continue;
+    const std::vector<TypeId> types = DeclaredSignature(cast);
     pairs.emplace_back(types[0], types[1]);
     pairs.emplace_back(ArrayOf(types[0]), ArrayOf(types[1]));
   }

@@ -19,11 +19,8 @@
 namespace steno::sql {
 namespace {
 
-std::vector<TypeId> OperandTypes(const Routine& op) {
-  std::vector<TypeId> types;
-  types.reserve(op.parameters.size());
-  for (const Routine::Parameter& parameter : op.parameters) types.push_back(parameter.type.id);
-  return types;
+std::vector<TypeId> OperandTypes(const CatalogDefinition& op) {
+  return BaseTypes(op.As<OperatorDefinition>().operands);
 }
 
 ExprPtr IfThenElse(ExprPtr condition, ExprPtr then, ExprPtr otherwise) {
@@ -71,8 +68,9 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
   std::vector<Overload> overloads;
   if (schema_.starts_with(kByIdSchema)) {
     const StoredRoutine id = RoutineNamedById(schema_.substr(kByIdSchema.size()));
-    ASSIGN_OR_RETURN(const RoutinePtr all, view.FindRoutines(id.all));
-    const Routine* const op = all == nullptr ? nullptr : all->Find(id.oid);
+    ASSIGN_OR_RETURN(const DefinitionPtr all, view.FindDefinitions(id.all));
+    if (all == nullptr || all->definition_class() != DefinitionClass::kOperator) return overloads;
+    const CatalogDefinition* const op = all->Find(id.oid);
     if (op != nullptr) overloads.push_back({all, op, OperandTypes(*op)});
     return overloads;
   }
@@ -88,9 +86,10 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
     }
     if (is_there) overloads.push_back({nullptr, nullptr, function.params});
   }
-  ASSIGN_OR_RETURN(const auto named, view.FindRoutines(RoutineClass::kOperator, schema_, name_));
-  for (const RoutinePtr& all : named) {
-    for (const Routine& op : all->routines) {
+  ASSIGN_OR_RETURN(const auto named,
+                   view.FindDefinitions(DefinitionClass::kOperator, schema_, name_));
+  for (const DefinitionPtr& all : named) {
+    for (const CatalogDefinition& op : all->definitions) {
       Overload one{all, &op, OperandTypes(op)};
       const auto same = std::ranges::find(overloads, one.types, &Overload::types);
       if (same == overloads.end()) {
@@ -144,7 +143,8 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   }
   found_ = std::move(overloads[*chosen]);
   if (found_.all == nullptr) return false;
-  const auto concrete = BindPolymorphic(found_.types, found_.op->result.id, types);
+  const auto concrete =
+      BindPolymorphic(found_.types, found_.op->As<OperatorDefinition>().result.type.id, types);
   if (!concrete.has_value())
     return errors::DatatypeMismatch(
         "could not determine polymorphic type because input has type unknown");
@@ -180,9 +180,8 @@ SqlStatus UserOperator::Coerce(ExprList* operands) const {
 
 SqlResult<ExprPtr> UserOperator::Call(ExprList operands) const {
   RETURN_IF_ERROR(Coerce(&operands));
-  ASSIGN_OR_RETURN(ExprPtr call,
-                   binder_.CallStored(StoredSql::Name(AttributeOf(*found_.op, "function")),
-                                      std::move(operands), position_));
+  ASSIGN_OR_RETURN(ExprPtr call, binder_.CallStored(found_.op->As<OperatorDefinition>().function,
+                                                    std::move(operands), position_));
   if (!context_.mode.prints()) return call;
   auto named = std::make_shared<Expr>(*call);
   named->name = kOperatorCall;

@@ -39,8 +39,8 @@ class UserOperator {
 
  private:
   struct Overload {
-    RoutinePtr all;  // null: it is built in
-    const Routine* op = nullptr;
+    DefinitionPtr all;  // null: it is built in
+    const CatalogDefinition* op = nullptr;
     std::vector<TypeId> types;
   };
 

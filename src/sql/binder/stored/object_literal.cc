@@ -9,6 +9,7 @@
 
 #include "absl/strings/numbers.h"
 #include "sql/binder/stored/name_log.h"
+#include "sql/catalog/describe/definition_names.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/type_names.h"
@@ -50,6 +51,8 @@ MaybeObject ObjectWithOid(TypeId type, DescriptorId oid, const CatalogSnapshot& 
     for (const RoutinePtr& all : catalog.routines) {
       if (all->Find(oid) != nullptr) return LiteralObject{oid, all->id, true};
     }
+    if (const DefinitionDescriptor* const all = HolderOfDefinition(catalog, oid))
+      return LiteralObject{oid, all->id, true};
   }
   return std::nullopt;
 }

@@ -9,7 +9,6 @@
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/type_names.h"
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -75,7 +74,7 @@ DescriptorId HolderOf(TypeId reg_type, DescriptorId oid, const CatalogSnapshot& 
     return exists ? element : 0;
   }
   for (const RoutinePtr& all : catalog.routines) {
-    if (HoldsFunctions(*all) && all->Find(oid) != nullptr) return all->id;
+    if (all->Find(oid) != nullptr) return all->id;
   }
   return 0;
 }

@@ -57,9 +57,9 @@ SystemOperator ShownOperator(const FunctionDef& def) {
   return {.oid = def.oid, .left = left, .right = right, .result = def.result};
 }
 
-const RoutineDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {
-  for (const RoutinePtr& all : snapshot.routines) {
-    if (HoldsFunctions(*all) || RoutineClassOf(*all) == RoutineClass::kSearchList) continue;
+const DefinitionDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {
+  for (const DefinitionPtr& all : snapshot.definitions) {
+    if (all->definition_class() == DefinitionClass::kSearchList) continue;
     if (all->Find(oid) != nullptr) return all.get();
   }
   return nullptr;
@@ -68,25 +68,25 @@ const RoutineDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, Des
 DescriptorId DefinitionNames::Find(const std::vector<std::string>& schemas, const std::string& key,
                                    const std::vector<TypeId>& parameters) const {
   for (const std::string& schema : schemas) {
-    for (const RoutinePtr& all : snapshot_.routines) {
+    for (const DefinitionPtr& all : snapshot_.definitions) {
       if (all->database_id != database_ || all->name != key ||
           SchemaName(snapshot_, all->schema_id) != schema)
         continue;
-      const auto found = std::ranges::find(all->routines, parameters, DeclaredTypes);
-      if (found != all->routines.end()) return found->oid;
+      const auto found = std::ranges::find(all->definitions, parameters, DeclaredSignature);
+      if (found != all->definitions.end()) return found->oid;
     }
   }
   return 0;
 }
 
 bool DefinitionNames::IsVisible(DescriptorId oid) const {
-  const RoutineDescriptor* const all = HolderOfDefinition(snapshot_, oid);
+  const DefinitionDescriptor* const all = HolderOfDefinition(snapshot_, oid);
   if (all == nullptr) return true;
-  const std::vector<TypeId> parameters = DeclaredTypes(*all->Find(oid));
-  const std::string_view name = RoutineName(*all);
-  const RoutineClass of = RoutineClassOf(*all);
+  const std::vector<TypeId> parameters = DeclaredSignature(*all->Find(oid));
+  const std::string_view name = NameInKey(all->name);
+  const DefinitionClass of = all->definition_class();
   const TypeId search_type =
-      of == RoutineClass::kSearchConfiguration ? kRegConfigType : kRegDictionaryType;
+      of == DefinitionClass::kSearchConfiguration ? kRegConfigType : kRegDictionaryType;
   const bool is_hidden = IsSearchClass(of) ? SearchOidOf(search_type, name).has_value()
                                            : std::ranges::count(FindOperators(name), parameters,
                                                                 &FunctionDef::params) > 0;
@@ -104,15 +104,16 @@ std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId
     return OwnCollationName(oid);
   }
   if (!is_operator && !IsSearchName(reg_type)) return std::nullopt;
-  const RoutineDescriptor* const all = HolderOfDefinition(snapshot_, oid);
-  const RoutineClass wanted = is_operator ? RoutineClass::kOperator : SearchClassOf(reg_type);
-  if (all == nullptr || all->database_id != database_ || RoutineClassOf(*all) != wanted)
+  const DefinitionDescriptor* const all = HolderOfDefinition(snapshot_, oid);
+  const DefinitionClass wanted = is_operator ? DefinitionClass::kOperator : SearchClassOf(reg_type);
+  if (all == nullptr || all->database_id != database_ || all->definition_class() != wanted)
     return std::nullopt;
   std::string name =
       IsVisible(oid) ? "" : QuoteIdentifier(SchemaName(snapshot_, all->schema_id)) + ".";
-  name += is_operator ? std::string(RoutineName(*all)) : QuoteIdentifier(RoutineName(*all));
+  name += is_operator ? std::string(NameInKey(all->name)) : QuoteIdentifier(NameInKey(all->name));
   if (reg_type == TypeId::kRegOperator)
-    name += WithOwnNames(OperandsText(*all->Find(oid)), types, MarkerContext::kSql);
+    name += WithOwnNames(OperandsText(all->Find(oid)->As<OperatorDefinition>()), types,
+                         MarkerContext::kSql);
   return name;
 }
 
@@ -144,13 +145,13 @@ SqlResult<uint32_t> DefinitionNames::OperatorOid(std::string_view text, bool has
     if (Reaches(name, kPgCatalogId) && (!has_operands || def->params == wanted))
       found.insert(ShownOperator(*def).oid);
   }
-  const std::string key = DefinitionKey(RoutineClass::kOperator, name.back());
-  for (const RoutinePtr& all : snapshot_.routines) {
+  const std::string key = DefinitionKey(DefinitionClass::kOperator, name.back());
+  for (const DefinitionPtr& all : snapshot_.definitions) {
     if (all->database_id != database_ || all->name != key || !Reaches(name, all->schema_id))
       continue;
-    for (const Routine& one : all->routines) {
+    for (const CatalogDefinition& one : all->definitions) {
       if ((name.size() > 1 || IsVisible(one.oid)) &&
-          (!has_operands || DeclaredTypes(one) == wanted))
+          (!has_operands || DeclaredSignature(one) == wanted))
         found.insert(one.oid);
     }
   }
@@ -183,7 +184,7 @@ SqlResult<uint32_t> DefinitionNames::OidOf(TypeId reg_type, std::string_view nam
   if (reg_type == TypeId::kRegCollation) return CollationOid(name);
   if (!IsSearchName(reg_type)) return OperatorOid(name, reg_type == TypeId::kRegOperator, types);
   const std::vector<std::string> parts = SplitRelationName(name);
-  const RoutineClass of = SearchClassOf(reg_type);
+  const DefinitionClass of = SearchClassOf(reg_type);
   const DescriptorId oid =
       Find(parts.size() > 1 ? std::vector{parts[parts.size() - 2]} : search_path_,
            DefinitionKey(of, parts.back()), {});

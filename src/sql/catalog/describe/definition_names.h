@@ -14,7 +14,7 @@
 namespace steno::sql {
 
 // Returns the descriptor that holds the definition with that OID, or null.
-const RoutineDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, DescriptorId oid);
+const DefinitionDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, DescriptorId oid);
 
 // As PostgreSQL has it, or else as it is defined here.
 SystemOperator ShownOperator(const FunctionDef& def);

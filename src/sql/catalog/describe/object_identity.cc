@@ -216,11 +216,11 @@ class ObjectIdentifier {
   }
 
   // For a user-defined operator or cast, which `all` holds.
-  Identity OfOperatorOrCast(const RoutineDescriptor& all, uint32_t oid) const {
-    const std::vector<TypeId> types = DeclaredTypes(*all.Find(oid));
+  Identity OfOperatorOrCast(const DefinitionDescriptor& all, uint32_t oid) const {
+    const std::vector<TypeId> types = DeclaredSignature(*all.Find(oid));
     const Identity left = OfType(static_cast<uint32_t>(types.front()));
     const Identity right = OfType(static_cast<uint32_t>(types.back()));
-    if (RoutineClassOf(all) == RoutineClass::kCast) {
+    if (all.definition_class() == DefinitionClass::kCast) {
       const auto shown = [&](TypeId type) {
         return names_.NameOf(TypeId::kRegType, static_cast<uint32_t>(type)).value_or("");
       };
@@ -233,7 +233,7 @@ class ObjectIdentifier {
     const std::string schema = QuoteIdentifier(SchemaName(snapshot_, all.schema_id));
     return {.kind = "operator",
             .schema = schema,
-            .identity = fmt::format("{}.{}({},{})", schema, RoutineName(all),
+            .identity = fmt::format("{}.{}({},{})", schema, NameInKey(all.name),
                                     types.size() == 1 ? "NONE" : left.identity, right.identity),
             .description = "operator " + *shown};
   }
@@ -248,8 +248,8 @@ class ObjectIdentifier {
     }
     const std::optional<std::string> shown = names_.NameOf(type, oid);
     if (!shown.has_value()) return Global(kind, "");
-    const RoutineDescriptor& all = *HolderOfDefinition(snapshot_, oid);
-    Identity out = InSchema(kind, SchemaName(snapshot_, all.schema_id), RoutineName(all));
+    const DefinitionDescriptor& all = *HolderOfDefinition(snapshot_, oid);
+    Identity out = InSchema(kind, SchemaName(snapshot_, all.schema_id), NameInKey(all.name));
     out.description = fmt::format("{} {}", kind, *shown);
     return out;
   }
@@ -370,8 +370,8 @@ SqlResult<Identity> IdentifyObjectAt(const ObjectAddressInCatalog& address,
     case 0:
       return Identity();
     default:
-      if (const RoutineDescriptor* const all = HolderOfDefinition(snapshot, oid);
-          all != nullptr && SystemCatalogOf(RoutineClassOf(*all)) == address.catalog) {
+      if (const DefinitionDescriptor* const all = HolderOfDefinition(snapshot, oid);
+          all != nullptr && SystemCatalogOf(all->definition_class()) == address.catalog) {
         return identifier.OfOperatorOrCast(*all, oid);
       }
       return errors::FeatureNotSupported(

@@ -1,12 +1,11 @@
 #include "sql/catalog/objects/definitions.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "absl/strings/ascii.h"
 #include "sql/catalog/describe/type_names.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/search/dictionary.h"
+#include "sql/types/cast.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/text/text_search.h"
@@ -15,19 +14,19 @@ namespace steno::sql {
 namespace {
 
 struct ClassFacts {
-  RoutineClass of;
+  DefinitionClass of;
   std::string_view noun;
   int64_t catalog;
 };
 constexpr ClassFacts kClassFacts[] = {
-    {RoutineClass::kFunction, "function", 1255},
-    {RoutineClass::kOperator, "operator", 2617},
-    {RoutineClass::kCast, "cast", 2605},
-    {RoutineClass::kSearchConfiguration, "text search configuration", 3602},
-    {RoutineClass::kSearchDictionary, "text search dictionary", 3600},
-    {RoutineClass::kSearchList, "list of text search objects", 0}};
+    {DefinitionClass::kOperator, "operator", 2617},
+    {DefinitionClass::kCast, "cast", 2605},
+    {DefinitionClass::kSearchConfiguration, "text search configuration", 3602},
+    {DefinitionClass::kSearchDictionary, "text search dictionary", 3600},
+    {DefinitionClass::kSearchList, "list of text search objects", 0}};
+static_assert(std::size(kClassFacts) == std::variant_size_v<DefinitionDetails>);
 
-const ClassFacts* FactsOfClass(RoutineClass of) {
+const ClassFacts* FactsOfClass(DefinitionClass of) {
   return std::ranges::find(kClassFacts, of, &ClassFacts::of);
 }
 
@@ -68,39 +67,50 @@ SqlStatus SetDictionaryOption(const std::string& name, const std::string& value,
 
 }  // namespace
 
-bool IsDefinitionKey(std::string_view key) {
-  return !key.empty() && key[0] != kRoutinePrefix &&
-         FactsOfClass(RoutineClass{key[0]}) != std::end(kClassFacts);
-}
-
-std::string DefinitionKey(RoutineClass of, std::string_view name) {
-  return static_cast<char>(of) + std::string(name);
-}
-
-std::string_view NounOf(RoutineClass of) {
+std::string_view NounOf(DefinitionClass of) {
   return FactsOfClass(of)->noun;
 }
 
-int64_t SystemCatalogOf(RoutineClass of) {
+int64_t SystemCatalogOf(DefinitionClass of) {
   return FactsOfClass(of)->catalog;
 }
 
-RoutineClass SearchClassOf(TypeId type) {
-  return type == kRegConfigType ? RoutineClass::kSearchConfiguration
-                                : RoutineClass::kSearchDictionary;
+DefinitionClass SearchClassOf(TypeId type) {
+  return type == kRegConfigType ? DefinitionClass::kSearchConfiguration
+                                : DefinitionClass::kSearchDictionary;
 }
 
-std::string AttributeOf(const Routine& definition, std::string_view name) {
-  for (const auto& [attribute, value] : definition.settings) {
-    if (attribute == name) return value;
+std::vector<SignatureType> SignatureTypesOf(const CatalogDefinition& definition) {
+  if (const auto* op = std::get_if<OperatorDefinition>(&definition.details)) return op->operands;
+  if (const auto* cast = std::get_if<CastDefinition>(&definition.details))
+    return {cast->source, cast->target};
+  return {};
+}
+
+DefinitionDetails NewDefinition(DefinitionClass of, std::vector<SignatureType> types) {
+  switch (of) {
+    case DefinitionClass::kOperator:
+      return OperatorDefinition{.operands = std::move(types)};
+    case DefinitionClass::kCast:
+      return CastDefinition{.source = types[0], .target = types[1]};
+    case DefinitionClass::kSearchConfiguration:
+      return SearchConfigurationDefinition();
+    case DefinitionClass::kSearchDictionary:
+      return SearchDictionaryDefinition();
+    case DefinitionClass::kSearchList:
+      break;
   }
-  return "";
+  return SearchListEntry();
 }
 
-void SetAttribute(const std::string& name, std::string value, Routine* definition) {
-  std::erase_if(definition->settings,
-                [&](const auto& attribute) { return attribute.first == name; });
-  if (!value.empty()) definition->settings.emplace_back(name, std::move(value));
+char LetterOfCastContext(CastContext context) {
+  if (context == CastContext::kImplicit) return 'i';
+  return context == CastContext::kAssignment ? 'a' : 'e';
+}
+
+CastContext CastContextOfLetter(char letter) {
+  if (letter == 'i') return CastContext::kImplicit;
+  return letter == 'a' ? CastContext::kAssignment : CastContext::kExplicit;
 }
 
 TypeId DeclaredType(Type type, DescriptorId row_of) {
@@ -108,35 +118,46 @@ TypeId DeclaredType(Type type, DescriptorId row_of) {
   return TypeId{type.id == TypeId::kRecord ? RowTypeOid(row_of) : row_of};
 }
 
-std::vector<TypeId> DeclaredTypes(const Routine& definition) {
-  std::vector<TypeId> types;
-  for (const Routine::Parameter& parameter : definition.parameters) {
-    if (parameter.mode != 'o') types.push_back(DeclaredType(parameter.type, parameter.row_of));
-  }
-  return types;
+std::vector<TypeId> DeclaredTypes(const std::vector<SignatureType>& types) {
+  std::vector<TypeId> ids;
+  ids.reserve(types.size());
+  for (const SignatureType& one : types) ids.push_back(DeclaredType(one.type, one.declared));
+  return ids;
 }
 
-std::string OperandsText(const Routine& definition) {
-  const std::vector<TypeId> types = DeclaredTypes(definition);
+std::vector<TypeId> DeclaredSignature(const CatalogDefinition& definition) {
+  return DeclaredTypes(SignatureTypesOf(definition));
+}
+
+std::vector<TypeId> BaseTypes(const std::vector<SignatureType>& types) {
+  std::vector<TypeId> ids;
+  ids.reserve(types.size());
+  for (const SignatureType& one : types) ids.push_back(one.type.id);
+  return ids;
+}
+
+std::string OperandsText(const OperatorDefinition& op) {
+  const std::vector<TypeId> types = DeclaredTypes(op.operands);
   return "(" + (types.size() == 1 ? "NONE" : FormatType(types[0])) + "," +
          FormatType(types.back()) + ")";
 }
 
-SqlResult<DictionaryRules> RulesOfDictionary(const Routine& dictionary) {
-  const std::string name = AttributeOf(dictionary, "template");
+SqlResult<DictionaryRules> RulesOfDictionary(DescriptorId oid,
+                                             const SearchDictionaryDefinition& dictionary) {
+  const std::string& name = dictionary.template_name;
   if (name == "ispell" || name == "synonym" || name == "thesaurus")
     return NeedsFile("the text search template " + name);
   const auto* const known =
       std::ranges::find_if(kSearchTemplates, [&](const auto& one) { return one.first == name; });
   if (known == std::end(kSearchTemplates))
     return errors::UndefinedObject("text search template", name);
-  DictionaryRules rules{dictionary.oid, known->second};
-  for (const auto& [option, value] : dictionary.settings) {
-    if (option != "template") RETURN_IF_ERROR(SetDictionaryOption(option, value, &rules));
+  DictionaryRules rules{oid, known->second};
+  for (const auto& [option, value] : dictionary.options) {
+    RETURN_IF_ERROR(SetDictionaryOption(option, value, &rules));
   }
   if (name == "snowball" && rules.language.empty())
     return errors::InvalidParameterValue("missing Language parameter");
-  if (name == "unaccent" && AttributeOf(dictionary, "rules").empty())
+  if (name == "unaccent" && dictionary.options.empty())
     return errors::InvalidParameterValue("missing Rules parameter");
   return rules;
 }
@@ -146,18 +167,6 @@ std::optional<WordKind> WordKindNamed(std::string_view token_type) {
     if (NameOf(WordKind{number}) == token_type) return WordKind{number};
   }
   return std::nullopt;
-}
-
-std::string DictionaryAttribute(DescriptorId dictionary) {
-  return dictionary < kFirstUserId ? std::to_string(dictionary)
-                                   : RoutineMarker({dictionary, dictionary}, "");
-}
-
-DescriptorId DictionaryIn(const std::string& attribute) {
-  if (const auto own = StoredSql::Name(attribute).Find(Reference::Kind::kRoutine)) return own->part;
-  DescriptorId builtin = 0;
-  std::from_chars(attribute.data(), attribute.data() + attribute.size(), builtin);
-  return builtin;
 }
 
 }  // namespace steno::sql

@@ -2,7 +2,6 @@
 
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/builtin_routines.h"
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/snapshot/snapshot_memo.h"
 
 namespace steno::sql {
@@ -42,7 +41,7 @@ class SnapshotIndexBuilder {
         index_.triggers.emplace(trigger.oid, view);
     }
     for (const RoutinePtr& all : snapshot_.routines) {
-      if (all->database_id != database_ || !HoldsFunctions(*all)) continue;
+      if (all->database_id != database_) continue;
       for (const Routine& routine : all->routines) index_.routines.emplace(routine.oid, all.get());
     }
     for (const RoutinePtr& all : BuiltinRoutines()) {

@@ -16,40 +16,36 @@ namespace {
 constexpr int64_t kSearchParser = 3722;
 
 struct ListedDefinition {
-  const RoutineDescriptor& all;
-  const Routine& one;
+  const DefinitionDescriptor& all;
+  const CatalogDefinition& one;
 };
 
-std::vector<ListedDefinition> DefinitionsIn(const VirtualContext& context, RoutineClass of) {
+std::vector<ListedDefinition> DefinitionsIn(const VirtualContext& context, DefinitionClass of) {
   std::vector<ListedDefinition> found;
-  for (const RoutinePtr& all : context.snapshot.routines) {
-    if (all->database_id != context.database_id || RoutineClassOf(*all) != of) continue;
-    for (const Routine& one : all->routines) found.push_back({*all, one});
+  for (const DefinitionPtr& all : context.snapshot.definitions) {
+    if (all->database_id != context.database_id || all->definition_class() != of) continue;
+    for (const CatalogDefinition& one : all->definitions) found.push_back({*all, one});
   }
   return found;
 }
 
-uint32_t ImplementationOf(const Routine& definition, std::span<const TypeId> arguments) {
-  return OidOfStoredFunction(StoredSql::Name(AttributeOf(definition, "function")), arguments);
-}
-
-uint32_t EstimatorOf(const Routine& op, std::string_view attribute) {
-  const SystemFunction* const function =
-      FindSystemFunction(std::string_view(AttributeOf(op, attribute)));
+uint32_t EstimatorNamed(std::string_view name) {
+  const SystemFunction* const function = FindSystemFunction(name);
   return function == nullptr ? 0 : function->oid;
 }
 
 // The commutator or negator. It is enough that one of the two names the other.
-uint32_t PartnerOf(const ListedDefinition& op, std::string_view attribute,
+uint32_t PartnerOf(const ListedDefinition& op, std::string OperatorDefinition::* partner,
                    const std::vector<ListedDefinition>& operators) {
-  std::vector<TypeId> types = DeclaredTypes(op.one);
-  if (attribute == "commutator") std::ranges::reverse(types);
-  const std::string name = AttributeOf(op.one, attribute);
+  std::vector<TypeId> types = DeclaredSignature(op.one);
+  if (partner == &OperatorDefinition::commutator) std::ranges::reverse(types);
+  const std::string& name = op.one.As<OperatorDefinition>().*partner;
   uint32_t found = 0;
   for (const auto& [all, other] : operators) {
-    const bool is_named = name.empty() ? AttributeOf(other, attribute) == RoutineName(op.all)
-                                       : RoutineName(all) == name;
-    if (is_named && DeclaredTypes(other) == types &&
+    const bool is_named = name.empty()
+                              ? other.As<OperatorDefinition>().*partner == NameInKey(op.all.name)
+                              : NameInKey(all.name) == name;
+    if (is_named && DeclaredSignature(other) == types &&
         (found == 0 || all.schema_id == op.all.schema_id))
       found = other.oid;
   }
@@ -75,8 +71,8 @@ void FillSearchConfig(const VirtualContext& context, RowMaker& row) {
   };
   for (const SearchConfig& config : SearchConfigs())
     emit(config.oid, config.name, kPgCatalogId, kRootRoleId);
-  for (const auto& [all, one] : DefinitionsIn(context, RoutineClass::kSearchConfiguration)) {
-    emit(one.oid, RoutineName(all), all.schema_id, one.owner);
+  for (const auto& [all, one] : DefinitionsIn(context, DefinitionClass::kSearchConfiguration)) {
+    emit(one.oid, NameInKey(all.name), all.schema_id, one.owner);
   }
 }
 
@@ -96,9 +92,9 @@ void FillSearchMap(const VirtualContext& context, RowMaker& row) {
         emit(config.oid, WordKind{kind}, rules.dictionaries[place].oid);
     }
   }
-  for (const auto& [all, one] : DefinitionsIn(context, RoutineClass::kSearchConfiguration)) {
-    for (const auto& [token_type, dictionary] : one.settings)
-      emit(one.oid, *WordKindNamed(token_type), DictionaryIn(dictionary));
+  for (const auto& [all, one] : DefinitionsIn(context, DefinitionClass::kSearchConfiguration)) {
+    for (const auto& [token_type, dictionary] : one.As<SearchConfigurationDefinition>().mappings)
+      emit(one.oid, token_type, dictionary);
   }
 }
 
@@ -122,17 +118,18 @@ void FillSearchDictionary(const VirtualContext& context, RowMaker& row) {
     emit(*BuiltinDictionary(kUnaccentDictionary), "unaccent",
          SchemaOfExtension(context, "unaccent"), kRootRoleId, "rules = 'unaccent'");
   }
-  for (const auto& [all, one] : DefinitionsIn(context, RoutineClass::kSearchDictionary)) {
+  for (const auto& [all, one] : DefinitionsIn(context, DefinitionClass::kSearchDictionary)) {
+    const auto& dictionary = one.As<SearchDictionaryDefinition>();
     std::string options;
-    for (const auto& [name, value] : one.settings) {
-      if (name != "template")
-        options.append(options.empty() ? "" : ", ")
-            .append(name)
-            .append(" = '")
-            .append(value)
-            .append("'");
+    for (const auto& [name, value] : dictionary.options) {
+      options.append(options.empty() ? "" : ", ")
+          .append(name)
+          .append(" = '")
+          .append(value)
+          .append("'");
     }
-    emit(RulesOfDictionary(one).value(), RoutineName(all), all.schema_id, one.owner, options);
+    emit(RulesOfDictionary(one.oid, dictionary).value(), NameInKey(all.name), all.schema_id,
+         one.owner, options);
   }
 }
 
@@ -165,37 +162,41 @@ std::span<const NamedFiller> SearchFillers() {
 }
 
 void FillOwnOperators(const VirtualContext& context, RowMaker& row) {
-  const std::vector<ListedDefinition> operators = DefinitionsIn(context, RoutineClass::kOperator);
+  const std::vector<ListedDefinition> operators =
+      DefinitionsIn(context, DefinitionClass::kOperator);
   for (const ListedDefinition& op : operators) {
-    const std::vector<TypeId> types = DeclaredTypes(op.one);
+    const auto& details = op.one.As<OperatorDefinition>();
+    const std::vector<TypeId> types = DeclaredSignature(op.one);
     row.Int("oid", op.one.oid)
-        .Text("oprname", RoutineName(op.all))
+        .Text("oprname", NameInKey(op.all.name))
         .Int("oprnamespace", op.all.schema_id)
         .Int("oprowner", op.one.owner)
         .Char("oprkind", types.size() == 1 ? 'l' : 'b')
-        .Bool("oprcanmerge", !AttributeOf(op.one, "merges").empty())
-        .Bool("oprcanhash", !AttributeOf(op.one, "hashes").empty())
+        .Bool("oprcanmerge", details.merges)
+        .Bool("oprcanhash", details.hashes)
         .Int("oprleft", types.size() == 1 ? 0 : static_cast<int64_t>(types[0]))
         .Int("oprright", static_cast<int64_t>(types.back()))
-        .Int("oprresult", static_cast<int64_t>(DeclaredType(op.one.result, op.one.result_row_of)))
-        .Int("oprcom", PartnerOf(op, "commutator", operators))
-        .Int("oprnegate", PartnerOf(op, "negator", operators))
-        .Int("oprcode", ImplementationOf(op.one, types))
-        .Int("oprrest", EstimatorOf(op.one, "restrict"))
-        .Int("oprjoin", EstimatorOf(op.one, "join"))
+        .Int("oprresult",
+             static_cast<int64_t>(DeclaredType(details.result.type, details.result.declared)))
+        .Int("oprcom", PartnerOf(op, &OperatorDefinition::commutator, operators))
+        .Int("oprnegate", PartnerOf(op, &OperatorDefinition::negator, operators))
+        .Int("oprcode", OidOfStoredFunction(details.function, types))
+        .Int("oprrest", EstimatorNamed(details.restrict_estimator))
+        .Int("oprjoin", EstimatorNamed(details.join_estimator))
         .Emit();
   }
 }
 
 void FillOwnCasts(const VirtualContext& context, RowMaker& row) {
-  for (const auto& [all, cast] : DefinitionsIn(context, RoutineClass::kCast)) {
-    const std::vector<TypeId> types = DeclaredTypes(cast);
+  for (const auto& [all, cast] : DefinitionsIn(context, DefinitionClass::kCast)) {
+    const auto& details = cast.As<CastDefinition>();
+    const std::vector<TypeId> types = DeclaredSignature(cast);
     row.Int("oid", cast.oid)
         .Int("castsource", static_cast<int64_t>(types[0]))
         .Int("casttarget", static_cast<int64_t>(types[1]))
-        .Int("castfunc", ImplementationOf(cast, std::span(types).first(1)))
-        .Text("castcontext", AttributeOf(cast, "context"))
-        .Text("castmethod", AttributeOf(cast, "method"))
+        .Int("castfunc", OidOfStoredFunction(details.function, std::span(types).first(1)))
+        .Char("castcontext", LetterOfCastContext(details.context))
+        .Char("castmethod", static_cast<char>(details.method))
         .Emit();
   }
 }

@@ -22,7 +22,7 @@ namespace steno::sql {
 void ForEachRoutine(const VirtualContext& context,
                     const std::function<void(const RoutineDescriptor&, const Routine&)>& fn) {
   for (const RoutinePtr& all : context.snapshot.routines) {
-    if (all->database_id != context.database_id || !HoldsFunctions(*all)) continue;
+    if (all->database_id != context.database_id) continue;
     for (const Routine& routine : all->routines) fn(*all, routine);
   }
 }

@@ -94,8 +94,9 @@ void EmitDependency(const Address& dependent, const Address& object, char type, 
 
 // Returns 0 unless the descriptor holds functions or definitions.
 int64_t CatalogOfRoutines(const CatalogSnapshot& snapshot, DescriptorId id) {
-  const auto all = std::ranges::find(snapshot.routines, id, &RoutineDescriptor::id);
-  return all == snapshot.routines.end() ? 0 : SystemCatalogOf(RoutineClassOf(**all));
+  if (std::ranges::count(snapshot.routines, id, &RoutineDescriptor::id) > 0) return kRoutineClass;
+  const auto all = std::ranges::find(snapshot.definitions, id, &DefinitionDescriptor::id);
+  return all == snapshot.definitions.end() ? 0 : SystemCatalogOf((*all)->definition_class());
 }
 
 Address ReferencedObject(const VirtualContext& context, const DependencyEntry& entry) {
@@ -135,7 +136,9 @@ Address DependentObject(const DependencyEntry& entry, const Relation* relation) 
     case DependencyKind::kTrigger:
       return {kTriggerClass, part};
     case DependencyKind::kSignature:
-      return {SystemCatalogOf(RoutineClassOf(*AsRoutine(*relation))), part};
+      if (const DefinitionPtr all = AsDefinition(*relation))
+        return {SystemCatalogOf(all->definition_class()), part};
+      return {kRoutineClass, part};
     case DependencyKind::kCheck:
     case DependencyKind::kForeignKey:
       return {kConstraintClass, part};
@@ -242,8 +245,8 @@ void EmitUnaccent(const VirtualContext& context, RowMaker& row) {
   const Extension& owner = *FindExtension("unaccent");
   if (!context.snapshot.comments.contains(MarkOf(owner, context.database_id))) return;
   const Address extension = {kExtensionClass, owner.shown_oid()};
-  EmitDependency({SystemCatalogOf(RoutineClass::kSearchDictionary), kUnaccentDictionary}, extension,
-                 'e', row);
+  EmitDependency({SystemCatalogOf(DefinitionClass::kSearchDictionary), kUnaccentDictionary},
+                 extension, 'e', row);
   EmitDependency({kTemplateClass, static_cast<DescriptorId>(DictionaryRules::Template::kUnaccent)},
                  extension, 'e', row);
 }
@@ -295,6 +298,9 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
     EmitEntries(context, DependenciesOf(publication), nullptr, row);
   for (const RoutinePtr& routines : context.snapshot.routines) {
     if (routines->database_id == context.database_id) EmitDependencies(context, routines, row);
+  }
+  for (const DefinitionPtr& all : context.snapshot.definitions) {
+    if (all->database_id == context.database_id) EmitDependencies(context, all, row);
   }
 }
 

@@ -97,9 +97,9 @@ void FillStandardViews(const VirtualContext& context, RowMaker& row) {
 
 std::string RoutineInQuery(const CatalogSnapshot& snapshot, DescriptorId oid,
                            const RegNames& names) {
-  const RoutineDescriptor* const all = HolderOfDefinition(snapshot, oid);
+  const DefinitionDescriptor* const all = HolderOfDefinition(snapshot, oid);
   if (all == nullptr) return names.NameOf(TypeId::kRegProc, oid).value_or(std::to_string(oid));
-  if (IsSearchClass(RoutineClassOf(*all))) return SearchNameInLiteral(oid, names);
+  if (IsSearchClass(all->definition_class())) return SearchNameInLiteral(oid, names);
   // The parentheses rely on the precedence of OPERATOR(..); quotes keep that from being removed.
   const std::string schema = SchemaName(snapshot, all->schema_id);
   return schema == "public" ? "\"public\"" : QuoteIdentifier(schema);

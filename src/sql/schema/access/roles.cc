@@ -15,6 +15,7 @@
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/object_address.h"
+#include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -293,7 +294,7 @@ class Leftovers {
     for (const auto& sequence : catalog_.sequences) Add(Relation(sequence));
     for (const auto& type : catalog_.types) Add(Relation(type));
     for (const auto& collation : catalog_.collations) Add(Relation(collation));
-    for (const auto& routines : catalog_.routines) Add(*routines);
+    for (const Relation& holder : HoldersOfMembers(catalog_)) AddMembers(holder);
     const Roles& roles = *catalog_.roles;
     for (const SchemaDescriptor& schema : catalog_.schemas) Add(schema.id, "schema " + schema.name);
     for (const DatabaseDescriptor& database : catalog_.databases) {
@@ -319,12 +320,12 @@ class Leftovers {
   }
 
  private:
-  void Add(const RoutineDescriptor& all) {
-    const RelationAccess& access = catalog_.AccessOf(all.id);
-    for (const Routine& routine : all.routines) {
-      const auto acl = access.columns.find(routine.oid);
-      const std::string what = DescribeRoutine(all, routine);
-      if (routine.owner == role_) {
+  void AddMembers(const Relation& holder) {
+    const RelationAccess& access = catalog_.AccessOf(IdOf(holder));
+    for (const DescriptorMember& member : MembersOf(holder)) {
+      const auto acl = access.columns.find(member.oid());
+      const std::string what = DescribeMember(holder, member);
+      if (member.object.owner == role_) {
         Line("owner of " + what);
       } else if (acl != access.columns.end() && Mentions(acl->second, role_)) {
         Line("privileges for " + what);

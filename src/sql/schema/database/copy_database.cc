@@ -52,7 +52,8 @@ bool NamesAnObject(const ColumnDescriptor& column, const std::vector<Relation>& 
   const TypeId type = IsTrueArray(column.type.id) ? ElementOf(column.type.id) : column.type.id;
   if (!IsSearchName(type)) return IsReg(type) && type != TypeId::kRegRole;
   return std::ranges::any_of(relations, [type](const Relation& relation) {
-    return NameOf(relation).starts_with(static_cast<char>(SearchClassOf(type)));
+    const DefinitionPtr all = AsDefinition(relation);
+    return all != nullptr && all->definition_class() == SearchClassOf(type);
   });
 }
 
@@ -126,7 +127,7 @@ class DatabaseCopy {
     for (const Relation& relation : relations_) {
       if (SchemaOf(relation) != source_) continue;
       PutNamespaceEntry(txn_, ids_.PlaceId(source_), NameOf(relation),
-                        {NamespaceEntry::Kind::kRoutine, ids_.Id(IdOf(relation)), 0});
+                        {NamespaceEntryOf(relation).kind, ids_.Id(IdOf(relation)), 0});
     }
   }
 

@@ -9,6 +9,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
+#include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
 
@@ -58,10 +59,9 @@ std::vector<std::string> Told(std::vector<Relation> inside, const std::string& s
   for (const Relation& relation : inside) {
     const SequencePtr sequence = AsSequence(relation);
     if (sequence != nullptr && sequence->owner_table != 0) continue;
-    if (const RoutinePtr all = AsRoutine(relation)) {
-      for (const Routine& routine : all->routines) {
-        told.push_back(DescribeRoutine(*all, routine, prefix));
-      }
+    if (HoldsMembers(relation)) {
+      for (const DescriptorMember& member : MembersOf(relation))
+        told.push_back(DescribeMember(relation, member, prefix));
       continue;
     }
     told.push_back(fmt::format("{} {}{}", KindOf(relation), prefix, ShownName(relation)));
@@ -283,7 +283,7 @@ Task<SqlStatus> DropSchemasOf(DescriptorId database, SchemaContext* context) {
   std::vector<SchemaDescriptor> schemas;
   std::vector<Relation> relations;
   for (const NamespaceEntry& entry : entries) {
-    if (entry.kind == NamespaceEntry::Kind::kRoutine) {
+    if (entry.kind != NamespaceEntry::Kind::kSchema) {
       CO_ASSIGN_OR_RETURN(relations.emplace_back(), co_await LockRelation(entry.id, context));
       continue;
     }

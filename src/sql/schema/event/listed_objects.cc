@@ -64,16 +64,25 @@ class ObjectLister {
   }
 
   void Add(const RoutineDescriptor& all) {
-    if (RoutineClassOf(all) == RoutineClass::kSearchList) return;
     for (const Routine& routine : all.routines) {
       ListedObject& object = out_.emplace_back();
-      object.address = {SystemCatalogOf(RoutineClassOf(all)), routine.oid};
+      object.address = {kRoutineClass, routine.oid};
       object.names = {std::string(RoutineName(all))};
       object.schema = schema_;
       for (const Routine::Parameter& parameter : routine.parameters) {
         if (parameter.mode == 'o' || parameter.mode == 't') continue;
         object.arguments.push_back(DeclaredType(parameter.type, parameter.row_of));
       }
+    }
+  }
+
+  void Add(const DefinitionDescriptor& all) {
+    if (all.definition_class() == DefinitionClass::kSearchList) return;
+    for (const CatalogDefinition& one : all.definitions) {
+      out_.push_back({{SystemCatalogOf(all.definition_class()), one.oid},
+                      {std::string(NameInKey(all.name))},
+                      schema_,
+                      DeclaredSignature(one)});
     }
   }
 

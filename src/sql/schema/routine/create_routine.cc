@@ -14,6 +14,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/routine/aggregate.h"
+#include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routine_body.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/added_types.h"
@@ -343,25 +344,6 @@ AskedTypes AskedTypesOf(const Routine& routine) {
   return types;
 }
 
-Task<SqlResult<RoutineDescriptor>> OpenRoutines(DescriptorId parent, std::string key,
-                                                SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto entry,
-                      co_await Catalog::FindEntry(context->txn, parent, key, /*lock=*/true));
-  RoutineDescriptor all;
-  if (entry.has_value()) {
-    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry->id, context));
-    all = *AsRoutine(relation);
-  } else {
-    all.schema_id = parent;
-    all.database_id = context->scope.database_id;
-    all.name = key;
-    all.owner = context->scope.user;
-    CO_ASSIGN_OR_RETURN(all.id, co_await AllocateDescriptorIds(context->db, 1));
-    PutNamespaceEntry(context->txn, parent, key, {NamespaceEntry::Kind::kRoutine, all.id, 0});
-  }
-  co_return all;
-}
-
 Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* create,
                                            SchemaContext* context) {
   if (!create->aggregate)
@@ -388,8 +370,8 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
       co_await CheckMayUseLanguage(routine.plpgsql ? kPlpgsqlLanguage : kSqlLanguage, context);
   CO_RETURN_IF_ERROR(allowed);
   CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await SchemaToCreateIn(create->name, context));
-  CO_ASSIGN_OR_RETURN(RoutineDescriptor all,
-                      co_await OpenRoutines(schema, RoutineKey(create->name.name), context));
+  CO_ASSIGN_OR_RETURN(RoutineDescriptor all, co_await OpenHolder<RoutineDescriptor>(
+                                                 schema, RoutineKey(create->name.name), context));
   const auto before = std::ranges::find_if(
       all.routines, [&](const Routine& other) { return SameInputs(other, routine); });
   if (before == all.routines.end()) {

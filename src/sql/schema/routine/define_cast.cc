@@ -20,17 +20,17 @@ bool IsBinaryCoercible(TypeId from, TypeId to) {
   return cast.has_value() && cast->fn == nullptr && cast->context == CastContext::kImplicit;
 }
 
-SqlStatus SetCastFunction(const ast::RoutineRef& ref, CatalogView* view, Routine* cast) {
+SqlStatus SetCastFunction(const ast::RoutineRef& ref, CatalogView* view, CastDefinition* cast) {
   ast::Names name = {ref.name.name};
   if (!ref.name.schema.empty()) name.insert(name.begin(), ref.name.schema);
-  ASSIGN_OR_RETURN(const Routine written, WithParametersOf(ref, view));
+  ASSIGN_OR_RETURN(const auto written, BindSignatureTypes(ref, view));
   const auto arguments =
       ref.arguments.has_value() ? std::optional(DeclaredTypes(written)) : std::nullopt;
   ASSIGN_OR_RETURN(const SupportFunction found, FindImplementation(name, arguments, view));
-  const std::vector<TypeId> types = DeclaredTypes(*cast);
+  const std::vector<TypeId> types = DeclaredTypes({cast->source, cast->target});
   if (found.parameters.empty()) return BadCast("cast function must take one to three arguments");
   if (!IsBinaryCoercible(types[0], found.parameters[0]) &&
-      !IsBinaryCoercible(cast->parameters[0].type.id, found.parameters[0])) {
+      !IsBinaryCoercible(cast->source.type.id, found.parameters[0])) {
     return BadCast(
         "argument of cast function must match or be binary-coercible from source data type");
   }
@@ -44,7 +44,7 @@ SqlStatus SetCastFunction(const ast::RoutineRef& ref, CatalogView* view, Routine
     return Unsupported("a cast function between built-in types that CAST converts already")
         .WithHint("WITH INOUT can make that conversion implicit.");
   }
-  SetAttribute("function", found.function.name.bytes(), cast);
+  cast->function = found.function.name;
   return {};
 }
 
@@ -62,32 +62,28 @@ SqlStatus CheckSameRepresentation(const std::vector<TypeId>& types) {
 
 }  // namespace
 
-SqlStatus DefineCast(const ast::DefinitionStatement& statement, CatalogView* view,
-                     Routine* definition, Warnings* warnings) {
-  const std::vector<TypeId> types = DeclaredTypes(*definition);
+SqlStatus ApplyToDefinition(const ast::DefinitionStatement& statement, CatalogView* view,
+                            CastDefinition* cast, Warnings* warnings) {
+  const std::vector<SignatureType> sides = {cast->source, cast->target};
+  const std::vector<TypeId> types = DeclaredTypes(sides);
   for (size_t i = 0; i < types.size(); ++i) {
     const char* const side = i == 0 ? "source" : "target";
-    const Routine::Parameter& parameter = definition->parameters[i];
-    if (GetType(parameter.type.id).kind == 'p') {
+    if (GetType(sides[i].type.id).kind == 'p') {
       return errors::Make(
           sqlstate::kWrongObjectType,
           fmt::format("{} data type {} is a pseudo-type", side, FormatType(types[i])));
     }
-    if (parameter.row_of == 0) continue;
+    if (sides[i].declared == 0) continue;
     warnings->push_back(errors::Make(
         sqlstate::kWrongObjectType,
         fmt::format("cast will be ignored because the {} data type is a domain", side)));
   }
   if (types[0] == types[1]) return BadCast("source data type and target data type are the same");
-  SetAttribute("context", statement.context.empty() ? "e" : statement.context.substr(0, 1),
-               definition);
-  SetAttribute("method",
-               statement.function.has_value() ? "f"
-               : statement.inout              ? "i"
-                                              : "b",
-               definition);
-  if (statement.function.has_value()) return SetCastFunction(*statement.function, view, definition);
-  return statement.inout ? SqlStatus() : CheckSameRepresentation(InputIds(*definition));
+  cast->context = statement.context.empty() ? CastContext::kExplicit
+                                            : CastContextOfLetter(statement.context[0]);
+  if (statement.function.has_value()) return SetCastFunction(*statement.function, view, cast);
+  cast->method = statement.inout ? CastDefinition::Method::kInOut : CastDefinition::Method::kBinary;
+  return statement.inout ? SqlStatus() : CheckSameRepresentation(BaseTypes(sides));
 }
 
 }  // namespace steno::sql

@@ -19,14 +19,18 @@ struct PlannerAttribute {
   std::string_view ability;  // completes "only binary operators can"
   bool needs_binary;
   bool needs_boolean;
+  // It has one of these.
+  std::string OperatorDefinition::* text = nullptr;
+  bool OperatorDefinition::* flag = nullptr;
 };
 constexpr PlannerAttribute kPlannerAttributes[] = {
-    {"commutator", "have commutators", true, false},
-    {"negator", "have negators", false, true},
-    {"restrict", "have restriction selectivity", false, true},
-    {"join", "have join selectivity", true, true},
-    {"merges", "merge join", true, true},
-    {"hashes", "hash", true, true}};
+    {"commutator", "have commutators", true, false, &OperatorDefinition::commutator},
+    {"negator", "have negators", false, true, &OperatorDefinition::negator},
+    {"restrict", "have restriction selectivity", false, true,
+     &OperatorDefinition::restrict_estimator},
+    {"join", "have join selectivity", true, true, &OperatorDefinition::join_estimator},
+    {"merges", "merge join", true, true, nullptr, &OperatorDefinition::merges},
+    {"hashes", "hash", true, true, nullptr, &OperatorDefinition::hashes}};
 
 SqlError BadOperator(std::string message) {
   return errors::Make(sqlstate::kInvalidFunctionDefinition, std::move(message));
@@ -54,27 +58,31 @@ SqlResult<std::string> PlannerAttributeValue(const ast::Option& option) {
 }
 
 SqlStatus SetPlannerAttribute(const PlannerAttribute& attribute, const ast::Option& option,
-                              std::string_view name, Routine* op) {
+                              std::string_view name, OperatorDefinition* op) {
   ASSIGN_OR_RETURN(std::string value, PlannerAttributeValue(option));
-  if (!value.empty() && attribute.needs_binary && op->parameters.size() != 2) {
+  if (!value.empty() && attribute.needs_binary && op->operands.size() != 2) {
     return BadOperator(fmt::format("only binary operators can {}", attribute.ability));
   }
-  if (!value.empty() && attribute.needs_boolean && op->result.id != TypeId::kBool) {
+  if (!value.empty() && attribute.needs_boolean && op->result.type.id != TypeId::kBool) {
     return BadOperator(fmt::format("only boolean operators can {}", attribute.ability));
   }
   if (option.name == "negator" && value == name)
     return BadOperator("operator cannot be its own negator or sort operator");
-  SetAttribute(option.name, std::move(value), op);
+  if (attribute.flag != nullptr) {
+    op->*attribute.flag = !value.empty();
+  } else {
+    op->*attribute.text = std::move(value);
+  }
   return {};
 }
 
 // 0A000 for an operator that PostgreSQL would prefer to a built-in one, but the binder would not.
-SqlStatus CheckOperatorIsReachable(const std::string& name, const Routine& op) {
-  const std::vector<TypeId> types = InputIds(op);
+SqlStatus CheckOperatorIsReachable(const std::string& name, const OperatorDefinition& op) {
+  const std::vector<TypeId> types = BaseTypes(op.operands);
   if (std::ranges::any_of(types, IsPolymorphic)) return {};
   const SqlResult<ResolvedCall> builtin = ResolveOperatorCall(name, types);
   if (!builtin.has_value()) return {};
-  const bool has_domain = types != DeclaredTypes(op);
+  const bool has_domain = types != DeclaredTypes(op.operands);
   if (!has_domain && (builtin->function->params == types || !IsSettledOperator(name, types)))
     return {};
   return Unsupported(fmt::format("operator {}{}", name, OperandsText(op)))
@@ -83,37 +91,36 @@ SqlStatus CheckOperatorIsReachable(const std::string& name, const Routine& op) {
 }
 
 SqlStatus SetOperatorFunction(const std::vector<ast::Option>& options, CatalogView* view,
-                              Routine* op) {
+                              OperatorDefinition* op) {
   const ast::Option* option = FindOption(options, "function");
   if (option == nullptr) option = FindOption(options, "procedure");
   if (option == nullptr || NameInOption(*option).empty())
     return BadOperator("operator function must be specified");
   ASSIGN_OR_RETURN(const SupportFunction found,
-                   FindImplementation(NameInOption(*option), DeclaredTypes(*op), view));
-  SetAttribute("function", found.function.name.bytes(), op);
-  op->result = Type{found.result};
+                   FindImplementation(NameInOption(*option), DeclaredTypes(op->operands), view));
+  op->function = found.function.name;
+  op->result = {Type{found.result}};
   if (found.all == nullptr) return {};
   const Routine& function = *found.all->Find(found.function.oid);
-  op->result = function.result;
-  op->result_row_of = function.result_row_of;
+  op->result = {function.result, function.result_row_of};
   return CheckMayExecute(view, view->scope().user, *found.all, function.oid);
 }
 
 }  // namespace
 
-SqlStatus DefineOperator(const ast::DefinitionStatement& statement, CatalogView* view,
-                         Routine* definition, Warnings* warnings) {
+SqlStatus ApplyToDefinition(const ast::DefinitionStatement& statement, CatalogView* view,
+                            OperatorDefinition* op, Warnings* warnings) {
   const bool creates = statement.op == ast::DefinitionStatement::Op::kCreate;
   const std::string& name = statement.objects[0].name.name;
   if (creates) {
-    RETURN_IF_ERROR(SetOperatorFunction(statement.options, view, definition));
-    RETURN_IF_ERROR(CheckOperatorIsReachable(name, *definition));
+    RETURN_IF_ERROR(SetOperatorFunction(statement.options, view, op));
+    RETURN_IF_ERROR(CheckOperatorIsReachable(name, *op));
   }
   for (const ast::Option& option : statement.options) {
     const auto* const known = std::ranges::find(kPlannerAttributes, std::string_view(option.name),
                                                 &PlannerAttribute::name);
     if (known != std::end(kPlannerAttributes)) {
-      RETURN_IF_ERROR(SetPlannerAttribute(*known, option, name, definition));
+      RETURN_IF_ERROR(SetPlannerAttribute(*known, option, name, op));
       continue;
     }
     const bool is_fixed = option.name == "function" || option.name == "procedure" ||

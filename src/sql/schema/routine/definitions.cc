@@ -13,6 +13,7 @@
 #include "sql/expr/function.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
+#include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation.h"
@@ -21,34 +22,36 @@
 namespace steno::sql {
 namespace {
 
-RoutineClass ClassOfDefinition(ast::DefinitionKind kind) {
-  constexpr RoutineClass kClasses[] = {RoutineClass::kOperator, RoutineClass::kCast,
-                                       RoutineClass::kSearchConfiguration,
-                                       RoutineClass::kSearchDictionary};
+DefinitionClass ClassOfDefinition(ast::DefinitionKind kind) {
+  constexpr DefinitionClass kClasses[] = {DefinitionClass::kOperator, DefinitionClass::kCast,
+                                          DefinitionClass::kSearchConfiguration,
+                                          DefinitionClass::kSearchDictionary};
   return kClasses[static_cast<int>(kind)];
 }
 
-Task<SqlResult<Routine>> BindParametersOf(const ast::RoutineRef* ref, SchemaContext* context) {
-  Routine definition;
+Task<SqlResult<CatalogDefinition>> BindSignature(DefinitionClass of, const ast::RoutineRef* ref,
+                                                 SchemaContext* context) {
+  CatalogDefinition definition;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(definition, WithParametersOf(*ref, context->view));
+    ASSIGN_OR_RETURN(auto types, BindSignatureTypes(*ref, context->view));
+    definition.details = NewDefinition(of, std::move(types));
     return {};
   };
   CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
   co_return definition;
 }
 
-std::string CastInWords(const Routine& cast) {
-  const std::vector<TypeId> types = DeclaredTypes(cast);
+std::string CastInWords(const CatalogDefinition& cast) {
+  const std::vector<TypeId> types = DeclaredSignature(cast);
   return fmt::format("cast from type {} to type {}", FormatType(types[0]), FormatType(types[1]));
 }
 
 // A cast has no owner of its own: the owners of both its types count. Returns the one that the
 // user may act as, if any.
-Task<SqlResult<CatalogObject>> WithOwnerOfCast(CatalogObject object, const Routine* cast,
+Task<SqlResult<CatalogObject>> WithOwnerOfCast(CatalogObject object, const CatalogDefinition* cast,
                                                SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  const std::vector<TypeId> types = DeclaredTypes(*cast);
+  const std::vector<TypeId> types = DeclaredSignature(*cast);
   object.schema = 0;
   object.owned_as = fmt::format("type {} or type {}", FormatType(types[0]), FormatType(types[1]));
   for (const TypeId id : types) {
@@ -60,27 +63,29 @@ Task<SqlResult<CatalogObject>> WithOwnerOfCast(CatalogObject object, const Routi
   co_return object;
 }
 
-SqlError MissingDefinition(RoutineClass of, const ast::QualifiedName& name, const Routine& wanted) {
+SqlError MissingDefinition(DefinitionClass of, const ast::QualifiedName& name,
+                           const CatalogDefinition& wanted) {
   if (IsSearchClass(of)) return errors::UndefinedObject(NounOf(of), Dotted(name));
-  if (of == RoutineClass::kCast)
+  if (of == DefinitionClass::kCast)
     return errors::Make(sqlstate::kUndefinedObject, CastInWords(wanted) + " does not exist");
-  const std::vector<TypeId> types = DeclaredTypes(wanted);
+  const std::vector<TypeId> types = DeclaredSignature(wanted);
   return errors::Make(sqlstate::kUndefinedFunction,
                       fmt::format("operator does not exist: {}{} {}",
                                   types.size() == 1 ? "" : FormatType(types[0]) + " ", Dotted(name),
                                   FormatType(types.back())));
 }
 
-bool IsBuiltinDefinition(RoutineClass of, const ast::QualifiedName& name,
+bool IsBuiltinDefinition(DefinitionClass of, const ast::QualifiedName& name,
                          const std::vector<TypeId>& types) {
-  if (of == RoutineClass::kCast) {
+  if (of == DefinitionClass::kCast) {
     return std::ranges::any_of(SystemCasts(), [&](const SystemCast& cast) {
       return cast.source == types[0] && cast.target == types[1];
     });
   }
   if (IsSearchClass(of)) {
-    return SearchOidOf(of == RoutineClass::kSearchDictionary ? kRegDictionaryType : kRegConfigType,
-                       Dotted(name))
+    return SearchOidOf(
+               of == DefinitionClass::kSearchDictionary ? kRegDictionaryType : kRegConfigType,
+               Dotted(name))
         .has_value();
   }
   return (name.schema.empty() || name.schema == "pg_catalog") &&
@@ -89,34 +94,34 @@ bool IsBuiltinDefinition(RoutineClass of, const ast::QualifiedName& name,
 
 Task<ResolvedObject> ResolveDefinition(const ObjectCommand* command, const ObjectRef* ref,
                                        SchemaContext* context) {
-  const RoutineClass of = ClassOfDefinition(ref->definition_kind);
+  const DefinitionClass of = ClassOfDefinition(ref->definition_kind);
   const ast::QualifiedName& name = ref->routine->name;
-  const SqlResult<Routine> wanted = co_await BindParametersOf(ref->routine, context);
+  const SqlResult<CatalogDefinition> wanted = co_await BindSignature(of, ref->routine, context);
   if (!wanted.has_value() && wanted.error().sqlstate == sqlstate::kUndefinedObject) {
     co_return SkipMissing(wanted.error(), *command, context);
   }
   CO_RETURN_IF_ERROR(wanted);
-  const std::vector<TypeId> types = DeclaredTypes(*wanted);
+  const std::vector<TypeId> types = DeclaredSignature(*wanted);
   if (IsBuiltinDefinition(of, name, types))
     co_return Unsupported(fmt::format("changing a built-in {}", NounOf(of)));
-  std::vector<RoutinePtr> named;
+  std::vector<DefinitionPtr> named;
   std::function<SqlStatus()> look = [&]() -> SqlStatus {
     const std::string_view schema =
-        of == RoutineClass::kCast ? kDatabaseScope : std::string_view(name.schema);
-    ASSIGN_OR_RETURN(named, context->view->FindRoutines(of, schema, name.name));
+        of == DefinitionClass::kCast ? kDatabaseScope : std::string_view(name.schema);
+    ASSIGN_OR_RETURN(named, context->view->FindDefinitions(of, schema, name.name));
     return {};
   };
   CO_RETURN_IF_ERROR(co_await BindNames(std::move(look), context));
-  for (const RoutinePtr& seen : named) {
+  for (const DefinitionPtr& seen : named) {
     CO_ASSIGN_OR_RETURN(const auto entry, co_await Catalog::FindEntry(context->txn, seen->schema_id,
                                                                       seen->name, /*lock=*/true));
     if (!entry.has_value()) continue;
     CO_ASSIGN_OR_RETURN(const Relation locked, co_await LockRelation(entry->id, context));
-    const RoutinePtr all = AsRoutine(locked);
-    const auto found = std::ranges::find(all->routines, types, DeclaredTypes);
-    if (found == all->routines.end()) continue;
-    CatalogObject object = ObjectOfRoutine(*all, *found);
-    if (of == RoutineClass::kCast) {
+    const DefinitionPtr all = AsDefinition(locked);
+    const auto found = std::ranges::find(all->definitions, types, DeclaredSignature);
+    if (found == all->definitions.end()) continue;
+    CatalogObject object = FindMember(locked, found->oid).value().object;
+    if (of == DefinitionClass::kCast) {
       CO_ASSIGN_OR_RETURN(object, co_await WithOwnerOfCast(object, &*found, context));
     }
     co_return std::optional(std::move(object));
@@ -124,20 +129,22 @@ Task<ResolvedObject> ResolveDefinition(const ObjectCommand* command, const Objec
   co_return SkipMissing(MissingDefinition(of, name, *wanted), *command, context);
 }
 
-Task<SqlStatus> ApplyDefinition(const ast::DefinitionStatement* statement, Routine* definition,
-                                SchemaContext* context) {
-  using enum ast::DefinitionKind;
-  const Routine before = *definition;
+Task<SqlStatus> ApplyDefinition(const ast::DefinitionStatement* statement,
+                                CatalogDefinition* definition, SchemaContext* context) {
+  const CatalogDefinition before = *definition;
   Warnings warnings;
   std::function<SqlStatus()> define = [&] {
     *definition = before;
     warnings.clear();
-    if (statement->object == kSearchDictionary)
-      return DefineSearchDictionary(*statement, definition);
-    const auto apply = statement->object == kOperator ? DefineOperator
-                       : statement->object == kCast   ? DefineCast
-                                                      : DefineSearchConfiguration;
-    return apply(*statement, context->view, definition, &warnings);
+    return std::visit(
+        [&]<typename Details>(Details& details) -> SqlStatus {
+          if constexpr (std::is_same_v<Details, SearchListEntry>) {
+            return errors::Internal("no statement names the list of text search objects");
+          } else {
+            return ApplyToDefinition(*statement, context->view, &details, &warnings);
+          }
+        },
+        definition->details);
   };
   CO_RETURN_IF_ERROR(co_await BindNames(std::move(define), context));
   for (const SqlError& warning : warnings)
@@ -147,41 +154,44 @@ Task<SqlStatus> ApplyDefinition(const ast::DefinitionStatement* statement, Routi
 
 // Plans that learn their configuration only when they run depend on this list.
 Task<SqlStatus> AddToSearchList(DescriptorId oid, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(RoutineDescriptor list,
-                      co_await OpenRoutines(context->scope.database_id,
-                                            DefinitionKey(RoutineClass::kSearchList, ""), context));
-  for (const Routine& listed : std::exchange(list.routines, {})) {
+  CO_ASSIGN_OR_RETURN(
+      DefinitionDescriptor list,
+      co_await OpenHolder<DefinitionDescriptor>(
+          context->scope.database_id, DefinitionKey(DefinitionClass::kSearchList, ""), context));
+  for (const CatalogDefinition& listed : std::exchange(list.definitions, {})) {
     CO_ASSIGN_OR_RETURN(const auto stored,
                         co_await Catalog::ReadDescriptor(context->txn, listed.oid, /*lock=*/false));
-    if (stored.has_value()) list.routines.push_back(listed);
+    if (stored.has_value()) list.definitions.push_back(listed);
   }
-  list.routines.emplace_back().oid = oid;
-  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(list)), context);
+  list.definitions.push_back({.oid = oid, .details = SearchListEntry()});
+  PutChanged(std::make_shared<const DefinitionDescriptor>(std::move(list)), context);
   co_return SqlStatus();
 }
 
-SqlStatus CheckIsNewDefinition(const RoutineDescriptor& all, const Routine& definition) {
-  const RoutineClass of = RoutineClassOf(all);
-  const std::vector<TypeId> types = DeclaredTypes(definition);
-  const bool exists = std::ranges::count(all.routines, types, DeclaredTypes) > 0;
-  if (of == RoutineClass::kCast) {
+SqlStatus CheckIsNewDefinition(const DefinitionDescriptor& all,
+                               const CatalogDefinition& definition) {
+  const DefinitionClass of = all.definition_class();
+  const std::vector<TypeId> types = DeclaredSignature(definition);
+  const bool exists = std::ranges::count(all.definitions, types, DeclaredSignature) > 0;
+  if (of == DefinitionClass::kCast) {
     if (!exists && !IsBuiltinDefinition(of, {}, types)) return {};
     return errors::Make(sqlstate::kDuplicateObject, CastInWords(definition) + " already exists");
   }
   if (exists && IsSearchClass(of)) {
     // Migrations catch this code, which PostgreSQL has from the index of its catalog.
     return errors::Make(sqlstate::kUniqueViolation,
-                        fmt::format("{} \"{}\" already exists", NounOf(of), RoutineName(all)));
+                        fmt::format("{} \"{}\" already exists", NounOf(of), NameInKey(all.name)));
   }
   if (exists)
     return errors::Make(sqlstate::kDuplicateFunction,
-                        fmt::format("operator {} already exists", RoutineName(all)));
-  if (std::ranges::count(all.routines, InputIds(definition), InputIds) == 0) return {};
+                        fmt::format("operator {} already exists", NameInKey(all.name)));
+  const auto bases = [](const CatalogDefinition& one) { return BaseTypes(SignatureTypesOf(one)); };
+  if (std::ranges::count(all.definitions, bases(definition), bases) == 0) return {};
   return Unsupported("an operator that differs from another only by a domain");
 }
 
-Task<SqlStatus> CheckMayCreateCast(const ast::DefinitionStatement* create, const Routine* cast,
-                                   SchemaContext* context) {
+Task<SqlStatus> CheckMayCreateCast(const ast::DefinitionStatement* create,
+                                   const CatalogDefinition* cast, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const CatalogObject types, co_await WithOwnerOfCast({}, cast, context));
   CO_RETURN_IF_ERROR(co_await CheckActsAs(types.owner, types.owned_as, context));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
@@ -190,24 +200,36 @@ Task<SqlStatus> CheckMayCreateCast(const ast::DefinitionStatement* create, const
   co_return errors::InsufficientPrivilege("must be superuser to create a cast WITHOUT FUNCTION");
 }
 
+AskedTypes TypesOfDefinition(const CatalogDefinition& definition) {
+  std::vector<SignatureType> used = SignatureTypesOf(definition);
+  if (const auto* op = std::get_if<OperatorDefinition>(&definition.details))
+    used.push_back(op->result);
+  AskedTypes types;
+  // The row type of a relation needs no privilege.
+  for (const auto& [type, declared] : used)
+    AddOwnType(type, type.id == TypeId::kRecord ? 0 : declared, &types);
+  return types;
+}
+
 Task<SqlStatus> CreateDefinition(const ast::DefinitionStatement* create, SchemaContext* context) {
-  const RoutineClass of = ClassOfDefinition(create->object);
+  const DefinitionClass of = ClassOfDefinition(create->object);
   if (context->format < ClusterFormat::kBoundRoutines)
     co_return NeedsFormat(ClusterFormat::kBoundRoutines,
                           fmt::format("a user-defined {}", NounOf(of)));
   const ast::RoutineRef& ref = create->objects[0];
-  CO_ASSIGN_OR_RETURN(Routine definition, co_await BindParametersOf(&ref, context));
+  CO_ASSIGN_OR_RETURN(CatalogDefinition definition, co_await BindSignature(of, &ref, context));
   DescriptorId parent = context->scope.database_id;
-  if (of == RoutineClass::kCast) {
+  if (of == DefinitionClass::kCast) {
     CO_RETURN_IF_ERROR(co_await CheckMayCreateCast(create, &definition, context));
   } else {
     CO_ASSIGN_OR_RETURN(parent, co_await SchemaToCreateIn(ref.name, context));
     definition.owner = context->scope.user;
   }
   CO_RETURN_IF_ERROR(co_await ApplyDefinition(create, &definition, context));
-  CO_RETURN_IF_ERROR(co_await CheckMayUse(AskedTypesOf(definition), context));
-  CO_ASSIGN_OR_RETURN(RoutineDescriptor all,
-                      co_await OpenRoutines(parent, DefinitionKey(of, ref.name.name), context));
+  CO_RETURN_IF_ERROR(co_await CheckMayUse(TypesOfDefinition(definition), context));
+  CO_ASSIGN_OR_RETURN(
+      DefinitionDescriptor all,
+      co_await OpenHolder<DefinitionDescriptor>(parent, DefinitionKey(of, ref.name.name), context));
   CO_RETURN_IF_ERROR(CheckIsNewDefinition(all, definition));
 
   if (IsSearchClass(of)) {
@@ -216,8 +238,8 @@ Task<SqlStatus> CreateDefinition(const ast::DefinitionStatement* create, SchemaC
   } else {
     CO_ASSIGN_OR_RETURN(definition.oid, co_await AllocateDescriptorIds(context->db, 1));
   }
-  all.routines.push_back(std::move(definition));
-  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  all.definitions.push_back(std::move(definition));
+  PutChanged(std::make_shared<const DefinitionDescriptor>(std::move(all)), context);
   co_return SqlStatus();
 }
 
@@ -246,30 +268,30 @@ Task<SqlStatus> AlterDefinition(const ast::DefinitionStatement* alter, SchemaCon
                              .definition_kind = alter->object});
   CO_ASSIGN_OR_RETURN(const CatalogObjects objects, co_await ResolveAndCheck(&command, context));
   CO_ASSIGN_OR_RETURN(const Relation before, co_await LockRelation(objects[0].address.id, context));
-  RoutineDescriptor all = *AsRoutine(before);
-  Routine& definition = *std::ranges::find(all.routines, objects[0].address.part, &Routine::oid);
+  DefinitionDescriptor all = *AsDefinition(before);
+  CatalogDefinition& definition =
+      *std::ranges::find(all.definitions, objects[0].address.part, &CatalogDefinition::oid);
   CO_RETURN_IF_ERROR(co_await ApplyDefinition(alter, &definition, context));
-  if (all == *AsRoutine(before)) co_return SqlStatus();
-  if (IsSearchClass(RoutineClassOf(all)))
+  if (all == *AsDefinition(before)) co_return SqlStatus();
+  if (IsSearchClass(all.definition_class()))
     CO_RETURN_IF_ERROR(co_await CheckNoIndexUses(objects[0], context));
-  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  PutChanged(std::make_shared<const DefinitionDescriptor>(std::move(all)), context);
   co_return SqlStatus();
 }
 
 }  // namespace
 
-SqlResult<Routine> WithParametersOf(const ast::RoutineRef& ref, CatalogView* view) {
-  Routine definition;
-  if (!ref.arguments.has_value()) return definition;
+SqlResult<std::vector<SignatureType>> BindSignatureTypes(const ast::RoutineRef& ref,
+                                                         CatalogView* view) {
+  std::vector<SignatureType> types;
+  if (!ref.arguments.has_value()) return types;
   for (const ast::TypeName& name : *ref.arguments) {
     TypePtr domain;
     SqlResult<Type> type = BindType(name, view, &domain, RowTypes::kPermanent);
     if (!type.has_value()) return std::move(type).error().At(0);
-    Routine::Parameter& parameter = definition.parameters.emplace_back();
-    parameter.type = Type{Uncollated(type->id)};
-    parameter.row_of = domain == nullptr ? 0 : domain->id;
+    types.push_back({Type{Uncollated(type->id)}, domain == nullptr ? 0 : domain->id});
   }
-  return definition;
+  return types;
 }
 
 ast::Names NameInOption(const ast::Option& option) {
@@ -292,7 +314,11 @@ SqlResult<SupportFunction> FindImplementation(const ast::Names& name,
       if (IsTemporary(one.all->id))
         return Unsupported("a temporary function in an operator or a cast");
       const Routine& routine = *one.all->Find(one.function.oid);
-      one.parameters = DeclaredTypes(routine);
+      one.parameters.clear();
+      for (const Routine::Parameter& parameter : routine.parameters) {
+        if (parameter.mode != 'o')
+          one.parameters.push_back(DeclaredType(parameter.type, parameter.row_of));
+      }
       one.result = DeclaredType(routine.result, routine.result_row_of);
     }
     if (!types.has_value() || one.parameters == *types) return one;

@@ -1,5 +1,5 @@
 // CREATE and ALTER of operators, casts, and text search configurations and dictionaries
-// (catalog/definitions.h). Internal to this directory.
+// (catalog/definition.h). Internal to this directory.
 #pragma once
 
 #include <optional>
@@ -15,20 +15,22 @@ namespace steno::sql {
 Task<SqlResult<std::string>> RunDefinition(const ast::DefinitionStatement* statement,
                                            SchemaContext* context);
 
-// These apply a CREATE or an ALTER to *definition, which has its parameters. They run in BindNames.
+// These apply a CREATE or an ALTER to a definition that has its types. They run in BindNames.
 using Warnings = std::vector<SqlError>;
-SqlStatus DefineOperator(const ast::DefinitionStatement& statement, CatalogView* view,
-                         Routine* definition, Warnings* warnings);
-SqlStatus DefineCast(const ast::DefinitionStatement& statement, CatalogView* view,
-                     Routine* definition, Warnings* warnings);
-SqlStatus DefineSearchConfiguration(const ast::DefinitionStatement& statement, CatalogView* view,
-                                    Routine* definition, Warnings* notices);
-SqlStatus DefineSearchDictionary(const ast::DefinitionStatement& statement, Routine* definition);
+SqlStatus ApplyToDefinition(const ast::DefinitionStatement& statement, CatalogView* view,
+                            OperatorDefinition* op, Warnings* warnings);
+SqlStatus ApplyToDefinition(const ast::DefinitionStatement& statement, CatalogView* view,
+                            CastDefinition* cast, Warnings* warnings);
+SqlStatus ApplyToDefinition(const ast::DefinitionStatement& statement, CatalogView* view,
+                            SearchConfigurationDefinition* configuration, Warnings* notices);
+SqlStatus ApplyToDefinition(const ast::DefinitionStatement& statement, CatalogView* view,
+                            SearchDictionaryDefinition* dictionary, Warnings* warnings);
 
 // --- For these ---
 
-// Returns a definition that has only parameters: those that `ref` names.
-SqlResult<Routine> WithParametersOf(const ast::RoutineRef& ref, CatalogView* view);
+// Returns the types that `ref` names.
+SqlResult<std::vector<SignatureType>> BindSignatureTypes(const ast::RoutineRef& ref,
+                                                         CatalogView* view);
 // The name that is an option's value; empty if it has no value.
 ast::Names NameInOption(const ast::Option& option);
 // Returns the function with exactly these types, or without them the only one of its name. Its

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/event/event_triggers.h"
+#include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -88,9 +88,9 @@ Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* co
         std::ranges::find(type->checks, entry.dependent_part, &TypeDescriptor::Check::oid);
     co_return check == type->checks.end() ? "" : "constraint " + QuoteIdentifier(check->name);
   }
-  if (const RoutinePtr all = AsRoutine(*user)) {
-    const Routine* const routine = all->Find(entry.dependent_part);
-    co_return routine == nullptr ? "" : DescribeRoutine(*all, *routine);
+  if (HoldsMembers(*user)) {
+    const std::optional<DescriptorMember> member = FindMember(*user, entry.dependent_part);
+    co_return member.has_value() ? DescribeMember(*user, *member) : "";
   }
   const TriggerDescriptor* const trigger = FindTrigger(*user, entry.dependent_part);
   if (trigger == nullptr) co_return std::string();
@@ -128,9 +128,9 @@ Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context) {
     PutChanged(std::make_shared<const TypeDescriptor>(std::move(left)), context);
     co_return SqlStatus();
   }
-  if (const RoutinePtr all = AsRoutine(*user)) {
-    if (all->Find(entry.dependent_part) == nullptr) co_return SqlStatus();
-    co_return co_await RemoveRoutine({all, entry.dependent_part}, context);
+  if (HoldsMembers(*user)) {
+    if (!FindMember(*user, entry.dependent_part).has_value()) co_return SqlStatus();
+    co_return co_await RemoveMember(*user, entry.dependent_part, context);
   }
   std::vector<TriggerDescriptor> left = *TriggersOf(*user);
   std::erase_if(left, [&](const TriggerDescriptor& t) { return t.oid == entry.dependent_part; });
@@ -140,7 +140,6 @@ Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context) {
 
 Task<SqlStatus> GrantOnRoutines(const ast::GrantStatement* grant, RoutinePtr all,
                                 SchemaContext* context) {
-  if (!HoldsFunctions(*all)) co_return SqlStatus();
   ast::RoutineStatement one;
   one.op = grant->revoke ? ast::RoutineStatement::Op::kRevoke : ast::RoutineStatement::Op::kGrant;
   one.roles = grant->roles;

@@ -30,19 +30,10 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
                                                          SchemaContext* context);
 // "f(integer)", as errors name it.
 std::string SignatureOf(const RoutineDescriptor& all, const Routine& routine);
-// "function s.f(integer)", or the like for a definition; `prefix` is that of its schema.
-std::string DescribeRoutine(const RoutineDescriptor& all, const Routine& routine,
-                            const std::string& prefix = "");
-// Returns the locked descriptor of that key in a schema or database, or a new one without routines
-// that the caller must write.
-Task<SqlResult<RoutineDescriptor>> OpenRoutines(DescriptorId parent, std::string key,
-                                                SchemaContext* context);
 // How errors name a relation, or the first of the functions of a name.
 std::string ShownName(const Relation& relation);
 // What stands before names of the schema in errors: nothing where the search path leads to it.
 Task<SqlResult<std::string>> PrefixOf(DescriptorId schema, SchemaContext* context);
-// Writes the functions of the name without this one, or nothing any more.
-Task<SqlStatus> RemoveRoutine(FoundRoutine found, SchemaContext* context);
 
 // Drops what calls a function that is about to go, `what` in words: see dependents.cc.
 Task<SqlStatus> DropUsersOf(DescriptorId all, DescriptorId oid, std::string what, bool alone,

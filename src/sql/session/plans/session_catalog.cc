@@ -157,7 +157,7 @@ Task<SqlStatus> SessionCatalog::LoadNamesFor(std::vector<Type> types) {
   if (!named && std::ranges::any_of(types, HoldsSearchNames, &Type::id)) {
     std::function<SqlStatus(CatalogView*)> look = [&](CatalogView* view) -> SqlStatus {
       ASSIGN_OR_RETURN(const auto list,
-                       view->FindRoutines(RoutineClass::kSearchList, kDatabaseScope, ""));
+                       view->FindDefinitions(DefinitionClass::kSearchList, kDatabaseScope, ""));
       named = !list.empty();
       return {};
     };

@@ -16,8 +16,8 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   options.background = true;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;
   const std::unique_ptr<kv::Txn> txn = context->db->Begin(std::move(options));
-  const TableLocking outer_locking = std::exchange(context->locking, locking);
-  std::set<DescriptorId> outer_tables = std::exchange(context->met_tables, {});
+  const TableLocking outer_locking = std::exchange(context->table_locks.when, locking);
+  std::set<DescriptorId> outer_tables = std::exchange(context->table_locks.pending, {});
   kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
   CatalogView view(context->scope);
   view.ReadAnew();
@@ -31,9 +31,9 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   } else {
     co_await txn->Rollback();
   }
-  if (context->locker != nullptr) context->locker->EndStep();
-  context->met_tables = std::move(outer_tables);
-  context->locking = outer_locking;
+  if (context->table_locks.locker != nullptr) context->table_locks.locker->EndStep();
+  context->table_locks.pending = std::move(outer_tables);
+  context->table_locks.when = outer_locking;
   context->txn = outer_txn;
   context->view = outer_view;
   context->relations.clear();

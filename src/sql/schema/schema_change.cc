@@ -81,9 +81,9 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
                                                 SchemaContext* context) {
   const DdlRow row = DdlRowOf(*statement);
   const bool changes_roles = row.roles == DdlRoles::kMayChange;
-  context->locking = LockingOf(row, *context);
+  context->table_locks.when = LockingOf(row, *context);
   const bool in_step = row.locking == TableLocking::kOnline && context->alone && context->last &&
-                       context->locking != TableLocking::kOnline &&
+                       context->table_locks.when != TableLocking::kOnline &&
                        context->txn->buffered_bytes() == 0;
   if (changes_roles) CO_RETURN_IF_ERROR(co_await DependOnAllRoles(context->txn));
   CO_RETURN_IF_ERROR(co_await CheckRequiredPrivileges(&row.privileges, context));

@@ -63,6 +63,12 @@ enum class TableLocking : uint8_t {
   kOnline,  // the same, and rows that it has read may change meanwhile
 };
 
+struct DdlTableLocks {
+  TableLocker* locker = nullptr;  // null: tables are not locked
+  TableLocking when = TableLocking::kFirst;
+  std::set<DescriptorId> pending;  // the tables that the statement may still have to lock
+};
+
 struct SchemaContext {
   SchemaHost* host = nullptr;
   kv::Db* db = nullptr;
@@ -94,9 +100,7 @@ struct SchemaContext {
   // The statements around this one that are changing rows; null if there are none.
   OpenWriters* writers = nullptr;
   DdlEffects* effects = nullptr;  // null: no event trigger waits for the statement
-  TableLocker* locker = nullptr;  // null: tables are not locked
-  TableLocking locking = TableLocking::kFirst;
-  std::set<DescriptorId> met_tables;                       // those that it may still have to lock
+  DdlTableLocks table_locks;
   kv::Isolation isolation = kv::Isolation::kSerializable;  // of `txn`
 
   void notice(std::string_view severity, const SqlError& text) const {

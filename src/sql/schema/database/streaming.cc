@@ -89,9 +89,9 @@ Task<SqlStatus> MarkEach(std::vector<DescriptorId> ids, Capture capture, const P
 Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, Capture capture,
                                    const Publications* before, SchemaContext* context) {
   // A mark reads no rows, and needs no privilege on the table.
-  const TableLocking locking = std::exchange(context->locking, TableLocking::kLast);
+  const TableLocking locking = std::exchange(context->table_locks.when, TableLocking::kLast);
   const SqlStatus marked = co_await MarkEach(std::move(ids), capture, before, context);
-  context->locking = locking;
+  context->table_locks.when = locking;
   co_return marked;
 }
 

@@ -426,7 +426,7 @@ class Filler {
 // Nothing of the build goes on. Only what CONCURRENTLY made stays, as it is.
 Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
   context->host->BeginCleanUp();
-  context->locker = nullptr;
+  context->table_locks.locker = nullptr;
   std::optional<kv::Span> span;
   Step leave = [&]() -> Task<SqlStatus> {
     span.reset();

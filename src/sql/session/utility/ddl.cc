@@ -28,7 +28,7 @@ SchemaContext NewSchemaContext(SessionState* state, EvalContext* eval, SchemaHos
   context.memory = services.memory;
   context.eval = eval;
   context.routines = &state->routines();
-  context.locker = &state->tables();
+  context.table_locks.locker = &state->tables();
   context.format = KnownFormat(services.cluster_settings);
   return context;
 }

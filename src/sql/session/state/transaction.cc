@@ -222,10 +222,21 @@ bool Transaction::CanRestart() const {
          IsOldCatalog(kind) || NeedsPresent(is_stale_, kind);
 }
 
+Transaction::UndoMarks Transaction::UndoMarks::Of(Transaction* txn) {
+  return {txn->settings_->Mark(), txn->deferred_.mark(), txn->parts_.hooks->Mark(),
+          txn->writers_.moves().Mark()};
+}
+
+void Transaction::UndoMarks::RollBack(Transaction* txn) const {
+  txn->settings_->RollbackTo(settings);
+  txn->deferred_.CutBack(deferred);
+  txn->parts_.hooks->RollbackTo(hooks);
+  txn->writers_.moves().CutBack(row_moves);
+}
+
 Transaction::Checkpoint Transaction::Save() {
-  return {settings_->Mark(),    deferred_.mark(),           parts_.sequences->Mark(),
-          parts_.locks->Mark(), effects_.session_changes(), large_objects_,
-          parts_.hooks->Mark(), writers_.moves().Mark()};
+  return {UndoMarks::Of(this), parts_.sequences->Mark(), parts_.locks->Mark(),
+          effects_.session_changes(), large_objects_};
 }
 
 bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
@@ -236,11 +247,8 @@ bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
 void Transaction::Restore(const Checkpoint& checkpoint) {
   parts_.locks->Rewind(checkpoint.locks);
   parts_.sequences->Rewind(checkpoint.sequences);
-  settings_->RollbackTo(checkpoint.settings);
-  deferred_.CutBack(checkpoint.deferred);
   large_objects_ = checkpoint.large_objects;
-  parts_.hooks->RollbackTo(checkpoint.hooks);
-  writers_.moves().CutBack(checkpoint.row_moves);
+  checkpoint.marks.RollBack(this);
 }
 
 void Transaction::EndMessage() {
@@ -251,8 +259,9 @@ void Transaction::EndMessage() {
 void Transaction::MarkRestart() {
   if (answered_.data_statements > 0) return;
   // Sequences go back to where the session has settled them, which outlasts a failed commit.
-  restart_ = {
-      .settings = settings_->Mark(), .deferred = deferred_.mark(), .hooks = parts_.hooks->Mark()};
+  restart_ = {.marks = {.settings = settings_->Mark(),
+                        .deferred = deferred_.mark(),
+                        .hooks = parts_.hooks->Mark()}};
 }
 
 Task<void> Transaction::Restart() {
@@ -407,9 +416,9 @@ void Transaction::MarkFailed() {
 
 void Transaction::Savepoint(std::string name) {
   const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
-  savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark(),
-                         kv_->MarkLocks(), parts_.table_uses->Save(), parts_.locks->SaveCounts(),
-                         large_objects_.opened, parts_.hooks->Mark(), writers_.moves().Mark()});
+  savepoints_.push_back({std::move(name), token, UndoMarks::Of(this), changes_, kv_->MarkLocks(),
+                         parts_.table_uses->Save(), parts_.locks->SaveCounts(),
+                         large_objects_.opened});
   kv_->set_has_savepoint(true);
 }
 
@@ -450,7 +459,6 @@ void Transaction::RollbackTo(size_t level) {
   kv_->RollbackTo(savepoint.token);
   parts_.table_uses->Rewind(savepoint.table_locks, kv_.get(), savepoint.row_locks.get());
   parts_.locks->RestoreCounts(savepoint.advisory_locks);
-  settings_->RollbackTo(savepoint.settings_mark);
   const SchemaChanges& then = savepoint.changes;
   for (size_t k = then.created.size(); k < changes_.created.size(); ++k) {
     garbage_.push_back(changes_.created[k]);
@@ -458,10 +466,8 @@ void Transaction::RollbackTo(size_t level) {
   const bool changed = changes_.changed;
   changes_ = then;
   changes_.changed = changed;
-  deferred_.CutBack(savepoint.deferred);
   large_objects_.CloseSince(savepoint.large_objects_opened);
-  parts_.hooks->RollbackTo(savepoint.hooks);
-  writers_.moves().CutBack(savepoint.row_moves);
+  savepoint.marks.RollBack(this);
   if (state_ == State::kFailed) state_ = State::kExplicit;
 }
 

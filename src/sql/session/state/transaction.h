@@ -171,17 +171,24 @@ class Transaction {
   SqlError WithNames(SqlError error) const;
   // A KV failure after which a fresh transaction may succeed.
   bool CanRestart() const;
+  // The state that a retry and a rollback to a savepoint undo in the same way.
+  struct UndoMarks {
+    static UndoMarks Of(Transaction* txn);
+    void RollBack(Transaction* txn) const;
+
+    size_t settings = 0;
+    DeferredChecks::Mark deferred;
+    CommitHooks::Marks hooks = {};
+    uint64_t row_moves = 0;
+  };
   // The session's state outside KV. Whatever is run again, a statement or a transaction, starts
   // from a checkpoint, so new state that statements can change belongs here.
   struct Checkpoint {
-    size_t settings = 0;
-    DeferredChecks::Mark deferred;
+    UndoMarks marks;
     size_t sequences = 0;
     size_t locks = 0;
     int64_t session_changes = 0;
     OpenLargeObjects large_objects = {};
-    CommitHooks::Marks hooks = {};
-    uint64_t row_moves = 0;
   };
   Checkpoint Save();
   // Returns false if something was done since that cannot be taken back.
@@ -236,15 +243,12 @@ class Transaction {
   struct SavepointState {
     std::string name;
     kv::SavepointToken token;
-    size_t settings_mark;
+    UndoMarks marks;
     SchemaChanges changes;
-    DeferredChecks::Mark deferred;
     kv::LockMarkPtr row_locks;  // null: the transaction was over
     TableUses::Mark table_locks;
     SessionLocks::TransactionCounts advisory_locks;
     int64_t large_objects_opened;
-    CommitHooks::Marks hooks;
-    uint64_t row_moves;
   };
 
   // What InPresent exchanges with the members of the same names.

@@ -13,6 +13,7 @@ import psycopg2
 
 import cluster as c
 import replication as r
+from prerequisites import requires
 
 SCHEMA = """
 CREATE TYPE mood AS ENUM ('sad', 'glad');
@@ -145,6 +146,27 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, "INSERT INTO t VALUES (1, 'other.u', 'other', '{int4,mood}')")
         c.wait_until(lambda: r.contents(self.pg, "t"), r.WAIT_S, "the row")
         self.assertEqual(r.contents(self.steno, "t"), r.contents(self.pg, "t"))
+
+    @requires(r.POSTGRES_18, "PostgreSQL 18")
+    def test_generated_columns_out(self) -> None:
+        target = self.enterContext(r.Postgres(18)).url
+        for table in ("whole", "listed"):
+            r.rows(target, f"CREATE TABLE {table} (id int PRIMARY KEY, a int, b int, v int)")
+            r.rows(self.steno, f"""CREATE TABLE {table} (id int PRIMARY KEY,
+                a int GENERATED ALWAYS AS (id * 2) STORED, b int GENERATED ALWAYS AS (id * 3) STORED,
+                v int GENERATED ALWAYS AS (-id) VIRTUAL); INSERT INTO {table} VALUES (1), (2)""")
+        publication = "FOR TABLE whole, listed (id, b) WITH (publish_generated_columns = stored)"
+        with self.assertRaisesRegex(psycopg2.Error, "needs version 18"):
+            r.rows(self.steno, f"SET steno.postgres_version = 17; CREATE PUBLICATION p {publication}")
+        r.rows(self.steno, f"ALTER DATABASE {self.name} SET steno.postgres_version = 18")
+        with self.assertRaisesRegex(psycopg2.Error, 'generated column "v"'):
+            r.rows(self.steno, "CREATE PUBLICATION p FOR TABLE listed (id, v)")
+        self.subscribe(self.steno, target, publication)
+        self.assertEqual([("s",)], r.rows(self.steno, "SELECT pubgencols FROM pg_publication"))
+        r.wait_until_copied(target)
+        r.rows(self.steno, "UPDATE whole SET id = 3 WHERE id = 2; UPDATE listed SET id = 3 WHERE id = 2")
+        c.wait_until(lambda: r.contents(target, "whole") == ["(1,2,3,)", "(3,6,9,)"], r.WAIT_S, "the update")
+        self.assertEqual(["(1,,3,)", "(3,,9,)"], r.contents(target, "listed"))
 
     def test_schema_changes_out(self) -> None:
         r.rows(self.steno, "CREATE TABLE t (id int PRIMARY KEY, v int)")

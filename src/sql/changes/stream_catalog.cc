@@ -50,13 +50,11 @@ SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& 
 }
 
 std::vector<StreamTable::Column> ListedColumns(const Coverage& coverage, bool with_generated) {
-  const bool all = coverage.entry == nullptr || coverage.entry->columns.empty();
   std::vector<StreamTable::Column> columns;
   for (size_t i = 0; i < coverage.published->columns.size(); ++i) {
     const ColumnDescriptor& column = coverage.published->columns[i];
     if (column.hidden || column.state != ElementState::kPublic) continue;
-    if (column.computed && !with_generated) continue;
-    if (all || std::ranges::count(coverage.entry->columns, column.id) > 0) {
+    if (coverage.Publishes(column) || (column.computed && with_generated)) {
       columns.push_back({column.name, column.type, i});
     }
   }

@@ -17,8 +17,8 @@
 namespace steno::sql {
 namespace {
 
-// Returns none if all columns are published. Generated ones never are, and only this list tells a
-// subscriber of PostgreSQL 18 so.
+// Returns none for a whole table without generated columns. Only this list tells a subscriber of
+// PostgreSQL 18 which of those are published.
 std::vector<Datum> PublishedColumnNumbers(const Coverage& covered) {
   std::vector<Datum> numbers;
   if (covered.entry != nullptr) {
@@ -29,7 +29,7 @@ std::vector<Datum> PublishedColumnNumbers(const Coverage& covered) {
   for (const ColumnDescriptor& column : covered.published->columns) {
     if (column.hidden || column.state != ElementState::kPublic) continue;
     has_generated = has_generated || column.computed;
-    if (!column.computed) numbers.push_back(Datum::Int(column.id));
+    if (covered.Publishes(column)) numbers.push_back(Datum::Int(column.id));
   }
   if (!has_generated) numbers.clear();
   return numbers;

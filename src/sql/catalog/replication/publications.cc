@@ -56,6 +56,10 @@ std::string EncodePublications(const Publications& publications) {
       w.Varint(schema.schema);
     }
   }
+  // Left out if possible, because nodes before format 8 cannot read it.
+  if (std::ranges::any_of(publications, &Publication::with_generated)) {
+    for (const Publication& publication : publications) w.Bool(publication.with_generated);
+  }
   return w.Take();
 }
 
@@ -63,6 +67,9 @@ std::optional<Publications> DecodePublications(std::string_view bytes) {
   RecordReader r(bytes);
   r.Require(r.U8() == kPublicationsVersion);
   Publications publications = r.List([&] { return ReadPublication(r); });
+  if (!r.AtEnd()) {
+    for (Publication& publication : publications) publication.with_generated = r.Bool();
+  }
   if (!r.AtEnd()) return std::nullopt;
   return publications;
 }
@@ -82,6 +89,14 @@ bool IsPublishable(const TableDescriptor& table) {
   return table.id >= kFirstUserId && !IsTemporary(table.id) && !table.is_materialized_view();
 }
 
+bool Coverage::Publishes(const ColumnDescriptor& column) const {
+  if (column.hidden || column.state != ElementState::kPublic) return false;
+  if (entry != nullptr && !entry->columns.empty()) {
+    return std::ranges::count(entry->columns, column.id) > 0;
+  }
+  return !column.computed || (with_generated && !column.is_virtual);
+}
+
 std::vector<Coverage> CoverageOf(const CatalogSnapshot& snapshot, DescriptorId database,
                                  const Publication& publication) {
   std::map<DescriptorId, TablePtr> tables;
@@ -97,7 +112,7 @@ std::vector<Coverage> CoverageOf(const CatalogSnapshot& snapshot, DescriptorId d
   std::vector<Coverage> covered;
   for (const auto& [id, stored] : tables) {
     if (stored->is_partitioned()) continue;
-    Coverage coverage{.stored = stored, .published = nullptr};
+    Coverage coverage{.stored = stored, .published = nullptr, .with_generated = publication.with_generated};
     int level = 0;
     for (auto at = tables.find(id); at != tables.end(); ++level) {
       if (is_whole(*at->second) || entries.contains(at->first)) {

@@ -48,6 +48,7 @@ struct Publication {
   DescriptorId owner = kRootRoleId;
   bool all_tables = false;
   bool via_root = false;  // publish_via_partition_root
+  bool with_generated = false;  // publish_generated_columns = stored
   uint8_t actions = kAll;
   std::vector<Table> tables;
   std::vector<Schema> schemas;
@@ -69,6 +70,10 @@ struct Coverage {
   TablePtr published;  // `stored`, or the ancestor that its changes are attributed to
   int level = 0;       // of `published` above `stored`
   const Publication::Table* entry = nullptr;  // its columns and filter; null: all of it
+  bool with_generated = false;  // the publication's option, which a column list overrides
+
+  // `column` belongs to `published`.
+  bool Publishes(const ColumnDescriptor& column) const;
 };
 // Ordered by the id of the stored table.
 std::vector<Coverage> CoverageOf(const CatalogSnapshot& snapshot, DescriptorId database,

@@ -46,7 +46,7 @@ void FillPublication(const VirtualContext& context, RowMaker& row) {
         .Bool("pubdelete", (one.actions & Publication::kDelete) != 0)
         .Bool("pubtruncate", (one.actions & Publication::kTruncate) != 0)
         .Bool("pubviaroot", one.via_root)
-        .Char("pubgencols", 'n')
+        .Char("pubgencols", one.with_generated ? 's' : 'n')
         .Emit();
   }
 }
@@ -79,12 +79,11 @@ void FillPublicationTables(const VirtualContext& context, RowMaker& row) {
     for (const Coverage& covered : PublishedTablesOf(context.snapshot, context.database_id, one)) {
       const TableDescriptor& table = *covered.published;
       const Publication::Table entry = covered.entry ? *covered.entry : Publication::Table();
+      // Before version 18, PostgreSQL also lists the generated columns, which it does not send.
+      const bool lists_all = entry.columns.empty() && !ReportsVersion18(context.session);
       std::vector<std::string> names;
       for (const ColumnDescriptor& column : table.columns) {
-        const bool listed = entry.columns.empty() || std::ranges::count(entry.columns, column.id);
-        // Generated columns are never sent. PostgreSQL lists them nevertheless before version 18.
-        if (column.computed && ReportsVersion18(context.session)) continue;
-        if (IsShown(column) && listed) names.push_back(column.name);
+        if (lists_all ? IsShown(column) : covered.Publishes(column)) names.push_back(column.name);
       }
       if (!entry.filter.empty())
         row.Text("rowfilter", ShownSql(FilterText(entry, table), *context.catalog));

@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/expr/routine_calls.h"
@@ -54,6 +55,13 @@ SqlResult<uint8_t> ParsePublishedActions(const std::string& list) {
     actions |= 1 << (found - kNames);
   }
   return actions;
+}
+
+SqlResult<bool> ParseGeneratedOption(const std::string& text) {
+  const std::string word = absl::AsciiStrToLower(text);
+  if (word == "none" || word == "stored") return word == "stored";
+  return errors::SyntaxError(
+      fmt::format("publish_generated_columns must be none or stored, not \"{}\"", text), 0);
 }
 
 // Applies one statement to one publication.
@@ -102,7 +110,8 @@ class PublicationChange {
       } else if (option.name == "publish_via_partition_root") {
         ASSIGN_OR_RETURN(publication_.via_root, BooleanOption(option));
       } else if (option.name == "publish_generated_columns") {
-        if (option.text != "none") return Unsupported("publishing generated columns");
+        ASSIGN_OR_RETURN(publication_.with_generated, ParseGeneratedOption(option.text));
+        if (publication_.with_generated) RETURN_IF_ERROR(CheckCanPublishGenerated());
       } else {
         return errors::SyntaxError(
             fmt::format("unrecognized publication parameter: \"{}\"", option.name), 0);
@@ -111,16 +120,33 @@ class PublicationChange {
     return {};
   }
 
-  static SqlStatus SetColumns(const ast::Names& names, const TableDescriptor& table,
-                              Publication::Table* entry) {
+  // Subscribers leave generated columns out of the initial copy if the publisher is older.
+  bool ReportsGeneratedColumns() const {
+    return context_.eval->session != nullptr && ReportsVersion18(*context_.eval->session);
+  }
+
+  SqlStatus CheckCanPublishGenerated() const {
+    if (!ReportsGeneratedColumns()) {
+      return errors::FeatureNotSupported("publishing generated columns needs version 18")
+          .WithHint("Set steno.postgres_version to 18 for the database.");
+    }
+    if (context_.format < ClusterFormat::kEighth) {
+      return NeedsFinalizedCluster("publishing generated columns");
+    }
+    return {};
+  }
+
+  SqlStatus SetColumns(const ast::Names& names, const TableDescriptor& table,
+                       Publication::Table* entry) const {
     for (const std::string& name : names) {
       const ColumnDescriptor* const column = table.FindColumn(name);
       if (column == nullptr) return errors::UndefinedColumnOfRelation(name, table.name);
-      if (column->computed) {
+      if (column->computed && (column->is_virtual || !ReportsGeneratedColumns())) {
         return errors::Make(
             sqlstate::kInvalidColumnReference,
             fmt::format("cannot use generated column \"{}\" in publication column list", name));
       }
+      if (column->computed) RETURN_IF_ERROR(CheckCanPublishGenerated());
       if (std::ranges::count(entry->columns, column->id) > 0) {
         return errors::Make(
             sqlstate::kDuplicateObject,

@@ -18,6 +18,10 @@ CREATE TABLE log (line text); ALTER TABLE log REPLICA IDENTITY FULL;
 CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM t;
 INSERT INTO t (v) VALUES ('a'), ('b'); INSERT INTO log VALUES ('a');
 SELECT lo_from_bytea(70001, 'kept'), lo_from_bytea(70002, 'removed')"""
+DDL_LOG = """
+CREATE FUNCTION log_ddl() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER
+  AS 'BEGIN INSERT INTO public.log VALUES (tg_tag); END';
+CREATE EVENT TRIGGER log_ddl ON ddl_command_end WHEN TAG IN ('COMMENT') EXECUTE FUNCTION log_ddl()"""
 OBJECTS = "(SELECT oid, lo_get(oid) FROM pg_largeobject_metadata)"
 LEFTOVERS = """
 SELECT slot_name FROM pg_replication_slots WHERE database = current_database()
@@ -93,12 +97,21 @@ class FallBackTest(MigrationTest):
         c.wait_until(lambda: r.rows(url, "SELECT 1 FROM pg_locks WHERE NOT granted"), r.WAIT_S, "a waiter")
 
     def test_there_and_back(self) -> None:
+        r.rows(self.pg, DDL_LOG)
         self.migrate(0, "--check", "--fall-back")
         self.assertEqual([], r.rows(self.steno, LEFTOVERS) + r.rows(self.pg, LEFTOVERS))
         self.migrate(0)
         self.assertIn("the cutover has not finished", self.migrate(1, "--switch-back"))
         self.check_there_and_back()
         self.assertIn("there is no fall-back", self.migrate(1, "--switch-back"))
+
+    def test_event_trigger_that_cannot_be_turned_off(self) -> None:
+        r.rows(self.pg, DDL_LOG + "; ALTER EVENT TRIGGER log_ddl ENABLE ALWAYS")
+        self.migrate(0)
+        for flag in ("--check", "--cutover"):
+            self.assertIn("an event trigger at the source writes to public.log", self.migrate(1, flag))
+        r.rows(self.pg, "ALTER EVENT TRIGGER log_ddl DISABLE")
+        self.migrate(0, "--cutover", "--accept-schema-changes")
 
     def test_check_does_not_wait_for_maintenance(self) -> None:
         self.hold(self.pg, "LOCK t IN SHARE UPDATE EXCLUSIVE MODE")

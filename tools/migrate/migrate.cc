@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "migrate/access.h"
 #include "migrate/cutover.h"
+#include "migrate/event_triggers.h"
 #include "migrate/fall_back.h"
 #include "migrate/progress_line.h"
 #include "migrate/publication.h"
@@ -106,6 +107,7 @@ class Migration {
     RETURN_IF_ERROR(publication_.Load().status());
     RETURN_IF_ERROR(RecheckSource(options_, source_, target_));
     if (options_.fall_back) RETURN_IF_ERROR(CheckFallBack());
+    RETURN_IF_ERROR(CheckEventTriggers(source_, name_));
     const bool is_following = status[0][0] != "disabled";
     RETURN_IF_ERROR(
         Cutover(&options_, &source_, &target_, &publication_, is_following).CheckSchemas());
@@ -354,6 +356,7 @@ class Migration {
   // Compares the ends even if an earlier run has, because the source may have been written since.
   absl::Status CutOver(bool is_following) {
     Cutover cutover(&options_, &source_, &target_, &publication_, is_following);
+    RETURN_IF_ERROR(CheckEventTriggers(source_, name_));
     RETURN_IF_ERROR(cutover.BlockWrites(SourceOptions(options_)));
     if (is_following) RETURN_IF_ERROR(CatchUp());
     // The slot of an earlier attempt may hold changes that came from the source. A new one begins
@@ -417,6 +420,7 @@ absl::Status Migrate(MigrateOptions options) {
   Database source;
   Database target;
   RETURN_IF_ERROR(source.Open(SourceOptions(options)));
+  RETURN_IF_ERROR(SuspendEventTriggers(source));
   RETURN_IF_ERROR(target.Open(options.target));
   ASSIGN_OR_RETURN(const std::string database,
                    target.Value("SELECT oid FROM pg_database WHERE datname = current_database()"));

@@ -247,7 +247,8 @@ void VisitReferences(Policy* policy, ReferenceVisitor* visitor) {
 }
 
 void VisitReferences(Publication* publication, ReferenceVisitor* visitor) {
-  auto& [oid, name, role, all_tables, via_root, with_generated, actions, tables, schemas] = *publication;
+  auto& [oid, name, role, all_tables, via_root, with_generated, actions, tables, schemas] =
+      *publication;
   visitor->VisitId(&oid);
   // An entry outlives its table or schema, so these are no dependencies.
   for (auto& [entry, table, columns, filter, filter_columns] : tables) {

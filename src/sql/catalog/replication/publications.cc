@@ -112,7 +112,8 @@ std::vector<Coverage> CoverageOf(const CatalogSnapshot& snapshot, DescriptorId d
   std::vector<Coverage> covered;
   for (const auto& [id, stored] : tables) {
     if (stored->is_partitioned()) continue;
-    Coverage coverage{.stored = stored, .published = nullptr, .with_generated = publication.with_generated};
+    Coverage coverage{
+        .stored = stored, .published = nullptr, .with_generated = publication.with_generated};
     int level = 0;
     for (auto at = tables.find(id); at != tables.end(); ++level) {
       if (is_whole(*at->second) || entries.contains(at->first)) {

@@ -47,7 +47,7 @@ struct Publication {
   std::string name;
   DescriptorId owner = kRootRoleId;
   bool all_tables = false;
-  bool via_root = false;  // publish_via_partition_root
+  bool via_root = false;        // publish_via_partition_root
   bool with_generated = false;  // publish_generated_columns = stored
   uint8_t actions = kAll;
   std::vector<Table> tables;

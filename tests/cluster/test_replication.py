@@ -168,6 +168,23 @@ class ReplicationTest(unittest.TestCase):
         c.wait_until(lambda: r.contents(target, "whole") == ["(1,2,3,)", "(3,6,9,)"], r.WAIT_S, "the update")
         self.assertEqual(["(1,,3,)", "(3,,9,)"], r.contents(target, "listed"))
 
+    def test_origin_none_leaves_out_subscribed_changes(self) -> None:
+        self.both("CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.steno, "CREATE PUBLICATION p FOR TABLE t")
+        r.rows(self.steno, "SELECT pg_create_logical_replication_slot('origins', 'pgoutput')")
+        self.addCleanup(r.rows, self.steno, "SELECT pg_drop_replication_slot('origins')")
+        r.rows(self.pg, "INSERT INTO t VALUES (1)")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "TRUNCATE t; INSERT INTO t VALUES (2)")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        r.rows(self.steno, "SET session_replication_role = replica; DELETE FROM t")
+        for origin, expected in (("any", "BICBTICBDC"), ("none", "BDC")):
+            kinds = r.rows(self.steno, f"""SELECT chr(get_byte(data, 0))
+                FROM pg_logical_slot_peek_binary_changes('origins', NULL, NULL, 'proto_version', '1',
+                                                         'publication_names', 'p', 'origin', '{origin}')""")
+            self.assertEqual(expected, "".join(kind for kind, in kinds if kind != "R"))
+
     def test_schema_changes_out(self) -> None:
         r.rows(self.steno, "CREATE TABLE t (id int PRIMARY KEY, v int)")
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, v bigint, w int DEFAULT 7, x int)")

@@ -75,6 +75,7 @@ SqlStatus LogDecoder::Decode(const LogEntry& entry) {
     SetCatalogEntry(entry.key, entry.value, &own_->entries);
     return {};
   }
+  if (entry.is_replicated && writer_.plugin().skips_replicated()) return {};
   if (entry.kind == LogEntry::Kind::kMessage) {
     writer_.Message({commit_, entry.flags == LogEntry::kTransactional, entry.key, entry.value});
     return {};

@@ -37,6 +37,7 @@ void AppendLogEntry(const LogEntry& entry, std::string* out) {
   for (const auto* text : {&entry.key, &entry.value, &entry.old_key, &entry.old_value}) {
     body.String(*text);
   }
+  if (entry.is_replicated) body.Bool(true);
   ByteWriter length;
   length.Varint(body.size());
   out->append(length.Take()).append(body.Take());
@@ -55,6 +56,7 @@ SqlResult<std::optional<LogEntry>> LogParser::Next() {
   RecordReader r(body);
   LogEntry entry{
       LogEntry::Kind{r.U8()}, r.U8(), r.Ids(), r.String(), r.String(), r.String(), r.String()};
+  entry.is_replicated = !r.AtEnd() && r.Bool();
   const auto is_one_of = [&entry](std::string_view kinds) {
     return kinds.find(static_cast<char>(entry.kind)) != std::string_view::npos;
   };

@@ -45,6 +45,8 @@ class OutputPlugin {
   virtual ~OutputPlugin() = default;
   virtual bool is_binary() const = 0;
   virtual bool sends_generated_columns() const { return false; }
+  // Whether the changes that subscriptions have made are left out.
+  virtual bool skips_replicated() const { return false; }
   // The publications that have to exist.
   virtual std::vector<std::string> required_publications() const { return {}; }
   // Returns what the stream carries while the catalog is `snapshot`.

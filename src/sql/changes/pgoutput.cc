@@ -32,21 +32,22 @@ SqlResult<std::vector<std::string>> ParsePublicationNames(const std::string& lis
   return errors::Make(sqlstate::kInvalidName, "invalid publication_names syntax");
 }
 
-// The log does not say which changes a subscription has made, so they cannot be left out.
-SqlStatus CheckOriginOption(const std::string& origin) {
-  if (origin == "any") return {};
-  if (origin == "none") return errors::FeatureNotSupported("origin \"none\" is not supported");
+SqlResult<bool> IsOriginNone(const std::string& origin) {
+  if (origin == "any" || origin == "none") return origin == "none";
   return errors::InvalidParameterValue(fmt::format("unrecognized origin value: \"{}\"", origin));
 }
 
 class Pgoutput final : public OutputPlugin {
  public:
-  Pgoutput(std::vector<std::string> publications, bool binary_values, bool messages)
+  Pgoutput(std::vector<std::string> publications, bool binary_values, bool messages,
+           bool skips_replicated)
       : publications_(std::move(publications)),
         binary_values_(binary_values),
-        messages_(messages) {}
+        messages_(messages),
+        skips_replicated_(skips_replicated) {}
 
   bool is_binary() const override { return true; }
+  bool skips_replicated() const override { return skips_replicated_; }
   std::vector<std::string> required_publications() const override { return publications_; }
 
   Publications Select(const CatalogSnapshot& snapshot, DescriptorId database) const override {
@@ -185,6 +186,7 @@ class Pgoutput final : public OutputPlugin {
   const std::vector<std::string> publications_;
   const bool binary_values_;
   const bool messages_;
+  const bool skips_replicated_;
   kv::Timestamp commit_;
   std::set<const StreamTable*> described_;
   std::map<DescriptorId, std::string> relations_;  // as sent last
@@ -194,6 +196,7 @@ class Pgoutput final : public OutputPlugin {
 
 SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& options) {
   std::string version;
+  bool skips_replicated = false;
   std::vector<std::string> publications;
   // There are no prepared transactions, and only commits are streamed.
   std::map<std::string, bool> switches = {
@@ -205,7 +208,7 @@ SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& optio
     } else if (name == "publication_names") {
       ASSIGN_OR_RETURN(publications, ParsePublicationNames(value.value_or("")));
     } else if (name == "origin") {
-      RETURN_IF_ERROR(CheckOriginOption(word));
+      ASSIGN_OR_RETURN(skips_replicated, IsOriginNone(word));
     } else if (name == "streaming" && word == "parallel") {
       switches[name] = true;
     } else if (switches.contains(name)) {
@@ -222,7 +225,7 @@ SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& optio
     return errors::InvalidParameterValue("publication_names parameter missing");
   }
   return std::unique_ptr<OutputPlugin>(std::make_unique<Pgoutput>(
-      std::move(publications), switches["binary"], switches["messages"]));
+      std::move(publications), switches["binary"], switches["messages"], skips_replicated));
 }
 
 }  // namespace steno::sql

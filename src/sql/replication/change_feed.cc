@@ -9,6 +9,7 @@
 #include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
 #include "sql/schema/database/publications.h"
+#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -64,7 +65,10 @@ ChangeFeed::ChangeFeed(const ReplicationEnv& env, FeedOptions options,
       resolved_(options_.after),
       catalog_read_(options_.after) {}
 
-Task<SqlStatus> ChangeFeed::CheckPublications() {
+Task<SqlStatus> ChangeFeed::CheckOptions() {
+  if (plugin_->skips_replicated() && !IsKnownToHaveFormat(env_.settings, ClusterFormat::kEighth)) {
+    co_return NeedsFinalizedCluster("origin \"none\"");
+  }
   const std::vector<std::string> names = plugin_->required_publications();
   if (names.empty()) co_return SqlStatus();
   const std::unique_ptr<kv::Txn> txn =
@@ -102,7 +106,7 @@ Task<SqlResult<DecodingCatalog>> ChangeFeed::LoadCatalog(kv::Timestamp at) {
   // A publication publishes nothing from before its creation, but it must not be gone.
   if (plugin_->Select(catalog.tables->snapshot(), options_.database).size() <
       plugin_->required_publications().size()) {
-    const SqlStatus exist = co_await CheckPublications();
+    const SqlStatus exist = co_await CheckOptions();
     CO_RETURN_IF_ERROR(exist);
   }
   co_return catalog;

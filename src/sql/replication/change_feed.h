@@ -49,8 +49,9 @@ class ChangeFeed {
   ChangeFeed(const ReplicationEnv& env, FeedOptions options, std::unique_ptr<OutputPlugin> plugin,
              FeedConsumer* consumer);
 
-  // 42704 if a publication that the plugin names does not exist now.
-  Task<SqlStatus> CheckPublications();
+  // 42704 if a publication that the plugin names does not exist now, and 0A000 if the cluster's
+  // format is too old for the plugin's options.
+  Task<SqlStatus> CheckOptions();
   // Closes the past of its tables (closing.h).
   Task<SqlStatus> CloseTables();
   // Moves resolved() towards `target`. REQUIRES: resolved() < target <= Db::Now, and not full().

@@ -330,7 +330,8 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const Replicat
   AppendLogEntry({.kind = LogEntry::Kind::kMessage,
                   .flags = transactional ? LogEntry::kTransactional : uint8_t{0},
                   .key = call->options[0],
-                  .value = call->options[1]},
+                  .value = call->options[1],
+                  .is_replicated = host_.log->is_replicated()},
                  &entry);
   CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(env_.db, database));
   kv::Timestamp position = env_.db->Now();
@@ -393,7 +394,7 @@ Task<SqlStatus> ReplicationSession::ReadChanges(const ReplicationCall* call, Slo
   if (call->lsn != 0) target = std::min(target, kv::Timestamp(call->lsn).Prev());
   ChangeCollector collector(env_.memory, host_.session, rows);
   ChangeFeed feed(env_, std::move(options), std::move(plugin), &collector);
-  SqlStatus status = co_await feed.CheckPublications();
+  SqlStatus status = co_await feed.CheckOptions();
   while (status.has_value() && feed.resolved() < target && !feed.full()) {
     status = co_await feed.Advance(target);
   }

@@ -22,7 +22,7 @@ Task<SqlStatus> StreamSender::Run(FeedOptions options, std::unique_ptr<OutputPlu
   confirmations_.NoteResolved(options.after.Next().raw());
   const bool skips = options.after.Next().raw() > slot_->slot().confirmed;
   ChangeFeed feed(env_, std::move(options), std::move(plugin), this);
-  SqlStatus status = co_await feed.CheckPublications();
+  SqlStatus status = co_await feed.CheckOptions();
   if (status.has_value() && skips) status = co_await feed.CloseTables();
   CO_RETURN_IF_ERROR(status);
   client_->BeginStream();

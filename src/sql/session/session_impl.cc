@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/changes/replication_protocol.h"
+#include "sql/services/cluster_format.h"
 #include "sql/session/bind_parameters.h"
 #include "sql/session/replication_commands.h"
 #include "sql/session/state/active_statement.h"
@@ -68,6 +69,11 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       driver_(&state_, &runner_, &committer_, &monitor_),
       point_reads_(&state_, &planner_, &statements_, &portals_, &driver_, &monitor_) {
   state_.Attach(&host_, &routines_);
+  if (state_.options().subscription != SubscriptionWork::kNone) {
+    state_.txn().writers().log().MarkReplicatedIf([services] {
+      return IsKnownToHaveFormat(services->cluster_settings, ClusterFormat::kEighth);
+    });
+  }
 }
 
 SessionParts SessionImpl::Parts() {

@@ -5,9 +5,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "kv/api/txn.h"
 #include "sql/catalog/descriptor.h"
@@ -23,6 +25,10 @@ class OperationLog {
   void Append(kv::Txn* txn, DescriptorId database, std::string_view entries);
   // The transaction may have written to the catalog.
   void NoteSchemaChange() { schema_changed_ = true; }
+  // For a subscription's session, which may outlast the upgrade that allows the mark.
+  void MarkReplicatedIf(std::function<bool()> may_mark) { may_mark_ = std::move(may_mark); }
+  // The value of LogEntry::is_replicated for the session's changes.
+  bool is_replicated() const { return may_mark_ != nullptr && may_mark_(); }
 
  private:
   // A rollback to a savepoint may have removed the chunks that it names.
@@ -43,6 +49,7 @@ class OperationLog {
   kv::Key PutChunks(kv::Txn* txn, std::string_view entries);
 
   Position at_;
+  std::function<bool()> may_mark_;
   uint64_t chunks_ = 0;
   bool schema_changed_ = false;
 };

@@ -11,12 +11,14 @@ void RowLog::Add(const TableDescriptor& table, const Row* old_row, const Row* ne
                  UpdatePart part) {
   constexpr size_t kCollectedBytesMax = 256 << 10;
   if (!table.streamed) return;
+  CHECK(context_.writers != nullptr) << "only a session can write to a streamed table";
   using Kind = LogEntry::Kind;
   LogEntry entry{.kind = old_row == nullptr   ? Kind::kInsert
                          : new_row == nullptr ? Kind::kDelete
                                               : Kind::kUpdate,
                  .flags = static_cast<uint8_t>(part),
-                 .tables = {table.id}};
+                 .tables = {table.id},
+                 .is_replicated = context_.writers->log().is_replicated()};
   if (new_row != nullptr) {
     entry.key = PrimaryKeyOf(table, *new_row);
     entry.value = PrimaryValueOf(table, *new_row);
@@ -33,7 +35,6 @@ void RowLog::Add(const TableDescriptor& table, const Row* old_row, const Row* ne
 
 void RowLog::Flush() {
   if (entries_.empty()) return;
-  CHECK(context_.writers != nullptr) << "only a session can write to a streamed table";
   context_.writers->log().Append(context_.txn, database_, std::exchange(entries_, {}));
 }
 

@@ -57,7 +57,7 @@ class FakeCluster {
       answer.upto = now;
       answer.settled = open_from.value_or(now);
     }
-    answer.page.cleared = cleared;
+    if (query.span.Contains(cleared_key)) answer.page.cleared = cleared;
     int keys = 0;
     for (auto it = versions_.lower_bound(query.span.start);
          it != versions_.lower_bound(query.span.end); ++it) {
@@ -91,6 +91,7 @@ class FakeCluster {
   kv::Timestamp now;
   kv::Timestamp collected;
   kv::Timestamp cleared;
+  kv::Key cleared_key = Row(20001, 0);
   std::optional<kv::Timestamp> open_from;  // what the oldest open transaction reads
   int fails_after = -1;
   int completed = 0;  // backups that it was told of
@@ -385,6 +386,15 @@ TEST_F(BackupTest, SaysWhichTimesAClearedTableTakesAway) {
   EXPECT_TRUE(Restore(50).ok());
   EXPECT_TRUE(absl::IsOutOfRange(Restore(60).status()));
   EXPECT_TRUE(Restore(70).ok());
+}
+
+TEST_F(BackupTest, LosesNoTimeIfAnotherIndexOfADroppedTableWasCleared) {
+  ASSERT_TRUE(Take(50, false).ok());
+  cluster_.Put(kv::keys::DroppedSpan(kv::keys::IndexPrefix(20001, 1)), 70, "end");
+  cluster_.cleared = At(90);
+  cluster_.cleared_key = kv::keys::IndexPrefix(20001, 2);
+  ASSERT_TRUE(Take(100, true).ok());
+  EXPECT_TRUE(Restore(60).ok());
 }
 
 TEST_F(BackupTest, NoticesAClearedTableThatItsRangeHasForgotten) {

@@ -12,6 +12,7 @@
 #include "absl/time/clock.h"
 #include "backup/data_file.h"
 #include "base/checksum.h"
+#include "base/encoding.h"
 #include "base/rng.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
@@ -192,9 +193,10 @@ class Exporter {
         ASSIGN_OR_RETURN(const auto left, Writes({record, record + '\0'}, kv::Timestamp()));
         if (left.empty()) exact_from = std::max(exact_from, dropped);
       }
-      // The dropped span lies within its table, and any of its ranges may have been cleared.
+      // A record stands for one index or sequence value. Others of the same table may have been
+      // cleared without loss: those of a rollback, or of a drop that an earlier backup holds.
       const kv::Key start = record.substr(records.start.size());
-      const kv::Key end = start.substr(0, kv::keys::TableSpan(0).start.size()) + '\xff';
+      const kv::Key end = PrefixEnd(start);
       for (std::optional<kv::Key> next = start; next.has_value() && exact_from < dropped;) {
         ASSIGN_OR_RETURN(kv::ExportPage page, Ask({*next, end}, manifest_.after));
         if (!page.cleared.empty()) exact_from = dropped;

@@ -151,7 +151,7 @@ void Server::Impl::AddSessionMetrics() {
                               total(&SessionTotals::unretried_failures));
   metrics_.AddCallback(
       "steno_backup_last_success_timestamp_seconds",
-      "When a backup of the cluster was last completed; 0: never.", [this]() -> double {
+      "The time that the newest finished backup holds; 0: none.", [this]() -> double {
         absl::MutexLock lock(&mu_);
         return node_ == nullptr ? 0 : static_cast<double>(node_->backups().last_s());
       });

@@ -389,8 +389,11 @@ class BackupTest(unittest.TestCase):
         went_on = steno(self.cluster.nodes[1], "backup", f"--to={self.place}")
         self.assertIn("going on with the backup as of", went_on.stderr)
         whole = subprocess.run(verify, capture_output=True, text=True)
-        self.assertEqual("1 backups are whole\n", whole.stdout)
-        self.assertEqual(TOTAL, self.restore().sql("TABLE wealth"))
+        self.assertEqual("2 backups are whole\n", whole.stdout)
+        resumed = went_on.stdout.split("  ")[0]
+        self.assertEqual(TOTAL, self.restore(f"--at={resumed}").sql("TABLE wealth"))
+        newest = steno(self.cluster.nodes[0], "restore", f"--from={self.place}", "--table=account", "--as=a")
+        self.assertIn("with 0 rows", newest.stdout)
 
 
 if __name__ == "__main__":

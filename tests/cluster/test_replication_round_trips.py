@@ -223,7 +223,6 @@ class RoundTrip(contextlib.ExitStack):
             run = self.interrupted(self.cluster, *backup, *flags,
                                    between=lambda: self.database.write(self.node.sql_port, 2))
             assert run.returncode == 0, run.stdout
-        # A backup that was continued holds the time at which it began.
         self.database.write(self.node.sql_port, 5)
         assert self.steno(*backup, "--incremental").returncode == 0
         expected = self.dump(self.node)

@@ -61,6 +61,7 @@ class Taker {
     (void)source_(rpc::ExportQuery{.span = {kv::keys::kGlobalMax, kv::keys::kGlobalMax},
                                    .after = manifest_.after,
                                    .upto = manifest_.upto});
+    if (manifest_.upto == resumed_) events_.on_resume();
     return manifest_;
   }
 
@@ -139,6 +140,7 @@ class Taker {
         Warn(Discard(other));
       } else if (other.after == manifest_.after) {
         manifest_ = other;
+        resumed_ = other.upto;
         events_.on_remark("going on with the backup as of " + FormatTime(other.upto));
       }
     }
@@ -244,7 +246,8 @@ class Taker {
   const TakeEvents& events_;
   bool warned_ = false;
   Manifest manifest_;
-  std::string full_;  // the name of the full backup that an incremental one depends on
+  kv::Timestamp resumed_;  // the time of the unfinished backup that it goes on with
+  std::string full_;       // the name of the full backup that an incremental one depends on
 };
 
 }  // namespace

@@ -43,6 +43,8 @@ struct TakeEvents {
   std::function<void(const std::string& text)> on_remark = [](const std::string&) {};
   // The backup that an incremental one builds on.
   std::function<void(const Manifest& base)> on_base = [](const Manifest&) {};
+  // The run has finished the backup of an earlier one, so its result is older than the run.
+  std::function<void()> on_resume = [] {};
 };
 
 absl::StatusOr<Manifest> TakeBackup(Place* place, const Source& source, const TakeOptions& options,

@@ -98,6 +98,28 @@ std::string Describe(const backup::Manifest& manifest,
          backup::FormatTime(backup::RestorableSince(finished, manifest));
 }
 
+// A resumed backup holds the time of its first run, so an incremental one follows it.
+absl::StatusOr<backup::Manifest> BackUpToPresent(backup::Place* place, rpc::AdminClient* client,
+                                                 backup::TakeOptions options) {
+  for (;; options.incremental = true) {
+    std::optional<shell::CopyProgress> progress(std::in_place, 0);
+    std::vector<backup::Manifest> base;
+    bool resumed = false;
+    auto manifest = backup::TakeBackup(
+        place, [&](const rpc::ExportQuery& query) { return client->Export(query); }, options,
+        {.on_bytes = [&](int64_t bytes) { progress->Add(bytes); },
+         .on_remark =
+             [](const std::string& text) {
+               std::fputs(fmt::format("steno backup: {}\n", text).c_str(), stderr);
+             },
+         .on_base = [&](const backup::Manifest& one) { base = {one}; },
+         .on_resume = [&] { resumed = true; }});
+    progress.reset();  // clears its line
+    if (manifest.ok()) std::puts(Describe(*manifest, base).c_str());
+    if (!manifest.ok() || !resumed) return manifest;
+  }
+}
+
 int Take(const BackupFlags& flags) {
   constexpr char kCommand[] = "backup";
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
@@ -108,23 +130,12 @@ int Take(const BackupFlags& flags) {
   }
   const auto place = OpenBackups(flags, /*create=*/true);
   if (!place.ok()) return Fail(kCommand, place.status());
-  std::optional<shell::CopyProgress> progress(std::in_place, 0);
-  std::vector<backup::Manifest> base;
-  const auto manifest = backup::TakeBackup(
-      place->get(), [&](const rpc::ExportQuery& query) { return client.Export(query); },
-      {.cluster = report->cluster_id,
-       .program = kVersionNumber,
-       .incremental = flags.incremental,
-       .workers = flags.workers},
-      {.on_bytes = [&](int64_t bytes) { progress->Add(bytes); },
-       .on_remark =
-           [](const std::string& text) {
-             std::fputs(fmt::format("steno backup: {}\n", text).c_str(), stderr);
-           },
-       .on_base = [&](const backup::Manifest& one) { base = {one}; }});
-  progress.reset();  // clears its line
+  const auto manifest = BackUpToPresent(place->get(), &client,
+                                        {.cluster = report->cluster_id,
+                                         .program = kVersionNumber,
+                                         .incremental = flags.incremental,
+                                         .workers = flags.workers});
   if (!manifest.ok()) return Fail(kCommand, manifest.status());
-  std::puts(Describe(*manifest, base).c_str());
   const int64_t now_ms = manifest->upto.wall_us() / 1000;
   if (flags.keep_ms < 0 || flags.keep_ms >= now_ms) return 0;
   const auto removed = backup::RemoveOldBackups(

@@ -75,9 +75,21 @@ uint64_t TableOf(kv::KeyView key) {
   return DecodeUint64(&key, &table) ? table : 0;
 }
 
-// When a backup was completed last, in seconds since 1970, as text.
+// The time that the newest finished backup holds, in seconds since 1970, as text.
 kv::Key LastBackupKey() {
   return kv::keys::Setting("last_backup");
+}
+
+// Returns the new value of LastBackupKey(). A slow backup may finish after one of a later time.
+Task<kv::KvResult<int64_t>> RaiseLastBackup(kv::Timestamp upto, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const kv::GetResult read, co_await txn->Get(sql::BackedUpToKey(), {}));
+  int64_t last_us = 0;
+  if (!absl::SimpleAtoi(read.value.value_or(""), &last_us) || last_us < upto.wall_us()) {
+    last_us = upto.wall_us();
+  }
+  txn->Put(LastBackupKey(), std::to_string(last_us / kUsPerS));
+  txn->Put(sql::BackedUpToKey(), std::to_string(last_us));
+  co_return last_us / kUsPerS;
 }
 
 // Catalog, settings, and what is to be cleared. Not what is about the nodes of a cluster, and those
@@ -246,7 +258,7 @@ Task<void> BackupService::Expire() {
 Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery query) {
   rpc::ExportAnswer answer{.upto = query.upto, .settled = {}, .page = {}};
   if (query.span.start == kv::keys::kGlobalMax) {
-    co_await NoteLast(clock_->WallUs() / kUsPerS, query.upto);
+    co_await NoteLast(query.upto);
     co_await Release(query.upto);
     co_return answer;
   }
@@ -281,13 +293,13 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   co_return answer;
 }
 
-Task<void> BackupService::NoteLast(int64_t now_s, kv::Timestamp upto) {
-  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup"});
-  txn->Put(LastBackupKey(), std::to_string(now_s));
-  txn->Put(sql::BackedUpToKey(), std::to_string(upto.wall_us()));
+Task<void> BackupService::NoteLast(kv::Timestamp upto) {
+  std::function<Task<kv::KvResult<int64_t>>(kv::Txn*)> raise =
+      std::bind_front(RaiseLastBackup, upto);
+  const kv::TxnOptions options{.label = "backup"};
   // Where it fails the next backup notes it.
-  const auto committed = co_await txn->Commit();
-  if (committed.has_value()) last_s_.store(now_s, std::memory_order_relaxed);
+  const auto last_s = co_await kv::RunInTxn<int64_t>(db_, options, {}, std::move(raise));
+  if (last_s.has_value()) last_s_.store(*last_s, std::memory_order_relaxed);
 }
 
 Task<void> BackupService::Hold(kv::Timestamp upto) {

@@ -112,7 +112,7 @@ class BackupService {
   Task<void> Hold(kv::Timestamp upto) ABSL_LOCKS_EXCLUDED(mu_);
   Task<void> Release(kv::Timestamp upto) ABSL_LOCKS_EXCLUDED(mu_);
   Task<void> LookForLast();
-  Task<void> NoteLast(int64_t now_s, kv::Timestamp upto);
+  Task<void> NoteLast(kv::Timestamp upto);
   // Ends what nobody uses any more. Runs as long as there is anything.
   Task<void> Expire();
 

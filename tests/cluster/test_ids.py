@@ -107,10 +107,14 @@ class RestoreTest(unittest.TestCase):
                 "GRANT CREATE ON DATABASE defaultdb TO grafana; ALTER ROLE grafana SET work_mem = '7MB';"
                 "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO grafana;"
                 "ALTER ROLE root PASSWORD 'kept' VALID UNTIL 'infinity'")
+        new.sql("ALTER DATABASE defaultdb SET TimeZone = 'Asia/Tokyo'")
+        new.sql("ALTER SYSTEM SET default_transaction_isolation = 'read committed'")
         sessions = [self.enterContext(c.Client(Login(node, "dashboards"))) for _ in range(3)]
         for session in sessions:
             self.assertEqual("t", session.run("SELECT lo_create(0) <> 0"))
         self.assertIn(": app, dashboards, grafana, monitor, x\n", self.restore(node))
+        c.wait_until(lambda: new.sql("SHOW transaction_isolation") == "serializable", TIMEOUT_S,
+                     "the isolation level of the backup")
         for session, sql in zip(sessions, ["DROP TABLE pay", "TABLE pay", "SELECT 1"]):
             self.assertIn("28000", session.run(sql))
         for sql in ["SELECT oid, rolname FROM pg_roles ORDER BY 1", "SELECT count(*) FROM pg_auth_members",

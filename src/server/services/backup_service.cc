@@ -16,6 +16,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"
 #include "kv/txn/bulk/backup_fence.h"
+#include "kv/txn/settings_watch.h"
 #include "server/cluster/history_epoch.h"
 #include "server/cluster/pending_recovery.h"
 #include "server/services/backup_holds.h"
@@ -486,10 +487,19 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   CO_RETURN_IF_ERROR(co_await CompleteOlderCatalog(db_, txn));
   const auto keeps_names = co_await KeepNameFormats(txn, &restoring->names);
   if (!keeps_names.has_value()) co_return ToStatus(keeps_names.error());
+  const auto reset = co_await ResetOwnSettings(txn);
+  if (!reset.has_value()) co_return ToStatus(reset.error());
+  const bool has_settings = WritesSettings(*txn);
   const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
   if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return ToStatus(committed.error());
+  // A session keeps the defaults that its node knew when it connected.
+  if (has_settings) co_await Sleep(2 * txn::kSettingsWatchNs);
+  if (remarks != nullptr && !reset->empty()) {
+    remarks->push_back("these settings now have their defaults, as in the backup: " +
+                       absl::StrJoin(*reset, ", "));
+  }
   if (remarks != nullptr && !*keeps_names) {
     remarks->emplace_back(
         "this cluster is not finalized, so objects from before release 0.4 hide the built-in ones "

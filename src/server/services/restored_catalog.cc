@@ -12,6 +12,7 @@
 #include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "kv/api/load_keys.h"
 #include "kv/api/placement_records.h"
@@ -55,7 +56,7 @@ Task<sql::SqlStatus> DeleteOwnInitialSettings(kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(sql::InitialSettings settings,
                       co_await sql::LoadInitialSettings(txn, /*to_change=*/true));
   const size_t deleted = std::erase_if(settings.all, [](const auto& entry) {
-    return std::max(entry.first.role, entry.first.database) >= sql::kFirstUserId;
+    return entry.first.role != sql::kRootRoleId || entry.first.database >= sql::kFirstUserId;
   });
   if (deleted > 0) sql::PutInitialSettings(txn, settings);
   co_return sql::SqlStatus();
@@ -189,6 +190,26 @@ Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn) {
     }
   }
   co_return co_await DeleteOwnInitialSettings(txn);
+}
+
+Task<sql::SqlResult<std::vector<std::string>>> ResetOwnSettings(kv::Txn* txn) {
+  std::vector<std::string> names;
+  for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
+    const kv::Key key = kv::keys::Setting(setting->name);
+    if (setting == &kv::kFormat || IsFromBackup(*txn, key)) continue;
+    const auto own = co_await txn->Get(key, {});
+    if (!own.has_value()) co_return sql::FromKvError(own.error());
+    if (!own->value.has_value() || *own->value == std::to_string(setting->default_value)) continue;
+    txn->Delete(key);
+    names.emplace_back(setting->name);
+  }
+  co_return names;
+}
+
+bool WritesSettings(const kv::Txn& txn) {
+  return std::ranges::any_of(kv::kClusterSettings, [&txn](const kv::ClusterSetting* setting) {
+    return setting != &kv::kFormat && IsFromBackup(txn, kv::keys::Setting(setting->name));
+  });
 }
 
 Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn) {

@@ -17,6 +17,12 @@ namespace steno::server {
 // its password and settings if the backup has none.
 Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn);
 
+// Gives the cluster settings that `txn` has not written their defaults, as in the backup. Returns
+// the names of those that had other values.
+Task<sql::SqlResult<std::vector<std::string>>> ResetOwnSettings(kv::Txn* txn);
+// Whether `txn` writes a cluster setting other than the format.
+bool WritesSettings(const kv::Txn& txn);
+
 // Returns the names of the roles that users have created, in order.
 Task<sql::SqlResult<std::vector<std::string>>> ReadCreatedRoles(kv::Txn* txn);
 

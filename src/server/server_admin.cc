@@ -89,8 +89,8 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
   handlers.export_page = [this](rpc::ExportQuery query, auto done) {
     HandleExport(std::move(query), std::move(done));
   };
-  handlers.restore = [this](std::string versions, bool last, auto done) {
-    HandleRestore(std::move(versions), last, std::move(done));
+  handlers.restore = [this](std::string versions, bool last, uint64_t client, auto done) {
+    HandleRestore(std::move(versions), last, client, std::move(done));
   };
   return handlers;
 }
@@ -108,10 +108,10 @@ Task<void> NameKeys(const storage::Reader* store, std::vector<kv::Key> keys,
   co_return;
 }
 
-Task<void> RestoreVersions(BackupService* backups, std::string versions, bool last,
+Task<void> RestoreVersions(BackupService* backups, std::string versions, bool last, uint64_t client,
                            std::shared_ptr<std::vector<std::string>> remarks,
                            std::function<void(absl::Status)> done) {
-  done(co_await backups->Restore(std::move(versions), last, remarks.get()));
+  done(co_await backups->Restore(std::move(versions), last, client, remarks.get()));
 }
 
 }  // namespace
@@ -124,7 +124,7 @@ void Server::Impl::HandleExport(rpc::ExportQuery query,
   tasks_.Spawn(executor_.get(), ExportPage(&node_->backups(), std::move(query), std::move(done)));
 }
 
-void Server::Impl::HandleRestore(std::string versions, bool last,
+void Server::Impl::HandleRestore(std::string versions, bool last, uint64_t client,
                                  rpc::AdminHandlers::Done<std::vector<std::string>> done) {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
@@ -134,7 +134,7 @@ void Server::Impl::HandleRestore(std::string versions, bool last,
         status.ok() ? done(*remarks) : done(status);
       });
   tasks_.Spawn(executor_.get(), RestoreVersions(&node_->backups(), std::move(versions), last,
-                                                std::move(remarks), std::move(answer)));
+                                                client, std::move(remarks), std::move(answer)));
 }
 
 void Server::Impl::HandleNameKeys(std::vector<kv::Key> keys,

@@ -109,7 +109,7 @@ class Server::Impl {
   void HandleRecover(rpc::RecoverStep step, std::function<void(absl::Status)> done);
   void HandleExport(rpc::ExportQuery query, rpc::AdminHandlers::Done<rpc::ExportAnswer> done)
       ABSL_LOCKS_EXCLUDED(mu_);
-  void HandleRestore(std::string versions, bool last,
+  void HandleRestore(std::string versions, bool last, uint64_t client,
                      rpc::AdminHandlers::Done<std::vector<std::string>> done)
       ABSL_LOCKS_EXCLUDED(mu_);
   void HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done);

@@ -1,6 +1,8 @@
 """A restore and a recovery keep ids unique, roles apart and the cluster format as it is."""
 
 import contextlib
+import os
+import shutil
 import socket
 import subprocess
 import tarfile
@@ -163,6 +165,32 @@ class RestoreTest(unittest.TestCase):
         remarks = self.restore(self.old.nodes[0], "--table=upload", "--as=upload_again")
         self.assertIn("a foreign key of the table page", remarks)
         self.assertIn("large objects that the column content", remarks)
+
+    def test_an_overtaken_restore_fails_and_leaves_nothing(self):
+        self.old.sql("CREATE TABLE t AS SELECT g, repeat('x', 100000) FROM generate_series(1, 250) g")
+        self.back_up()
+        broken = shutil.copytree(self.place, self.old.directory / "broken")
+        min(broken.glob("*/data-*")).write_bytes(b"")
+        # A restore from here waits in the middle of the rows.
+        slow = shutil.copytree(self.place, self.old.directory / "slow")
+        last = max(slow.glob("*/data-*"))
+        content = last.read_bytes()
+        last.unlink()
+        os.mkfifo(last)
+        new = self.start(2)
+        node = new.nodes[0]
+        command = [c.binary(), "restore", "--insecure", f"--host={node.rpc}", f"--from={slow}"]
+        for other in new.nodes:
+            with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as first:
+                with open(last, "wb") as pipe:
+                    steno(node, "backup", f"--to={new.directory / 'backups'}")
+                    steno(other, "restore", f"--from={broken}")
+                    pipe.write(content)
+                self.assertIn("another restore", first.communicate()[1])
+        self.old.sql("DELETE FROM t WHERE g > 1")
+        self.back_up()
+        self.restore(node)
+        self.assertEqual("1", new.sql("SELECT count(*) FROM t"))
 
     def test_template1_is_not_in_the_way(self):
         with c.Client(Login(self.old.nodes[0], database="template1")) as template:

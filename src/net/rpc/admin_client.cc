@@ -1,5 +1,6 @@
 #include <grpcpp/create_channel.h>
 
+#include "base/rng.h"
 #include "net/rpc/convert.h"
 #include "net/rpc/rpc.h"
 #include "net/rpc/security.h"
@@ -32,6 +33,7 @@ absl::Status Explain(const grpc::Status& status) {
 struct AdminClient::Rep {
   std::unique_ptr<v1::Admin::Stub> stub;
   int64_t timeout_ms;
+  uint64_t id = Rng::FromEntropy().Next();
 
   void SetDeadline(grpc::ClientContext* context) const {
     // gRPC takes deadlines of the system's clock only; nothing but this call depends on it.
@@ -165,6 +167,7 @@ absl::Status AdminClient::Restore(std::string versions, bool last,
   v1::RestoreRequest request;
   request.set_versions(std::move(versions));
   request.set_last(last);
+  request.set_client(rep_->id);
   v1::RestoreResponse response;
   const grpc::Status status = rep_->stub->Restore(&context, request, &response);
   if (remarks != nullptr) {

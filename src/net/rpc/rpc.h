@@ -179,7 +179,9 @@ struct AdminHandlers {
   std::function<void(std::vector<kv::Key>, Done<std::vector<std::string>>)> name_keys;
   std::function<void(ExportQuery, Done<ExportAnswer>)> export_page;
   // `last`: the versions are those of the catalog and the settings. Answers with remarks.
-  std::function<void(std::string versions, bool last, Done<std::vector<std::string>>)> restore;
+  std::function<void(std::string versions, bool last, uint64_t client,
+                     Done<std::vector<std::string>>)>
+      restore;
 };
 
 // Thread-safe. Frames flow once SetIdentity and SetHandler were called.

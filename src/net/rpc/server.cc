@@ -263,7 +263,7 @@ class AdminService : public v1::Admin::CallbackService {
                                     v1::RestoreResponse* response) override {
     if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-    handlers_.restore(request->versions(), request->last(),
+    handlers_.restore(request->versions(), request->last(), request->client(),
                       [=](absl::StatusOr<std::vector<std::string>> remarks) {
                         if (remarks.ok()) {
                           for (const std::string& remark : *remarks) response->add_remarks(remark);

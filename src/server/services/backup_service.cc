@@ -21,6 +21,7 @@
 #include "server/cluster/pending_recovery.h"
 #include "server/services/backup_holds.h"
 #include "server/services/backup_lags.h"
+#include "server/services/restore_attempts.h"
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
@@ -145,7 +146,7 @@ Task<absl::Status> ClearRows(kv::Txn* txn) {
   for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {
     const auto page = co_await txn->Scan(span, {.max_rows = 1});
     if (!page.has_value()) co_return ToStatus(page.error());
-    if (page->rows.rows.empty()) continue;
+    if (page->rows.rows.empty() && !page->resume.has_value()) continue;
     const auto cleared = co_await txn->ClearSpan(span);
     if (!cleared.has_value()) co_return ToStatus(cleared.error());
   }
@@ -342,12 +343,26 @@ Task<void> BackupService::LookForLast() {
   }
 }
 
-Task<absl::Status> BackupService::Restore(std::string versions, bool last,
+Task<absl::Status> BackupService::Restore(std::string versions, bool last, uint64_t client,
                                           std::vector<std::string>* remarks) {
-  if (versions.empty() && !last) co_return co_await BeginRestore();
+  // The last request of an interrupted command may still run, and would fail the next command.
+  constexpr int64_t kLookAgainNs = 10'000'000;
+  const uint64_t turn = restore_calls_++;
+  while (restore_calls_done_.load() != turn) co_await Sleep(kLookAgainNs);
+  absl::Status status = co_await RestoreInTurn(std::move(versions), last, client, remarks);
+  ++restore_calls_done_;
+  co_return status;
+}
+
+Task<absl::Status> BackupService::RestoreInTurn(std::string versions, bool last, uint64_t client,
+                                                std::vector<std::string>* remarks) {
+  if (versions.empty() && !last) co_return co_await BeginRestore(client);
   std::unique_ptr<Restoring> restoring;
   {
     absl::MutexLock lock(&mu_);
+    if (restoring_ != nullptr && restoring_->client != client) {
+      co_return absl::FailedPreconditionError(kRestoreOvertaken);
+    }
     restoring = std::move(restoring_);
   }
   if (restoring == nullptr) {
@@ -362,10 +377,17 @@ Task<absl::Status> BackupService::Restore(std::string versions, bool last,
   co_return absl::OkStatus();
 }
 
-Task<absl::Status> BackupService::BeginRestore() {
+Task<absl::Status> BackupService::BeginRestore(uint64_t client) {
   std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
-  CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
-  co_await txn->Rollback();
+  const auto attempt = co_await NextRestoreAttempt(txn.get());
+  if (!attempt.has_value()) co_return ToStatus(attempt.error());
+  absl::Status is_new = co_await CheckNew(txn.get());
+  if (!is_new.ok()) {
+    co_await txn->Rollback();
+    co_return is_new;
+  }
+  const auto begun = co_await txn->Commit();
+  if (!begun.has_value()) co_return ToStatus(begun.error());
   const sql::SqlStatus removed = co_await RemoveNotedLargeObjects(db_);
   if (!removed.has_value()) co_return ToStatus(removed.error());
   txn = db_->Begin({.label = "restore"});
@@ -374,7 +396,11 @@ Task<absl::Status> BackupService::BeginRestore() {
   if (!large_objects.has_value()) co_return ToStatus(large_objects.error());
   CO_RETURN_IF_ERROR(co_await ClearRows(txn.get()));
   co_await txn->Rollback();
+  const auto confirmed = co_await ConfirmRestoreAttempt(db_, *attempt);
+  if (!confirmed.has_value()) co_return ToStatus(confirmed.error());
   auto restoring = std::make_unique<Restoring>();
+  restoring->client = client;
+  restoring->attempt = *attempt;
   restoring->own_large_objects = *std::move(large_objects);
   restoring->txn = db_->Begin({.label = "restore"});
   restoring->used_ns = clock_->MonotonicNs();
@@ -414,6 +440,8 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
       co_await AdmitLargeObjects(db_, &large_objects, &restoring->own_large_objects));
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
   CO_RETURN_IF_ERROR(co_await CheckNew(txn.get()));
+  const auto lasts = co_await CheckRestoreAttempt(txn.get(), restoring->attempt);
+  if (!lasts.has_value()) co_return ToStatus(lasts.error());
   std::optional<kv::Key> duplicate;
   kv::SortedRows sorted = rows.Sort(&duplicate);
   if (duplicate.has_value()) co_return absl::InvalidArgumentError("a key comes twice");
@@ -421,6 +449,7 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   // The end of them is on its way until a write of nothing has its answer.
   if (written.has_value()) written = co_await txn->BulkWrite({}, /*must_be_absent=*/false);
   co_await txn->Rollback();
+  if (written.has_value()) written = co_await ConfirmRestoreAttempt(db_, restoring->attempt);
   co_return written.has_value() ? absl::OkStatus() : ToStatus(written.error());
 }
 
@@ -490,7 +519,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   const auto reset = co_await ResetOwnSettings(txn);
   if (!reset.has_value()) co_return ToStatus(reset.error());
   const bool has_settings = WritesSettings(*txn);
-  const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
+  auto claimed = co_await FinishRestoreAttempt(txn, restoring->attempt);
+  if (claimed.has_value()) claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
   if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return ToStatus(committed.error());

@@ -70,9 +70,9 @@ class BackupService {
   // with all its files where they belong.
   Task<absl::StatusOr<rpc::ExportAnswer>> Export(rpc::ExportQuery query);
   // First no versions, then all in any order; with `last` they take effect. FailedPrecondition: the
-  // cluster is not new, or the restore was cut off. `remarks`, unless null, receives what the user
-  // should know.
-  Task<absl::Status> Restore(std::string versions, bool last,
+  // cluster is not new, or the restore was cut off or overtaken by that of another `client`.
+  // `remarks`, unless null, receives what the user should know.
+  Task<absl::Status> Restore(std::string versions, bool last, uint64_t client = 0,
                              std::vector<std::string>* remarks = nullptr) ABSL_LOCKS_EXCLUDED(mu_);
 
   // Begins to look, from time to time, when a backup was taken last, through whichever node.
@@ -89,12 +89,16 @@ class BackupService {
   // A restore under way.
   struct Restoring {
     std::unique_ptr<kv::Txn> txn;  // writes what is seen at once
+    uint64_t client = 0;
+    int64_t attempt = 0;  // see restore_attempts.h
     BackupIds ids;
     sql::NameFormats names;
     std::set<kv::Key> own_large_objects;
     int64_t used_ns = 0;
   };
-  Task<absl::Status> BeginRestore() ABSL_LOCKS_EXCLUDED(mu_);
+  Task<absl::Status> RestoreInTurn(std::string versions, bool last, uint64_t client,
+                                   std::vector<std::string>* remarks) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<absl::Status> BeginRestore(uint64_t client) ABSL_LOCKS_EXCLUDED(mu_);
   Task<absl::Status> TakeVersions(std::string versions, Restoring* restoring);
   Task<absl::Status> FinishRestore(Restoring* restoring, std::vector<std::string>* remarks);
   // Raises the cluster's format to the backup's, if every node can read that. Never lowers it.
@@ -130,6 +134,8 @@ class BackupService {
   std::atomic<int64_t> last_s_ = 0;
   std::map<kv::Timestamp, int64_t> held_ns_ ABSL_GUARDED_BY(mu_);  // when each hold was renewed
   std::atomic<uint64_t> ids_free_upto_ = 0;
+  std::atomic<uint64_t> restore_calls_ = 0;
+  std::atomic<uint64_t> restore_calls_done_ = 0;
   TaskScope tasks_;
 };
 

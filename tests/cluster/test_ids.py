@@ -191,6 +191,11 @@ class RestoreTest(unittest.TestCase):
         self.back_up()
         self.restore(node)
         self.assertEqual("1", new.sql("SELECT count(*) FROM t"))
+        # The new cluster's own backups have rows of the failed attempts.
+        self.place = new.directory / "backups"
+        steno(node, "backup", f"--to={self.place}", "--incremental")
+        self.restore(node, "--table=t", "--as=again")
+        self.assertEqual("1", new.sql("SELECT count(*) FROM again"))
 
     def test_template1_is_not_in_the_way(self):
         with c.Client(Login(self.old.nodes[0], database="template1")) as template:

@@ -20,6 +20,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/virtual/steno_tables.h"
+#include "sql/services/dropped_rows.h"
 
 namespace steno::backup {
 namespace {
@@ -592,6 +593,26 @@ TEST_F(BackupTest, HoldsKeysAndLogs) {
 TEST_F(BackupTest, KeepsClustersApart) {
   ASSERT_TRUE(Take(50, false).ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(Take(60, false, "another").status()));
+}
+
+TEST_F(BackupTest, DoesNotChainTheBackupsOfTwoClusters) {
+  std::vector<Manifest> finished = {*Take(50, false), *Take(60, true)};
+  finished[0].cluster = "another";
+  EXPECT_FALSE(FindChain(finished, At(60)).ok());
+  EXPECT_FALSE(CheckChains(finished, [](const Manifest&) { return absl::OkStatus(); })[1].ok());
+}
+
+TEST_F(BackupTest, IsFullAfterTheClusterWasResetToAnOlderCopy) {
+  cluster_.Put(sql::BackupHoldKey(), 49, "0");
+  ASSERT_TRUE(Take(50, false).ok());
+  const FakeCluster copy = cluster_;
+  cluster_.Put(Row(20000, 30), 55, "not in the copy");
+  cluster_.Put(sql::BackupHoldKey(), 59, "0");
+  EXPECT_FALSE(Take(60, true)->full());
+  cluster_ = copy;
+  cluster_.Put(sql::BackupHoldKey(), 69, "0");
+  EXPECT_TRUE(Take(70, true)->full());
+  EXPECT_EQ(*Restore(70), cluster_.StateAt(70));
 }
 
 TEST_F(BackupTest, NamesTheDamagedFile) {

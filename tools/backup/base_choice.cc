@@ -5,6 +5,7 @@
 
 #include "backup/chain.h"
 #include "base/status_macros.h"
+#include "sql/services/dropped_rows.h"
 
 namespace steno::backup {
 namespace {
@@ -53,15 +54,31 @@ absl::StatusOr<std::string> FindFull(Place* place, const Manifest& manifest) {
   return chain->backups.front().Name();
 }
 
+absl::StatusOr<kv::Timestamp> FindLastHold(Place* place, const Manifest& manifest) {
+  // An older version is that of another backup, and its time may have been collected.
+  constexpr int64_t kAgeUsMax = 10'000'000;
+  const kv::Key key = sql::BackupHoldKey();
+  kv::Timestamp found;
+  const auto visit = [&](const kv::KeyVersion& version) {
+    if (version.key == key && version.ts.Plus(kAgeUsMax) > manifest.upto) found = version.ts;
+    return version.key < key ? absl::OkStatus() : absl::CancelledError();
+  };
+  absl::Status read =
+      ReadChain(place, {.backups = {manifest}, .at = manifest.upto}, visit, [](int64_t) {});
+  if (!read.ok() && !absl::IsCancelled(read)) return read;
+  return found;
+}
+
 }  // namespace
 
 absl::StatusOr<std::optional<Base>> ChooseBase(
     Place* place, std::span<const Manifest> newest,
     const std::function<void(const std::string&)>& on_remark) {
   for (auto it = newest.rbegin(); it != newest.rend() && !it->settled.empty(); ++it) {
-    const absl::Status data = CheckData(place, *it);
+    const absl::StatusOr<kv::Timestamp> hold = FindLastHold(place, *it);
+    const absl::Status data = hold.ok() ? CheckData(place, *it) : hold.status();
     const absl::StatusOr<std::string> full = data.ok() ? FindFull(place, *it) : data;
-    if (full.ok()) return Base{*it, *full};
+    if (full.ok()) return Base{*it, *full, *hold};
     if (!IsLost(full.status())) return full.status();
     on_remark("not building on " + it->Name() + ": " + std::string(full.status().message()));
     // A restore starts at the newest full backup, so an older chain would not be used.

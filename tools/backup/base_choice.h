@@ -19,6 +19,9 @@ namespace steno::backup {
 struct Base {
   Manifest manifest;
   std::string full;  // the name of its chain's full backup
+  // A version of sql::BackupHoldKey() that it holds, from just before its time; empty: none. A
+  // cluster that lacks this version has been reset to an older copy of its stores.
+  kv::Timestamp last_hold;
 };
 
 // `newest`: the last finished backups, oldest first. Returns nullopt if a full backup is needed.

@@ -76,6 +76,7 @@ struct Reach {
   kv::Timestamp start;    // the time of its full backup
   kv::Timestamp settled;  // it has all changes up to here
   kv::Timestamp upto;
+  std::string_view cluster;
 };
 
 // Returns the first backup that continues the chain and holds `wanted`, or else the one that leads
@@ -85,6 +86,7 @@ absl::StatusOr<const Manifest*> FindNext(const std::vector<Manifest>& finished, 
   const Manifest* furthest = nullptr;
   const Manifest* inexact = nullptr;
   for (const Manifest& other : finished) {
+    if (other.cluster != last.cluster) continue;
     // One that was taken during a full one builds on what was there before, and reaches beyond it.
     if (other.full() || other.after > last.settled || other.upto <= last.start) continue;
     if (other.upto <= last.upto && other.settled <= last.settled) continue;
@@ -109,7 +111,8 @@ absl::StatusOr<const Manifest*> FindNext(const std::vector<Manifest>& finished, 
 absl::StatusOr<Chain> ChainFrom(const std::vector<Manifest>& finished, const Manifest& full,
                                 kv::Timestamp wanted) {
   Chain chain{.backups = {full}, .at = wanted};
-  Reach reach{.start = full.upto, .settled = full.settled, .upto = full.upto};
+  Reach reach{
+      .start = full.upto, .settled = full.settled, .upto = full.upto, .cluster = full.cluster};
   // Times are named by microseconds, of which a backup may hold the beginning alone.
   while (reach.upto.wall_us() < wanted.wall_us()) {
     ASSIGN_OR_RETURN(const Manifest* const next, FindNext(finished, reach, wanted));
@@ -205,6 +208,7 @@ std::vector<absl::Status> CheckChains(
   struct Covered {
     kv::Timestamp listed;
     kv::Timestamp intact;
+    std::string_view cluster;
   };
   std::vector<Covered> chains;
   bool was_refused = false;  // a read, which says nothing about the file
@@ -212,13 +216,14 @@ std::vector<absl::Status> CheckChains(
     absl::Status status = check_files(manifest);
     was_refused |= !status.ok() && !absl::IsDataLoss(status) && !absl::IsNotFound(status);
     if (manifest.full()) {
-      chains.push_back({manifest.settled, status.ok() ? manifest.settled : kv::Timestamp()});
+      chains.push_back(
+          {manifest.settled, status.ok() ? manifest.settled : kv::Timestamp(), manifest.cluster});
       results.push_back(std::move(status));
       continue;
     }
     bool has_base = false;  // in the newest chain that it continues, which FindChain takes
     for (Covered& chain : chains) {
-      if (manifest.after > chain.listed) continue;
+      if (manifest.after > chain.listed || manifest.cluster != chain.cluster) continue;
       has_base = manifest.after <= chain.intact;
       chain.listed = std::max(chain.listed, manifest.settled);
       if (has_base && status.ok()) chain.intact = std::max(chain.intact, manifest.settled);

@@ -16,6 +16,8 @@
 #include "base/rng.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "kv/api/restore_key.h"
+#include "sql/services/dropped_rows.h"
 
 namespace steno::backup {
 namespace {
@@ -32,7 +34,8 @@ class Exporter {
         earlier_files_(manifest->files),
         files_written_(manifest->files.size()) {}
 
-  absl::Status Run() {
+  absl::Status Run(const Base& base) {
+    if (!manifest_.full()) RETURN_IF_ERROR(CheckContinues(base));
     const kv::Key first(1, kv::keys::kSystemPrefix);
     const kv::Key start = manifest_.resume.empty() ? first : manifest_.resume;
     // A run that has read everything may have been cut off before its manifest.
@@ -97,6 +100,21 @@ class Exporter {
       if (!page.resume.has_value()) return writes;
       span.start = *page.resume;
     }
+  }
+
+  // Rows of the base may have vanished without leaving a deletion, and would then be restored.
+  absl::Status CheckContinues(const Base& base) {
+    const kv::Key attempt = kv::RestoreAttemptKey();
+    ASSIGN_OR_RETURN(const auto restores, Writes({attempt, attempt + '\0'}, manifest_.after));
+    cut_off_ = !restores.empty() && restores.front().second > base.manifest.upto;
+    if (cut_off_) return absl::FailedPreconditionError("a restore has run since the last backup");
+    if (base.last_hold.empty()) return absl::OkStatus();
+    const kv::Key hold = sql::BackupHoldKey();
+    ASSIGN_OR_RETURN(const auto holds, Writes({hold, hold + '\0'}, base.last_hold.Prev()));
+    cut_off_ = holds.empty() || holds.back().second != base.last_hold;
+    if (cut_off_)
+      return absl::FailedPreconditionError("the cluster lacks writes that the last backup has");
+    return absl::OkStatus();
   }
 
   // The cluster's map of its ranges is only a hint, but any boundaries give a correct backup.
@@ -227,9 +245,10 @@ class Exporter {
 }  // namespace
 
 absl::Status ExportAll(Place* place, const Source& source, const TakeOptions& options,
-                       const TakeEvents& events, Manifest* manifest, bool* cut_off) {
+                       const TakeEvents& events, const Base& base, Manifest* manifest,
+                       bool* cut_off) {
   Exporter exporter(place, source, options, events, manifest);
-  absl::Status status = exporter.Run();
+  absl::Status status = exporter.Run(base);
   *cut_off = exporter.cut_off();
   return status;
 }

@@ -6,13 +6,16 @@
 #pragma once
 
 #include "absl/status/status.h"
+#include "backup/base_choice.h"
 #include "backup/take.h"
 
 namespace steno::backup {
 
 // Goes on from manifest->resume, and chooses the time if the manifest has none. Sets *cut_off if
 // the cluster can no longer export that time. A store that refuses is no such case.
+// `base` is what an incremental backup builds on.
 absl::Status ExportAll(Place* place, const Source& source, const TakeOptions& options,
-                       const TakeEvents& events, Manifest* manifest, bool* cut_off);
+                       const TakeEvents& events, const Base& base, Manifest* manifest,
+                       bool* cut_off);
 
 }  // namespace steno::backup

@@ -48,7 +48,8 @@ class Taker {
     RETURN_IF_ERROR(FindBeginning());
     for (int beginning = 1;; ++beginning) {
       bool cut_off = false;
-      absl::Status status = ExportAll(place_, source_, options_, events_, &manifest_, &cut_off);
+      absl::Status status =
+          ExportAll(place_, source_, options_, events_, base_, &manifest_, &cut_off);
       if (status.ok()) break;
       if (!cut_off || beginning == kBeginningsMax) return status;
       events_.on_remark(fmt::format("{}: beginning anew{}", std::string(status.message()),
@@ -95,7 +96,7 @@ class Taker {
       return absl::OkStatus();
     }
     manifest_.after = base->manifest.settled;
-    full_ = base->full;
+    base_ = *base;
     events_.on_base(base->manifest);
     return absl::OkStatus();
   }
@@ -154,7 +155,7 @@ class Taker {
     if (!names.contains(path)) {
       RETURN_IF_ERROR(CheckComplete(manifest_, names));
       manifest_.resume.clear();
-      if (!manifest_.full()) RETURN_IF_ERROR(place_->Write(Path(manifest_, kBase), full_));
+      if (!manifest_.full()) RETURN_IF_ERROR(place_->Write(Path(manifest_, kBase), base_.full));
       created = place_->Create(path, manifest_.Encode());
     }
     if (absl::IsAlreadyExists(created)) {
@@ -247,7 +248,7 @@ class Taker {
   bool warned_ = false;
   Manifest manifest_;
   kv::Timestamp resumed_;  // the time of the unfinished backup that it goes on with
-  std::string full_;       // the name of the full backup that an incremental one depends on
+  Base base_;              // of an incremental backup
 };
 
 }  // namespace

@@ -661,6 +661,19 @@ TEST_F(BackupTest, NoticesThatTheNewestManifestIsGone) {
   EXPECT_TRUE(damaged_.empty());
 }
 
+TEST_F(BackupTest, FollowsALinkToABackupAndNoticesABrokenOne) {
+  ASSERT_TRUE(Take(50, false).ok());
+  cluster_.Delete(Row(20000, 1), 55);
+  const fs::path link = directory_ / Take(60, true)->Name();
+  fs::create_directory(directory_ / "disk");
+  fs::rename(link, directory_ / "disk/moved");
+  fs::create_directory_symlink("disk/moved", link);
+  EXPECT_EQ(*Restore(std::nullopt), cluster_.StateAt(60));
+  fs::remove_all(directory_ / "disk");
+  EXPECT_EQ(*Restore(50), cluster_.StateAt(50));
+  EXPECT_EQ(damaged_.size(), 1);
+}
+
 TEST(Manifest, ReadsWhatItWrites) {
   const Manifest manifest{.cluster = "c",
                           .program = "1.2",

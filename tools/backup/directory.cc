@@ -1,6 +1,7 @@
 // Backups in a directory: files that are written beside their names first, and then renamed.
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fnmatch.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "backup/manifest.h"
 #include "backup/place.h"
 #include "backup/s3.h"
 #include "base/rng.h"
@@ -98,12 +100,20 @@ class Directory final : public Place {
     std::vector<std::string> names;
     std::error_code error;
     // At the root of a file system there is a lost+found, which only root reads.
-    constexpr auto kOptions = fs::directory_options::skip_permission_denied;
+    constexpr auto kOptions = fs::directory_options::skip_permission_denied |
+                              fs::directory_options::follow_directory_symlink;
     for (fs::recursive_directory_iterator it(root_, kOptions, error), end; !error && it != end;
          it.increment(error)) {
       const std::string name = it->path().lexically_relative(root_).string();
       const bool too_late = !before.empty() && name >= before;
-      if (too_late || it.depth() > 0 || (name < after && !after.starts_with(name))) {
+      const bool is_backup = fnmatch("[0-9]*T[0-9]*Z", name.c_str(), FNM_PATHNAME) == 0;
+      const bool is_link = it->is_symlink(error);
+      if (too_late || it.depth() > 0 || (name < after && !after.starts_with(name)) ||
+          (is_link && !is_backup)) {
+        it.disable_recursion_pending();
+      } else if (is_backup && access(it->path().c_str(), R_OK | X_OK) != 0) {
+        // Reading this name reports the error. Without it, a restore would take an older backup.
+        if (errno != ENOENT || is_link) names.push_back(name + "/" + kManifest);
         it.disable_recursion_pending();
       }
       if (too_late || name <= after || name.ends_with(kUnfinished)) continue;

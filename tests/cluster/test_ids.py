@@ -149,11 +149,20 @@ class RestoreTest(unittest.TestCase):
             "SELECT lomowner::regrole, encode(lo_get(oid), 'escape') FROM pg_largeobject_metadata "
             "ORDER BY oid"))
 
-    def test_a_database_without_connections_is_restored(self):
-        self.old.sql("CREATE DATABASE archive ALLOW_CONNECTIONS false")
+    def test_a_database_without_connections_is_restored_under_its_settings(self):
+        self.old.sql("CREATE DATABASE archive")
+        self.old.sql("ALTER DATABASE archive SET TimeZone = 'Asia/Tokyo';"
+                     "ALTER DATABASE archive SET app.shop = 'a=''b'")
+        with c.Client(Login(self.old.nodes[0], database="archive")) as archive:
+            archive.run("CREATE MATERIALIZED VIEW m AS "
+                        "SELECT to_timestamp(0)::time, current_setting('app.shop', true)")
+        self.old.sql("ALTER DATABASE archive ALLOW_CONNECTIONS false")
         self.back_up()
         self.restore(self.old.nodes[0], "--database=archive", "--as=again")
         self.assertEqual("f", self.old.sql("SELECT datallowconn FROM pg_database WHERE datname = 'again'"))
+        self.old.sql("ALTER DATABASE again ALLOW_CONNECTIONS true")
+        with c.Client(Login(self.old.nodes[0], database="again")) as again:
+            self.assertEqual("09:00:00|a='b", again.run("TABLE m"))
 
     def test_a_restored_table_may_lack_columns_and_names_what_it_lacks(self):
         self.old.sql("CREATE TABLE bare (); INSERT INTO bare DEFAULT VALUES; "

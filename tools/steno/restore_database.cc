@@ -42,6 +42,18 @@ constexpr char kSettingsOfDatabase[] = R"(
     UNION ALL SELECT 'the comment on the database is left out' FROM pg_database
      WHERE datname = current_database() AND shobj_description(oid, 'pg_database') IS NOT NULL)";
 
+// The database's settings that change the values of expressions, with those of applications.
+constexpr char kSettingsOfExpressions[] = R"(
+    SELECT name, format('SELECT pg_catalog.set_config(%L, %L, false);',
+                        name, substr(setting, length(name) + 2))
+      FROM (SELECT lower(split_part(setting, '=', 1)) AS name, setting, setdatabase
+              FROM pg_db_role_setting, unnest(setconfig) setting WHERE setrole = 0) s
+     WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+       AND (name IN ('timezone', 'datestyle', 'intervalstyle', 'extra_float_digits', 'bytea_output',
+                     'default_text_search_config', 'lc_monetary', 'lc_numeric', 'lc_time')
+            OR name LIKE '%.%' AND split_part(name, '.', 1) NOT IN ('steno', 'pgaudit'))
+     ORDER BY setdatabase)";
+
 // The copy's objects are new, however old those in the backup are.
 constexpr char kObjectsWithBuiltInNames[] = R"(
     SELECT DISTINCT format('roles other than its owner may get a built-in %s instead of %I.%I',
@@ -134,13 +146,13 @@ absl::Status CheckExit(std::string_view program, int status) {
           : fmt::format("the copy has failed with {}'s error above", program));
 }
 
-// Copies the script. `set_path`, unless empty, replaces its statement that clears search_path.
-bool CopyScript(std::FILE* dump, std::FILE* load, const std::string& set_path) {
+// Copies the script. `settings`, unless empty, replaces its statement that clears search_path.
+bool CopyScript(std::FILE* dump, std::FILE* load, const std::string& settings) {
   char buffer[1 << 16];
-  for (bool in_header = !set_path.empty(); in_header;) {
+  for (bool in_header = !settings.empty(); in_header;) {
     if (std::fgets(buffer, sizeof buffer, dump) == nullptr) break;
     in_header = std::string_view(buffer) != kClearSearchPath;
-    if (std::fputs(in_header ? buffer : set_path.c_str(), load) < 0) return false;
+    if (std::fputs(in_header ? buffer : settings.c_str(), load) < 0) return false;
   }
   while (const size_t size = std::fread(buffer, 1, sizeof buffer, dump)) {
     if (std::fwrite(buffer, 1, size, load) != size) return false;
@@ -149,7 +161,7 @@ bool CopyScript(std::FILE* dump, std::FILE* load, const std::string& set_path) {
 }
 
 absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int version,
-                      std::string_view sections, const std::string& set_path) {
+                      std::string_view sections, const std::string& settings) {
   // pg_dump refuses a server that reports a newer version than its own.
   const std::string reported = fmt::format("-c steno.postgres_version={}", version);
   // Through the environment, so that the shell does not interpret them.
@@ -161,7 +173,7 @@ absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int versio
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =
       popen(R"(psql -X -q -v ON_ERROR_STOP=1 -o /dev/null --dbname="$STENO_RESTORE_TO")", "w");
-  const bool copied = load != nullptr && CopyScript(dump, load, set_path);
+  const bool copied = load != nullptr && CopyScript(dump, load, settings);
   // psql first, because pg_dump fails too when nothing reads its output.
   absl::Status status =
       load == nullptr ? absl::InternalError("cannot run psql") : CheckExit("psql", pclose(load));
@@ -183,8 +195,30 @@ absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string&
                      cluster.Literal(name));
 }
 
+// Returns the statements that give a session of `to` the settings of `from` for expressions.
+absl::StatusOr<std::string> PlanSettings(migrate::Database& from, migrate::Database& to,
+                                         std::vector<std::string>* remarks) {
+  // Function bodies may name other objects without a schema. The script's own bare names are those
+  // of built-in objects.
+  ASSIGN_OR_RETURN(const std::string path, from.InheritedPath());
+  const std::string literal = to.Literal(path.empty() ? "pg_catalog" : "pg_catalog, " + path);
+  std::string script = "SELECT pg_catalog.set_config('search_path', " + literal + ", false);\n";
+  RETURN_IF_ERROR(to.Run(script));
+  ASSIGN_OR_RETURN(const migrate::Rows settings, from.Select(kSettingsOfExpressions));
+  for (const std::vector<std::string>& setting : settings) {
+    // As at a login, a value that is no longer valid is not an error.
+    if (const absl::Status valid = to.Run(setting[1]); valid.ok()) {
+      script += setting[1] + "\n";
+    } else {
+      remarks->push_back(fmt::format("expressions were evaluated without the setting {}: {}",
+                                     setting[0], std::string(valid.message())));
+    }
+  }
+  return script;
+}
+
 absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, const std::string& name,
-                          int version) {
+                          int version, std::vector<std::string>* remarks) {
   migrate::Database to;
   RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
   RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
@@ -195,12 +229,9 @@ absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, cons
   if (!is_public.empty()) {
     RETURN_IF_ERROR(to.Run("GRANT CONNECT, TEMPORARY ON DATABASE " + name + " TO PUBLIC"));
   }
-  // Checks, generated columns, indexes and materialized views call functions, whose bodies may name
-  // other objects without a schema. The script's own bare names are those of built-in objects.
-  ASSIGN_OR_RETURN(const std::string path, from.InheritedPath());
-  const std::string literal = to.Literal(path.empty() ? "pg_catalog" : "pg_catalog, " + path);
-  return PipeDump(from, to, version, "--section=data --section=post-data",
-                  "SELECT pg_catalog.set_config('search_path', " + literal + ", false);\n");
+  // For checks, generated columns, indexes and materialized views.
+  ASSIGN_OR_RETURN(const std::string settings, PlanSettings(from, to, remarks));
+  return PipeDump(from, to, version, "--section=data --section=post-data", settings);
 }
 
 }  // namespace
@@ -246,7 +277,7 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
   RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
   RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
-  absl::Status status = FillDatabase(restored, request.target, temporary, version);
+  absl::Status status = FillDatabase(restored, request.target, temporary, version, &remarks);
   if (status.ok() && is_closed) {
     status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");
   }

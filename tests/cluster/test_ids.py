@@ -206,6 +206,25 @@ class RestoreTest(unittest.TestCase):
         self.restore(node, "--table=t", "--as=again")
         self.assertEqual("1", new.sql("SELECT count(*) FROM again"))
 
+    def test_a_table_is_restored_after_its_types_have_changed(self):
+        self.old.sql("""
+            CREATE TYPE mood AS ENUM ('sad'); CREATE DOMAIN amount AS int; CREATE SCHEMA ext;
+            CREATE TYPE shifted AS (a int, b int); CREATE TYPE grown AS (a int);
+            CREATE EXTENSION "uuid-ossp" SCHEMA ext;
+            CREATE TABLE t (m mood, d amount, s shifted, g grown[], u uuid DEFAULT ext.uuid_generate_v4())
+                PARTITION BY LIST ((m = 'sad'));
+            CREATE TABLE rest PARTITION OF t DEFAULT;
+            INSERT INTO t VALUES ('sad', -1, '(1,2)', '{(3)}')""")
+        self.back_up()
+        self.old.sql("""
+            DROP TABLE t; ALTER DOMAIN amount ADD CHECK (VALUE > 0); DROP TYPE shifted, grown;
+            CREATE TYPE shifted AS (b int, c int); CREATE TYPE grown AS (z bigint, b int)""")
+        remarks = self.restore(self.old.nodes[0], "--table=t")
+        for remark in ("d has the type integer", "s has the type text", "a of public.grown is restored as z",
+                       "converted from integer to bigint"):
+            self.assertIn(remark, remarks)
+        self.assertEqual("-1|(1,2)|text|(3,)", self.old.sql("SELECT d, s, pg_typeof(s), g[1] FROM t"))
+
     def test_template1_is_not_in_the_way(self):
         with c.Client(Login(self.old.nodes[0], database="template1")) as template:
             template.run("CREATE TABLE shared AS SELECT 1")

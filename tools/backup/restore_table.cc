@@ -26,10 +26,21 @@ constexpr char kRevokeDefaultPrivileges[] = R"(
      WHERE grantee <> relowner AND (c.oid IN ({0})
            OR relkind = 'S' AND c.oid IN (SELECT objid FROM pg_depend WHERE refobjid IN ({0}))))";
 
+// The constraints of a table have the same SQLSTATEs, so only the message tells.
+bool ViolatesDomain(const PGresult* result) {
+  const char* const field = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+  const std::string_view message = field == nullptr ? "" : field;
+  return message.starts_with("value for domain ") || message.starts_with("domain ");
+}
+
 class TableRestorer {
  public:
-  TableRestorer(const std::string& table, const std::string& as, shell::ConnectionOptions options)
-      : wanted_(table), as_(as), options_(std::move(options)) {}
+  TableRestorer(const std::string& table, const std::string& as, shell::ConnectionOptions options,
+                Domains domains)
+      : wanted_(table), as_(as), options_(std::move(options)), domains_(domains) {}
+
+  // Whether it has failed because a domain refuses a value of the backup.
+  bool violates_domain() const { return violates_domain_; }
 
   // Cancelled: there is nothing more to come.
   absl::Status Add(const kv::KeyVersion& version) {
@@ -69,10 +80,15 @@ class TableRestorer {
   absl::Status Begin() {
     const std::string database =
         options_.database.empty() ? sql::kDefaultDatabase : options_.database;
-    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_));
+    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_, {}));
     options_.database = tables_[0]->database();
     const std::string error = connection_.Open(options_);
     if (!error.empty()) return absl::UnavailableError(error);
+    ASSIGN_OR_RETURN(
+        const TypeChanges changes,
+        FindTypeChanges(tables_[0]->descriptor(), tables_[0]->names(), domains_, &connection_));
+    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_, changes));
+    result_.remarks = changes.remarks;
     RETURN_IF_ERROR(Run("BEGIN ISOLATION LEVEL SERIALIZABLE"));
     for (const auto& table : tables_) {
       for (const std::string& statement : table->before()) RETURN_IF_ERROR(Run(statement));
@@ -154,6 +170,7 @@ class TableRestorer {
     if (PQputCopyEnd(conn, nullptr) != 1) return Failed();
     const shell::Result copied(PQgetResult(conn));
     if (PQresultStatus(copied.get()) != PGRES_COMMAND_OK) {
+      violates_domain_ = ViolatesDomain(copied.get());
       if (missing_owner_.empty()) return Failed();
       return absl::FailedPreconditionError(fmt::format(
           "{}\nThe table's expressions ran without privileges, because its owner {} does not "
@@ -199,6 +216,8 @@ class TableRestorer {
   const std::string& wanted_;
   const std::string& as_;
   shell::ConnectionOptions options_;
+  const Domains domains_;
+  bool violates_domain_ = false;
   shell::Connection connection_;
   CatalogEntries catalog_;
   TableDefinition::Tree tables_;              // once the catalog has been read
@@ -214,13 +233,17 @@ class TableRestorer {
 
 absl::StatusOr<RestoredTable> RestoreTable(Place* place, const Chain& chain,
                                            const std::string& table, const std::string& as,
-                                           shell::ConnectionOptions connection,
+                                           const shell::ConnectionOptions& connection,
                                            const std::function<void(int64_t)>& on_bytes) {
-  TableRestorer restorer(table, as, std::move(connection));
-  const absl::Status read = ReadChain(
-      place, chain, [&](const kv::KeyVersion& version) { return restorer.Add(version); }, on_bytes);
-  if (!read.ok() && !absl::IsCancelled(read)) return read;
-  return restorer.Finish();
+  for (Domains domains = Domains::kKeep;; domains = Domains::kReplace) {
+    TableRestorer restorer(table, as, connection, domains);
+    const absl::Status read = ReadChain(
+        place, chain, [&](const kv::KeyVersion& version) { return restorer.Add(version); },
+        on_bytes);
+    absl::StatusOr<RestoredTable> restored =
+        read.ok() || absl::IsCancelled(read) ? restorer.Finish() : read;
+    if (!restorer.violates_domain() || domains == Domains::kReplace) return restored;
+  }
 }
 
 }  // namespace steno::backup

@@ -32,7 +32,7 @@ struct RestoredTable {
 // is as before.
 absl::StatusOr<RestoredTable> RestoreTable(Place* place, const Chain& chain,
                                            const std::string& table, const std::string& as,
-                                           shell::ConnectionOptions connection,
+                                           const shell::ConnectionOptions& connection,
                                            const std::function<void(int64_t bytes)>& on_bytes);
 
 }  // namespace steno::backup

@@ -96,8 +96,10 @@ std::vector<std::string> RemarksOnReferences(const sql::TableDescriptor& table,
 // Names as the backup's catalog has them, but for sequences that get new ones.
 class TableDefinition::Names final : public sql::RegNames {
  public:
-  Names(const sql::CatalogSnapshot* catalog, sql::DescriptorId database)
-      : session_(database), catalog_(sql::MakeSystemCatalog(catalog, &session_)) {
+  Names(const sql::CatalogSnapshot* catalog, sql::DescriptorId database, TypeChanges changes)
+      : changes_(std::move(changes)),
+        session_(database),
+        catalog_(sql::MakeSystemCatalog(catalog, &session_)) {
     for (const sql::TablePtr& table : catalog->tables)
       row_types_[table->id] = sql::RowTypeOf(table);
     for (const sql::ViewPtr& view : catalog->views) row_types_[view->id] = sql::RowTypeOf(view);
@@ -105,6 +107,18 @@ class TableDefinition::Names final : public sql::RegNames {
 
   void Rename(uint32_t oid, std::string name) { renamed_[oid] = std::move(name); }
   const sql::SystemCatalog& catalog() const { return *catalog_; }
+  // Returns the column as it is created.
+  sql::ColumnDescriptor Retyped(sql::ColumnDescriptor column) const {
+    const auto changed = changes_.columns.find(column.name);
+    if (changed == changes_.columns.end()) return column;
+    if (column.type != changed->second) {
+      column.default_expr.clear();
+      column.computed = false;
+    }
+    column.type = changed->second;
+    column.domain = 0;
+    return column;
+  }
 
   std::optional<std::string> NameOf(sql::TypeId type, uint32_t oid) const override {
     const auto renamed = renamed_.find(oid);
@@ -117,13 +131,18 @@ class TableDefinition::Names final : public sql::RegNames {
     return catalog_->LabelsOf(type);
   }
   const std::vector<sql::TypeField>* FieldsOf(sql::TypeId type) const override {
+    if (changes_.fields.contains(type)) return &changes_.fields.at(type);
     // A stored row lacks the columns that its table has gained since.
     const auto row_type = row_types_.find(sql::RelationOfRowType(static_cast<uint32_t>(type)));
     return row_type == row_types_.end() ? catalog_->FieldsOf(type) : &row_type->second->fields;
   }
   std::string OwnTypeName(sql::TypeId type) const override { return catalog_->OwnTypeName(type); }
+  sql::ExtensionPlace PlaceOfExtension(std::string_view extension) const override {
+    return catalog_->PlaceOfExtension(extension);
+  }
 
  private:
+  const TypeChanges changes_;
   sql::NoSession session_;
   const std::unique_ptr<sql::SystemCatalog> catalog_;
   std::map<uint32_t, std::string> renamed_;
@@ -142,7 +161,8 @@ TableDefinition::~TableDefinition() = default;
 absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries& catalog,
                                                             const std::string& default_database,
                                                             std::string_view table,
-                                                            std::string_view as) {
+                                                            std::string_view as,
+                                                            const TypeChanges& changes) {
   std::vector<std::string> from = sql::SplitRelationName(table);
   std::vector<std::string> to = sql::SplitRelationName(as.empty() ? table : as);
   const auto is_name = [](const std::vector<std::string>& parts, size_t most) {
@@ -171,7 +191,7 @@ absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries
     if (!found) continue;
     Tree tree;
     tree.push_back(std::unique_ptr<TableDefinition>(new TableDefinition(
-        *snapshot, one, std::make_shared<Names>(snapshot->get(), one->database_id))));
+        *snapshot, one, std::make_shared<Names>(snapshot->get(), one->database_id, changes))));
     tree[0]->database_ = from[0];
     const std::string new_schema = has_schema ? to[to.size() - 2] : from[1];
     const bool renamed = new_schema != from[1] || to.back() != from[2];
@@ -219,13 +239,8 @@ absl::Status TableDefinition::AddPartitions(const std::string& schema, const std
 }
 
 std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) const {
-  const auto type_name = [this](sql::Type type) {
-    return sql::WithOwnNames(sql::FormatType(type), *names_, sql::MarkerContext::kMessage);
-  };
-  std::string out = QuoteIdentifier(column.name) + " ";
-  // As format_type() names it, which knows arrays of domains and the built-in domains.
-  out += column.domain == 0 ? type_name(column.type)
-                            : names_->NameOf(sql::TypeId::kRegType, column.domain).value_or("");
+  std::string out =
+      QuoteIdentifier(column.name) + " " + TypeText(column.type, column.domain, *names_);
   // A domain brings its own.
   if (column.collation != 0 || (column.domain == 0 && sql::IsCollated(column.type.id))) {
     const sql::DescriptorId oid = sql::CollationOidOf(*catalog_, column.type.id, column.collation);
@@ -246,6 +261,9 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
     out += " GENERATED ALWAYS AS (" + expression + (column.is_virtual ? ") VIRTUAL" : ") STORED");
   } else if (!expression.empty()) {
     out += " DEFAULT " + expression;
+  }
+  if (column.not_null && !column.not_null_name.empty()) {
+    out += " CONSTRAINT " + QuoteIdentifier(column.not_null_name);
   }
   return column.not_null ? out + " NOT NULL" : out;
 }
@@ -283,7 +301,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   AddSequences(schema, new_name, renamed);
   std::vector<std::string> parts;
   for (size_t i = 0; i < table_->columns.size(); ++i) {
-    const sql::ColumnDescriptor& column = table_->columns[i];
+    const sql::ColumnDescriptor column = names_->Retyped(table_->columns[i]);
     if (column.hidden || column.state != sql::ElementState::kPublic) continue;
     parts.push_back(ColumnText(column));
     if (!column.computed) ordinals_.push_back(static_cast<int>(i));
@@ -310,9 +328,11 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
       unvalidated_.push_back(fmt::format("ALTER TABLE {} ADD {}{}", name_, name, *text));
     }
   }
-  before_.push_back(fmt::format(
-      "CREATE TABLE {} (\n  {}\n){}", name_, absl::StrJoin(parts, ",\n  "),
-      table_->is_partitioned() ? " PARTITION BY " + sql::PartitionKeyText(*table_) : ""));
+  before_.push_back(
+      fmt::format("CREATE TABLE {} (\n  {}\n){}", name_, absl::StrJoin(parts, ",\n  "),
+                  table_->is_partitioned()
+                      ? " PARTITION BY " + sql::ShownSql(sql::PartitionKeyText(*table_), *names_)
+                      : ""));
   for (const sql::IndexDescriptor& index : table_->indexes) {
     const bool own = table_->IsNamed(index) && !index.primary &&
                      index.state == sql::ElementState::kPublic &&
@@ -355,6 +375,8 @@ void TableDefinition::AddRemarks() {
   for (std::string& remark : RemarksOnReferences(*table_, *catalog_, names_->catalog())) {
     remarks_.push_back(std::move(remark));
   }
+  if (table_->is_materialized_view())
+    remarks_.emplace_back("it was a materialized view, and is a table now");
   if (table_->partition_of != 0 && !has_parent_) {
     remarks_.emplace_back("it was a partition, and is not attached");
   }

@@ -15,6 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "backup/type_changes.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/objects/sequence_value.h"
 #include "sql/catalog/table_codec.h"
@@ -34,10 +35,12 @@ class TableDefinition {
   using Tree = std::vector<std::unique_ptr<TableDefinition>>;
   static absl::StatusOr<Tree> Find(const CatalogEntries& catalog,
                                    const std::string& default_database, std::string_view table,
-                                   std::string_view as);
+                                   std::string_view as, const TypeChanges& changes);
   ~TableDefinition();
 
   const std::string& database() const { return database_; }
+  const sql::TableDescriptor& descriptor() const { return *table_; }
+  const sql::RegNames& names() const { return *format_.reg_names; }
   // Its new name, as SQL writes it.
   const std::string& name() const { return name_; }
   // The role that owned it, if that was not root.

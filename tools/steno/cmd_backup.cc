@@ -194,11 +194,10 @@ int Verify(const BackupFlags& flags) {
 int RestoreOne(const BackupFlags& flags, backup::Place* place, const backup::Chain& chain,
                shell::CopyProgress* progress) {
   constexpr char kCommand[] = "restore";
-  auto connection = SqlOf(flags.host, "steno restore");
+  const auto connection = SqlOf(flags.host, "steno restore");
   if (!connection.ok()) return Fail(kCommand, connection.status());
-  const auto restored =
-      backup::RestoreTable(place, chain, flags.table, flags.as, *std::move(connection),
-                           [&](int64_t bytes) { progress->Add(bytes); });
+  const auto restored = backup::RestoreTable(place, chain, flags.table, flags.as, *connection,
+                                             [&](int64_t bytes) { progress->Add(bytes); });
   if (!restored.ok()) return Fail(kCommand, restored.status());
   for (const std::string& remark : restored->remarks) {
     std::fputs(fmt::format("steno restore: {}\n", remark).c_str(), stderr);

@@ -117,6 +117,8 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
       return ValidateConstraint(action, table, context);
     case Type::kOwnerTo:
       return ChangeOwner(action->text, table, context);
+    case Type::kSetOptions:
+      return SetTableOptions(&action->options, table, context);
     case Type::kSetOfType:
       return SetOfType(action, table, context);
     case Type::kRowSecurity:
@@ -127,8 +129,6 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
   return
       [](const AlterAction* what, TableDescriptor* target, SchemaContext* in) -> Task<SqlStatus> {
         switch (what->type) {
-          case Type::kSetOptions:
-            co_return SetTableOptions(what->options, target, *in);
           case Type::kResetOptions:
             co_return ResetOptions(*what, target);
           case Type::kAlterConstraint:

@@ -315,7 +315,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
     CO_RETURN_IF_ERROR(co_await CopyIndexes(&pattern, &table, &names, context));
     CO_RETURN_IF_ERROR(co_await CopyIdentities(&pattern, &table, &names, &sequences, context));
   }
-  CO_RETURN_IF_ERROR(SetTableOptions(create->storage, &table, *context));
+  CO_RETURN_IF_ERROR(co_await SetTableOptions(&create->storage, &table, context));
   SqlStatus numbered = co_await GiveIds(&table, &sequences, context);
   CO_RETURN_IF_ERROR(numbered);
   CO_RETURN_IF_ERROR(CheckPartitionedKeys(table));

@@ -10,6 +10,7 @@
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -201,8 +202,7 @@ SqlStatus Switch(const ast::TriggerStatement& statement, Relation relation, bool
        }));
   if (table != nullptr && statement.name.empty() && !statement.only_user) {
     if (state == 'D' && references && !superuser) {
-      context->notice("WARNING", errors::Make("01000", "foreign keys are still checked")
-                                     .WithHint("Only a superuser can disable them."));
+      context->notice("WARNING", ForeignKeysStayOn());
     } else {
       auto switched = std::make_shared<TableDescriptor>(*table);
       switched->enforces_foreign_keys = state != 'D' || !references;

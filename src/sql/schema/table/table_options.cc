@@ -6,6 +6,7 @@
 #include "base/status_macros.h"
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/num_replicas.h"
+#include "sql/schema/access/privileges.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -47,23 +48,30 @@ bool IsKnownTableOption(std::string_view name) {
 
 }  // namespace
 
-SqlStatus SetTableOptions(const std::vector<ast::Option>& options, TableDescriptor* table,
-                          const SchemaContext& context) {
-  for (const ast::Option& option : options) {
-    RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
+Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDescriptor* table,
+                                SchemaContext* context) {
+  for (const ast::Option& option : *options) {
+    CO_RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
     ResetTableOption(option.name, table);
     if (std::pair(option.name, option.text) == ForeignKeysOffOption()) {
-      table->enforces_foreign_keys = false;
+      CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+      table->enforces_foreign_keys = !roles->IsSuperuser(context->scope.user);
+      if (table->enforces_foreign_keys) context->notice("WARNING", ForeignKeysStayOn());
       continue;
     }
     if (!IsKnownTableOption(option.name)) {
-      context.notice("WARNING",
-                     errors::Make("01000", "unrecognized parameter \"" + option.name + "\"")
-                         .WithDetail("It is stored, but has no effect."));
+      context->notice("WARNING",
+                      errors::Make("01000", "unrecognized parameter \"" + option.name + "\"")
+                          .WithDetail("It is stored, but has no effect."));
     }
     table->options.emplace_back(option.name, option.text);
   }
-  return {};
+  co_return SqlStatus();
+}
+
+SqlError ForeignKeysStayOn() {
+  return errors::Make("01000", "foreign keys are still checked")
+      .WithHint("Only a superuser can disable them.");
 }
 
 void ResetTableOption(const std::string& name, TableDescriptor* table) {

@@ -8,8 +8,11 @@
 namespace steno::sql {
 
 // Stores the options in place of those with the same names. Warns of unknown ones. 22023.
-SqlStatus SetTableOptions(const std::vector<ast::Option>& options, TableDescriptor* table,
-                          const SchemaContext& context);
+Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDescriptor* table,
+                                SchemaContext* context);
+
+// The warning for a role that tries to turn off foreign keys and is no superuser.
+SqlError ForeignKeysStayOn();
 
 void ResetTableOption(const std::string& name, TableDescriptor* table);
 

@@ -412,7 +412,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   }
   CO_RETURN_IF_ERROR(co_await KeepStorableDomains(&columns, context));
   CO_RETURN_IF_ERROR(AddColumns(columns, create->columns, &table));
-  CO_RETURN_IF_ERROR(SetTableOptions(create->storage, &table, *context));
+  CO_RETURN_IF_ERROR(co_await SetTableOptions(&create->storage, &table, context));
   SqlStatus exist = co_await CheckTypesExist(&table, context);
   CO_RETURN_IF_ERROR(exist);
   CO_ASSIGN_OR_RETURN(table.id, co_await AllocateDescriptorIds(context->db, 2));

@@ -91,7 +91,9 @@ bool SessionTables::IsClaimedAgainst(DescriptorId table, LockStrength mode) cons
 
 Task<SqlStatus> SessionTables::WaitFor(DescriptorId table, LockStrength mode) {
   kv::Key key = TableLockKey(table);
-  auto got = co_await txn_.BeginKvIfNeeded()->Get(std::move(key), {.lock = mode});
+  SessionTxn* const txn = txn_.BeginKvIfNeeded();
+  // READ COMMITTED begins a new view afterwards, so the holder may change what this one has read.
+  auto got = co_await txn->Get(std::move(key), {.lock = mode, .newest = txn_.looks_again()});
   if (!got.has_value()) co_return FromKvError(got.error());
   co_return co_await SeeWhatIsNew({}, /*writes=*/mode == LockStrength::kTableRowExclusive);
 }
@@ -200,7 +202,8 @@ Task<SqlStatus> SessionTables::Lock(const TableDescriptor* table, LockStrength m
   const bool asks = strong || IsClaimedAgainst(table->id, mode);
   if (asks) {
     kv::Key key = TableLockKey(table->id);
-    const auto got = co_await txn->Get(std::move(key), {.lock = mode, .wait = wait});
+    const auto got = co_await txn->Get(std::move(key),
+                                       {.lock = mode, .wait = wait, .newest = txn_.looks_again()});
     if (!got.has_value() && got.error().kind == kv::ErrorKind::kLockNotAvailable) {
       co_return NotAvailable(table->name);
     }

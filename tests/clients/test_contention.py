@@ -60,6 +60,10 @@ class ContentionTest(unittest.TestCase):
         save = ["SELECT * FROM {t} WHERE id = 1", update]
         self.contend("pages", lambda number: [update] if number % 2 else save)
 
+    def test_a_block_that_begins_with_a_cursor(self):
+        self.contend("drafts", lambda _: ["DECLARE c CURSOR FOR SELECT * FROM {t}", "FETCH ALL c",
+                                          "UPDATE {t} SET n = n + 1 WHERE id = 1"])
+
     def test_an_application_that_does_not_retry_is_named(self):
         self.cluster.sql("CREATE TABLE lost (id int PRIMARY KEY, n int); INSERT INTO lost VALUES (1, 0)")
         cursor = self.connect(0, application_name="careless").cursor()

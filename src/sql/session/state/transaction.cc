@@ -98,6 +98,8 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     std::unique_ptr<kv::Txn> txn = services_->db->Begin(std::move(options));
     txn = parts_.temporary->Wrap(std::move(txn));
     kv_ = NewKv(std::move(txn));
+    // Cursors, COPY and DO choose no rules of their own.
+    if (is_explicit()) kv_->SetWaitRules(WaitRulesFor(/*in_block=*/true));
     if (!other_time_.is_swapped) writers_.log().Begin(*kv_);
     BeginStatement();
   }

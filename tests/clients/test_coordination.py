@@ -209,6 +209,15 @@ class LocksTest(Psycopg3Test):
         self.conn.execute(f"BEGIN; SAVEPOINT s; {write}; ROLLBACK TO s; INSERT INTO t VALUES (2); COMMIT")
         self.assertEqual([(2,)], self.conn.execute("TABLE t").fetchall())
 
+    def test_changes_in_with_stay_under_their_fence(self) -> None:
+        write = "WITH i AS (INSERT INTO t VALUES (1) RETURNING a) SELECT steno.unlock('job') FROM i"
+        self.conn.execute("SELECT steno.lock('job')")
+        self.assertTrue(self.one(write))
+        token = self.one("SELECT steno.lock('job')")
+        self.other.execute("SELECT steno.break_lock('job', %s)", [token])
+        self.assert_fenced(write)
+        self.assertEqual(1, self.one("SELECT count(*) FROM t"))
+
     def test_it_fences_at_each_level_across_ranges(self) -> None:
         self.create("u", "a int PRIMARY KEY, b int")
         self.conn.execute("INSERT INTO u VALUES (1, 0), (9, 0)")

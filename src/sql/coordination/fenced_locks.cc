@@ -204,7 +204,7 @@ Task<SqlResult<int64_t>> FencedLocks::Unlock(std::string name) {
   held->second.is_unlocked = true;
   // The lease does not tell, because it outlasts a broken lock.
   const auto stands = co_await host_.coordination->locks.Stands(held->second.lock);
-  if (host_.transaction()->buffered_bytes() == 0) {
+  if (host_.transaction()->buffered_bytes() == 0 && written_under_.empty()) {
     CO_RETURN_IF_ERROR(co_await Release(std::move(name)));
   }
   if (!stands.has_value()) co_return FromKeysError(stands.error());

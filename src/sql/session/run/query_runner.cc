@@ -207,6 +207,8 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   }
   if (plan->server_topics != 0)
     CO_RETURN_IF_ERROR(co_await inspector_.Refresh(plan->server_topics));
+  // These changes are buffered only at the statement's end, possibly after its steno.unlock().
+  if (HasChangesInWith(*plan)) state_.coordination().NoteFencedWrite();
   auto execution =
       std::make_unique<Execution>(std::move(plan), std::move(parameters), state_.format(),
                                   state_.host(), &state_.identity(), std::move(catalog));

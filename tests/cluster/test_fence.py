@@ -85,6 +85,11 @@ class FenceTest(unittest.TestCase):
                 script = self.run_locked(node, "a", "true", "--wait=0s")
                 self.assertEqual(75, script.wait(30))
                 script.stdout.close()
+            with self.subTest("what the command has started ends with steno lock"):
+                script = self.run_locked(node, "killed", "(sleep 1; echo begun; sleep 20; echo late); true")
+                self.assertEqual("begun\n", script.stdout.readline())
+                script.kill()
+                self.assertEqual("", script.communicate(timeout=60)[0])
             with self.subTest("watch"):
                 state = cluster.directory / "place"
                 start = node.sql("SELECT steno.revision()")

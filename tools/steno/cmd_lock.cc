@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -109,6 +110,24 @@ std::string FenceName(const std::string& name) {
   execvp(arguments[0], arguments.data());
   std::fprintf(stderr, "steno: cannot run %s\n", arguments[0]);
   _exit(kExitNoCommand);
+}
+
+// Starts a process that kills the group once this process has died; PR_SET_PDEATHSIG does not reach
+// what the command has started. Returns its id, or -1.
+pid_t StartGroupKiller(pid_t group) {
+  int alive[2];
+  if (pipe(alive) != 0) return -1;
+  const pid_t killer = fork();
+  if (killer != 0) {
+    close(alive[0]);
+    return killer;
+  }
+  setpgid(0, 0);
+  close(alive[1]);
+  char byte = 0;
+  while (read(alive[0], &byte, 1) < 0 && errno == EINTR) continue;
+  kill(-group, SIGKILL);
+  _exit(0);
 }
 
 // Renews the lock without waiting for the server, which may be gone.
@@ -259,8 +278,15 @@ int Hold(LockFlags flags) {
     return kExitFailed;
   }
   if (!IsAtTerminal()) setpgid(child, child);  // whoever of the two is first
+  const pid_t killer = IsAtTerminal() ? 0 : StartGroupKiller(child);
+  if (killer < 0) {
+    std::perror("steno: cannot supervise the command");
+    kill(-child, SIGKILL);
+    return kExitFailed;
+  }
   Renewal renewal(&connection, renew, flags.ttl_ms, sent_ns);
   const std::optional<int> status = Watch(child, &renewal, outlasts_session);
+  if (killer > 0 && kill(killer, SIGKILL) == 0) waitpid(killer, nullptr, 0);
   renewal.Release(absl::StrCat("SELECT steno.unlock(", name, ")"));
   return status.value_or(kExitNotHeld);
 }

@@ -142,6 +142,8 @@ class AuthTest(unittest.TestCase):
 
     def test_passwords_do_not_show(self) -> None:
         self.node.sql("SET log_min_duration_statement = 0; ALTER ROLE quiet PASSWORD 'very hidden'")
+        self.node.sql("""SET log_min_duration_statement = 0; DO $$DECLARE p text := 'hidden too';
+            BEGIN EXECUTE format('ALTER ROLE quiet PASSWORD %L', p); END$$""")
         seen = self.node.sql("SELECT string_agg(query, ' ') FROM pg_stat_activity")
         self.assertNotIn("hidden", self.node.log_text() + seen)
         self.assertIn("permission denied",

@@ -35,7 +35,14 @@ std::string_view BeforeSecret(std::string_view text, std::string_view word) {
 }  // namespace
 
 std::string_view BeforePassword(std::string_view text) {
-  return BeforeSecret(BeforeSecret(text, "password"), "connection");
+  const std::string_view head = BeforeSecret(BeforeSecret(text, "password"), "connection");
+  if (head.size() == text.size()) return text;
+  // Dynamic SQL may take the secret from an earlier string, such as a variable's initial value.
+  for (size_t i = 0; i < head.size(); ++i) {
+    const bool opens_dollar_quote = head[i] == '$' && !absl::ascii_isdigit(text[i + 1]);
+    if (head[i] == '\'' || opens_dollar_quote) return head.substr(0, i);
+  }
+  return head;
 }
 
 // As track_activity_query_size has it.

@@ -153,6 +153,13 @@ class RoleChanges:
             self.expect(DENIED, guest, sql)
         self.expect(["1"], self.root, "SELECT last_value FROM ticket")
 
+    def test_discard_returns_to_the_role_of_the_connection(self):
+        self.administer("CREATE ROLE pooled")
+        pooled = wire.Connection(self.port, "root", "defaultdb", options="-c role=pooled")
+        self.addCleanup(pooled.close)
+        self.expect([], pooled, "DISCARD ALL")
+        self.expect(["pooled"], pooled, "SELECT current_user")
+
     def test_sequences_need_a_privilege(self):
         self.administer("""
             CREATE USER clerk; CREATE TABLE bill (id int GENERATED ALWAYS AS IDENTITY);

@@ -434,7 +434,7 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   }
   Put(true, setting->name, std::nullopt);
   Put(false, setting->name, std::nullopt);
-  if (setting->name == "session_authorization") ForgetRole(/*local=*/false);
+  if (setting->name == "session_authorization") RETURN_IF_ERROR(Reset("role"));
   Apply(setting->name);
   return {};
 }

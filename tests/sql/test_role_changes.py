@@ -160,6 +160,14 @@ class RoleChanges:
         self.expect([], pooled, "DISCARD ALL")
         self.expect(["pooled"], pooled, "SELECT current_user")
 
+    def test_old_snapshot_does_not_keep_a_membership(self):
+        self.administer("CREATE ROLE crew; CREATE USER mate IN ROLE crew; CREATE SCHEMA AUTHORIZATION mate")
+        mate = self.log_in("mate")
+        self.expect([], mate, "BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE TABLE log (n int); TABLE log")
+        self.administer("REVOKE crew FROM mate")
+        self.expect(None, mate, "SET ROLE crew")
+        self.expect([], mate, "ROLLBACK")
+
     def test_sequences_need_a_privilege(self):
         self.administer("""
             CREATE USER clerk; CREATE TABLE bill (id int GENERATED ALWAYS AS IDENTITY);

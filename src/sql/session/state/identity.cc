@@ -3,11 +3,46 @@
 #include <fmt/format.h>
 
 #include <memory>
+#include <vector>
 
 #include "sql/catalog/access/session_role.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+// Fails `txn` if one of `subjects` has changed since the snapshot in which it has read `roles`. Its
+// commit would fail too, but by then it would have acted on revoked privileges.
+Task<SqlStatus> CheckRolesUnchanged(std::vector<DescriptorId> subjects, RolesPtr roles,
+                                    SessionTxn* txn, kv::Db* db) {
+  std::erase(subjects, kRootRoleId);
+  if (subjects.empty()) co_return SqlStatus();
+  std::vector<kv::Key> keys;
+  keys.reserve(subjects.size());
+  for (const DescriptorId id : subjects) {
+    keys.push_back(GuardedKey({id, kv::Timestamp(), Dependency::Kind::kRoles}));
+  }
+  const std::unique_ptr<kv::Txn> present = db->Begin({.label = "roles", .read_only = true});
+  const auto newest = co_await present->MultiGet(std::move(keys), kv::GetOptions());
+  co_await present->Rollback();
+  if (!newest.has_value()) co_return FromKvError(newest.error());
+  const auto& versions = roles->stored().privilege_versions;
+  for (size_t i = 0; i < subjects.size(); ++i) {
+    const auto known = versions.find(subjects[i]);
+    const bool was_stored = known != versions.end() && !known->second.empty();
+    const kv::GetResult& now = (*newest)[i];
+    const bool has_changed =
+        now.value.has_value() ? now.version > txn->read_timestamp() : was_stored;
+    if (!has_changed) continue;
+    const kv::Error error{.kind = kv::ErrorKind::kRetry,
+                          .message = "the session's role has changed"};
+    txn->Note(error);
+    co_return FromKvError(error);
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace
 
 Identity::Identity(const SessionServices* services, Settings* settings, Transaction* txn)
     : services_(*services),
@@ -84,6 +119,13 @@ Task<SqlResult<RolesPtr>> Identity::LoadRoles() {
   if (beside != nullptr) co_await beside->Rollback();
   CO_RETURN_IF_ERROR(roles);
   CO_RETURN_IF_ERROR(CheckNotReplaced(**roles));
+  if (beside == nullptr && !txn_.looks_again()) {
+    const std::set<DescriptorId> own = {settings_.login_id(), settings_.session_user().id,
+                                        settings_.user().id};
+    std::vector<DescriptorId> subjects(own.begin(), own.end());
+    CO_RETURN_IF_ERROR(co_await CheckRolesUnchanged(std::move(subjects), *roles,
+                                                    txn_.BeginKvIfNeeded(), services_.db));
+  }
   uncommitted_ = beside == nullptr ? *roles : nullptr;
   Follow(*roles);
   co_return roles;

@@ -37,6 +37,16 @@ class PrivilegesTest(unittest.TestCase):
         first.sql("REVOKE readers FROM ann")
         self.assertIn("permission denied to set role", client.run(become))
         self.assertEqual("ann", client.run("SELECT current_user"))
+        self.check_audit_role_follows(first, second)
+
+    def check_audit_role_follows(self, first: c.Node, second: c.Node) -> None:
+        first.sql("CREATE ROLE auditor; GRANT SELECT ON t TO ann; ALTER ROLE ann SET pgaudit.role = auditor")
+        ann = self.enterContext(c.Client(Ann(second)))
+        self.assertEqual("1", ann.run("TABLE t"))
+        self.assertNotIn("AUDIT: OBJECT", second.log_text())
+        first.sql("GRANT readers TO auditor")
+        self.assertEqual("1", ann.run("TABLE t"))
+        self.assertIn("AUDIT: OBJECT", second.log_text())
 
     def check_what_reads_no_table(self, first: c.Node, ann: c.Client, second: c.Node) -> None:
         """Nothing there comes from ranges, which would know of a change."""

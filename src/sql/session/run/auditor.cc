@@ -89,6 +89,18 @@ SqlResult<std::vector<bool>> SelectByRole(const std::string& name,
   return selected;
 }
 
+// The cached versions that the audit role's memberships rest on. No plan depends on them.
+std::vector<Dependency> VersionsOfAuditRole(const std::string& name, CatalogView* view) {
+  if (name.empty()) return {};
+  const RoleDescriptor* const role =
+      view->FindRoles(view->scope().user)->Find(std::string_view(name));
+  if (role == nullptr) return {};
+  std::vector<Dependency> versions = view->cached_dependencies();
+  std::erase_if(versions,
+                [role](const Dependency& one) { return one.id != role->id && one.id != kRolesId; });
+  return versions;
+}
+
 // Returns the name of the schema that has the object, or "" if there is none.
 SqlResult<std::string> SchemaOfTarget(const DdlTarget& target, CatalogView* view) {
   using Lookup = DdlTarget::Lookup;
@@ -236,13 +248,16 @@ Task<SqlStatus> Auditor::RecordRelations(AuditEntry whole, std::vector<AuditedRe
   std::vector<bool> by_role(uses.size());
   if (settings.log_relation || !settings.role.empty()) {
     const std::vector<AuditedRelation> direct = uses;
+    std::vector<Dependency> role_versions;
     std::function<SqlStatus(CatalogView*)> find = [&](CatalogView* view) -> SqlStatus {
       uses = direct;
       RETURN_IF_ERROR(AddIndirectUses(dependencies, frames_.back().changed, view, &uses));
       ASSIGN_OR_RETURN(by_role, SelectByRole(settings.role, uses, view));
+      role_versions = VersionsOfAuditRole(settings.role, view);
       return {};
     };
     CO_RETURN_IF_ERROR(co_await catalog_.Bind(find));
+    if (!uses.empty()) catalog_.AddGuards(role_versions);
   }
   const bool hides_all =
       !settings.log_catalog && !uses.empty() && std::ranges::all_of(uses, IsOfCatalog);

@@ -143,6 +143,12 @@ class LostNodeTest(unittest.TestCase):
                 node.start()
                 self.assertNotEqual(0, node.wait())
                 self.assertIn(f"{node.store}/{part} is missing or empty", node.log_text())
+        node = self.cluster.nodes[0]
+        node.kill()
+        for segment in node.store.glob("raft/*.log"):
+            segment.write_bytes(b"")
+        node.start()
+        c.wait_until(lambda: "its Raft log has no valid record" in node.log_text(), 30, "the damage is found")
 
     def test_a_store_that_lost_its_identity_does_not_join(self):
         node = self.cluster.nodes[1]

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "kv/range/state.h"
 #include "kv/storage/file.h"
 #include "server/budget/machine_budget.h"
 #include "server/disk/replaced_store.h"
@@ -46,6 +47,11 @@ absl::StatusOr<NodeStore> OpenNodeStore(const NodeStoreOptions& options) {
   NodeStore store;
   RETURN_IF_ERROR(OpenEngine(options, &store));
   RETURN_IF_ERROR(OpenLog(options, &store));
+  // A replica logs its term before it gets any state. A log that was emptied or overwritten would
+  // otherwise pass for one with a torn tail, and the node would forget its votes and its writes.
+  if (store.log->Ranges().empty() && !range::RangesIn(*store.engine).empty()) {
+    return absl::DataLossError("the store has data, but its Raft log has no valid record");
+  }
   RETURN_IF_ERROR(store::CheckStore(*store.engine, *store.log));
   return store;
 }

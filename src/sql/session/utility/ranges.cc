@@ -134,12 +134,19 @@ Task<SqlStatus> SplitAtAll(kv::Db* db, std::vector<kv::Key> keys, bool records,
 
 // Lets the planner merge at these keys; if there are none, at all boundaries inside `span`.
 Task<SqlStatus> Unsplit(kv::Db* db, kv::Span span, std::vector<kv::Key> keys) {
-  if (keys.empty()) {
+  // A long key is recorded only if it is a boundary, since all records go into the first range.
+  const auto is_long = [](const kv::Key& key) { return key.size() > kSplitKeyBytesMax; };
+  if (keys.empty() || std::ranges::any_of(keys, is_long)) {
     const auto ranges = co_await db->Ranges(span);
     if (!ranges.has_value()) co_return FromKvError(ranges.error());
+    std::vector<kv::Key> boundaries;
     for (const kv::RangeInfo& range : *ranges) {
-      if (range.span.start >= span.start) keys.push_back(range.span.start);
+      if (range.span.start >= span.start) boundaries.push_back(range.span.start);
     }
+    if (keys.empty()) keys = boundaries;
+    std::erase_if(keys, [&](const kv::Key& key) {
+      return is_long(key) && std::ranges::count(boundaries, key) == 0;
+    });
   }
   const auto written = co_await kv::WriteBoundaryRecords(db, std::move(keys), /*kept=*/false);
   if (!written.has_value()) co_return FromKvError(written.error());

@@ -62,6 +62,9 @@ class LostNodeTest(unittest.TestCase):
         refused = self.node_command("decommission", str(second.number()))
         self.assertEqual(1, refused.returncode, refused.stdout)
         self.assertIn("reaches no quorum", refused.stderr)
+        refused = subprocess.run([c.binary(), "debug", "recover", "--insecure", f"--host={first.rpc}"],
+                                 capture_output=True, text=True, timeout=60)
+        self.assertIn("belongs to no cluster", refused.stderr)
         c.wait_until(self.cluster.init, c.START_TIMEOUT_S, "a second cluster")
         status = self.node_command("status", asked=second).stdout
         self.assertIn("a node of another cluster is there", status)

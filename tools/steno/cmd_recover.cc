@@ -99,6 +99,9 @@ void NoteAbsentVoters(const ClusterView& cluster, Survivors* survivors) {
 
 absl::StatusOr<Survivors> AskSurvivors(const HostFlags& flags) {
   ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(flags.host, flags.certificates()));
+  if (!cluster.nodes.front().node.valid()) {
+    return absl::FailedPreconditionError("this node belongs to no cluster; ask a surviving one");
+  }
   Survivors survivors;
   survivors.keys = KeyNames::Ask(cluster, flags.certificates());
   for (const NodeView& node : cluster.nodes) {

@@ -156,6 +156,11 @@ class RestoreTest(unittest.TestCase):
         with c.Client(Login(self.old.nodes[0], database="archive")) as archive:
             archive.run("CREATE MATERIALIZED VIEW m AS "
                         "SELECT to_timestamp(0)::time, current_setting('app.shop', true)")
+            archive.run("""CREATE ROLE clerk; CREATE SCHEMA AUTHORIZATION clerk; SET ROLE clerk;
+                CREATE TABLE clerk.t AS SELECT generate_series(1, 2) a;
+                ALTER TABLE clerk.t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                CREATE POLICY p ON clerk.t USING (a = 1);
+                CREATE MATERIALIZED VIEW clerk.seen AS TABLE clerk.t""")
         self.old.sql("ALTER DATABASE archive ALLOW_CONNECTIONS false")
         self.back_up()
         self.restore(self.old.nodes[0], "--database=archive", "--as=again")
@@ -163,6 +168,7 @@ class RestoreTest(unittest.TestCase):
         self.old.sql("ALTER DATABASE again ALLOW_CONNECTIONS true")
         with c.Client(Login(self.old.nodes[0], database="again")) as again:
             self.assertEqual("09:00:00|a='b", again.run("TABLE m"))
+            self.assertEqual("1|1\n2|1", again.run("SELECT * FROM clerk.t, clerk.seen ORDER BY 1"))
 
     def test_a_restored_table_may_lack_columns_and_names_what_it_lacks(self):
         self.old.sql("CREATE TABLE bare (); INSERT INTO bare DEFAULT VALUES; "

@@ -39,6 +39,8 @@ constexpr char kSettingsOfDatabase[] = R"(
       FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
      WHERE datname = current_database()
        AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%')
+    UNION ALL SELECT 'IS_TEMPLATE is left out' FROM pg_database
+     WHERE datname = current_database() AND datistemplate
     UNION ALL SELECT 'the comment on the database is left out' FROM pg_database
      WHERE datname = current_database() AND shobj_description(oid, 'pg_database') IS NOT NULL)";
 
@@ -167,8 +169,10 @@ absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int versio
   // Through the environment, so that the shell does not interpret them.
   setenv("STENO_RESTORE_FROM", from.CurrentConnectionString(reported).c_str(), 1);
   setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
-  const std::string command =
-      fmt::format(R"(pg_dump --encoding=UTF8 {} --dbname="$STENO_RESTORE_FROM")", sections);
+  // Root sees all rows anyway, but the owner of a materialized view may be subject to policies.
+  const std::string command = fmt::format(
+      R"(pg_dump --encoding=UTF8 --enable-row-security {} --dbname="$STENO_RESTORE_FROM")",
+      sections);
   std::FILE* const dump = popen(command.c_str(), "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =

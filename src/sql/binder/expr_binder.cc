@@ -415,7 +415,9 @@ SqlResult<ExprPtr> ExprBinder::BindBranch(const ast::Expr& e, std::string_view c
   ++branch_depth_;
   SqlResult<ExprPtr> bound = Bind(e);
   --branch_depth_;
-  if (!bound.has_value() || pending_->sets.size() == sets) return bound;
+  // Sets are computed beforehand, so only a construct that skips arguments cannot have them.
+  const bool skips = construct == "CASE" || construct == "COALESCE";
+  if (!bound.has_value() || !skips || pending_->sets.size() == sets) return bound;
   return errors::FeatureNotSupported("set-returning functions are not allowed in " +
                                      std::string(construct))
       .WithHint(

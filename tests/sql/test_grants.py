@@ -53,6 +53,12 @@ class GrantsTest(unittest.TestCase):
                 ([], "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO bob"),
                 (["0A000"], "REVOKE ALL ON FUNCTION lo_create(oid) FROM PUBLIC"),
                 (["0A000"], "REVOKE ALL ON FUNCTION pg_catalog.lo_create(oid) FROM PUBLIC"),
+                (["00000"], "GRANT ALL ON FUNCTION pg_catalog.gen_random_uuid() TO bob"),
+                (["00000"], "GRANT EXECUTE ON FUNCTION public.digest(text, text) TO bob"),
+                (["42704"], "GRANT ALL ON FUNCTION digest(text, text) TO nobody"),
+                (["0A000"], "GRANT ALL ON FUNCTION digest(text, text) TO bob WITH GRANT OPTION"),
+                (["0A000"], "REVOKE ALL ON FUNCTION digest(text, text) FROM bob"),
+                (["0A000"], "GRANT ALL ON FUNCTION pg_stat_statements_reset TO bob"),
                 (["42883"], "REVOKE ALL ON FUNCTION missing(oid) FROM PUBLIC")):
             self.assertEqual(expected, self.run_in("defaultdb", sql), sql)
 

@@ -94,6 +94,17 @@ bool OnlyChangesRules(const Expr& e) {
   return IsRelabeled(e) && Uncollated(e.args[0]->type.id) == Uncollated(e.type.id);
 }
 
+// PostgreSQL compares dates and timestamps without a cast, which would rule out an index.
+bool AlignsTimesFor(const Expr& call, const Expr& arg) {
+  if (call.kind != ExprKind::kFunction || call.type.id != TypeId::kBool) return false;
+  if (arg.kind != ExprKind::kCast || !arg.implicit) return false;
+  const auto is_time = [](const ExprPtr& one) {
+    const TypeId type = one->type.id;
+    return type == TypeId::kDate || type == TypeId::kTimestamp || type == TypeId::kTimestampTz;
+  };
+  return is_time(arg.args[0]) && std::ranges::all_of(call.args, is_time);
+}
+
 // Members of IN have one type, and only then that of the comparison: for varchar, text. The type
 // that they had before; kInvalid: the same.
 TypeId TypeBefore(const Expr& in) {
@@ -334,13 +345,17 @@ std::string ExprPrinter::NameOfOperator(const Expr& e) const {
 }
 
 void ExprPrinter::Operator(const Expr& e) {
+  const auto operand = [&](const Expr& arg) {
+    // Stored text, which is on one line, must stay equal to that of earlier releases.
+    PrintIn(e, style_.on_lines && AlignsTimesFor(e, arg) ? *arg.args[0] : arg, true);
+  };
   Open();
   if (e.args.size() == 2) {
-    PrintIn(e, *e.args[0], true);
+    operand(*e.args[0]);
     out_ += ' ';
   }
   Add(NameOfOperator(e), " ");
-  PrintIn(e, *e.args.back(), true);
+  operand(*e.args.back());
   Close();
 }
 

@@ -27,6 +27,7 @@
 #include "sql/schema/table/partitions.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
+#include "sql/types/network/network.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
 #include "sql/types/text/text_search.h"
@@ -36,12 +37,17 @@ namespace {
 
 // The class as definitions show it: nothing for the type's own. Text sorts by bytes here in any
 // case, so that the pattern classes change nothing.
-SqlResult<std::string> ClassNameOf(const ast::Names& given, const ColumnDescriptor& column) {
+SqlResult<std::string> ClassNameOf(const ast::Names& given, const ColumnDescriptor& column,
+                                   std::string_view method) {
   if (given.empty()) return std::string();
   const std::string& name = given.back();
   const bool pattern =
       name == "text_pattern_ops" || name == "varchar_pattern_ops" || name == "bpchar_pattern_ops";
   if (pattern && IsStringType(column.type.id)) return name;
+  // GiST has no default class for addresses, so PostgreSQL needs the name to restore a dump.
+  if (name == "inet_ops" && (column.type.id == kInetType || column.type.id == kCidrType)) {
+    return method == "gist" ? name : std::string();
+  }
   const bool text = column.type.id == TypeId::kVarchar && name == "text_ops";
   const TypeInfo* info = FindType(column.type.id);
   if (text || (info != nullptr && name == std::string(info->name) + "_ops")) return std::string();
@@ -144,7 +150,8 @@ class IndexBuilder {
       ASSIGN_OR_RETURN(part.operator_class, InvertedClass(create_.method, given, column.type.id));
     } else {
       RETURN_IF_ERROR(CheckKeyType(column));
-      ASSIGN_OR_RETURN(part.operator_class, ClassNameOf(element.operator_class, column));
+      ASSIGN_OR_RETURN(part.operator_class,
+                       ClassNameOf(element.operator_class, column, create_.method));
     }
     part.descending = element.direction == ast::SortItem::Direction::kDesc;
     const bool nulls_first = element.nulls == ast::SortItem::Nulls::kFirst;

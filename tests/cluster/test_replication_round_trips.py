@@ -259,7 +259,8 @@ class RoundTrip(contextlib.ExitStack):
 @requires(r.POSTGRES_18, "PostgreSQL 18")
 class RoundTripTest(unittest.TestCase):
     def test_copies_equal_their_originals(self) -> None:
-        seed = int(os.environ.get("STENO_ROUND_TRIP_SEED", "1"))
+        # The default has PostgreSQL 18 and an ordinary role; most other tests have 15 and a superuser.
+        seed = int(os.environ.get("STENO_ROUND_TRIP_SEED", "2"))
         end = time.monotonic() + float(os.environ.get("STENO_ROUND_TRIP_SECONDS", "0"))
         completed = refused = followed = 0
         while not completed or time.monotonic() < end:

@@ -8,6 +8,8 @@
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
+#include "sql/types/identical.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -228,6 +230,22 @@ IdSet Without(const std::vector<ColumnId>& ids, const std::vector<ColumnId>& rem
   return out;
 }
 
+// Whether the condition may accept only some of the rows with equal keys, such as 1.0 and 1.00.
+bool SplitsGroups(const Expr& condition) {
+  const auto has_variants = [](const Expr& e) {
+    if (e.kind != ExprKind::kColumn || IsEnum(e.type.id)) return false;
+    if (IsCollated(e.type.id) && !IsDeterministic(CollationOf(e.type.id))) return true;
+    return !EqualityIsIdentity(Uncollated(e.type));
+  };
+  return AnyNode(condition, has_variants) && !TreatsEqualValuesAlike(condition);
+}
+
+void PushBelowGroups(LogicalPtr& node, ExprList conjuncts, const std::vector<ColumnId>& keys) {
+  ExprList above = TakeIf(&conjuncts, SplitsGroups);
+  PushPast(node, std::move(conjuncts), Without(node->columns, keys));
+  FilterHere(node, std::move(above));
+}
+
 void PushIntoScan(LogicalPtr& node, ExprList conjuncts) {
   auto& scan = As<LogicalScan>(*node);
   ExprList telling;
@@ -311,16 +329,16 @@ void Push(LogicalPtr& node, ExprList conjuncts) {
       const std::vector<ColumnId> groups = aggregate.groups;
       // Without groups there is a row whatever the input; nothing may be filtered below.
       if (groups.empty() || !aggregate.sets.empty()) break;
-      return PushPast(node, std::move(conjuncts), Without(node->columns, groups));
+      return PushBelowGroups(node, std::move(conjuncts), groups);
     }
     case LogicalKind::kWindow: {
       // What leaves whole partitions out changes nothing in the others.
       const std::vector<ColumnId> partition = As<LogicalWindow>(*node).partition;
-      return PushPast(node, std::move(conjuncts), Without(node->columns, partition));
+      return PushBelowGroups(node, std::move(conjuncts), partition);
     }
     case LogicalKind::kDistinct: {
       const std::vector<ColumnId> on = As<LogicalDistinct>(*node).on;
-      return PushPast(node, std::move(conjuncts), Without(node->columns, on));
+      return PushBelowGroups(node, std::move(conjuncts), on);
     }
     case LogicalKind::kLimit:
       if (As<LogicalLimit>(*node).barrier) return PushThroughBarrier(node, std::move(conjuncts));

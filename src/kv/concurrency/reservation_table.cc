@@ -32,6 +32,11 @@ bool ClaimsOverlap(const ReservationClaim& a, const ReservationClaim& b) {
   });
 }
 
+bool MeetsLock(const ReservationClaim& read, const ReservationClaim& lock) {
+  return read.kind == ClaimKind::kExclusiveRead && lock.kind == ClaimKind::kLock &&
+         read.txn != lock.txn && ClaimsOverlap(read, lock);
+}
+
 bool QueuesBehind(ClaimKind later, ClaimKind earlier) {
   if (earlier == ClaimKind::kWrite) return IsReadClaim(later);
   return earlier == ClaimKind::kExclusiveRead &&
@@ -40,6 +45,10 @@ bool QueuesBehind(ClaimKind later, ClaimKind earlier) {
 
 bool SpanLiesWithin(const Span& span, const Key& start, const Key& end) {
   return start <= span.start && (span.point() ? span.start < end : span.end <= end);
+}
+
+bool IsSingleKey(const Key& start, const Key& end) {
+  return end.size() == start.size() + 1 && end.back() == '\0' && end.starts_with(start);
 }
 
 void AddTxnOnce(const TxnId& txn, std::vector<TxnId>* txns) {
@@ -95,7 +104,11 @@ std::vector<ReservationTable::Edge> ReservationTable::EdgesOf(const Claim& claim
   const kv::WaitKind for_entry =
       claim.kind == Kind::kWrite ? kv::WaitKind::kWriteForRead : kv::WaitKind::kForReservation;
   VisitConflicts(claim, [&](const Entry& entry) {
-    if (!entry.is_void) add(entry.txn, for_entry);
+    // Rows that a transaction has read in order to lock them count as its locks: in a cycle, the
+    // reader can still come first.
+    const bool is_of_locker =
+        IsSingleKey(entry.start, entry.end) && std::ranges::count(claim.lockers, entry.txn) > 0;
+    if (!entry.is_void && !is_of_locker) add(entry.txn, for_entry);
   });
   for (const TxnId& locker : claim.lockers) add(locker, kv::WaitKind::kForLocker);
   // The nearest one stands for all that are before it.
@@ -166,6 +179,9 @@ void ReservationTable::GiveWay(const Edge& edge, int64_t now_ns) {
   ++counts_[kFirstCycleEvent + static_cast<size_t>(edge.kind)];
   if (edge.kind == kv::WaitKind::kForLocker) {
     std::erase(waiter->lockers, edge.blocker);
+    VisitConflicts(*waiter, [&edge](Entry& entry) {
+      if (entry.txn == edge.blocker) entry.is_exclusive = false;
+    });
   } else if (edge.kind == kv::WaitKind::kInQueue) {
     waiter->skips_queue = true;
   } else {
@@ -255,10 +271,13 @@ void ReservationTable::WakeFree(int64_t now_ns) {
 std::optional<ReservationTable::Outcome> ReservationTable::Admit(Claim claim, int64_t now_ns) {
   if (IsCovered(claim)) return Outcome{.id = claim.id, .queued = {.has_entries = true}};
   std::erase(claim.lockers, claim.txn);
-  for (const Waiter& other : waiters_) {
-    const bool meets_lock = claim.kind == Kind::kExclusiveRead && other.kind == Kind::kLock &&
-                            other.txn != claim.txn && ClaimsOverlap(claim, other);
-    if (meets_lock) AddTxnOnce(other.txn, &claim.lockers);
+  for (Waiter& other : waiters_) {
+    if (MeetsLock(claim, other)) AddTxnOnce(other.txn, &claim.lockers);
+    if (!MeetsLock(other, claim)) continue;
+    // The waiter may have come between this transaction's read and its lock.
+    VisitConflicts(other, [&](const Entry& entry) {
+      if (!entry.is_void && entry.txn == claim.txn) AddTxnOnce(claim.txn, &other.lockers);
+    });
   }
   if (!WouldWait(claim)) return Conclude(claim, /*is_free=*/true, now_ns);
   if (claim.until_ns <= now_ns || waiters_.size() >= kWaitersMax) {

@@ -96,6 +96,18 @@ TEST_F(ReservationTableTest, InACycleAReadStopsWaitingForALock) {
   EXPECT_EQ(Counted()["cycles at a locker"], 1U);
 }
 
+TEST_F(ReservationTableTest, InACycleAScanPassesTheLockedRowsOfItsWaiters) {
+  const Span index = {"x", "z"};
+  EXPECT_TRUE(Ask(1, kExclusiveRead, index));
+  EXPECT_TRUE(Ask(2, kExclusiveRead, a_));
+  EXPECT_FALSE(Ask(1, kExclusiveRead, a_));
+  EXPECT_TRUE(Ask(2, kLock, a_));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, index));
+  EXPECT_EQ(Woken(), Numbers({1}));
+  EXPECT_FALSE(last_->queued.unreserved);
+  EXPECT_EQ(End(1), Numbers({2}));
+}
+
 TEST_F(ReservationTableTest, InACycleAWaiterLeavesItsPlaceInTheQueue) {
   const Span x = Span::Point("x");
   EXPECT_TRUE(Ask(1, kExclusiveRead, a_));

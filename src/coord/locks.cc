@@ -16,8 +16,17 @@ std::string KeyOf(std::string_view name, int64_t lease) {
   return absl::StrCat(std::string(name), "/", absl::Hex(static_cast<uint64_t>(lease)));
 }
 
-bool IsPlace(const KeyRecord& record) {
-  return record.lease != 0 && record.key.ends_with(KeyOf("", record.lease));
+// Returns the name of the lock in whose line the key stands, if any.
+std::optional<std::string_view> LockNameOf(const KeyRecord& record) {
+  if (record.lease == 0) return std::nullopt;
+  const std::string_view key = record.key;
+  std::string suffix = KeyOf("", record.lease);
+  // etcd's Go client writes a negative id with its sign.
+  if (record.lease < 0 && !key.ends_with(suffix)) {
+    suffix = absl::StrCat("/-", absl::Hex(0 - static_cast<uint64_t>(record.lease)));
+  }
+  if (!key.ends_with(suffix)) return std::nullopt;
+  return key.substr(0, key.size() - suffix.size());
 }
 
 // Has no operations yet.
@@ -75,7 +84,7 @@ Task<kv::KvResult<Locks::Line>> ReadLine(kv::Db* db, std::string name) {
   CO_ASSIGN_OR_RETURN(const Revisions revisions, co_await ReadRevisions(reader.get()));
   std::vector<KeyRecord> places;
   const auto add = [&](KeyRecord record) {
-    if (record.lease == 0 || record.key != KeyOf(name, record.lease)) return;
+    if (LockNameOf(record) != name) return;
     if (!places.empty()) {
       if (record.create_revision < places[0].create_revision) std::swap(record, places[0]);
       std::string().swap(record.value);
@@ -188,7 +197,7 @@ Task<KeysResult<bool>> Locks::Break(std::string name, int64_t token) {
 }
 
 bool IsData(const KeyRecord& record, bool owners_known) {
-  if (!IsPlace(record)) return true;
+  if (!LockNameOf(record).has_value()) return true;
   return owners_known && !record.value.empty() &&
          OwnerOfLease(record.lease) != LeaseOwner::kSqlLock;
 }

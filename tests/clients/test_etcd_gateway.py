@@ -96,6 +96,12 @@ class EtcdGatewayTest(unittest.TestCase):
         self.assertIn("-1", sql("SET ROLE visitor; SELECT coalesce(steno.lock('shared', wait => '0'), -1)"))
         self.post("lease/revoke", ID=lease)
 
+    def test_a_lock_under_a_negative_lease_excludes_sql(self):
+        self.post("lease/grant", TTL=600, ID=-26)
+        self.post("kv/put", key=encoded("signed/-1a"), lease=-26)
+        self.assertEqual("t", self.cluster.sql("SELECT steno.lock('signed', wait => '0') IS NULL"))
+        self.post("lease/revoke", ID=-26)
+
     def test_nested_transactions_are_answered_or_refused_before_they_run(self):
         for depth, status in ((30, 200), (31, 400), (32, 400), (45, 400)):
             key = encoded(f"/nested/{depth}")

@@ -60,6 +60,12 @@ class ContentionTest(unittest.TestCase):
         save = ["SELECT * FROM {t} WHERE id = 1", update]
         self.contend("pages", lambda number: [update] if number % 2 else save)
 
+    def test_save_beside_a_do_block_in_autocommit(self):
+        update = "UPDATE {t} SET n = n + 1 WHERE id = 1"
+        save = ["SELECT * FROM {t} WHERE id = 1", "SELECT pg_sleep(0.03)", update]
+        alone = ["SELECT pg_sleep(0.01)", f"DO $$ BEGIN {update}; END $$"]
+        self.contend("notes", lambda number: save if number else ["COMMIT", *alone, "BEGIN"])
+
     def test_a_block_that_begins_with_a_cursor(self):
         self.contend("drafts", lambda _: ["DECLARE c CURSOR FOR SELECT * FROM {t}", "FETCH ALL c",
                                           "UPDATE {t} SET n = n + 1 WHERE id = 1"])

@@ -99,7 +99,9 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     txn = parts_.temporary->Wrap(std::move(txn));
     kv_ = NewKv(std::move(txn));
     // Cursors, COPY and DO choose no rules of their own.
-    if (is_explicit()) kv_->SetWaitRules(WaitRulesFor(/*in_block=*/true));
+    kv::WaitRules rules = WaitRulesFor(is_explicit());
+    if (!is_explicit()) rules.reserves = kv::WaitRules::Reserves::kNever;
+    kv_->SetWaitRules(rules);
     if (!other_time_.is_swapped) writers_.log().Begin(*kv_);
     BeginStatement();
   }

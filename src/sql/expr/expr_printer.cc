@@ -28,11 +28,14 @@
 namespace steno::sql {
 namespace {
 
-// Without quotes, bit would be read back as bit(1).
+// Without quotes, bit would be read back as bit(1), and so would character as character(1).
 std::string TypeInExpression(Type type) {
   const bool bits = type.id == kBitType || type.id == kBitArrayType;
   if (bits && type.typmod < 0) return type.id == kBitType ? "\"bit\"" : "\"bit\"[]";
-  return FormatType(type);
+  std::string name = FormatType(type);
+  if (name == "character") return "bpchar";
+  if (name == "character[]") return "bpchar[]";
+  return name;
 }
 std::string TypeInExpression(TypeId type) {
   return TypeInExpression(Type{type});

@@ -30,6 +30,10 @@ _KEYLESS = """
 SELECT oid::regclass FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
 AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p' AND NOT EXISTS (
   SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY(conkey) AND attgenerated <> ''))"""
+# PostgreSQL 15 may not restore its own dump of these: it gives their names to the keys of partitions.
+_KEYS_TO_PARTITIONED = """
+SELECT conrelid::regclass, conname FROM pg_constraint JOIN pg_partitioned_table ON partrelid = confrelid
+WHERE conparentid = 0 AND conname ~ '_fkey[0-9]+$'"""
 
 
 class RandomDatabase:
@@ -50,6 +54,8 @@ class RandomDatabase:
                     source.rows(f"REFRESH MATERIALIZED VIEW {view} WITH NO DATA")
             for table, in source.rows(_KEYLESS):
                 source.rows(f"ALTER TABLE {table} REPLICA IDENTITY FULL")
+            for table, key in source.rows(_KEYS_TO_PARTITIONED):
+                source.rows(f"ALTER TABLE {table} RENAME CONSTRAINT {key} TO {key}_own")
 
     @staticmethod
     def add_migrating_role(postgres: r.Postgres) -> str:

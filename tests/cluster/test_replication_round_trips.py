@@ -238,7 +238,9 @@ class RoundTrip(contextlib.ExitStack):
             with self.damaged(place) as what:
                 verified = self.steno("backup", "verify", str(place))
                 restored = self.steno(*restore(other))
-            assert verified.returncode == restored.returncode, f"{what}: {verified} {restored}"
+            # An earlier full backup may stand in for a damaged one, which verify still reports.
+            outcomes = (verified.returncode, restored.returncode)
+            assert outcomes in ((0, 0), (1, 1), (1, 0)), f"{what}: {verified} {restored}"
             if restored.returncode == 0:
                 assert_same(what, expected, self.dump(other.nodes[0]))
                 other = self.new_cluster()

@@ -268,9 +268,9 @@ class Cluster:
         else:
             print(f"logs and stores stay in {self.directory}")
 
-    def start(self):
+    def start(self, *extra: str):
         for node in self.nodes:
-            node.start()
+            node.start(*extra)
         wait_until(self.init, START_TIMEOUT_S, "steno init")
         for node in self.nodes:
             self.wait_serving(node)

@@ -134,6 +134,8 @@ class Context:
     # Parameters of each new connection, and statements that it runs first.
     settings: dict[str, str] = {}
     setup: tuple[str, ...] = ()
+    # Flags of the nodes. Files with different flags run on different clusters.
+    flags: tuple[str, ...] = ()
     # If false, the context changes the text that the position of an error refers to.
     keeps_positions = True
 
@@ -388,6 +390,15 @@ class AtRepeatableRead(AtReadCommitted):
     settings = {"default_transaction_isolation": "repeatable read"}
 
 
+class WithSmallThresholds(Context):
+    """A few rows take the paths of large data: spilled writes, commits in chunks and scans in pages."""
+
+    name = "small_thresholds"
+    flags = ("--small-thresholds",)
+    # Thousands of rows would take minutes.
+    conflicts = _any_of(r"generate_series\(\d+, ?\d{4}")
+
+
 class BetweenBackups(Context):
     """The file runs between two backups. A random time in it is restored, and compared with the original."""
 
@@ -441,9 +452,15 @@ class DumpedAndRestored(Context):
 
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
-    BetweenBackups,
+    BetweenBackups, WithSmallThresholds,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
     Replayed, AfterRollback, BesideCursor, UnusedWith, ThroughExecute, DumpedAndRestored)}
+
+
+def applies(name: str, text: str) -> bool:
+    """Returns whether the file with this text can run in the context."""
+    conflicts = CONTEXTS[name].conflicts
+    return not (conflicts and conflicts.search(text))
 
 
 class Contexts:
@@ -453,7 +470,7 @@ class Contexts:
         self._counts = counts
         self._contexts = []
         for kind in (kind for name, kind in CONTEXTS.items() if name in names):
-            if kind.conflicts and kind.conflicts.search(text):
+            if not applies(kind.name, text):
                 counts[kind.name, "skipped: the file tests what it changes"] += len(logic_file.parse(text))
             else:
                 self._contexts.append(kind())

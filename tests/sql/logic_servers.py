@@ -31,12 +31,13 @@ lc_messages = 'C'
 class StenoServer:
     name = "steno"
 
-    def __init__(self, nodes: int = 1):
+    def __init__(self, nodes: int = 1, flags: tuple[str, ...] = ()):
+        self._flags = flags
         self._cluster = c.Cluster(nodes=nodes)
         self._gateway = self._cluster.nodes[0]
 
     def __enter__(self):
-        self._cluster.start()
+        self._cluster.start(*self._flags)
         return self
 
     def __exit__(self, *exception):
@@ -65,7 +66,7 @@ class StenoServer:
         except subprocess.TimeoutExpired:
             return ""
         log = node.log_text()[-2000:]
-        node.start()
+        node.start(*self._flags)
         self._cluster.wait_serving(node)
         return log
 
@@ -73,8 +74,8 @@ class StenoServer:
 class RemoteStenoServer(StenoServer):
     """Three nodes. `port` is that of a node that must send its requests to another."""
 
-    def __init__(self) -> None:
-        super().__init__(nodes=3)
+    def __init__(self, flags: tuple[str, ...] = ()) -> None:
+        super().__init__(nodes=3, flags=flags)
 
     def __enter__(self) -> "RemoteStenoServer":
         super().__enter__()

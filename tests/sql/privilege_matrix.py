@@ -1,4 +1,4 @@
-"""Runs the cases of tests/sql/privileges on Steno and on PostgreSQL 15, and lists the differences.
+"""Runs the cases of tests/sql/privileges on Steno and on PostgreSQL, and lists the differences.
 
 Usage: python3 tests/sql/privilege_matrix.py [--match REGEX] [--all] [FILE...]
 
@@ -27,7 +27,9 @@ import wire
 from logic_servers import c as cluster
 from privilege_outcome import DENIED, OK, Outcome, agree, markers
 
-FILES = ("queries", "changes", "indirect", "objects", "roles", "catalog", "tools", "past")
+FILES = ("queries", "changes", "indirect", "crossed", "objects", "roles", "catalog", "tools", "past")
+# The other files show the catalog or administer roles, where Steno follows the version that it reports.
+FILES_OF_18 = ("queries", "changes", "indirect", "crossed")
 STATED = " => "
 COPY_DATA = b"0\tx\n"
 PAST_WAYS = ("clause", "transaction", "snapshot")
@@ -49,12 +51,12 @@ class Sessions(contextlib.ExitStack):
 
     def __init__(self, port: int):
         super().__init__()
-        self._port = port
+        self.port = port
         self._connections: dict[str, wire.Connection] = {}
 
     def of(self, role: str) -> wire.Connection:
         if role not in self._connections:
-            self._connections[role] = wire.Connection(self._port, role, "defaultdb")
+            self._connections[role] = wire.Connection(self.port, role, "defaultdb")
             self.callback(self._connections[role].close)
         return self._connections[role]
 
@@ -88,7 +90,7 @@ class Sessions(contextlib.ExitStack):
         with tempfile.TemporaryDirectory(prefix="steno-privileges.") as directory:
             csv = pathlib.Path(directory) / "rows.csv"
             csv.write_text("id,note,secret\n1,one,x\n2,two,y\n")
-            url = f"postgresql://{role}@127.0.0.1:{self._port}/%s?sslmode=disable"
+            url = f"postgresql://{role}@127.0.0.1:{self.port}/%s?sslmode=disable"
             values = {"URL": url % "defaultdb", "SHOP_URL": url % "shop", "CSV": csv,
                       "DIRECTORY": f"{directory}/dump"}
             name, *arguments = (string.Template(word).substitute(values) for word in shlex.split(command))
@@ -101,16 +103,19 @@ class Sessions(contextlib.ExitStack):
 
 
 class Matrix(contextlib.ExitStack):
-    """Both servers, with the roles and objects of schema.txt."""
+    """All servers, with the roles and objects of schema.txt."""
 
     def __enter__(self) -> "Matrix":
+        if logic_servers.PG_18_BIN is None:
+            raise SystemExit("PostgreSQL 18 is missing: run tests/deploy/programs.py postgres18")
         with contextlib.ExitStack() as stack:
-            servers = (logic_servers.StenoServer(), logic_servers.PostgresServer("autovacuum = off\n"))
-            self.steno, self.postgres = (stack.enter_context(Sessions(stack.enter_context(server).port))
-                                         for server in servers)
+            servers = (logic_servers.StenoServer(), logic_servers.PostgresServer("autovacuum = off\n"),
+                       logic_servers.PostgresServer("autovacuum = off\n", logic_servers.PG_18_BIN))
+            self.steno, self.postgres, self.postgres_18 = (
+                stack.enter_context(Sessions(stack.enter_context(server).port)) for server in servers)
             self._variables: privilege_cases.Variables = {}
             schema = self._read("schema", self._variables)
-            for sessions in (self.steno, self.postgres):
+            for sessions in (self.steno, self.postgres, self.postgres_18):
                 for sql in schema:
                     sessions.require(sql)
                 sessions.of("owner")  # cases look for this session in pg_stat_activity
@@ -119,7 +124,10 @@ class Matrix(contextlib.ExitStack):
 
     def _read(self, name: str, variables: privilege_cases.Variables) -> list[str]:
         text = (privilege_cases.DIRECTORY / f"{name}.txt").read_text()
-        return privilege_cases.read(text, variables, self.postgres.require)
+        return privilege_cases.read(text, variables, self._reference(name).require)
+
+    def _reference(self, name: str) -> Sessions:
+        return self.postgres_18 if name in FILES_OF_18 else self.postgres
 
     def known(self) -> dict[str, str]:
         """Returns Steno's status for each case that is known to differ."""
@@ -132,7 +140,7 @@ class Matrix(contextlib.ExitStack):
         cases = [case for case in dict.fromkeys(self._read(name, dict(self._variables)))
                  if re.search(match, case)]
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            oracle = pool.submit(lambda: [self._expected(case) for case in cases])
+            oracle = pool.submit(lambda: [self._expected(name, case) for case in cases])
             got = [self.steno.run(case.partition(STATED)[0]) for case in cases]
             expected = oracle.result()
         statuses = collections.defaultdict(set)
@@ -142,9 +150,9 @@ class Matrix(contextlib.ExitStack):
         return [Verdict(case, agree(steno, postgres, statuses[case.partition(": ")[2]]), steno, str(postgres))
                 for case, steno, postgres in zip(cases, got, expected)]
 
-    def _expected(self, case: str) -> Outcome:
+    def _expected(self, name: str, case: str) -> Outcome:
         status = case.partition(STATED)[2]
-        return Outcome(status) if status else self.postgres.run(case)
+        return Outcome(status) if status else self._reference(name).run(case)
 
     def _run_past(self, match: str) -> Iterator[Verdict]:
         self.steno.require("CREATE ROLE app LOGIN")

@@ -1,15 +1,19 @@
-"""Roles may do on Steno what they may do on PostgreSQL 15, and see no more; see privilege_matrix.py."""
+"""Roles may do on Steno what they may do on PostgreSQL, and see no more; see privilege_matrix.py."""
 
+import contextlib
 import unittest
 
+import logic_servers
 import privilege_cases
 import privilege_matrix
 import wire
 from logic_servers import c as cluster
+from prerequisites import requires
 from privilege_matrix import Verdict, surprises
 from privilege_outcome import DENIED, OK, Outcome, agree
 
 
+@requires(logic_servers.PG_18_BIN, "PostgreSQL 18")
 class MatrixTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -26,6 +30,19 @@ class MatrixTest(unittest.TestCase):
                 if found := surprises(verdicts, known):
                     self.fail("\n".join(found))
         self.assertEqual(set(), known.keys() - cases, "known.txt lists cases that do not exist")
+
+    def test_a_revocation_stays_in_its_database(self):
+        create = "CREATE FUNCTION pg_temp.f() RETURNS int LANGUAGE plpgsql AS 'BEGIN END'"
+        steno = self.matrix.steno
+        for privilege, use in (("USAGE ON LANGUAGE plpgsql", create),
+                               ("USAGE ON SCHEMA public", "SELECT FROM public.tenants")):
+            root, user = (wire.Connection(steno.port, role, "shop") for role in ("root", "grantee"))
+            with self.subTest(privilege), contextlib.closing(root), contextlib.closing(user):
+                root.simple("CREATE TABLE IF NOT EXISTS tenants (); GRANT SELECT ON tenants TO grantee")
+                self.assertIsNone(root.simple(f"REVOKE {privilege} FROM PUBLIC").error)
+                self.assertEqual(DENIED, user.simple(use).error["C"])
+                self.assertEqual(OK, steno.run(f"grantee: {use}").status)
+                self.assertIsNone(root.simple(f"GRANT {privilege} TO PUBLIC").error)
 
     def test_follower_reads_follow_grants(self):
         steno = self.matrix.steno

@@ -1,4 +1,4 @@
-"""Random SQL on three Steno nodes and on PostgreSQL 15 with fixed seeds, and the generator's own parts."""
+"""Random SQL on three Steno nodes and on PostgreSQL 18 with fixed seeds, and the generator's own parts."""
 
 import itertools
 import pathlib
@@ -6,17 +6,20 @@ import subprocess
 import sys
 import unittest
 
+import logic_servers
 from generator_lib import calls, compare, coverage, datatypes, program, runner, servers, shrink, steps
 from generator_lib.client import Answer, Result
 from generator_lib.context import Context
 from generator_lib.nodes import Node, clause, listed, optional, parameterized
 from generator_lib.schema import Column, Index, Relation, Routine, Schema
+from prerequisites import requires
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Enough to run every plan node and fast path. A change of the grammar may need more.
 SEEDS = 40
 
 
+@requires(logic_servers.PG_18_BIN, "PostgreSQL 18")
 class GeneratorTest(unittest.TestCase):
     def test_fixed_seeds(self):
         result = subprocess.run([sys.executable, "-B", str(HERE / "generator"), "--seed", "1", "--seeds",
@@ -98,10 +101,12 @@ class CompareTest(unittest.TestCase):
         self.assertEqual("rows", self.fault("SELECT a FROM t", rows("1", "1", "2"), rows("1", "2", "2")))
         self.assertEqual("rows", self.fault("SELECT a FROM t", rows(None), rows("")))
 
-    def test_an_order_that_postgres_has_lost_is_not_compared(self) -> None:
-        sql = "SELECT a FROM t GROUP BY CUBE (a, b) ORDER BY 1"
-        self.assertEqual("", self.fault(sql, rows("1", None, None), rows(None, "1", None)))
-        self.assertEqual("rows", self.fault(sql, rows(None, "1", None), rows("1", None, None)))
+    def test_an_excuse_covers_only_its_difference(self):
+        call = steps.Step(clause("SELECT unicode_version()"), steps.Effect.READ, optional_functions=True)
+        self.assertEqual("", compare.judge(call, rows("15.0"), rows("16.0")).fault)
+        self.assertEqual("XX000", compare.judge(call, Answer(state="XX000"), rows("16.0")).fault)
+        self.assertEqual("", self.fault("(..) AS extra", rows("0"), rows("1")))
+        self.assertEqual("rows", self.fault("(..) AS extra", rows("1"), rows("0")))
 
     def test_types_and_tags(self):
         self.assertEqual("types", self.fault("", rows(), rows(type_="int8")))

@@ -1,4 +1,4 @@
-"""Differential testing of random SQL: three Steno nodes against PostgreSQL 15.
+"""Differential testing of random SQL: three Steno nodes against PostgreSQL 18.
 
     seed --program--> steps --runner--> both servers --compare--> failure --shrink--> script
             ^                              |
@@ -10,7 +10,8 @@ The grammar does no I/O:
     expressions, queries, shapes, calls   expressions and queries
     changes                               INSERT, UPDATE, DELETE and MERGE
     statements, tables, views, routines,  productions: functions from a Context to Steps
-    triggers, roles, sessions
+    triggers, roles, sessions, cursors,
+    definitions, stored, newer_sql
     program                               the productions' weights, and the steps of a seed
     known                                 open faults that the grammar avoids
 

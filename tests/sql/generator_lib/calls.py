@@ -24,7 +24,7 @@ _NOT_COMPARED = re.compile(
 _TYPES = {"char", "numeric", "bit", "varchar", "time", "timestamp", "interval"}
 # Whose numbers say how long the result becomes; PostgreSQL 15 lets make_interval() overflow silently.
 _SIZES = {"repeat", "lpad", "rpad", "generate_series", "chr", "factorial", "||", "make_interval"}
-_KEYWORDS = ("position", "overlay", "substring", "normalize")
+_KEYWORDS = ("position", "overlay", "substring", "normalize", "system_user")
 _FUNCTIONS = """
 SELECT p.proname, p.prokind, p.proretset, p.provariadic <> 0, p.prorettype::regtype::text,
   (SELECT string_agg(t::regtype::text, ';' ORDER BY i)

@@ -84,6 +84,12 @@ class Changes:
         value = self.assigned(column, Scope([x.reference() for x in table.columns], calls=False))
         return clause(f"UPDATE {table.name} SET {column.name} = ", value, where, c.maybe(0.3, " RETURNING *"))
 
+    def merge_by_source(self, table: Relation) -> Node:
+        scope = self._scope(table).flat()
+        actions: list[Part] = ["DELETE", "DO NOTHING", clause("UPDATE SET ", self._assignments(table, scope))]
+        return clause(self._merge(table), " WHEN NOT MATCHED BY SOURCE AND ",
+                      self._expressions.condition(scope, 1), " THEN ", self._c.pick(actions))
+
     def assigned(self, column: Column, scope: Scope) -> Node:
         c = self._c
         functions = [f for f in c.schema.functions

@@ -60,6 +60,8 @@ class Session(wire.Connection):
         if protocol == Protocol.SIMPLE:
             self.sent.append(str(statement))
             return self.query(str(statement))
+        if protocol in (Protocol.SUSPEND, Protocol.RESUME):
+            return self._run_portal(str(statement), opens=protocol == Protocol.SUSPEND)
         sql, values = (str(statement), ()) if protocol == Protocol.EXTENDED else parameterized(statement)
         name = self._prepared.get((protocol, sql))
         if name is None:
@@ -78,6 +80,13 @@ class Session(wire.Connection):
             return self._exchange(*self._execute(name, values))
         self.sent = [*self.sent, f"DEALLOCATE {name}"] if values else [sql]
         return self._exchange(self._parse("", sql), *self._execute("", values))
+
+    def _run_portal(self, sql: str, opens: bool) -> Answer:
+        name = _text("portal")
+        self.sent = [f"DECLARE portal CURSOR FOR {sql}", "FETCH portal"] if opens else ["FETCH ALL portal"]
+        opening = [self._parse("", sql), (b"B", name + _text("") + struct.pack(">hhh", 0, 0, 0))]
+        return self._exchange(*opening * opens, (b"D", b"P" + name),
+                              (b"E", name + struct.pack(">i", 1 if opens else 0)), (b"S", b""))
 
     @staticmethod
     def _parse(name: str, sql: str) -> tuple[bytes, bytes]:

@@ -7,11 +7,12 @@ equal values (1.0 or 1.00, '1 day' or '24 hours'), values compare by equality in
 import collections
 import dataclasses
 import decimal
-import itertools
 import json
+import math
 import re
 from collections.abc import Callable
 
+from . import known
 from .client import LOST, Answer, Result, Row
 from .steps import Effect, Step
 
@@ -21,11 +22,10 @@ _NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it as
 _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
+_STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable")
-_CASTS_OF_18 = re.compile(
-    "cannot cast type (bytea to (small|big)?int(eger)?|(small|big)?int(eger)? to bytea)")
+_COMPARES_COMPOSITES = re.compile(r" duos .*\bw\b(?!\)\.)")
 _LOOSE = re.compile(r"\b(DISTINCT|GROUP BY|UNION|INTERSECT|EXCEPT|min|max|LIMIT|OFFSET|FETCH FIRST|USING)\b")
-_GROUPING_SETS = re.compile("GROUP BY (ROLLUP|CUBE|GROUPING SETS)")
 _INTERVAL = re.compile(r"(?:([-+]?\d+) years? ?)?(?:([-+]?\d+) mons? ?)?(?:([-+]?\d+) days? ?)?"
                        r"(?:([-+])?(\d+):(\d+):([\d.]+))?")
 
@@ -43,7 +43,8 @@ def _number(text: str) -> str:
 
 def _interval(text: str) -> str:
     match = _INTERVAL.fullmatch(text)
-    assert match, text
+    if not match:  # infinite
+        return text
     years, months, days = (int(match[i] or 0) for i in (1, 2, 3))
     hours, minutes, seconds = (decimal.Decimal(match[i] or 0) for i in (5, 6, 7))
     clock = (hours * 3600 + minutes * 60 + seconds) * (-1 if match[4] == "-" else 1)
@@ -81,24 +82,27 @@ def _same_rows(one: list[Row], two: list[Row], ordered: bool) -> bool:
     return _multiset(one) == _multiset(two)
 
 
-def _is_unsorted(sql: str, peer: Result) -> bool:
-    """PostgreSQL 15 does not sort by a key of grouping sets that WHERE equates with a constant. Queries
-    order by all their columns, so equal rows that are apart prove it."""
-    rows = _canonical_rows(peer) if _GROUPING_SETS.search(sql) else []
-    return sum(1 for _ in itertools.groupby(rows)) > len(_multiset(rows))
-
-
 def _difference(step: Step, steno: Result, peer: Result) -> str:
     if [name for name, _ in steno.columns] != [name for name, _ in peer.columns]:
         return "names"
     if steno.columns != peer.columns:
         return "types"
     sql = str(step.statement)
-    ordered = step.effect == Effect.READ and is_ordered(sql) and not _is_unsorted(sql, peer)
+    ordered = step.effect == Effect.READ and is_ordered(sql)
     same = _same_rows(steno.rows, peer.rows, ordered) or bool(
         (" ORDER BY " in sql or _LOOSE.search(sql))
         and _same_rows(_canonical_rows(steno), _canonical_rows(peer), ordered))
     return "rows" if not same else "tag" if steno.tag != peer.tag else ""
+
+
+def _excuse_rows(sql: str, steno: Result, peer: Result) -> str:
+    if _STATISTIC.match(sql) and len(steno.rows) == len(peer.rows) == 1 and math.isclose(
+            float(steno.rows[0][0] or "nan"), float(peer.rows[0][0] or "nan"), rel_tol=1e-14):
+        return "the last digit of a statistic of floats differs"
+    # The query counts the rows that a filter has added to a result, so only 0 is right.
+    if sql.endswith(") AS extra") and steno.rows == [["0"]]:
+        return "PostgreSQL filters rows before it groups them"
+    return ""
 
 
 def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
@@ -107,16 +111,16 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     if steno.state == REFUSED or step.optional_functions and steno.state in _MISSING:
         return f"refused: {steno.message}"
     if any(state in _LIMITS for state in states):
-        return "time or memory limit"
+        return f"time or memory limit: {states} {str(step.statement)[:200]}"
     if peer.state in (REFUSED, INTERNAL, _NO_COLLATION):
         return "PostgreSQL cannot run it"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"
-    if peer.state == "42846" and _CASTS_OF_18.fullmatch(peer.message):
-        return "PostgreSQL 18 has the cast"
     if not steno.state and peer.state == "23514" and " FOR VALUES " in str(step.statement) and (
             peer.message.startswith("value for domain")):
         return "a partition's bound need not be a value of the key's domain"
+    if states == ("42P17", "") and _COMPARES_COMPOSITES.search(str(step.statement)):
+        return "an index or generated column cannot compare composite values"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if all(state.startswith(_OF_ROWS) for state in states) and not (
@@ -141,13 +145,25 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
 
 
 def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
+    verdict = _judge(step, steno, peer)
+    if verdict.fault and step.optional_functions:
+        for excuse, (fault, sql) in known.CALL_DIFFERENCES.items():
+            if re.fullmatch(fault, verdict.fault) and re.search(sql, str(step.statement)):
+                return Verdict(excuse=excuse)
+    return verdict
+
+
+def _judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
     if steno.state in (LOST, INTERNAL) and steno.state != peer.state:
         return Verdict(fault=steno.state)
     if "\ufffd" in steno.message:
         return Verdict(fault="a message that is not UTF-8")
+    if any("\0" in (value or "") for row in steno.rows for value in row):
+        return Verdict(fault="a zero byte in a value")
     for one, two in zip(steno.results, peer.results):
         if fault := _difference(step, one, two):
-            return Verdict(fault=fault)
+            excuse = _excuse_rows(str(step.statement), one, two) if fault == "rows" else ""
+            return Verdict(excuse=excuse) if excuse else Verdict(fault=fault)
     if steno.state == peer.state and (steno.state or len(steno.results) == len(peer.results)):
         return Verdict()
     excuse = _excuse(step, steno, peer)

@@ -15,7 +15,8 @@ T = TypeVar("T")
 
 
 class Context:
-    def __init__(self, seed: int, catalog: Catalog, included: Collection[str] = ()):
+    def __init__(self, seed: int, catalog: Catalog, included: Collection[str] = (), newer_sql: bool = False):
+        self.newer_sql = newer_sql  # expressions may need PostgreSQL 18
         self.random = random.Random(seed)
         self.catalog = catalog
         self.schema = Schema()  # replaced between two steps, after DDL

@@ -25,6 +25,7 @@ WORDS = {
     "zone": [quoted(zone) for zone in datatypes.ZONES],
     "pattern": [quoted(p) for p in ("%", "", "a%", "%b", "_", "%a%", "a_", "%abc%", "z\\_\\%", "A%b_")],
     "regex": ["'^a'", "'b$'", "'abc'", "'[0-9]+'", "'a.?b'"],
+    "path": ["'$'", "'$.a'", "'$[0]'", "'$.b[*]'", "'strict $.a'"],
     "sign": ["+", "-"],
 }
 FORMS = {
@@ -82,6 +83,15 @@ STABLE_FORMS = {
                     "date_trunc('$unit', $timestamptz)"],
     "jsonb": ["to_jsonb($any)", "jsonb_build_object('a', $any)"],
     "pair": ["ROW($int, $text)::pair"],
+}
+# Forms of PostgreSQL 16 to 18. After a row with an error, 18.6 applies ON ERROR to NULL documents too.
+NEWER_FORMS = {
+    "bool": ["($text IS JSON)", "($jsonb IS NOT JSON SCALAR)",
+             "JSON_EXISTS(coalesce($jsonb, '0'), $path)"],
+    "int": ["($int + 0b1_0)", "JSON_VALUE(coalesce($jsonb, '0'), $path RETURNING int DEFAULT 7 ON ERROR)"],
+    "text": ["JSON_VALUE($jsonb, $path)", "to_bin(($int)::bigint)"],
+    "ints": ["array_sort($ints)", "array_reverse($ints)"],
+    "jsonb": ["JSON_QUERY($jsonb, $path WITH WRAPPER)"],
 }
 # Families with equal values whose text depends on no setting.
 IMMUTABLE_TEXT = ("numeric", "citext", "jsonb")
@@ -221,6 +231,7 @@ class Expressions:
     def _form(self, family: str, scope: Scope, depth: int) -> Node:
         c = self._c
         forms = FORMS.get(family, []) + STABLE_FORMS.get(family, []) * (scope.volatility != IMMUTABLE)
+        forms += NEWER_FORMS.get(family, []) * c.newer_sql
         if not forms:
             return self._leaf(family, scope)
         present = {"any", *(node.type for node in scope.columns)}

@@ -2,7 +2,8 @@
 
 from collections.abc import Collection, Iterator
 
-from . import datatypes, definitions, roles, routines, sessions, statements, tables, triggers, views
+from . import (cursors, datatypes, definitions, newer_sql, roles, routines, sessions, statements, stored,
+               tables, triggers, views)
 from .context import Context, Production
 from .schema import JOURNAL
 from .steps import Step, ddl, steno_only
@@ -21,6 +22,9 @@ PRODUCTIONS: dict[Production, float] = {
     sessions.reconnect: 0.5, sessions.each_gateway: 1.5, sessions.forwarded_update: 0.4,
     sessions.new_connections: 2.5,
     definitions.user_operator: 0.4, definitions.user_cast: 0.3, definitions.search_configuration: 0.3,
+    cursors.open_cursor: 1.5, cursors.locking_cursor: 0.4, cursors.current_of: 0.7, roles.checked_change: 1.5,
+    stored.stored_expression: 1, stored.any_index: 0.7, newer_sql.volatile_place: 1,
+    newer_sql.row_versions: 3, newer_sql.json_table: 1, newer_sql.virtual_column: 0.4,
 }
 NAMES = [production.__name__ for production in PRODUCTIONS]
 # How often each production runs to build the schema. A seed picks one count, so it may lack a feature.
@@ -50,5 +54,7 @@ def steps(c: Context, length: int, only: Collection[str] = ()) -> Iterator[Step]
         yield from production(c)
     yield from map(statements.join_by_key, c.schema.long_tables)
     yield from map(statements.full_join_of_all, c.schema.short_tables[:1])
+    if not only:
+        yield from statements.first_of_each_key()
     yield statements.observe(c, *c.schema.long_tables)
     yield steno_only("CHECK DATABASE")

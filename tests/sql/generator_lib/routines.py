@@ -10,7 +10,7 @@ from .expressions import IMMUTABLE, STABLE, Scope
 from .nodes import Node, clause, joined, listed
 from .queries import Queries
 from .schema import JOURNAL, WRITER_PREFIX, Routine
-from .steps import Step, ddl, read, write
+from .steps import Effect, Step, Target, ddl, read, write
 
 _VOLATILITIES = {"i": "IMMUTABLE", "s": "STABLE", "v": "VOLATILE"}
 # The second name is also a column's, so that a new column can collide with it.
@@ -52,7 +52,7 @@ def _plpgsql(c: Context, family: str, scope: Scope) -> Node:
                   listed(c.some(steps, 0, 2), " "), " RETURN result; END")
 
 
-def _function(c: Context, routine: Routine, replace: bool = False) -> Step:
+def _function(c: Context, routine: Routine, replace: bool = False) -> Iterator[Step]:
     """A body calls no function that reads tables, which bounds its cost and rules out recursion."""
     assert routine.result
     queries, immutable = Queries(c), routine.volatility == "i"
@@ -77,24 +77,28 @@ def _function(c: Context, routine: Routine, replace: bool = False) -> Step:
     else:
         definition = clause("BEGIN ATOMIC ", query, "; END")
     parameters = ", ".join(f"{name} {widest(family)}" for name, family in zip(names, routine.parameters))
-    return ddl(f"CREATE {'OR REPLACE ' * replace}FUNCTION {routine.name}({parameters}) RETURNS "
-               f"{'SETOF ' * routine.returns_set}{widest(routine.result)} ",
-               f"{_VOLATILITIES[routine.volatility]} ",
-               c.maybe(0.2, "STRICT "), c.maybe(0.2, "SECURITY DEFINER "),
-               c.maybe(0.1, f"SET TimeZone = '{c.pick(datatypes.ZONES)}' "), definition)
+    yield ddl(f"CREATE {'OR REPLACE ' * replace}FUNCTION {routine.name}({parameters}) RETURNS "
+              f"{'SETOF ' * routine.returns_set}{widest(routine.result)} ",
+              f"{_VOLATILITIES[routine.volatility]} ",
+              c.maybe(0.2, "STRICT "), c.maybe(0.2, "SECURITY DEFINER "),
+              c.maybe(0.1, f"SET TimeZone = '{c.pick(datatypes.ZONES)}' "), definition)
+    # PostgreSQL 18 builds indexes and materialized views without the session's search path.
+    yield Step(clause(f"ALTER FUNCTION {routine.name} SET search_path = public"), Effect.SESSION,
+               target=Target.PEER)
 
 
 def create_function(c: Context) -> Iterator[Step]:
     families = ["int"] * 12 + [column.family for table in c.schema.short_tables for column in table.columns]
     volatility = c.pick("iisssv")
-    yield _function(c, Routine(c.name("f"), "f", volatility, volatility != "i" and c.chance(0.15),
-                               c.pick(families), [c.pick(families) for _ in range(c.pick([0, 1, 1, 2]))]))
+    yield from _function(c, Routine(
+        c.name("f"), "f", volatility, volatility != "i" and c.chance(0.15), c.pick(families),
+        [c.pick(families) for _ in range(c.pick([0, 1, 1, 2]))]))
 
 
 def replace_function(c: Context) -> Iterator[Step]:
     """Changes a function under cached plans. Indexes may contain the immutable ones, so these stay."""
     for function in c.some([f for f in c.schema.functions if f.volatility != "i"], 1, 1):
-        yield _function(c, function, replace=True)
+        yield from _function(c, function, replace=True)
         yield from statements.revisit(c)
 
 

@@ -83,7 +83,7 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         if step.until_metric:
             return self._repeat_until_counted(step)
         idle = self._peer.transaction_status == IDLE
-        if step.target == Target.OBSERVER and idle:
+        if step.target == Target.RIVAL or step.target == Target.OBSERVER and idle:
             self._observers = self._observers or [self._servers.steno((self._node + 1) % NODES),
                                                   self._servers.peer()]
             return self._compare(step, *self._observers)
@@ -91,9 +91,13 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             self._stale = step.stale
             self._steno.rows(sql := f"SET steno.max_staleness = '{_STALENESS if step.stale else 0}'")
             self._script.append(sql + ";")
-        if step.target == Target.STENO:
+        if step.target == Target.PEER:
+            self._send(self._peer, step, " -- PostgreSQL only")
+            return None
+        if step.target in (Target.STENO, Target.OFFER):
             answer = self._send(self._steno, step, " -- Steno only")
-            failed = answer.state or answer.rows
+            failed = (answer.state in (LOST, compare.INTERNAL) if step.target == Target.OFFER
+                      else answer.state or answer.rows)
             return self._failure(answer.state or "rows", answer, Answer()) if failed else None
         return self._compare(step, self._steno, self._peer)
 
@@ -148,6 +152,8 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             verdict = compare.judge(step, ours, theirs)
             if run == 3 and step.protocol == Protocol.SIMPLE:
                 self._statistics.plans.counts[coverage.CACHED_PLAN] += 1
+        if verdict.fault and step.optional_functions and self._answers_as_15(step, ours):
+            verdict = compare.Verdict(excuse="a built-in function answers as in PostgreSQL 15")
         if verdict.fault:
             return self._failure(verdict.fault, ours, theirs)
         if verdict.excuse:
@@ -158,6 +164,12 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         elif step.explain and idle:
             return self._explain(step)
         return None
+
+    def _answers_as_15(self, step: Step, ours: Answer) -> bool:
+        """Steno reports that version, and keeps the results that later ones have changed."""
+        with contextlib.closing(self._servers.older_peer()) as older:
+            older.rows(f"SET TimeZone = '{self._peer.rows('SHOW TimeZone')[0][0]}'")
+            return compare.judge(step, ours, older.run(step.statement, step.protocol)) == compare.Verdict()
 
     def _reconcile(self, step: Step, ours: Answer, theirs: Answer, steno: Session, peer: Session) -> None:
         """Brings the servers into the same state after an excused difference, if that is possible."""

@@ -1,4 +1,4 @@
-"""The servers under test: three Steno nodes and PostgreSQL 15, on loopback and in temporary directories."""
+"""The servers under test: three Steno nodes and PostgreSQL, on loopback and in temporary directories."""
 
 import contextlib
 import subprocess
@@ -24,7 +24,8 @@ _TYPE_NAMES = """SELECT oid, typname FROM pg_type WHERE oid < 10000
 
 
 class Servers:
-    def __init__(self, steno: cluster.Cluster, peer_port: int):
+    def __init__(self, steno: cluster.Cluster, peer_port: int, older_port: int):
+        self._older_port = older_port
         self._cluster = steno
         self._peer_port = peer_port
         self._databases = 0
@@ -47,6 +48,12 @@ class Servers:
 
     def peer(self) -> Session:
         session = Session(self._peer_port, _DEFAULT)
+        session.type_names = self._type_names[False]
+        return session
+
+    def older_peer(self) -> Session:
+        """Returns a session of PostgreSQL 15, whose database stays empty."""
+        session = Session(self._older_port, _DEFAULT)
         session.type_names = self._type_names[False]
         return session
 
@@ -90,12 +97,15 @@ class Servers:
 
 @contextlib.contextmanager
 def started() -> Iterator[Servers]:
+    if logic_servers.PG_18_BIN is None:
+        raise SystemExit("PostgreSQL 18 is missing: run tests/deploy/programs.py postgres18")
     with cluster.Cluster(nodes=NODES) as steno:
         for node in steno.nodes:
             node.start(*_FLAGS)
-        with logic_servers.PostgresServer(_PEER_SETTINGS) as peer:
+        with (logic_servers.PostgresServer(_PEER_SETTINGS, logic_servers.PG_18_BIN) as peer,
+              logic_servers.PostgresServer() as older):
             cluster.wait_until(steno.init, cluster.START_TIMEOUT_S, "steno init")
             for node in steno.nodes:
                 steno.wait_serving(node)
             cluster.wait_until(steno.whole, cluster.START_TIMEOUT_S, "three replicas")
-            yield Servers(steno, peer.port)
+            yield Servers(steno, peer.port, older.port)

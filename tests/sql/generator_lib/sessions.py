@@ -16,6 +16,15 @@ _MODES = [*(f"ISOLATION LEVEL {level}" for level in _LEVELS), "READ ONLY", "READ
 _SHOW = ("SELECT current_setting('transaction_isolation'), current_setting('transaction_read_only'), "
          "current_setting('TimeZone')")
 _FAILURES = ["SELECT 1 / 0", "SELECT nosuch", "ROLLBACK TO nosuch"]
+_FORMATS = {"DateStyle": ["SQL, DMY", "German", "Postgres, MDY"], "extra_float_digits": ["-14", "0"],
+            "IntervalStyle": ["sql_standard", "iso_8601", "postgres_verbose"], "bytea_output": ["escape"],
+            "TimeZone": [*datatypes.ZONES, "Asia/Shanghai"]}
+
+
+def local_formats(c: Context) -> Step:
+    """Changes how values are printed and read, until the transaction ends."""
+    return control(listed([f"SET LOCAL {name} = '{c.pick(_FORMATS[name])}'"
+                           for name in c.some(list(_FORMATS), 2, 5)], "; "))
 
 
 def _local_setting(c: Context) -> str:

@@ -132,6 +132,14 @@ def full_join_of_all(table: Relation) -> Step:
                                 f" FULL JOIN {table.name} AS y ON true"))
 
 
+def first_of_each_key() -> Iterator[Step]:
+    """Skips through an index, for which random queries seldom find a fitting one."""
+    yield write("CREATE TABLE pairs (a int, b int, PRIMARY KEY (a, b)); "
+                "INSERT INTO pairs SELECT n % 3, n FROM generate_series(1, 9) AS n")
+    yield _as_text(Node(QUERY, "SELECT DISTINCT ON (a) a, b FROM pairs ORDER BY a, b"))
+    yield write("DROP TABLE pairs")
+
+
 def spill(c: Context) -> Iterator[Step]:
     yield Step(Composites(c).spill(), Effect.READ, explain=True)
 

@@ -15,6 +15,7 @@ import concurrent.futures, os, threading
 from django.contrib.auth.models import User
 from django.db import connection
 from django.test import Client
+from django.urls import reverse
 from home.models import HomePage
 from wagtail.models import Page
 
@@ -28,11 +29,12 @@ def edit(i):
     connection.settings_dict = {**connection.settings_dict, "PORT": ports[i % len(ports)]}
     client = Client()
     client.force_login(users[i])
+    url = reverse("wagtailadmin_pages:add", args=["home", "homepage", sections[i].id])
     ready.wait()
     for page in range(4):
         # If all titles have the average length, every save locks the whole search index.
         form = {"title": f"Story {page} about local weather", "slug": f"story-{page}", "action-publish": "1"}
-        response = client.post(f"/admin/pages/add/home/homepage/{sections[i].id}/", form)
+        response = client.post(url, form)
         assert response.status_code == 302, response
 
 with concurrent.futures.ThreadPoolExecutor(4) as pool:

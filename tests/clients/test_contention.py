@@ -55,6 +55,28 @@ class ContentionTest(unittest.TestCase):
         self.contend("entries", lambda _: ["INSERT INTO {t} (tag) VALUES (1)", "SELECT avg(id) FROM {t}",
                                            "UPDATE {t} SET n = 1 WHERE n = 0"])
 
+    def test_get_or_create_after_it_has_only_found_rows(self):
+        self.cluster.sql("CREATE TABLE tags (name text UNIQUE); INSERT INTO tags VALUES ('old');"
+                         "CREATE TABLE taggings (name text)")
+        together = threading.Barrier(CLIENTS)
+
+        def client(number):
+            connection = self.connect(number)
+            try:
+                for name in ["old"] * ROUNDS + ["new"]:
+                    together.wait(60)
+                    with connection, connection.cursor() as cursor:
+                        cursor.execute("SELECT FROM tags WHERE name = %s", [name])
+                        if cursor.rowcount == 0:
+                            cursor.execute("SELECT pg_sleep(0.05); INSERT INTO tags VALUES (%s)", [name])
+                        cursor.execute("INSERT INTO taggings VALUES (%s)", [name])
+            except psycopg2.errors.SerializationFailure:
+                return 1
+            return 0
+
+        with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+            self.assertLessEqual(sum(pool.map(client, range(CLIENTS))), 1)
+
     def test_save_beside_a_plain_update(self):
         update = "UPDATE {t} SET n = n + 1 WHERE id = 1"
         save = ["SELECT * FROM {t} WHERE id = 1", update]

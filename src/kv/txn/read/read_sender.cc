@@ -68,6 +68,18 @@ bool MustReserveApart(const kv::Queueing& queueing) {
   return !queueing.takes_part && queueing.reserve != kv::ReserveMode::kOff;
 }
 
+// Get-or-create mostly finds its row, so its site becomes shared. If the row is missing, the
+// transaction may be about to insert it, and repeats the read with an exclusive reservation.
+// Returns whether it has to.
+bool UpgradeIfMissing(const kv::BatchRequest& batch, RoutedResponse* response, kv::Queueing* next) {
+  if (batch.queueing.reserve != kv::ReserveMode::kShared || !response->ok()) return false;
+  const std::vector<Reply>& replies = response->response.replies();
+  const auto* const get = replies.size() == 1 ? std::get_if<kv::GetReply>(replies.data()) : nullptr;
+  if (get == nullptr || get->skipped || get->value.has_value()) return false;
+  next->reserve = kv::ReserveMode::kExclusive;
+  return true;
+}
+
 // Only spares may lack a reply.
 bool AnswersAll(const kv::BatchRequest& batch, size_t replies) {
   if (replies >= batch.requests.size()) return replies == batch.requests.size();
@@ -221,6 +233,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     RoutedResponse response = co_await views_.prefetched().Send(context_->router, *view, batch);
     if (auto ended = NoteResponse(batch, locks, sent_ns, &response, &extras.queueing))
       co_return *ended;
+    if (UpgradeIfMissing(batch, &response, &extras.queueing)) continue;
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
       if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
@@ -230,9 +243,8 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
         keep();
         co_return accepted.error();
       }
-      if (known_guards_.until() < view->time.read_ts()) {
+      if (known_guards_.until() < view->time.read_ts())
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
-      }
       co_return skipped.PutBack(std::move(replies));
     }
     if (MaySkip(*view, response, requests)) {
@@ -315,6 +327,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
                            .reserve = queueing.reserve};
   if (!context_->local->TryRead(read, value)) return false;
   if (value->is_reserved) txn_.reservations().NoteEntries(here->range);
+  if (!value->found && queueing.reserve == kv::ReserveMode::kShared) return false;
   // The general path reports it.
   if (!value->found && locks_.ReliesOnPresence(key)) return false;
   guards_.clear();

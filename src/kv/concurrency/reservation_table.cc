@@ -101,13 +101,20 @@ std::vector<ReservationTable::Edge> ReservationTable::EdgesOf(const Claim& claim
     if (std::ranges::find(edges, blocker, &Edge::blocker) != edges.end()) return;
     edges.push_back({claim.txn, blocker, kind, claim.id});
   };
+  const auto has_read = [&](const Entry& row) {
+    const auto own = holders_.find(claim.txn);
+    return own != holders_.end() &&
+           std::ranges::any_of(own->second.entries, [&](const Entry& entry) {
+             return !entry.is_exclusive && entry.start == row.start && entry.end == row.end;
+           });
+  };
   const kv::WaitKind for_entry =
       claim.kind == Kind::kWrite ? kv::WaitKind::kWriteForRead : kv::WaitKind::kForReservation;
   VisitConflicts(claim, [&](const Entry& entry) {
     // Rows that a transaction has read in order to lock them count as its locks: in a cycle, the
-    // reader can still come first.
-    const bool is_of_locker =
-        IsSingleKey(entry.start, entry.end) && std::ranges::count(claim.lockers, entry.txn) > 0;
+    // reader can still come first. Not if it upgrades a shared read, as it means to write too.
+    const bool is_of_locker = IsSingleKey(entry.start, entry.end) &&
+                              std::ranges::count(claim.lockers, entry.txn) > 0 && !has_read(entry);
     if (!entry.is_void && !is_of_locker) add(entry.txn, for_entry);
   });
   for (const TxnId& locker : claim.lockers) add(locker, kv::WaitKind::kForLocker);

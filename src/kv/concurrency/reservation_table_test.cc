@@ -108,6 +108,15 @@ TEST_F(ReservationTableTest, InACycleAScanPassesTheLockedRowsOfItsWaiters) {
   EXPECT_EQ(End(1), Numbers({2}));
 }
 
+TEST_F(ReservationTableTest, InACycleAWriteGoesBeforeAnUpgradedRead) {
+  EXPECT_TRUE(Ask(1, kExclusiveRead, a_));
+  EXPECT_TRUE(Ask(2, kSharedRead, a_));
+  EXPECT_FALSE(Ask(2, kExclusiveRead, a_, kv::kAllColumns, {Txn(1)}));
+  EXPECT_TRUE(Ask(1, kWrite, a_));
+  EXPECT_EQ(Woken(), Numbers());
+  EXPECT_EQ(End(1), Numbers({2}));
+}
+
 TEST_F(ReservationTableTest, InACycleAWaiterLeavesItsPlaceInTheQueue) {
   const Span x = Span::Point("x");
   EXPECT_TRUE(Ask(1, kExclusiveRead, a_));

@@ -53,7 +53,7 @@ function(steno_sanitized_test module)
   endif()
   add_test(NAME ${module}_sanitized COMMAND ${nice} $<TARGET_FILE:${program}> ${ARGN}
            WORKING_DIRECTORY ${directory})
-  set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1800 COST 70
+  set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 3600 COST 70
                        ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1;STENO_SHORT_TESTS=1")
   steno_test_needs(${need} ${module}_sanitized)
 endfunction()

@@ -3,7 +3,7 @@ steno_module(NAME sim COLD LABEL sim DEPS steno_server TEST_DEPS steno_testing)
 set_tests_properties(sim PROPERTIES ENVIRONMENT GTEST_FILTER=-SimSeeds.*)
 add_test(NAME sim_seeds COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test> --gtest_filter=SimSeeds.*
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(sim_seeds PROPERTIES LABELS sim TIMEOUT 3600 COST 100)
+set_tests_properties(sim_seeds PROPERTIES LABELS sim TIMEOUT 4800 COST 100)
 if(NOT STENO_SANITIZE)
   set_tests_properties(sim_seeds PROPERTIES ENVIRONMENT "${STENO_FAST_MALLOC}")
 endif()

@@ -34,9 +34,11 @@ class MatrixTest(unittest.TestCase):
     def test_a_revocation_stays_in_its_database(self):
         create = "CREATE FUNCTION pg_temp.f() RETURNS int LANGUAGE plpgsql AS 'BEGIN END'"
         steno = self.matrix.steno
+        steno.require("CREATE DATABASE other")
+        self.addCleanup(steno.require, "DROP DATABASE other WITH (FORCE)")
         for privilege, use in (("USAGE ON LANGUAGE plpgsql", create),
                                ("USAGE ON SCHEMA public", "SELECT FROM public.tenants")):
-            root, user = (wire.Connection(steno.port, role, "shop") for role in ("root", "grantee"))
+            root, user = (wire.Connection(steno.port, role, "other") for role in ("root", "grantee"))
             with self.subTest(privilege), contextlib.closing(root), contextlib.closing(user):
                 root.simple("CREATE TABLE IF NOT EXISTS tenants (); GRANT SELECT ON tenants TO grantee")
                 self.assertIsNone(root.simple(f"REVOKE {privilege} FROM PUBLIC").error)

@@ -453,7 +453,8 @@ alterDomain
   : name=qualifiedName
     ( change=K_SET kind=K_DEFAULT value=expr
     | change=K_DROP kind=K_DEFAULT
-    | change=(K_SET | K_ADD | K_DROP) kind=K_NOT K_NULL
+    | change=(K_SET | K_DROP) kind=K_NOT K_NULL
+    | change=K_ADD (K_CONSTRAINT label=colId)? kind=K_NOT K_NULL
     | change=K_ADD constraint=tableConstraint
     | change=K_DROP kind=K_CONSTRAINT exists=ifExists? old=colId behavior=dropBehavior?
     | change=K_VALIDATE K_CONSTRAINT old=colId

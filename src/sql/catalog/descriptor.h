@@ -384,6 +384,7 @@ struct TypeDescriptor {
   // A range's options, only shown: the function as stored expressions name it, the collation's OID.
   StoredSql subtype_diff;
   DescriptorId range_collation = 0;
+  std::string not_null_name = {};  // as that of a column
 
   bool is_domain() const { return base.id != TypeId::kInvalid; }
   TypeId type_id() const { return TypeId{composite ? id + 2 : id}; }

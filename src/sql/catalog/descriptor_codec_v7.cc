@@ -172,6 +172,7 @@ bool IsTypeOfVersion7(TypeId type) {
 
 void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
   w.Varint(type.base_domain);
+  if (!type.not_null_name.empty()) w.String(type.not_null_name);
   if (!IsOwnRangeId(type.id)) return;
   w.String(type.subtype_diff.bytes());
   w.Varint(type.range_collation);
@@ -179,6 +180,7 @@ void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
 
 void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type) {
   type->base_domain = r.Id();
+  if (type->not_null && !r.AtEnd()) type->not_null_name = r.String();
   if (!IsOwnRangeId(type->id)) return;
   type->subtype_diff = StoredSql::Name(r.String());
   type->range_collation = r.Id();

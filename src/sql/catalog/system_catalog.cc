@@ -211,10 +211,7 @@ class SnapshotCatalog final : public SystemCatalog {
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,
                                                   bool pretty) const override {
     const auto it = index_->constraints.find(constraint_oid);
-    if (it == index_->constraints.end()) {
-      const std::optional<std::string> check = DomainCheck(constraint_oid, pretty);
-      return check.has_value() ? check : NotNullDefinition(snapshot_, constraint_oid);
-    }
+    if (it == index_->constraints.end()) return DomainCheckOrNotNull(constraint_oid, pretty);
     return Shown(
         ConstraintDefinitionOf(snapshot_, *it->second.first, *it->second.second, pretty, *this));
   }
@@ -604,8 +601,9 @@ class SnapshotCatalog final : public SystemCatalog {
     return IsVisible(id) ? name : QuoteIdentifier(found->second.schema) + "." + name;
   }
 
-  std::optional<std::string> DomainCheck(uint32_t oid, bool pretty) const {
+  std::optional<std::string> DomainCheckOrNotNull(uint32_t oid, bool pretty) const {
     for (const auto& [type, own] : index_->types) {
+      if (own.type->not_null && NotNullOid(*own.type) == oid) return "NOT NULL";
       for (const TypeDescriptor::Check& check : own.type->checks) {
         if (check.oid != oid) continue;
         ConstraintDescriptor constraint;
@@ -615,7 +613,7 @@ class SnapshotCatalog final : public SystemCatalog {
             ConstraintDefinitionOf(snapshot_, TableDescriptor(), constraint, pretty, *this));
       }
     }
-    return std::nullopt;
+    return NotNullDefinition(snapshot_, oid);
   }
 
   // A stored expression with the names that are in it now.

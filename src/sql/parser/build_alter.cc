@@ -472,6 +472,7 @@ ast::StatementPtr TreeBuilder::AlterDomain(P::AlterDomainContext* c) {
     action.type = Type::kDropConstraint;
   } else if (Is(c->kind, P::K_NOT)) {
     action.type = set ? Type::kSetNotNull : Type::kDropNotNull;
+    action.text = OptionalWord(c->label);
   } else {
     action.type = set ? Type::kSetDefault : Type::kDropDefault;
     if (c->value != nullptr) action.expr = Expr(c->value);

@@ -102,7 +102,9 @@ void SqlPrinter::ColumnAction(const ast::AlterTableAction& action) {
   if (action.type == Kind::kSetNotNull && !action.text.empty()) {
     out_ += "ADD CONSTRAINT ";
     Identifier(action.text);
-    out_ += " NOT NULL ";
+    out_ += " NOT NULL";
+    if (action.name.empty()) return;  // of a domain
+    out_ += ' ';
     return Identifier(action.name);
   }
   // A domain has one.

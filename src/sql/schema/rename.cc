@@ -178,12 +178,15 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
     TypeDescriptor type = *found;
     const auto check =
         std::ranges::find(type.checks, rename->sub_name, &TypeDescriptor::Check::name);
-    if (check == type.checks.end()) {
+    if (check != type.checks.end()) {
+      check->name = rename->new_name;
+    } else if (IsNotNullName(rename->sub_name, type, *context)) {
+      CO_RETURN_IF_ERROR(NameNotNull(rename->new_name, &type, *context));
+    } else {
       co_return errors::Make(
           sqlstate::kUndefinedObject,
           "constraint \"" + rename->sub_name + "\" for domain " + type.name + " does not exist");
     }
-    check->name = rename->new_name;
     PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
     co_return tag;
   }

@@ -7,13 +7,16 @@
 #include "sql/types/limits.h"
 
 namespace steno::sql {
+namespace {
 
-std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
-  const auto is_free = [&table](const std::string& name) {
-    return std::ranges::count(table.constraints, name, &ConstraintDescriptor::name) == 0;
+template <typename Constraint>
+std::string FreeNotNullName(const std::string& given, const std::vector<Constraint>& others,
+                            const std::string& prefix) {
+  const auto is_free = [&others](const std::string& name) {
+    return std::ranges::count(others, name, &Constraint::name) == 0;
   };
-  if (!column.not_null_name.empty() && is_free(column.not_null_name)) return column.not_null_name;
-  const std::string stem = table.name + "_" + column.name + "_not_null";
+  if (!given.empty() && is_free(given)) return given;
+  const std::string stem = prefix + "_not_null";
   std::string name = stem;
   // A number would be cut from a name of full length.
   for (int i = 1; stem.size() < kNameLengthMax && !is_free(name); ++i) {
@@ -22,9 +25,23 @@ std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& co
   return name;
 }
 
+}  // namespace
+
+std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
+  return FreeNotNullName(column.not_null_name, table.constraints, table.name + "_" + column.name);
+}
+
+std::string NotNullName(const TypeDescriptor& domain) {
+  return FreeNotNullName(domain.not_null_name, domain.checks, domain.name);
+}
+
 DescriptorId NotNullOid(DescriptorId table, uint32_t column_id) {
   return kFirstNotNullConstraintId |
          ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);
+}
+
+DescriptorId NotNullOid(const TypeDescriptor& domain) {
+  return NotNullOid(domain.id, 1);
 }
 
 std::optional<std::string> NotNullDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {

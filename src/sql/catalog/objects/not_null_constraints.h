@@ -22,11 +22,13 @@ inline bool ReportsVersion18(const FunctionHost& session) {
 // Another constraint may take the name at any time, as before PostgreSQL 18. The NOT NULL then
 // has a default name that is free, so that a dump restores.
 std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column);
+std::string NotNullName(const TypeDescriptor& domain);
 
 // No object is given an OID in this range.
 DescriptorId NotNullOid(DescriptorId table, uint32_t column_id);
+DescriptorId NotNullOid(const TypeDescriptor& domain);
 
-// Returns "NOT NULL c", or nullopt if the OID is of no such constraint.
+// Returns "NOT NULL c", or nullopt if the OID is of no such constraint of a table.
 std::optional<std::string> NotNullDefinition(const CatalogSnapshot& snapshot, DescriptorId oid);
 
 }  // namespace steno::sql

@@ -467,20 +467,26 @@ Datum Int2Array(const std::vector<uint32_t>& ids) {
 
 void FillDomainConstraints(const VirtualContext& context, RowMaker& row) {
   ForEachType(context, [&](const TypeDescriptor& type) {
-    for (const TypeDescriptor::Check& check : type.checks) {
-      row.Int("oid", check.oid)
-          .Text("conname", check.name)
+    const auto emit = [&](DescriptorId oid, const std::string& name, char kind, bool validated) {
+      row.Int("oid", oid)
+          .Text("conname", name)
           .Int("connamespace", type.schema_id)
-          .Char("contype", 'c')
-          .Bool("convalidated", check.validated)
+          .Char("contype", kind)
+          .Bool("convalidated", validated)
           .Bool("conenforced", true)
           .Int("contypid", type.id)
           .Bool("conislocal", true)
           .Char("confupdtype", ' ')
           .Char("confdeltype", ' ')
           .Char("confmatchtype", ' ')
-          .Text("conbin", check.expr.bytes())
           .Emit();
+    };
+    for (const TypeDescriptor::Check& check : type.checks) {
+      row.Text("conbin", check.expr.bytes());
+      emit(check.oid, check.name, 'c', check.validated);
+    }
+    if (type.not_null && ReportsVersion18(context.session)) {
+      emit(NotNullOid(type), NotNullName(type), 'n', /*validated=*/true);
     }
   });
 }

@@ -12,10 +12,6 @@
 namespace steno::sql {
 namespace {
 
-bool SeesNotNullNames(const SchemaContext& context) {
-  return context.eval->session != nullptr && ReportsVersion18(*context.eval->session);
-}
-
 bool HasConstraintNamed(const std::string& name, const TableDescriptor& table) {
   return std::ranges::count(table.constraints, name, &ConstraintDescriptor::name) > 0;
 }
@@ -62,6 +58,34 @@ SqlStatus NameNotNull(const ast::ColumnDef& definition, TableDescriptor* table,
     RETURN_IF_ERROR(NameNotNull(constraint.name, definition.name, table, context));
   }
   return {};
+}
+
+bool SeesNotNullNames(const SchemaContext& context) {
+  return context.eval->session != nullptr && ReportsVersion18(*context.eval->session);
+}
+
+bool IsNotNullName(const std::string& name, const TypeDescriptor& domain,
+                   const SchemaContext& context) {
+  return domain.not_null && (name == domain.not_null_name || SeesNotNullNames(context)) &&
+         utf8::Truncate(NotNullName(domain), kNameLengthMax) == name;
+}
+
+SqlStatus NameNotNull(const std::string& name, TypeDescriptor* domain,
+                      const SchemaContext& context) {
+  if (name.empty()) return {};
+  RETURN_IF_ERROR(CheckConstraintNameIsFree(name, *domain));
+  if (context.format < ClusterFormat::kEighth) {
+    return NeedsFormat(ClusterFormat::kEighth, "a named NOT NULL constraint of a domain");
+  }
+  domain->not_null_name = name;
+  return {};
+}
+
+SqlStatus CheckConstraintNameIsFree(const std::string& name, const TypeDescriptor& domain) {
+  if (std::ranges::count(domain.checks, name, &TypeDescriptor::Check::name) == 0) return {};
+  return errors::Make(
+      sqlstate::kDuplicateObject,
+      fmt::format("constraint \"{}\" for domain \"{}\" already exists", name, domain.name));
 }
 
 }  // namespace steno::sql

@@ -18,4 +18,15 @@ SqlStatus NameNotNull(const std::string& name, const std::string& column, TableD
 SqlStatus NameNotNull(const ast::ColumnDef& definition, TableDescriptor* table,
                       const SchemaContext& context);
 
+bool SeesNotNullNames(const SchemaContext& context);
+
+// Whether the domain's NOT NULL has that name. Every session finds a name that is not the default.
+bool IsNotNullName(const std::string& name, const TypeDescriptor& domain,
+                   const SchemaContext& context);
+// Does nothing if `name` is empty. 42710.
+SqlStatus NameNotNull(const std::string& name, TypeDescriptor* domain,
+                      const SchemaContext& context);
+// 42710 if a check of the domain has that name.
+SqlStatus CheckConstraintNameIsFree(const std::string& name, const TypeDescriptor& domain);
+
 }  // namespace steno::sql

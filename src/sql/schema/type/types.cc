@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
@@ -12,6 +13,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/field_users.h"
+#include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
@@ -367,13 +369,7 @@ SqlStatus AddCheck(const ast::Constraint& constraint, TypeDescriptor* domain,
   TypeDescriptor::Check check;
   check.name = CheckName(*domain, constraint.name);
   check.validated = !constraint.attributes.not_valid;
-  const bool taken = std::ranges::find(domain->checks, check.name, &TypeDescriptor::Check::name) !=
-                     domain->checks.end();
-  if (taken) {
-    return errors::Make(sqlstate::kDuplicateObject,
-                        fmt::format("constraint \"{}\" for domain \"{}\" already exists",
-                                    check.name, domain->name));
-  }
+  RETURN_IF_ERROR(CheckConstraintNameIsFree(check.name, *domain));
   RETURN_IF_ERROR(BindDomainCheck(*constraint.expr, domain->base, *context.eval->settings,
                                   context.view, &check.expr));
   domain->checks.push_back(std::move(check));
@@ -411,6 +407,10 @@ SqlStatus Define(const ast::ColumnDef& definition, TypeDescriptor* domain,
     switch (constraint.type) {
       case ast::Constraint::Type::kNotNull:
         domain->not_null = true;
+        // Before PostgreSQL 18 the name means nothing.
+        if (SeesNotNullNames(context) && context.format >= ClusterFormat::kEighth) {
+          domain->not_null_name = constraint.name;
+        }
         break;
       case ast::Constraint::Type::kNull:
         break;
@@ -502,7 +502,9 @@ namespace {
 Task<SqlStatus> AlterDomainBy(const AlterAction* action, TypeDescriptor* domain,
                               SchemaContext* context) {
   using Type = AlterAction::Type;
-  switch (action->type) {
+  const bool drops_not_null =
+      action->type == Type::kDropConstraint && IsNotNullName(action->name, *domain, *context);
+  switch (drops_not_null ? Type::kDropNotNull : action->type) {
     case Type::kSetDefault:
     case Type::kDropDefault: {
       std::function<SqlStatus()> bind = [&] {
@@ -511,15 +513,15 @@ Task<SqlStatus> AlterDomainBy(const AlterAction* action, TypeDescriptor* domain,
       co_return co_await BindNames(std::move(bind), context);
     }
     case Type::kSetNotNull: {
+      if (std::exchange(domain->not_null, true)) co_return SqlStatus();
+      CO_RETURN_IF_ERROR(NameNotNull(action->text, domain, *context));
       const ExprPtr condition = MakeIsNull(MakeColumn(0, domain->base), /*negated=*/true);
-      SqlStatus tested = co_await TestValues(domain, &condition, "null values",
-                                             sqlstate::kNotNullViolation, context);
-      CO_RETURN_IF_ERROR(tested);
-      domain->not_null = true;
-      co_return SqlStatus();
+      co_return co_await TestValues(domain, &condition, "null values", sqlstate::kNotNullViolation,
+                                    context);
     }
     case Type::kDropNotNull:
       domain->not_null = false;
+      domain->not_null_name.clear();
       co_return SqlStatus();
     case Type::kAddConstraint: {
       if (action->constraint.type != ast::Constraint::Type::kCheck) {

@@ -225,6 +225,13 @@ KeyView IndexPrefixOf(KeyView key) {
   return key.substr(0, key.starts_with(kTablePrefix) ? kIndexBytes : kKindBytes);
 }
 
+uint64_t TableIdOf(KeyView key) {
+  if (!key.starts_with(kTablePrefix)) return 0;
+  key.remove_prefix(1);
+  uint64_t table = 0;
+  return DecodeUint64(&key, &table) ? table : 0;
+}
+
 std::string PrettyKey(KeyView key) {
   if (key.empty()) return "/min";
   const KeyView rest = key.substr(1);

@@ -106,6 +106,8 @@ Span TableSpan(uint64_t table_id);
 // The start of `key` that it shares with all of its index; of keys that are not in tables: with all
 // of their kind.
 KeyView IndexPrefixOf(KeyView key);
+// Returns 0 if the key is in no table.
+uint64_t TableIdOf(KeyView key);
 
 // "/table/52/1/..." for every key of the keyspace, for people.
 std::string PrettyKey(KeyView key);

@@ -8,7 +8,6 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/encoding.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/records.h"
@@ -67,14 +66,6 @@ absl::Status ToStatus(const sql::SqlError& error) {
 // at once; so would entries of logs, which may be too many for one transaction.
 bool IsRow(kv::KeyView key) {
   return key.starts_with(kv::keys::kTablePrefix) && !coord::AllKeyRows().Contains(key);
-}
-
-// 0: the key is in no table.
-uint64_t TableOf(kv::KeyView key) {
-  uint64_t table = 0;
-  if (!key.starts_with(kv::keys::kTablePrefix)) return 0;
-  key.remove_prefix(1);
-  return DecodeUint64(&key, &table) ? table : 0;
 }
 
 // The time that the newest finished backup holds, in seconds since 1970, as text.
@@ -418,7 +409,7 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   for (kv::KeyVersion version; reader.Next(&version);) {
     if (!version.value.has_value()) co_return absl::InvalidArgumentError("a key without a value");
     if (IsRow(version.key)) {
-      last_table = std::max(last_table, TableOf(version.key));
+      last_table = std::max(last_table, kv::keys::TableIdOf(version.key));
       rows.Add(version.key, *version.value);
       if (IsVisibleLargeObject(version.key)) large_objects.emplace_back(version.key);
       continue;

@@ -11,7 +11,6 @@
 
 #include "base/bytes.h"
 #include "base/checksum.h"
-#include "base/encoding.h"
 #include "base/log.h"
 #include "base/recent_log.h"
 #include "console/problems.h"
@@ -48,19 +47,14 @@ int WriteHistoryFile(const std::string& path, const std::vector<monitor::FileWri
   return error;
 }
 
-uint64_t TableIdOf(kv::KeyView key) {
-  uint64_t table = 0;
-  key.remove_prefix(1);
-  return DecodeUint64(&key, &table) ? table : 0;
-}
-
 void NoteAccess(monitor::Monitor* monitor, monitor::KeyAccess access, kv::KeyView start,
                 uint32_t weight) {
   static const auto* const first_user_key =
       new kv::Key(kv::keys::TableSpan(sql::kFirstUserId).start);
   if (start < *first_user_key) return;
   access.index = kv::keys::IndexPrefixOf(start);
-  if (access.index == kv::keys::IndexPrefix(TableIdOf(start), 0)) return;  // the table's statistics
+  if (access.index == kv::keys::IndexPrefix(kv::keys::TableIdOf(start), 0))
+    return;  // the table's statistics
   monitor->recorder().Note(access, weight);
 }
 

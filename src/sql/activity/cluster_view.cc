@@ -9,7 +9,6 @@
 #include "absl/strings/numbers.h"
 #include "base/bytes.h"
 #include "base/checksum.h"
-#include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "monitor/monitor.h"
 #include "sql/activity/activity.h"
@@ -64,14 +63,6 @@ int32_t ProcessOf(std::string_view label) {
   label.remove_suffix(1);
   return absl::SimpleAtoi(absl::string_view(label.data(), label.size()), &process_id) ? process_id
                                                                                       : 0;
-}
-
-// 0: the key is in no table.
-uint32_t TableOf(kv::KeyView key) {
-  if (!key.starts_with(kv::keys::kTablePrefix)) return 0;
-  key.remove_prefix(1);
-  uint64_t table = 0;
-  return DecodeUint64(&key, &table) ? static_cast<uint32_t>(table) : 0;
 }
 
 // Finds who holds an advisory lock against those that wait for it.
@@ -129,7 +120,7 @@ std::vector<ServerLock> LocksFrom(const std::vector<kv::LockClaim>& claims) {
     if (claim.key != claims[first].key) first = i;
     ServerLock lock;
     lock.process_id = ProcessOf(claim.label);
-    lock.relation = TableOf(claim.key);
+    lock.relation = static_cast<uint32_t>(kv::keys::TableIdOf(claim.key));
     if (lock.process_id == 0 || lock.relation == 0) continue;
     const bool whole = claim.key == TableLockKey(lock.relation);
     const bool known = whole && kv::IsOfTable(claim.strength);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "kv/api/table_lock_mark.h"
 #include "sql/catalog/rows/partition_tree.h"
@@ -91,12 +90,6 @@ bool LocksRowsOf(const PlannedStatement& plan, DescriptorId table) {
   const auto locks = [table](const auto& part) { return LocksRowsOf(part.plan.get(), table); };
   return LocksRowsOf(plan.root.get(), table) || std::ranges::any_of(plan.ctes, locks) ||
          std::ranges::any_of(plan.init_plans, locks);
-}
-
-DescriptorId TableOfLockKey(kv::KeyView key) {
-  uint64_t table = 0;
-  key.remove_prefix(1);
-  return DecodeUint64(&key, &table) ? static_cast<DescriptorId>(table) : 0;
 }
 
 bool IsRelation(DescriptorId id) {
@@ -187,7 +180,7 @@ void TableUses::Rewind(Mark mark, kv::Txn* txn, const kv::LockMark* locks) {
     with_tables.requested = locks;
     with_tables.modes_in_use = [this](kv::KeyView key) {
       const absl::MutexLock lock(&mu_);
-      return ModesOn(TableOfLockKey(key));
+      return ModesOn(static_cast<DescriptorId>(kv::keys::TableIdOf(key)));
     };
     txn->ReleaseLocksSince(with_tables);
   }

@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/api/lock_only.h"
@@ -40,9 +39,8 @@ std::vector<int> UniqueKeyOrdinals(const TableDescriptor& table) {
 
 // Returns `table`, or the partition of it that has the key.
 const TableDescriptor& TableStoring(const TableDescriptor* table, kv::KeyView key) {
-  uint64_t id = 0;
-  key.remove_prefix(1);
-  if (table->tree == nullptr || !DecodeUint64(&key, &id)) return *table;
+  if (table->tree == nullptr) return *table;
+  const uint64_t id = kv::keys::TableIdOf(key);
   const PartitionTree::Leaf* const leaf = table->tree->FindLeaf(static_cast<DescriptorId>(id));
   return leaf == nullptr ? *table : *leaf->table;
 }

@@ -28,6 +28,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -164,6 +165,9 @@ class LockMark {
   virtual ~LockMark() = default;
 };
 using LockMarkPtr = std::shared_ptr<const LockMark>;
+// Returns the modes in which the table with that lock key was in use at a mark. A table is locked
+// only once somebody else wants it, so the time of the request does not tell.
+using TableModesInUse = std::function<LockSet(KeyView)>;
 
 // What a transaction has cost so far.
 struct TxnCosts {
@@ -281,7 +285,7 @@ class Txn {
   virtual LockMarkPtr MarkLocks() = 0;
   // Releases the locks that were taken since, in the background; before Feature::kPlacement they
   // stay. REQUIRES: the writes since then are rolled back.
-  virtual void ReleaseLocksSince(const LockMark& mark) = 0;
+  virtual void ReleaseLocksSince(const LockMark& mark, const TableModesInUse& tables) = 0;
 
   // Exactly one of these ends it. Commit gives its timestamp (where read-only: the read timestamp).
   // Rollback may come, on any thread, during an operation whose result nobody takes any more.

@@ -80,7 +80,9 @@ class Coordinator final : public kv::Txn {
   void RollbackTo(kv::SavepointToken savepoint) override { txn_.writes().RollbackTo(savepoint); }
   void Release(kv::SavepointToken savepoint) override { txn_.writes().Release(savepoint); }
   kv::LockMarkPtr MarkLocks() override { return locks_.MarkLocks(); }
-  void ReleaseLocksSince(const kv::LockMark& mark) override { locks_.ReleaseLocksSince(mark); }
+  void ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesInUse& tables) override {
+    locks_.ReleaseLocksSince(mark, tables);
+  }
 
   Task<kv::KvResult<kv::Timestamp>> Commit() override { return committer_.Commit(); }
   Task<void> Rollback() override;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "kv/api/keys.h"
-#include "kv/api/table_lock_mark.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plan/foreign_keys.h"
@@ -176,13 +175,10 @@ void TableUses::Rewind(Mark mark, kv::Txn* txn, const kv::LockMark* locks) {
     if (ends_claims) modes_ = mark.modes;
   }
   if (locks != nullptr) {
-    kv::TableLockMark with_tables;
-    with_tables.requested = locks;
-    with_tables.modes_in_use = [this](kv::KeyView key) {
+    txn->ReleaseLocksSince(*locks, [this](kv::KeyView key) {
       const absl::MutexLock lock(&mu_);
       return ModesOn(static_cast<DescriptorId>(kv::keys::TableIdOf(key)));
-    };
-    txn->ReleaseLocksSince(with_tables);
+    });
   }
   if (ends_claims) locks_.EndClaims(process_, mark.modes);
 }

@@ -563,7 +563,9 @@ class TemporaryTxn final : public kv::Txn {
   void ValidateReadsIn(kv::Span rows) override { txn_->ValidateReadsIn(std::move(rows)); }
   Task<void> StopWaiting() override { return txn_->StopWaiting(); }
   kv::LockMarkPtr MarkLocks() override { return txn_->MarkLocks(); }
-  void ReleaseLocksSince(const kv::LockMark& mark) override { txn_->ReleaseLocksSince(mark); }
+  void ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesInUse& tables) override {
+    txn_->ReleaseLocksSince(mark, tables);
+  }
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
     return txn_->LockBeside(std::move(key), lock);
   }

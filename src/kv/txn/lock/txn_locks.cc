@@ -246,10 +246,9 @@ kv::LockMarkPtr TxnLocks::MarkLocks() {
   return mark;
 }
 
-void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
+void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesInUse& tables) {
   if (txn_.ended() || txn_.failed() || !context_->features->Has(kv::Feature::kPlacement)) return;
-  const auto* const tables = dynamic_cast<const kv::TableLockMark*>(&mark);
-  const auto& then = static_cast<const LocksAt&>(tables != nullptr ? *tables->requested : mark);
+  const auto& then = static_cast<const LocksAt&>(mark);
   views_.CutBackKept(then.kept);
   if (views_.checks() != nullptr && then.checks.has_value()) {
     views_.checks()->recent.Clear();
@@ -263,13 +262,13 @@ void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark) {
       if (undone.mode == LockStrength::kKeyShare) present_.erase(undone.key);
     }
     if (undone.mode == LockStrength::kNone) continue;
-    if (tables != nullptr && kv::IsOfTable(undone.mode)) {
+    if (kv::IsOfTable(undone.mode)) {
       unlogged_.Add(undone.key, undone.mode);
     } else {
       keys.push_back({std::move(undone.key), kv::SetOf(undone.mode)});
     }
   }
-  if (tables != nullptr) unlogged_.TakeUnused(*tables, &keys);
+  unlogged_.TakeUnused(tables, &keys);
   if (keys.empty() || !txn_.may_hold_locks()) return;
   locked_rows_.Clear();
   const Promise<bool> done;

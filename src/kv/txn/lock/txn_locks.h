@@ -88,7 +88,7 @@ class TxnLocks {
   Task<void> Unlock(std::vector<kv::KeyModes> keys);
   kv::LockMarkPtr MarkLocks();
   bool has_marks() const { return has_marks_; }
-  void ReleaseLocksSince(const kv::LockMark& mark);
+  void ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesInUse& tables);
   Task<void> StopWaiting();
 
  private:

@@ -1,5 +1,5 @@
 // UnloggedLocks: the table locks of a transaction that have no place in its LockLog; see
-// kv::TableLockMark. Thread-safe.
+// kv::TableModesInUse. Thread-safe.
 #pragma once
 
 #include <map>
@@ -9,7 +9,7 @@
 #include "absl/synchronization/mutex.h"
 #include "kv/api/lock_modes.h"
 #include "kv/api/messages.h"
-#include "kv/api/table_lock_mark.h"
+#include "kv/api/txn.h"
 
 namespace steno::txn {
 
@@ -21,11 +21,11 @@ class UnloggedLocks {
   }
 
   // Moves the locks that were not in use at the mark to *unused.
-  void TakeUnused(const kv::TableLockMark& mark, std::vector<kv::KeyModes>* unused) {
+  void TakeUnused(const kv::TableModesInUse& modes_in_use, std::vector<kv::KeyModes>* unused) {
     const absl::MutexLock lock(&mu_);
     for (auto& [key, modes] : modes_) {
       if (modes == 0) continue;
-      const auto ended = static_cast<kv::LockSet>(modes & ~mark.modes_in_use(key));
+      const auto ended = static_cast<kv::LockSet>(modes & ~modes_in_use(key));
       if (ended != 0) unused->push_back({key, ended});
       modes ^= ended;
     }

@@ -140,7 +140,7 @@ Task<void> CommitAfterRollbackAndChange(kv::Db* db, kv::Isolation level, FirstUs
   txn->AddGuard({Schema(), *version});
   txn->MarkLocks();  // an inner mark does not keep the guard from the outer rollback
   EXPECT_TRUE((co_await txn->Get(GuardedRow(2), insert)).has_value());
-  txn->ReleaseLocksSince(*mark);
+  txn->ReleaseLocksSince(*mark, [](kv::KeyView) { return kv::LockSet{0}; });
 
   EXPECT_TRUE((co_await WriteKey(db, Schema(), "a table with an index")).has_value());
   *committed = (co_await txn->Commit()).has_value();

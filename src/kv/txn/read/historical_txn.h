@@ -38,7 +38,8 @@ class HistoricalTxn final : public kv::Txn {
   void ValidateReadsIn(kv::Span /*rows*/) override {}
   Task<void> StopWaiting() override { co_return; }
   kv::LockMarkPtr MarkLocks() override { return std::make_shared<kv::LockMark>(); }
-  void ReleaseLocksSince(const kv::LockMark& /*mark*/) override {}
+  void ReleaseLocksSince(const kv::LockMark& /*mark*/,
+                         const kv::TableModesInUse& /*tables*/) override {}
   Task<kv::KvResult<kv::Timestamp>> FixReadTime() override { co_return meta_.read_ts; }
   kv::SavepointToken CreateSavepoint() override { return 0; }
   void RollbackTo(kv::SavepointToken /*savepoint*/) override {}

@@ -147,8 +147,9 @@ class SessionTxn final : public kv::Txn {
   void ValidateReadsIn(kv::Span rows) noexcept override { txn_->ValidateReadsIn(std::move(rows)); }
   Task<void> StopWaiting() override { return txn_->StopWaiting(); }
   kv::LockMarkPtr MarkLocks() noexcept override { return abandoned_ ? nullptr : txn_->MarkLocks(); }
-  void ReleaseLocksSince(const kv::LockMark& mark) noexcept override {
-    if (!abandoned_) txn_->ReleaseLocksSince(mark);
+  void ReleaseLocksSince(const kv::LockMark& mark,
+                         const kv::TableModesInUse& tables) noexcept override {
+    if (!abandoned_) txn_->ReleaseLocksSince(mark, tables);
   }
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
     return txn_->LockBeside(std::move(key), lock);

@@ -2,7 +2,8 @@
 # STENO_SANITIZE (empty, "address,undefined", "thread") and STENO_FUZZ (libFuzzer targets).
 set(STENO_SANITIZE "" CACHE STRING "Sanitizers to build with: empty, address,undefined or thread")
 option(STENO_FUZZ "Build the libFuzzer targets" OFF)
-set(STENO_UNITY_SIZE 12 CACHE STRING "Average sources per translation unit; 1 compiles each on its own")
+# A unit of the SQL layer spends as long on its headers as on eight sources.
+set(STENO_UNITY_SIZE 24 CACHE STRING "Average sources per translation unit; 1 compiles each on its own")
 
 add_compile_options(-Wall -Wextra -Werror -Wno-unused-parameter -Werror=switch
                     -Wno-missing-field-initializers -fno-omit-frame-pointer

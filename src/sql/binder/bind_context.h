@@ -1,16 +1,16 @@
 // What all parts of binding one statement share. Internal to the module.
 #pragma once
 
-#include <algorithm>
 #include <map>
 #include <memory>
-#include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "sql/binder/bind_limits.h"
+#include "sql/binder/parameter_inference.h"
+#include "sql/binder/relation_uses.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/catalog/catalog_view.h"
@@ -27,25 +27,6 @@ class VariableNames;  // variables.h
 struct RowField {
   std::string name;
   Type type;
-};
-
-// What a statement does with a relation, by one mention of it.
-struct RelationUse {
-  Relation relation;
-  DescriptorId user = kNoRole;  // whose privileges count: in a view, its owner's
-  bool queried = true;          // it stands in FROM, and is read even where no column is named
-  bool deletes = false;
-  bool inserts = false;
-  bool updates = false;
-  // Columns by their numbers: those that are written, and those that are read without their name.
-  std::set<uint32_t> inserted = {};
-  std::set<uint32_t> updated = {};
-  std::set<uint32_t> read = {};
-  // What names stand for: the number of the column.
-  std::map<ColumnId, uint32_t> columns = {};
-  // If the relation is written through the view of the use before this one: the columns that this
-  // view reads. They count as read if the statement reads any column of that view.
-  std::optional<std::set<uint32_t>> read_by_view = {};
 };
 
 class ExprBinder;  // expr_binder.h
@@ -80,6 +61,22 @@ struct TextMode {
   }
 };
 
+// The plans that run beside the statement's tree, and the numbers given out to refer to them.
+struct Subplans {
+  std::vector<LogicalInitPlan> init_plans;
+  std::vector<LogicalCte> ctes;
+  int exec_params = 0;
+  int work_tables = 0;  // of recursive queries
+};
+
+// What the session has to know to run and cache the plan: see PlannedStatement.
+struct PlanTraits {
+  bool needs_system_catalog = false;
+  uint16_t server_topics = 0;
+  bool cacheable = true;
+  bool read_only = true;
+};
+
 struct BindContext {
   // Binds with the privileges of the view's role.
   explicit BindContext(CatalogView* view)
@@ -88,21 +85,10 @@ struct BindContext {
   CatalogView* view;  // null where no relation can be named (defaults, checks)
   const FormatSettings* settings = &FormatSettings::Default();
   ColumnTable columns;
-  std::vector<LogicalInitPlan> init_plans;
-  std::vector<LogicalCte> ctes;
-  int exec_params = 0;
-  int work_tables = 0;  // of recursive queries
-  // Nodes of expressions that stand in the plan once more than they were written: see CheckCopies.
-  size_t copied_nodes = 0;
-  // Columns of joins, each counted at every join that it passes.
-  size_t joined_columns = 0;
-  // kInvalid: nothing has decided it yet.
-  std::vector<Type> parameters;
-  // Parameters that stood, undecided, in places that take any type and so decide none: LeaveOpen.
-  std::vector<ExprPtr> open_parameters;
-  bool open_parameters_are_text = false;
-  bool parameters_allowed = true;
-  bool parameters_are_literals = false;  // see BindOptions
+  Subplans subplans;
+  PlanTraits traits;
+  ParameterInference parameters;
+  BindLimits limits;
   // The fields of columns that hold rows, as far as they are known.
   std::map<ColumnId, std::vector<RowField>> row_shapes;
   // What functions that users made give, by their OIDs, as far as they are called.
@@ -118,30 +104,11 @@ struct BindContext {
   bool will_run = true;                 // false: it is only checked or described
   NameLog* names = nullptr;             // null: nobody wants to know
   QueryLog* log = nullptr;  // likewise; what is bound with one is only written out, never run
-  int views = 0;            // that are being bound, one in the other
   // The role whose privileges count for what is bound now. root needs none, and nothing is noted.
   DescriptorId user;
   DescriptorId invoker;  // that of the statement: for views with security_invoker
-  std::vector<RelationUse> uses;
-  std::vector<ColumnId> named;           // columns that a name stands for
-  std::vector<ColumnId> named_in_views;  // by their queries
-  std::vector<Relation> read_relations;  // NamedReads::relations, also for root
-  std::vector<ColumnId> system_reads;    // the first columns of rows whose system columns are read
-  // Policies with subqueries, by whom they are for and their text; what these subqueries use; and
-  // the tables whose policies are being bound.
-  std::map<std::pair<DescriptorId, std::string>, ExprPtr> policies;
-  std::vector<RelationUse> policy_uses;
-  std::vector<DescriptorId> secured_tables;
-  bool needs_system_catalog = false;
-  uint16_t server_topics = 0;  // see PlannedStatement
-  bool cacheable = true;
-  bool read_only = true;
-
-  // Whether what is bound so far names a column of the relation, or one of its system columns.
-  bool Reads(const RelationUse& use) const {
-    const auto is_own = [&use](ColumnId id) { return use.columns.contains(id); };
-    return std::ranges::any_of(named, is_own) || std::ranges::any_of(system_reads, is_own);
-  }
+  AccessToCheck access;
+  BoundReads reads;
 };
 
 // While it lives nobody notes what is bound: a text of the binder's own, whose tree goes at once.
@@ -171,23 +138,6 @@ inline BindContext ContextOfStored(CatalogView* view,
   BindContext context(view);
   context.mode = {purpose, /*in_stored_text=*/true};
   return context;
-}
-
-// What lists of any length make a tree of: the members of FROM, the subqueries of a select list.
-inline constexpr int kJoinsMax = 1000;
-inline constexpr size_t kJoinedColumnsMax = 4'000'000;
-// The height of a plan. Queries in queries and chains of UNION alone, which the height of the
-// syntax tree bounds, come to less.
-inline constexpr int kPlanHeightMax = 5000;
-
-// 54001 where a plan becomes too high, or its layouts together too long, by a join of `columns`
-// columns that makes it `height` high, of which `joins` came from one list.
-inline SqlStatus CheckJoin(BindContext& context, size_t columns, int joins, int height) {
-  context.joined_columns += columns;
-  const bool fits =
-      joins <= kJoinsMax && height <= kPlanHeightMax && context.joined_columns <= kJoinedColumnsMax;
-  if (fits) return {};
-  return errors::StatementTooComplex();
 }
 
 inline SqlError Unsupported(std::string what, int position) {

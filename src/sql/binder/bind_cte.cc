@@ -72,7 +72,7 @@ SqlResult<BoundQuery> BindChange(BindContext* context, QueryBinder* queries,
     queries->PopWith(pushed);
     return BoundQuery{std::move(bound.root), std::move(bound.names)};
   };
-  context->read_only = false;
+  context->traits.read_only = false;
   switch (statement.kind) {
     case ast::StatementKind::kInsert:
       return bind(ast::As<ast::InsertStatement>(statement), &BindInsert);
@@ -205,8 +205,8 @@ SqlStatus QueryBinder::BindDefinition(Cte* cte) {
   shared.keep = changes || definition.materialized == Materialized::kAlways ||
                 IsVolatile(*query.plan) || Locks(*query.plan);
   shared.plan = std::move(query.plan);
-  cte->shared = context_.ctes.size();
-  context_.ctes.push_back(std::move(shared));
+  cte->shared = context_.subplans.ctes.size();
+  context_.subplans.ctes.push_back(std::move(shared));
   return {};
 }
 
@@ -214,7 +214,7 @@ LogicalPtr QueryBinder::ScanCte(const Cte& cte, const std::string& alias) {
   auto scan = std::make_unique<LogicalCteScan>();
   scan->cte = *cte.shared;
   scan->alias = alias;
-  const std::vector<ColumnId> source = context_.ctes[*cte.shared].columns;
+  const std::vector<ColumnId> source = context_.subplans.ctes[*cte.shared].columns;
   for (size_t i = 0; i < source.size(); ++i) {
     ColumnInfo info = context_.columns.Get(source[i]);
     info.name = cte.names[i];
@@ -250,7 +250,7 @@ SqlResult<BoundFrom> QueryBinder::BindCte(size_t index, const ast::Alias& alias,
   Cte& cte = ctes_[index];
   if (cte.recursion.has_value()) return BindReference(&cte, alias, position);
   const std::string name = alias.name.empty() ? cte.definition->name : alias.name;
-  if (cte.shared.has_value() && context_.ctes[*cte.shared].changes && cte.names.empty()) {
+  if (cte.shared.has_value() && context_.subplans.ctes[*cte.shared].changes && cte.names.empty()) {
     return errors::FeatureNotSupported("WITH query \"" + cte.definition->name +
                                        "\" does not have a RETURNING clause")
         .At(position);

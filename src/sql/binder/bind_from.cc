@@ -45,8 +45,8 @@ SqlResult<BoundFrom> QueryBinder::BindFromList(const std::vector<ast::TableRefPt
       out.joins = item.joins;
     } else {
       out.joins = std::max(out.joins, item.joins) + 1;
-      RETURN_IF_ERROR(CheckJoin(context_, out.plan->columns.size() + item.plan->columns.size(),
-                                out.joins, height));
+      RETURN_IF_ERROR(context_.limits.AddJoin(out.plan->columns.size() + item.plan->columns.size(),
+                                              out.joins, height));
       ASSIGN_OR_RETURN(out.plan, CombineSides(JoinType::kInner, std::move(out.plan),
                                               std::move(item.plan), nullptr, ref->position));
     }
@@ -129,7 +129,7 @@ SqlStatus CheckHasHistory(const Relation& relation, int position) {
 // Returns how many columns are in scope. A new definition sees only those that all nodes have, but
 // the views that it reads keep theirs.
 SqlResult<size_t> UsableColumns(const TableDescriptor& table, const BindContext& context) {
-  if (context.views > 0) return table.columns.size();
+  if (context.limits.views > 0) return table.columns.size();
   const size_t usable = ColumnsKnownIn(context.view->scope().usable_format, table);
   if (usable > 0 || !table.is_virtual) return usable;
   const bool is_seventh = ColumnsKnownIn(ClusterFormat::kBoundRoutines, table) > 0;
@@ -182,17 +182,17 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   if (!found.has_value() && IsNeedsLoading(found.error())) return std::move(found).error();
   if (!found.has_value()) return Positioned(std::move(found).error(), position);
   if (!context_.view->as_of().empty()) RETURN_IF_ERROR(CheckHasHistory(*found, position));
-  const size_t use = context_.uses.size();
-  if (context_.user != kRootRoleId) context_.uses.push_back({*found, context_.user});
-  if (AsSequence(*found) != nullptr) context_.read_relations.push_back(*found);
+  const size_t use = context_.access.uses.size();
+  if (context_.user != kRootRoleId) context_.access.uses.push_back({*found, context_.user});
+  if (AsSequence(*found) != nullptr) context_.reads.relations.push_back(*found);
   if (const SequencePtr sequence = AsSequence(*found)) return BindSequence(*sequence, alias);
   if (const ViewPtr view = AsView(*found)) {
     ASSIGN_OR_RETURN(BoundFrom shown, BindView(*view, alias, position));
     if (context_.user != kRootRoleId) {
       // FOR UPDATE goes down to the tables, and is for who may change the view, too.
       const std::string& shown_as = alias.name.empty() ? view->name : alias.name;
-      context_.uses[use].updates = !LockingInside(from_locking_, shown_as).empty();
-      context_.uses[use].columns = NumbersOfColumns(shown.scope);
+      context_.access.uses[use].updates = !LockingInside(from_locking_, shown_as).empty();
+      context_.access.uses[use].columns = NumbersOfColumns(shown.scope);
     }
     HideNewColumns(name, &shown.scope);
     return shown;
@@ -200,9 +200,9 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   const Partitions which = only ? Partitions::kNone : Partitions::kPrunable;
   ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, which));
   RETURN_IF_ERROR(CheckReadable(*table, context_.will_run));
-  context_.read_relations.emplace_back(table);
-  if (table->is_virtual) context_.needs_system_catalog = true;
-  context_.server_topics |= ServerTopicsOf(table->id);
+  context_.reads.relations.emplace_back(table);
+  if (table->is_virtual) context_.traits.needs_system_catalog = true;
+  context_.traits.server_topics |= ServerTopicsOf(table->id);
   auto scan = std::make_unique<LogicalScan>();
   scan->table = table;
   scan->alias = alias.name.empty() ? table->name : alias.name;
@@ -223,7 +223,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
                                               .domain = column.domain});
     scan->columns.push_back(id);
     scan->ordinals.push_back(static_cast<int>(i));
-    if (context_.user != kRootRoleId) context_.uses[use].columns.emplace(id, column.id);
+    if (context_.user != kRootRoleId) context_.access.uses[use].columns.emplace(id, column.id);
     if (table->is_virtual && column.not_null) entry.present = id;
     if (column.hidden || column.state != ElementState::kPublic || i >= usable) continue;
     const std::string& shown = named < alias.columns.size() ? alias.columns[named] : column.name;

@@ -224,7 +224,7 @@ class InsertBinder {
     for (size_t i = 0; i < row.size(); ++i) {
       if (row[i] != nullptr) continue;
       ASSIGN_OR_RETURN(row[i], target_.DefaultFor(static_cast<int>(i), context_.view));
-      if (UsesSystemCatalog(*row[i])) context_.needs_system_catalog = true;
+      if (UsesSystemCatalog(*row[i])) context_.traits.needs_system_catalog = true;
     }
     return row;
   }

@@ -199,8 +199,8 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   }
   out.joins = std::max(left.joins, right.joins) + 1;
   // How high the sides are is looked at by the list that this stands in.
-  RETURN_IF_ERROR(CheckJoin(context_, left.plan->columns.size() + right.plan->columns.size(),
-                            out.joins, out.joins));
+  RETURN_IF_ERROR(context_.limits.AddJoin(left.plan->columns.size() + right.plan->columns.size(),
+                                          out.joins, out.joins));
   out.scope.set_unseen(nullptr);
   ASSIGN_OR_RETURN(out.plan, JoinSides(type, std::move(left.plan), std::move(right.plan),
                                        std::move(condition), &pending, join.position));
@@ -295,7 +295,7 @@ SqlStatus QueryBinder::BindUsing(const ast::Join& join, const std::vector<std::s
           sqlstate::kAmbiguousColumn,
           "common column name \"" + name + "\" appears more than once in " + side + " table");
     }
-    for (const ColumnId id : sides) context_.named.push_back(id);
+    for (const ColumnId id : sides) context_.reads.columns.push_back(id);
     const Type types[2] = {context_.columns.Get(sides[0]).type,
                            context_.columns.Get(sides[1]).type};
     ASSIGN_OR_RETURN(const Type type, CommonType(types, "JOIN/USING"));

@@ -49,7 +49,7 @@ struct RowCondition {
 // The first item of `query` is the condition.
 SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
                                     const ast::Query& query, const TableDescriptor& table) {
-  if (std::ranges::count(context->secured_tables, table.id) > 0) {
+  if (std::ranges::count(context->limits.secured_tables, table.id) > 0) {
     return errors::Make(
         sqlstate::kInvalidObjectDefinition,
         "infinite recursion detected in policy for relation \"" + table.name + "\"");
@@ -142,16 +142,16 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const St
   if (stored.is_query()) {
     // Most policies are asked about rows as they were and as they become.
     const std::pair key(user, stored.bytes());
-    const auto known = context->policies.find(key);
-    if (known != context->policies.end()) return known->second;
+    const auto known = context->access.policies.find(key);
+    if (known != context->access.policies.end()) return known->second;
     ASSIGN_OR_RETURN(ExprPtr bound, BindPolicyQuery(context, user, stored, table));
-    context->policies.emplace(key, bound);
+    context->access.policies.emplace(key, bound);
     return bound;
   }
   ConstraintDescriptor check;
   check.check_expr = StoredSql::Expression(WithOwnNames(stored, table));
   ASSIGN_OR_RETURN(ExprPtr condition, CheckOf(check, table, context->view));
-  context->needs_system_catalog |= UsesSystemCatalog(*condition);
+  context->traits.needs_system_catalog |= UsesSystemCatalog(*condition);
   return condition;
 }
 

@@ -166,7 +166,7 @@ class SelectBinder {
         ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, from_.scope.Expand(ref));
         logged.push_back({{}, columns});
         for (const ScopeColumn& c : columns) {
-          context_.named.push_back(c.id);
+          context_.reads.columns.push_back(c.id);
           auto column = std::make_shared<Expr>(*context_.columns.Ref(c.id));
           column->position = ref.position;
           items_.push_back(std::move(column));
@@ -631,12 +631,12 @@ class SelectBinder {
       return errors::FeatureNotSupported(NameOf(locking_[0].strength) + " is not allowed with " +
                                          clause);
     }
-    context_.read_only = false;
+    context_.traits.read_only = false;
     ASSIGN_OR_RETURN(locks_, sql::BindLocking(locking_, select_.from, from_));
     NoteLockedTables();
     // Locks are for who may change some column at least, and of rows that he may change.
     for (const LogicalLock::Target& target : locks_) {
-      for (RelationUse& use : context_.uses) {
+      for (RelationUse& use : context_.access.uses) {
         if (use.columns.contains(target.key[0])) use.updates = true;
       }
       if (LogicalScan* const scan = ScanOf(from_.plan.get(), target.key[0])) {

@@ -25,9 +25,9 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   view->BeginAttempt();
   BindContext context(view);
   context.settings = options.settings;
-  context.parameters_allowed = options.parameters_allowed;
-  context.parameters_are_literals = options.parameters_are_literals;
-  context.open_parameters_are_text = options.open_parameters_are_text;
+  context.parameters.allowed = options.parameters_allowed;
+  context.parameters.are_literals = options.parameters_are_literals;
+  context.parameters.open_are_text = options.open_parameters_are_text;
   context.names = options.names;
   context.field_search = options.field_search;
   context.variables = options.variables;
@@ -36,7 +36,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   if (!options.checks_access) context.user = context.invoker = kRootRoleId;
   for (TypeId type : options.parameter_types) {
     // What clients declare as unknown is to be inferred.
-    context.parameters.push_back(Type{type == TypeId::kUnknown ? TypeId::kInvalid : type});
+    context.parameters.types.push_back(Type{type == TypeId::kUnknown ? TypeId::kInvalid : type});
   }
   return context;
 }
@@ -57,13 +57,14 @@ SqlStatus CheckHeights(const LogicalStatement& statement) {
 // The checks and defaults of a change are bound apart from its statement.
 void NoteCatalogUses(const LogicalNode& change, BindContext* context) {
   ForEachExpr(change, [context](const ExprPtr& e) {
-    context->needs_system_catalog |= UsesSystemCatalog(*e);
+    context->traits.needs_system_catalog |= UsesSystemCatalog(*e);
   });
 }
 
 NamedReads TakeNamedReads(BindContext* context) {
-  NamedReads reads{.relations = std::move(context->read_relations), .columns = {}};
-  for (const std::vector<ColumnId>* const ids : {&context->named, &context->named_in_views}) {
+  NamedReads reads{.relations = std::move(context->reads.relations), .columns = {}};
+  for (const std::vector<ColumnId>* const ids :
+       {&context->reads.columns, &context->reads.in_views}) {
     for (const ColumnId id : *ids) {
       const ColumnInfo& info = context->columns.Get(id);
       if (info.table_id == 0) continue;
@@ -76,20 +77,8 @@ NamedReads TakeNamedReads(BindContext* context) {
 SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
                                    const std::vector<std::string>& names,
                                    const BindOptions& options) {
-  for (const ExprPtr& open : context.open_parameters) {
-    // Another place has decided it, but too late.
-    if (context.parameters[static_cast<size_t>(open->index)].id != TypeId::kInvalid) {
-      SqlError error = errors::IndeterminateParameter(open->index + 1);
-      error.sqlstate = sqlstate::kAmbiguousParameter;
-      return std::move(error).At(open->position);
-    }
-  }
-  for (size_t i = 0; i < context.parameters.size(); ++i) {
-    if (context.parameters[i].id == TypeId::kInvalid) {
-      return errors::IndeterminateParameter(static_cast<int>(i) + 1);
-    }
-  }
-  for (const Type& type : context.parameters) {
+  RETURN_IF_ERROR(context.parameters.CheckDecided());
+  for (const Type& type : context.parameters.types) {
     if (!IsOwnType(type.id)) continue;
     ASSIGN_OR_RETURN(const TypePtr own,
                      context.view->FindType(static_cast<DescriptorId>(EnumOf(type.id))));
@@ -97,10 +86,10 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   }
   RETURN_IF_ERROR(CheckColumnCount(names.size()));
   if (options.checks_access) RETURN_IF_ERROR(CheckAccess(context));
-  if (!context.read_only) {
+  if (!context.traits.read_only) {
     RETURN_IF_ERROR(LimitErrors(context, root.get()));
     NoteCatalogUses(*root, &context);
-    for (const LogicalCte& cte : context.ctes) {
+    for (const LogicalCte& cte : context.subplans.ctes) {
       if (!cte.changes) continue;
       RETURN_IF_ERROR(LimitErrors(context, cte.plan.get()));
       NoteCatalogUses(*cte.plan, &context);
@@ -113,15 +102,15 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   }
   out.reads = TakeNamedReads(&context);
   out.root = std::move(root);
-  out.init_plans = std::move(context.init_plans);
-  out.ctes = std::move(context.ctes);
-  out.exec_params = context.exec_params;
+  out.init_plans = std::move(context.subplans.init_plans);
+  out.ctes = std::move(context.subplans.ctes);
+  out.exec_params = context.subplans.exec_params;
   out.columns = std::move(context.columns);
-  out.parameters = std::move(context.parameters);
-  out.read_only = context.read_only;
-  out.needs_system_catalog = context.needs_system_catalog;
-  out.server_topics = context.server_topics;
-  out.cacheable = context.cacheable;
+  out.parameters = std::move(context.parameters.types);
+  out.read_only = context.traits.read_only;
+  out.needs_system_catalog = context.traits.needs_system_catalog;
+  out.server_topics = context.traits.server_topics;
+  out.cacheable = context.traits.cacheable;
   if (!out.ctes.empty()) PlaceCtes(&out);
   RETURN_IF_ERROR(CheckHeights(out));
   const OwnTypes* const own = context.settings->own_types;
@@ -145,7 +134,7 @@ SqlResult<LogicalStatement> BindChange(const T& statement, StatementTag tag,
                                        SqlResult<BoundChange> (*bind)(BindContext*, QueryBinder*,
                                                                       const T&)) {
   BindContext context = MakeContext(options, view);
-  context.read_only = false;
+  context.traits.read_only = false;
   QueryBinder queries(&context);
   ASSIGN_OR_RETURN(const size_t pushed, queries.PushWith(statement.with, nullptr));
   ASSIGN_OR_RETURN(BoundChange change, bind(&context, &queries, statement));

@@ -107,7 +107,7 @@ TableInstance InstanceOfView(TablePtr table, std::string alias, const Scope& sco
 // Notes what the statement does with each relation from the one that it names down to the table.
 void NoteChangeOf(const ChangeTarget& target, std::string_view what, BindContext* context) {
   for (size_t i = target.first_use; i < target.end_use; ++i) {
-    RelationUse& use = context->uses[i];
+    RelationUse& use = context->access.uses[i];
     use.queried = false;
     use.inserts = what == "insert into";
     use.updates = what == "update";
@@ -129,10 +129,10 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
   target.names = context->names;
   target.is_qualified = IsStoredTarget(name);
   target.user = context->user;
-  target.first_use = context->uses.size();
+  target.first_use = context->access.uses.size();
   ASSIGN_OR_RETURN(target.from,
                    queries->BindTable(name, {.name = alias, .columns = {}}, name.position));
-  target.end_use = std::min(target.first_use + 1, context->uses.size());
+  target.end_use = std::min(target.first_use + 1, context->access.uses.size());
   NoteChangeOf(target, what, context);
   target.instance =
       InstanceOfView(TableOfView(view), alias.empty() ? view.name : alias, target.from.scope);
@@ -167,7 +167,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   ChangeTarget target;
   target.names = context->names;
   target.is_qualified = IsStoredTarget(name);
-  target.first_use = context->uses.size();
+  target.first_use = context->access.uses.size();
   const DescriptorId user = context->user;
   ast::QualifiedName table = name;
   std::string shown = alias;
@@ -176,7 +176,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
     ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context->view, context));
     // Each is written by the owner of the one that it is seen through.
     for (const ViewPtr& one : target.view->views) {
-      context->uses.push_back({one, context->user});
+      context->access.uses.push_back({one, context->user});
       const bool as_invoker = context->view->AccessOf(one->id).as_invoker;
       context->user = as_invoker ? context->invoker : one->owner;
     }
@@ -187,7 +187,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
     RETURN_IF_ERROR(CheckWritable(*AsTable(*relation)));
   }
   // What a view with triggers reads is not written.
-  const size_t own_uses = context->uses.size() + (context->user == kRootRoleId ? 0 : 1);
+  const size_t own_uses = context->access.uses.size() + (context->user == kRootRoleId ? 0 : 1);
   SqlResult<BoundFrom> from = queries->BindTable(table, {.name = shown, .columns = {}},
                                                  name.position, only && !target.view.has_value());
   target.user = std::exchange(context->user, user);
@@ -214,7 +214,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
 
 void ChangeTarget::NoteColumns(BindContext* context, const Scope& scope) const {
   if (first_use == end_use || !view.has_value()) return;
-  RelationUse& use = context->uses[first_use];
+  RelationUse& use = context->access.uses[first_use];
   if (AsView(use.relation) == nullptr) return;
   uint32_t number = 0;
   for (const ScopeColumn& column : scope.columns()) use.columns.emplace(column.id, ++number);
@@ -243,7 +243,7 @@ void ChangeTarget::NoteWrites(BindContext* context, std::string_view what,
       const std::vector<uint32_t>& shown = view->sources[i - first_use - 1].shown;
       for (const uint32_t above : std::exchange(numbers, {})) numbers.insert(shown[above - 1]);
     }
-    RelationUse& use = context->uses[i];
+    RelationUse& use = context->access.uses[i];
     (inserts ? use.inserts : use.updates) = true;
     (inserts ? use.inserted : use.updated).insert(numbers.begin(), numbers.end());
   }
@@ -251,7 +251,7 @@ void ChangeTarget::NoteWrites(BindContext* context, std::string_view what,
 
 void ChangeTarget::NoteReads(BindContext* context, const std::set<int>& ordinals) const {
   if (first_use == end_use) return;
-  context->uses[first_use].read.merge(NumbersOf(ordinals));
+  context->access.uses[first_use].read.merge(NumbersOf(ordinals));
 }
 
 SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
@@ -276,8 +276,9 @@ StoredColumn ChangeTarget::SourceOf(int ordinal) const {
 
 void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const {
   // The last use is the table's, unless its user may do everything.
-  if (first_use != end_use && IdOf(context->uses[end_use - 1].relation) == instance.table->id) {
-    RelationUse& use = context->uses[end_use - 1];
+  if (first_use != end_use &&
+      IdOf(context->access.uses[end_use - 1].relation) == instance.table->id) {
+    RelationUse& use = context->access.uses[end_use - 1];
     for (size_t i = 0; i < ids.size(); ++i) {
       use.columns.emplace(ids[i], instance.table->columns[i].id);
     }
@@ -286,7 +287,7 @@ void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId
 
 bool ChangeTarget::IsRead(const BindContext& context) const {
   if (view.has_value() || instance.table->is_view || first_use == end_use) return true;
-  return context.Reads(context.uses[first_use]);
+  return context.reads.HasColumnOf(context.access.uses[first_use]);
 }
 
 SqlStatus ChangeTarget::DropReadPolicies(BindContext* context, char command,
@@ -433,7 +434,7 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
                        scope.Expand(ast::As<ast::ColumnRef>(*item.expr)));
       logged.push_back({{}, columns});
       for (const ScopeColumn& c : columns) {
-        context->named.push_back(c.id);
+        context->reads.columns.push_back(c.id);
         add(context->columns.Ref(c.id), c.name);
       }
       continue;
@@ -467,7 +468,7 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
   if (change->query == nullptr) return {};
   ReturningQuery& query = *change->query;
   auto scan = std::make_unique<LogicalCteScan>();
-  scan->cte = context->ctes.size();
+  scan->cte = context->subplans.ctes.size();
   scan->alias = "returned";
   std::map<ColumnId, ColumnId> new_ids;
   for (const ColumnId id : query.from) {
@@ -480,7 +481,7 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
   member.columns = change->root->columns;
   member.changes = member.keep = true;
   member.plan = std::move(change->root);
-  context->ctes.push_back(std::move(member));
+  context->subplans.ctes.push_back(std::move(member));
   const auto rename = [&](ColumnId id) {
     const auto found = new_ids.find(id);
     return found == new_ids.end() ? id : found->second;

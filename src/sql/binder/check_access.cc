@@ -97,11 +97,12 @@ SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
 }
 
 SqlStatus CheckAccess(const BindContext& context) {
-  for (const std::vector<RelationUse>* const uses : {&context.uses, &context.policy_uses}) {
+  for (const std::vector<RelationUse>* const uses :
+       {&context.access.uses, &context.access.policy_uses}) {
     bool previous_is_read = false;
     for (const RelationUse& noted : *uses) {
       RelationUse use = noted;
-      for (const ColumnId id : context.named) {
+      for (const ColumnId id : context.reads.columns) {
         if (const auto column = use.columns.find(id); column != use.columns.end()) {
           use.read.insert(column->second);
         }

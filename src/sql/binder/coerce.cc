@@ -37,7 +37,7 @@ ExprPtr MakeCast(BindContext& context, ExprPtr e, const Cast& cast, Type target,
                  CastContext cast_context, bool implicit) {
   // Also a number that is shown as a name.
   const bool uses_catalog = UsesCatalog(e->type.id, target.id, context.settings->own_types);
-  if (uses_catalog || IsReg(target.id)) context.needs_system_catalog = true;
+  if (uses_catalog || IsReg(target.id)) context.traits.needs_system_catalog = true;
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kCast;
   out->type = target;
@@ -129,7 +129,7 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   FormatSettings settings = *context.settings;
   settings.used_now = &used_now;
   SqlResult<Datum> value = TextIn(bare, e->value.as_string(), settings);
-  if (used_now) context.cacheable = false;
+  if (used_now) context.traits.cacheable = false;
   if (!value.has_value()) return Positioned(std::move(value).error(), e->position);
   SqlResult<Datum> cut = ApplyTypmod(target, *std::move(value), cast_context);
   if (!cut.has_value()) return std::move(cut).error();  // as from a cast that runs: no position
@@ -180,9 +180,9 @@ SqlResult<ExprPtr> WithAddedFields(const BindContext& context, const ExprPtr& e,
 ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
   // Clients know of no collation.
   const TypeId plain = Uncollated(target.id);
-  Type& decided = context.parameters[static_cast<size_t>(e->index)];
+  Type& decided = context.parameters.types[static_cast<size_t>(e->index)];
   if (decided.id == TypeId::kInvalid) {
-    decided = context.parameters_are_literals ? InputTypeOf({plain, target.typmod}) : Type{plain};
+    decided = context.parameters.are_literals ? InputTypeOf({plain, target.typmod}) : Type{plain};
   }
   auto parameter = std::make_shared<Expr>(*e);
   parameter->type = decided.id == plain ? Type{target.id, decided.typmod} : decided;
@@ -332,8 +332,8 @@ SqlResult<ExprPtr> ResolveUnknown(BindContext& context, ExprPtr e) {
 SqlResult<ExprPtr> LeaveOpen(BindContext& context, ExprPtr e) {
   const bool open = e->kind == ExprKind::kParameter && e->type.id == TypeId::kUnknown;
   if (context.log != nullptr && IsConstant(*e)) return e;  // shown without a type
-  if (!open || context.open_parameters_are_text) return ResolveUnknown(context, std::move(e));
-  context.open_parameters.push_back(e);
+  if (!open || context.parameters.open_are_text) return ResolveUnknown(context, std::move(e));
+  context.parameters.open.push_back(e);
   return e;
 }
 

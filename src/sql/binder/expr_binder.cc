@@ -290,7 +290,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     context_.names->columns.push_back(
         {&e, column.source, IsReached(*scope_, column) ? column.table : ""});
   }
-  context_.named.push_back((*found)->id);
+  context_.reads.columns.push_back((*found)->id);
   ExprPtr column = At(context_.columns.Ref((*found)->id), e.position);
   return context_.log == nullptr ? column : context_.log->NoteColumn(e, **found, *scope_, column);
 }
@@ -298,11 +298,11 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
 SqlResult<ExprPtr> ExprBinder::BindParameter(const ast::Parameter& e) {
   ASSIGN_OR_RETURN(ExprPtr argument, FindArgument(e.number, e.position));
   if (argument != nullptr) return argument;
-  const bool valid = context_.parameters_allowed && e.number >= 1 && e.number <= kParametersMax;
+  const bool valid = context_.parameters.allowed && e.number >= 1 && e.number <= kParametersMax;
   if (!valid) return errors::UndefinedParameter(e.number).At(e.position);
   const auto index = static_cast<size_t>(e.number - 1);
-  if (context_.parameters.size() <= index) context_.parameters.resize(index + 1);
-  Type type = context_.parameters[index];
+  if (context_.parameters.types.size() <= index) context_.parameters.types.resize(index + 1);
+  Type type = context_.parameters.types[index];
   if (type.id == TypeId::kInvalid) type = Type{TypeId::kUnknown};
   return At(MakeParameter(e.number - 1, type), e.position);
 }

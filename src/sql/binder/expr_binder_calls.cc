@@ -574,7 +574,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     RETURN_IF_ERROR(CheckNewSyntax(context_.view, call.function->added_in, "function " + name));
   }
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
-  const bool needed_catalog = context_.needs_system_catalog;
+  const bool needed_catalog = context_.traits.needs_system_catalog;
   for (size_t i = 0; i < args.size(); ++i) {
     ASSIGN_OR_RETURN(args[i], call.params[i] == TypeId::kAny
                                   ? LeaveOpen(context_, std::move(args[i]))
@@ -582,11 +582,12 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   }
   if (call.function->calls_host && !args.empty()) {
     ASSIGN_OR_RETURN(args[0], LookUpRelation(context_, std::move(args[0])));
-    if (IsConstant(*args[0])) context_.needs_system_catalog = needed_catalog;
+    if (IsConstant(*args[0])) context_.traits.needs_system_catalog = needed_catalog;
   }
   // format_type() can do without the catalog, but then knows only the built-in types.
-  if (call.function->needs_catalog || name == "format_type") context_.needs_system_catalog = true;
-  context_.server_topics |= call.function->server_topics;
+  if (call.function->needs_catalog || name == "format_type")
+    context_.traits.needs_system_catalog = true;
+  context_.traits.server_topics |= call.function->server_topics;
   RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);

@@ -73,7 +73,7 @@ SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op
   out->function = call.function;
   out->args = std::move(args);
   out->position = position;
-  if (call.function->needs_catalog) context_.needs_system_catalog = true;
+  if (call.function->needs_catalog) context_.traits.needs_system_catalog = true;
   return WithSearchRules(context_, std::move(out));
 }
 
@@ -133,8 +133,8 @@ SqlResult<ExprList> ExprBinder::BindFields(const ast::RowExpr& e) {
 
 SqlStatus ExprBinder::CheckCopies(const Expr& e, size_t copies) {
   constexpr size_t kCopiedNodesMax = 200'000;
-  context_.copied_nodes += copies * CountNodes(e, kCopiedNodesMax);
-  if (context_.copied_nodes > kCopiedNodesMax) return errors::StatementTooComplex();
+  context_.limits.copied_nodes += copies * CountNodes(e, kCopiedNodesMax);
+  if (context_.limits.copied_nodes > kCopiedNodesMax) return errors::StatementTooComplex();
   return {};
 }
 
@@ -218,7 +218,8 @@ SqlResult<ExprPtr> ExprBinder::BindBetween(const ast::BetweenExpr& e) {
   // A parameter that one comparison has given its type has it in the next.
   const auto decided = [&](const ExprPtr& side) {
     const bool open = side->kind == ExprKind::kParameter && side->type.id == TypeId::kUnknown;
-    const Type type = open ? context_.parameters[static_cast<size_t>(side->index)] : side->type;
+    const Type type =
+        open ? context_.parameters.types[static_cast<size_t>(side->index)] : side->type;
     if (!open || type.id == TypeId::kInvalid) return side;
     auto copy = std::make_shared<Expr>(*side);
     copy->type = type;

@@ -63,7 +63,7 @@ SqlError NoSubqueryIn(std::string_view construct, int position) {
 
 // `subquery` is the last result of PlaceSubquery.
 void MarkSearched(const Expr& subquery, BindContext* context) {
-  if (subquery.kind == ExprKind::kExecParam) context->init_plans.back().is_searched = true;
+  if (subquery.kind == ExprKind::kExecParam) context->subplans.init_plans.back().is_searched = true;
 }
 
 }  // namespace
@@ -74,8 +74,8 @@ ExprPtr ExprBinder::PlaceSubquery(LogicalPtr plan, ApplyNode::Mode mode, Type ty
   const bool may_wait = branch_depth_ > 0 && context_.places.empty() &&
                         (options_.construct == "SELECT" || options_.construct == "WHERE");
   if (FreeColumns(*plan).empty() && !(may_wait && HasEffects(*plan))) {
-    const int param = context_.exec_params++;
-    context_.init_plans.push_back({std::move(plan), mode, param});
+    const int param = context_.subplans.exec_params++;
+    context_.subplans.init_plans.push_back({std::move(plan), mode, param});
     return MakeExecParam(param, type);
   }
   const ColumnId id = context_.columns.Add({.name = "(SubPlan)", .table = {}, .type = type});

@@ -268,7 +268,7 @@ SqlStatus QueryBinder::AttachAll(Pending* pending, LogicalPtr* plan, ExprList* e
   int joins = 0;
   const auto add = [&](ColumnId id, PendingSubquery subquery, bool correlated) -> SqlStatus {
     height = std::max(height, TreeHeight(*subquery.plan)) + 1;
-    RETURN_IF_ERROR(CheckJoin(context_, (*plan)->columns.size() + 1, ++joins, height));
+    RETURN_IF_ERROR(context_.limits.AddJoin((*plan)->columns.size() + 1, ++joins, height));
     auto apply = std::make_unique<LogicalApply>();
     apply->mode = subquery.mode;
     apply->condition = GuardOf(id, *exprs, is_available);

@@ -22,7 +22,7 @@ namespace {
 // Binds an expression outside of queries, over the columns of `scope` (null: none).
 SqlResult<ExprPtr> BindAlone(BindContext* context, const ast::Expr& expr, const Scope* scope,
                              std::string_view construct) {
-  context->parameters_allowed = false;
+  context->parameters.allowed = false;
   Pending pending;
   ExprBinder binder(context, scope, nullptr, &pending, {.construct = construct});
   return binder.Bind(expr);
@@ -231,7 +231,7 @@ SqlResult<ExprPtr> BindUserAssignment(TypeId from, TypeId to, const FormatSettin
                                       CatalogView* view) {
   BindContext context(view);
   context.settings = &settings;
-  context.parameters = {Type{from}};
+  context.parameters.types = {Type{from}};
   return ApplyUserCast(context, MakeParameter(0, Type{from}), Type{to}, CastContext::kAssignment);
 }
 

@@ -171,7 +171,7 @@ class MergeBinder {
         out.action = MergeNode::Action::kDelete;
         change_.deletes = true;
         for (size_t i = target_.first_use; i < target_.end_use; ++i)
-          context_.uses[i].deletes = true;
+          context_.access.uses[i].deletes = true;
         break;
       case Action::kUpdate: {
         out.action = MergeNode::Action::kUpdate;

@@ -46,7 +46,7 @@ SqlStatus LimitErrorsOf(const BindContext& context, LogicalUpdate* update) {
 template <typename Change>
 SqlStatus LimitErrorsOf(const BindContext& context, Change* change) {
   std::set<uint32_t> given;
-  for (const RelationUse& use : context.uses) {
+  for (const RelationUse& use : context.access.uses) {
     if (IdOf(use.relation) != change->table->id) continue;
     given.insert(use.inserted.begin(), use.inserted.end());
     given.insert(use.updated.begin(), use.updated.end());

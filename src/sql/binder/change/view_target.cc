@@ -84,7 +84,7 @@ class LevelBinder {
   // The result is over full rows of the table.
   SqlResult<ExprPtr> Bind(const ast::Expr& written, bool is_condition) {
     BindContext alone = ContextOfStored(context_.view);
-    alone.parameters_allowed = false;
+    alone.parameters.allowed = false;
     alone.settings = context_.settings;  // which know the fields of composite types
     if (!is_condition && IsSystemColumn(written)) return BindSystemColumn(written, &alone);
     BindContext& context = HasSubquery(written) ? context_ : alone;
@@ -101,10 +101,10 @@ class LevelBinder {
     Pending pending;
     QueryBinder queries(&context);
     ExprBinder binder(&context, &scope, &queries, &pending, {.construct = "updatable views"});
-    ++context.views;
+    ++context.limits.views;
     SqlResult<ExprPtr> bound =
         is_condition ? binder.BindBool(written, "WHERE") : binder.BindTyped(written);
-    --context.views;
+    --context.limits.views;
     RETURN_IF_ERROR(bound);
     for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
       if (columns.contains(id)) source_.read.insert(columns[id]->number);
@@ -154,7 +154,7 @@ class LevelBinder {
     Pending pending;
     ASSIGN_OR_RETURN(ExprPtr value,
                      ExprBinder(context, &scope, nullptr, &pending, {}).Bind(written));
-    for (const ColumnId id : context->named) {
+    for (const ColumnId id : context->reads.columns) {
       const ColumnDescriptor& column = table.columns[static_cast<size_t>(id)];
       if (!column.hidden) source_.read.insert(column.id);
     }

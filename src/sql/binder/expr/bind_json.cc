@@ -140,7 +140,7 @@ SqlResult<ExprPtr> JsonBinder::Formatted(ExprPtr value, ast::JsonFormat format) 
   ASSIGN_OR_RETURN(value, ResolveUnknown(context_, std::move(value)));
   const TypeId type = value->type.id;
   const int position = value->position;
-  if (IsReg(type)) context_.needs_system_catalog = true;
+  if (IsReg(type)) context_.traits.needs_system_catalog = true;
   if (format == ast::JsonFormat::kJsonUtf8 && type != TypeId::kBytea) {
     return errors::DatatypeMismatch("JSON ENCODING clause is only allowed for bytea input type")
         .At(position);
@@ -167,7 +167,7 @@ SqlResult<Type> JsonBinder::ResultType(const Clauses& clauses) {
     return errors::FeatureNotSupported("cannot set JSON encoding for non-bytea output types")
         .At(name.position);
   }
-  if (IsReg(type.id)) context_.needs_system_catalog = true;
+  if (IsReg(type.id)) context_.traits.needs_system_catalog = true;
   if (context_.names != nullptr && IsOwnType(type.id)) {
     context_.names->types.push_back({&name, static_cast<DescriptorId>(EnumOf(type.id)),
                                      IsTrueArray(type.id) && name.array_bounds.empty()});

@@ -238,7 +238,7 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
   ExprList fields;
   std::vector<Datum> names;
   for (const ScopeColumn& column : columns) {
-    context_.named.push_back(column.id);
+    context_.reads.columns.push_back(column.id);
     fields.push_back(context_.columns.Ref(column.id));
     names.push_back(Datum::String(column.name));
   }

@@ -28,7 +28,7 @@ ExprList ExprBinder::FieldsOfRow(const ScopeTable& table, bool key) {
   ExprList fields;
   const auto add = [&](size_t ordinal) {
     const ColumnId id = table.first + static_cast<ColumnId>(ordinal);
-    context_.named.push_back(id);
+    context_.reads.columns.push_back(id);
     fields.push_back(context_.columns.Ref(id));
   };
   const TableDescriptor& stored = *table.stored;
@@ -45,7 +45,7 @@ ExprList ExprBinder::FieldsOfRow(const ScopeTable& table, bool key) {
 
 SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string_view name,
                                             int position) {
-  if (table.stored != nullptr) context_.system_reads.push_back(table.first);
+  if (table.stored != nullptr) context_.reads.system_rows.push_back(table.first);
   ExprPtr value;
   if (name == "tableoid" && table.stored != nullptr && table.stored->tree != nullptr) {
     const auto ordinal = static_cast<ColumnId>(table.stored->tree->tableoid());

@@ -122,7 +122,7 @@ SqlResult<ExprPtr> WithSearchRules(BindContext& context, ExprPtr call) {
     PackSearchRules(rules, &packed);
   }
   if (packed.empty()) return call;
-  if (!is_given) context.needs_system_catalog = true;  // for the name in the setting
+  if (!is_given) context.traits.needs_system_catalog = true;  // for the name in the setting
   auto with_rules = std::make_shared<Expr>(*call);
   with_rules->value = Datum::String(packed);
   return ExprPtr(std::move(with_rules));

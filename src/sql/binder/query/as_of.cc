@@ -66,21 +66,19 @@ SqlResult<BoundQuery> BindAsOf(const ast::QueryBody& body, BindContext* context,
   }
   SqlResult<CatalogView*> past = context->view->At(*time);
   if (!past.has_value()) return Positioned(std::move(past).error(), time->position);
-  context->cacheable = false;
+  context->traits.cacheable = false;
 
   // Only the past view knows these relations, so their privileges are checked here.
   BindContext outer(*past);
   const auto swap = [&] {
     std::swap(context->view, outer.view);
-    std::swap(context->uses, outer.uses);
-    std::swap(context->policies, outer.policies);
-    std::swap(context->policy_uses, outer.policy_uses);
-    std::swap(context->read_only, outer.read_only);
+    std::swap(context->access, outer.access);
+    std::swap(context->traits.read_only, outer.traits.read_only);
   };
   swap();
   const absl::Cleanup restore = swap;
   ASSIGN_OR_RETURN(BoundQuery bound, bind());
-  if (!context->read_only) {
+  if (!context->traits.read_only) {
     return errors::Make(sqlstate::kReadOnlySqlTransaction,
                         "a query with AS OF SYSTEM TIME cannot lock or change rows");
   }

@@ -126,7 +126,7 @@ SqlResult<BoundQuery> QueryBinder::BindRecursive(const Cte& cte, const ast::Quer
   open.definition = &definition;
   open.parent = cte.parent;
   open.visible = self;
-  open.recursion = Recursion{.work_table = context_.work_tables++};
+  open.recursion = Recursion{.work_table = context_.subplans.work_tables++};
   ctes_.push_back(std::move(open));
   ASSIGN_OR_RETURN(const size_t pushed, PushWith(query.with, cte.parent));
   ASSIGN_OR_RETURN(BoundQuery first, BindBody(*terms->left, cte.parent, Options()));

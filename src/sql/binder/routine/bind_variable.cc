@@ -14,8 +14,8 @@ namespace {
 void UseParameters(const Expr& e, BindContext* context) {
   if (e.kind == ExprKind::kParameter) {
     const auto index = static_cast<size_t>(e.index);
-    if (context->parameters.size() <= index) context->parameters.resize(index + 1);
-    context->parameters[index] = e.type;
+    if (context->parameters.types.size() <= index) context->parameters.types.resize(index + 1);
+    context->parameters.types[index] = e.type;
   }
   for (const ExprPtr& arg : e.args) UseParameters(*arg, context);
 }

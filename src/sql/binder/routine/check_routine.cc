@@ -382,7 +382,7 @@ SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation&
   BindContext context(view);
   context.settings = &settings;
   context.mode.purpose = TextMode::Purpose::kDefine;
-  context.parameters_allowed = false;
+  context.parameters.allowed = false;
   const std::vector<RelationColumn> columns = RelationColumns(relation);
   Scope scope;
   std::map<ColumnId, std::string> texts;

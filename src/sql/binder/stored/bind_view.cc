@@ -28,23 +28,23 @@ LogicalPtr WithBarrier(LogicalPtr rows) {
 // relations below the view, but not of the view itself.
 void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* context) {
   const auto charge = [&](RelationUse& use) {
-    for (const ColumnId id : std::span(context->named).subspan(first_named)) {
+    for (const ColumnId id : std::span(context->reads.columns).subspan(first_named)) {
       const auto column = use.columns.find(id);
       if (column != use.columns.end()) use.read.insert(column->second);
     }
   };
-  std::ranges::for_each(std::span(context->uses).subspan(first_use), charge);
-  std::ranges::for_each(context->policy_uses, charge);
-  const auto named = std::span(context->named).subspan(first_named);
-  context->named_in_views.insert(context->named_in_views.end(), named.begin(), named.end());
-  context->named.resize(first_named);
+  std::ranges::for_each(std::span(context->access.uses).subspan(first_use), charge);
+  std::ranges::for_each(context->access.policy_uses, charge);
+  const auto named = std::span(context->reads.columns).subspan(first_named);
+  context->reads.in_views.insert(context->reads.in_views.end(), named.begin(), named.end());
+  context->reads.columns.resize(first_named);
 }
 
 }  // namespace
 
 SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast::Alias& alias,
                                            int position) {
-  if (context_.views >= kViewsMax) return errors::StatementTooComplex();
+  if (context_.limits.views >= kViewsMax) return errors::StatementTooComplex();
   // Root's uses are not noted, but inside root's view a historical read is still the reader's.
   if (context_.user == kRootRoleId && context_.view->AccessOf(view.id).past != nullptr) {
     ASSIGN_OR_RETURN(Relation relation, context_.view->FindRelation(view.id));
@@ -62,14 +62,14 @@ SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast
   // What it shows is its owner's to show; or that of whoever asks, also through other views.
   const DescriptorId user =
       std::exchange(context_.user, as_invoker ? context_.invoker : view.owner);
-  const size_t first_use = context_.uses.size();
-  const size_t first_named = context_.named.size();
-  ++context_.views;
+  const size_t first_use = context_.access.uses.size();
+  const size_t first_named = context_.reads.columns.size();
+  ++context_.limits.views;
   SqlResult<BoundQuery> bound = [&] {
     const Unnoted unnoted(&context_);
     return BindQuery(*query, nullptr, std::move(options));
   }();
-  --context_.views;
+  --context_.limits.views;
   ChargeNamedColumns(first_use, first_named, &context_);
   context_.user = user;
   context_.variables = variables;

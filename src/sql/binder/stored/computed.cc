@@ -35,7 +35,7 @@ Words WordsFor(Computation what) {
 
 SqlResult<ExprPtr> BindOn(BindContext* context, const ast::Expr& expr, std::string_view construct,
                           const TableDescriptor& table, bool keeps_unknown = false) {
-  context->parameters_allowed = false;
+  context->parameters.allowed = false;
   const std::vector<ColumnId> ordinals = AddRowColumns(context, table, table.name);
   Scope scope;
   AddRowToScope(table, table.name, ordinals, &scope);

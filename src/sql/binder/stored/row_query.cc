@@ -9,18 +9,19 @@ BindingStored::BindingStored(BindContext* context, DescriptorId user, Descriptor
     : context_(*context),
       unnoted_(context),
       user_(std::exchange(context->user, user)),
-      uses_(std::exchange(context->uses, {})),
+      uses_(std::exchange(context->access.uses, {})),
       places_(std::exchange(context->places, {})),
       variables_(std::exchange(context->variables, nullptr)) {
-  context_.secured_tables.push_back(relation);
+  context_.limits.secured_tables.push_back(relation);
 }
 
 BindingStored::~BindingStored() {
-  context_.secured_tables.pop_back();
+  context_.limits.secured_tables.pop_back();
   context_.variables = variables_;
   context_.places = std::move(places_);
-  for (RelationUse& use : context_.uses) context_.policy_uses.push_back(std::move(use));
-  context_.uses = std::move(uses_);
+  for (RelationUse& use : context_.access.uses)
+    context_.access.policy_uses.push_back(std::move(use));
+  context_.access.uses = std::move(uses_);
   context_.user = user_;
 }
 

@@ -27,6 +27,7 @@
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/exec/exec_host.h"
 #include "sql/exec/memory_account.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function_host.h"
@@ -43,9 +44,8 @@ class DistanceCutoff;  // distance_cutoff.h
 class OpenWriters;     // open_writers.h
 class RoutineHost;     // routines.h
 class HostCallSource;
-class SpillSpace;    // spill.h
-struct PlanActuals;  // sql/plan/actuals.h
-struct ReferenceCheck;
+class SpillSpace;        // spill.h
+struct PlanActuals;      // sql/plan/actuals.h
 class RowSieve;          // row_sieve.h
 struct TriggeredChange;  // row_triggers.h
 class VectorIndexes;     // vector_indexes.h
@@ -77,21 +77,34 @@ struct SharedOperatorState {
   std::vector<std::shared_ptr<SpilledSubquery>> spilled_subqueries;
 };
 
+// The shortcuts open to a statement whose transaction commits right after it.
+struct EarlyCommit {
+  // Whether the session can retry the statement if the commit fails. May be empty: no.
+  std::function<bool()> can_rerun;
+  // An UPDATE may let the row's leaseholder commit the transaction (update_program.h).
+  bool may_forward_update = false;
+  bool has_committed = false;  // the leaseholder has done so
+};
+
 // What one execution of a statement runs with. Outlives its cursors.
 struct ExecContext {
   // The transaction that reads the rows of `table`.
   kv::Txn* TxnFor(const TableDescriptor& table) const {
-    return table.as_of.empty() ? txn : txn_at(table.as_of);
+    return table.as_of.empty() ? txn : host->TxnAt(table.as_of);
   }
   // The kv::GetOptions::snapshot of the plan's reads. Constraints read the latest rows instead.
   kv::SavepointToken ReadSnapshot() const {
-    return statement_snapshot == nullptr ? 0 : *statement_snapshot;
+    return host == nullptr ? 0 : host->statement_snapshot();
+  }
+  kv::Isolation isolation() const {
+    return host == nullptr ? kv::Isolation::kSerializable : host->isolation();
+  }
+  bool IsDeferred(const ConstraintDescriptor& constraint) const {
+    return host != nullptr && host->IsDeferred(constraint);
   }
 
   kv::Txn* txn = nullptr;
-  // The session's current one (statement_snapshot.h); null or 0: reads see all own writes.
-  const kv::SavepointToken* statement_snapshot = nullptr;
-  std::function<kv::Txn*(kv::Timestamp)> txn_at;  // for AS OF SYSTEM TIME
+  ExecHost* host = nullptr;  // null if only constraints are checked, by DDL or at the commit
   EvalContext* eval = nullptr;
   FunctionHost* session = nullptr;
   // For virtual tables; null if the plan reads none.
@@ -109,19 +122,7 @@ struct ExecContext {
   SpillSpace* spill = nullptr;
   // What each operator does, for EXPLAIN ANALYZE; null: nobody asks.
   PlanActuals* actuals = nullptr;
-  // Whether an index is so new that only this transaction can reach its keys, so that rows may be
-  // written in bulk (kv/api/txn.h, BulkWrite). May be empty: none is.
-  std::function<bool(DescriptorId table, uint32_t index)> is_private;
-  // Whether the statement's transaction commits next, and the session can run it again if that
-  // fails. May be empty: no.
-  std::function<bool()> can_rerun_at_commit;
-  // The statement's transaction commits next and needs nothing else for that, so an UPDATE may let
-  // the row's leaseholder commit it (update_program.h). `has_committed`: that has happened.
-  bool may_forward_update = false;
-  bool has_committed = false;
-  // Waits until unique_rowid() can be called so many times: a function cannot wait itself. May be
-  // empty: it cannot be called.
-  std::function<Task<SqlStatus>(int64_t calls)> reserve_row_ids;
+  EarlyCommit early_commit;
   // Null: functions that make a HostCall cannot be called.
   HostCallSource* host_calls = nullptr;
   // What the node knows of indexes of vectors; null: nothing is kept between statements.
@@ -132,12 +133,6 @@ struct ExecContext {
   bool replica = false;
   // The session's statements that are changing tables; null if no function can run any.
   OpenWriters* writers = nullptr;
-  // Whether checks of a foreign key wait for the commit, and who keeps them until then. Empty: none
-  // does.
-  std::function<bool(const ConstraintDescriptor&)> is_deferred;
-  std::function<SqlStatus(ReferenceCheck&&)> defer_check;
-  // Hears how many rows each writer has inserted, updated and deleted. May be empty.
-  std::function<void(const TablePtr&, char event, int64_t rows)> note_written_rows;
 };
 
 class Cursor {

@@ -233,7 +233,7 @@ class InsertCursor : public Cursor {
   // The session can rerun a statement only while it holds back all of its output.
   bool CanRerunAtCommit(const std::vector<Row>& rows) const {
     constexpr int64_t kReturnedBytesMax = 2048;
-    if (!context_->can_rerun_at_commit || !node_.table->triggers.empty()) return false;
+    if (!context_->early_commit.can_rerun || !node_.table->triggers.empty()) return false;
     if (returning_.wanted()) {
       int64_t bytes = 0;
       for (const Row& row : rows) bytes += BytesOf(row);
@@ -242,7 +242,7 @@ class InsertCursor : public Cursor {
           node_.returning.size() > node_.table->columns.size())
         return false;
     }
-    return context_->can_rerun_at_commit();
+    return context_->early_commit.can_rerun();
   }
 
   Task<SqlStatus> UpsertAll(std::vector<Row> rows) {

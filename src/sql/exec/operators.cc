@@ -61,9 +61,9 @@ Awaited Awaited::By(const ExprList& exprs) {
 Task<SqlStatus> ComputeAwaited(ExecContext* context, Awaited awaited, size_t rows,
                                std::function<SqlStatus()> compute) {
   std::function<Task<SqlStatus>()> prepare;
-  if (awaited.row_ids > 0 && context->reserve_row_ids) {
+  if (awaited.row_ids > 0 && context->host != nullptr) {
     prepare = [&] {
-      return context->reserve_row_ids(awaited.row_ids * static_cast<int64_t>(rows));
+      return context->host->ReserveRowIds(awaited.row_ids * static_cast<int64_t>(rows));
     };
   }
   HostCallSource* const source = awaited.host_calls ? context->host_calls : nullptr;

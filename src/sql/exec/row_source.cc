@@ -60,7 +60,7 @@ Task<SqlStatus> CheckOwnRows(const TableDescriptor* table, const std::vector<kv:
   for (size_t i = 0; i < rows->size(); ++i) {
     if (!(*rows)[i].skipped && (*rows)[i].version.empty()) own.push_back((*keys)[i]);
   }
-  if (own.empty() || IsolationOf(*context) != kv::Isolation::kRepeatableRead) co_return SqlStatus();
+  if (own.empty() || context->isolation() != kv::Isolation::kRepeatableRead) co_return SqlStatus();
   const kv::GetOptions options{.lock = kv::LockStrength::kExclusive, .columns = kv::kLockOnly};
   const auto got = co_await GetPresence(context->txn, std::move(own), options);
   if (!got.has_value()) co_return FromKvError(got.error());

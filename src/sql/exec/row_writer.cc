@@ -186,12 +186,12 @@ Task<SqlStatus> RowWriter::CheckAbsent(std::span<const Row> rows) {
 
 bool RowWriter::WritesInBulk() const {
   // What a trigger reads has to be there.
-  if (reads_own_rows_ || !context_->is_private || !table_->triggers.empty()) return false;
+  if (reads_own_rows_ || context_->host == nullptr || !table_->triggers.empty()) return false;
   if (!exclusions_.idle() || bulk_end_.has_value()) return false;
   // No snapshot hides bulk writes from the other parts of the statement.
   if (context_->changes != nullptr && !context_->changes->is_ending()) return false;
   for (const IndexDescriptor& index : table_->indexes) {
-    if (!context_->is_private(table_->id, index.id)) return false;
+    if (!context_->host->IsPrivate(table_->id, index.id)) return false;
   }
   return !context_->txn->HasBufferedWriteIn(kv::keys::TableSpan(table_->id));
 }
@@ -682,10 +682,8 @@ Task<SqlStatus> RowWriter::Finish() {
   if (finished.has_value() && !own_references_.idle()) finished = co_await own_references_.Finish();
   if (finished.has_value() && !exclusions_.idle()) finished = co_await exclusions_.Finish();
   registration_.Close();
-  if (!finished.has_value() || !context_->note_written_rows || table_->is_view) co_return finished;
-  if (written_.inserted > 0) context_->note_written_rows(table_, 'i', written_.inserted);
-  if (written_.updated > 0) context_->note_written_rows(table_, 'u', written_.updated);
-  if (written_.deleted > 0) context_->note_written_rows(table_, 'd', written_.deleted);
+  if (!finished.has_value() || context_->host == nullptr || table_->is_view) co_return finished;
+  context_->host->NoteWritten(table_, written_);
   co_return finished;
 }
 

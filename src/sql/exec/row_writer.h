@@ -6,7 +6,7 @@
 // first one's row. Locks may get lost with a lease; the commit validates every read, so a duplicate
 // cannot slip through then either. One round reads the keys of a whole batch of rows.
 //
-// Bulk: rows for an index that only this transaction can reach yet (ExecContext::is_private) are
+// Bulk: rows for an index that only this transaction can reach yet (ExecHost::IsPrivate) are
 // not buffered but written to the range at once, in chunks (bulk_writer.h). So loading a table that
 // was created or truncated in the same transaction is not bounded by the gateway's memory. An
 // INSERT with ON CONFLICT reads what its earlier rows have written, and so never writes in bulk:
@@ -120,11 +120,6 @@ class RowWriter {
   int64_t inserted() const { return written_.inserted; }
 
  private:
-  struct Counts {
-    int64_t inserted = 0;
-    int64_t updated = 0;
-    int64_t deleted = 0;
-  };
   struct UniqueEntry {
     kv::Key key;
     size_t row;
@@ -172,7 +167,7 @@ class RowWriter {
   bool reads_own_rows_ = false;
   bool assumes_unique_ = false;
   bool logs_inserts_ = true;
-  Counts written_;
+  WrittenRowCounts written_;
   std::optional<BulkWriter> bulk_;       // once something was written so
   std::optional<SqlStatus> bulk_end_;    // the outcome of EndBulk
   std::unique_ptr<RowPairs> postponed_;  // between BeginChunks and EndChunks

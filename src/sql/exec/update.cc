@@ -41,7 +41,7 @@ class ChangeCursor : public Cursor {
   Task<SqlResult<bool>> Next(Batch* out) final {
     if (!std::exchange(done_, true)) {
       if (std::optional<Task<SqlStatus>> forward = Forward()) CO_RETURN_IF_ERROR(co_await *forward);
-      if (!context_->has_committed) CO_RETURN_IF_ERROR(co_await Run());
+      if (!context_->early_commit.has_committed) CO_RETURN_IF_ERROR(co_await Run());
     }
     co_return co_await returning_.Next(out);
   }
@@ -166,7 +166,8 @@ class UpdateCursor final : public ChangeCursor {
 
  private:
   std::optional<Task<SqlStatus>> Forward() override {
-    const ScanNode* const scan = context_->may_forward_update ? PointScanOf(node_) : nullptr;
+    const ScanNode* const scan =
+        context_->early_commit.may_forward_update ? PointScanOf(node_) : nullptr;
     if (scan == nullptr || context_->actuals != nullptr) return std::nullopt;
     // If this fails, the scan reports it.
     SqlResult<std::vector<kv::Span>> spans = SpansOf(*scan, *context_->eval);
@@ -182,10 +183,10 @@ class UpdateCursor final : public ChangeCursor {
     const auto value = co_await context_->txn->ForwardUpdate(key, std::move(program));
     if (!value.has_value()) co_return FromKvError(value.error());
     if (!value->has_value()) co_return SqlStatus();
-    context_->has_committed = true;
+    context_->early_commit.has_committed = true;
     context_->check_cancel = nullptr;  // it is too late to cancel
     affected_ = 1;
-    if (context_->note_written_rows) context_->note_written_rows(node_.table, 'u', 1);
+    context_->host->NoteWritten(node_.table, {.updated = 1});
     if (!returning_.wanted()) co_return SqlStatus();
     Row row;
     if (!RowReader(&table_, &table_.primary(), scan->ordinals).Decode(key, **value, &row)) {

@@ -233,8 +233,8 @@ SqlStatus Exclusions::NoteDeferrable(const Row& row) {
 Task<SqlStatus> Exclusions::Finish() {
   std::vector<ReferenceCheck> now;
   for (ReferenceCheck& check : std::exchange(pending_, {})) {
-    if (context_->is_deferred && context_->is_deferred(check.constraint())) {
-      CO_RETURN_IF_ERROR(context_->defer_check(std::move(check)));
+    if (context_->IsDeferred(check.constraint())) {
+      CO_RETURN_IF_ERROR(context_->host->Defer(std::move(check)));
     } else {
       now.push_back(std::move(check));
     }

@@ -12,7 +12,6 @@
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/key_presence.h"
-#include "sql/expr/function_host.h"
 #include "sql/types/compare.h"
 
 namespace steno::sql {
@@ -141,14 +140,6 @@ Task<LockResults> ShareRowsAndEntries(const TableDescriptor* table, std::vector<
 
 }  // namespace
 
-kv::Isolation IsolationOf(const ExecContext& context) {
-  if (context.session == nullptr) return kv::Isolation::kSerializable;
-  const std::optional<std::string> level = context.session->setting("transaction_isolation");
-  if (!level.has_value() || *level == "serializable") return kv::Isolation::kSerializable;
-  return *level == "repeatable read" ? kv::Isolation::kRepeatableRead
-                                     : kv::Isolation::kReadCommitted;
-}
-
 Task<SqlStatus> LockRowsLosingKeys(const TableDescriptor* table, std::span<const Row> old_rows,
                                    std::span<const Row> new_rows, ExecContext* context) {
   if (IsTemporary(table->id)) co_return SqlStatus();
@@ -171,7 +162,7 @@ Task<LockResults> LockStoredRows(const TableDescriptor* table, std::vector<kv::K
   kv::Txn* const txn = context->TxnFor(*table);
   // SERIALIZABLE validates the whole row.
   if (options.lock != kv::LockStrength::kKeyShare ||
-      IsolationOf(*context) == kv::Isolation::kSerializable) {
+      context->isolation() == kv::Isolation::kSerializable) {
     return GetPresence(txn, std::move(keys), options);
   }
   return ShareKeys(table, std::move(keys), options, txn);
@@ -179,7 +170,7 @@ Task<LockResults> LockStoredRows(const TableDescriptor* table, std::vector<kv::K
 
 Task<LockResults> GetReferencedKeys(const TableDescriptor* table, uint32_t index_id,
                                     std::vector<kv::Key> keys, ExecContext* context) {
-  if (index_id == table->primary().id || IsolationOf(*context) == kv::Isolation::kSerializable) {
+  if (index_id == table->primary().id || context->isolation() == kv::Isolation::kSerializable) {
     return GetPresence(context->txn, std::move(keys), kForReference);
   }
   return ShareRowsAndEntries(table, std::move(keys), context->txn);

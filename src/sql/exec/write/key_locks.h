@@ -11,9 +11,6 @@
 
 namespace steno::sql {
 
-// Internal work, which has no session, counts as SERIALIZABLE.
-kv::Isolation IsolationOf(const ExecContext& context);
-
 // Waits for FOR KEY SHARE on the rows that give up a key without taking another: they are deleted
 // (`new_rows` is empty), leave their partition, or get NULL in a unique column.
 Task<SqlStatus> LockRowsLosingKeys(const TableDescriptor* table, std::span<const Row> old_rows,

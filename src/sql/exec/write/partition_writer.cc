@@ -103,7 +103,7 @@ Task<SqlStatus> PartitionWriter::Complete(size_t leaf, std::vector<Row>* rows) {
   const auto key = static_cast<size_t>(RowKeyOrdinals(table)[0]);
   for (Row& row : *rows) {
     if (!table.HasHiddenKey() || !row[key].is_null()) continue;
-    SqlStatus reserved = co_await context_.reserve_row_ids(1);
+    SqlStatus reserved = co_await context_.host->ReserveRowIds(1);
     CO_RETURN_IF_ERROR(reserved);
     row[key] = Datum::Int(context_.eval->session->NextRowId());
   }

@@ -316,8 +316,7 @@ Task<SqlStatus> ReferenceKeeper::LookUp(size_t place, std::vector<Row> values) {
     if (HasNull(one)) {
       const bool some = std::ranges::any_of(one, [](const Datum& v) { return !v.is_null(); });
       if (!key->constraint.match_full || !some) continue;
-      if (!context_.is_deferred || !context_.is_deferred(key->constraint))
-        co_return MixedNulls(*key);
+      if (!context_.IsDeferred(key->constraint)) co_return MixedNulls(*key);
       CO_RETURN_IF_ERROR(AddCheck(place, std::move(one), /*parent_left=*/false));
       continue;
     }
@@ -561,8 +560,8 @@ Task<SqlStatus> ReferenceKeeper::RunChecks() {
       const Row rest = CutAfter(values.size() - 2, &values);
       ReferenceCheck check{keys_, static_cast<size_t>(rest[0].as_int()), std::move(values),
                            rest[1].as_bool()};
-      if (context_.is_deferred && context_.is_deferred(check.constraint())) {
-        CO_RETURN_IF_ERROR(context_.defer_check(std::move(check)));
+      if (context_.IsDeferred(check.constraint())) {
+        CO_RETURN_IF_ERROR(context_.host->Defer(std::move(check)));
       } else {
         now.push_back(std::move(check));
       }

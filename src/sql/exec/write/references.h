@@ -5,7 +5,7 @@
 //   rows removed,  ──► the end of the statement: ON DELETE, ON UPDATE of who refers to them, and
 //   what keys changed       these write in turn; then what still refers to nothing is an error
 //
-// What is DEFERRED waits for the commit instead (ExecContext::defer_check). A check is always the
+// What is DEFERRED waits for the commit instead (ExecHost::Defer). A check is always the
 // same question: the key is not in the parent, and yet some row of the child has it.
 //
 // Actions, and the triggers that they fire, run as the owner of the referencing table.

@@ -155,7 +155,7 @@ bool ArePatient(const Timeouts& timeouts) {
 
 // Any other error would tell the client that nothing was written.
 SqlResult<ExecuteOutcome> AfterCommit(SqlResult<ExecuteOutcome> outcome, Execution& execution) {
-  if (outcome.has_value() || !execution.context().has_committed) return outcome;
+  if (outcome.has_value() || !execution.context().early_commit.has_committed) return outcome;
   return errors::Make(sqlstate::kStatementCompletionUnknown,
                       "the update has committed, but its result cannot be returned")
       .WithDetail(outcome.error().message);
@@ -228,13 +228,13 @@ void QueryRunner::AllowEarlyCommit(const StatementCall& call, Execution* executi
   if (!is_whole || txn_.has_failed_since_commit()) return;
   ExecContext& context = execution->context();
   if (IsUpdateOnly(execution->plan())) {
-    context.may_forward_update = context.pushdown != Pushdown::kOff &&
-                                 state_.identity().is_verified() && state_.locks().empty() &&
-                                 ArePatient(state_.settings().timeouts()) &&
-                                 !state_.coordination().has_fences();
+    context.early_commit.may_forward_update =
+        context.pushdown != Pushdown::kOff && state_.identity().is_verified() &&
+        state_.locks().empty() && ArePatient(state_.settings().timeouts()) &&
+        !state_.coordination().has_fences();
   }
   if (!InsertsValuesOnly(execution->plan())) return;
-  context.can_rerun_at_commit = [this, out = call.out] {
+  context.early_commit.can_rerun = [this, out = call.out] {
     return DecideRetry({.failure = FailureKind::kConflict,
                         .phase = RetryPhase::kCommit,
                         .coverage = LogCoverage::kTransaction,

@@ -7,7 +7,6 @@
 
 #include "absl/strings/numbers.h"
 #include "sql/catalog/name_list.h"
-#include "sql/services/statistics.h"
 #include "sql/session/state/lookups/find_sequence.h"
 #include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"
@@ -82,6 +81,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       identity_(services, &settings_, &txn_),
       notices_(&settings_),
       row_ids_(services->row_ids),
+      exec_host_(services, &txn_, &row_ids_),
       sequences_(services->sequences, services->catalog,
                  [this](DescriptorId id, std::string_view change, DescriptorId reader) {
                    const DescriptorId user = reader != 0 ? reader : settings_.user().id;
@@ -308,8 +308,7 @@ EvalContext SessionState::NewEval(const FormatSettings* format) {
 
 void SessionState::PrepareExec(ExecContext* context) {
   context->txn = txn_.BeginKvIfNeeded();
-  context->statement_snapshot = &txn_.snapshots().current;
-  context->txn_at = [this](kv::Timestamp at) { return txn_.KvAt(at); };
+  context->host = &exec_host_;
   context->session = host_;
   context->memory.DrawOn(services_.memory);
   context->spill = services_.spill;
@@ -319,29 +318,10 @@ void SessionState::PrepareExec(ExecContext* context) {
                       : pushdown == "on" ? Pushdown::kOn
                                          : Pushdown::kAuto;
   context->check_cancel = [this] { return CheckGoOn(); };
-  context->is_private = [this](DescriptorId table, uint32_t index) {
-    return txn_.IsPrivate(table, index);
-  };
-  context->reserve_row_ids = [this](int64_t calls) { return row_ids_.Reserve(calls); };
   context->host_calls = &calls_;
   context->routines = routines_;
   context->replica = settings_.replica();
   context->writers = &txn_.writers();
-  context->is_deferred = [this](const ConstraintDescriptor& constraint) {
-    return txn_.deferred().IsDeferred(constraint);
-  };
-  context->note_written_rows = [this](const TablePtr& table, char event, int64_t rows) {
-    using Change = Statistics::Change;
-    if (IsTemporary(table->id)) return;
-    services_.statistics->NoteChanges(table,
-                                      event == 'i'   ? Change::kInsert
-                                      : event == 'u' ? Change::kUpdate
-                                                     : Change::kDelete,
-                                      rows);
-  };
-  context->defer_check = [this](ReferenceCheck&& check) {
-    return txn_.deferred().Add(std::move(check));
-  };
 }
 
 SqlStatus SessionState::CheckGoOn() {

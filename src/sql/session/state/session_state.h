@@ -11,7 +11,6 @@
 
 #include "base/rng.h"
 #include "sql/activity/activity.h"
-#include "sql/services/row_ids.h"
 #include "sql/services/sequences.h"
 #include "sql/session/state/client_format.h"
 #include "sql/session/state/function_path.h"
@@ -19,6 +18,7 @@
 #include "sql/session/state/loaded_catalog.h"
 #include "sql/session/state/notices.h"
 #include "sql/session/state/session_calls.h"
+#include "sql/session/state/session_exec_host.h"
 #include "sql/session/state/session_options.h"
 #include "sql/session/state/session_routines.h"
 #include "sql/session/state/session_tables.h"
@@ -144,6 +144,7 @@ class SessionState {
   Identity identity_;
   Notices notices_;
   SessionRowIds row_ids_;
+  SessionExecHost exec_host_;
   SessionSequences sequences_;
   SessionLocks locks_;
   SessionCoordination coordination_;

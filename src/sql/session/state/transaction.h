@@ -227,12 +227,6 @@ class Transaction {
   // row locks.
   void KeepLocks(size_t level, const SessionLocks::TransactionCounts& before, bool rows);
 
-  // ExecContext::is_private.
-  bool IsPrivate(DescriptorId table, uint32_t index) const {
-    // Neither a rollback nor a snapshot can hide a bulk write.
-    return savepoints_.empty() && snapshots_.open == 0 &&
-           changes_.private_indexes.contains({table, index});
-  }
   // Whether an attempt has failed since the session's last successful commit.
   bool has_failed_since_commit() const { return has_failed_since_commit_; }
 

@@ -1,0 +1,32 @@
+#include "sql/session/state/session_exec_host.h"
+
+#include <utility>
+
+#include "sql/catalog/temporary.h"
+#include "sql/services/statistics.h"
+
+namespace steno::sql {
+
+bool SessionExecHost::IsPrivate(DescriptorId table, uint32_t index) const {
+  // Neither a rollback nor a snapshot can hide a bulk write.
+  return txn_.savepoints() == 0 && txn_.snapshots().open == 0 &&
+         txn_.changes().private_indexes.contains({table, index});
+}
+
+bool SessionExecHost::IsDeferred(const ConstraintDescriptor& constraint) const {
+  return txn_.deferred().IsDeferred(constraint);
+}
+
+SqlStatus SessionExecHost::Defer(ReferenceCheck&& check) {
+  return txn_.deferred().Add(std::move(check));
+}
+
+void SessionExecHost::NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) {
+  if (IsTemporary(table->id)) return;
+  using Change = Statistics::Change;
+  if (rows.inserted > 0) services_.statistics->NoteChanges(table, Change::kInsert, rows.inserted);
+  if (rows.updated > 0) services_.statistics->NoteChanges(table, Change::kUpdate, rows.updated);
+  if (rows.deleted > 0) services_.statistics->NoteChanges(table, Change::kDelete, rows.deleted);
+}
+
+}  // namespace steno::sql

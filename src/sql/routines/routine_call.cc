@@ -147,7 +147,7 @@ bool MayHoldName(const Type& type) {
   return id == TypeId::kUnknown || id == TypeId::kOid || IsStringType(id) || IsRowType(id);
 }
 
-// For how long a statement changes the part of the session that no Transaction::Checkpoint has.
+// For how long a statement changes the part of the session that no UndoableState::Checkpoint has.
 enum class SessionEffect : uint8_t { kNone, kInTransaction, kLasting };
 
 SessionEffect EffectOnCursor(const std::string& name, const RoutineCursors& cursors) {
@@ -317,7 +317,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   if (may_give_names && MayReadNames()) CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
   collector.rows.plan = statement->plan;
   collector.rows.changes = changes;
-  collector.rows.savepoints = state_.txn().savepoints();
+  collector.rows.savepoints = state_.txn().savepoints().depth();
   if (*outcome == ExecuteOutcome::kSuspended) {
     collector.rows.affected = static_cast<int64_t>(collector.rows.rows.size());
   }
@@ -498,7 +498,7 @@ Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
 
 Task<SqlStatus> RoutineCall::EndTransaction(bool commit, bool chain) {
   if (!may_commit_) co_return errors::Make("2D000", "invalid transaction termination");
-  if (state_.txn().savepoints() > 0) {
+  if (state_.txn().savepoints().depth() > 0) {
     co_return errors::Make("2D000", std::string("cannot ") + (commit ? "commit" : "roll back") +
                                         " while a subtransaction is active");
   }
@@ -596,7 +596,7 @@ bool RoutineCall::ChecksAsserts() const {
 size_t RoutineCall::BeginBlock() {
   block_paths_.push_back(state_.function_path());
   state_.txn().Savepoint("");
-  return state_.txn().savepoints();
+  return state_.txn().savepoints().depth();
 }
 
 void RoutineCall::EndBlock(size_t block) {

@@ -75,7 +75,7 @@ SqlStatus RoutineCursors::HandOver(bool succeeded) {
 
 void RoutineCursors::AfterRelease() {
   for (auto& [name, cursor] : running_.open) {
-    cursor.rows.savepoints = std::min(cursor.rows.savepoints, state_.txn().savepoints());
+    cursor.rows.savepoints = std::min(cursor.rows.savepoints, state_.txn().savepoints().depth());
   }
 }
 

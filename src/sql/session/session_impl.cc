@@ -393,7 +393,7 @@ Task<void> SessionImpl::EndMessage() {
   Transaction& txn = state_.txn();
   const bool idle = txn.state() == TxnState::kIdle;
   // A failed transaction keeps its locks only if it may continue from a savepoint.
-  if (idle || (txn.failed() && txn.savepoints() == 0)) co_await state_.locks().EndTransaction();
+  if (idle || (txn.failed() && txn.savepoints().empty())) co_await state_.locks().EndTransaction();
   txn.EndMessage();
   state_.tables().EndMessage();
   if (idle) co_await state_.coordination().CatchUp();

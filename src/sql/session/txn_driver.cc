@@ -208,7 +208,7 @@ RetryFacts TxnDriver::FactsOf(FailureKind failure, RetryPhase phase,
           .log_is_answered = log_.is_answered(),
           .results_sent = out != nullptr && out->sent(),
           .irreversible = txn_.effects().irreversible(),
-          .has_savepoints = txn_.savepoints() > 0,
+          .has_savepoints = txn_.savepoints().depth() > 0,
           .interrupted = state_.interrupt().reason() != Interrupt::Reason::kNone,
           .transaction_retries = retries_,
           .replays = replays_};

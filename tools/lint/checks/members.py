@@ -27,7 +27,7 @@ LIMITS = {
     ("src/kv/txn/coordinator.h", "Coordinator"): Size(45, 8, 1),
     ("src/server/server_impl.h", "Server::Impl"): Size(54, 45, 5),
     ("src/sql/session/session_impl.h", "SessionImpl"): Size(50, 16, 2),
-    ("src/sql/session/state/transaction.h", "Transaction"): Size(70, 35, 1),
+    ("src/sql/session/state/transaction.h", "Transaction"): Size(66, 31, 1),
 }
 _CLASS = re.compile(r"^class (\w+(?:::\w+)*)\b[^;{]*\{(.*?)^\};", re.MULTILINE | re.DOTALL)
 _BRACES = re.compile(r"\{[^{}]*\}")

@@ -66,15 +66,16 @@ WorkAhead::~WorkAhead() {
   Transaction& txn = state_.txn();
   if (!reads_ || !portal_.has_rows_ahead()) return;
   const bool has_written = txn.BeginKvIfNeeded()->written_bytes() != written_bytes_;
-  if (has_written) portal_.execution->NoteWritesAhead(txn.savepoints());
+  if (has_written) portal_.execution->NoteWritesAhead(txn.savepoints().depth());
   // A retry of the calling statement would undo the work as well.
   if (state_.routines().is_running() && (has_written || state_.locks().Mark() != session_locks_)) {
     txn.effects().NoteSessionChange(/*lasts=*/false);
   }
-  if (txn.savepoints() <= portal_.context.savepoints) return;
+  if (txn.savepoints().depth() <= portal_.context.savepoints) return;
   const bool may_lock_rows =
       !portal_.execution->plan().read_only || txn.inner_statements() != inner_statements_;
-  txn.KeepLocks(portal_.context.savepoints, advisory_locks_, may_lock_rows);
+  txn.savepoints().KeepLocks(portal_.context.savepoints, advisory_locks_, may_lock_rows,
+                             txn.BeginKvIfNeeded());
 }
 
 Task<SqlStatus> PortalRun::Begin(ContextScope::Trigger trigger) {
@@ -101,7 +102,7 @@ SqlResult<Portal*> Portals::Get(const std::string& name) {
 }
 
 void Portals::Add(Portal portal) {
-  portal.context.savepoints = txn_.savepoints();
+  portal.context.savepoints = txn_.savepoints().depth();
   std::string name = portal.name;
   portals_.insert_or_assign(std::move(name), std::move(portal));
 }
@@ -202,9 +203,10 @@ void Portals::BeforeEnd(Transaction::Ends ends) {
 
 void Portals::AfterRelease() {
   for (auto& [name, portal] : portals_) {
-    portal.context.savepoints = std::min(portal.context.savepoints, txn_.savepoints());
+    portal.context.savepoints = std::min(portal.context.savepoints, txn_.savepoints().depth());
     if (Execution* const execution = portal.execution.get()) {
-      execution->NoteWritesAhead(std::min(execution->written_ahead_in(), txn_.savepoints()));
+      execution->NoteWritesAhead(
+          std::min(execution->written_ahead_in(), txn_.savepoints().depth()));
     }
   }
 }

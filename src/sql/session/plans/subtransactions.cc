@@ -5,7 +5,8 @@
 namespace steno::sql {
 
 void Subtransactions::Release(size_t level) {
-  state_.txn().Release(level);
+  Transaction& txn = state_.txn();
+  txn.savepoints().Release(level, txn.BeginKvIfNeeded());
   portals_.AfterRelease();
   state_.routines().AfterRelease();
 }
@@ -16,7 +17,8 @@ Task<SqlStatus> Subtransactions::RollbackTo(size_t level) {
     co_return errors::SerializationFailure("the transaction cannot go on after this failure")
         .WithHint("The transaction might succeed if retried.");
   }
-  txn.RollbackTo(level);
+  txn.savepoints().RollbackTo(level, txn.BeginKvIfNeeded());
+  txn.ClearFailure();
   portals_.AfterRollbackTo(level);
   state_.routines().AfterRollbackTo(level);
   catalog_.Unload();

@@ -392,7 +392,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const int64_t bytes_before = kv->buffered_bytes();
     const kv::SavepointToken before = undoes ? kv->CreateSavepoint() : 0;
     const ResultBuffer::Mark output = call->out->mark();
-    const Transaction::Checkpoint checkpoint = txn_.Save();
+    const UndoableState::Checkpoint checkpoint = txn_.undoable().Save();
     const int64_t inner_before = txn_.inner_statements();
 
     kv->HideReads(ChangesRows(*plan) && !plan->returns_rows && !state_.routines().is_running());
@@ -410,14 +410,15 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const bool keeps_writes =
         !undoes && (kv->buffered_bytes() != bytes_before ||
                     (ChangesRows(*plan) && txn_.inner_statements() != inner_before));
-    const bool can_undo = !may_have_loaded && !keeps_writes && txn_.CanRestore(checkpoint);
+    const bool can_undo =
+        !may_have_loaded && !keeps_writes && txn_.undoable().CanRestore(checkpoint);
     const RetryFacts facts{.failure = failure,
                            .can_undo_statement = can_undo,
                            .statement_results_sent = call->out->SentSince(output),
                            .statement_retries = retries};
     if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;
     call->out->CutBack(output);
-    txn_.Restore(checkpoint);
+    txn_.undoable().Restore(checkpoint);
     state_.RefreshFormat();
     if (failure == FailureKind::kStalePlan) {
       // A trigger or function has added the guard, and the plan does not list what it uses.

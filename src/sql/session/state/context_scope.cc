@@ -11,7 +11,7 @@ RunContext CurrentContext(const SessionState& state) {
   return {.role = state.settings().user().id,
           .search_path = {state.ShowSetting("search_path").value_or(""), state.search_path()},
           .settings = CarriedSettings::Of(state.settings()),
-          .savepoints = state.txn().savepoints()};
+          .savepoints = state.txn().savepoints().depth()};
 }
 
 Task<SqlStatus> ContextScope::Enter(const RunContext* context, Trigger trigger) {

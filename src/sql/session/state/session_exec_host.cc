@@ -9,7 +9,7 @@ namespace steno::sql {
 
 bool SessionExecHost::IsPrivate(DescriptorId table, uint32_t index) const {
   // Neither a rollback nor a snapshot can hide a bulk write.
-  return txn_.savepoints() == 0 && txn_.snapshots().open == 0 &&
+  return txn_.savepoints().empty() && txn_.snapshots().open == 0 &&
          txn_.changes().private_indexes.contains({table, index});
 }
 

@@ -246,7 +246,7 @@ SqlStatus SessionState::CheckTransactionSetting(std::string_view name,
   if (setting->name == "transaction_isolation") {
     ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
     if (wanted == settings_.Show(setting->name)) return {};
-    if (txn_.savepoints() > 0) {
+    if (txn_.savepoints().depth() > 0) {
       return errors::Make(sqlstate::kActiveSqlTransaction,
                           "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
@@ -254,7 +254,7 @@ SqlStatus SessionState::CheckTransactionSetting(std::string_view name,
   } else if (setting->name == "transaction_read_only" && txn_.read_only()) {
     ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
     if (wanted == "on") return {};
-    if (txn_.savepoints() > 0) {
+    if (txn_.savepoints().depth() > 0) {
       return errors::Make(sqlstate::kActiveSqlTransaction,
                           "cannot set transaction read-write mode inside a read-only transaction");
     }

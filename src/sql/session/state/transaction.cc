@@ -11,7 +11,6 @@
 #include "sql/replication/closing.h"
 #include "sql/services/dropped_rows.h"
 #include "sql/services/plan_cache.h"
-#include "sql/services/sequences.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -102,7 +101,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     kv::WaitRules rules = WaitRulesFor(is_explicit());
     if (!is_explicit()) rules.reserves = kv::WaitRules::Reserves::kNever;
     kv_->SetWaitRules(rules);
-    if (!other_time_.is_swapped) writers_.log().Begin(*kv_);
+    if (!other_time_.is_swapped) writers().log().Begin(*kv_);
     BeginStatement();
   }
   return kv_.get();
@@ -175,8 +174,7 @@ kv::Txn* Transaction::KvAt(kv::Timestamp at) {
 
 void Transaction::DropKv() {
   past_kvs_.clear();
-  writers_.moves().CutBack(0);
-  large_objects_ = {};
+  undoable_.EndKvTransaction();
   other_time_ = {};
   is_stale_ = false;
   parts_.table_uses->End();
@@ -226,46 +224,13 @@ bool Transaction::CanRestart() const {
          IsOldCatalog(kind) || NeedsPresent(is_stale_, kind);
 }
 
-Transaction::UndoMarks Transaction::UndoMarks::Of(Transaction* txn) {
-  return {txn->settings_->Mark(), txn->deferred_.mark(), txn->parts_.hooks->Mark(),
-          txn->writers_.moves().Mark()};
-}
-
-void Transaction::UndoMarks::RollBack(Transaction* txn) const {
-  txn->settings_->RollbackTo(settings);
-  txn->deferred_.CutBack(deferred);
-  txn->parts_.hooks->RollbackTo(hooks);
-  txn->writers_.moves().CutBack(row_moves);
-}
-
-Transaction::Checkpoint Transaction::Save() {
-  return {UndoMarks::Of(this), parts_.sequences->Mark(), parts_.locks->Mark(),
-          effects_.session_changes(), large_objects_};
-}
-
-bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
-  return checkpoint.session_changes == effects_.session_changes() &&
-         parts_.locks->CanRewind(checkpoint.locks);
-}
-
-void Transaction::Restore(const Checkpoint& checkpoint) {
-  parts_.locks->Rewind(checkpoint.locks);
-  parts_.sequences->Rewind(checkpoint.sequences);
-  large_objects_ = checkpoint.large_objects;
-  checkpoint.marks.RollBack(this);
-}
-
 void Transaction::EndMessage() {
-  effects_.EndMessage();
+  effects().EndMessage();
   parts_.locks->ForgetCalls();
 }
 
 void Transaction::MarkRestart() {
-  if (answered_.data_statements > 0) return;
-  // Sequences go back to where the session has settled them, which outlasts a failed commit.
-  restart_ = {.marks = {.settings = settings_->Mark(),
-                        .deferred = deferred_.mark(),
-                        .hooks = parts_.hooks->Mark()}};
+  if (answered_.data_statements == 0) undoable_.MarkRestart();
 }
 
 Task<void> Transaction::Restart() {
@@ -277,8 +242,7 @@ Task<void> Transaction::Restart() {
     co_await kv_->Rollback();
   }
   DropKv();
-  restart_.locks = parts_.locks->Mark();
-  Restore(restart_);
+  undoable_.Restart();
   services_->dropped_rows->ClearNow(std::move(changes_.created));
   changes_ = {};
   answered_.data_statements = 0;
@@ -317,11 +281,9 @@ void Transaction::End() {
     settings_->ForgetPlans();
   }
   changes_ = {};
-  deferred_.Clear();
-  services_->dropped_rows->ClearNow(std::exchange(garbage_, {}));
-  services_->vector_indexes->EndTransaction(&writers_);
-  savepoints_.clear();
-  restart_ = {};
+  undoable_.EndTransaction();
+  services_->dropped_rows->ClearNow(savepoints_.EndTransaction());
+  services_->vector_indexes->EndTransaction(&writers());
   answered_.data_statements = 0;
   answered_.statements = 0;
   requires_fresh_ = false;
@@ -418,60 +380,7 @@ void Transaction::MarkFailed() {
   state_ = is_explicit() ? State::kFailed : State::kImplicitFailed;
 }
 
-void Transaction::Savepoint(std::string name) {
-  const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
-  savepoints_.push_back({std::move(name), token, UndoMarks::Of(this), changes_, kv_->MarkLocks(),
-                         parts_.table_uses->Save(), parts_.locks->SaveCounts(),
-                         large_objects_.opened});
-  kv_->set_has_savepoint(true);
-}
-
-void Transaction::KeepSavepoints(size_t count) {
-  savepoints_.resize(count);
-  kv_->set_has_savepoint(count > 0);
-}
-
-SqlResult<size_t> Transaction::FindSavepoint(const std::string& name) const {
-  for (size_t level = savepoints_.size(); level > 0; --level) {
-    if (savepoints_[level - 1].name == name) return level;
-  }
-  return errors::UndefinedSavepoint(name);
-}
-
-void Transaction::KeepLocks(size_t level, const SessionLocks::TransactionCounts& before,
-                            bool rows) {
-  const kv::LockMarkPtr row_locks = rows ? kv_->MarkLocks() : nullptr;
-  const SessionLocks::TransactionCounts now = parts_.locks->SaveCounts();
-  for (size_t i = level; i < savepoints_.size(); ++i) {
-    if (rows) savepoints_[i].row_locks = row_locks;
-    for (const auto& [lock, count] : now) {
-      const auto held = before.find(lock);
-      savepoints_[i].advisory_locks[lock] += count - (held == before.end() ? 0 : held->second);
-    }
-  }
-}
-
-void Transaction::Release(size_t level) {
-  if (!kv_->dead()) kv_->Release(savepoints_[level - 1].token);
-  KeepSavepoints(level - 1);
-}
-
-void Transaction::RollbackTo(size_t level) {
-  KeepSavepoints(level);
-  const SavepointState& savepoint = savepoints_.back();
-  kv_->ForgetError();
-  kv_->RollbackTo(savepoint.token);
-  parts_.table_uses->Rewind(savepoint.table_locks, kv_.get(), savepoint.row_locks.get());
-  parts_.locks->RestoreCounts(savepoint.advisory_locks);
-  const SchemaChanges& then = savepoint.changes;
-  for (size_t k = then.created.size(); k < changes_.created.size(); ++k) {
-    garbage_.push_back(changes_.created[k]);
-  }
-  const bool changed = changes_.changed;
-  changes_ = then;
-  changes_.changed = changed;
-  large_objects_.CloseSince(savepoint.large_objects_opened);
-  savepoint.marks.RollBack(this);
+void Transaction::ClearFailure() {
   if (state_ == State::kFailed) state_ = State::kExplicit;
 }
 

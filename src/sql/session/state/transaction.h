@@ -16,25 +16,18 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "sql/exec/write/open_writers.h"
 #include "sql/expr/server_view.h"
 #include "sql/schema/schema_change.h"
-#include "sql/services/advisory_locks.h"
-#include "sql/services/commit_hooks.h"
-#include "sql/services/table_locks.h"
-#include "sql/session/state/deferred_checks.h"
-#include "sql/session/state/lasting_effects.h"
-#include "sql/session/state/open_large_objects.h"
+#include "sql/session/state/savepoint_stack.h"
 #include "sql/session/state/services.h"
 #include "sql/session/state/session_txn.h"
+#include "sql/session/state/transaction_parts.h"
+#include "sql/session/state/undoable_state.h"
 #include "sql/settings/settings.h"
-#include "sql/temporary/temporary_store.h"
 
 namespace steno::sql {
 
-class SessionSequences;
 class StatementCounts;
 
 class Transaction {
@@ -52,19 +45,11 @@ class Transaction {
         interrupt_(std::move(interrupt)),
         label_(std::move(label)),
         before_end_(std::move(before_end)),
-        deferred_(RowStorage{services->memory, services->spill}) {}
+        undoable_(settings, &parts_, RowStorage{services->memory, services->spill}),
+        savepoints_(&parts_, &undoable_, &changes_) {}
 
-  // The other parts of the session that take part in its transactions.
-  struct Parts {
-    CommitHooks* hooks = nullptr;
-    TemporaryStore* temporary = nullptr;
-    TableUses* table_uses = nullptr;
-    SessionSequences* sequences = nullptr;
-    SessionLocks* locks = nullptr;
-    TxnShape* shape = nullptr;
-  };
-  // Called before the first transaction. All parts outlive it.
-  void Attach(const Parts& parts) { parts_ = parts; }
+  // Called before the first transaction.
+  void Attach(const TransactionParts& parts) { parts_ = parts; }
   // The statement that a conflict at the commit is attributed to.
   void set_last_write(std::shared_ptr<StatementCounts> counts) { last_write_ = std::move(counts); }
   State state() const { return state_; }
@@ -155,9 +140,9 @@ class Transaction {
   // uncertainty interval, and would fail with 40001.
   Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> LoadSnapshot();
   SchemaChanges& changes() { return changes_; }
-  DeferredChecks& deferred() { return deferred_; }
-  OpenWriters& writers() { return writers_; }
-  OpenLargeObjects& large_objects() { return large_objects_; }
+  DeferredChecks& deferred() { return undoable_.deferred(); }
+  OpenWriters& writers() { return undoable_.writers(); }
+  OpenLargeObjects& large_objects() { return undoable_.large_objects(); }
   struct Answered {
     int statements = 0;
     int data_statements = 0;  // those that have used the KV transaction
@@ -171,32 +156,9 @@ class Transaction {
   SqlError WithNames(SqlError error) const;
   // A KV failure after which a fresh transaction may succeed.
   bool CanRestart() const;
-  // The state that a retry and a rollback to a savepoint undo in the same way.
-  struct UndoMarks {
-    static UndoMarks Of(Transaction* txn);
-    void RollBack(Transaction* txn) const;
-
-    size_t settings = 0;
-    DeferredChecks::Mark deferred;
-    CommitHooks::Marks hooks = {};
-    uint64_t row_moves = 0;
-  };
-  // The session's state outside KV. Whatever is run again, a statement or a transaction, starts
-  // from a checkpoint, so new state that statements can change belongs here.
-  struct Checkpoint {
-    UndoMarks marks;
-    size_t sequences = 0;
-    size_t locks = 0;
-    int64_t session_changes = 0;
-    OpenLargeObjects large_objects = {};
-  };
-  Checkpoint Save();
-  // Returns false if something was done since that cannot be taken back.
-  bool CanRestore(const Checkpoint& checkpoint) const;
-  // REQUIRES: CanRestore.
-  void Restore(const Checkpoint& checkpoint);
-  LastingEffects& effects() { return effects_; }
-  const LastingEffects& effects() const { return effects_; }
+  UndoableState& undoable() { return undoable_; }
+  LastingEffects& effects() { return undoable_.effects(); }
+  const LastingEffects& effects() const { return undoable_.effects(); }
   void EndMessage();
   // What is done from now on is what Restart undoes; otherwise all since Enter. Does nothing once a
   // statement has used the KV transaction, since Restart undoes that statement too.
@@ -215,36 +177,17 @@ class Transaction {
   Task<void> Fail();
   // The same from a place that cannot wait: locks stay until the end.
   void MarkFailed();
+  // Called after a rollback to a savepoint.
+  void ClearFailure();
 
-  // --- Savepoints ---
-  // The level of a savepoint is the value of savepoints() while it is the innermost.
-  void Savepoint(std::string name);
-  size_t savepoints() const { return savepoints_.size(); }
-  // Returns the level of the innermost one of that name. 3B001.
-  SqlResult<size_t> FindSavepoint(const std::string& name) const;
-  // For work that belongs outside the savepoints above `level`, but has just run inside them: a
-  // rollback to them keeps the advisory locks that were taken since `before`, and with `rows` all
-  // row locks.
-  void KeepLocks(size_t level, const SessionLocks::TransactionCounts& before, bool rows);
+  SavepointStack& savepoints() { return savepoints_; }
+  const SavepointStack& savepoints() const { return savepoints_; }
+  void Savepoint(std::string name) { savepoints_.Push(std::move(name), BeginKvIfNeeded()); }
 
   // Whether an attempt has failed since the session's last successful commit.
   bool has_failed_since_commit() const { return has_failed_since_commit_; }
 
  private:
-  // It ends savepoints, together with what the rest of the session has done in them.
-  friend class Subtransactions;
-
-  struct SavepointState {
-    std::string name;
-    kv::SavepointToken token;
-    UndoMarks marks;
-    SchemaChanges changes;
-    kv::LockMarkPtr row_locks;  // null: the transaction was over
-    TableUses::Mark table_locks;
-    SessionLocks::TransactionCounts advisory_locks;
-    int64_t large_objects_opened;
-  };
-
   // What InPresent exchanges with the members of the same names.
   struct OtherTime {
     kv::Timestamp as_of;
@@ -259,12 +202,6 @@ class Transaction {
   bool MayReadStale() const;
   Task<kv::KvResult<kv::Timestamp>> CommitKv();
   void End();
-  // Keeps the first `count` savepoints.
-  void KeepSavepoints(size_t count);
-  // Ends the savepoint and those inside it.
-  void Release(size_t level);
-  // Undoes what was done since the savepoint, which stays. REQUIRES: the KV transaction is alive.
-  void RollbackTo(size_t level);
   void DropKv();
   // Drops cached descriptors and plans if the KV transaction has failed on a schema version check.
   void ForgetOldCatalog();
@@ -274,7 +211,7 @@ class Transaction {
   const std::shared_ptr<Interrupt> interrupt_;
   const std::string label_;
   const std::function<void(Ends)> before_end_;
-  Parts parts_;
+  TransactionParts parts_;
   DatabaseActivity ended_;
   std::shared_ptr<StatementCounts> last_write_;
 
@@ -289,7 +226,6 @@ class Transaction {
   OtherTime other_time_;
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
   bool has_failed_since_commit_ = false;
-  LastingEffects effects_;
   bool expects_query_ = false;
   bool requires_fresh_ = false;
   bool is_stale_ = false;       // kv_ is
@@ -297,15 +233,10 @@ class Transaction {
   SchemaChanges changes_;
   std::shared_ptr<const CatalogSnapshot> snapshot_;  // as kv_ has read it at snapshot_at_
   kv::Timestamp snapshot_at_;
-  DeferredChecks deferred_;
-  OpenWriters writers_;
-  OpenLargeObjects large_objects_;
-  // What was made and undone by ROLLBACK TO: garbage, whatever becomes of the transaction.
-  std::vector<kv::Span> garbage_;
+  UndoableState undoable_;
   Answered answered_;
-  Checkpoint restart_;
   int64_t inner_statements_ = 0;
-  std::vector<SavepointState> savepoints_;
+  SavepointStack savepoints_;
 };
 
 }  // namespace steno::sql

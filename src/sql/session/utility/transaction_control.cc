@@ -137,7 +137,7 @@ SqlStatus RunSavepoint(const ast::TransactionStatement* savepoint, const Stateme
 SqlStatus RunRelease(const ast::TransactionStatement* savepoint, const StatementCall* call,
                      SessionState* state, SessionCatalog* catalog, Portals* portals) {
   if (!state->txn().is_explicit()) return OnlyInBlock("RELEASE SAVEPOINT");
-  ASSIGN_OR_RETURN(const size_t level, state->txn().FindSavepoint(savepoint->name));
+  ASSIGN_OR_RETURN(const size_t level, state->txn().savepoints().Find(savepoint->name));
   Subtransactions(state, catalog, portals).Release(level);
   return {};
 }
@@ -145,7 +145,7 @@ SqlStatus RunRelease(const ast::TransactionStatement* savepoint, const Statement
 Task<SqlStatus> RunRollbackTo(const ast::TransactionStatement* savepoint, const StatementCall* call,
                               SessionState* state, SessionCatalog* catalog, Portals* portals) {
   if (!state->txn().is_explicit()) co_return OnlyInBlock("ROLLBACK TO SAVEPOINT");
-  CO_ASSIGN_OR_RETURN(const size_t level, state->txn().FindSavepoint(savepoint->name));
+  CO_ASSIGN_OR_RETURN(const size_t level, state->txn().savepoints().Find(savepoint->name));
   Subtransactions subtransactions(state, catalog, portals);
   co_return co_await subtransactions.RollbackTo(level);
 }

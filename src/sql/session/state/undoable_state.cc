@@ -1,0 +1,65 @@
+#include "sql/session/state/undoable_state.h"
+
+#include "sql/services/sequences.h"
+
+namespace steno::sql {
+
+UndoableState::Checkpoint UndoableState::Mark() {
+  return {.settings = settings_.Mark(),
+          .deferred = deferred_.mark(),
+          .hooks = parts_.hooks->Mark(),
+          .row_moves = writers_.moves().Mark(),
+          .large_objects = {.by_descriptor = {}, .opened = large_objects_.opened}};
+}
+
+void UndoableState::RollbackTo(const Checkpoint& checkpoint) {
+  large_objects_.CloseSince(checkpoint.large_objects.opened);
+  settings_.RollbackTo(checkpoint.settings);
+  deferred_.CutBack(checkpoint.deferred);
+  parts_.hooks->RollbackTo(checkpoint.hooks);
+  writers_.moves().CutBack(checkpoint.row_moves);
+}
+
+UndoableState::Checkpoint UndoableState::Save() {
+  Checkpoint checkpoint = Mark();
+  checkpoint.large_objects = large_objects_;
+  checkpoint.sequences = parts_.sequences->Mark();
+  checkpoint.locks = parts_.locks->Mark();
+  checkpoint.session_changes = effects_.session_changes();
+  return checkpoint;
+}
+
+bool UndoableState::CanRestore(const Checkpoint& checkpoint) const {
+  return checkpoint.session_changes == effects_.session_changes() &&
+         parts_.locks->CanRewind(checkpoint.locks);
+}
+
+void UndoableState::Restore(const Checkpoint& checkpoint) {
+  parts_.locks->Rewind(checkpoint.locks);
+  parts_.sequences->Rewind(checkpoint.sequences);
+  RollbackTo(checkpoint);
+  large_objects_ = checkpoint.large_objects;
+}
+
+void UndoableState::MarkRestart() {
+  // Sequences go back to where the session has settled them, which outlasts a failed commit.
+  restart_ = {
+      .settings = settings_.Mark(), .deferred = deferred_.mark(), .hooks = parts_.hooks->Mark()};
+}
+
+void UndoableState::Restart() {
+  restart_.locks = parts_.locks->Mark();
+  Restore(restart_);
+}
+
+void UndoableState::EndKvTransaction() {
+  writers_.moves().CutBack(0);
+  large_objects_ = {};
+}
+
+void UndoableState::EndTransaction() {
+  deferred_.Clear();
+  restart_ = {};
+}
+
+}  // namespace steno::sql

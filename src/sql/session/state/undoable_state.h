@@ -1,0 +1,71 @@
+// UndoableState: the state outside KV that statements change, and that a retry or a rollback to a
+// savepoint has to undo. Thread-compatible.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "sql/exec/write/open_writers.h"
+#include "sql/session/state/deferred_checks.h"
+#include "sql/session/state/lasting_effects.h"
+#include "sql/session/state/open_large_objects.h"
+#include "sql/session/state/transaction_parts.h"
+#include "sql/settings/settings.h"
+
+namespace steno::sql {
+
+class UndoableState {
+ public:
+  // Statements, transactions and savepoints all start from one, so new state that statements can
+  // change belongs here.
+  struct Checkpoint {
+    size_t settings = 0;
+    DeferredChecks::Mark deferred;
+    CommitHooks::Marks hooks = {};
+    uint64_t row_moves = 0;
+    OpenLargeObjects large_objects = {};
+    // Only a retry goes back to these.
+    size_t sequences = 0;
+    size_t locks = 0;
+    int64_t session_changes = 0;
+  };
+
+  // The pointers outlive it.
+  UndoableState(Settings* settings, const TransactionParts* parts, RowStorage storage)
+      : settings_(*settings), parts_(*parts), deferred_(storage) {}
+
+  DeferredChecks& deferred() { return deferred_; }
+  OpenWriters& writers() { return writers_; }
+  OpenLargeObjects& large_objects() { return large_objects_; }
+  LastingEffects& effects() { return effects_; }
+  const LastingEffects& effects() const { return effects_; }
+
+  // For a savepoint, whose rollback keeps sequence values, session locks and large object positions.
+  Checkpoint Mark();
+  void RollbackTo(const Checkpoint& checkpoint);
+
+  // For the retry of a statement, which undoes those too.
+  Checkpoint Save();
+  // Returns false if something was done since that cannot be undone.
+  bool CanRestore(const Checkpoint& checkpoint) const;
+  // REQUIRES: it comes from Save, and CanRestore.
+  void Restore(const Checkpoint& checkpoint);
+
+  // The same for the retry of a transaction: Restart goes back to the last MarkRestart.
+  void MarkRestart();
+  void Restart();
+
+  void EndKvTransaction();
+  void EndTransaction();
+
+ private:
+  Settings& settings_;
+  const TransactionParts& parts_;
+  DeferredChecks deferred_;
+  OpenWriters writers_;
+  OpenLargeObjects large_objects_;
+  LastingEffects effects_;
+  Checkpoint restart_;
+};
+
+}  // namespace steno::sql

@@ -1,6 +1,7 @@
 """A store that is damaged on disk: with replicas clients get the right rows, and the node gets
 its data back from the others; alone it says so, and serves what it can read."""
 
+import os
 import pathlib
 import unittest
 import urllib.request
@@ -111,11 +112,12 @@ class DamageTest(unittest.TestCase):
         c.wait_until(lambda: len(cluster.replicas()) == 3, 30, "three replicas")
         cluster.sql("CREATE TABLE t (a INT); INSERT INTO t SELECT generate_series(1, 1000)")
         broken = cluster.nodes[1]
-        for pattern in ("state/MANIFEST-*", "raft/*.log"):
-            with self.subTest(pattern):
+        for pattern, harm in (("state/MANIFEST-*", overwrite), ("raft/*.log", overwrite),
+                              ("raft/*.log", os.truncate)):
+            with self.subTest(pattern, harm=harm.__name__):
                 broken.kill()
-                # An early place: the last one would be a write that was cut off.
-                overwrite(next(broken.store.glob(pattern)), 100)
+                path = next(broken.store.glob(pattern))
+                harm(path, 100 if harm is overwrite else len(path.read_bytes().rstrip(b"\0")) - 200)
                 broken.start()
                 # It may serve others' data before it begins anew, which cuts clients off.
                 c.wait_until(lambda: "its data comes from other nodes" in broken.log_text(),

@@ -148,7 +148,7 @@ class LostNodeTest(unittest.TestCase):
                 self.assertIn(f"{node.store}/{part} is missing or empty", node.log_text())
         node = self.cluster.nodes[0]
         node.kill()
-        for segment in node.store.glob("raft/*.log"):
+        for segment in node.store.glob("raft/*"):
             segment.write_bytes(b"")
         node.start()
         c.wait_until(lambda: "its Raft log has no valid record" in node.log_text(), 30, "the damage is found")

@@ -55,11 +55,16 @@ absl::StatusOr<std::unique_ptr<LogSegments>> LogSegments::Open(FileSystem* fs, s
   RETURN_IF_ERROR(log->ListFiles(&numbers));
   // A process that died between naming a segment and making the name durable left it to us.
   RETURN_IF_ERROR(fs->SyncDir(log->dir_));
+  ASSIGN_OR_RETURN(const LogEnd end, log->end_file_.Open(fs, log->dir_));
+  if (end.segment > (numbers.empty() ? 0 : numbers.back())) {
+    return log->Damaged(end.segment, 0, "the file is missing");
+  }
   if (numbers.empty()) {
     RETURN_IF_ERROR(log->StartSegment(1));
   } else {
-    RETURN_IF_ERROR(log->Recover(numbers, visit));
+    RETURN_IF_ERROR(log->Recover(numbers, end, visit));
   }
+  RETURN_IF_ERROR(log->end_file_.Record({log->active_, log->durable_}));
   return log;
 }
 
@@ -76,7 +81,8 @@ absl::Status LogSegments::ListFiles(std::vector<uint64_t>* numbers) {
   return absl::OkStatus();
 }
 
-absl::Status LogSegments::Recover(const std::vector<uint64_t>& numbers, FrameVisitor visit) {
+absl::Status LogSegments::Recover(const std::vector<uint64_t>& numbers, const LogEnd& end,
+                                  FrameVisitor visit) {
   for (size_t i = 1; i < numbers.size(); ++i) {
     if (numbers[i] != numbers[i - 1] + 1) {
       return Damaged(numbers[i - 1] + 1, 0, "the file is missing, later ones are there");
@@ -84,6 +90,9 @@ absl::Status LogSegments::Recover(const std::vector<uint64_t>& numbers, FrameVis
   }
   for (const uint64_t number : numbers) {
     RETURN_IF_ERROR(Replay(number, number == numbers.front(), visit));
+    if (number == end.segment && offset_ < end.offset) {
+      return Damaged(number, offset_, fmt::format("{} bytes were synced", end.offset));
+    }
   }
   // What follows the last frame was never acknowledged. It must go: a new frame could end just
   // where an old one begins, which would then count again.
@@ -189,6 +198,7 @@ absl::Status LogSegments::Sync() {
     options_.sync_ns->Observe(options_.clock->MonotonicNs() - began_ns);
   }
   durable_ = offset_;
+  RETURN_IF_ERROR(end_file_.Record({active_, durable_}));
   absl::MutexLock lock(&mutex_);
   ++syncs_;
   return absl::OkStatus();

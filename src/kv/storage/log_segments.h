@@ -14,6 +14,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/functional/function_ref.h"
 #include "absl/synchronization/mutex.h"
+#include "kv/storage/log_end.h"
 #include "kv/storage/log_format.h"
 #include "kv/storage/raft_log.h"
 
@@ -59,7 +60,7 @@ class LogSegments {
 
   LogSegments(FileSystem* fs, std::string dir, const RaftLog::Options& options);
   absl::Status ListFiles(std::vector<uint64_t>* numbers);
-  absl::Status Recover(const std::vector<uint64_t>& numbers, FrameVisitor visit);
+  absl::Status Recover(const std::vector<uint64_t>& numbers, const LogEnd& end, FrameVisitor visit);
   // Visits the frames of one segment and sets its length. `is_first`: no segment is known before
   // it.
   absl::Status Replay(uint64_t number, bool is_first, FrameVisitor visit);
@@ -78,6 +79,7 @@ class LogSegments {
   uint64_t allocated_ = 0;        // size of the file
   uint64_t previous_length_ = 0;  // of the segment before
   std::shared_ptr<File> file_;
+  LogEndFile end_file_{options_.store_seed};
   std::vector<std::string> spares_;  // paths of freed files
 
   mutable absl::Mutex mutex_;

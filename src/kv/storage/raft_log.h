@@ -18,9 +18,7 @@
 // pass, and each frame says up to where the log was durable when the frame was written. A damaged
 // place that a later frame vouches for, or that lies before the last segment, held acknowledged
 // data: Open fails with DataLoss, naming file and offset. Otherwise nobody was promised it: the log
-// is cut there. (The last frame of all has no successor to vouch for it: damage there looks like a
-// torn write and is cut. The Raft layer notices when its hard state's commit index is beyond the
-// log.)
+// is cut there. The last frames have no successor, so <dir>/END vouches for them (log_end.h).
 //
 // Space. Segments leave from the oldest on, once none of their entries is live; hard states and
 // truncation points still in force are first written forward. A range that never truncates pins the

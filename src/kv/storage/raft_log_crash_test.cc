@@ -226,6 +226,33 @@ TEST(RaftLogDamage, AFileCutAnywhereGivesWholeFrames) {
   }
 }
 
+TEST(RaftLogDamage, ALostEndIsNoticed) {
+  MemFileSystem fs;
+  WriteSmallLog(&fs, /*sync=*/true);
+  const std::string content = fs.Contents(kPath);
+  for (size_t length = 0; length < content.size(); ++length) {
+    fs.SetContents(kPath, content.substr(0, length));
+    ASSERT_TRUE(absl::IsDataLoss(RaftLog::Open(&fs, "log", {}).status())) << length;
+  }
+  ASSERT_TRUE(fs.Remove(kPath).ok());
+  EXPECT_TRUE(absl::IsDataLoss(RaftLog::Open(&fs, "log", {}).status()));
+}
+
+// As after a downgrade to a release that does not update the file.
+TEST(RaftLogDamage, AnOutdatedEndIsHarmless) {
+  MemFileSystem fs;
+  WriteSmallLog(&fs, /*sync=*/true);
+  const std::string outdated = fs.Contents("log/END");
+  for (int life = 0; life < 4; ++life) {
+    fs.SetContents("log/END", outdated);
+    const auto log = RaftLog::Open(&fs, "log", {.segment_bytes = 64});
+    ASSERT_TRUE(log.ok()) << log.status();
+    LogBatch batch;
+    batch.Clear(1);
+    ASSERT_TRUE((*log)->Write(std::move(batch), /*sync=*/true).ok());
+  }
+}
+
 // The second of three frames did not arrive, the third did: as nothing was synced, nobody was
 // promised either. Without sync this is no damage.
 TEST(RaftLogDamage, AnUnsyncedHoleIsCut) {

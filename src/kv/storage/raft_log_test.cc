@@ -148,7 +148,9 @@ class RaftLogRunner : public datadriven::Runner {
     if (command.name == "segments") {
       const auto names = fs_.List("log");
       std::string out;
-      for (const std::string& name : *names) absl::StrAppend(&out, name, "\n");
+      for (const std::string& name : *names) {
+        if (name != "END") absl::StrAppend(&out, name, "\n");
+      }
       return out;
     }
     if (command.name == "pins") {

@@ -36,6 +36,10 @@ class Host:
     def mend(self) -> None:
         _ip("-n", self._switch, "link", "set", self.name, "up")
 
+    def drop_large_packets(self) -> None:
+        """Its switch port gets a smaller MTU, of which no sender learns."""
+        _ip("-n", self._switch, "link", "set", self.name, "mtu", "1000")
+
     def run(self, *arguments: str, timeout_s: float = 90) -> "subprocess.CompletedProcess[str]":
         return subprocess.run(self.command(*arguments), capture_output=True, text=True,
                               timeout=timeout_s, check=False)
@@ -71,6 +75,8 @@ class Hosts:
                 "netns", self._switch)
             _ip("-n", self._switch, "link", "set", host.name, "master", "switch", "up")
             _ip("-n", host.namespace, "address", "add", f"{host.address}/24", "dev", "eth0")
+            # A batch of segments would pass any MTU.
+            _ip("-n", host.namespace, "link", "set", "eth0", "gso_max_segs", "1")
             for device in ("lo", "eth0"):
                 _ip("-n", host.namespace, "link", "set", device, "up")
         return self

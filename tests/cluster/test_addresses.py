@@ -28,7 +28,7 @@ class HostNode(c.Node):
 
 
 class AddressesTest(unittest.TestCase):
-    def test_every_address_and_one_name_for_all(self):
+    def start_on_hosts(self):
         machines = self.enterContext(hosts.Hosts(3))
         cluster = self.enterContext(c.Cluster(nodes=3))
         cluster.nodes = [HostNode(cluster.directory, host) for host in machines]
@@ -40,7 +40,20 @@ class AddressesTest(unittest.TestCase):
         self.assertIn("data has 3 replicas", init.stdout)
         for node in cluster.nodes:
             cluster.wait_serving(node)
-        listed = first.steno("node", "ls", "--insecure").stdout
+        return cluster.nodes
+
+    def test_a_network_that_drops_large_packets(self):
+        nodes = self.start_on_hosts()
+        nodes[0].steno("sql", "-c", "CREATE TABLE t (a text)").check_returncode()
+        nodes[0].host.drop_large_packets()
+        for node in nodes:
+            for text in ("INSERT INTO t VALUES (repeat('x', 100000))", "TABLE t"):
+                c.wait_until(lambda node=node, text=text: node.steno("sql", "-c", text).returncode == 0,
+                             40, f"{text} on {node.name}")
+        self.assertIn("Check the MTU", nodes[0].log_text())
+
+    def test_every_address_and_one_name_for_all(self):
+        listed = self.start_on_hosts()[0].steno("node", "ls", "--insecure").stdout
         self.assertEqual([(f"host{i}:26257", f"host{i}:5433", f"host{i}:8080") for i in (1, 2, 3)],
                          sorted(re.findall(r"(host\S+) +(host\S+) +(host\S+) +yes", listed)), listed)
 

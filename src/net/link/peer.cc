@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
+#include "net/link/black_hole.h"
 #include "net/link/envelope.h"
 #include "net/link/transport.h"
 #include "net/tcp/deadline.h"
@@ -35,10 +36,15 @@ struct Peer::Connection {
     }
   }
 
+  int UnansweredRetries() const {
+    return std::max(sockets[0]->UnansweredRetries(), sockets[1]->UnansweredRetries());
+  }
+
   const std::string address;
   std::array<std::shared_ptr<SendQueue>, 2> queues;  // by urgency
   std::array<std::shared_ptr<tcp::Socket>, 2> sockets;
   tcp::Connector* connector = nullptr;  // while it connects
+  BlackHoleDetector black_hole;
   bool ended = false;
 
   // The peer's lock's.
@@ -106,6 +112,7 @@ Task<void> Peer::Run(std::shared_ptr<Peer> self, std::shared_ptr<Connection> con
   if (status.ok()) status = co_await Open(peer.get(), life.get(), kv::Urgency::kBulk);
   if (status.ok()) {
     peer->OnOpen(life.get());
+    if (!std::exchange(peer->small_packets_, false)) peer->WatchPath(life);
     peer->options_.scope->Spawn(peer->options_.executor, WaitForEnd(life, kv::Urgency::kBulk));
     co_await WaitForEnd(life, kv::Urgency::kUrgent);
     status = absl::UnavailableError("the peer closed it");
@@ -127,6 +134,7 @@ Task<absl::Status> Peer::Open(const Peer* self, Connection* connection, kv::Urge
   const Options& options = self->options_;
   if (connection->ended) co_return absl::CancelledError("given up");
   tcp::Connector connector(options.executor);
+  if (self->small_packets_) connector.UseSmallPackets();
   connection->connector = &connector;
   absl::StatusOr<std::unique_ptr<tcp::Socket>> connected =
       co_await connector.Connect(connection->address, kConnectMsMax);
@@ -175,6 +183,43 @@ Task<void> Peer::WaitForEnd(std::shared_ptr<Connection> connection, kv::Urgency 
   char byte;
   co_await socket->Read(&byte, 1);
   life->End();
+}
+
+void Peer::WatchPath(const std::shared_ptr<Connection>& connection) {
+  auto poll = [this, watched = std::weak_ptr(connection)] {
+    // Run keeps the peer alive until the connection has ended.
+    const std::shared_ptr<Connection> life = watched.lock();
+    if (life != nullptr && !life->ended) PollPath(life);
+  };
+  options_.executor->PostAfter(BlackHoleDetector::kPollMs * kNsPerMs, std::move(poll));
+}
+
+void Peer::PollPath(const std::shared_ptr<Connection>& connection) {
+  switch (connection->black_hole.Poll(connection->UnansweredRetries())) {
+    case BlackHoleDetector::Action::kNone:
+      return WatchPath(connection);
+    case BlackHoleDetector::Action::kProbe:
+      return options_.scope->Spawn(options_.executor, ProbePath(shared_from_this(), connection));
+    case BlackHoleDetector::Action::kUseSmallPackets:
+      LOG_WARN("link: large packets seem to be lost, using small ones. Check the MTU peer=n{}",
+               options_.hello.to.value());
+      small_packets_ = true;
+      return connection->End();
+  }
+}
+
+Task<void> Peer::ProbePath(std::shared_ptr<Peer> self, std::shared_ptr<Connection> connection) {
+  const std::shared_ptr<Peer> peer = std::move(self);
+  const std::shared_ptr<Connection> life = std::move(connection);
+  if (life->ended) co_return;
+  tcp::Connector connector(peer->options_.executor);
+  life->connector = &connector;
+  // Too short for a second SYN, so that a path that loses packets of all sizes tends to fail.
+  const auto probe =
+      co_await connector.Connect(life->sockets[0]->peer(), BlackHoleDetector::kPollMs);
+  life->connector = nullptr;
+  if (probe.ok()) life->black_hole.OnProbeAnswered(life->UnansweredRetries());
+  peer->WatchPath(life);
 }
 
 void Peer::OnOpen(const Connection* connection) {

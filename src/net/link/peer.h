@@ -6,6 +6,7 @@
 //
 // The pause grows to kReconnectMsMax; who refuses a hello is asked again only every kRefusedMs. Who
 // gives no answer to it speaks another protocol: what waits for that one is given back.
+// If the path drops large packets (black_hole.h), the next connection uses small ones.
 // What becomes of a connection is logged when it changes, not with each attempt. Thread-safe.
 #pragma once
 
@@ -66,8 +67,14 @@ class Peer : public std::enable_shared_from_this<Peer> {
   static Task<void> Run(std::shared_ptr<Peer> self, std::shared_ptr<Connection> connection);
   static Task<absl::Status> Open(const Peer* self, Connection* connection, kv::Urgency urgency);
   static Task<void> WaitForEnd(std::shared_ptr<Connection> connection, kv::Urgency urgency);
+  // Polls an open connection for a path that drops large packets, until the connection ends.
+  void WatchPath(const std::shared_ptr<Connection>& connection);
+  void PollPath(const std::shared_ptr<Connection>& connection);
+  static Task<void> ProbePath(std::shared_ptr<Peer> self, std::shared_ptr<Connection> connection);
 
   const Options options_;
+  // For the next connection that opens. Only the executor's thread uses it.
+  bool small_packets_ = false;
   const SystemClock clock_;
   absl::Mutex mu_;
   std::string address_ ABSL_GUARDED_BY(mu_);

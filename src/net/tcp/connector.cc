@@ -52,6 +52,12 @@ struct Connector::Impl : std::enable_shared_from_this<Impl> {
     socket.close(error);
     const asio::ip::address address = asio::ip::make_address(addresses[tried++], error);
     if (error) return TryNextAddress(error);
+    if (small_packets) {
+      constexpr int kSegmentBytes = 536;  // RFC 9293, section 3.7.1
+      socket.open(asio::ip::tcp::endpoint(address, port).protocol(), error);
+      if (error) return TryNextAddress(error);
+      setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_MAXSEG, &kSegmentBytes, sizeof(int));
+    }
     socket.async_connect({address, port},
                          [self = shared_from_this(), number = tried](error_code result) {
                            if (self->ended || self->tried != number) return;
@@ -99,11 +105,16 @@ struct Connector::Impl : std::enable_shared_from_this<Impl> {
   size_t tried = 0;
   ConnectAwaiter* awaiter = nullptr;
   std::coroutine_handle<> waiter;
+  bool small_packets = false;
   bool ended = false;
 };
 
 Connector::Connector(AsioExecutor* executor) : impl_(std::make_shared<Impl>(executor)) {}
 Connector::~Connector() = default;
+
+void Connector::UseSmallPackets() {
+  impl_->small_packets = true;
+}
 
 void Connector::Start(ConnectAwaiter* awaiter, std::coroutine_handle<> waiter) {
   impl_->awaiter = awaiter;

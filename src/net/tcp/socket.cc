@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -98,6 +99,14 @@ bool Socket::Finish(WritableAwaiter* awaiter) {
 void Socket::LimitSilence(int64_t timeout_ms) {
   const unsigned int value = static_cast<unsigned int>(timeout_ms);
   ::setsockopt(impl_->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &value, sizeof value);
+}
+
+int Socket::UnansweredRetries() const {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  if (::getsockopt(impl_->fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return 0;
+  // A packet that this machine drops itself is retried as a probe.
+  return std::max(info.tcpi_retransmits, info.tcpi_probes);
 }
 
 void Socket::Interrupt() {

@@ -78,6 +78,8 @@ class Socket {
   // one, and the operating system gives it up after a quarter of an hour only. One that does not
   // read, but lives, is none. One system call. Thread-safe.
   bool PeerSilent(int64_t silence_ms) const;
+  // How often in a row the kernel has tried again to send without an acknowledgement. Thread-safe.
+  int UnansweredRetries() const;
   // "127.0.0.1:40312". Thread-safe.
   const std::string& peer() const;
   // The same for this end.
@@ -227,6 +229,8 @@ class Connector {
   // REQUIRES: no coroutine waits.
   ~Connector();
 
+  // Both ends will send only packets that every network must carry. Call it before Connect.
+  void UseSmallPackets();
   // Gives a connection to HOST:PORT, at whichever of its addresses somebody listens. Unavailable
   // says what was met, also after `timeout_ms`. Once.
   class ConnectAwaiter;

@@ -316,7 +316,7 @@ void RequestPath::Evaluate(PendingRequest* pending) {
 void RequestPath::EvaluateLater(PendingRequest* pending) {
   pending->reads.ContinueLater(parts_, pending->request, [this, id = pending->id] {
     const auto it = requests_.find(id);
-    CHECK(it != requests_.end());
+    if (it == requests_.end()) return;  // see AbandonReads
     Evaluate(it->second.get());
     DrainResumed();
   });
@@ -504,9 +504,23 @@ void RequestPath::AbandonProposals() {
   }
 }
 
+// Their next slice would refuse them too, but it may be waiting for a slow disk.
+void RequestPath::AbandonReads() {
+  std::vector<RequestId> ids;
+  for (const auto& [id, pending] : requests_) {
+    if (pending->reads.started()) ids.push_back(id);
+  }
+  std::ranges::sort(ids);  // a simulation must not depend on the hash table
+  for (const RequestId id : ids) {
+    parts_.concurrency.Finish(id);
+    Respond(id, kv::Refusal(kv::NotLeaseholder{LeaderNode(parts_)}));
+  }
+}
+
 void RequestPath::OnLeadershipChanged(uint64_t term) {
   if (leader_term_ != 0) {
     AbandonProposals();
+    AbandonReads();
     parts_.concurrency.Clear();
     gate_.table().Clear();
     WakeAll();  // to be told who leads now

@@ -109,6 +109,7 @@ class RequestPath {
   void ReleaseReservations(const kv::TxnId& txn);
   void ResumeAfterReservations(const ReservationGate::Table::Outcome& outcome);
   void EndWaits();
+  void AbandonReads();
   void WakeDue(int64_t now_ns);
   void DrainResumed();
   void DrainSlice();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
@@ -441,7 +442,28 @@ absl::Status Node::CheckClockBound() const {
   if (behind_us <= store::ClockBound::kAheadUsMax) return absl::OkStatus();
   return absl::UnavailableError(absl::StrCat(
       "its clock is ", behind_us / 1'000'000,
-      " s behind the time that it used before its restart, and it holds no leases until then"));
+      " s behind the time that it used before its restart, and it holds no leases until then",
+      cluster::kClocksWereAheadHint));
+}
+
+absl::Status Node::CheckPeerClocks() const {
+  const auto samples = clock_monitor_.Samples();
+  size_t good = store_->state().has_replica ? 1 : 0;
+  std::vector<uint32_t> wrong;
+  for (const auto& [peer, status] : messenger_->Peers()) {
+    const auto sample = samples.find(peer);
+    if (!status.alive || !status.state.has_replica || sample == samples.end()) continue;
+    // A peer also reports a bad clock for a moment after each start.
+    const int64_t offset_us = std::abs(sample->second.offset_us) + sample->second.rtt_us / 2;
+    if (status.state.clock_bad && offset_us > clock_.max_offset_us() / 2) {
+      wrong.push_back(peer.value());
+    } else {
+      ++good;
+    }
+  }
+  if (wrong.empty() || good > wrong.size() + 1) return absl::OkStatus();
+  return absl::UnavailableError(absl::StrCat("the clock of node ", absl::StrJoin(wrong, " and "),
+                                             " is wrong: correct it before you stop another node"));
 }
 
 // A node without a replica hears of leaders from the others, as does one whose replica was given to
@@ -464,6 +486,14 @@ absl::Status Node::CheckHealth() {
   const int64_t unserved_ns = seams_.clock->MonotonicNs() - served_ns_;
   if (knows_leader && unserved_ns <= kUnservedNsMax) return absl::OkStatus();
   RETURN_IF_ERROR(CheckClockBound());
+  const auto has_bad_clock = [](const auto& peer) {
+    return peer.second.alive && peer.second.state.clock_bad && !peer.second.state.damaged;
+  };
+  if (unserved_ns > kUnservedNsMax && std::ranges::any_of(messenger_->Peers(), has_bad_clock)) {
+    return absl::UnavailableError(
+        "range 1 is not served, and another node cannot rely on its clock: see `steno node "
+        "status`");
+  }
   if (!knows_leader) {
     return absl::UnavailableError(
         "no leader is known: a quorum of the nodes with data is not reachable");

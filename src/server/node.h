@@ -175,6 +175,8 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   absl::Status CheckClock();
   // OK unless the node cannot hold leases for long, because its clock was ahead before a restart.
   absl::Status CheckClockBound() const;
+  // OK unless so many peers have wrong clocks that the good ones need every vote.
+  absl::Status CheckPeerClocks() const;
   // OK if statements can be answered through this node now, as far as it knows without asking: its
   // clock is good, it is not draining, somebody leads, and it has lately read the first range.
   absl::Status CheckHealth();

@@ -263,6 +263,7 @@ absl::Status Server::Impl::CheckReady() {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return absl::OkStatus();
   RETURN_IF_ERROR(node_->CheckClockBound());
+  RETURN_IF_ERROR(node_->CheckPeerClocks());
   if (recovered_) return absl::OkStatus();
   const absl::Status recovered = node_->CheckRecovered();
   recovered_ = recovered.ok() || clock_.MonotonicNs() - started_ns_ > kRecoveryNsMax;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/three_nodes_test_util.h"
 
@@ -94,6 +95,33 @@ TEST_F(CorrectedClock, IsReportedIfAllNodesHadTrustedIt) {
   EXPECT_FALSE(cluster_.node(0).CheckRecovered().ok());
   const std::string reason(cluster_.node(0).CheckHealth().message());
   EXPECT_NE(reason.find("behind the time"), std::string::npos) << reason;
+}
+
+TEST_F(CorrectedClock, ServesOnceAllAreAheadAgain) {
+  Sql(0, "CREATE TABLE t AS SELECT 7 AS n");
+  const auto set_clocks = [this](const std::vector<int>& nodes, int64_t skew_us) {
+    for (const int n : nodes) cluster_.clock(n).SetSkewUs(skew_us);
+    Wait(15 * kNsPerSecond);
+  };
+  set_clocks({0, 1}, kDayUs);
+  EXPECT_EQ(Sql(0, "UPDATE t SET n = n + 1"), "UPDATE 1");
+  set_clocks({0, 1}, 0);
+  for (const int n : cluster_.members()) {
+    const std::string reason(cluster_.node(n).CheckHealth().message());
+    EXPECT_NE(reason.find("clock"), std::string::npos) << reason;
+  }
+  set_clocks({0, 1, 2}, kDayUs);
+  EXPECT_EQ(Sql(2, "UPDATE t SET n = n + 1 RETURNING n"), "9");
+}
+
+TEST_F(CorrectedClock, MakesTheOthersReadyAgain) {
+  cluster_.clock(2).SetSkewUs(-kDayUs);
+  Wait(5 * kNsPerSecond);
+  EXPECT_TRUE(cluster_.node(0).CheckHealth().ok());
+  EXPECT_FALSE(cluster_.node(0).CheckPeerClocks().ok());
+  cluster_.clock(2).SetSkewUs(0);
+  Wait(5 * kNsPerSecond);
+  EXPECT_TRUE(cluster_.node(0).CheckPeerClocks().ok());
 }
 
 class SingleNodeClock : public ThreeNodesTest {

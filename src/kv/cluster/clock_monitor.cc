@@ -80,8 +80,9 @@ bool ClockMonitor::MayServe(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp
     return false;
   }
   if (has_peers_ && wall_us < bad_until_us_) {
-    reason_ = absl::StrCat("the clock is ", (bad_until_us_ - wall_us) / 1000,
-                           " ms behind the time that was used while it was wrong");
+    reason_ =
+        absl::StrCat("the clock is ", (bad_until_us_ - wall_us) / 1000,
+                     " ms behind the time that was used while it was wrong", kClocksWereAheadHint);
     return false;
   }
   bad_until_us_ = 0;

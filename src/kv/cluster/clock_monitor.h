@@ -46,6 +46,10 @@
 
 namespace steno::cluster {
 
+// Stored timestamps cannot move back, and consistent reads need clocks that have passed them.
+inline constexpr char kClocksWereAheadHint[] =
+    ". If most nodes say so, wait, or set all clocks ahead again (docs/troubleshooting.md)";
+
 struct ClockSample {
   int64_t offset_us = 0;  // peer's wall clock minus this node's
   int64_t rtt_us = 0;

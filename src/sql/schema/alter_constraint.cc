@@ -10,6 +10,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/split_points.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -207,6 +208,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
         sqlstate::kInvalidTableDefinition,
         fmt::format("multiple primary keys for table \"{}\" are not allowed", table->name));
   }
+  WarnOfIndexOptions(constraint->storage, context);
   std::string name = constraint->name;
   bool nulls_not_distinct = constraint->nulls_not_distinct;
   std::vector<uint32_t> included;

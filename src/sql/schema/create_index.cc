@@ -25,6 +25,7 @@
 #include "sql/schema/index/vector_definition.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/network/network.h"
@@ -362,6 +363,7 @@ Task<SqlResult<bool>> IsTemporaryTable(const ast::QualifiedName* name, SchemaCon
 Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create,
                                          SchemaContext* context) {
   CO_RETURN_IF_ERROR(CheckMethod(*create));
+  WarnOfIndexOptions(create->storage, context);
   if (create->concurrently && !context->alone) {
     context->notice("NOTICE", errors::Make("00000",
                                            "CONCURRENTLY has no effect inside a transaction block; "

@@ -195,6 +195,7 @@ Task<SqlStatus> AddKey(const Key* key, TableDescriptor* table, std::vector<std::
 Task<SqlStatus> AddKeys(const TableBuilder* builder, TableDescriptor* table,
                         std::vector<std::string>* names, SchemaContext* context) {
   for (const Key& key : builder->keys) {
+    WarnOfIndexOptions(key.constraint->storage, context);
     SqlStatus added = co_await AddKey(&key, table, names, context);
     CO_RETURN_IF_ERROR(added);
   }

@@ -64,9 +64,20 @@ Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDe
                       errors::Make("01000", "unrecognized parameter \"" + option.name + "\"")
                           .WithDetail("It is stored, but has no effect."));
     }
+    if (option.name == kNumReplicas && table->is_partitioned()) {
+      context->notice("WARNING",
+                      errors::Make("01000", "num_replicas has no effect on a partitioned table")
+                          .WithHint("Set it on each partition."));
+    }
     table->options.emplace_back(option.name, option.text);
   }
   co_return SqlStatus();
+}
+
+void WarnOfIndexOptions(const std::vector<ast::Option>& options, SchemaContext* context) {
+  if (std::ranges::count(options, kNumReplicas, &ast::Option::name) == 0) return;
+  context->notice("WARNING", errors::Make("01000", "num_replicas has no effect on an index")
+                                 .WithHint("Set it on the table, which includes its indexes."));
 }
 
 SqlError ForeignKeysStayOn() {

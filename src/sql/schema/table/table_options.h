@@ -11,6 +11,9 @@ namespace steno::sql {
 Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDescriptor* table,
                                 SchemaContext* context);
 
+// Warns of num_replicas among the options of an index or a key.
+void WarnOfIndexOptions(const std::vector<ast::Option>& options, SchemaContext* context);
+
 // The warning for a role that tries to turn off foreign keys and is no superuser.
 SqlError ForeignKeysStayOn();
 

@@ -255,6 +255,12 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
           .WithHint("Split at a prefix of the value.");
     }
   }
+  if (place->table->is_partitioned()) {
+    state->notices().Send(
+        call->out, "WARNING",
+        errors::Make("01000", "the partitions of \"" + place->table->name + "\" are not affected")
+            .WithHint("Split or unsplit each partition, or its index."));
+  }
   const kv::Span span = place->span();
   const std::function<SqlStatus()> go_on = [state] { return state->CheckGoOn(); };
   if (split->unsplit) {

@@ -2,11 +2,13 @@
 // seconds, so it cannot show that requests end, and that health is right, while they go on.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <tuple>
 
+#include "kv/cluster/placement.h"
 #include "server/services/health_service.h"
 #include "sim/three_nodes_test_util.h"
 
@@ -147,6 +149,25 @@ class UnequalZones : public LastingFaults {
  protected:
   UnequalZones() : LastingFaults(7, 3) {}
 };
+
+TEST_F(UnequalZones, NoneIsNeededWhileTheFactorChanges) {
+  Wait(30 * kNsPerSecond);
+  for (const std::string factor : {"5", "3"}) {
+    Sql(0, "ALTER TABLE t SET (num_replicas = " + factor + ")");
+    uint32_t voters = 0;
+    for (int step = 0; step < 600; ++step) {
+      Wait(kNsPerSecond / 20);
+      for (const int n : cluster_.members()) {
+        for (const store::RangeStatus& range : cluster_.Statuses(n)) {
+          ASSERT_NE(cluster::CountVoters(range.descriptor), 4U) << range.descriptor.ToString();
+          if (step < 599 || !range.serves || range.descriptor.id == store::kFirstRange) continue;
+          voters = std::max(voters, cluster::CountVoters(range.descriptor));
+        }
+      }
+    }
+    EXPECT_EQ(std::to_string(voters), factor);
+  }
+}
 
 // Zone 0 has nodes 0, 3 and 6, and the others one each.
 TEST_F(UnequalZones, SurviveTheLossOfTheLargest) {

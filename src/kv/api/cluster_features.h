@@ -24,6 +24,7 @@ enum class Feature : uint8_t {
   kShortCommits,    // node batches, and replies before the quorum
   kSpareLocks,      // BatchRequest::locks_max
   kReservingReads,  // BatchRequest::queueing, and inquiries about reservations
+  kVoterPairs,      // two voters join or leave a range in one change
 };
 
 // Thread-safe.

@@ -6,18 +6,21 @@
 
 namespace steno::cluster {
 
-// Which voter of a joint configuration is new is not known here, so the old half is taken to lack a
-// running one.
 bool HasQuorum(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& running) {
-  int voters = 0;
-  int live = 0;
-  int outgoing_lost = 0;
+  // Running minus lost voters, in each half of a joint configuration.
+  int old_margin = 0;
+  int new_margin = 0;
+  int outgoing = 0;
   for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
-    voters += replica.is_voter() ? 1 : 0;
-    live += replica.is_voter() && running.contains(replica.node) ? 1 : 0;
-    outgoing_lost += replica.outgoing && !running.contains(replica.node) ? 1 : 0;
+    if (replica.learner) continue;
+    const int vote = running.contains(replica.node) ? 1 : -1;
+    old_margin += replica.incoming ? 0 : vote;
+    new_margin += replica.outgoing ? 0 : vote;
+    outgoing += replica.outgoing ? 1 : 0;
   }
-  return 2 * (live - outgoing_lost) > voters;
+  // The voter that replaces a single one is not marked, so it is taken to be a running one.
+  if (outgoing == 1) --old_margin;
+  return old_margin > 0 && new_margin > 0;
 }
 
 std::vector<kv::Span> UncoveredSpans(std::vector<kv::Span> spans) {

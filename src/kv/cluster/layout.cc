@@ -79,7 +79,11 @@ void Layout::AddRange(const RangeFacts& facts, const ExpectedLoads& loads) {
   const raft::ReplicaId departing = learner != nullptr ? learner->replaces : facts.adding_for;
   bool changes = arriving != nullptr || range.descriptor().frozen.has_value();
   for (const range::ReplicaDescriptor& replica : range.descriptor().replicas) {
-    changes = changes || replica.outgoing;
+    changes = changes || replica.outgoing || replica.incoming;
+    if (replica.learner && &replica != learner) {
+      ++Find(replica.node)->learners;
+      Count(range, Find(replica.node), 1);
+    }
     if (!replica.is_voter()) continue;
     Node* const node = range.voters.emplace_back(Find(replica.node));
     node->ranges.push_back(&range);
@@ -158,6 +162,14 @@ void Layout::Move(Range* range, Node* from, Node* to, const char* reason) {
 void Layout::Remove(Range* range, raft::ReplicaId replica, const char* reason) {
   Count(*range, Find(range->descriptor().Find(replica)->node), -1);
   Give(range, {.kind = Order::Kind::kRemove, .replica = replica}, reason);
+}
+
+void Layout::AddPartner(const Range& range, Node* node) {
+  Order& order = plan_.orders.back().order;
+  const bool joins = order.kind == Order::Kind::kAdd;
+  node->learners += joins ? 1 : 0;
+  Count(range, node, joins ? 1 : -1);
+  order.set_partner(node->facts.id);
 }
 
 void Layout::Give(Range* range, Order order, const char* reason) {

@@ -82,6 +82,8 @@ class Layout {
   void Move(Range* range, Node* from, Node* to, const char* reason);
   void Remove(Range* range, raft::ReplicaId replica, const char* reason);
   void Give(Range* range, Order order, const char* reason);
+  // Makes the last order, which adds or removes a replica of `range`, do the same on `node`.
+  void AddPartner(const Range& range, Node* node);
 
   void NotePlaced(const Range& range) { plan_.placed.push_back(range.descriptor().span.start); }
   Plan TakePlan() { return std::move(plan_); }

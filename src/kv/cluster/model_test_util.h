@@ -95,6 +95,7 @@ class ClusterModel {
     range::RangeDescriptor& descriptor = range->report.descriptor;
     descriptor = change.after;
     std::erase_if(descriptor.replicas, [](const auto& replica) { return replica.outgoing; });
+    for (auto& replica : descriptor.replicas) replica.incoming = false;
     std::erase_if(range->report.lagging,
                   [&](kv::NodeId node) { return !descriptor.FindNode(node); });
     if (descriptor.Find(range->corrupt) == nullptr) range->corrupt = {};
@@ -106,18 +107,17 @@ class ClusterModel {
     const range::RangeDescriptor& descriptor = range->descriptor();
     const range::ReplicaDescriptor& learner = *descriptor.FindLearner();
     moves += fails ? 0 : 1;
-    Change(
-        fails ? WithoutReplica(descriptor, learner.id) : WithLearnerPromoted(descriptor, learner),
-        range);
+    Change(fails ? WithoutReplica(descriptor, learner.id) : WithLearnersPromoted(descriptor),
+           range);
   }
 
   static void Execute(const Order& order, RangeFacts* range) {
     range::RangeDescriptor& descriptor = range->report.descriptor;
     descriptor.replication_factor = order.replication_factor;
     if (order.kind == Order::Kind::kAdd)
-      return Change(WithLearner(descriptor, order.node, order.replica), range);
+      return Change(WithLearner(descriptor, order.node, order.replica, order.partner()), range);
     if (order.kind == Order::Kind::kRemove)
-      return Change(WithoutReplica(descriptor, order.replica), range);
+      return Change(WithoutReplica(descriptor, order.replica, order.partner()), range);
     descriptor.generation = std::max(descriptor.generation, order.other.generation) + 1;
     descriptor.frozen.reset();
     range->frozen_on.clear();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
+#include <utility>
 
 namespace steno::cluster {
 
@@ -94,13 +95,22 @@ bool CanDoWithout(const range::ReplicaDescriptor& voter, const range::RangeDescr
 void AddLearner(kv::NodeId node, ReplicaChange* change) {
   const raft::ReplicaId id(change->after.next_replica_id++);
   change->after.replicas.push_back({.node = node, .id = id, .learner = true});
-  change->steps = {{raft::ConfChangeStepType::kAddLearner, id}};
+  change->steps.push_back({raft::ConfChangeStepType::kAddLearner, id});
 }
 
 void Remove(raft::ReplicaId id, ReplicaChange* change) {
   change->steps.push_back({raft::ConfChangeStepType::kRemove, id});
   std::erase_if(change->after.replicas,
                 [id](const range::ReplicaDescriptor& replica) { return replica.id == id; });
+}
+
+// The voter stays in the descriptor until the joint configuration ends.
+void RemoveJointly(raft::ReplicaId id, ReplicaChange* change) {
+  for (range::ReplicaDescriptor& replica : change->after.replicas) {
+    if (replica.id != id) continue;
+    replica.outgoing = true;
+    change->steps.push_back({raft::ConfChangeStepType::kRemove, id});
+  }
 }
 
 void Promote(raft::ReplicaId id, ReplicaChange* change) {
@@ -147,29 +157,36 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
 }
 
 ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
-                          raft::ReplicaId replaces) {
+                          raft::ReplicaId replaces, kv::NodeId partner) {
   ReplicaChange change = NextGeneration(descriptor);
   AddLearner(node, &change);
   change.after.replicas.back().replaces = replaces;
+  if (partner.valid() && change.after.FindNode(partner) == nullptr) AddLearner(partner, &change);
   return change;
 }
 
-ReplicaChange WithLearnerPromoted(const range::RangeDescriptor& descriptor,
-                                  const range::ReplicaDescriptor& learner) {
+ReplicaChange WithLearnersPromoted(const range::RangeDescriptor& descriptor) {
   ReplicaChange change = NextGeneration(descriptor);
-  Promote(learner.id, &change);
+  const bool is_pair =
+      std::ranges::count_if(descriptor.replicas, &range::ReplicaDescriptor::learner) > 1;
   for (range::ReplicaDescriptor& replica : change.after.replicas) {
-    replica.replaces = {};
-    if (replica.id != learner.replaces) continue;
-    replica.outgoing = true;
-    change.steps.push_back({raft::ConfChangeStepType::kRemove, replica.id});
+    if (!replica.learner) continue;
+    Promote(replica.id, &change);
+    replica.incoming = is_pair;
+    RemoveJointly(std::exchange(replica.replaces, {}), &change);
   }
   return change;
 }
 
-ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id) {
+ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id,
+                             kv::NodeId partner) {
   ReplicaChange change = NextGeneration(descriptor);
-  Remove(id, &change);
+  if (const range::ReplicaDescriptor* const second = descriptor.FindNode(partner)) {
+    RemoveJointly(id, &change);
+    RemoveJointly(second->id, &change);
+  } else {
+    Remove(id, &change);
+  }
   return change;
 }
 

@@ -61,10 +61,11 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
                                                const std::set<kv::NodeId>& damaged = {});
 
 // The steps of a move: add a learner, then promote it as the voter that it replaces leaves.
+// `partner`, if valid, is a second node whose replica joins or leaves in the same change.
 ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
-                          raft::ReplicaId replaces);
-ReplicaChange WithLearnerPromoted(const range::RangeDescriptor& descriptor,
-                                  const range::ReplicaDescriptor& learner);
-ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id);
+                          raft::ReplicaId replaces, kv::NodeId partner = {});
+ReplicaChange WithLearnersPromoted(const range::RangeDescriptor& descriptor);
+ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id,
+                             kv::NodeId partner = {});
 
 }  // namespace steno::cluster

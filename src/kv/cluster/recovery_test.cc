@@ -48,6 +48,22 @@ std::vector<std::string> Recovered(const std::vector<SurvivingReplica>& replicas
   return lines;
 }
 
+TEST(Recovery, NeedsBothHalvesOfAChangeOfTwoVoters) {
+  for (const auto mark :
+       {&range::ReplicaDescriptor::incoming, &range::ReplicaDescriptor::outgoing}) {
+    SurvivingReplica joint = Survivor(1, 1, {}, 5, {1, 2, 3, 4, 5});
+    joint.descriptor.replicas[3].*mark = joint.descriptor.replicas[4].*mark = true;
+    EXPECT_EQ(range::RangeDescriptor::Decode(joint.descriptor.Encode()), joint.descriptor);
+    const auto repairs_with = [&](uint32_t second) {
+      return PlanRecovery({joint}, {kv::NodeId(1), kv::NodeId(second), kv::NodeId(5)},
+                          kRecoveredAtUs)
+          .size();
+    };
+    EXPECT_EQ(repairs_with(2), 0U);
+    EXPECT_EQ(repairs_with(4), 1U);
+  }
+}
+
 TEST(Recovery, LeavesARangeThatHasAQuorum) {
   EXPECT_THAT(Recovered({Survivor(1, 1, {}, 1, {1, 2, 3})}), ElementsAre());
 }

@@ -1,5 +1,6 @@
 // The planner's steps that protect data: repair, decommissioning, localities and full disks.
 #include <algorithm>
+#include <cstdlib>
 #include <tuple>
 #include <utility>
 
@@ -102,14 +103,47 @@ bool IsOneOfTwoNodes(Layout* layout, const Layout::Range& range) {
          std::ranges::any_of(range.voters, stays);
 }
 
+// Four voters in three zones lose their quorum with the zone that has two of them. So a
+// range that spans zones goes from one odd number to the next in a single change.
+bool ChangesInPairs(const Layout::Range& range) {
+  const int64_t voters = std::ssize(range.voters);
+  const auto is_elsewhere = [&](const Layout::Node* node) {
+    return node->zone != range.voters[0]->zone;
+  };
+  return voters % 2 == 1 && std::abs(voters - range.facts->factor) >= 2 &&
+         std::ranges::any_of(range.voters, is_elsewhere);
+}
+
+// Returns false if no node can be the second.
+bool AddPair(Layout* layout, Layout::Range* range, Layout::Node* first) {
+  Layout::Range grown = *range;
+  grown.voters.push_back(first);
+  Layout::Node* const second = BestTarget(layout, grown, nullptr);
+  if (second == nullptr) return false;
+  if (std::max(first->learners, second->learners) < Layout::kRepairSlots) {
+    layout->Move(range, nullptr, first, "missing replica");
+    layout->AddPartner(*range, second);
+  }
+  return true;
+}
+
+void RemoveSurplus(Layout* layout, Layout::Range* range, Layout::Node* worst) {
+  if (!KeepsQuorumWithout(*range, worst)) return;
+  layout->Remove(range, range->ReplicaOn(worst), ReasonFor(DefectOf(*range, worst)));
+  if (!ChangesInPairs(*range)) return;
+  Layout::Range rest = *range;
+  rest.voters.erase(std::ranges::find(rest.voters, worst));
+  Layout::Node* const second = WorstVoter(*layout, rest);
+  // The two could pass the lease back and forth.
+  if (second->facts.id == range->facts->leader) return;
+  if (KeepsQuorumWithout(rest, second)) layout->AddPartner(*range, second);
+}
+
 void RepairRange(Layout* layout, Layout::Range* range) {
   Layout::Node* const worst = WorstVoter(*layout, *range);
   const Defect defect = DefectOf(*range, worst);
   const auto remove = [&] { layout->Remove(range, range->ReplicaOn(worst), ReasonFor(defect)); };
-  if (range->voters.size() > range->facts->factor) {
-    if (KeepsQuorumWithout(*range, worst)) remove();
-    return;
-  }
+  if (range->voters.size() > range->facts->factor) return RemoveSurplus(layout, range, worst);
   // It goes first, because it might lead and then send its data to the new replica.
   if (defect == Defect::kCorrupt) {
     if (OthersSuffice(*range, worst)) remove();
@@ -118,6 +152,8 @@ void RepairRange(Layout* layout, Layout::Range* range) {
   const bool is_short = range->voters.size() < range->facts->factor;
   Layout::Node* const target =
       BestTarget(layout, *range, defect == Defect::kNone ? nullptr : worst);
+  const bool may_pair = target != nullptr && defect == Defect::kNone && ChangesInPairs(*range);
+  if (may_pair && AddPair(layout, range, target)) return;
   if (is_short) AddMissingReplica(layout, range, target);
   if (range->busy || defect == Defect::kNone) return;
   if (target == nullptr) {

@@ -35,6 +35,13 @@ struct Order {
   raft::ReplicaId replica = {};
   range::RangeDescriptor other = {};
   uint64_t audit = 0;
+
+  // With kAdd and kRemove: a second node whose replica joins or leaves in the same change. It
+  // travels in `other`, where earlier releases ignore it.
+  kv::NodeId partner() const {
+    return other.replicas.empty() ? kv::NodeId() : other.replicas[0].node;
+  }
+  void set_partner(kv::NodeId second) { other.replicas = {{.node = second, .id = {}}}; }
 };
 
 // A committed descriptor that may prove that a store's replica of `range` is obsolete.

@@ -11,6 +11,8 @@ namespace {
 constexpr uint8_t kVersion = 1;
 // Version 1 followed by the fields of cluster format 6. It is written only if one of them is set.
 constexpr uint8_t kVersionOfPlacement = 2;
+// In the byte that is 1 for an outgoing replica.
+constexpr uint8_t kIncomingReplica = 2;
 
 bool DecodeReplica(ByteReader* in, ReplicaDescriptor* out) {
   uint64_t node;
@@ -24,13 +26,13 @@ bool DecodeReplica(ByteReader* in, ReplicaDescriptor* out) {
 bool HasPlacementFields(const RangeDescriptor& range) {
   return range.replication_factor != 0 || range.has_merged || range.frozen.has_value() ||
          std::ranges::any_of(range.replicas, [](const ReplicaDescriptor& replica) {
-           return replica.outgoing || replica.replaces.valid();
+           return replica.outgoing || replica.incoming || replica.replaces.valid();
          });
 }
 
 void EncodePlacementFields(const RangeDescriptor& range, ByteWriter* w) {
   for (const ReplicaDescriptor& replica : range.replicas) {
-    w->U8(replica.outgoing);
+    w->U8(replica.incoming ? kIncomingReplica : static_cast<uint8_t>(replica.outgoing));
     w->Varint(replica.replaces.value());
   }
   w->Varint(range.replication_factor);
@@ -49,6 +51,7 @@ bool DecodePlacementFields(ByteReader* in, RangeDescriptor* range) {
   for (ReplicaDescriptor& replica : range->replicas) {
     if (!in->U8(&flag) || !in->Varint(&number)) return false;
     replica.outgoing = flag == 1;
+    replica.incoming = flag == kIncomingReplica;
     replica.replaces = raft::ReplicaId(number);
   }
   if (!in->Varint(&number) || !in->U8(&flag)) return false;

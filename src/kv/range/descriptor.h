@@ -27,6 +27,8 @@ struct ReplicaDescriptor {
   bool outgoing = false;
   // The voter that leaves when this learner is promoted, so that any leader can finish the move.
   raft::ReplicaId replaces = {};
+  // It is one of a pair of new voters, which vote only in the new half of a joint configuration.
+  bool incoming = false;
 
   bool is_voter() const { return !learner && !outgoing; }
   friend bool operator==(const ReplicaDescriptor&, const ReplicaDescriptor&) = default;

@@ -57,7 +57,9 @@ void RangeState::ChangeDescriptor(const raft::Entry& entry, storage::WriteBatch*
   CHECK(in.empty() || raft::DecodeConfChange(&in, &change)) << "entry " << entry.index;
   std::optional<RangeDescriptor> next = descriptor_;
   if (change.context.empty()) {  // leaving a joint configuration
-    if (std::erase_if(next->replicas, [](const auto& r) { return r.outgoing; }) == 0) return;
+    std::erase_if(next->replicas, [](const auto& r) { return r.outgoing; });
+    for (ReplicaDescriptor& replica : next->replicas) replica.incoming = false;
+    if (*next == descriptor_) return;
     ++next->generation;
   } else {
     next = RangeDescriptor::Decode(change.context);

@@ -26,6 +26,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kSpareLocks:
       return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kReservingReads:
+    case kv::Feature::kVoterPairs:
       return kv::ClusterFormat::kEighth;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -64,6 +65,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kShortCommits:
     case kv::Feature::kSpareLocks:
     case kv::Feature::kReservingReads:
+    case kv::Feature::kVoterPairs:
       break;  // they rule out a downgrade
   }
   return false;

@@ -262,6 +262,7 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
       LOG_INFO("planner: adding a replica range={} node={} replaces={} reason={}",
                order.range.value(), order.node.value(), order.replica.value(), planned.reason);
       term->nodes_in_use.insert(order.node);
+      if (order.partner().valid()) term->nodes_in_use.insert(order.partner());
     }
     term->table.OnOrdered(order, context_.clock->MonotonicNs());
     term->stores[planned.leader].next.orders.push_back(std::move(planned.order));

@@ -31,6 +31,10 @@ bool HasFlushedDescriptor(const storage::Engine& engine, const range::RangeDescr
   return read.ok() && *read == descriptor.Encode();
 }
 
+kv::NodeId PartnerOf(const cluster::Order& order, const StoreOptions& options) {
+  return options.features->Has(kv::Feature::kVoterPairs) ? order.partner() : kv::NodeId();
+}
+
 void Propose(range::Replica* replica, cluster::ReplicaChange change) {
   replica->proposer().ProposeReplicaChange(std::move(change.steps), change.after);
 }
@@ -148,7 +152,8 @@ void PlacementAgent::Execute(const cluster::Order& order) {
   switch (order.kind) {
     case Kind::kAdd:
       if (descriptor.FindNode(order.node) != nullptr) return;
-      return Propose(replica, cluster::WithLearner(descriptor, order.node, order.replica));
+      return Propose(replica, cluster::WithLearner(descriptor, order.node, order.replica,
+                                                   PartnerOf(order, parts_.options)));
     case Kind::kRemove:
       if (order.replica == replica->id()) return replica->GiveLeadershipAway();
       removals_.try_emplace(order.range, WaitingOrder{order, parts_.NowNs()});
@@ -191,12 +196,13 @@ void PlacementAgent::ContinueRemoval(range::Replica* replica) {
   const range::RangeView view = replica->View();
   const bool is_current = view.leads && view.descriptor->generation == order.generation &&
                           parts_.NowNs() - ordered_ns < range::kFollowerSilenceNs;
-  if (is_current && !HasQuorumWithout(view, order.replica, ordered_ns)) return;
+  const kv::NodeId partner = PartnerOf(order, parts_.options);
+  if (is_current && !HasQuorumWithout(view, order.replica, ordered_ns, partner)) return;
   removals_.erase(found);
   if (!is_current) return;
   range::RangeDescriptor descriptor = replica->descriptor();
   descriptor.replication_factor = order.replication_factor;
-  Propose(replica, cluster::WithoutReplica(descriptor, order.replica));
+  Propose(replica, cluster::WithoutReplica(descriptor, order.replica, partner));
 }
 
 void PlacementAgent::Replicate(range::Replica* replica, bool maintenance_is_due,

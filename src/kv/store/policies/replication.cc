@@ -49,12 +49,13 @@ bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t no
   return follower != nullptr && follower->IsLive(now_ns);
 }
 
-bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns) {
+bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns,
+                      kv::NodeId partner) {
   size_t voters = 0;
   size_t answered = 0;
   for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
     if (other.id == removed && other.learner) return true;
-    if (other.id == removed || !other.is_voter()) continue;
+    if (other.id == removed || other.node == partner || !other.is_voter()) continue;
     const range::FollowerView* const follower = view.Follower(other.id);
     ++voters;
     if (other.id == view.id || (follower != nullptr && follower->acked_sent_at_ns >= since_ns)) {
@@ -90,18 +91,24 @@ uint64_t RecentCommit::Update(uint64_t commit, int64_t now_ns) {
 MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
                       uint64_t recent_commit, std::map<raft::ReplicaId, int64_t>* stuck_learners) {
   const range::ReplicaDescriptor* const learner = view.descriptor->FindLearner();
-  const range::FollowerView* const follower = learner ? view.Follower(learner->id) : nullptr;
-  if (follower == nullptr) return {};
-  const auto peer = cluster.peers.find(learner->node);
-  if (peer == cluster.peers.end() || !peer->second.CanTakeWrites() ||
-      !follower->IsLive(cluster.now_ns)) {
-    const int64_t since_ns = stuck_learners->try_emplace(learner->id, cluster.now_ns).first->second;
-    if (cluster.now_ns - since_ns < kEmptiesStoreNs) return {};
-    return {.change = cluster::WithoutReplica(*view.descriptor, learner->id)};
+  bool may_promote = learner != nullptr;
+  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
+    if (!other.learner) continue;
+    const range::FollowerView* const follower = view.Follower(other.id);
+    if (follower == nullptr) return {};
+    const auto peer = cluster.peers.find(other.node);
+    if (peer == cluster.peers.end() || !peer->second.CanTakeWrites() ||
+        !follower->IsLive(cluster.now_ns)) {
+      const int64_t since_ns = stuck_learners->try_emplace(other.id, cluster.now_ns).first->second;
+      if (cluster.now_ns - since_ns < kEmptiesStoreNs) return {};
+      return {.change = cluster::WithoutReplica(*view.descriptor, other.id)};
+    }
+    // A voter that has yet to catch up would make every write wait for it.
+    if (follower->match == 0 || follower->match + kPromoteLagMax < recent_commit)
+      may_promote = false;
   }
   stuck_learners->clear();
-  // A voter that has yet to catch up would make every write wait for it.
-  if (follower->match == 0 || follower->match + kPromoteLagMax < recent_commit) return {};
+  if (!may_promote) return {};
   const auto could_lead = [&](const range::ReplicaDescriptor& other) {
     const auto status = cluster.peers.find(other.node);
     return other.is_voter() && HasLiveFollowerOn(view, other.node, cluster.now_ns) &&
@@ -110,7 +117,7 @@ MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
   if (learner->replaces == view.id && std::ranges::any_of(view.descriptor->replicas, could_lead)) {
     return {.transfers_lease = true};
   }
-  return {.change = cluster::WithLearnerPromoted(*view.descriptor, *learner)};
+  return {.change = cluster::WithLearnersPromoted(*view.descriptor)};
 }
 
 std::optional<cluster::ReplicaChange> PlanReplicaChange(

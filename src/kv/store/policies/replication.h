@@ -25,8 +25,10 @@ struct ClusterView {
 // Whether the range's replica on `node` has answered its leader lately.
 bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t now_ns);
 // Whether a majority of the voters other than `removed` has answered a message that was sent at
-// `since_ns` or later. True if `removed` is a learner. REQUIRES: the view is a leader's.
-bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns);
+// `since_ns` or later. True if `removed` is a learner. The voter on `partner` leaves too.
+// REQUIRES: the view is a leader's.
+bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns,
+                      kv::NodeId partner = {});
 
 // The nodes of the replicas that do not answer the leader, or are far behind it.
 std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns);
@@ -45,7 +47,7 @@ class RecentCommit {
 
 // How a leader goes on with a learner that the planner has added: it promotes the learner once that
 // has caught up, and drops it if its node cannot take it for some time. `stuck_learners` keeps,
-// between calls, since when that is so.
+// between calls, since when that is so. Two learners are promoted together.
 struct MoveStep {
   std::optional<cluster::ReplicaChange> change = std::nullopt;
   // The leader is the replica that leaves, so another voter should finish the move.

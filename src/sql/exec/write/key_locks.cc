@@ -1,6 +1,7 @@
 #include "sql/exec/write/key_locks.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -36,6 +37,19 @@ std::vector<int> UniqueKeyOrdinals(const TableDescriptor& table) {
   return ordinals;
 }
 
+// Computes UniqueKeyOrdinals once for each table or partition that a batch of rows is in.
+class UniqueKeyColumns {
+ public:
+  const std::vector<int>& Of(const TableDescriptor& table) {
+    const auto [entry, is_new] = by_table_.try_emplace(table.id);
+    if (is_new) entry->second = UniqueKeyOrdinals(table);
+    return entry->second;
+  }
+
+ private:
+  std::map<DescriptorId, std::vector<int>> by_table_;
+};
+
 // Returns `table`, or the partition of it that has the key.
 const TableDescriptor& TableStoring(const TableDescriptor* table, kv::KeyView key) {
   if (table->tree == nullptr) return *table;
@@ -44,24 +58,24 @@ const TableDescriptor& TableStoring(const TableDescriptor* table, kv::KeyView ke
   return leaf == nullptr ? *table : *leaf->table;
 }
 
-bool LosesKey(const TableDescriptor& table, const Row& before, const Row& after) {
+bool LosesKey(const TableDescriptor& table, const Row& before, const Row& after,
+              UniqueKeyColumns* columns) {
   const PartitionTree::Leaf* const leaf =
       table.tree == nullptr ? nullptr : table.tree->LeafNamedBy(before);
   if (leaf != nullptr && table.tree->LeafNamedBy(after) != leaf) return true;
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (before[i].is_null() || !after[i].is_null()) continue;
     const auto ordinal = static_cast<int>(i);
-    const std::vector<int> unique = UniqueKeyOrdinals(leaf == nullptr ? table : *leaf->table);
+    const std::vector<int>& unique = columns->Of(leaf == nullptr ? table : *leaf->table);
     if (std::ranges::count(unique, leaf == nullptr ? ordinal : leaf->OrdinalOf(ordinal)) > 0)
       return true;
   }
   return false;
 }
 
-bool HaveSameUniqueKeys(const TableDescriptor& table, kv::KeyView key, const kv::GetResult& a,
-                        const kv::GetResult& b) {
+bool HaveSameUniqueKeys(const TableDescriptor& table, const std::vector<int>& ordinals,
+                        kv::KeyView key, const kv::GetResult& a, const kv::GetResult& b) {
   if (!a.value.has_value() || !b.value.has_value()) return a.value == b.value;
-  const std::vector<int> ordinals = UniqueKeyOrdinals(table);
   const RowReader reader(&table, &table.primary(), ordinals);
   Row first;
   Row second;
@@ -77,11 +91,11 @@ bool HaveSameUniqueKeys(const TableDescriptor& table, kv::KeyView key, const kv:
 Task<LockResults> ShareKeys(const TableDescriptor* table, std::vector<kv::Key> keys,
                             kv::GetOptions options, kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(auto locked, co_await GetPresence(txn, keys, options));
+  UniqueKeyColumns unique;
   std::vector<size_t> places;
   std::vector<kv::Key> checked;
   for (size_t i = 0; i < locked.size(); ++i) {
-    if (locked[i].version.empty() || UniqueKeyOrdinals(TableStoring(table, keys[i])).empty())
-      continue;
+    if (locked[i].version.empty() || unique.Of(TableStoring(table, keys[i])).empty()) continue;
     places.push_back(i);
     checked.push_back(keys[i]);
   }
@@ -93,7 +107,8 @@ Task<LockResults> ShareKeys(const TableDescriptor* table, std::vector<kv::Key> k
     const kv::Key& key = checked[i];
     CO_ASSIGN_OR_RETURN(const kv::GetResult seen, co_await txn->Get(key, kv::GetOptions()));
     CO_ASSIGN_OR_RETURN(const kv::GetResult now, co_await txn->Get(key, newest));
-    if (HaveSameUniqueKeys(TableStoring(table, key), key, seen, now)) continue;
+    const TableDescriptor& stored = TableStoring(table, key);
+    if (HaveSameUniqueKeys(stored, unique.Of(stored), key, seen, now)) continue;
     // This mode meets the newer version, so the row is skipped or the statement fails.
     const kv::GetOptions stronger{.lock = kv::LockStrength::kShared, .wait = options.wait};
     CO_ASSIGN_OR_RETURN(locked[places[i]], co_await txn->Get(key, stronger));
@@ -143,9 +158,10 @@ Task<LockResults> ShareRowsAndEntries(const TableDescriptor* table, std::vector<
 Task<SqlStatus> LockRowsLosingKeys(const TableDescriptor* table, std::span<const Row> old_rows,
                                    std::span<const Row> new_rows, ExecContext* context) {
   if (IsTemporary(table->id)) co_return SqlStatus();
+  UniqueKeyColumns unique;
   std::vector<kv::Key> keys;
   for (size_t i = 0; i < old_rows.size(); ++i) {
-    if (new_rows.empty() || LosesKey(*table, old_rows[i], new_rows[i])) {
+    if (new_rows.empty() || LosesKey(*table, old_rows[i], new_rows[i], &unique)) {
       keys.push_back(PrimaryKeyOf(*table, old_rows[i]));
     }
   }

@@ -228,6 +228,13 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
   std::map<size_t, Changed> staying;
   // By the leaf and the exited partitions.
   std::map<std::pair<size_t, std::vector<DescriptorId>>, Changed> leaving;
+  std::map<std::pair<size_t, size_t>, Changed*> known_moves;  // by the two leaves
+  const auto group_of_move = [&](const PartitionTree::Leaf& from,
+                                 const PartitionTree::Leaf* to) -> Changed& {
+    Changed*& group = known_moves[{from.number, to == nullptr ? SIZE_MAX : to->number}];
+    if (group == nullptr) group = &leaving[{from.number, ExitedPartitions(from, to, tree_)}];
+    return *group;
+  };
   std::vector<Row> arriving;
   for (size_t i = 0; i < old_rows.size(); ++i) {
     const PartitionTree::Leaf& leaf = *tree_.LeafNamedBy(old_rows[i]);
@@ -238,8 +245,7 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
           .WithDetail(
               "The result tuple would appear in a different partition than the original tuple.");
     }
-    Changed& changed =
-        moves ? leaving[{leaf.number, ExitedPartitions(leaf, to, tree_)}] : staying[leaf.number];
+    Changed& changed = moves ? group_of_move(leaf, to) : staying[leaf.number];
     changed.before.push_back(leaf.FromRoot(old_rows[i]));
     changed.after.push_back(leaf.FromRoot(new_rows[i]));
     if (moves) arriving.push_back(new_rows[i]);

@@ -26,11 +26,9 @@ constexpr char kRevokeDefaultPrivileges[] = R"(
      WHERE grantee <> relowner AND (c.oid IN ({0})
            OR relkind = 'S' AND c.oid IN (SELECT objid FROM pg_depend WHERE refobjid IN ({0}))))";
 
-// The constraints of a table have the same SQLSTATEs, so only the message tells.
+// The constraints of a table have the same SQLSTATEs, but name no type.
 bool ViolatesDomain(const PGresult* result) {
-  const char* const field = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-  const std::string_view message = field == nullptr ? "" : field;
-  return message.starts_with("value for domain ") || message.starts_with("domain ");
+  return PQresultErrorField(result, PG_DIAG_DATATYPE_NAME) != nullptr;
 }
 
 class TableRestorer {

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "fmt/format.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function_lists.h"
@@ -154,13 +155,15 @@ Datum NameLetter(CallFrame& f) {
 Datum DomainError(CallFrame& f) {
   const std::string domain(f.arg(0).as_string());
   const std::string check(f.arg(1).as_string());
-  if (check.empty()) {
-    return f.Fail(errors::Make(sqlstate::kNotNullViolation,
-                               "domain " + domain + " does not allow null values"));
-  }
-  SqlError error =
-      errors::Make(sqlstate::kCheckViolation,
-                   "value for domain " + domain + " violates check constraint \"" + check + "\"");
+  SqlError error = check.empty() ? errors::Make(sqlstate::kNotNullViolation,
+                                                "domain " + domain + " does not allow null values")
+                                 : errors::Make(sqlstate::kCheckViolation,
+                                                "value for domain " + domain +
+                                                    " violates check constraint \"" + check + "\"");
+  // Only the domains of information_schema print with a schema, and they need no quotes.
+  error.datatype = domain.starts_with('"')
+                       ? absl::StrReplaceAll(domain.substr(1, domain.size() - 2), {{"\"\"", "\""}})
+                       : domain.substr(domain.find('.') + 1);
   error.constraint = check;
   return f.Fail(std::move(error));
 }

@@ -53,11 +53,57 @@ ExprPtr RowOfArguments(const Expr& call) {
   return arguments;
 }
 
+bool IsCastOfRow(const Expr& e) {
+  return e.kind == ExprKind::kCast && IsComposite(e.type.id) && e.args[0]->kind == ExprKind::kRow;
+}
+
+// ROW(..)::type converts its fields when it runs. Makes the conversions that depend on the session
+// explicit: literals are read now, and IsImmutable sees the others.
+SqlResult<ExprPtr> WithFieldCasts(BindContext& context, const ExprPtr& e) {
+  if (e->args.empty()) return e;
+  auto out = std::make_shared<Expr>(*e);
+  if (IsCastOfRow(*e)) {
+    ASSIGN_OR_RETURN(const TypePtr type,
+                     context.view->FindType(static_cast<DescriptorId>(EnumOf(e->type.id))));
+    auto row = std::make_shared<Expr>(*e->args[0]);
+    // A stored row is shorter if the type has gained attributes since.
+    const size_t size = row->args.size();
+    if (type == nullptr || size > type->fields.size())
+      return errors::CannotCast(row->type, e->type).At(e->position);
+    for (size_t i = 0; i < size; ++i) {
+      ExprPtr& field = row->args[i];
+      const TypeId target = type->fields[i].type.id;
+      const std::optional<Cast> cast = FindCast(field->type.id, target);
+      if (cast.has_value() && !cast->stable) continue;
+      if (IsConstant(*field) && field->type.id == TypeId::kText)
+        field = MakeConstant(Type{TypeId::kUnknown}, field->value);
+      ASSIGN_OR_RETURN(field, ExplicitCast(context, field, Type{target}, e->position));
+    }
+    out->args[0] = std::move(row);
+  }
+  for (ExprPtr& arg : out->args) {
+    ASSIGN_OR_RETURN(arg, WithFieldCasts(context, arg));
+  }
+  return ExprPtr(std::move(out));
+}
+
+// Casts of rows count as stable only because the planner may not know the type's fields.
+ExprPtr AsImmutableRowCast(const ExprPtr& e) {
+  const bool to_record = e->kind == ExprKind::kCast && e->type.id == TypeId::kRecord &&
+                         IsComposite(e->args[0]->type.id);
+  if (!to_record && !IsCastOfRow(*e)) return nullptr;
+  auto cast = std::make_shared<Expr>(*e);
+  cast->cast.stable = false;
+  return cast;
+}
+
 // Whether it gives the same for the same row. Functions that users made say so themselves.
+// REQUIRES: `value` comes from WithFieldCasts.
 SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
   SqlStatus known;
   bool immutable = true;
-  const ExprPtr rest = Rewrite(value, [&](const ExprPtr& node) -> ExprPtr {
+  const ExprPtr with_casts = Rewrite(value, AsImmutableRowCast);
+  const ExprPtr rest = Rewrite(with_casts, [&](const ExprPtr& node) -> ExprPtr {
     if (node->function != nullptr && node->function->reads_settings) return RowOfArguments(*node);
     if (!IsRoutineCall(*node)) return nullptr;
     const SqlResult<RoutinePtr> all = view->FindRoutines(node->routine.descriptor);
@@ -138,12 +184,14 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
   if (column->type.id == TypeId::kInvalid) column->type = value->type;
   ASSIGN_OR_RETURN(value, CastTo(context, std::move(value), *column));
   if (what == Computation::kColumn) RETURN_IF_ERROR(CheckSources(*value, table));
+  ASSIGN_OR_RETURN(value, WithFieldCasts(context, value));
   ASSIGN_OR_RETURN(bool immutable, IsImmutable(value, view));
   if (!immutable) {
     // A function in SQL may do less than it says: what it is replaced by counts.
     BindContext inlined(view);
     inlined.settings = &settings;
-    ASSIGN_OR_RETURN(const ExprPtr replaced, BindOn(&inlined, expr, words.construct, table));
+    ASSIGN_OR_RETURN(ExprPtr replaced, BindOn(&inlined, expr, words.construct, table));
+    ASSIGN_OR_RETURN(replaced, WithFieldCasts(inlined, replaced));
     ASSIGN_OR_RETURN(immutable, IsImmutable(replaced, view));
   }
   if (!immutable) {

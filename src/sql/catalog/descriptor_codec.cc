@@ -331,6 +331,8 @@ class Reader : public RecordReader {
     return static_cast<ElementState>(ok() ? v : 0);
   }
 
+  StoredSql Expression() { return StoredSql::Expression(String()).WithBpcharCasts(); }
+
   ColumnDescriptor Column() {
     ColumnDescriptor c;
     c.id = Id();
@@ -338,13 +340,16 @@ class Reader : public RecordReader {
     c.type = ReadType();
     c.not_null = Bool();
     c.hidden = Bool();
-    c.default_expr = StoredSql::Expression(String());
+    const StoredSql written = StoredSql::Expression(String());
+    c.default_expr = written.WithBpcharCasts();
     c.state = State();
     if (version_ < 2) return c;
     c.identity = static_cast<char>(U8());
     c.identity_sequence = Id();
     const uint8_t generated = version_ >= 3 ? U8() : 0;
     c.computed = generated != 0;
+    // Stored rows and keys were computed by the text as it is. CHECK reports the difference.
+    if (c.computed) c.default_expr = written;
     c.is_virtual = generated == kVirtualColumn;
     if (version_ >= 4) c.domain = Id();
     if (version_ < 6) return c;
@@ -392,7 +397,7 @@ class Reader : public RecordReader {
     c.name = String();
     c.column_ids = Ids();
     c.index_id = Id();
-    c.check_expr = StoredSql::Expression(String());
+    c.check_expr = Expression();
     c.referenced_table = Id();
     c.referenced_column_ids = Ids();
     c.on_delete = static_cast<char>(U8());
@@ -442,7 +447,7 @@ class Reader : public RecordReader {
     v.columns = List([&] {
       std::string name = String();
       return ViewDescriptor::Column{std::move(name), ReadType(),
-                                    StoredSql::Expression(version_ >= 7 ? String() : "")};
+                                    version_ >= 7 ? Expression() : StoredSql()};
     });
     v.query = Query();
     const uint8_t check = U8();
@@ -466,7 +471,7 @@ class Reader : public RecordReader {
         *v = Bool();
       }
       t.columns = Ids();
-      t.condition = StoredSql::Expression(String());
+      t.condition = Expression();
       t.arguments = List([&] { return String(); });
       t.old_table = String();
       t.new_table = String();
@@ -499,7 +504,7 @@ class Reader : public RecordReader {
       p.type = ReadType();
       p.row_of = Id();
       p.mode = static_cast<char>(U8());
-      p.default_expr = StoredSql::Expression(String());
+      p.default_expr = Expression();
       return p;
     });
     r.result = ReadType();
@@ -529,12 +534,12 @@ class Reader : public RecordReader {
     });
     t.base = ReadType();
     t.not_null = Bool();
-    t.default_expr = StoredSql::Expression(String());
+    t.default_expr = Expression();
     t.checks = List([&] {
       TypeDescriptor::Check check;
       check.oid = Id();
       check.name = String();
-      check.expr = StoredSql::Expression(String());
+      check.expr = Expression();
       check.validated = Bool();
       return check;
     });

@@ -197,6 +197,16 @@ std::string PrintOccurrences(
   return out.append(text.substr(copied));
 }
 
+std::vector<size_t> FindCastTypes(std::string_view text) {
+  std::vector<size_t> all;
+  for (size_t at = 0; at < text.size();) {
+    if (text.substr(at).starts_with("::")) all.push_back(at + 2);
+    const std::optional<Occurrence> marker = text[at] == kBegin ? MarkerAt(text, at) : std::nullopt;
+    at = marker.has_value() ? marker->end : std::max(at + 1, EndOfQuoted(text, at));
+  }
+  return all;
+}
+
 std::string PrintReferences(std::string_view text, const ReferencePrinter& print) {
   return PrintOccurrences(text, [&](const Occurrence& found) { return print(found.reference); });
 }

@@ -69,6 +69,9 @@ std::string PrintOccurrences(
     std::string_view text,
     const std::function<std::optional<std::string>(const Occurrence&)>& print);
 
+// Returns the offsets just behind each `::` that is outside of quotes and markers.
+std::vector<size_t> FindCastTypes(std::string_view text);
+
 // Removes the double quotes around markers, which a printer of identifiers has added.
 std::string WithoutMarkerQuotes(std::string_view text);
 // Whether a user's text would be taken for a marker once it is stored. Labels do not count: they

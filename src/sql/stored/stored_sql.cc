@@ -39,4 +39,19 @@ std::string StoredSql::Printed(const ReferencePrinter& print) const {
   return PrintReferences(bytes_, print);
 }
 
+StoredSql StoredSql::WithBpcharCasts() const {
+  constexpr std::string_view kName = "character";
+  StoredSql out = *this;
+  if (form_ != Form::kExpression || bytes_.find(kName) == std::string::npos) return out;
+  const std::vector<size_t> types = FindCastTypes(bytes_);
+  for (auto at = types.rbegin(); at != types.rend(); ++at) {
+    std::string_view rest = std::string_view(bytes_).substr(*at);
+    if (!rest.starts_with(kName)) continue;
+    rest.remove_prefix(kName.size());
+    const bool ends = rest.empty() || rest.find_first_of(" ,:)[]\n") == 0;
+    if (ends && !rest.starts_with(" varying")) out.bytes_.replace(*at, kName.size(), "bpchar");
+  }
+  return out;
+}
+
 }  // namespace steno::sql

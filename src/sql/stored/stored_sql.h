@@ -50,6 +50,9 @@ class StoredSql {
   // The references that `change` leaves alone keep their bytes.
   StoredSql Mapped(const std::function<void(Reference*)>& change) const;
   std::string Printed(const ReferencePrinter& print) const;
+  // Before release 0.5, expressions were stored with "::character" for a cast to bpchar, which a
+  // parser reads as character(1). That type was always stored with its length.
+  StoredSql WithBpcharCasts() const;
 
   friend bool operator==(const StoredSql& a, const StoredSql& b) { return a.bytes_ == b.bytes_; }
 

@@ -65,5 +65,20 @@ TEST(StoredSql, MappingKeepsAllElse) {
   EXPECT_TRUE(mapped.is_query());
 }
 
+TEST(StoredSql, OnlyCastsToCharacterWithoutLengthBecomeBpchar) {
+  const std::string call = ToMarker({RefKind::kRoutine, 7, 8, "\"it's\""});
+  EXPECT_EQ(StoredSql::Expression(call + "((a)::character, '{b}'::character[]) = (c)::character")
+                .WithBpcharCasts()
+                .bytes(),
+            call + "((a)::bpchar, '{b}'::bpchar[]) = (c)::bpchar");
+  for (const char* text : {"(a)::character(1)", "(a)::character varying", "(a)::character_data",
+                           "'a::character '", "\"a::character \""}) {
+    EXPECT_EQ(StoredSql::Expression(text).WithBpcharCasts().bytes(), text);
+  }
+  // A body may be stored as its author wrote it.
+  const StoredSql body = StoredSql::Body("RETURN a::character");
+  EXPECT_EQ(body.WithBpcharCasts(), body);
+}
+
 }  // namespace
 }  // namespace steno::sql

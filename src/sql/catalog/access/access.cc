@@ -309,8 +309,8 @@ std::optional<RelationAccess> DecodeRelationAccess(std::string_view bytes) {
     policy.command = static_cast<char>(r.U8());
     policy.permissive = r.Bool();
     policy.roles = r.Ids();
-    policy.visible = StoredSql::Condition(r.String());
-    policy.allowed = StoredSql::Condition(r.String());
+    policy.visible = StoredSql::Condition(r.String()).WithBpcharCasts();
+    policy.allowed = StoredSql::Condition(r.String()).WithBpcharCasts();
     return policy;
   });
   return Whole(r, std::move(access));

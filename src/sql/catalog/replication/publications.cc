@@ -23,7 +23,8 @@ Publication ReadPublication(RecordReader& r) {
   publication.via_root = r.Bool();
   publication.actions = r.U8();
   publication.tables = r.List([&] {
-    return Publication::Table{r.Id(), r.Id(), r.Ids(), StoredSql::Expression(r.String()), r.Ids()};
+    return Publication::Table{r.Id(), r.Id(), r.Ids(),
+                              StoredSql::Expression(r.String()).WithBpcharCasts(), r.Ids()};
   });
   publication.schemas = r.List([&] { return Publication::Schema{r.Id(), r.Id()}; });
   return publication;

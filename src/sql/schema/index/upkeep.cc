@@ -194,6 +194,30 @@ std::pair<std::string, std::string> ExplainDamage(const UpkeepTarget& target,
   return {"unreadable row", "restore the table from a backup"};
 }
 
+// Reports the expressions that StoredSql::WithBpcharCasts cannot correct, because their values are
+// stored.
+void ReportCutValues(const UpkeepTarget& target, SchemaHost* host) {
+  const TableDescriptor& table = *target.table;
+  const auto report = [&](const std::string& object, const std::string& repair) {
+    host->AddResultRow({target.Name(table.name), object, "cast that cuts values to one character",
+                        "1", "::character", repair + ", with bpchar in place of character"});
+  };
+  for (const ColumnDescriptor& column : table.columns) {
+    if (column.default_expr == column.default_expr.WithBpcharCasts()) continue;
+    if (!column.hidden) {
+      report(column.name, "define the column again by ALTER COLUMN .. SET EXPRESSION");
+      continue;
+    }
+    for (const IndexDescriptor& index : table.indexes) {
+      if (index.predicate_column == column.id ||
+          std::ranges::count(index.columns, column.id, &IndexColumn::column_id) > 0)
+        report(index.name, "drop the index and create it again");
+    }
+    if (std::ranges::count(table.partitioning.column_ids, column.id) > 0)
+      report("partition key", "copy the rows into a new table");
+  }
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* check, SchemaContext* context) {
@@ -213,6 +237,7 @@ Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* check, Schem
     CO_ASSIGN_OR_RETURN(
         const TableCheck::Findings findings,
         co_await RunOnTable(&targets, i, /*repairs=*/false, check->verbose, context));
+    ReportCutValues(target, context->host);
     for (const auto& [about, finding] : findings) {
       const auto [problem, repair] = ExplainDamage(target, about.first, about.second);
       context->host->AddResultRow({target.Name(target.table->name), about.first, problem,

@@ -217,7 +217,8 @@ class TypeChange {
       if (std::ranges::none_of(sources, [&](uint32_t id) { return Changes(id); })) continue;
       const bool predicate = std::ranges::any_of(
           table_.indexes, [&](const auto& index) { return index.predicate_column == column.id; });
-      ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column.default_expr));
+      ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
+                       ParseStoredExpression(column.default_expr.WithBpcharCasts()));
       if (!predicate) column.type = Type();
       SqlResult<ExprPtr> bound = BindComputation(
           *parsed, predicate ? Computation::kIndexPredicate : Computation::kIndexExpression, table_,

@@ -515,8 +515,7 @@ class Reader : public RecordReader {
     r.rows = String();
     r.settings = List([&] {
       std::string name = String();
-      std::string value = String();
-      return std::pair(std::move(name), std::move(value));
+      return UnpackRoutineSetting(std::move(name), String());
     });
     r.source = String();
     if (is_standard) r.body = StoredSql::Body(std::exchange(r.source, {}));

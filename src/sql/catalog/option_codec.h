@@ -1,5 +1,5 @@
-// Fields of tables and indexes that are stored inside older ones, where every release reads and
-// keeps them. Internal to descriptor_codec.cc.
+// Fields that are stored inside older ones, where every release reads and keeps them, or in an
+// older spelling. Internal to descriptor_codec.cc.
 #pragma once
 
 #include <string>
@@ -16,5 +16,8 @@ void UnpackTableOptions(NamedValues stored, TableDescriptor* table);
 std::string PackOperatorClass(const IndexDescriptor& index, const IndexColumn& column);
 // Sets *method if `stored` has one, and returns the class.
 std::string UnpackOperatorClass(const std::string& stored, IndexMethodId* method);
+
+// Before release 0.5, SET "Search_Path" was stored in that case, and its schemas without quotes.
+NamedValues::value_type UnpackRoutineSetting(std::string name, std::string value);
 
 }  // namespace steno::sql

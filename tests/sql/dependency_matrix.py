@@ -22,7 +22,6 @@ import wire  # noqa: E402
 
 OK = "ok"
 REFUSED = "0A000"
-NOT_IMMUTABLE = "42P17"  # Steno cannot index a cast of ROW(..)
 Answer = tuple[str, list[list[str]]]  # a status and rows
 
 
@@ -34,12 +33,13 @@ class Kind:
     changes: tuple[str, ...] = ()  # beside DROP, RENAME and SET SCHEMA
 
     def all_changes(self) -> list[str]:
-        stays = self.target.startswith(("SCHEMA", "INDEX"))
+        stays = self.target.startswith(("SCHEMA", "INDEX", "CAST"))
         moves = [] if stays else [f"ALTER {self.target} SET SCHEMA other"]
         return [f"DROP {self.target}", f"DROP {self.target} CASCADE", *self.renames(), *moves, *self.changes]
 
     def renames(self) -> list[str]:
-        return [] if self.target.startswith("OPERATOR") else [f"ALTER {self.target} RENAME TO renamed"]
+        has_no_name = self.target.startswith(("OPERATOR", "CAST"))
+        return [] if has_no_name else [f"ALTER {self.target} RENAME TO renamed"]
 
 
 def _swap(alter: str) -> str:
@@ -53,11 +53,17 @@ _SWAP_FIELDS = _swap("ALTER TYPE pair RENAME ATTRIBUTE")
 _SWAP_COLUMNS = _swap("ALTER TABLE src RENAME")
 _FUNCTION = "CREATE FUNCTION g(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT ''g'''"
 _ONE_TWO = "IMMUTABLE LANGUAGE sql AS 'SELECT 1, 2'"
+_CAST = (f"{_MOOD}; CREATE FUNCTION g(mood) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 7'; "
+         "CREATE CAST (mood AS int) WITH FUNCTION g(mood)")
+_DICTIONARY = "CREATE TEXT SEARCH DICTIONARY dict (template = simple)"
 KINDS = {
     "enum": Kind(_MOOD, "('a'::mood < 'b')::text", "TYPE mood", ("ALTER TYPE mood RENAME VALUE 'a' TO 'z'",)),
     "enum_text": Kind(_MOOD, "'a'::mood::text", "TYPE mood", ("ALTER TYPE mood RENAME VALUE 'a' TO 'z'",)),
     "enum_array": Kind(_MOOD, "cardinality('{a,b}'::mood[])::text", "TYPE mood"),
     "composite": Kind(_PAIR, "(ROW(1, 2)::pair).x::text", "TYPE pair", (_SWAP_FIELDS,)),
+    "composite_literal": Kind(_PAIR, "('(1,2)'::pair < ROW(1, 3)::pair)::text", "TYPE pair", (_SWAP_FIELDS,)),
+    "field_label": Kind(f"{_MOOD}; CREATE TYPE felt AS (m mood)", "((ROW('a')::felt).m < 'b')::text",
+                        "TYPE felt", ("ALTER TYPE mood RENAME VALUE 'a' TO 'z'",)),
     "result_field": Kind(f"{_PAIR}; CREATE FUNCTION g() RETURNS pair {_ONE_TWO}",
                          "(g()).x::text", "FUNCTION g()", (_SWAP_FIELDS,)),
     "row_type": Kind(_TABLE, "(ROW(1, 2)::src).x::text", "TABLE src", (_SWAP_COLUMNS,)),
@@ -69,6 +75,15 @@ KINDS = {
     "function": Kind(_FUNCTION, "g(1)", "FUNCTION g(int)"),
     "operator": Kind(f"{_FUNCTION}; CREATE OPERATOR ### (function = g, rightarg = int)", "(### 1)",
                      "OPERATOR ### (NONE, int)"),
+    "cast": Kind(_CAST, "'a'::mood::int::text", "CAST (mood AS int)"),
+    "cast_function": Kind(_CAST, "'a'::mood::int::text", "FUNCTION g(mood)"),
+    "cast_inout": Kind("CREATE CAST (int AS jsonb) WITH INOUT", "1::jsonb::text", "CAST (int AS jsonb)"),
+    "configuration": Kind("CREATE TEXT SEARCH CONFIGURATION conf (copy = english)",
+                          "to_tsvector('conf', 'cats')::text", "TEXT SEARCH CONFIGURATION conf"),
+    "dictionary": Kind(_DICTIONARY, "(ts_lexize('dict', 'Cats'))[1]", "TEXT SEARCH DICTIONARY dict"),
+    "mapped_dictionary": Kind(f"{_DICTIONARY}; CREATE TEXT SEARCH CONFIGURATION conf (copy = english); "
+                              "ALTER TEXT SEARCH CONFIGURATION conf ALTER MAPPING FOR asciiword WITH dict",
+                              "to_tsvector('conf', 'cats')::text", "TEXT SEARCH DICTIONARY dict"),
     "collation": Kind("CREATE COLLATION coll (locale = 'C')", "('a' < 'b' COLLATE coll)::text",
                       "COLLATION coll"),
     "regclass": Kind(_TABLE, "'src'::regclass::text", "TABLE src"),
@@ -168,7 +183,7 @@ class Matrix:
         for place in places:
             definition, use = statements_of(kind, place)
             got, wanted = (database.run(definition)[0] for database in self.both)
-            if wanted == OK and got not in (OK, REFUSED, NOT_IMMUTABLE):
+            if wanted == OK and got not in (OK, REFUSED):
                 yield f"{name} {place}: {definition}: {got}"
             uses = [use] if got == OK and self.steno.attempt(use)[0][0] != REFUSED else []
             for change in kind.all_changes() if got == wanted == OK else ():
@@ -225,7 +240,7 @@ class Matrix:
     @staticmethod
     def _answers(database: Database, uses: list[str], kind: Kind) -> dict[str, list[Answer]]:
         """Closes the connection."""
-        words = kind.target.split(" ", 1)
+        words = kind.target.rsplit(" ", 1)
         renamed = f"{words[0]} renamed" if kind.renames() else kind.target
         database.require("BEGIN")
         answers = {sql: database.attempt(sql) for sql in (*uses, f"DROP {renamed}")}

@@ -37,6 +37,26 @@ class SchemaChangesTest(unittest.TestCase):
             self.run_in(self.b, f"DROP TABLE IF EXISTS {table}")
             self.addCleanup(lambda t=table: self.connect().simple(f"DROP TABLE IF EXISTS {t}"))
 
+    @steno_only
+    def test_read_only_transactions_keep_their_definitions_but_no_privileges(self):
+        self.run_in(self.b, "CREATE ROLE dumper")
+        self.addCleanup(self.run_in, self.b, "DROP ROLE dumper")
+        self.drop("dumped", "moving")
+        self.addCleanup(self.a.simple, "ROLLBACK; RESET ROLE")
+        self.run_in(self.b, "CREATE TABLE dumped AS SELECT 1 AS a", "CREATE TABLE moving (n INT)",
+                    "GRANT SELECT ON dumped, moving TO dumper")
+        for role in ("NONE", "dumper"):
+            for change in ("CREATE INDEX ON dumped (a)", f"ALTER TABLE dumped ADD for_{role} SERIAL"):
+                expected = self.rows("TABLE dumped")
+                self.run_in(self.a, "COMMIT", f"SET ROLE {role}", "BEGIN READ ONLY", "TABLE moving")
+                self.run_in(self.b, "INSERT INTO moving VALUES (1)", change, "UPDATE dumped SET a = a + 1")
+                for read in ("TABLE dumped", "DECLARE c CURSOR FOR TABLE dumped; FETCH c"):
+                    self.rows("TABLE dumped")  # caches the new definition
+                    self.assertEqual(expected, self.run_in(self.a, read).rows)
+                self.run_in(self.a, "COPY dumped TO STDOUT")
+        self.run_in(self.b, "REVOKE SELECT ON dumped FROM dumper")
+        self.assertIn(self.state(self.a.simple("TABLE dumped")), ("40001", "42501"))
+
     def test_a_change_waits_for_a_writer_that_has_read_nothing(self):
         self.drop("h")
         self.run_in(self.b, "CREATE TABLE h (a INT)", "SET lock_timeout = '200ms'")

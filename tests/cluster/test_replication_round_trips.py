@@ -77,14 +77,11 @@ class RoundTrip(contextlib.ExitStack):
         self.superuser = (seed + seed // 8) % 2 == 1
         self.followed = False
 
-    def client(self, program: str, *arguments: str, text: str = "", retries: int = 5) -> str:
+    def client(self, program: str, *arguments: str, text: str = "") -> str:
         """Steno reports the version of the program to it."""
         run = subprocess.run([self.postgres.programs / program, *arguments], input=text, capture_output=True,
                              text=True, timeout=r.WAIT_S,
                              env={**os.environ, "PGOPTIONS": f"-c steno.postgres_version={self.version}"})
-        # A known issue: the tables' definitions change some seconds after the last slot is dropped.
-        if program == "pg_dump" and retries and "another transaction changed the definition" in run.stderr:
-            return self.client(program, *arguments, retries=retries - 1)
         assert run.returncode == 0, f"{program}: {run.stderr}"
         return run.stdout
 

@@ -39,10 +39,19 @@ enum class WaitPolicy : uint8_t { kBlock, kError, kSkip };
 // key does not exist). A schema that was cached is proven current this way, in the same round as
 // the read that relies on it.
 struct Guard {
+  // What a read does if the key has changed since the transaction's snapshot. A commit with writes
+  // fails in any case.
+  enum class IfChanged : uint8_t {
+    kFail,
+    kAsk,   // TxnOptions::may_keep_version decides
+    kKeep,  // it goes on with the snapshot's version
+  };
+
   Key key;
   Timestamp version;
   // Under READ COMMITTED it has to hold for the statement only, not until the commit. Not sent.
   bool for_statement = false;
+  IfChanged if_changed = IfChanged::kFail;  // not sent
 };
 
 // Guard::version of a key that the transaction inserts without having read or locked it. The key

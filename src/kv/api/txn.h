@@ -131,6 +131,8 @@ struct UsedPart {
   std::vector<Key> unused;
 };
 
+class Db;
+
 struct TxnOptions {
   // Names the transaction to people: application name and session. Seen in other sessions' errors.
   std::string label;
@@ -141,6 +143,8 @@ struct TxnOptions {
   Timestamp as_of = {};
   // A step of a long job, which yields to other transactions.
   bool background = false;
+  // See Guard::IfChanged. Returns whether reads may go on with the version of `key` at `snapshot`.
+  Task<bool> (*may_keep_version)(Db* db, Key key, Timestamp snapshot) = nullptr;
 };
 
 // One state of the map that a transaction reads.

@@ -249,6 +249,17 @@ Task<SqlStatus> Catalog::LoadPast(kv::Db* db, CatalogView* view) {
   co_return SqlStatus();
 }
 
+Task<bool> Catalog::KeepsAccess(kv::Db* db, kv::Key key, kv::Timestamp snapshot) {
+  const std::optional<DescriptorId> id = ObjectOfCatalogKey(key);
+  if (!id.has_value()) co_return false;
+  const std::unique_ptr<kv::Txn> past = db->Begin({.label = "privileges", .as_of = snapshot});
+  const std::unique_ptr<kv::Txn> present = db->Begin({.label = "privileges", .read_only = true});
+  const SqlResult<CatalogView::Loaded> then = co_await ReadStored(past.get(), *id);
+  const SqlResult<CatalogView::Loaded> now = co_await ReadStored(present.get(), *id);
+  // If a read fails, so does the guard.
+  co_return then.has_value() && now.has_value() && GivesSameAccess(*then, *now);
+}
+
 std::unique_ptr<kv::Txn> Catalog::BeginPresent() const {
   return present_->Begin({.label = "privileges", .read_only = true});
 }

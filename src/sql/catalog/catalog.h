@@ -64,6 +64,8 @@ class Catalog {
 
   // Loads what the past views of `view` need.
   static Task<SqlStatus> LoadPast(kv::Db* db, CatalogView* view);
+  // Returns whether the changes of a guarded key since `snapshot` are known to deny no role access.
+  static Task<bool> KeepsAccess(kv::Db* db, kv::Key key, kv::Timestamp snapshot);
   // Reads what the view needs, from the cache where it may, else through `txn`.
   Task<SqlStatus> Load(kv::Txn* txn, CatalogView* view);
   // Everything, through `txn`: for statements whose plan says needs_system_catalog.

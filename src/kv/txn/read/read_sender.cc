@@ -169,6 +169,37 @@ Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::Batch
   co_return true;
 }
 
+Task<KvResult<bool>> ReadSender::ProveInView(ReadViewPtr view, kv::Refusal* refusal,
+                                             std::vector<kv::Guard>* guards) {
+  using IfChanged = kv::Guard::IfChanged;
+  const auto* const failed = std::get_if<kv::GuardFailed>(refusal);
+  const auto* const newer = std::get_if<kv::ReadUncertain>(refusal);
+  if (failed == nullptr && newer == nullptr) co_return false;
+  const auto guard =
+      std::ranges::find(*guards, failed != nullptr ? failed->key : newer->key, &kv::Guard::key);
+  if (guard == guards->end() || guard->if_changed == IfChanged::kFail) co_return false;
+  if (newer != nullptr) {
+    if (view != views_.current() || newer->version <= view->time.read_ts()) co_return false;
+    if (co_await TryMove(newer->version)) co_return true;
+    *refusal = kv::GuardFailed{guard->key};
+    co_return false;
+  }
+  std::vector<kv::Request> requests;
+  requests.emplace_back(kv::GetRequest{.key = guard->key});
+  CO_ASSIGN_OR_RETURN(const auto replies, co_await SendReads(view, std::move(requests)));
+  const auto* const read = std::get_if<kv::GetReply>(replies.data());
+  if (read == nullptr) co_return txn_.Fail(ReplyOfWrongKind());
+  if ((read->value.has_value() ? read->version : Timestamp()) != guard->version) co_return false;
+  if (guard->if_changed == IfChanged::kAsk) {
+    const auto may_keep = txn_.options().may_keep_version;
+    if (may_keep == nullptr) co_return false;
+    if (!co_await may_keep(context_->db, guard->key, view->time.read_ts())) co_return false;
+  }
+  locks_.NoteGuard(view.get(), *guard);
+  guards->erase(guard);
+  co_return true;
+}
+
 Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied) {
   const auto* failed = std::get_if<kv::GuardFailed>(&refusal);
   if (failed == nullptr) return txn_.Fail(views_.ErrorOf(refusal));
@@ -216,14 +247,16 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   if (auto known = locks_.rows().Answer(requests, view->time.read_ts(), !txn_.is_weak())) {
     co_return *std::move(known);
   }
-  const std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
+  std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
   // What was not proven is still to be proven, where the transaction goes on.
   const auto keep = [&] { std::tie(guards_, relied_) = std::tie(fresh, relied); };
+  const auto keep_and_fail = [&](const Error& error) { return keep(), error; };
   const std::vector<Key> locks = LockedKeys(requests);
   SkippedGets skipped;
-  for (int moves = 0; moves <= kMovesMax; ++moves) {
+  const int64_t attempts_max = kMovesMax + std::ssize(guards);
+  for (int moves = 0; moves <= attempts_max; ++moves) {
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
     kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests};
     AddExtras(extras, !locks.empty(), *context_->features, &batch);
@@ -239,10 +272,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
       const auto accepted =
           co_await AcceptReplies(view, batch, &response, extras.locks_only_absence);
-      if (!accepted.has_value()) {
-        keep();
-        co_return accepted.error();
-      }
+      if (!accepted.has_value()) co_return keep_and_fail(accepted.error());
       if (known_guards_.until() < view->time.read_ts())
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
       co_return skipped.PutBack(std::move(replies));
@@ -256,22 +286,23 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       co_return skipped.PutBack({});
     }
     if (moves == 0 && views_.RestartTime(view.get(), response.refusal())) continue;
-    const std::optional<Timestamp> later = TimeToMoveTo(response.refusal());
-    if (!later.has_value()) {
-      keep();
-      co_return FailRead(response.refusal(), relied);
+    kv::Refusal refusal = response.refusal();
+    KvResult<bool> again = co_await ProveInView(view, &refusal, &guards);
+    if (again.has_value() && !*again) {
+      const std::optional<Timestamp> later = TimeToMoveTo(refusal);
+      if (!later.has_value()) {
+        keep();
+        co_return FailRead(refusal, relied);
+      }
+      if (batch.queueing.wants_newest) {
+        extras.queueing.wants_newest = co_await TryMove(*later) && moves < kOptionalMovesMax;
+        continue;
+      }
+      again = co_await deferred_.MoveTo(view, *later);
     }
-    if (batch.queueing.wants_newest) {
-      extras.queueing.wants_newest = co_await TryMove(*later) && moves < kOptionalMovesMax;
-      continue;
-    }
-    if (const KvResult<bool> moved = co_await deferred_.MoveTo(view, *later); !moved.has_value()) {
-      keep();
-      co_return moved.error();
-    }
+    if (!again.has_value()) co_return keep_and_fail(again.error());
   }
-  keep();
-  co_return txn_.Fail(TooManyMoves());
+  co_return keep_and_fail(txn_.Fail(TooManyMoves()));
 }
 
 Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(ReadViewPtr view,

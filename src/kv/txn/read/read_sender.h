@@ -91,6 +91,10 @@ class ReadSender {
                                          RoutedResponse* routed, bool locks_only_absence);
   void AbsorbReply(ReadView* view, const RoutedResponse& routed,
                    const std::vector<kv::Guard>& guards);
+  // Handles a refusal by one of *guards that has to hold only in the view. Returns true if the read
+  // can be sent again. A guard that is too new for the view turns *refusal into its failure.
+  Task<kv::KvResult<bool>> ProveInView(ReadViewPtr view, kv::Refusal* refusal,
+                                       std::vector<kv::Guard>* guards);
   // Returns the error of a read that was refused for good. `relied`: the guards of earlier reads.
   kv::Error FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied);
   // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and

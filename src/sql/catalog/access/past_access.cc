@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include "sql/catalog/access/access.h"
+
 namespace steno::sql {
 namespace {
 
@@ -54,6 +56,16 @@ CatalogView::Loaded WithPresentAccess(CatalogView::Loaded past, RolesPtr roles,
     past.relation = WithPresentDefiners(*routines, *AsRoutine(*last.relation), is_dropped);
   }
   return past;
+}
+
+bool GivesSameAccess(const CatalogView::Loaded& past, const CatalogView::Loaded& last) {
+  if (!past.relation.has_value() || !last.relation.has_value()) return false;
+  const Relation& then = *past.relation;
+  const Relation& now = *last.relation;
+  if (AsTable(then) == nullptr && AsType(then) == nullptr) return false;
+  if (OwnerOf(then) != OwnerOf(now) || SchemaOf(then) != SchemaOf(now)) return false;
+  if (past.access == nullptr || last.access == nullptr) return past.access == last.access;
+  return *past.access == *last.access;
 }
 
 }  // namespace steno::sql

@@ -10,4 +10,8 @@ namespace steno::sql {
 CatalogView::Loaded WithPresentAccess(CatalogView::Loaded past, RolesPtr roles,
                                       const CatalogView::Loaded& last, RolesPtr last_roles);
 
+// Returns whether two versions of a table or type let the same roles see the same rows. The body of
+// a view or function can restrict what it shows, so false for those.
+bool GivesSameAccess(const CatalogView::Loaded& past, const CatalogView::Loaded& last);
+
 }  // namespace steno::sql

@@ -18,6 +18,12 @@ namespace {
 constexpr int kLoadRoundsMax = 1000;
 constexpr int64_t kSharedCatalogMicrosMax = 500'000;
 
+// A READ ONLY transaction keeps the definitions of its snapshot, but no privilege that is revoked.
+kv::Guard::IfChanged RuleForReadOnly(const Dependency& dependency, bool is_superuser) {
+  if (dependency.kind == Dependency::Kind::kRoles) return kv::Guard::IfChanged::kFail;
+  return is_superuser ? kv::Guard::IfChanged::kKeep : kv::Guard::IfChanged::kAsk;
+}
+
 }  // namespace
 
 Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind,
@@ -82,18 +88,24 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
                                const PlannedStatement* plan) {
   // Its plans are its own, and rest on today's roles, which have no version at its time.
   if (txn_.is_historical()) return;
+  using IfChanged = kv::Guard::IfChanged;
+  const bool read_only = txn_.read_only();
   for (const Dependency& dependency : dependencies) {
     if (dependency.version.empty()) continue;
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     const bool for_statement =
         txn_.looks_again() &&
         (plan != nullptr ? !MustLast(*plan, dependency) : !dependency.constrains_rows());
-    kv->AddGuard({GuardedKey(dependency), dependency.version, for_statement});
+    const IfChanged rule = read_only
+                               ? RuleForReadOnly(dependency, state_.settings().user().superuser)
+                               : IfChanged::kFail;
+    kv->AddGuard({GuardedKey(dependency), dependency.version, for_statement, rule});
   }
   // A statement without dependencies need not reach any range.
   if (plan == nullptr || dependencies.empty()) return;
   for (const kv::Guard& name : plan->name_guards) {
-    txn_.BeginKvIfNeeded()->AddGuard({name.key, name.version, txn_.looks_again()});
+    txn_.BeginKvIfNeeded()->AddGuard({name.key, name.version, txn_.looks_again(),
+                                      read_only ? IfChanged::kKeep : IfChanged::kFail});
   }
 }
 

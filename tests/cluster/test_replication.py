@@ -185,6 +185,28 @@ class ReplicationTest(unittest.TestCase):
                                                          'publication_names', 'p', 'origin', '{origin}')""")
             self.assertEqual(expected, "".join(kind for kind, in kinds if kind != "R"))
 
+    @requires(r.POSTGRES_18, "PostgreSQL 18")
+    def test_origin_none_replicates_in_both_directions(self) -> None:
+        ends = (self.steno, self.enterContext(r.Postgres(18)).url)
+        r.rows(self.steno, f"ALTER DATABASE {self.name} SET steno.postgres_version = 18")
+        for end in ends:
+            r.rows(end, "CREATE TABLE t (id int); CREATE PUBLICATION p FOR TABLE t")
+        for end, other in (ends, ends[::-1]):
+            r.rows(end, f"CREATE SUBSCRIPTION mutual CONNECTION '{other}' PUBLICATION p "
+                        "WITH (origin = NONE, copy_data = false)")
+            self.addCleanup(r.rows, end, "DROP SUBSCRIPTION mutual")
+        # A row that came back would arrive before the next one.
+        for n in range(4):
+            r.rows(ends[n % 2], f"INSERT INTO t VALUES ({n})")
+            r.wait_until_equal(*ends, "t")
+        self.assertEqual(["(0)", "(1)", "(2)", "(3)"], r.contents(self.steno, "t"))
+        shown = "SELECT suborigin FROM pg_subscription WHERE subname = 'mutual'"
+        self.assertEqual([("none",)], r.rows(self.steno, shown))
+        with self.assertRaisesRegex(psycopg2.Error, "unrecognized origin"):
+            r.rows(self.steno, "ALTER SUBSCRIPTION mutual SET (origin = other)")
+        r.rows(self.steno, "ALTER SUBSCRIPTION mutual SET (origin = any)")
+        self.assertEqual([("any",)], r.rows(self.steno, shown))
+
     def test_schema_changes_out(self) -> None:
         r.rows(self.steno, "CREATE TABLE t (id int PRIMARY KEY, v int)")
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, v bigint, w int DEFAULT 7, x int)")

@@ -133,6 +133,26 @@ class StoresTest(unittest.TestCase):
             with self.assertRaisesRegex(c.SqlError, "other objects depend on it"):
                 node.sql("DROP FUNCTION refuse()")
 
+    def test_replication_options_wait_for_format_8(self) -> None:
+        statements = [
+            "CREATE PUBLICATION whole FOR TABLE doubled WITH (publish_generated_columns = stored)",
+            "CREATE PUBLICATION listed FOR TABLE doubled (id, twice)",
+            "CREATE SUBSCRIPTION idle CONNECTION '' PUBLICATION p WITH (connect = false, origin = none)",
+            "SELECT count(*) FROM pg_logical_slot_peek_binary_changes('gated', NULL, NULL, "
+            "'proto_version', '1', 'publication_names', 'plain', 'origin', 'none')",
+        ]
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("ALTER SYSTEM SET steno.format = 7")
+        self.node.sql("CREATE TABLE doubled (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) "
+                      "STORED); CREATE PUBLICATION plain FOR TABLE doubled")
+        self.node.sql("SELECT pg_create_logical_replication_slot('gated', 'pgoutput', failover => true)")
+        for statement in statements:
+            with self.subTest(statement), self.assertRaisesRegex(c.SqlError, "finalize|format"):
+                self.node.sql(f"SET steno.postgres_version = 18; {statement}")
+        self.node.sql("ALTER SYSTEM SET steno.format = 8")
+        for statement in statements:
+            self.node.sql(f"SET steno.postgres_version = 18; {statement}")
+
     def test_only_names_from_before_the_upgrade_hide_built_in_ones_for_other_roles(self) -> None:
         def create(function: str) -> None:
             self.node.sql(f"SET ROLE maker; CREATE OR REPLACE FUNCTION {function}(int) RETURNS text "

@@ -86,4 +86,7 @@ bool IsPlainNumber(TypeId type);
 // No value means true. 22023.
 SqlResult<bool> PluginSwitch(const std::string& name, const std::optional<std::string>& value);
 
+// Parses the option origin, in lower case. 22023.
+SqlResult<bool> IsOriginNone(const std::string& origin);
+
 }  // namespace steno::sql

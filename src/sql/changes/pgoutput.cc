@@ -32,11 +32,6 @@ SqlResult<std::vector<std::string>> ParsePublicationNames(const std::string& lis
   return errors::Make(sqlstate::kInvalidName, "invalid publication_names syntax");
 }
 
-SqlResult<bool> IsOriginNone(const std::string& origin) {
-  if (origin == "any" || origin == "none") return origin == "none";
-  return errors::InvalidParameterValue(fmt::format("unrecognized origin value: \"{}\"", origin));
-}
-
 class Pgoutput final : public OutputPlugin {
  public:
   Pgoutput(std::vector<std::string> publications, bool binary_values, bool messages,
@@ -193,6 +188,11 @@ class Pgoutput final : public OutputPlugin {
 };
 
 }  // namespace
+
+SqlResult<bool> IsOriginNone(const std::string& origin) {
+  if (origin == "any" || origin == "none") return origin == "none";
+  return errors::InvalidParameterValue(fmt::format("unrecognized origin value: \"{}\"", origin));
+}
 
 SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& options) {
   std::string version;

@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "kv/api/history_epoch.h"
+#include "sql/changes/output_plugin.h"
 #include "sql/replication/source.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
@@ -85,8 +86,7 @@ class SubscriptionChange {
 
   SqlStatus ReadOptions(std::initializer_list<std::string_view> allowed) {
     for (const ast::Option& option : statement_.options) {
-      constexpr std::string_view kMissing[] = {"origin", "failover", "run_as_owner",
-                                               "password_required"};
+      constexpr std::string_view kMissing[] = {"failover", "run_as_owner", "password_required"};
       if (std::ranges::count(kMissing, option.name) > 0) {
         return errors::FeatureNotSupported(
             fmt::format("subscription parameter \"{}\" is not supported", option.name));
@@ -98,6 +98,12 @@ class SubscriptionChange {
       const bool none = absl::AsciiStrToLower(option.text) == "none";
       if (option.name == "slot_name") {
         subscription_.slot = none ? "" : option.text;
+      } else if (option.name == "origin") {
+        ASSIGN_OR_RETURN(subscription_.skips_replicated,
+                         IsOriginNone(absl::AsciiStrToLower(option.text)));
+        if (none && context_.format < ClusterFormat::kEighth) {
+          return NeedsFinalizedCluster("origin = none");
+        }
       } else if (option.name == "lsn") {
         ASSIGN_OR_RETURN(const Datum lsn, ParseLsn(none ? "0/0" : option.text));
         subscription_.skip_lsn = ToLsn(lsn);
@@ -214,9 +220,9 @@ class SubscriptionChange {
     subscription_.connection = statement_.connection;
     subscription_.publications = statement_.publications;
     CO_RETURN_IF_ERROR(env_.sources->Validate(subscription_.connection));
-    CO_RETURN_IF_ERROR(
-        ReadOptions({"connect", "create_slot", "enabled", "slot_name", "copy_data", "binary",
-                     "streaming", "two_phase", "disable_on_error", "synchronous_commit"}));
+    CO_RETURN_IF_ERROR(ReadOptions({"connect", "create_slot", "enabled", "slot_name", "copy_data",
+                                    "binary", "streaming", "two_phase", "disable_on_error",
+                                    "origin", "synchronous_commit"}));
     const bool connects = Switch("connect", true);
     const bool creates_slot = Switch("create_slot", connects);
     subscription_.enabled = Switch("enabled", connects);
@@ -281,8 +287,8 @@ class SubscriptionChange {
         return errors::InsufficientPrivilege("the owner of a subscription must be a superuser");
       }
       default:
-        RETURN_IF_ERROR(ReadOptions(
-            {"slot_name", "binary", "streaming", "disable_on_error", "synchronous_commit"}));
+        RETURN_IF_ERROR(ReadOptions({"slot_name", "binary", "streaming", "disable_on_error",
+                                     "origin", "synchronous_commit"}));
         return CheckEnabledHasSlot();
     }
   }

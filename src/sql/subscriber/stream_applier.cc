@@ -110,8 +110,9 @@ class StreamApplier {
     std::string list;
     for (const char c : names) list.append(c == '\'' ? 2 : 1, c);
     std::string start = fmt::format(
-        "START_REPLICATION SLOT {} LOGICAL {} (proto_version '1', publication_names '{}')",
-        QuotedName(job_.subscription.slot), LsnToText(applied_), list);
+        "START_REPLICATION SLOT {} LOGICAL {} (proto_version '1', publication_names '{}'{})",
+        QuotedName(job_.subscription.slot), LsnToText(applied_), list,
+        job_.subscription.skips_replicated ? ", origin 'none'" : "");
     const auto started = co_await source_->Query(std::move(start));
     CO_RETURN_IF_ERROR(started);
     heard_us_ = job_.env.now_us();

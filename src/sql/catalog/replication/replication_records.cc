@@ -104,8 +104,8 @@ Subscription ReadSubscriptionFields(RecordReader& r, DescriptorId oid) {
   const auto table = [&] {
     return Subscription::Table{r.Id(), r.String(), r.String(), r.Bool(), ReadPosition(r)};
   };
-  return {oid,          r.Id(),   r.Id(),   r.String(),      r.String(),   r.String(),
-          r.List(text), r.Bool(), r.Bool(), ReadPosition(r), r.List(table)};
+  return {oid,          r.Id(),   r.Id(),   r.String(),      r.String(),    r.String(),
+          r.List(text), r.Bool(), r.Bool(), ReadPosition(r), r.List(table), !r.AtEnd() && r.Bool()};
 }
 
 // An entry is ignored if a node of release 0.3 has given the table another name since.
@@ -333,6 +333,7 @@ void PutSubscription(kv::Txn* txn, const Subscription& subscription) {
     w.Bool(table.copied);
     WritePositions(w, {table.copied_lsn});
   }
+  if (subscription.skips_replicated) w.Bool(true);
   txn->Put(ReplicationKey("subscription", subscription.oid), w.Take());
   RecordWriter ids = BeginReplicationRecord('i', subscription.oid);
   ids.Varint(subscription.tables.size());

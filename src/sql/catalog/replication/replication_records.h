@@ -104,6 +104,7 @@ struct Subscription {
   bool disable_on_error = false;
   uint64_t skip_lsn = 0;
   std::vector<Table> tables;
+  bool skips_replicated = false;  // origin = none; needs format 8
 };
 
 struct Origin {

@@ -180,7 +180,7 @@ void FillSubscription(const VirtualContext& context, RowMaker& row) {
         .Text("subconninfo", one.connection)
         .Text("subsynccommit", "on")
         .Bool("subpasswordrequired", true)
-        .Text("suborigin", "any")
+        .Text("suborigin", one.skips_replicated ? "none" : "any")
         .Set("subpublications", StringArray(TypeId::kText, one.publications))
         .Emit();
   }

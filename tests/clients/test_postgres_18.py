@@ -297,9 +297,12 @@ class ToolsTest(unittest.TestCase):
             psql(ours, "UPDATE t SET v = 'new'; INSERT INTO parts VALUES (2)")
             c.wait_until(lambda: psql(theirs, "TABLE t; TABLE parts") == "1|2|new\n1\n2\n", 60, "the changes")
             if version > 16:
+                failover = f"SELECT failover FROM pg_replication_slots WHERE slot_name = '{name}'"
+                self.assertEqual("t\n", psql(ours, failover))
                 psql(theirs, f"ALTER SUBSCRIPTION {name} DISABLE")
                 alter = f"ALTER SUBSCRIPTION {name} SET (failover = false)"
                 c.wait_until(lambda: not psql(theirs, alter), 60, "the slot is altered")
+                self.assertEqual("f\n", psql(ours, failover))
             self.assertNotIn("ERROR", psql(theirs, f"DROP SUBSCRIPTION {name}"))
 
     def test_restores_keep_virtual_columns(self) -> None:

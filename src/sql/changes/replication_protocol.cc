@@ -92,9 +92,11 @@ SqlError NoPhysicalReplication() {
   return errors::FeatureNotSupported("physical replication is not supported");
 }
 
-// Checks the option failover or two_phase. Every slot survives a failover.
-SqlStatus CheckSlotSwitch(const std::string& name, const std::optional<std::string>& value) {
+// Reads the option failover or two_phase.
+SqlStatus ReadSlotSwitch(const std::string& name, const std::optional<std::string>& value,
+                         ReplicationCommand* command) {
   ASSIGN_OR_RETURN(const bool wanted, PluginSwitch(name, value));
+  if (name == "failover") command->failover = wanted;
   if (name == "failover" || !wanted) return {};
   return errors::FeatureNotSupported("two-phase decoding is not supported");
 }
@@ -112,7 +114,7 @@ SqlStatus ParseCreateSlot(CommandScanner& in, ReplicationCommand* command) {
   if (in.Take("two_phase")) options.emplace_back("two_phase", std::nullopt);
   for (const auto& [name, value] : options) {
     if (name == "two_phase" || name == "failover") {
-      RETURN_IF_ERROR(CheckSlotSwitch(name, value));
+      RETURN_IF_ERROR(ReadSlotSwitch(name, value, command));
     } else if (name == "snapshot" && (value == "export" || value == "use" || value == "nothing")) {
       command->snapshot = value == "export" ? SnapshotUse::kExport
                           : value == "use"  ? SnapshotUse::kUse
@@ -134,7 +136,7 @@ SqlStatus ParseAlterSlot(CommandScanner& in, ReplicationCommand* command) {
       return errors::InvalidParameterValue("invalid ALTER_REPLICATION_SLOT option \"" + name +
                                            "\"");
     }
-    RETURN_IF_ERROR(CheckSlotSwitch(name, value));
+    RETURN_IF_ERROR(ReadSlotSwitch(name, value, command));
   }
   return {};
 }

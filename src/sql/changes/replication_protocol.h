@@ -18,6 +18,7 @@ struct ReplicationCommand {
   std::string slot;
   std::string plugin;
   bool temporary = false;
+  std::optional<bool> failover;
   Snapshot snapshot = Snapshot::kExport;
   bool wait = false;
   uint64_t start = 0;

@@ -55,6 +55,7 @@ struct ReplicationCall {
   std::string slot = {};
   std::string plugin = {};
   bool temporary = false;
+  bool failover = false;
   bool binary = false;
   uint64_t lsn = 0;                       // how far to go; 0: no limit
   int64_t changes_max = 0;                // 0: no limit

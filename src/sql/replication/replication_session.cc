@@ -104,7 +104,8 @@ SlotUser ReplicationSession::NewSlotUser() const {
 }
 
 Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::string plugin,
-                                                         bool temporary, bool may_wait) {
+                                                         bool temporary, bool failover,
+                                                         bool may_wait) {
   if (env_.settings != nullptr && !kv::HasFormat(*env_.settings, kv::ClusterFormat::kPlacement)) {
     co_return NeedsFinalizedCluster("logical replication");
   }
@@ -118,6 +119,7 @@ Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::
   if (temporary) {
     temporary_slots_[name] = use;
   } else {
+    use->SetFailover(failover);
     const SqlStatus released = co_await use->Release();
     CO_RETURN_IF_ERROR(released);
   }
@@ -207,9 +209,9 @@ Task<SqlStatus> ReplicationSession::RunCommand(std::string text, ReplicationClie
     tag = "CREATE_REPLICATION_SLOT";
     status = co_await RunCreate(command, client);
   } else if (command.kind == Kind::kAlterSlot) {
-    // No option changes how a slot behaves, but the slot has to exist and be free.
     tag = "ALTER_REPLICATION_SLOT";
     CO_ASSIGN_OR_RETURN(const SlotPtr slot, co_await Acquire(command.slot, /*wait=*/false));
+    if (command.failover.has_value()) slot->SetFailover(*command.failover);
     status = co_await Release(slot, std::move(status));
   } else if (command.kind == Kind::kDropSlot) {
     tag = "DROP_REPLICATION_SLOT";
@@ -237,8 +239,9 @@ Task<SqlStatus> ReplicationSession::RunCreate(ReplicationCommand command,
                "transaction");
   }
   const bool may_wait = !host_.in_transaction_block() || !MayHoldLocks(*host_.transaction());
-  CO_ASSIGN_OR_RETURN(const uint64_t start, co_await CreateSlot(command.slot, command.plugin,
-                                                                command.temporary, may_wait));
+  CO_ASSIGN_OR_RETURN(const uint64_t start,
+                      co_await CreateSlot(command.slot, command.plugin, command.temporary,
+                                          command.failover.value_or(false), may_wait));
 
   const std::string snapshot = FormatSnapshotId(start - 1);
   if (uses) {
@@ -301,8 +304,9 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
     status = co_await AdvanceSubscription(host_.transaction(), call);
   } else if (call.kind == CallKind::kCreateSlot) {
     const bool may_wait = !MayHoldLocks(*host_.transaction());
-    CO_ASSIGN_OR_RETURN(const uint64_t start,
-                        co_await CreateSlot(call.slot, call.plugin, call.temporary, may_wait));
+    CO_ASSIGN_OR_RETURN(
+        const uint64_t start,
+        co_await CreateSlot(call.slot, call.plugin, call.temporary, call.failover, may_wait));
     rows.emplace_back().push_back(Datum::String(call.slot));
     rows.back().push_back(FromLsn(start));
   } else if (call.kind == CallKind::kCopySlot) {

@@ -46,7 +46,7 @@ class ReplicationSession {
   // Returns the slot's first position. `may_wait`: for the writers of tables that it is the first
   // to stream, which is possible unless the session is one of them.
   Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary,
-                                       bool may_wait);
+                                       bool failover, bool may_wait);
   Task<SqlStatus> CopySlot(const ReplicationCall* call, std::vector<Row>* rows);
   Task<SqlStatus> DropSlot(std::string name, bool wait);
   Task<SqlResult<SlotPtr>> Acquire(std::string name, bool wait);

@@ -11,6 +11,7 @@
 #include "sql/changes/output_plugin.h"
 #include "sql/replication/closing.h"
 #include "sql/replication/log_maintenance.h"
+#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -102,6 +103,7 @@ Task<SqlStatus> CopySlotIn(kv::Txn* txn, const SlotCopy* copy, SlotUser user, in
   slot->name = copy->name;
   slot->temporary = copy->temporary.value_or(slot->temporary);
   slot->stream = {};
+  slot->failover = false;
   slot->lease = {user.token, user.process_id, now_us + kUseLeaseUs};
   const SlotEdit add = [&](std::optional<Slot>* stored) -> SqlStatus {
     if (SlotExists(*stored, now_us)) return errors::DuplicateObject("replication slot", slot->name);
@@ -248,6 +250,12 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Acquire(ReplicationEnv env, s
   const SqlStatus acquired = co_await EditSlot(env.db, name, std::move(edit));
   CO_RETURN_IF_ERROR(acquired);
   co_return std::make_unique<SlotUse>(env, std::move(slot));
+}
+
+void SlotUse::SetFailover(bool failover) {
+  if (!IsKnownToHaveFormat(state_->env.settings, kv::ClusterFormat::kEighth)) return;
+  const absl::MutexLock lock(&state_->mu);
+  state_->slot.failover = failover;
 }
 
 Slot SlotUse::slot() const {

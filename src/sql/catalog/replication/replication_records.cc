@@ -91,6 +91,7 @@ SqlStatus AddSlotConsumer(std::string_view bytes, Slot* slot) {
   const Slot::Consumer consumer{ReadPosition(r), ReadPosition(r), ReadPosition(r)};
   const uint64_t began = ReadPosition(r);
   const uint64_t logged_from = ReadPosition(r);
+  slot->failover = !r.AtEnd() && r.Bool();
   if (!r.AtEnd()) return errors::DataCorrupted("a replication record cannot be read");
   if (written_at != slot->confirmed) return {};
   slot->consumer = consumer;
@@ -243,6 +244,7 @@ void PutSlot(kv::Txn* txn, const Slot& slot) {
   RecordWriter consumer = BeginReplicationRecord('c', slot.database);
   WritePositions(consumer, {slot.confirmed, slot.consumer.confirmed, slot.consumer.released_change,
                             slot.consumer.released_end, slot.began, slot.logged_from});
+  if (slot.failover) consumer.Bool(true);
   txn->Put(SlotConsumerKey(slot.name), consumer.Take());
   if (slot.lost || slot.ReadsOnlyLog()) return txn->Delete(SlotProtectionKey(slot.name));
   txn->Put(SlotProtectionKey(slot.name), std::to_string(slot.confirmed - 1));

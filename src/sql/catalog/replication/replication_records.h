@@ -70,6 +70,7 @@ struct Slot {
   uint64_t began = 0;
   // From this position on, all tables that it can carry are streamed tables. 0: not yet.
   uint64_t logged_from = 0;
+  bool failover = false;  // only shown, because every slot survives one; needs format 8
 
   // Whether it reads nothing but the operation log, and so needs no old row versions.
   bool ReadsOnlyLog() const { return logged_from != 0 && confirmed >= logged_from; }

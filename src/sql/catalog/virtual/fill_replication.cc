@@ -118,7 +118,7 @@ void FillReplicationSlots(const VirtualContext& context, RowMaker& row) {
         .Text("wal_status", slot.lost ? "lost" : retained)
         .Bool("two_phase", false)
         .Bool("conflicting", false)
-        .Bool("failover", !slot.temporary)
+        .Bool("failover", slot.failover)
         .Bool("synced", false)
         .Emit();
   }

@@ -25,7 +25,7 @@ std::string StringArgument(const CallFrame& f, size_t i) {
   return std::string(f.arg(i).as_string());
 }
 
-// (slot_name, plugin, temporary, twophase, failover). Every slot survives a failover.
+// (slot_name, plugin, temporary, twophase, failover)
 std::unique_ptr<SetGenerator> CreateSlotRows(CallFrame& f) {
   if (f.size > 3 && f.arg(3).as_bool()) {
     f.Fail(errors::FeatureNotSupported("two-phase decoding is not supported"));
@@ -34,7 +34,8 @@ std::unique_ptr<SetGenerator> CreateSlotRows(CallFrame& f) {
   return AskHostForRows(f, CallOf({.kind = ReplicationKind::kCreateSlot,
                                    .slot = StringArgument(f, 0),
                                    .plugin = StringArgument(f, 1),
-                                   .temporary = f.size > 2 && f.arg(2).as_bool()}));
+                                   .temporary = f.size > 2 && f.arg(2).as_bool(),
+                                   .failover = f.size > 4 && f.arg(4).as_bool()}));
 }
 
 // (src_slot_name, dst_slot_name, temporary, plugin)

@@ -16,6 +16,7 @@
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/not_null_names.h"
+#include "sql/schema/table/row_types.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
@@ -315,7 +316,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   // Others of its foreign keys may have used an index that is gone.
   left = co_await KeepReferenceIndexes(&before, table, context);
   CO_RETURN_IF_ERROR(left);
-  table->columns.erase(table->columns.begin() + table->OrdinalOf(id));
+  CO_RETURN_IF_ERROR(co_await EraseColumn(action->name, table, context));
   DropUnusedComputed(table);
   co_return SqlStatus();
 }

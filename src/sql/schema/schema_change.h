@@ -79,7 +79,8 @@ struct SchemaContext {
   DescriptorId session_user = kNoRole;  // SESSION_USER; scope.user is CURRENT_USER
   // Whether no statement of the same transaction can come after it.
   bool last = true;
-  bool alone = true;                     // the statement is all that its transaction does
+  bool alone = true;  // the statement is all that its transaction does
+  bool in_routine = false;
   ClusterFormat format = kNewestFormat;  // of the cluster; it limits what may be stored
   int64_t postgres_version = 0;          // see RoleRules::Caller
   SubscriptionWork subscription = SubscriptionWork::kNone;

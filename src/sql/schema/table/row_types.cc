@@ -7,6 +7,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/table/stored_fields.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -77,6 +78,17 @@ Task<SqlStatus> CheckRowTypes(SchemaContext* context) {
           fmt::format("composite type {} cannot be made a member of itself", now->name));
     }
     CO_RETURN_IF_ERROR(co_await CheckUsersOf(before, now, relation, context));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> EraseColumn(std::string name, TableDescriptor* table, SchemaContext* context) {
+  TypePtr before = RowTypeOf(std::make_shared<const TableDescriptor>(*table));
+  CO_ASSIGN_OR_RETURN(const bool stored,
+                      co_await DropStoredField(std::move(before), name, context));
+  table->columns.erase(table->columns.begin() + table->OrdinalOf(std::string_view(name)));
+  if (stored) {
+    context->row_types[table->id] = RowTypeOf(std::make_shared<const TableDescriptor>(*table));
   }
   co_return SqlStatus();
 }

@@ -6,8 +6,12 @@
 namespace steno::sql {
 
 // At the end of a statement. Stored values hold their fields by position and views name them, so
-// such a relation can only get new columns at its end: 0A000. 42P16 if it now contains itself.
+// such a relation can only get new columns at its end, or lose one by EraseColumn: 0A000.
+// 42P16 if it now contains itself.
 Task<SqlStatus> CheckRowTypes(SchemaContext* context);
+
+// Removes the column from the table, and from the stored values of its row type.
+Task<SqlStatus> EraseColumn(std::string name, TableDescriptor* table, SchemaContext* context);
 
 // Whether it uses a row type or is a domain over a user-defined type, which release 0.2 lacks.
 bool UsesNewTypes(const Descriptor& descriptor);

@@ -14,6 +14,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/field_users.h"
 #include "sql/schema/table/not_null_names.h"
+#include "sql/schema/table/stored_fields.h"
 #include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
@@ -218,6 +219,13 @@ Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* contex
   co_return SqlStatus();
 }
 
+Task<SqlStatus> EraseField(std::string name, TypeDescriptor* type, SchemaContext* context) {
+  TypePtr before = std::make_shared<const TypeDescriptor>(*type);
+  CO_RETURN_IF_ERROR(co_await DropStoredField(std::move(before), name, context));
+  std::erase_if(type->fields, [&](const TypeField& field) { return field.name == name; });
+  co_return SqlStatus();
+}
+
 // 42P16 where values of `type` would have others of it inside.
 SqlStatus CheckNotInside(const TypeDescriptor& type, TypeId field, const SchemaContext& context) {
   if (!IsOwnType(field)) return {};
@@ -279,9 +287,7 @@ Task<SqlResult<std::string>> CreateComposite(const ast::CreateCompositeStatement
 }
 
 Task<SqlStatus> DropField(TypeDescriptor type, std::string name, SchemaContext* context) {
-  SqlStatus unused = co_await CheckNoColumns(&type, context);
-  CO_RETURN_IF_ERROR(unused);
-  std::erase_if(type.fields, [&](const TypeField& field) { return field.name == name; });
+  CO_RETURN_IF_ERROR(co_await EraseField(std::move(name), &type, context));
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return SqlStatus();
 }
@@ -290,16 +296,12 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
                                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockComposite(alter->name, context));
   const TypeDescriptor before = type;
-  const bool adds = std::ranges::all_of(alter->actions, [](const AlterAction& action) {
-    return action.type == AlterAction::Type::kAddColumn;
-  });
-  if (!adds) {
-    SqlStatus unused = co_await CheckNoColumns(&before, context);
-    CO_RETURN_IF_ERROR(unused);
-    for (const AlterAction& action : alter->actions) {
-      if (action.type == AlterAction::Type::kAddColumn) continue;
-      CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(&before, action.name, context));
-    }
+  for (const AlterAction& action : alter->actions) {
+    if (action.type == AlterAction::Type::kAddColumn) continue;
+    const bool drops = action.type == AlterAction::Type::kDropColumn;
+    if (!drops) CO_RETURN_IF_ERROR(co_await CheckNoColumns(&before, context));
+    CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(&before, action.name, context));
+    if (drops) CO_RETURN_IF_ERROR(co_await EraseField(action.name, &type, context));
   }
   std::function<SqlStatus()> change = [&]() -> SqlStatus {
     type = before;

@@ -45,7 +45,8 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   context->session_user = state->settings().session_user().id;
   context->postgres_version = HighestReportedVersion(state);
   context->sequences = &state->calls();
-  if (!state->routines().is_running()) context->subscription = state->options().subscription;
+  context->in_routine = state->routines().is_running();
+  if (!context->in_routine) context->subscription = state->options().subscription;
 }
 
 // Runs work that consists of transactions of its own, in a session without a client.

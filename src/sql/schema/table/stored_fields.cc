@@ -1,0 +1,155 @@
+#include "sql/schema/table/stored_fields.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "sql/catalog/dependencies.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/references.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/schema/alter_table.h"
+#include "sql/schema/table/field_users.h"
+#include "sql/types/errors.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+struct FieldHolders {
+  DescriptorId changed = 0;               // the type that loses the field
+  size_t position = 0;                    // of the field
+  std::map<DescriptorId, TypePtr> types;  // that type, and those that contain it
+  std::map<DescriptorId, Relation> relations;
+  std::optional<Relation> obstacle;
+
+  // Returns null unless the type, or its element type, is among `types`.
+  const TypeDescriptor* Find(TypeId type) const {
+    if (!IsOwnType(type)) return nullptr;
+    const auto found = types.find(static_cast<DescriptorId>(EnumOf(type)));
+    return found == types.end() ? nullptr : found->second.get();
+  }
+};
+
+Task<SqlStatus> AddFieldHolders(TypePtr type, FieldHolders* holders, SchemaContext* context) {
+  if (type == nullptr || !holders->types.emplace(type->id, type).second) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto users, co_await DependentsOf(context->txn, type->id));
+  for (const DependencyEntry& user : users) {
+    using enum DependencyKind;
+    if (user.kind == kSignature || user.kind == kTypedTable) continue;
+    CO_ASSIGN_OR_RETURN(const Relation other, co_await LockRelation(user.dependent, context));
+    if (user.kind == kView || user.kind == kPolicy) holders->obstacle = other;
+    if (!HasValuesOfType(other, user)) continue;
+    holders->relations.emplace(user.dependent, other);
+    TypePtr around = AsType(other) != nullptr ? AsType(other) : RowTypeOf(other);
+    CO_RETURN_IF_ERROR(co_await AddFieldHolders(std::move(around), holders, context));
+  }
+  co_return SqlStatus();
+}
+
+// Finds stored SQL that may construct a value with the old fields. The functions of an index count
+// too, because the rewrite would compile them for the old definition.
+struct OldFieldsFinder final : ReferenceVisitor {
+  void VisitSql(const ReferenceOwner& owner, StoredSql* sql) override {
+    const bool of_index = std::ranges::any_of(owner.parts, [](const ReferenceOwner::Part& part) {
+      return part.kind == DependencyKind::kIndex || part.kind == DependencyKind::kPartitionKey;
+    });
+    for (const Reference& used : sql->References()) {
+      found = found || (of_index && used.kind == Reference::Kind::kRoutine) ||
+              (used.kind == Reference::Kind::kType && holders->Find(TypeId{used.id}) != nullptr);
+    }
+  }
+
+  const FieldHolders* holders = nullptr;
+  bool found = false;
+};
+
+std::optional<Relation> FindUserOfOldFields(const FieldHolders& holders) {
+  OldFieldsFinder finder;
+  finder.holders = &holders;
+  for (const auto& [id, relation] : holders.relations) {
+    VisitReferences(relation, &finder);
+    if (finder.found) return relation;
+  }
+  return holders.obstacle;
+}
+
+void RemoveFieldFrom(Datum* value, TypeId type, const FieldHolders& holders) {
+  const TypeDescriptor* const composite = holders.Find(type);
+  if (composite == nullptr || value->is_null()) return;
+  if (!IsComposite(type)) {
+    ArrayValue array = value->as_array();
+    for (Datum& element : array.elements) RemoveFieldFrom(&element, ElementOf(type), holders);
+    *value = Datum::FromArray(std::move(array));
+    return;
+  }
+  // An older value lacks the fields that were added since.
+  RecordValue record{value->as_record().types, value->as_record().values};
+  for (size_t i = 0; i < std::min(record.values.size(), composite->fields.size()); ++i) {
+    RemoveFieldFrom(&record.values[i], composite->fields[i].type.id, holders);
+  }
+  if (composite->id == holders.changed && holders.position < record.values.size()) {
+    const auto position = static_cast<std::ptrdiff_t>(holders.position);
+    record.types.erase(record.types.begin() + position);
+    record.values.erase(record.values.begin() + position);
+  }
+  *value = Datum::FromRecord(std::move(record));
+}
+
+Task<SqlStatus> RewriteFieldHolder(TablePtr before, const FieldHolders* holders,
+                                   SchemaContext* context) {
+  CO_RETURN_IF_ERROR(CheckNotInUse(*before, "ALTER TABLE", *context));
+  std::function<SqlStatus(Row*)> map = [&](Row* row) -> SqlStatus {
+    for (size_t i = 0; i < before->columns.size(); ++i) {
+      RemoveFieldFrom(&(*row)[i], before->columns[i].type.id, *holders);
+    }
+    return {};
+  };
+  TableDescriptor table = *before;
+  CO_RETURN_IF_ERROR(
+      co_await RewriteTable(before.get(), &table, std::move(map), context, /*calls=*/false));
+  PutTable(std::move(table), context);
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaContext* context) {
+  const auto dropped = std::ranges::find(type->fields, field, &TypeField::name);
+  if (dropped == type->fields.end()) co_return false;
+  FieldHolders holders;
+  holders.changed = type->id;
+  holders.position = static_cast<size_t>(dropped - type->fields.begin());
+  CO_RETURN_IF_ERROR(co_await AddFieldHolders(type, &holders, context));
+  std::vector<TablePtr> tables;
+  for (const auto& [id, relation] : holders.relations) {
+    if (TablePtr table = AsTable(relation)) tables.push_back(std::move(table));
+  }
+  if (tables.empty()) co_return false;
+  const std::string refusal = fmt::format(R"(cannot drop field "{}" of "{}")", field, type->name);
+  if (const std::optional<Relation> user = FindUserOfOldFields(holders)) {
+    co_return errors::FeatureNotSupported(
+        fmt::format(R"({} because the definition of {} "{}" may rely on it)", refusal,
+                    KindOf(*user), NameOf(*user)));
+  }
+  // Its variables may hold values with the old fields.
+  if (context->in_routine) {
+    co_return errors::FeatureNotSupported(refusal + " in a function while a column uses the type");
+  }
+  CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(type.get(), field, context));
+  // Index expressions are computed from the rewritten values.
+  TypeDescriptor after = *type;
+  std::erase(after.fields, *dropped);
+  CatalogView::Loaded loaded;
+  loaded.relation = std::make_shared<const TypeDescriptor>(std::move(after));
+  context->view->Provide(type->id, std::move(loaded));
+  for (const TablePtr& table : tables) {
+    CO_RETURN_IF_ERROR(co_await RewriteFieldHolder(table, &holders, context));
+  }
+  co_return true;
+}
+
+}  // namespace steno::sql

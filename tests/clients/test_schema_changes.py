@@ -38,6 +38,26 @@ class SchemaChangesTest(unittest.TestCase):
             self.addCleanup(lambda t=table: self.connect().simple(f"DROP TABLE IF EXISTS {t}"))
 
     @steno_only
+    def test_attach_waits_only_for_writers_that_it_would_fail(self):
+        for level, bound, state in (("READ COMMITTED", "FOR VALUES IN (1)", None),
+                                    ("READ COMMITTED", "DEFAULT", "55P03"),
+                                    ("REPEATABLE READ", "FOR VALUES IN (1)", "55P03"),
+                                    ("SERIALIZABLE", "FOR VALUES IN (1)", "55P03")):
+            with self.subTest(level=level, bound=bound):
+                self.run_in(self.b, "RESET lock_timeout")
+                self.drop("days", "day2")
+                self.run_in(self.b, "CREATE TABLE days (n INT) PARTITION BY LIST (n)",
+                            f"CREATE TABLE day1 PARTITION OF days {bound}", "CREATE TABLE day2 (n INT)",
+                            f"SET lock_timeout = {200 if state else 20000}")
+                # The savepoint rules out a replay.
+                self.run_in(self.a, f"BEGIN ISOLATION LEVEL {level}", "SAVEPOINT s",
+                            "INSERT INTO days VALUES (1)")
+                attached = self.b.simple("ALTER TABLE days ATTACH PARTITION day2 FOR VALUES IN (2)")
+                self.run_in(self.a, f"INSERT INTO days VALUES ({1 if attached.error else 2})", "COMMIT")
+                self.assertEqual(state, self.state(attached))
+                self.assertEqual(2, len(self.rows("TABLE days")))
+
+    @steno_only
     def test_read_only_transactions_keep_their_definitions_but_no_privileges(self):
         self.run_in(self.b, "CREATE ROLE dumper")
         self.addCleanup(self.run_in, self.b, "DROP ROLE dumper")

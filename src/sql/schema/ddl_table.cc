@@ -320,6 +320,10 @@ DdlRow Row(const ast::AlterTableStatement& s) {
       });
   DdlRow row = Alters("ALTER " + ObjectKeywords(s.object), handler, s.name, LookupOf(s.object),
                       only_validates ? kOnline : kFirst);
+  if (s.object == ast::ObjectType::kTable && s.actions.size() == 1 &&
+      s.actions[0].type == ast::AlterTableAction::Type::kAttachPartition) {
+    row.locking = kAttach;
+  }
   if (std::ranges::any_of(s.actions, CreatesRelation)) {
     row.privileges.emplace_back(need::CreateBeside{s.name});
   }

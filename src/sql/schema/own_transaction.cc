@@ -16,8 +16,8 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   options.background = true;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;
   const std::unique_ptr<kv::Txn> txn = context->db->Begin(std::move(options));
-  const TableLocking outer_locking = std::exchange(context->table_locks.when, locking);
-  std::set<DescriptorId> outer_tables = std::exchange(context->table_locks.pending, {});
+  DdlTableLocks outer_locks =
+      std::exchange(context->table_locks, {context->table_locks.locker, locking, {}, {}});
   kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
   CatalogView view(context->scope);
   view.ReadAnew();
@@ -32,8 +32,7 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
     co_await txn->Rollback();
   }
   if (context->table_locks.locker != nullptr) context->table_locks.locker->EndStep();
-  context->table_locks.pending = std::move(outer_tables);
-  context->table_locks.when = outer_locking;
+  context->table_locks = std::move(outer_locks);
   context->txn = outer_txn;
   context->view = outer_view;
   context->relations.clear();

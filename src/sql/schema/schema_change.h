@@ -59,14 +59,16 @@ class TableLocker;  // table_locking.h
 // When a statement locks the tables that it changes.
 enum class TableLocking : uint8_t {
   kFirst,   // as it meets them: it may read their rows
+  kAttach,  // the same, but of a partitioned table only the list of its partitions
   kLast,    // when it has done its work, and only those whose descriptors it has changed
-  kOnline,  // the same, and rows that it has read may change meanwhile
+  kOnline,  // like kLast, and rows that it has read may change meanwhile
 };
 
 struct DdlTableLocks {
   TableLocker* locker = nullptr;  // null: tables are not locked
   TableLocking when = TableLocking::kFirst;
-  std::set<DescriptorId> pending;  // the tables that the statement may still have to lock
+  std::set<DescriptorId> pending;   // the tables that the statement may still have to lock
+  std::set<DescriptorId> reshaped;  // see NoteChangedTable
 };
 
 struct SchemaContext {

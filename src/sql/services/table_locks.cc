@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plan/foreign_keys.h"
@@ -92,13 +93,22 @@ bool LocksRowsOf(const PlannedStatement& plan, DescriptorId table) {
 }
 
 bool IsRelation(DescriptorId id) {
-  return id >= kFirstUserId && !IsTemporary(id);
+  return id >= kFirstUserId && !IsTemporary(id) && TableOfPartitionList(id) == 0;
 }
 
 }  // namespace
 
 kv::Key TableLockKey(DescriptorId table) {
   return kv::keys::IndexPrefix(table, 0);
+}
+
+// A row type is never locked, so its id is free.
+DescriptorId PartitionListOf(DescriptorId table) {
+  return RowTypeId(table);
+}
+
+DescriptorId TableOfPartitionList(DescriptorId list) {
+  return RelationOfRowType(list);
 }
 
 LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table) {
@@ -154,6 +164,7 @@ void TableUses::End() {
     if (txn_ == nullptr) return;
     ended = std::move(txn_);
     txn_ = nullptr;
+    set_follows_partitions(false);
     plans_.clear();
     claims = !modes_.empty();
     modes_.clear();
@@ -193,6 +204,8 @@ kv::LockSet TableUses::ModesOn(DescriptorId table) const {
   const auto known = modes_.find(table);
   kv::LockSet modes = known == modes_.end() ? kv::LockSet{0} : known->second;
   for (const PlanPtr& plan : plans_) modes |= kv::SetOf(ModeOf(*plan, table));
+  const DescriptorId partitioned = TableOfPartitionList(table);
+  if (partitioned != 0 && !follows_partitions()) modes |= ModesOn(partitioned);
   return modes & ~kv::SetOf(LockStrength::kNone);
 }
 

@@ -50,6 +50,11 @@ struct NodeClaims {
 
 // What has to be locked for a table as a whole: nobody's row.
 kv::Key TableLockKey(DescriptorId table);
+// Stands for the list of a table's partitions in claims and locks. ATTACH PARTITION locks only that
+// against writers, and all users of the table use it, except for those that follow new partitions.
+DescriptorId PartitionListOf(DescriptorId table);
+// Returns 0 for any other id.
+DescriptorId TableOfPartitionList(DescriptorId list);
 // The strongest mode in which the plan uses the table; kNone: it does not.
 kv::LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table);
 
@@ -67,6 +72,11 @@ class TableUses {
   // By LOCK TABLE, or where there is no plan.
   void Note(const std::shared_ptr<kv::Txn>& txn, DescriptorId table, kv::LockStrength mode)
       ABSL_LOCKS_EXCLUDED(mu_);
+  // Whether only a running statement of the transaction relies on a partitioned table's descriptor.
+  bool follows_partitions() const { return follows_partitions_.load(std::memory_order_relaxed); }
+  void set_follows_partitions(bool follows) {
+    follows_partitions_.store(follows, std::memory_order_relaxed);
+  }
   // The KV transaction has ended.
   void End() ABSL_LOCKS_EXCLUDED(mu_);
 
@@ -95,6 +105,7 @@ class TableUses {
 
   TableLocks& locks_;
   const int32_t process_;
+  std::atomic<bool> follows_partitions_ = false;
   mutable absl::Mutex mu_;
   std::shared_ptr<kv::Txn> txn_ ABSL_GUARDED_BY(mu_);
   std::vector<PlanPtr> plans_ ABSL_GUARDED_BY(mu_);

@@ -447,7 +447,21 @@ Task<KvResult<bool>> ReadSender::CheckPendingGuards() {
 
 // The time that was read at is later than what they are known for.
 Task<KvResult<bool>> ReadSender::CheckKnownGuards() {
-  for (kv::Guard& guard : known_guards_.TakeAll()) relied_.push_back(std::move(guard));
+  const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
+  kv::RefreshRequest of_statement;
+  for (kv::Guard& guard : known_guards_.TakeAll()) {
+    (read_committed && guard.for_statement ? of_statement.held.keys : relied_)
+        .push_back(std::move(guard));
+  }
+  // If one of these has changed, only the statement has to run again.
+  if (!of_statement.held.keys.empty()) {
+    const ReadViewPtr view = views_.current();
+    for (const kv::Guard& guard : of_statement.held.keys) locks_.NoteGuard(view.get(), guard);
+    of_statement.from = view->time.read_ts();
+    const KvResult<bool> same =
+        co_await views_.Refresh(std::move(of_statement), view->time.read_ts(), nullptr);
+    if (!same.has_value()) co_return txn_.Fail(same.error());
+  }
   co_return co_await CheckPendingGuards();
 }
 

@@ -93,9 +93,12 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
   for (const Dependency& dependency : dependencies) {
     if (dependency.version.empty()) continue;
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
+    // The partitions' own versions cover the rows that it writes (schema/table_locking.h).
+    const bool is_followed = dependency.kind == Dependency::Kind::kPartitionedTable &&
+                             state_.tables().uses()->follows_partitions();
     const bool for_statement =
-        txn_.looks_again() &&
-        (plan != nullptr ? !MustLast(*plan, dependency) : !dependency.constrains_rows());
+        txn_.looks_again() && (plan != nullptr ? is_followed || !MustLast(*plan, dependency)
+                                               : !dependency.constrains_rows());
     const IfChanged rule = read_only
                                ? RuleForReadOnly(dependency, state_.settings().user().superuser)
                                : IfChanged::kFail;

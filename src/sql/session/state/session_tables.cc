@@ -109,10 +109,15 @@ Task<SqlResult<bool>> SessionTables::UseForCopy(TablePtr table,
     if (!is_table || IsTemporary(used.id)) continue;
     const LockStrength mode = StoresRowsOf(used.id, *table) ? LockStrength::kTableRowExclusive
                                                             : LockStrength::kTableRowShare;
-    uses_->Note(txn_.BeginKvIfNeeded()->shared(), used.id, mode);
-    if (!IsClaimedAgainst(used.id, mode)) continue;
-    CO_RETURN_IF_ERROR(co_await WaitFor(used.id, mode));
-    waited = true;
+    std::vector<DescriptorId> ids = {used.id};
+    // COPY cannot run again, so it never follows new partitions.
+    if (used.kind == Kind::kPartitionedTable) ids.insert(ids.begin(), PartitionListOf(used.id));
+    for (const DescriptorId id : ids) {
+      uses_->Note(txn_.BeginKvIfNeeded()->shared(), id, mode);
+      if (!IsClaimedAgainst(id, mode)) continue;
+      CO_RETURN_IF_ERROR(co_await WaitFor(id, mode));
+      waited = true;
+    }
   }
   co_return waited;
 }
@@ -124,10 +129,12 @@ Task<SqlStatus> SessionTables::WaitForClaimed(const PlannedStatement* plan,
   // Likewise, a partitioned table comes before its partitions.
   std::vector<std::tuple<LockStrength, bool, DescriptorId>> wanted;
   for (const TableClaim& claim : services_.table_locks->ClaimsOfOthers(uses_->process())) {
-    const LockStrength mode = ModeOf(*plan, claim.table);
+    const DescriptorId partitioned = TableOfPartitionList(claim.table);
+    if (partitioned != 0 && uses_->follows_partitions()) continue;
+    const DescriptorId table = partitioned != 0 ? partitioned : claim.table;
+    const LockStrength mode = ModeOf(*plan, table);
     if (kv::LocksConflict(claim.mode, mode) && locked->insert(claim.table).second) {
-      const auto used =
-          std::ranges::lower_bound(plan->dependencies, claim.table, {}, &Dependency::id);
+      const auto used = std::ranges::lower_bound(plan->dependencies, table, {}, &Dependency::id);
       wanted.emplace_back(mode, used->kind == Dependency::Kind::kPartitionedTable, claim.table);
     }
   }
@@ -138,6 +145,12 @@ Task<SqlStatus> SessionTables::WaitForClaimed(const PlannedStatement* plan,
 }
 
 Task<SqlStatus> SessionTables::Use(PlanPtr plan) {
+  if (txn_.looks_again() && !plan->read_only && !uses_->follows_partitions() &&
+      std::ranges::count(plan->dependencies, Dependency::Kind::kPartitionedTable,
+                         &Dependency::kind) > 0) {
+    uses_->set_follows_partitions(
+        IsKnownToHaveFormat(services_.cluster_settings, kv::ClusterFormat::kEighth));
+  }
   // While it waits for one table it must not count as a user of the others, which the holder may
   // want next. Claims that come before the note is made are looked for again after it.
   std::set<DescriptorId> locked;
@@ -242,6 +255,17 @@ Task<SqlStatus> SessionTables::LockNow(DescriptorId table) {
   const auto moved = co_await txn->CatchUp({});
   if (!moved.has_value()) co_return FromKvError(moved.error());
   co_return SqlStatus();
+}
+
+Task<SqlStatus> SessionTables::LockPartitionList(DescriptorId table) {
+  if (KeepsWritersOff(table) || KeepsWritersOff(PartitionListOf(table))) co_return SqlStatus();
+  constexpr LockStrength kMode = LockStrength::kTableShareUpdateExclusive;
+  SessionTxn* const txn = txn_.BeginKvIfNeeded();
+  kv::Key key = TableLockKey(table);
+  const auto got = co_await txn->Get(std::move(key), {.lock = kMode});
+  if (!got.has_value()) co_return FromKvError(got.error());
+  uses_->Note(txn->shared(), table, kMode);
+  co_return co_await LockNow(PartitionListOf(table));
 }
 
 Task<SqlResult<bool>> SessionTables::LockWithin(kv::Txn* txn, DescriptorId table,

@@ -254,9 +254,10 @@ class ToolsTest(unittest.TestCase):
             CREATE TRIGGER nap BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION nap();
             ALTER TABLE t ENABLE ALWAYS TRIGGER nap;
             CREATE SUBSCRIPTION patient CONNECTION '{theirs}' PUBLICATION p WITH (enabled = false)"""))
-        self.addCleanup(psql, ours, "DROP SUBSCRIPTION patient")
-        psql(theirs, "ALTER DATABASE impatient SET transaction_timeout = 500")
-        psql(ours, "ALTER SUBSCRIPTION patient ENABLE")
+        self.addCleanup(psql, ours, "SET transaction_timeout = 0; DROP SUBSCRIPTION patient")
+        impatient = "ALTER DATABASE impatient SET transaction_timeout = 500"
+        psql(theirs, impatient)
+        psql(ours, f"{impatient}; ALTER SUBSCRIPTION patient ENABLE")
         c.wait_until(lambda: psql(ours, "TABLE t") == "1\n", 60, "the initial copy")
 
     def test_slot_is_used_during_the_copy(self) -> None:

@@ -123,14 +123,16 @@ Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
   options.subscription = work;
   options.terminate = [this] { Stop(); };
   options.settings = {{"application_name", "subscription " + subscription.name}};
-  options.settings.emplace(kRunAsOwner.name, kRunAsOwner.value);
+  for (const auto& [name, value] : kToolSettings) options.settings.emplace(name, value);
+  for (const auto& [name, value] : {kRunAsOwner, kNoTransactionTimeout, kBuiltInNamesOnly}) {
+    options.settings.emplace(name, value);
+  }
   CO_ASSIGN_OR_RETURN(auto session, co_await sessions->Open(std::move(options)));
   auto local = std::make_unique<LocalSession>(std::move(session), std::move(id));
   // Whatever the role and the database have set for their clients.
   std::string setup =
-      "SET session_replication_role = replica; SET search_path = ''; SET statement_timeout = 0; "
-      "SET lock_timeout = 0; SET default_transaction_read_only = off; SET TimeZone = 'UTC'; "
-      "SET default_transaction_isolation = serializable; SET IntervalStyle = postgres; "
+      "SET session_replication_role = replica; SET TimeZone = 'UTC'; "
+      "SET default_transaction_isolation = serializable; "
       "SET extra_float_digits = 3; SET steno.reservation_timeout = 0";
   const auto set = co_await local->Run(std::move(setup));
   if (set.has_value()) co_return local;

@@ -3,6 +3,7 @@
 
 #include "sql/types/errors.h"
 #include "sql/types/json/json.h"
+#include "sql/types/json/json_view.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/values.h"
 
@@ -10,14 +11,12 @@ namespace steno::sql {
 namespace {
 
 // The part as the operator gives it: strings unquoted and null as NULL for ->>, else as JSON.
-SqlResult<Datum> Extract(const JsonValue* value, bool is_jsonb, bool as_text) {
-  if (value == nullptr) return Datum();
-  if (as_text && value->kind == JsonValue::Kind::kNull) return Datum();
-  if (as_text && value->kind == JsonValue::Kind::kString) return JsonStringAsText(value->string);
-  if (!is_jsonb) return Datum::String(value->source);
-  std::string out;
-  AppendJsonb(*value, &out);
-  return Datum::String(out);
+SqlResult<Datum> Extract(std::optional<JsonView> value, bool as_text) {
+  if (!value.has_value()) return Datum();
+  if (as_text && value->kind() == JsonValue::Kind::kNull) return Datum();
+  if (!as_text || value->kind() != JsonValue::Kind::kString) return Datum::String(value->Source());
+  ASSIGN_OR_RETURN(const JsonValue string, ParseJson(value->Source()));
+  return JsonStringAsText(string.string);
 }
 
 Datum JsonbDatum(const JsonValue& value) {
@@ -29,52 +28,51 @@ Datum JsonbDatum(const JsonValue& value) {
 }  // namespace
 
 SqlResult<Datum> JsonGetField(const Datum& json, const Datum& key, bool is_jsonb, bool as_text) {
-  ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json.as_string()));
-  return Extract(value.Find(key.as_string()), is_jsonb, as_text);
+  const JsonView value(json.as_string());
+  return Extract(value.Find(key.as_string(), is_jsonb), as_text);
 }
 
 SqlResult<Datum> JsonGetElement(const Datum& json, const Datum& index, bool is_jsonb,
                                 bool as_text) {
-  ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json.as_string()));
+  const JsonView value(json.as_string());
   // To PostgreSQL a scalar of jsonb is an array of one element.
   const bool scalar =
-      value.kind != JsonValue::Kind::kArray && value.kind != JsonValue::Kind::kObject;
+      value.kind() != JsonValue::Kind::kArray && value.kind() != JsonValue::Kind::kObject;
   if (is_jsonb && scalar) {
     const bool first = index.as_int() == 0 || index.as_int() == -1;
-    return Extract(first ? &value : nullptr, is_jsonb, as_text);
+    return first ? Extract(value, as_text) : Datum();
   }
-  return Extract(value.At(index.as_int()), is_jsonb, as_text);
+  return Extract(value.At(index.as_int()), as_text);
 }
 
 SqlResult<Datum> JsonGetPath(const Datum& json, const Datum& path, bool is_jsonb, bool as_text) {
-  ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json.as_string()));
-  const JsonValue* at = &value;
+  std::optional<JsonView> at = JsonView(json.as_string());
   for (const Datum& step : path.as_array().elements) {
-    if (step.is_null() || at == nullptr) return Datum();
+    if (step.is_null() || !at.has_value()) return Datum();
     int64_t index;
-    if (at->kind == JsonValue::Kind::kArray) {
-      at = ParseInteger(step.as_string(), &index) ? at->At(index) : nullptr;
+    if (at->kind() == JsonValue::Kind::kArray) {
+      at = ParseInteger(step.as_string(), &index) ? at->At(index) : std::nullopt;
     } else {
-      at = at->Find(step.as_string());
+      at = at->Find(step.as_string(), is_jsonb);
     }
   }
-  return Extract(at, is_jsonb, as_text);
+  return Extract(at, as_text);
 }
 
 SqlResult<Datum> JsonTypeof(const Datum& json) {
-  ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json.as_string()));
-  return Datum::String(JsonTypeName(value.kind));
+  const JsonView value(json.as_string());
+  return Datum::String(JsonTypeName(value.kind()));
 }
 
 SqlResult<Datum> JsonArrayLength(const Datum& json) {
-  ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json.as_string()));
-  if (value.kind == JsonValue::Kind::kObject) {
+  const JsonView value(json.as_string());
+  if (value.kind() == JsonValue::Kind::kObject) {
     return errors::InvalidParameterValue("cannot get array length of a non-array");
   }
-  if (value.kind != JsonValue::Kind::kArray) {
+  if (value.kind() != JsonValue::Kind::kArray) {
     return errors::InvalidParameterValue("cannot get array length of a scalar");
   }
-  return Datum::Int(static_cast<int64_t>(value.items.size()));
+  return Datum::Int(value.CountChildren());
 }
 
 SqlResult<Datum> JsonbContains(const Datum& a, const Datum& b) {
@@ -90,14 +88,15 @@ SqlResult<Datum> JsonbContains(const Datum& a, const Datum& b) {
 }
 
 SqlResult<Datum> JsonbExists(const Datum& json, const Datum& key) {
-  ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json.as_string()));
-  const auto is_key = [&](const JsonValue& v) {
-    return v.kind == JsonValue::Kind::kString && v.string == key.as_string();
-  };
-  if (value.kind == JsonValue::Kind::kArray) {
-    return Datum::Bool(std::any_of(value.items.begin(), value.items.end(), is_key));
+  const JsonView value(json.as_string());
+  const std::string_view name = key.as_string();
+  if (value.kind() != JsonValue::Kind::kArray) {
+    return Datum::Bool(value.IsString(name) || value.Find(name, true).has_value());
   }
-  return Datum::Bool(is_key(value) || value.Find(key.as_string()) != nullptr);
+  for (auto item = value.FirstChild(); item.has_value(); item = item->NextSibling()) {
+    if (item->IsString(name)) return Datum::Bool(true);
+  }
+  return Datum::Bool(false);
 }
 
 SqlResult<Datum> JsonbConcat(const Datum& a, const Datum& b) {

@@ -12,7 +12,7 @@ namespace steno::sim {
 namespace {
 
 constexpr uint64_t kHistoryTable = 106;
-constexpr int64_t kOpeningBalance = 100;
+constexpr int64_t kHistoryBalance = 100;
 
 int64_t AmountOf(std::string_view value) {
   int64_t amount = 0;
@@ -31,7 +31,7 @@ Task<bool> HistoryWorkload::Setup(Gateway gateway) {
     copies_[*from] = {};
   }
   co_return co_await WriteRows(gateway.db, kHistoryTable, accounts_,
-                               [](int) { return std::to_string(kOpeningBalance); });
+                               [](int) { return std::to_string(kHistoryBalance); });
 }
 
 Task<kv::KvResult<kv::Timestamp>> HistoryWorkload::Protect(kv::Db* db, kv::Timestamp from) {
@@ -165,7 +165,7 @@ std::vector<std::string> HistoryWorkload::Check() {
   for (const auto& [at, copy] : copies_) {
     int64_t total = 0;
     for (const auto& [key, value] : copy) total += AmountOf(value);
-    if (copy.empty() || total == accounts_ * kOpeningBalance) continue;
+    if (copy.empty() || total == accounts_ * kHistoryBalance) continue;
     violations.push_back(fmt::format("history: the copy holds {} at {}", total, at.ToString()));
   }
   for (const auto& [at, writes] : commits_) {

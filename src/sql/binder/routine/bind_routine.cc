@@ -13,6 +13,7 @@
 #include "sql/binder/expr/range_constructor.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/routine/inline_routine.h"
+#include "sql/binder/routine/reserved_calls.h"
 #include "sql/binder/routine/routine_access.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/stored/name_log.h"
@@ -58,6 +59,8 @@ struct Candidate {
   std::vector<TypeId> types;   // that they are to have
   bool expands = false;        // the last arguments are elements of the last parameter's array
   int row_distance = 0;        // see AddRowDistances
+
+  ChosenRoutine chosen() const { return {all, *routine, types}; }
 };
 
 // Places the arguments by their names and numbers; false: the call does not fit.
@@ -325,6 +328,27 @@ SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
   return CoerceArgument(context, std::move(arg), type);
 }
 
+// Returns the value of each input parameter, or null if the call leaves it out.
+SqlResult<ExprList> PlaceArguments(BindContext& context, const ExprList& args,
+                                   const Candidate& found, const ConcreteSignature& concrete,
+                                   int position) {
+  ExprList values(found.inputs.size());
+  ExprList elements;
+  for (size_t i = 0; i < args.size(); ++i) {
+    ASSIGN_OR_RETURN(ExprPtr value,
+                     CoerceToParameter(context, args[i], *found.inputs[found.places[i]],
+                                       concrete.parameters[i]));
+    const size_t place = found.places[i];
+    const bool element = found.expands && place + 1 == values.size();
+    (element ? elements.emplace_back() : values[place]) = std::move(value);
+  }
+  if (found.expands) {
+    const TypeId element = elements[0]->type.id;
+    values.back() = ArrayOfElements(std::move(elements), element, position);
+  }
+  return values;
+}
+
 // If their own types select no function, the rows of tables count as records, as in release 0.3.
 OverloadResult ResolveWithRows(std::vector<TypeId>* types,
                                const std::vector<std::span<const TypeId>>& lists) {
@@ -410,6 +434,8 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   const OverloadResult chosen = ResolveWithRows(&types, lists);
   RETURN_IF_ERROR(CheckChosen(chosen.outcome, call, args, id.oid == 0 ? nullptr : named[0].get()));
   Candidate& found = candidates[chosen.index];
+  ASSIGN_OR_RETURN(const bool reserved, IsReservedCall(call, args, found.chosen(), &context_));
+  if (reserved) return ExprPtr();
   RETURN_IF_ERROR(CheckKind(call, *found.routine, args));
   if (!IsGranted(call))
     RETURN_IF_ERROR(
@@ -420,20 +446,8 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     return errors::DatatypeMismatch(
         "could not determine polymorphic type because input has type unknown");
   }
-  ExprList values(found.inputs.size());
-  ExprList elements;
-  for (size_t i = 0; i < args.size(); ++i) {
-    ASSIGN_OR_RETURN(ExprPtr value,
-                     CoerceToParameter(context_, args[i], *found.inputs[found.places[i]],
-                                       concrete->parameters[i]));
-    const size_t place = found.places[i];
-    const bool element = found.expands && place + 1 == values.size();
-    (element ? elements.emplace_back() : values[place]) = std::move(value);
-  }
-  if (found.expands) {
-    const TypeId element = elements[0]->type.id;
-    values.back() = ArrayOfElements(std::move(elements), element, call.position);
-  }
+  ASSIGN_OR_RETURN(ExprList values,
+                   PlaceArguments(context_, args, found, *concrete, call.position));
   // What is stored leaves out only arguments behind the last one that is given.
   size_t given = values.size();
   while (given > 0 && values[given - 1] == nullptr) --given;
@@ -622,6 +636,8 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
     return errors::AmbiguousFunction(TextOf(call, args)).At(e.position);
   }
   const Candidate& found = candidates[chosen.index];
+  ASSIGN_OR_RETURN(const bool reserved, IsReservedCall(call, args, found.chosen(), &context_));
+  if (reserved) return errors::AmbiguousFunction(TextOf(call, args)).At(e.position);
   const Routine::Aggregate& aggregate = *found.routine->aggregate;
   RETURN_IF_ERROR(CheckMayExecute(context_.view, context_.invoker, *found.all, found.routine->oid));
   const auto with_result = BindPolymorphic(found.types, found.routine->result.id, types);

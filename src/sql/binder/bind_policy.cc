@@ -125,6 +125,7 @@ SqlResult<StoredSql> DefinePolicyQuery(const ast::Expr& expr, const ast::Qualifi
   if (!defined.has_value()) return std::move(defined).error().At(0);
   // It has to hold for rows, and not only for a query.
   BindContext context = ContextOfStored(view, TextMode::Purpose::kStatement);
+  context.settings = &settings;
   context.will_run = false;
   const SqlResult<ExprPtr> bound =
       BindPolicyQuery(&context, kRootRoleId, defined->query.text, table);
@@ -167,6 +168,7 @@ SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
   // This only finds the columns. Privileges are checked when the query runs.
   BindContext inspection = ContextOfStored(present);
   inspection.user = inspection.invoker = kRootRoleId;
+  inspection.settings = context->settings;
   inspection.may_inline = false;
   ASSIGN_OR_RETURN(const RowCondition condition,
                    BindOverRow(&inspection, kRootRoleId, *query, table));

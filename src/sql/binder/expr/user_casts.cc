@@ -132,6 +132,8 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
   }
   if (context.names != nullptr && written != nullptr && !function.empty()) {
     LogCastAsCall(written, function, context.names);
+  } else if (context.names != nullptr && written != nullptr) {
+    context.names->casts.push_back({written, {}, by_element});
   } else if (context.names != nullptr && has_builtin && cast_context == CastContext::kExplicit) {
     return Unsupported("in a stored query, this form of a user-defined cast is", value->position)
         .WithHint("Cast the single value with CAST.");

@@ -215,7 +215,7 @@ std::string TextOfBody(const Routine& routine, const SqlBody& body) {
 // id other sessions reuse. `search` may be null; otherwise its field gets the new name.
 SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody body,
                                                 FieldSearch* search, CatalogView* view) {
-  bool has_values = false;
+  bool is_rewritten = false;
   for (const ParsedStatement& one : body.statements) {
     if (!IsBindable(*one.statement, routine)) continue;
     RepeatedAliasRemover().Look(*one.statement);
@@ -230,14 +230,14 @@ SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody 
     RETURN_IF_ERROR(PutMarkers(log));
     QualifyBuiltIns(one.statement.get());
     QualifyAmbiguousTypes(one.statement.get());
-    has_values = has_values || !log.values.empty();
+    is_rewritten = is_rewritten || !log.values.empty() || !log.casts.empty();
   }
   StoredSql marked = StoredSql::Body(absl::StrReplaceAll(
       WithoutMarkerQuotes(TextOfBody(routine, body)),
       {{QuoteIdentifier(kBuiltInSchema), ToMarker({Reference::Kind::kBuiltIn})}}));
   const std::vector<Reference> names = marked.References();
   if (std::ranges::any_of(names, IsTemporary, &Reference::id)) return std::optional<StoredSql>();
-  if (names.empty() && !has_values && search == nullptr) return std::optional(routine.body);
+  if (names.empty() && !is_rewritten && search == nullptr) return std::optional(routine.body);
   return std::optional(std::move(marked));
 }
 

@@ -170,6 +170,14 @@ class Marker {
     for (const NameLog::Cast& one : log_.casts) {
       if (!marked.insert(one.ref).second) continue;
       ast::ExprPtr& operand = const_cast<ast::TypeCast*>(one.ref)->operand;
+      if (one.function.empty()) {
+        auto text = std::make_unique<ast::TypeCast>();
+        text->type.names = {"pg_catalog", "text"};
+        if (one.by_element) text->type.array_bounds.push_back(-1);
+        text->operand.swap(operand);
+        operand = std::move(text);
+        continue;
+      }
       auto call = std::make_unique<ast::FunctionCall>();
       call->name = one.function;
       call->args.emplace_back().value.swap(operand);

@@ -109,10 +109,11 @@ struct NameLog {
     DescriptorId all;
     DescriptorId oid;
   };
-  // A cast that is stored as a call of its function.
+  // A cast that is stored as a call of its function or, if it has none, as a cast through text.
   struct Cast {
     const ast::TypeCast* ref;
     ast::Names function;
+    bool by_element = false;
   };
   // Functions in FROM, with the names that their columns have.
   struct Function {

@@ -144,11 +144,18 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   return ExprPtr(std::move(constant));
 }
 
-// The cast of ROW(..) reads the literals in it only when it runs, with the settings of that time.
-SqlStatus LogFieldLiterals(BindContext& context, const Expr& row, TypeId target) {
+// Returns null unless `target` is a composite type with as many fields as the row.
+const std::vector<TypeField>* FieldsForRow(const BindContext& context, const Expr& row,
+                                           TypeId target) {
   const OwnTypes* const types = context.settings->own_types;
   const std::vector<TypeField>* const fields = types == nullptr ? nullptr : types->FieldsOf(target);
-  if (fields == nullptr || fields->size() != row.args.size()) return {};
+  return fields != nullptr && fields->size() == row.args.size() ? fields : nullptr;
+}
+
+// The cast of ROW(..) reads the literals in it only when it runs, with the settings of that time.
+SqlStatus LogFieldLiterals(BindContext& context, const Expr& row, TypeId target) {
+  const std::vector<TypeField>* const fields = FieldsForRow(context, row, target);
+  if (fields == nullptr) return {};
   for (size_t i = 0; i < fields->size(); ++i) {
     const ExprPtr& field = row.args[i];
     const Type type = (*fields)[i].type;
@@ -159,6 +166,24 @@ SqlStatus LogFieldLiterals(BindContext& context, const Expr& row, TypeId target)
     RETURN_IF_ERROR(ReadLiteral(context, field, type, CastContext::kExplicit, /*implicit=*/true));
   }
   return {};
+}
+
+// The same for an expression that is about to be stored: its labels have to follow renames.
+SqlResult<ExprPtr> WithOwnLiteralsRead(BindContext& context, const ExprPtr& e, TypeId target) {
+  const std::vector<TypeField>* const fields = FieldsForRow(context, *e, target);
+  if (fields == nullptr) return e;
+  auto row = std::make_shared<Expr>(*e);
+  for (size_t i = 0; i < fields->size(); ++i) {
+    ExprPtr& field = row->args[i];
+    const Type type = (*fields)[i].type;
+    if (field->kind == ExprKind::kRow) {
+      ASSIGN_OR_RETURN(field, WithOwnLiteralsRead(context, field, type.id));
+    } else if (IsOwnType(type.id) && IsConstant(*field) && field->type.id == TypeId::kText) {
+      ASSIGN_OR_RETURN(
+          field, ReadLiteral(context, field, type, CastContext::kExplicit, /*implicit=*/true));
+    }
+  }
+  return ExprPtr(std::move(row));
 }
 
 // A stored ROW(..)::type has NULL for the attributes that the type has gained since.
@@ -218,6 +243,9 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
   }
   if (context.names != nullptr && e->kind == ExprKind::kRow) {
     RETURN_IF_ERROR(LogFieldLiterals(context, *e, target.id));
+  }
+  if (context.mode.purpose == TextMode::Purpose::kDefine && e->kind == ExprKind::kRow) {
+    ASSIGN_OR_RETURN(e, WithOwnLiteralsRead(context, e, target.id));
   }
   ASSIGN_OR_RETURN(ExprPtr by_user, ApplyUserCast(context, e, target, cast_context));
   if (by_user != nullptr) return by_user;

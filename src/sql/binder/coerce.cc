@@ -8,6 +8,7 @@
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
+#include "sql/binder/stored/field_search.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/object_literal.h"
@@ -266,6 +267,8 @@ SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, in
   if (added_in > ClusterFormat::kFirst) {
     RETURN_IF_ERROR(CheckNewSyntax(context.view, added_in, "this cast to " + FormatType(target)));
   }
+  if (context.field_search != nullptr)
+    RETURN_IF_ERROR(context.field_search->CheckCast(*e, target.id));
   ASSIGN_OR_RETURN(e, WithAddedFields(context, e, target.id));
   ASSIGN_OR_RETURN(ExprPtr out,
                    TryCoerce(context, std::move(e), target, CastContext::kExplicit, false));

@@ -1,5 +1,6 @@
 #include "sql/binder/stored/field_search.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "sql/binder/expr/user_casts.h"
@@ -7,6 +8,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_walk.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -50,6 +52,10 @@ bool FieldRename::MayAffect(const StoredSql& sql) const {
   const auto has = [&sql](const std::string& words) {
     return sql.bytes().find(words) != std::string::npos;
   };
+  const auto is_type = [this](const Reference& one) {
+    return one.kind == Reference::Kind::kType && EnumOf(TypeId{one.id}) == TypeId{type};
+  };
+  if (dropped_position.has_value() && std::ranges::any_of(sql.References(), is_type)) return true;
   // Release 0.3 stored NATURAL as it was written.
   return has("." + QuoteIdentifier(from)) ||
          (relation.has_value() && (has(" USING (") || has("NATURAL ")));
@@ -71,6 +77,17 @@ SqlStatus FieldSearch::Note(const Expr& row, const std::string& written, Catalog
   ASSIGN_OR_RETURN(const bool is_it, rename->IsField(row, written, view));
   if (is_it) uses.insert(&written);
   return {};
+}
+
+SqlStatus FieldSearch::CheckCast(const Expr& operand, TypeId target) const {
+  if (!rename->dropped_position.has_value() || EnumOf(target) != TypeId{rename->type}) return {};
+  const bool has_field = operand.kind == ExprKind::kRow
+                             ? *rename->dropped_position < operand.args.size()
+                             : operand.type.id == TypeId::kUnknown && !IsNullConstant(operand);
+  if (!has_field || !IsComposite(target)) return {};
+  return errors::FeatureNotSupported("cannot drop attribute \"" + rename->from +
+                                     "\" because a definition lists the fields of its type")
+      .WithHint("Find that definition in pg_depend, drop it, and create it again afterwards.");
 }
 
 bool FieldSearch::IsIn(const ast::Query& query) const {

@@ -20,6 +20,7 @@ struct FieldRename {
   std::optional<Relation> relation = {};  // with the old name
   uint32_t column = 0;
   bool only_finds = false;  // the caller only asks what takes the field, and stores nothing
+  std::optional<size_t> dropped_position = {};  // set if the field is about to be dropped
 
   // Returns false if printed SQL certainly neither takes the field nor joins by the column's name.
   bool MayAffect(const StoredSql& sql) const;
@@ -35,6 +36,8 @@ struct FieldSearch {
 
   // `written` is the name in the tree.
   SqlStatus Note(const Expr& row, const std::string& written, CatalogView* view);
+  // 0A000 if the cast gives a dropped field a value by its position.
+  SqlStatus CheckCast(const Expr& operand, TypeId target) const;
   bool IsIn(const ast::Query& query) const;
   bool IsIn(const ast::Statement& statement) const;
   // These two return whether the tree has any use.

@@ -123,6 +123,8 @@ class FieldRenamer final : public ReferenceVisitor {
     if (!may_name_column && !rename_.MayAffect(sql)) return sql;
     BindContext context = ContextOfStored(view_, TextMode::Purpose::kRewrite);
     context.invoker = kRootRoleId;  // nothing is computed
+    FieldSearch search{&rename_};
+    context.field_search = &search;
     Scope scope;
     std::map<ColumnId, std::string> texts;
     std::vector<std::string> rows = {table_.name};

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 #include <vector>
@@ -107,9 +108,11 @@ Task<SqlResult<Relation>> RenameInFieldUsers(Relation owner, const ast::RenameSt
   co_return std::move(own.relation);
 }
 
-Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field,
+Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field, bool drops,
                                    SchemaContext* context) {
-  const FieldRename search{.type = type->id, .from = field, .to = field + "_", .only_finds = true};
+  FieldRename search{.type = type->id, .from = field, .to = field + "_", .only_finds = true};
+  const auto found = std::ranges::find(type->fields, field, &TypeField::name);
+  if (drops && found != type->fields.end()) search.dropped_position = found - type->fields.begin();
   Relation owner = std::make_shared<const TypeDescriptor>(*type);
   CO_ASSIGN_OR_RETURN(const auto users, co_await AffectedBy(&search, std::move(owner), context));
   if (users.empty()) co_return SqlStatus();

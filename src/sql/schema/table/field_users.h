@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "sql/catalog/dependencies.h"
 #include "sql/schema/statements.h"
 
 namespace steno::sql {
@@ -12,8 +13,15 @@ namespace steno::sql {
 Task<SqlResult<Relation>> RenameInFieldUsers(Relation owner, const ast::RenameStatement* statement,
                                              SchemaContext* context);
 
+// Whether the dependent is an index, a partition key or a column, whose stored values would no
+// longer match an expression over the changed type.
+inline bool StoresComputedValues(const DependencyEntry& entry) {
+  return entry.kind == DependencyKind::kIndex || entry.kind == DependencyKind::kPartitionKey ||
+         entry.kind == DependencyKind::kColumnType;
+}
+
 // 0A000 if stored SQL takes the field, which is about to be dropped or to change its type.
-Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field,
+Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field, bool drops,
                                    SchemaContext* context);
 
 }  // namespace steno::sql

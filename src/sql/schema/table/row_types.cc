@@ -7,6 +7,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/table/field_users.h"
 #include "sql/schema/table/stored_fields.h"
 #include "sql/types/errors.h"
 
@@ -52,7 +53,9 @@ Task<SqlStatus> CheckUsersOf(TypePtr before, TypePtr now, Relation relation,
     const bool is_view = user.kind == DependencyKind::kView;
     if (user.kind == DependencyKind::kSignature || (is_view ? keeps_names : keeps_values)) continue;
     CO_ASSIGN_OR_RETURN(const Relation other, co_await LockRelation(user.dependent, context));
-    if (!is_view && user.kind != DependencyKind::kPolicy && !HasValuesOfType(other, user)) continue;
+    if (!is_view && user.kind != DependencyKind::kPolicy && !StoresComputedValues(user) &&
+        !HasValuesOfType(other, user))
+      continue;
     const std::string who =
         user.kind == DependencyKind::kColumnType
             ? fmt::format("column \"{}.{}\"", NameOf(other), ColumnName(other, user.dependent_part))

@@ -139,7 +139,7 @@ Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaCon
   if (context->in_routine) {
     co_return errors::FeatureNotSupported(refusal + " in a function while a column uses the type");
   }
-  CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(type.get(), field, context));
+  CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(type.get(), field, /*drops=*/true, context));
   // Index expressions are computed from the rewritten values.
   TypeDescriptor after = *type;
   std::erase(after.fields, *dropped);

@@ -204,9 +204,14 @@ Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* contex
   for (const DependencyEntry& entry : dependents) {
     const bool of_field =
         entry.kind == DependencyKind::kDomain || entry.kind == DependencyKind::kView;
-    if (entry.kind != DependencyKind::kColumnType && !of_field) continue;
+    if (!StoresComputedValues(entry) && !of_field) continue;
     CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry.dependent, context));
-    if (!HasValuesOfType(relation, entry)) continue;
+    if (!HasValuesOfType(relation, entry)) {
+      if (of_field || !type->composite) continue;
+      co_return errors::FeatureNotSupported(fmt::format(
+          "cannot alter type \"{}\" because table \"{}\" stores values computed with it",
+          type->name, NameOf(relation)));
+    }
     const TypePtr around =
         entry.kind == DependencyKind::kView ? RowTypeOf(relation) : AsType(relation);
     if (around != nullptr) {
@@ -300,7 +305,7 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
     if (action.type == AlterAction::Type::kAddColumn) continue;
     const bool drops = action.type == AlterAction::Type::kDropColumn;
     if (!drops) CO_RETURN_IF_ERROR(co_await CheckNoColumns(&before, context));
-    CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(&before, action.name, context));
+    CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(&before, action.name, drops, context));
     if (drops) CO_RETURN_IF_ERROR(co_await EraseField(action.name, &type, context));
   }
   std::function<SqlStatus()> change = [&]() -> SqlStatus {

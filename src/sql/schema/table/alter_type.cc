@@ -20,7 +20,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/index/inner_index.h"
-#include "sql/schema/routine/routines.h"
+#include "sql/schema/table/field_users.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
@@ -115,7 +115,13 @@ class TypeChange {
     return {};
   }
 
-  Type OldType(const std::string& column) const { return before_.FindColumn(column)->type; }
+  // A RETURN or BEGIN ATOMIC body would use the operators and functions of the new type.
+  Task<SqlStatus> CheckBodies(std::string column) const {
+    const Type from = before_.FindColumn(column)->type;
+    const Type to = table_.FindColumn(column)->type;
+    if (from.id == to.id || IsWider(from, to)) co_return SqlStatus();
+    co_return co_await CheckColumnIsNotInBody(&before_, std::move(column), &context_);
+  }
 
   bool Rewrites() const {
     return computed_ || old_keys_ || std::ranges::any_of(conversions_, [](const Conversion& c) {
@@ -311,21 +317,6 @@ Task<SqlStatus> CheckNotInView(const TableDescriptor* table, uint32_t column,
   co_return SqlStatus();
 }
 
-// A RETURN or BEGIN ATOMIC body would use the operators and functions of the new type.
-Task<SqlStatus> CheckNotInBody(DescriptorId table, const ColumnDescriptor* column, Type old_type,
-                               SchemaContext* context) {
-  if (old_type.id == column->type.id || IsWider(old_type, column->type)) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table));
-  for (const DependencyEntry& entry : entries) {
-    if (entry.kind != DependencyKind::kSignature || entry.object_part != column->id) continue;
-    CO_ASSIGN_OR_RETURN(const std::string user, co_await NameOfUser(entry, context));
-    co_return errors::FeatureNotSupported(
-        "cannot alter type of a column used by a function or procedure")
-        .WithDetail(fmt::format("{} depends on column \"{}\"", user, column->name));
-  }
-  co_return SqlStatus();
-}
-
 // What its trigger's WHEN compares would be of another type.
 SqlStatus CheckNotInTrigger(const TableDescriptor& table, const ColumnDescriptor& column) {
   for (const TriggerDescriptor& trigger : table.triggers) {
@@ -375,8 +366,7 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
     CO_RETURN_IF_ERROR(unread);
     SqlStatus unseen = co_await CheckNotInView(table, column, context);
     CO_RETURN_IF_ERROR(unseen);
-    CO_RETURN_IF_ERROR(co_await CheckNotInBody(table->id, table->FindColumn(action->name),
-                                               change.OldType(action->name), context));
+    CO_RETURN_IF_ERROR(co_await change.CheckBodies(action->name));
     CO_RETURN_IF_ERROR(CheckNotInTrigger(*table, *table->FindColumn(action->name)));
     SqlStatus numbered = co_await ChangeIdentity(action, table, context);
     CO_RETURN_IF_ERROR(numbered);

@@ -122,4 +122,30 @@ Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field
       .WithHint("Drop what uses it, and create that again afterwards.");
 }
 
+Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,
+                                       SchemaContext* context) {
+  const auto used_by = [&column](const std::string& user) {
+    return errors::FeatureNotSupported(
+               "cannot alter type of a column used by a function or procedure")
+        .WithDetail(fmt::format("{} depends on column \"{}\"", user, column));
+  };
+  const Relation owner = std::make_shared<const TableDescriptor>(*table);
+  const uint32_t number = ColumnNumberOf(owner, column);
+  CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table->id));
+  for (const DependencyEntry& entry : entries) {
+    if (entry.kind != DependencyKind::kSignature || entry.object_part != number) continue;
+    CO_ASSIGN_OR_RETURN(const std::string user, co_await NameOfUser(entry, context));
+    co_return used_by(user);
+  }
+  // The columns of USING and the fields of a row have no entries, but a trial rename finds them.
+  const FieldRename rename{RowTypeId(table->id), column, column + "_", owner, number};
+  CO_ASSIGN_OR_RETURN(const auto users, co_await IndirectUsersOf(owner, context->txn));
+  for (const Relation& user : users) {
+    if (AsRoutine(user) == nullptr) continue;
+    CO_ASSIGN_OR_RETURN(const RenamedUser trial, co_await RenameInUser(&rename, user, context));
+    if (trial.changed) co_return used_by(fmt::format("{} {}", KindOf(user), ShownName(user)));
+  }
+  co_return SqlStatus();
+}
+
 }  // namespace steno::sql

@@ -24,4 +24,8 @@ inline bool StoresComputedValues(const DependencyEntry& entry) {
 Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field, bool drops,
                                    SchemaContext* context);
 
+// 0A000 if a RETURN or BEGIN ATOMIC body uses the column, which is about to change its type.
+Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,
+                                       SchemaContext* context);
+
 }  // namespace steno::sql

@@ -19,11 +19,11 @@
 
 #include "sql/expr/server_view.h"
 #include "sql/schema/schema_change.h"
-#include "sql/session/state/savepoint_stack.h"
 #include "sql/session/state/services.h"
 #include "sql/session/state/session_txn.h"
-#include "sql/session/state/transaction_parts.h"
-#include "sql/session/state/undoable_state.h"
+#include "sql/session/state/undo/savepoint_stack.h"
+#include "sql/session/state/undo/transaction_parts.h"
+#include "sql/session/state/undo/undoable_state.h"
 #include "sql/settings/settings.h"
 
 namespace steno::sql {

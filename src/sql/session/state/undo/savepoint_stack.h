@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/schema/schema_change.h"
-#include "sql/session/state/undoable_state.h"
+#include "sql/session/state/undo/undoable_state.h"
 
 namespace steno::sql {
 

@@ -1,4 +1,4 @@
-#include "sql/session/state/undoable_state.h"
+#include "sql/session/state/undo/undoable_state.h"
 
 #include "sql/services/sequences.h"
 

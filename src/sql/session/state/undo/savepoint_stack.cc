@@ -1,4 +1,4 @@
-#include "sql/session/state/savepoint_stack.h"
+#include "sql/session/state/undo/savepoint_stack.h"
 
 #include <utility>
 

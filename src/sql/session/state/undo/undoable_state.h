@@ -7,9 +7,9 @@
 
 #include "sql/exec/write/open_writers.h"
 #include "sql/session/state/deferred_checks.h"
-#include "sql/session/state/lasting_effects.h"
-#include "sql/session/state/open_large_objects.h"
-#include "sql/session/state/transaction_parts.h"
+#include "sql/session/state/undo/lasting_effects.h"
+#include "sql/session/state/undo/open_large_objects.h"
+#include "sql/session/state/undo/transaction_parts.h"
 #include "sql/settings/settings.h"
 
 namespace steno::sql {
@@ -40,7 +40,7 @@ class UndoableState {
   LastingEffects& effects() { return effects_; }
   const LastingEffects& effects() const { return effects_; }
 
-  // For a savepoint, whose rollback keeps sequence values, session locks and large object positions.
+  // For a savepoint. A rollback keeps sequence values, session locks and large object positions.
   Checkpoint Mark();
   void RollbackTo(const Checkpoint& checkpoint);
 

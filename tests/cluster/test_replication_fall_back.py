@@ -134,6 +134,8 @@ class FallBackTest(MigrationTest):
         self.migrate(0, "--switch-back")
 
     def test_read_only_source_follows(self) -> None:
+        for setting in ("quote_all_identifiers = on", "standard_conforming_strings = off"):
+            r.rows(self.pg, f"ALTER DATABASE {self.name} SET {setting}")
         self.migrate(0)
         r.rows(self.pg, f"ALTER DATABASE {self.name} SET default_transaction_read_only = on")
         self.migrate(0, "--cutover", "--fall-back")
@@ -148,12 +150,13 @@ class FallBackTest(MigrationTest):
             CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
             CREATE TRIGGER again AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION keep();
             ALTER TABLE t ENABLE ALWAYS TRIGGER again""")
+        r.rows(self.pg, f"ALTER DATABASE {self.name} SET array_nulls = off")
         self.migrate(0)
         nowhere = f"--fall-back-url={self.steno}_missing"
         for step in ("--check", "--cutover"):
             report = self.migrate(1, step, "--fall-back", nowhere)
             for text in ("public.doc by column body", "public.keyed by the generated column g",
-                         "ENABLE TRIGGER again", "the source cannot subscribe to Steno"):
+                         "ENABLE TRIGGER again", "array_nulls", "the source cannot subscribe to Steno"):
                 self.assertIn(text, report)
         self.migrate(0, "--check")
         r.rows(self.pg, "CREATE INDEX late ON t (v)")

@@ -125,6 +125,13 @@ std::string Database::ConnectionString(const std::string& url, bool with_passwor
   return JoinOptions(values);
 }
 
+std::string Database::DumpConnectionString(const std::string& url) {
+  // The later value of a keyword wins.
+  const char* const options = PQoptions(connection_.raw());
+  return ConnectionString(url, /*with_password=*/false) +
+         JoinOptions({{"options", options == nullptr ? "" : options}});
+}
+
 std::string Database::PeerConnectionString() {
   ConnectionValues used;
   TakeOptions(PQconninfo(connection_.raw()), &used);

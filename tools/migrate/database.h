@@ -34,6 +34,8 @@ class Database {
 
   // Returns a connection string for `url` that needs nothing from this process's environment.
   std::string ConnectionString(const std::string& url, bool with_password);
+  // Returns the same without the password, and with the settings that this session began with.
+  std::string DumpConnectionString(const std::string& url);
   // Returns all options of this connection but its password, for a program on this machine.
   // The program gets the settings of tools, and then `more_options`.
   std::string CurrentConnectionString(const std::string& more_options = "");

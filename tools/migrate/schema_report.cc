@@ -76,7 +76,7 @@ std::vector<std::string> SplitScript(std::string_view script) {
 
 absl::StatusOr<std::vector<std::string>> DumpSchema(Database& source, const std::string& url) {
   // Through the environment: the shell does not interpret it, and ps does not show the password.
-  setenv("STENO_MIGRATE_SOURCE", source.ConnectionString(url, /*with_password=*/false).c_str(), 1);
+  setenv("STENO_MIGRATE_SOURCE", source.DumpConnectionString(url).c_str(), 1);
   setenv("PGPASSWORD", source.password().c_str(), 1);
   std::FILE* const dump = popen(
       "pg_dump --schema-only --no-publications --no-subscriptions "

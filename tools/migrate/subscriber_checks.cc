@@ -51,6 +51,8 @@ constexpr char kSubscriberProblems[] = R"(
                   lomowner::regrole),
            format('GRANT %s TO %I', lomowner::regrole, current_user)
       FROM pg_largeobject_metadata WHERE NOT pg_has_role(lomowner, 'USAGE')
+    UNION ALL SELECT 'the source would store a NULL in an array as text', 'Turn array_nulls on'
+     WHERE NOT current_setting('array_nulls')::bool
     UNION ALL SELECT 'no worker for a subscription is free',
            'Raise max_logical_replication_workers; then restart the source'
      WHERE (SELECT count(pid) FROM pg_stat_subscription)

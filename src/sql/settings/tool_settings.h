@@ -24,6 +24,8 @@ inline constexpr ToolSetting kToolSettings[] = {
     {"client_min_messages", "notice"},
     {"row_security", "on"},
     {"standard_conforming_strings", "on"},
+    {"quote_all_identifiers", "off"},
+    {"exit_on_error", "off"},
     {"DateStyle", "ISO,MDY"},
     {"IntervalStyle", "postgres"},
     {"extra_float_digits", "1"},

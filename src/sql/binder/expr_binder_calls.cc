@@ -205,6 +205,8 @@ SqlStatus CheckMayCallMissing(const std::string& name, CatalogView* view) {
   if (roles == nullptr) return NeedsLoading();
   const bool is_monitor =
       callers == MissingCallers::kMonitors && roles->Inherits(user, kMonitorRole);
+  const RoleDescriptor* const role = roles->Find(user);
+  if (callers == MissingCallers::kReplicators && role != nullptr && role->replicates) return {};
   if (is_monitor || roles->IsSuperuser(user)) return {};
   return errors::InsufficientPrivilege("permission denied for function " + name);
 }

@@ -99,6 +99,7 @@ MissingCallers CallersOfMissing(std::string_view name) {
                                                 "pg_wal_replay_resume"};
   if (!IsMissingFunction(name)) return MissingCallers::kAll;
   if (std::ranges::count(kOfMonitors, name) > 0) return MissingCallers::kMonitors;
+  if (name.ends_with("_physical_replication_slot")) return MissingCallers::kReplicators;
   const bool is_privileged = std::ranges::count(kOfSuperusers, name) > 0 ||
                              name.starts_with("pg_stat_reset") ||
                              name.starts_with("pg_replication_origin_");

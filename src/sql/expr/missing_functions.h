@@ -10,7 +10,7 @@ namespace steno::sql {
 bool IsMissingFunction(std::string_view name);
 
 // Who may execute a missing function in PostgreSQL, unless others are granted that.
-enum class MissingCallers { kAll, kMonitors, kSuperusers };
+enum class MissingCallers { kAll, kMonitors, kReplicators, kSuperusers };
 MissingCallers CallersOfMissing(std::string_view name);
 
 }  // namespace steno::sql

@@ -48,6 +48,22 @@ StoredColumn SourceIn(const ViewTarget& view, const ViewTarget::Column& column,
   return {view.views.front()->id, column.number, alias == view.name};
 }
 
+LogicalPtr WithViewCondition(LogicalPtr rows, ExprPtr condition, bool is_barrier) {
+  // The first barrier can guard the scan as a policy does, which lets the scan take the locks.
+  if (is_barrier && rows->kind == LogicalKind::kScan && !As<LogicalScan>(*rows).secured) {
+    auto& scan = As<LogicalScan>(*rows);
+    SplitConjuncts(condition, &scan.filters);
+    scan.secured = true;
+    return rows;
+  }
+  auto filter = std::make_unique<LogicalFilter>();
+  filter->columns = rows->columns;
+  filter->predicate = std::move(condition);
+  filter->inputs.push_back(std::move(rows));
+  if (is_barrier) return WithBarrier(std::move(filter));
+  return filter;
+}
+
 // The rows of the table that are in the view, under its names.
 void ShowThroughView(BindContext* context, const ViewTarget& view, const std::string& alias,
                      BoundFrom* from) {
@@ -56,24 +72,11 @@ void ShowThroughView(BindContext* context, const ViewTarget& view, const std::st
     return RemapColumns(e, [&](int ordinal) { return row[static_cast<size_t>(ordinal)]; });
   };
   ExprList conditions;
-  // A barrier's conditions guard the scan as policies do. If there are policies, those come first,
-  // and the filter above them keeps the order of the rest.
-  LogicalScan* const scan = view.table->is_view ? nullptr : &As<LogicalScan>(*from->plan);
-  const bool guards = scan != nullptr && !scan->secured;
   for (const ViewTarget::Level& level : view.levels) {
-    if (guards && level.guarded) {
-      SplitConjuncts(over_scan(level.condition), &scan->filters);
-      scan->secured = true;
-    } else {
-      conditions.push_back(over_scan(level.condition));
-    }
-  }
-  if (!conditions.empty()) {
-    auto filter = std::make_unique<LogicalFilter>();
-    filter->columns = from->plan->columns;
-    filter->predicate = MakeAnd(std::move(conditions));
-    filter->inputs.push_back(std::move(from->plan));
-    from->plan = std::move(filter);
+    conditions.push_back(over_scan(level.condition));
+    if (!level.ends_barrier && &level != &view.levels.back()) continue;
+    from->plan = WithViewCondition(std::move(from->plan), MakeAnd(std::exchange(conditions, {})),
+                                   level.ends_barrier);
   }
   auto project = std::make_unique<LogicalProject>();
   for (const ColumnId id : from->plan->columns) {

@@ -208,6 +208,15 @@ SqlStatus SecureRows(BindContext* context, DescriptorId user, char command, Logi
   return {};
 }
 
+LogicalPtr WithBarrier(LogicalPtr rows) {
+  auto barrier = std::make_unique<LogicalLimit>();
+  barrier->columns = rows->columns;
+  barrier->offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(0));
+  barrier->barrier = true;
+  barrier->inputs.push_back(std::move(rows));
+  return barrier;
+}
+
 SqlStatus AddPolicyChecks(BindContext* context, DescriptorId user, char rows, bool reads,
                           const TableDescriptor& table, std::vector<CheckConstraint>* checks) {
   ASSIGN_OR_RETURN(const std::vector<PolicySet> sets, PoliciesFor(*context, user, table));

@@ -45,4 +45,7 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const St
 SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
                                       const StoredSql& stored, const TableDescriptor& table);
 
+// Keeps conditions that could reveal a row from being pushed down into `rows`.
+LogicalPtr WithBarrier(LogicalPtr rows);
+
 }  // namespace steno::sql

@@ -299,9 +299,10 @@ class InsertCursor : public Cursor {
 
   // Returns false if the condition or a trigger leaves the row alone.
   Task<SqlResult<bool>> UpdateExisting(Row old_row, Row proposed) {
-    // These checks come first: an error in the condition could reveal a hidden row.
-    CO_RETURN_IF_ERROR(co_await writer_.CheckRows(std::span(&old_row, 1), 'v'));
+    // These checks come first: an error in the condition could reveal a hidden row. So could
+    // the condition of a view, which any role can create, so policies precede it.
     CO_RETURN_IF_ERROR(co_await writer_.CheckRows(std::span(&old_row, 1), 'u'));
+    CO_RETURN_IF_ERROR(co_await writer_.CheckRows(std::span(&old_row, 1), 'v'));
     Row both = old_row;
     both.insert(both.end(), proposed.begin(), proposed.end());
     if (const ExprPtr& where = node_.on_conflict.where) {

@@ -35,12 +35,32 @@ SqlStatus LimitErrors(CatalogView* view, const TablePtr& table, const std::set<u
 
 namespace {
 
+std::set<uint32_t> AssignedColumnIds(const TableDescriptor& table,
+                                     const std::vector<LogicalAssignment>& assignments) {
+  std::set<uint32_t> ids;
+  for (const LogicalAssignment& a : assignments)
+    ids.insert(table.columns[static_cast<size_t>(a.ordinal)].id);
+  return ids;
+}
+
 SqlStatus LimitErrorsOf(const BindContext& context, LogicalUpdate* update) {
-  std::set<uint32_t> given;
-  for (const LogicalAssignment& a : update->assignments) {
-    given.insert(update->table->columns[static_cast<size_t>(a.ordinal)].id);
+  return LimitErrors(context.view, update->table,
+                     AssignedColumnIds(*update->table, update->assignments), &update->rules);
+}
+
+// Returns the assigned columns for each way in which the change can update a row.
+std::vector<std::set<uint32_t>> UpdatedColumnSets(const LogicalInsert& insert) {
+  if (insert.conflict_set.empty()) return {};
+  return {AssignedColumnIds(*insert.table, insert.conflict_set)};
+}
+
+std::vector<std::set<uint32_t>> UpdatedColumnSets(const LogicalMerge& merge) {
+  std::vector<std::set<uint32_t>> sets;
+  for (const LogicalMerge::When& when : merge.whens) {
+    if (when.action == MergeNode::Action::kUpdate)
+      sets.push_back(AssignedColumnIds(*merge.table, when.values));
   }
-  return LimitErrors(context.view, update->table, given, &update->rules);
+  return sets;
 }
 
 template <typename Change>
@@ -51,6 +71,9 @@ SqlStatus LimitErrorsOf(const BindContext& context, Change* change) {
     given.insert(use.inserted.begin(), use.inserted.end());
     given.insert(use.updated.begin(), use.updated.end());
   }
+  // An updated row has stored values in all other columns.
+  for (const std::set<uint32_t>& assigned : UpdatedColumnSets(*change))
+    std::erase_if(given, [&](uint32_t column) { return !assigned.contains(column); });
   return LimitErrors(context.view, change->table, given, &change->rules);
 }
 

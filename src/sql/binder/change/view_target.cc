@@ -249,10 +249,8 @@ class Reader {
     below.sources.insert(below.sources.begin(), binder.source());
     below.columns = std::move(columns);
     if (level.condition != nullptr) below.levels.push_back(std::move(level));
-    const bool has_barrier = std::ranges::any_of(below.levels, &ViewTarget::Level::guarded);
-    if (!has_barrier && catalog_.AccessOf(view.id).is_barrier()) {
-      for (ViewTarget::Level& one : below.levels) one.guarded = true;
-    }
+    if (!below.levels.empty() && catalog_.AccessOf(view.id).is_barrier())
+      below.levels.back().ends_barrier = true;
     return below;
   }
 

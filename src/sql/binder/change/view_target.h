@@ -37,8 +37,8 @@ struct ViewTarget {
   struct Level {
     std::string view;
     ExprPtr condition;
-    bool checked = false;  // by WITH CHECK OPTION
-    bool guarded = false;  // of the innermost security barrier, or of a view below it
+    bool checked = false;       // by WITH CHECK OPTION
+    bool ends_barrier = false;  // the last condition of a security barrier and the views below it
   };
   std::string name;
   TablePtr table;  // or TableOfView of a view that has INSTEAD OF triggers

@@ -15,15 +15,6 @@ namespace {
 // Views of views, as deep as their queries can be bound in each other.
 constexpr int kViewsMax = 100;
 
-LogicalPtr WithBarrier(LogicalPtr rows) {
-  auto barrier = std::make_unique<LogicalLimit>();
-  barrier->columns = rows->columns;
-  barrier->offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(0));
-  barrier->barrier = true;
-  barrier->inputs.push_back(std::move(rows));
-  return barrier;
-}
-
 // A view's columns keep the ids that its query has named. Those names count as reads of the
 // relations below the view, but not of the view itself.
 void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* context) {

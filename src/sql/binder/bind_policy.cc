@@ -11,6 +11,7 @@
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/row_query.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
@@ -195,12 +196,13 @@ SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName&
     }
     return error;
   }
-  // Only the form of a query follows a field when the column behind it is renamed.
+  // Only the form of a query follows a field when the column behind it is renamed, and keeps
+  // a whole row as such.
   const auto is_column_of_row = [](const Expr& e) {
     return e.kind == ExprKind::kField && IsComposite(e.args[0]->type.id) &&
            RelationOfRowType(static_cast<uint32_t>(e.args[0]->type.id)) != 0;
   };
-  if (AnyNode(**bound, is_column_of_row))
+  if (AnyNode(**bound, is_column_of_row) || AnyNode(**bound, IsWholeRowReference))
     return DefinePolicyQuery(expr, name, table, settings, view);
   const ExprPtr marked = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
     if (node->kind != ExprKind::kColumn) return nullptr;

@@ -15,6 +15,7 @@
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -426,7 +427,9 @@ SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation&
     column->name = texts.at(node->index);
     return column;
   });
-  return StoredText(marked);
+  const TablePtr table = AsTable(relation);
+  const bool keeps_rows = table != nullptr && view->scope().usable_format >= ClusterFormat::kEighth;
+  return StoredText(keeps_rows ? WithTriggerRows(marked, *table) : marked);
 }
 
 }  // namespace steno::sql

@@ -7,6 +7,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -197,6 +198,7 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
   if (!immutable) {
     return errors::Make(sqlstate::kInvalidObjectDefinition, std::string(words.not_immutable));
   }
+  RETURN_IF_ERROR(CheckNeedsNoColumnNames(*value));
   column->computed = true;
   column->default_expr = StoredText(value);
   // What the catalog stores must mean the same when it is read.

@@ -11,6 +11,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/references.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
@@ -156,7 +157,9 @@ class FieldRenamer final : public ReferenceVisitor {
       return Named(*e, rename_.to);
     });
     RETURN_IF_ERROR(known);
-    return changed ? StoredText(renamed) : sql;
+    if (!changed) return sql;
+    return StoredText(columns == Columns::kOfOldAndNew ? WithTriggerRows(renamed, table_)
+                                                       : renamed);
   }
 
   const FieldRename& rename_;

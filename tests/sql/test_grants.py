@@ -35,6 +35,14 @@ class GrantsTest(unittest.TestCase):
         self.assertEqual(["2BP01"], self.run_in("defaultdb", "DROP OWNED BY ann", "DROP ROLE ann"))
         self.assertEqual([], self.run_in("defaultdb", "DROP DATABASE copy", "DROP ROLE ann"))
 
+    def test_a_role_cannot_drop_the_policy_that_restricts_it(self):
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER cy", "CREATE TABLE fenced ()",
+                                         "CREATE POLICY fence ON fenced AS RESTRICTIVE TO cy USING (false)"))
+        self.assertEqual(["01006"], self.run_in("defaultdb", "DROP OWNED BY cy", role="cy"))
+        self.assertEqual(["2BP01"], self.run_in("defaultdb", "DROP ROLE cy"))
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER chief CREATEROLE IN ROLE cy"))
+        self.assertEqual([], self.run_in("defaultdb", "DROP OWNED BY cy", "DROP ROLE cy", role="chief"))
+
     def test_built_in_objects(self):
         self.assertEqual([], self.run_in("defaultdb", "CREATE ROLE bob", "CREATE SEQUENCE s"))
         for expected, sql in (

@@ -5,6 +5,7 @@
 
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/schema/access/memberships.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/event/ddl_effects.h"
@@ -153,52 +154,93 @@ Task<SqlResult<CatalogObjects>> OwnedBy(const std::vector<DescriptorId>* roles,
   co_return owned;
 }
 
-// The list without what the roles were granted, and what rests on it.
-SqlResult<Acl> Without(const std::vector<DescriptorId>& roles, DescriptorId owner, Acl acl,
-                       const Roles& all) {
-  const auto theirs = [&](const AclItem& item) { return IsIn(roles, item.grantee); };
-  for (auto it = std::ranges::find_if(acl, theirs); it != acl.end();
-       it = std::ranges::find_if(acl, theirs)) {
-    const AclItem item = *it;
-    RETURN_IF_ERROR(TakeFromAcl(item, owner, /*cascade=*/true, all, &acl));
-  }
-  return acl;
-}
+// Removes the roles of a DROP OWNED from the privileges and policies of other roles' objects.
+// Membership alone is not enough for that: the other members of a group rely on its privileges.
+class GrantRemover {
+ public:
+  GrantRemover(const std::vector<DescriptorId>& roles, const Roles& all, const RoleRules& rules,
+               const SchemaContext& context)
+      : roles_(roles), all_(all), rules_(rules), context_(context) {}
 
-SqlStatus TakeFrom(const std::vector<DescriptorId>& roles, const Relation& relation,
-                   const Roles& all, RelationAccess* access) {
-  const DescriptorId owner = OwnerOf(relation);
-  if (access->acl.has_value()) {
-    ASSIGN_OR_RETURN(access->acl, Without(roles, owner, *access->acl, all));
+  bool IsNamedIn(const Acl& acl) const {
+    return std::ranges::any_of(acl,
+                               [this](const AclItem& item) { return IsIn(roles_, item.grantee); });
   }
-  for (auto& [column, acl] : access->columns) {
-    ASSIGN_OR_RETURN(acl, Without(roles, owner, acl, all));
+
+  // Also removes what the roles have passed on.
+  SqlResult<Acl> Without(DescriptorId owner, Acl acl) {
+    for (const AclItem& item : Acl(acl)) {
+      if (!IsIn(roles_, item.grantee)) continue;
+      if (item.grantee == context_.session_user || ActsFor(item.grantor) ||
+          Controls(owner, item.grantee))
+        RETURN_IF_ERROR(TakeFromAcl(item, owner, /*cascade=*/true, all_, &acl));
+    }
+    has_kept_ |= IsNamedIn(acl);
+    return acl;
   }
-  // A function without a list has the default, which lets every role execute it.
-  if (!std::holds_alternative<RoutinePtr>(relation)) {
-    std::erase_if(access->columns, [](const auto& column) { return column.second.empty(); });
+
+  SqlStatus RemoveFrom(const Relation& relation, RelationAccess* access) {
+    const DescriptorId owner = OwnerOf(relation);
+    if (access->acl.has_value()) {
+      ASSIGN_OR_RETURN(access->acl, Without(owner, *access->acl));
+    }
+    const RoutinePtr routines = AsRoutine(relation);
+    for (auto& [part, acl] : access->columns) {
+      // Each overload has its own owner.
+      const Routine* const routine = routines == nullptr ? nullptr : routines->Find(part);
+      ASSIGN_OR_RETURN(acl, Without(routine == nullptr ? owner : routine->owner, acl));
+    }
+    // A function without a list has the default, which lets every role execute it.
+    if (routines == nullptr) {
+      std::erase_if(access->columns, [](const auto& column) { return column.second.empty(); });
+    }
+    std::erase_if(access->policies, [&](Policy& policy) {
+      return RemoveFrom(owner, &policy) && policy.roles.empty();
+    });
+    return {};
   }
-  std::erase_if(access->policies, [&](Policy& policy) {
-    const size_t theirs =
-        std::erase_if(policy.roles, [&](DescriptorId role) { return IsIn(roles, role); });
-    return theirs > 0 && policy.roles.empty();
-  });
-  return {};
-}
+
+  bool has_kept() const { return has_kept_; }
+
+ private:
+  bool ActsFor(DescriptorId role) const {
+    return HasPowerOfOwner(all_, rules_.user(), role, context_.scope.database_id);
+  }
+
+  bool Controls(DescriptorId owner, DescriptorId role) const {
+    return ActsFor(owner) || rules_.MayManage(all_, role);
+  }
+
+  // Returns whether the policy has changed.
+  bool RemoveFrom(DescriptorId owner, Policy* policy) {
+    const auto is_removed = [&](DescriptorId role) {
+      if (!IsIn(roles_, role)) return false;
+      const bool allowed =
+          Controls(owner, role) || (policy->permissive && role == context_.session_user);
+      has_kept_ |= !allowed;
+      return allowed;
+    };
+    return std::erase_if(policy->roles, is_removed) > 0;
+  }
+
+  const std::vector<DescriptorId>& roles_;
+  const Roles& all_;
+  const RoleRules& rules_;
+  const SchemaContext& context_;
+  bool has_kept_ = false;
+};
 
 DescriptorId DatabaseOf(const Relation& relation) {
   return std::visit([](const auto& one) { return one->database_id; }, relation);
 }
 
-Task<SqlStatus> TakeRightsOnLargeObjects(const std::vector<DescriptorId>* roles, const Roles* all,
-                                         SchemaContext* context) {
+Task<SqlStatus> TakeRightsOnLargeObjects(GrantRemover* remover, SchemaContext* context) {
   const LargeObjects store = LargeObjectsOf(*context);
-  const auto theirs = [roles](const AclItem& item) { return IsIn(*roles, item.grantee); };
   CO_ASSIGN_OR_RETURN(const auto listed, co_await store.List());
   for (const LargeObject& one : listed) {
-    if (std::ranges::none_of(one.privileges(), theirs)) continue;
+    if (!remover->IsNamedIn(one.privileges())) continue;
     CO_ASSIGN_OR_RETURN(LargeObject object, co_await store.Get(one.oid, /*lock=*/true));
-    CO_ASSIGN_OR_RETURN(object.acl, Without(*roles, object.owner, object.privileges(), *all));
+    CO_ASSIGN_OR_RETURN(object.acl, remover->Without(object.owner, object.privileges()));
     store.Put(object);
   }
   co_return SqlStatus();
@@ -211,18 +253,23 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
   // As they are by now: of what was just dropped nothing is written again.
   CO_ASSIGN_OR_RETURN(const RolesPtr now, co_await RolesOf(context));
   const Roles& all = *now;
-  CO_RETURN_IF_ERROR(co_await TakeRightsOnLargeObjects(roles, &all, context));
+  CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
+  GrantRemover remover(*roles, all, rules, *context);
+  CO_RETURN_IF_ERROR(co_await TakeRightsOnLargeObjects(&remover, context));
   const DescriptorId here = context->scope.database_id;
-  for (const auto& [id, before] : catalog->access) {
+  for (const auto& [id, outdated] : catalog->access) {
     CO_ASSIGN_OR_RETURN(const auto found,
                         co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/false));
     if (!found.has_value()) continue;  // dropped just now
     const std::optional<Relation> relation = RelationOf(*found);
     if (!relation.has_value() || DatabaseOf(*relation) != here) continue;
+    // CASCADE may have dropped policies and columns since the snapshot.
+    CO_ASSIGN_OR_RETURN(const RelationAccess before, co_await ReadRelationAccess(context->txn, id));
     RelationAccess access = before;
-    CO_RETURN_IF_ERROR(TakeFrom(*roles, *relation, all, &access));
+    CO_RETURN_IF_ERROR(remover.RemoveFrom(*relation, &access));
     if (access == before) continue;
     CO_ASSIGN_OR_RETURN(Relation locked, co_await LockRelation(id, context));
+    PutPolicyDependencies(context->txn, id, before.policies, access.policies, context->format);
     PutRelationAccess(context->txn, id, access);
     PutChanged(std::move(locked), context);
   }
@@ -230,7 +277,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
     PlaceAccess place = before;
     const bool elsewhere = place.database != 0 && place.database != here;
     if (elsewhere || !place.acl.has_value()) continue;
-    CO_ASSIGN_OR_RETURN(place.acl, Without(*roles, place.owner, *place.acl, all));
+    CO_ASSIGN_OR_RETURN(place.acl, remover.Without(place.owner, *place.acl));
     if (place == before) continue;
     PutPlace(context->txn, id, place);
     CO_RETURN_IF_ERROR(co_await RestrictPlace(id, place.database, context));
@@ -243,11 +290,17 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
       continue;
     }
     if (IsIn(*roles, one.role)) continue;
-    CO_ASSIGN_OR_RETURN(one.acl, Without(*roles, one.role, one.acl, all));
+    CO_ASSIGN_OR_RETURN(one.acl, remover.Without(one.role, one.acl));
     const Acl usual = one.schema == AllSchemasOf(here) ? DefaultAcl(one.object, one.role) : Acl();
     if (!std::ranges::is_permutation(one.acl, usual)) left.push_back(std::move(one));
   }
   for (const auto& [role, left] : defaults) PutDefaultPrivileges(context->txn, role, left);
+  if (remover.has_kept()) {
+    context->notice("WARNING",
+                    errors::Make("01006", "not all privileges and policies could be removed")
+                        .WithHint("Run the statement as the objects' owner, or as a role that may "
+                                  "drop these roles."));
+  }
   co_return co_await ChangeRoles(RolesChange::kAdds, context);
 }
 

@@ -347,8 +347,10 @@ class Leftovers {
       Line("owner of " + what);
     } else {
       if (access.acl.has_value() && Mentions(*access.acl, role_)) Line("privileges for " + what);
-      const bool columns = std::ranges::any_of(
-          access.columns, [&](const auto& column) { return Mentions(column.second, role_); });
+      const bool columns = std::ranges::any_of(access.columns, [&](const auto& column) {
+        return !LacksColumn(relation, static_cast<int>(column.first)) &&
+               Mentions(column.second, role_);
+      });
       if (columns) Line("privileges for columns of " + what);
     }
     for (const Policy& policy : access.policies) {

@@ -60,6 +60,13 @@ class AuditTest(unittest.TestCase):
                 cursor.execute("SELECT of_root(), of_ann(), current_setting('pgaudit.log')")
                 self.assertEqual(("ddl", "none", "none"), cursor.fetchone())
 
+    def test_a_historical_read_of_a_dropped_table_is_logged(self) -> None:
+        self.node.sql("CREATE TABLE gone (a int); GRANT SELECT ON gone TO auditor")
+        before = self.node.sql("SELECT clock_timestamp()").strip()
+        self.node.sql("DROP TABLE gone")
+        query = f"SELECT a FROM gone AS OF SYSTEM TIME '{before}'"
+        self.assertEqual(["READ SELECT TABLE public.gone"], self.summary(self.connect(role="auditor"), query))
+
     def test_classes(self) -> None:
         statements = {
             "TABLE t": "READ SELECT",

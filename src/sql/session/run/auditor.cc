@@ -83,8 +83,13 @@ SqlResult<std::vector<bool>> SelectByRole(const std::string& name,
   const RoleDescriptor* const role = roles->Find(std::string_view(name));
   for (size_t i = 0; role != nullptr && i < uses.size(); ++i) {
     const DescriptorId id = IdOf(uses[i].relation);
-    RETURN_IF_ERROR(FoundOr(view->FindRelation(id), uses[i].relation));
-    selected[i] = IsAuditedBy(*view->FindRoles(role->id), role->id, uses[i], view->AccessOf(id));
+    const SqlResult<Relation> present = view->FindRelation(id);
+    RETURN_IF_ERROR(FoundOr(present, uses[i].relation));
+    // A historical read may use a table that has been dropped with its privileges.
+    const TablePtr table = AsTable(uses[i].relation);
+    const bool is_dropped = !present.has_value() && table != nullptr && !table->as_of.empty();
+    selected[i] = is_dropped ||
+                  IsAuditedBy(*view->FindRoles(role->id), role->id, uses[i], view->AccessOf(id));
   }
   return selected;
 }

@@ -1,6 +1,7 @@
 """Root runs every command and page in databases whose owner has shadowed the built-in names with traps,
 and has chosen settings that make statements fail."""
 
+import concurrent.futures
 import contextlib
 import pathlib
 import re
@@ -246,6 +247,31 @@ class PrivilegedTools(unittest.TestCase):
             "SELECT pg_typeof(tags)::text, old::text, has_table_privilege('app', 'again', 'SELECT'), "
             "has_sequence_privilege('app', 'again_id_seq', 'USAGE') FROM again WHERE title = 'Y'"))
         self.assertEqual([], self.connect("docs", "reader")("TABLE again"))
+
+    def test_an_incomplete_copy_shows_no_hidden_rows(self) -> None:
+        self.database_of_alice("hidden")
+        root = self.connect("hidden")
+        root("""CREATE TABLE a AS SELECT 'secret' AS t; GRANT ALL ON a TO PUBLIC;
+                ALTER TABLE a ENABLE ROW LEVEL SECURITY;
+                CREATE FUNCTION gate() RETURNS bool LANGUAGE plpgsql AS $$BEGIN
+                  WHILE current_database() <> 'hidden' AND pg_sequence_last_value('public.opened') IS NULL
+                  LOOP PERFORM pg_sleep(0.05); END LOOP; RETURN true;
+                END$$;
+                CREATE SEQUENCE opened; CREATE TABLE z (i int CHECK (gate())); INSERT INTO z VALUES (1)""")
+        restore = self.back_up("hidden")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            restored = pool.submit(restore, "hidden", "--database=hidden", "--as=complete")
+            loading = "SELECT datname FROM pg_stat_activity WHERE query LIKE 'COPY public.z%'"
+            copy = c.wait_until(lambda: root(loading), 120, "the last table is being loaded")[0][0]
+            try:
+                self.assertEqual([], self.connect(copy, "alice")("TABLE a"))
+                with self.assertRaisesRegex(psycopg2.Error, "permission denied"):
+                    self.connect(copy, "app")
+            finally:
+                self.connect(copy)("SELECT nextval('opened')")
+            restored.result()
+        self.assertEqual([], self.connect("complete", "app")("TABLE a"))
+        self.assertEqual([("secret",)], self.connect("complete")("TABLE a"))
 
     def test_the_names_of_a_restored_table_stay_names(self) -> None:
         self.database_of_alice("names")("""CREATE TABLE u (a int);

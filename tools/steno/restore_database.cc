@@ -13,6 +13,7 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/str_join.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
 #include "base/status_macros.h"
@@ -75,6 +76,16 @@ constexpr char kHasDefaultPrivileges[] =
 
 constexpr char kTableOfAnotherRole[] =
     "SELECT 1 FROM pg_class WHERE relkind = 'r' AND pg_get_userbyid(relowner) <> 'root' LIMIT 1";
+
+// pg_dump enables row security after the rows, and the database's owner can always connect.
+constexpr char kHideRowsFromDatabaseOwner[] = R"(
+    SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', c.oid::regclass)
+      FROM pg_class c, pg_database
+     WHERE datname = current_database() AND relrowsecurity
+       AND NOT pg_has_role(datdba, relowner, 'MEMBER'))";
+
+constexpr char kOwnerOfDatabase[] =
+    "SELECT datdba::regrole FROM pg_database WHERE datname = current_database()";
 
 // The first version whose catalog and pg_dump tell virtual columns from stored ones.
 constexpr int kVirtualColumnsVersion = 18;
@@ -186,6 +197,11 @@ absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int versio
   return status;
 }
 
+absl::Status EndSessionsIn(migrate::Database& cluster, const std::string& database) {
+  return cluster.Run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = " +
+                     cluster.Literal(database));
+}
+
 // Only superusers may connect while the schema is created, because each function belongs to root
 // until the script's next statement, even with SECURITY DEFINER.
 absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name) {
@@ -195,8 +211,7 @@ absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string&
   if (!is_closed) RETURN_IF_ERROR(cluster.Run(create));
   RETURN_IF_ERROR(cluster.Run("REVOKE ALL ON DATABASE " + name + " FROM PUBLIC"));
   if (is_closed) return cluster.Run("ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
-  return cluster.Run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = " +
-                     cluster.Literal(name));
+  return EndSessionsIn(cluster, name);
 }
 
 // Returns the statements that give a session of `to` the settings of `from` for expressions.
@@ -226,16 +241,37 @@ absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, cons
   migrate::Database to;
   RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
   RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
-  // Before the rows, so that a role that could not connect to the original never sees them.
-  ASSIGN_OR_RETURN(const auto statements, migrate::PlanDatabase(from, to));
-  for (const std::string& statement : statements) RETURN_IF_ERROR(to.Run(statement));
-  ASSIGN_OR_RETURN(const std::string is_public, from.Value(kHasDefaultPrivileges));
-  if (!is_public.empty()) {
-    RETURN_IF_ERROR(to.Run("GRANT CONNECT, TEMPORARY ON DATABASE " + name + " TO PUBLIC"));
-  }
+  ASSIGN_OR_RETURN(const auto hiding, from.Column(kHideRowsFromDatabaseOwner));
+  for (const std::string& statement : hiding) RETURN_IF_ERROR(to.Run(statement));
+  // The owner's expressions may need the privileges of pg_database_owner.
+  ASSIGN_OR_RETURN(const std::string owner, from.Value(kOwnerOfDatabase));
+  RETURN_IF_ERROR(to.Run("ALTER DATABASE " + name + " OWNER TO " + owner));
   // For checks, generated columns, indexes and materialized views.
   ASSIGN_OR_RETURN(const std::string settings, PlanSettings(from, to, remarks));
   return PipeDump(from, to, version, "--section=data --section=post-data", settings);
+}
+
+// Returns the statements that give the copy `name` the privileges and isolation level of `from`.
+absl::StatusOr<std::vector<std::string>> PlanAccessToCopy(migrate::Database& from,
+                                                          const HostFlags& target,
+                                                          const std::string& name) {
+  migrate::Database to;
+  RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
+  ASSIGN_OR_RETURN(std::vector<std::string> statements, migrate::PlanDatabase(from, to));
+  ASSIGN_OR_RETURN(const std::string is_public, from.Value(kHasDefaultPrivileges));
+  if (!is_public.empty()) {
+    statements.push_back("GRANT CONNECT, TEMPORARY ON DATABASE " + name + " TO PUBLIC");
+  }
+  return statements;
+}
+
+// Other roles may connect only to the complete copy, which has its policies and triggers. Their
+// sessions would prevent the rename, so it is in the transaction that grants them access.
+absl::Status RenameAndGrant(migrate::Database& cluster, const std::string& name,
+                            const std::string& quoted_new_name, std::vector<std::string> access) {
+  RETURN_IF_ERROR(EndSessionsIn(cluster, name));
+  access.push_back("ALTER DATABASE " + name + " RENAME TO " + quoted_new_name);
+  return cluster.Run(absl::StrJoin(access, "; "));
 }
 
 }  // namespace
@@ -281,11 +317,13 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
   RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
   RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
-  absl::Status status = FillDatabase(restored, request.target, temporary, version, &remarks);
+  const auto access = PlanAccessToCopy(restored, request.target, temporary);
+  absl::Status status = access.status();
+  if (status.ok()) status = FillDatabase(restored, request.target, temporary, version, &remarks);
   if (status.ok() && is_closed) {
     status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");
   }
-  if (status.ok()) status = cluster.Run("ALTER DATABASE " + temporary + " RENAME TO " + quoted);
+  if (status.ok()) status = RenameAndGrant(cluster, temporary, quoted, *access);
   if (status.ok()) return remarks;
   if (cluster.Run("DROP DATABASE IF EXISTS " + temporary + " WITH (FORCE)").ok()) return status;
   return absl::Status(status.code(), fmt::format("{}. The incomplete database {} remains",

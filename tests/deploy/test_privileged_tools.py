@@ -273,6 +273,16 @@ class PrivilegedTools(unittest.TestCase):
         self.assertEqual([], self.connect("complete", "app")("TABLE a"))
         self.assertEqual([("secret",)], self.connect("complete")("TABLE a"))
 
+    def test_restored_columns_keep_their_length_and_collation(self) -> None:
+        self.database_of_alice("lengths")("""CREATE DOMAIN word AS text COLLATE "en-x-icu";
+            CREATE TABLE t (c bpchar, cs bpchar[], b "bit", w word COLLATE "default");
+            INSERT INTO t VALUES ('a  ', '{abc}', '101', 'B');
+            CREATE VIEW v AS SELECT * FROM json_to_record('{"c": "abc"}') AS r (c bpchar)""")
+        self.back_up("lengths")("lengths", "--table=t", "--as=again")
+        root = self.connect("lengths")
+        self.assertEqual([("a  ", ["abc"], "101", True)], root("SELECT c, cs, b, w < 'a' FROM again"))
+        self.assertEqual([("abc",)], root(root("SELECT pg_get_viewdef('v')")[0][0]))
+
     def test_the_names_of_a_restored_table_stay_names(self) -> None:
         self.database_of_alice("names")("""CREATE TABLE u (a int);
             CREATE INDEX "x USING btree(a);ALTER ROLE alice SUPERUSER;--" ON u (a);

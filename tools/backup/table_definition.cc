@@ -70,6 +70,14 @@ std::string SequenceOptions(const sql::SequenceDescriptor& s) {
                      s.max, s.start, s.cache, s.cycle ? " CYCLE" : "");
 }
 
+bool OverridesCollationOfDomain(const sql::ColumnDescriptor& column,
+                                const sql::CatalogSnapshot& catalog) {
+  return !sql::IsCollated(column.type.id) &&
+         std::ranges::any_of(catalog.types, [&column](const sql::TypePtr& type) {
+           return type->id == column.domain && sql::IsCollated(type->base.id);
+         });
+}
+
 // What went with the table, or may have, although it is not part of it.
 std::vector<std::string> RemarksOnReferences(const sql::TableDescriptor& table,
                                              const sql::CatalogSnapshot& catalog,
@@ -242,7 +250,8 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
   std::string out =
       QuoteIdentifier(column.name) + " " + TypeText(column.type, column.domain, *names_);
   // A domain brings its own.
-  if (column.collation != 0 || (column.domain == 0 && sql::IsCollated(column.type.id))) {
+  if (column.collation != 0 || (column.domain == 0 && sql::IsCollated(column.type.id)) ||
+      OverridesCollationOfDomain(column, *catalog_)) {
     const sql::DescriptorId oid = sql::CollationOidOf(*catalog_, column.type.id, column.collation);
     if (const auto name = sql::CollationNameOf(*catalog_, oid)) {
       out += " COLLATE " + QuoteIdentifier(name->first) + "." + QuoteIdentifier(name->second);

@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "shell/connection.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/expr/expr_printer.h"
 #include "sql/parser/parser.h"
 
 namespace steno::backup {
@@ -156,7 +157,7 @@ absl::StatusOr<TypeChanges> FindTypeChanges(const sql::TableDescriptor& table,
 std::string TypeText(sql::Type type, sql::DescriptorId domain, const sql::RegNames& names) {
   // As format_type() names it, which knows arrays of domains and the built-in domains.
   if (domain != 0) return names.NameOf(sql::TypeId::kRegType, domain).value_or("");
-  return sql::WithOwnNames(sql::FormatType(type), names, sql::MarkerContext::kMessage);
+  return sql::WithOwnNames(sql::TypeInExpression(type), names, sql::MarkerContext::kMessage);
 }
 
 }  // namespace steno::backup

@@ -115,7 +115,7 @@ void QueryPrinter::Alias(const ast::TableRef& ref, bool always, bool columns, bo
   bool first = true;
   for (const QueryLog::Column& column : member->second.columns) {
     Add(std::exchange(first, false) ? "(" : ", ", QuoteIdentifier(column.name));
-    if (typed) Add(" ", FormatType(column.type));
+    if (typed) Add(" ", TypeInExpression(column.type));
   }
   if (!first) out_ += ')';
 }

@@ -26,7 +26,6 @@
 #include "sql/types/values.h"
 
 namespace steno::sql {
-namespace {
 
 // Without quotes, bit would be read back as bit(1), and so would character as character(1).
 std::string TypeInExpression(Type type) {
@@ -40,6 +39,8 @@ std::string TypeInExpression(Type type) {
 std::string TypeInExpression(TypeId type) {
   return TypeInExpression(Type{type});
 }
+
+namespace {
 
 constexpr int kPartIndent = 4;
 constexpr int kDeepest = 40;  // deeper levels begin at the margin again

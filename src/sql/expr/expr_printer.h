@@ -27,6 +27,10 @@ inline constexpr char kWrittenPart = '\x01';
 // The name of an argument that a call leaves out: it is the default.
 inline constexpr char kLeftOut[] = "DEFAULT";
 
+// As FormatType, but the parser reads the name back as the same type.
+std::string TypeInExpression(Type type);
+std::string TypeInExpression(TypeId type);
+
 class ExprPrinter {
  public:
   explicit ExprPrinter(PrintStyle style) : style_(style) {}

@@ -283,6 +283,12 @@ class PrivilegedTools(unittest.TestCase):
         self.assertEqual([("a  ", ["abc"], "101", True)], root("SELECT c, cs, b, w < 'a' FROM again"))
         self.assertEqual([("abc",)], root(root("SELECT pg_get_viewdef('v')")[0][0]))
 
+    def test_a_table_with_deferred_keys_is_restored(self) -> None:
+        self.database_of_alice("postponed")(GUARD + """;
+            CREATE TABLE t (i int UNIQUE INITIALLY DEFERRED, EXCLUDE (pure(i) WITH =) INITIALLY DEFERRED);
+            INSERT INTO t VALUES (1), (2)""")
+        self.assertIn("with 2 rows", self.back_up("postponed")("postponed", "--table=t", "--as=again"))
+
     def test_the_names_of_a_restored_table_stay_names(self) -> None:
         self.database_of_alice("names")("""CREATE TABLE u (a int);
             CREATE INDEX "x USING btree(a);ALTER ROLE alice SUPERUSER;--" ON u (a);

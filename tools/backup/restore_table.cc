@@ -91,6 +91,8 @@ class TableRestorer {
     for (const auto& table : tables_) {
       for (const std::string& statement : table->before()) RETURN_IF_ERROR(Run(statement));
     }
+    // ALTER TABLE fails while deferred keys have yet to be checked.
+    RETURN_IF_ERROR(Run("SET CONSTRAINTS ALL IMMEDIATE"));
     RETURN_IF_ERROR(LendToFormerOwners());
     // For the functions that checks, generated columns and indexes call.
     return StatusOf(connection_.UseInheritedPath());

@@ -289,6 +289,17 @@ class PrivilegedTools(unittest.TestCase):
             INSERT INTO t VALUES (1), (2)""")
         self.assertIn("with 2 rows", self.back_up("postponed")("postponed", "--table=t", "--as=again"))
 
+    def test_definitions_over_built_in_tables_are_restored(self) -> None:
+        self.database_of_alice("watch")
+        self.connect("watch")("""CREATE VIEW nodes AS SELECT count(*) FROM steno.nodes;
+            CREATE VIEW others AS SELECT 1 FROM steno.kv, steno.locks, steno.problems, steno.node_problems;
+            CREATE FUNCTION entries() RETURNS bigint RETURN (SELECT count(*) FROM steno.log);
+            CREATE FUNCTION named(key bytea) RETURNS bool RETURN EXISTS (SELECT FROM steno.kv WHERE key = $1);
+            CREATE PROCEDURE put() BEGIN ATOMIC INSERT INTO steno.kv (key, value) VALUES ('/k', ''); END""")
+        self.back_up("watch")("watch", "--database=watch", "--as=watched")
+        self.assertEqual([(1, 0, True, False)], self.connect("watched")(
+            "CALL put(); SELECT *, entries(), named('/k'), named('/other') FROM nodes"))
+
     def test_the_names_of_a_restored_table_stay_names(self) -> None:
         self.database_of_alice("names")("""CREATE TABLE u (a int);
             CREATE INDEX "x USING btree(a);ALTER ROLE alice SUPERUSER;--" ON u (a);

@@ -23,6 +23,7 @@
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/extension_names.h"
@@ -72,7 +73,7 @@ class SnapshotCatalog final : public SystemCatalog {
     switch (reg_type) {
       case TypeId::kRegClass: {
         const auto it = index_->relations.find(oid);
-        if (it == index_->relations.end()) return std::nullopt;
+        if (it == index_->relations.end()) return NameOfStenoRelation(oid);
         std::string name = QuoteIdentifier(it->second.name);
         return IsVisible(oid) ? name : QuoteIdentifier(it->second.schema) + "." + name;
       }

@@ -1,9 +1,11 @@
 // Views and materialized views: pg_views, pg_matviews, pg_rewrite, information_schema.views.
+#include <array>
 #include <set>
 
 #include "absl/strings/str_replace.h"
 #include "sql/catalog/describe/definition_names.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/stored_relations.h"
@@ -146,7 +148,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
       if (sequence->id == id) return sequence;
     }
     if (const VirtualTable* table = FindVirtualTable(id)) return DescriptorOf(*table);
-    return std::nullopt;
+    return FindStenoRelation(id);
   };
   const auto name_of = [&](DescriptorId id) {
     const std::optional<Relation> relation = find(id);
@@ -179,13 +181,19 @@ static std::string WithParameterNames(const CatalogSnapshot& snapshot, const Rou
   for (const Reference& name : routine.body.References()) {
     const auto add = [&](const auto& relations) {
       for (const auto& relation : relations) {
-        if (relation->id != name.id) continue;
+        if (relation == nullptr || relation->id != name.id) continue;
         for (const auto& column : relation->columns) columns.insert(column.name);
       }
     };
     if (name.kind == Reference::Kind::kRelation) {
       add(snapshot.tables);
       add(snapshot.views);
+      if (const VirtualTable* table = FindVirtualTable(name.id)) {
+        add(std::array{DescriptorOf(*table)});
+      } else if (const std::optional<Relation> built_in = FindStenoRelation(name.id)) {
+        add(std::array{AsTable(*built_in)});
+        add(std::array{AsView(*built_in)});
+      }
     }
   }
   std::vector<std::string> inputs;

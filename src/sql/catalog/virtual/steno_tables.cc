@@ -9,6 +9,8 @@
 #include "base/check.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/monitor_tables.h"
+#include "sql/catalog/virtual/virtual_table.h"
+#include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -173,6 +175,14 @@ std::optional<Relation> FindStenoRelation(DescriptorId id) {
     if (table->id == id) return table;
   }
   return std::nullopt;
+}
+
+// The schema is named pg_steno, because a user's own schema steno could hide the relation.
+std::optional<std::string> NameOfStenoRelation(DescriptorId id) {
+  std::optional<Relation> relation = FindStenoRelation(id);
+  if (const VirtualTable* const table = FindVirtualTable(id)) relation = DescriptorOf(*table);
+  if (!relation.has_value() || SchemaOf(*relation) != kStenoSchemaId) return std::nullopt;
+  return "pg_steno." + QuoteIdentifier(NameOf(*relation));
 }
 
 bool IsWrittenByServer(const TableDescriptor& table) {

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "sql/catalog/descriptor.h"
@@ -34,6 +35,8 @@ const TablePtr& NotificationsTable();
 // nullopt where there is none.
 std::optional<Relation> FindStenoRelation(std::string_view name);
 std::optional<Relation> FindStenoRelation(DescriptorId id);
+// The name with its schema, as SQL; nullopt for a relation of another schema.
+std::optional<std::string> NameOfStenoRelation(DescriptorId id);
 // Whether the rows of the table are written by the server alone.
 bool IsWrittenByServer(const TableDescriptor& table);
 // 42501 if they are.

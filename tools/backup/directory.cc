@@ -163,6 +163,7 @@ absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where, bool 
   if (where.find("://") != std::string::npos) {
     return absl::InvalidArgumentError(where + ": backups go to a directory, or to s3://");
   }
+  if (where.empty()) return absl::InvalidArgumentError("the backup location is empty");
   const fs::path root = fs::absolute(where);
   std::error_code error;
   const bool made = create && fs::create_directory(root, error);

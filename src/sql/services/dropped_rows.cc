@@ -13,13 +13,13 @@
 #include "base/log.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
 #include "sql/services/load_records.h"
 
 namespace steno::sql {
 namespace {
 
 constexpr uint8_t kDroppedRowsVersion = 1;
-constexpr int64_t kDroppedPageRows = 100;
 constexpr int64_t kNsPerUs = 1'000;
 
 std::string EncodeRecord(const kv::Span& span, kv::Timestamp dropped_at) {
@@ -137,24 +137,25 @@ Task<void> ClearUnrecorded(kv::Db* db, std::vector<kv::Span> spans) {
   (void)co_await ClearSpans(db, std::move(spans));
 }
 
-// Spans that were dropped before `before`; some of them, if there are many.
+// Spans that were dropped before `before`.
 Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before,
                                         const DroppedRowsOptions* options) {
   std::vector<kv::Span> found;
   const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
-  kv::Span records = kv::keys::DroppedSpans();
-  const auto page = co_await txn->Scan(std::move(records), {.max_rows = kDroppedPageRows});
-  co_await txn->Rollback();
-  if (!page.has_value()) co_return found;
-  for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-    auto dropped = DecodeRecord(page->rows.key(i), page->rows.value(i));
+  std::function<void(kv::KeyView, std::string_view)> visit = [&](kv::KeyView key,
+                                                                 std::string_view value) {
+    auto dropped = DecodeRecord(key, value);
     if (!dropped.has_value()) {
-      LOG_ERROR("sql: a damaged record of a dropped span key={}", kv::Printable(page->rows.key(i)));
-      continue;
+      LOG_ERROR("sql: a damaged record of a dropped span key={}", kv::Printable(key));
+      return;
     }
-    if (options->keeps && options->keeps(dropped->dropped_at)) continue;
+    if (options->keeps && options->keeps(dropped->dropped_at)) return;
     if (dropped->dropped_at < before) found.push_back(std::move(dropped->span));
-  }
+  };
+  const auto scanned = co_await kv::ScanAll(txn.get(), kv::keys::DroppedSpans(), std::move(visit));
+  co_await txn->Rollback();
+  if (!scanned.has_value())
+    LOG_INFO("sql: dropped rows stay for now error={}", scanned.error().message);
   co_return found;
 }
 

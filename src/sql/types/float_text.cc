@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <limits>
+#include <span>
 
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -85,20 +86,27 @@ bool IsMidpoint(std::string_view scientific) {
   return odd >> std::numeric_limits<Float>::digits == 1;
 }
 
+// Returns the shortest decimal that every reader takes for `v`.
+template <typename Float>
+std::string_view ShortestDecimal(Float v, std::span<char> buffer) {
+  constexpr auto kForm = std::chars_format::scientific;
+  char* const begin = buffer.data();
+  char* end = std::to_chars(begin, begin + buffer.size(), v, kForm).ptr;
+  Float read_back = v;
+  for (int digits = 1; read_back != v || IsMidpoint<Float>({begin, end}); ++digits) {
+    end = std::to_chars(begin, begin + buffer.size(), v, kForm, digits).ptr;
+    std::from_chars(begin, end, read_back);
+  }
+  return {begin, end};
+}
+
 template <typename Float>
 void AppendFloat(Float v, int extra_float_digits, std::string* out) {
   if (AppendSpecial(static_cast<double>(v), out)) return;
   char buffer[64];
   constexpr int kDigits10 = std::numeric_limits<Float>::digits10;
   if (extra_float_digits > 0) {
-    constexpr auto kForm = std::chars_format::scientific;
-    auto end = std::to_chars(buffer, buffer + sizeof buffer, v, kForm).ptr;
-    std::string_view text(buffer, static_cast<size_t>(end - buffer));
-    for (int digits = 1; IsMidpoint<Float>(text); ++digits) {
-      end = std::to_chars(buffer, buffer + sizeof buffer, v, kForm, digits).ptr;
-      text = std::string_view(buffer, static_cast<size_t>(end - buffer));
-    }
-    AppendShortest(text, kDigits10, out);
+    AppendShortest(ShortestDecimal(v, buffer), kDigits10, out);
     return;
   }
   const int n = std::snprintf(buffer, sizeof buffer, "%.*g",

@@ -430,6 +430,15 @@ SqlResult<ExprPtr> ExprBinder::BindCase(const ast::CaseExpr& e) {
   ExprPtr operand;
   if (e.operand != nullptr) {
     ASSIGN_OR_RETURN(operand, BindTyped(*e.operand));
+    // The tests see only the operand's type, which is record for a variable of a composite type.
+    if (const TypeId declared = DeclaredTypeOf(*operand);
+        operand->type.id == TypeId::kRecord && IsComposite(declared)) {
+      ASSIGN_OR_RETURN(const bool is_own,
+                       UserOperator(&context_, this, "=", e.position).Find({operand, operand}));
+      if (is_own) {
+        ASSIGN_OR_RETURN(operand, CoerceArgument(context_, std::move(operand), declared));
+      }
+    }
   }
   ExprList conditions;
   ExprList results(1);  // ELSE goes first: of two types that become each other,

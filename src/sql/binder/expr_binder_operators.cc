@@ -276,7 +276,9 @@ SqlResult<ExprPtr> ExprBinder::BindInList(const ast::InList& e) {
   bool listed = members.size() >= 2 && common.has_value();
   if (listed) {
     UserOperator op(&context_, this, e.negated ? "<>" : "=", e.position);
-    ASSIGN_OR_RETURN(const bool is_own, op.Find({operand, MakeNull(*common)}));
+    // A variable of a composite type is a record, and only its expression knows that type.
+    const ExprPtr member = common->id == TypeId::kRecord ? members[0] : MakeNull(*common);
+    ASSIGN_OR_RETURN(const bool is_own, op.Find({operand, member}));
     listed = !is_own;
   }
   ExprList tests;

@@ -26,14 +26,37 @@ void WarnOfFixedPrivileges(const ast::GrantStatement& grant, const std::string& 
                                  .WithDetail("Privileges on built-in objects cannot be changed."));
 }
 
+Task<SqlStatus> WarnOfExtensionsIn(const ast::GrantStatement* grant, std::string name,
+                                   bool only_tables, SchemaContext* context) {
+  const DescriptorId database = context->scope.database_id;
+  CO_ASSIGN_OR_RETURN(const auto schema,
+                      co_await Catalog::FindSchema(context->txn, database, name));
+  if (!schema.has_value()) co_return SqlStatus();
+  for (const Extension& extension : kExtensions) {
+    if (&extension == kExtensions) continue;  // plpgsql is in pg_catalog
+    if (only_tables && extension.name != "pg_stat_statements") continue;
+    CO_ASSIGN_OR_RETURN(const auto comments, co_await ReadComments(context->txn, extension.oid));
+    const DescriptorId chosen = ChosenSchemaOf(extension, database, comments);
+    const bool is_there = chosen == 0 ? name == "public" : chosen == schema->id;
+    if (!is_there || !comments.contains(MarkOf(extension, database))) continue;
+    WarnOfFixedPrivileges(*grant, fmt::format("the objects of extension \"{}\"", extension.name),
+                          context);
+  }
+  co_return SqlStatus();
+}
+
 }  // namespace
 
-void WarnOfFixedSchema(const ast::GrantStatement& grant, Privileges privileges,
-                       const std::string& schema, SchemaContext* context) {
-  const bool changes = grant.revoke
-                           ? RevokesFromPublic(grant) && (privileges & privilege::kUsage) != 0
-                           : grant.with_option || privileges != privilege::kUsage;
-  if (changes) WarnOfFixedPrivileges(grant, "schema " + schema, context);
+Task<SqlStatus> WarnOfFixedSchema(const ast::GrantStatement* grant, Privileges privileges,
+                                  std::string schema, SchemaContext* context) {
+  const bool closes = RevokesFromPublic(*grant) && (privileges & privilege::kUsage) != 0;
+  if (IsSystemSchema(schema)) {
+    const bool opens = !grant->revoke && (grant->with_option || privileges != privilege::kUsage);
+    if (closes || opens) WarnOfFixedPrivileges(*grant, "schema " + schema, context);
+  } else if (closes) {
+    co_return co_await WarnOfExtensionsIn(grant, std::move(schema), /*only_tables=*/false, context);
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> WarnOfFixedObjects(const ast::GrantStatement* grant, ObjectClass object,
@@ -47,18 +70,8 @@ Task<SqlStatus> WarnOfFixedObjects(const ast::GrantStatement* grant, ObjectClass
     WarnOfFixedPrivileges(*grant, "the built-in objects of schema " + schema, context);
     co_return SqlStatus();
   }
-  if (schema != "public" || !(RevokesFromPublic(*grant) || grant->with_option)) {
-    co_return SqlStatus();
-  }
-  for (const Extension& extension : kExtensions) {
-    if (&extension == kExtensions) continue;  // plpgsql is in pg_catalog
-    if (of_tables && extension.name != "pg_stat_statements") continue;
-    CO_ASSIGN_OR_RETURN(const auto comments, co_await ReadComments(context->txn, extension.oid));
-    if (!comments.contains(MarkOf(extension, context->scope.database_id))) continue;
-    WarnOfFixedPrivileges(*grant, fmt::format("the objects of extension \"{}\"", extension.name),
-                          context);
-  }
-  co_return SqlStatus();
+  if (!RevokesFromPublic(*grant) && !grant->with_option) co_return SqlStatus();
+  co_return co_await WarnOfExtensionsIn(grant, std::move(schema), of_tables, context);
 }
 
 }  // namespace steno::sql

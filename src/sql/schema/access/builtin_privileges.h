@@ -9,9 +9,10 @@
 
 namespace steno::sql {
 
-// For GRANT and REVOKE ON SCHEMA, of a system schema. Is silent if what it asks for holds already.
-void WarnOfFixedSchema(const ast::GrantStatement& grant, Privileges privileges,
-                       const std::string& schema, SchemaContext* context);
+// For GRANT and REVOKE ON SCHEMA, of any schema. Is silent unless the statement would change who
+// may use built-in objects, or create objects in a system schema.
+Task<SqlStatus> WarnOfFixedSchema(const ast::GrantStatement* grant, Privileges privileges,
+                                  std::string schema, SchemaContext* context);
 
 // For GRANT and REVOKE ON ALL .. IN SCHEMA, of any schema. Is silent unless the statement would
 // change the privileges on a built-in object there.

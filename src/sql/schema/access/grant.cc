@@ -388,10 +388,8 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
     for (const ast::QualifiedName& name : grant->names) {
       DescriptorId id = 0;
       if (object == ObjectClass::kSchema) {
-        if (IsSystemSchema(name.name)) {
-          WarnOfFixedSchema(*grant, change.whole, name.name, context);
-          continue;
-        }
+        CO_RETURN_IF_ERROR(co_await WarnOfFixedSchema(grant, change.whole, name.name, context));
+        if (IsSystemSchema(name.name)) continue;
         CO_ASSIGN_OR_RETURN(id, co_await FindSchemaOf(name.name, context));
       } else {
         CO_ASSIGN_OR_RETURN(const auto found,

@@ -1,4 +1,6 @@
 // Builds statements about functions and procedures, DO and CALL.
+#include <algorithm>
+
 #include "absl/strings/match.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_builder.h"
@@ -164,8 +166,6 @@ void TreeBuilder::RoutineClause(P::RoutineClauseContext* c, ast::CreateRoutineSt
     routine->options.push_back(RoutineOption(c->shared));
   } else if (c->language != nullptr) {
     routine->options.push_back(OptionWithWord("language", ValueText(c->language)));
-  } else if (c->symbol != nullptr) {
-    Fail(errors::FeatureNotSupported("functions in C are not supported"));
   } else {
     routine->source = Text(c->source);
     routine->source_position = SourcePosition(c->source);
@@ -180,6 +180,15 @@ ast::StatementPtr TreeBuilder::CreateRoutine(P::CreateRoutineContext* c, bool or
   for (auto* item : c->parameters->items) node->parameters.push_back(RoutineParameter(item));
   if (c->result != nullptr) RoutineResult(c->result, node.get());
   for (auto* clause : c->clauses) RoutineClause(clause, node.get());
+  // LANGUAGE c is refused when the statement runs, after the check of the role.
+  bool is_c = false;
+  for (const ast::Option& option : node->options) {
+    if (option.name == "language") is_c = option.text == "c";
+  }
+  const auto has_symbol = [](const auto* clause) { return clause->symbol != nullptr; };
+  if (!is_c && std::ranges::any_of(c->clauses, has_symbol)) {
+    Fail(errors::FeatureNotSupported("functions in C are not supported"));
+  }
   if (c->refused != nullptr) {
     Fail(errors::FeatureNotSupported("WINDOW, SUPPORT and TRANSFORM are not supported"));
   }

@@ -447,7 +447,7 @@ create-routine name=f source='x'
 
 # Clauses that are not supported.
 parse
-CREATE FUNCTION f() AS 'library', 'symbol' LANGUAGE c
+CREATE FUNCTION f() AS 'library', 'symbol' LANGUAGE sql
 ----
 0A000: functions in C are not supported
 

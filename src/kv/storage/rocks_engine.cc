@@ -463,6 +463,11 @@ absl::Status RocksEngine::Reclaim(const EngineSpan& span) {
   if (ApproximateBytes(span) < kReclaimBytesMin && !rep_->HasRunOfDeletedKeys(span)) {
     return absl::OkStatus();
   }
+  // Before RocksDB 8.1, CompactRange leaves a family out of its atomic flush if that is empty just
+  // before writes are stopped. Rows could then outlast a crash without their applied state.
+  WriteBatch filler;
+  filler.Delete(Cf::kLocal, "\x01");  // no record has this key
+  RETURN_IF_ERROR(Write(std::move(filler)));
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;
   // Files may have come to the last level as they were, with what they delete.

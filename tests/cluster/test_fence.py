@@ -31,7 +31,7 @@ class FenceTest(unittest.TestCase):
                 "--ttl=2s")
             c.wait_until(lambda: first.sql("SELECT count(*) FROM runs") == "1", 20, "a first row")
             # It holds the lock, and does not know that time goes by.
-            children = subprocess.run(["pgrep", "-P", str(holder.pid)], capture_output=True,
+            children = subprocess.run(["pgrep", "-x", "-s", str(holder.pid), "sh"], capture_output=True,
                                       text=True, check=True).stdout.split()
             os.kill(holder.pid, signal.SIGSTOP)
             for child in children:
@@ -65,6 +65,30 @@ class FenceTest(unittest.TestCase):
                 os.kill(command, 0)
             self.assertEqual(75, holder.wait(30))
 
+    def test_descendants_end_with_the_lock(self):
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        other_end, terminal = os.openpty()
+        self.addCleanup(os.close, other_end)
+        self.addCleanup(os.close, terminal)
+        job = "sh -c 'trap \"\" TERM; echo begun; sleep 10; echo late'"
+        cases = {"terminal": (f"{job}; true", terminal),
+                 "group": (f"timeout 60 {job}; true", subprocess.DEVNULL),
+                 "orphan": (f"setsid -f {job}; sleep 10", subprocess.DEVNULL)}
+        for name, (script, stdin) in cases.items():
+            for end in ("broken", "killed"):
+                with self.subTest(name, end=end):
+                    holder = subprocess.Popen(
+                        [c.binary(), "lock", name, "--ttl=2s", "--url", cluster.nodes[0].url,
+                         "--", "sh", "-c", script],
+                        stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+                    self.assertEqual("begun\n", holder.stdout.readline())
+                    if end == "killed":
+                        holder.kill()
+                    else:
+                        cluster.sql("SELECT steno.break_lock(name, token) FROM steno.locks")
+                    self.assertEqual("", holder.communicate(timeout=60)[0])
+
     def test_scripts(self):
         with c.Cluster(nodes=1) as cluster:
             cluster.start()
@@ -90,6 +114,15 @@ class FenceTest(unittest.TestCase):
                 self.assertEqual("begun\n", script.stdout.readline())
                 script.kill()
                 self.assertEqual("", script.communicate(timeout=60)[0])
+            with self.subTest("white space in the name"):
+                script = self.run_locked(node, "a\tb", "$SQL -c 'SHOW steno.fence'")
+                self.assertRegex(script.communicate(timeout=30)[0], r"^a\tb:\d+\n$")
+            for command in (["lock", "ignored"], ["watch", "a/", "--after=0"]):
+                with self.subTest("ignored signals", command=command):
+                    done = subprocess.run(
+                        ["env", "--ignore-signal=CHLD,HUP", c.binary(), *command, "--url", node.url,
+                         "--", "sh", "-c", "kill -HUP $$; exit 3"], timeout=20)
+                    self.assertEqual(3, done.returncode)
             with self.subTest("watch"):
                 state = cluster.directory / "place"
                 start = node.sql("SELECT steno.revision()")

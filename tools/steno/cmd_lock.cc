@@ -10,12 +10,9 @@
 // else; what its command writes until then the server refuses, by the fence.
 #include <poll.h>
 #include <signal.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -24,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "runtime/clock.h"
@@ -31,6 +29,7 @@
 #include "steno/command.h"
 #include "steno/duration.h"
 #include "steno/sql_address.h"
+#include "steno/supervised_command.h"
 
 namespace steno::tool {
 namespace {
@@ -49,8 +48,23 @@ struct LockFlags {
 };
 
 volatile sig_atomic_t g_signal = 0;
-void PassOn(int signal) {
+volatile sig_atomic_t g_shares_group = 0;
+void PassOn(int signal, siginfo_t* info, void* /*context*/) {
+  // The terminal sends Ctrl-C to the whole group.
+  if (signal == SIGINT && info->si_code == SI_KERNEL && g_shares_group != 0) return;
   g_signal = signal;
+}
+
+void CatchSignalsForCommand(bool shares_group) {
+  g_shares_group = shares_group ? 1 : 0;
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
+    struct sigaction action{};
+    sigaction(signal, nullptr, &action);
+    if (signal == SIGHUP && action.sa_handler == SIG_IGN) continue;  // under nohup
+    action.sa_sigaction = &PassOn;
+    action.sa_flags = SA_SIGINFO;
+    sigaction(signal, &action, nullptr);
+  }
 }
 
 // The statement that takes the lock, and renews it.
@@ -74,12 +88,6 @@ bool Take(const std::string& sql, shell::Connection* connection, std::string* to
   return true;
 }
 
-// What the command starts ends with it, unless it is to read from the terminal, which one group
-// does at a time.
-bool IsAtTerminal() {
-  return isatty(STDIN_FILENO) != 0;
-}
-
 // As the setting steno.fence takes it, whatever is in the name.
 std::string FenceName(const std::string& name) {
   const bool plain = name.find(',') == std::string::npos && !name.starts_with('"') &&
@@ -98,11 +106,12 @@ std::string FenceName(const std::string& name) {
   // libpq takes blanks for the end of an option, unless they are escaped.
   std::string options = getenv("PGOPTIONS") == nullptr ? "" : getenv("PGOPTIONS");
   if (!options.empty()) options += " ";
-  options += "-c steno.fence=" + absl::StrReplaceAll(fence, {{"\\", "\\\\"}, {" ", "\\ "}});
+  options += "-c steno.fence=";
+  for (const char c : fence) {
+    if (c == '\\' || absl::ascii_isspace(c)) options += '\\';
+    options += c;
+  }
   setenv("PGOPTIONS", options.c_str(), 1);
-  if (!IsAtTerminal()) setpgid(0, 0);
-  // Without this process nobody renews the lock, or ends the command.
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
   std::vector<char*> arguments;
   for (const std::string& word : flags.command)
     arguments.push_back(const_cast<char*>(word.c_str()));
@@ -110,24 +119,6 @@ std::string FenceName(const std::string& name) {
   execvp(arguments[0], arguments.data());
   std::fprintf(stderr, "steno: cannot run %s\n", arguments[0]);
   _exit(kExitNoCommand);
-}
-
-// Starts a process that kills the group once this process has died; PR_SET_PDEATHSIG does not reach
-// what the command has started. Returns its id, or -1.
-pid_t StartGroupKiller(pid_t group) {
-  int alive[2];
-  if (pipe(alive) != 0) return -1;
-  const pid_t killer = fork();
-  if (killer != 0) {
-    close(alive[0]);
-    return killer;
-  }
-  setpgid(0, 0);
-  close(alive[1]);
-  char byte = 0;
-  while (read(alive[0], &byte, 1) < 0 && errno == EINTR) continue;
-  kill(-group, SIGKILL);
-  _exit(0);
 }
 
 // Renews the lock without waiting for the server, which may be gone.
@@ -191,11 +182,6 @@ class Renewal {
   std::optional<int64_t> sent_ns_;  // of the one that is under way
 };
 
-int StatusOf(int status) {
-  constexpr int kSignalled = 128;  // as shells have it
-  return WIFEXITED(status) ? WEXITSTATUS(status) : kSignalled + WTERMSIG(status);
-}
-
 // Makes the lock last for its time to live even if the session ends, as when its node stops.
 // Returns false if the node's release cannot do that.
 bool KeepBeyondSession(shell::Connection* connection) {
@@ -205,35 +191,25 @@ bool KeepBeyondSession(shell::Connection* connection) {
          connection->Select("SELECT set_config('steno.keep_locks', 'on', false)", &table, &error);
 }
 
-// Until the child ends. nullopt: the lock was lost before.
-std::optional<int> Watch(pid_t child, Renewal* renewal, bool outlasts_session) {
+// Waits until the command ends or has to be killed. Returns nothing if the lock was lost.
+std::optional<int> Watch(SupervisedCommand* command, Renewal* renewal, bool outlasts_session) {
   const SystemClock clock;
   // What is left of its time is for ending in peace.
   constexpr int64_t kPeace = 4;
   const int64_t ttl_ns = renewal->ends_ns() - clock.MonotonicNs();
-  const pid_t target = IsAtTerminal() ? child : -child;
   bool lost = false;
   for (;;) {
-    int status = 0;
     const int64_t now_ns = clock.MonotonicNs();
     // Before anything else: this process may have been stopped.
-    if (now_ns >= renewal->ends_ns()) {
-      kill(target, SIGKILL);
-      waitpid(child, &status, 0);
-      return std::nullopt;
-    }
-    if (waitpid(child, &status, WNOHANG) == child) {
-      if (!lost) return StatusOf(status);
-      // What the command has started may have ignored SIGTERM.
-      if (target != child) kill(target, SIGKILL);
-      return std::nullopt;
-    }
-    if (const int signal = std::exchange(g_signal, 0); signal != 0) kill(target, signal);
+    if (now_ns >= renewal->ends_ns()) return std::nullopt;
+    if (const std::optional<int> status = command->Poll()) return lost ? std::nullopt : status;
+    if (const int signal = std::exchange(g_signal, 0); signal != 0) command->Signal(signal);
     const bool late = now_ns >= renewal->ends_ns() - ttl_ns / kPeace;
     if (!lost && (!renewal->Go(now_ns) || late)) {
       lost = true;
       std::fprintf(stderr, "steno: the lock is lost, the command is to end\n");
-      kill(target, outlasts_session || renewal->is_connected() ? SIGTERM : SIGKILL);
+      if (!outlasts_session && !renewal->is_connected()) return std::nullopt;
+      command->Terminate();
     }
     poll(nullptr, 0, kLookEveryMs);
   }
@@ -265,28 +241,18 @@ int Hold(LockFlags flags) {
     return kExitNotHeld;
   }
   const bool outlasts_session = KeepBeyondSession(&connection);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
-    struct sigaction action{};
-    action.sa_handler = &PassOn;
-    sigaction(signal, &action, nullptr);
-  }
+  // Only one process group can read from a terminal.
+  const bool shares_group = isatty(STDIN_FILENO) != 0;
+  CatchSignalsForCommand(shares_group);
   const std::string name = connection.Literal(flags.name);
-  const pid_t child = fork();
-  if (child == 0) Exec(flags, token);
-  if (child < 0) {
-    std::fprintf(stderr, "steno: no process can be started\n");
-    return kExitFailed;
-  }
-  if (!IsAtTerminal()) setpgid(child, child);  // whoever of the two is first
-  const pid_t killer = IsAtTerminal() ? 0 : StartGroupKiller(child);
-  if (killer < 0) {
-    std::perror("steno: cannot supervise the command");
-    kill(-child, SIGKILL);
+  SupervisedCommand command;
+  if (!command.Start([&] { Exec(flags, token); }, /*own_group=*/!shares_group)) {
+    std::perror("steno: cannot start the command");
     return kExitFailed;
   }
   Renewal renewal(&connection, renew, flags.ttl_ms, sent_ns);
-  const std::optional<int> status = Watch(child, &renewal, outlasts_session);
-  if (killer > 0 && kill(killer, SIGKILL) == 0) waitpid(killer, nullptr, 0);
+  const std::optional<int> status = Watch(&command, &renewal, outlasts_session);
+  command.Kill();
   renewal.Release(absl::StrCat("SELECT steno.unlock(", name, ")"));
   return status.value_or(kExitNotHeld);
 }

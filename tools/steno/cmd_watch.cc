@@ -70,7 +70,7 @@ int RunWith(const std::vector<std::string>& command, const std::string& revision
   }
   close(input[1]);
   int status = 0;
-  waitpid(child, &status, 0);
+  if (waitpid(child, &status, 0) != child) return kExitFailed;
   return WIFEXITED(status) ? WEXITSTATUS(status) : kExitFailed;
 }
 

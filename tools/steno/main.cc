@@ -1,6 +1,7 @@
 // steno: a distributed SQL database in one program.
 #include <pthread.h>
 
+#include <csignal>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -50,6 +51,8 @@ static void ReadVariablesOfGivenCommandsOnly(CLI::App* parent) {
 
 int main(int argc, char** argv) {
   SetThreadStacks();
+  // An ignored SIGCHLD is inherited, and would discard the exit status of every child process.
+  std::signal(SIGCHLD, SIG_DFL);
   // Debian builds Abseil with its search for lock cycles, which costs time at every lock and ends
   // the process for a cycle that may never be taken. The thread sanitizer looks for them instead.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);

@@ -54,6 +54,14 @@ class EtcdGatewayTest(unittest.TestCase):
         self.assertTrue(json.loads(response.readline())["result"]["created"])
         return response
 
+    def test_operations_report_the_revision_that_they_saw(self):
+        read, write = ({name: {"key": encoded("/seen")}} for name in ("request_range", "request_put"))
+        answer = self.post("kv/txn", success=[read, write, read])
+        seen = [int(one["header"]["revision"])
+                for response in answer["responses"] for one in response.values()]
+        revision = int(answer["header"]["revision"])
+        self.assertEqual([revision - 1, revision, revision], seen)
+
     def test_version_health_and_members(self):
         self.assertEqual("3.5.0", self.request("GET", "/version")["etcdcluster"])
         self.assertEqual("true", self.request("GET", "/health")["health"])

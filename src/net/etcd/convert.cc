@@ -1,5 +1,6 @@
 #include "net/etcd/convert.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -80,8 +81,19 @@ Field FieldOf(pb::ReadRequest::Target target) {
   }
 }
 
+bool HasChanged(const coord::Answer& answer) {
+  if (const auto* erased = std::get_if<coord::DeleteAnswer>(&answer)) return erased->deleted > 0;
+  if (const auto* inner = std::get_if<std::shared_ptr<coord::TxnAnswer>>(&answer)) {
+    return std::ranges::any_of((*inner)->answers, HasChanged);
+  }
+  return std::holds_alternative<coord::PutAnswer>(answer);
+}
+
+void AddAnswers(const coord::TxnAnswer& answer, int64_t seen, pb::KeysAnswer* out);
+
 struct Adder {
   pb::OperationAnswer* out;
+  int64_t revision_before;
   int64_t revision;
   template <typename Out>
   Out* WithHeader(Out* answer) const {
@@ -96,9 +108,19 @@ struct Adder {
     ToProto(a, WithHeader(out->mutable_erase()));
   }
   void operator()(const std::shared_ptr<coord::TxnAnswer>& a) const {
-    ToProto(*a, WithHeader(out->mutable_keys()));
+    AddAnswers(*a, revision_before, WithHeader(out->mutable_keys()));
   }
 };
+
+// Operations before the transaction's first change report the revision `seen`.
+void AddAnswers(const coord::TxnAnswer& answer, int64_t seen, pb::KeysAnswer* out) {
+  out->set_succeeded(answer.succeeded);
+  for (const coord::Answer& one : answer.answers) {
+    const int64_t before = seen;
+    if (HasChanged(one)) seen = answer.revision;
+    std::visit(Adder{out->add_answers(), before, seen}, one);
+  }
+}
 
 }  // namespace
 
@@ -172,10 +194,8 @@ void ToProto(const coord::DeleteAnswer& answer, pb::EraseAnswer* out) {
 }
 
 void ToProto(const coord::TxnAnswer& answer, pb::KeysAnswer* out) {
-  out->set_succeeded(answer.succeeded);
-  for (const coord::Answer& one : answer.answers) {
-    std::visit(Adder{out->add_answers(), answer.revision}, one);
-  }
+  const bool changed = std::ranges::any_of(answer.answers, HasChanged);
+  AddAnswers(answer, changed ? answer.revision - 1 : answer.revision, out);
 }
 
 absl::Status NoLeader() {

@@ -62,6 +62,14 @@ class EtcdGatewayTest(unittest.TestCase):
         revision = int(answer["header"]["revision"])
         self.assertEqual([revision - 1, revision, revision], seen)
 
+    def test_sql_lists_locks_with_negative_leases(self):
+        for lease in (-26, -2**63):
+            self.post("lease/grant", ID=str(lease), TTL=60)
+            self.post("kv/put", key=encoded(f"signed/a/{lease:x}"), lease=str(lease))
+            self.assertEqual("signed/a",
+                             self.cluster.sql(f"SELECT name FROM steno.locks WHERE lease = '{lease}'"))
+            self.post("lease/revoke", ID=str(lease))
+
     def test_version_health_and_members(self):
         self.assertEqual("3.5.0", self.request("GET", "/version")["etcdcluster"])
         self.assertEqual("true", self.request("GET", "/health")["health"])

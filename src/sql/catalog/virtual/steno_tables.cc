@@ -74,12 +74,14 @@ ViewPtr MakeLocksView() {
       "SELECT l.name, l.create_revision AS token, "
       "l.create_revision = min(l.create_revision) OVER (PARTITION BY l.name) AS held, "
       "encode(l.value, 'escape') AS holder, l.lease "
-      "FROM (SELECT left(encode(k.key, 'escape'), -1 - length(to_hex(k.lease))) AS name, "
+      "FROM (SELECT regexp_replace(encode(k.key, 'escape'), '/[^/]*$', '') AS name, "
       "k.create_revision, k.value, k.lease FROM " +
       NameById({.kind = Reference::Kind::kRelation, .id = kKeysId}) +
       " AS k "
-      "WHERE k.lease <> 0 AND right(encode(k.key, 'escape'), 1 + length(to_hex(k.lease))) = "
-      "'/' || to_hex(k.lease)) AS l");
+      "WHERE k.lease <> 0 AND substring(encode(k.key, 'escape'), '/([^/]*)$') IN (to_hex(k.lease), "
+      // etcd's Go client writes a negative id with its sign. The lowest one cannot be negated.
+      "'-' || to_hex(CASE WHEN k.lease < -9223372036854775807 THEN k.lease "
+      "WHEN k.lease < 0 THEN -k.lease END))) AS l");
   view->query.uses = {{kKeysId, {1, 2, 3, 6}}};
   return view;
 }

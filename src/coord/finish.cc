@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/status_macros.h"
+#include "coord/locks.h"
 
 namespace steno::coord {
 namespace {
@@ -124,6 +125,9 @@ Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
   if (!leases.leases.empty()) CO_RETURN_IF_ERROR(co_await Load(txn, &leases, &known));
   for (const int64_t lease : leases.leases) {
     if (known.HasLease(lease)) continue;
+    // It may be newer than the transaction's snapshot.
+    CO_ASSIGN_OR_RETURN(const bool exists_now, co_await Fence(txn, LeaseRow(lease)));
+    if (exists_now) continue;
     finished.refused = KeysError{Problem::kNoSuchLease, "there is no such lease"};
     co_return finished;
   }

@@ -55,6 +55,18 @@ class KeysTest(Psycopg3Test):
         self.assertEqual([("/a", "1", 1)], self.keys())
         self.assertEqual(1, self.one("SELECT count(*) FROM t"))
 
+    def test_a_lease_may_be_newer_than_the_snapshot(self) -> None:
+        self.create("t", "a int")
+        holder = self.connect()
+        for level in ("REPEATABLE READ", "SERIALIZABLE"):
+            self.conn.execute(f"BEGIN ISOLATION LEVEL {level}; SELECT count(*) FROM t")
+            holder.execute("SELECT steno.lock('new', '1 min')")
+            lease = holder.execute("SELECT lease FROM steno.locks WHERE name = 'new'").fetchone()[0]
+            self.conn.execute(f"INSERT INTO steno.kv (key, value, lease) VALUES ('/a', '', {lease}); COMMIT")
+            self.assertIn(("/a", "", 1), self.keys())
+            holder.execute("SELECT steno.unlock('new')")
+            self.assertEqual([], self.keys())
+
     def test_watch(self) -> None:
         start = self.one("SELECT steno.revision()")
         watch = ("SELECT revision - %s, op, encode(key, 'escape'), encode(value, 'escape'), "

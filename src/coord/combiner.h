@@ -15,6 +15,8 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/request.h"
+#include "kv/api/limits.h"
 #include "runtime/task.h"
 
 namespace steno::coord {
@@ -36,6 +38,17 @@ class Combiner {
       if (std::exchange(busy_, true)) return;
     }
     scope_->Spawn(executor_, Run());
+  }
+
+  // For a round that has failed after `took_us`. If that was an outage, removes and returns
+  // the queued orders, which are to fail with it: each further round would wait as long again.
+  std::vector<Order> TakeAfterOutage(const KeysError& error, int64_t took_us)
+      ABSL_LOCKS_EXCLUDED(mu_) {
+    const bool unanswered =
+        error.problem == Problem::kUnavailable || error.problem == Problem::kUnknown;
+    if (!unanswered || took_us < kRequestTimeoutMs * 1000 / 2) return {};
+    absl::MutexLock lock(&mu_);
+    return std::exchange(waiting_, {});
   }
 
  private:

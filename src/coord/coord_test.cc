@@ -300,6 +300,19 @@ TEST_F(CoordTest, AnOutageLeavesNoPlaceWithoutAClient) {
   EXPECT_EQ(line.places[0].value, "new");
 }
 
+TEST_F(CoordTest, ALongQueueDoesNotProlongTheWaitInAnOutage) {
+  cluster_.fault = [](const kv::BatchRequest&) { return txn::Fault::kNotLeaseholder; };
+  constexpr int kCalls = 5000;
+  int failed = 0;
+  const auto count = [&failed](const auto& answer) { failed += answer.has_value() ? 0 : 1; };
+  for (int i = 0; i < kCalls; ++i) {
+    all_.keys.Submit(Puts({{"a", "1"}}), count);
+    all_.leases.Submit(1, count);
+  }
+  time_.Run(20'000);
+  EXPECT_EQ(failed, 2 * kCalls);
+}
+
 TEST_F(CoordTest, RestoredKeysCanBeReadAtARevisionAfterTheyChange) {
   const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "restore"});
   for (const char* const key : {"a", "b"}) {

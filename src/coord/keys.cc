@@ -280,7 +280,11 @@ Task<int64_t> Keys::Work(Orders* orders) {
       co_await Work(orders);
       co_return co_await Work(&rest);
     }
-    for (Order& order : *orders) order.done(FromKvError(done.error()));
+    const KeysError error = FromKvError(done.error());
+    for (Order& queued : combiner_.TakeAfterOutage(error, db_->Now().wall_us() - began_us)) {
+      queued.done(KeysError{Problem::kUnavailable, "an earlier change failed: " + error.message});
+    }
+    for (Order& order : *orders) order.done(error);
     co_return 0;
   }
 }

@@ -176,7 +176,10 @@ Task<int64_t> Leases::RenewAll(Renewals* renewals) {
   const kv::KvResult<bool> done =
       co_await kv::RetryTxn<bool>({.repeats_ambiguous = true}, [&] { return TryRenew(renewals); });
   if (!done.has_value()) {
-    for (Renewal& renewal : *renewals) renewal.done(FromKvError(done.error()));
+    const KeysError error = FromKvError(done.error());
+    const int64_t took_us = (clock_->MonotonicNs() - now_ns) / 1000;
+    for (Renewal& queued : renewals_.TakeAfterOutage(error, took_us)) queued.done(error);
+    for (Renewal& renewal : *renewals) renewal.done(error);
   }
   co_return pause_ns;
 }

@@ -152,8 +152,7 @@ Task<KeysResult<Lock>> Locks::Enter(std::string name, std::string value, int64_t
     const KeysResult<Lock> lock = co_await EnterWith(name, value, lease.id);
     if (lock.has_value()) co_return lock;
     // It may stand in the line although it failed.
-    Lock failed{.name = name, .key = {}, .lease = lease.id};
-    (void)co_await Leave(std::move(failed));
+    co_await Abandon(std::vector<int64_t>(1, lease.id));
     if (lock.error().problem != Problem::kNoSuchLease || attempt == kAttempts) co_return lock;
   }
 }
@@ -180,6 +179,24 @@ Task<KeysResult<bool>> Locks::Remove(Removal removal) {
 
 Task<KeysResult<bool>> Locks::Leave(Lock lock) {
   return Remove([leases = leases_, lease = lock.lease] { return leases->End(lease); });
+}
+
+Task<void> Locks::Abandon(std::vector<int64_t> leases) {
+  constexpr int64_t kAbandonNs = 2'000'000'000;
+  const auto leave = [](Task<KeysResult<bool>> removal, Promise<bool> tried) -> Task<void> {
+    const KeysResult<bool> done = co_await removal;
+    tried.Set(done.has_value());
+  };
+  const std::vector<Promise<bool>> attempts(leases.size());
+  for (size_t i = 0; i < leases.size(); ++i) {
+    scope_->Start(executor_,
+                  leave(Leave({.name = {}, .key = {}, .lease = leases[i]}), attempts[i]));
+  }
+  const TimerId timer = executor_->PostAfter(kAbandonNs, [attempts] {
+    for (const Promise<bool>& attempt : attempts) attempt.Set(false);
+  });
+  for (const Promise<bool>& attempt : attempts) co_await attempt.GetFuture();
+  executor_->CancelTimer(timer);
 }
 
 Task<KeysResult<bool>> Locks::Withdraw(Lock lock) {

@@ -63,6 +63,9 @@ class Locks {
   // Ends the lease of a place from Enter. False: it had ended. After a failure, this and Withdraw
   // keep trying in the background, so that no place outlasts an outage without its client.
   Task<KeysResult<bool>> Leave(Lock lock);
+  // Leaves the places with these leases, all at once. Waits only briefly, so that cleaning up after
+  // a timeout does not take another one.
+  Task<void> Abandon(std::vector<int64_t> leases);
   // Gives up a place from EnterWith, unless another call with its lease has taken it over since.
   Task<KeysResult<bool>> Withdraw(Lock lock);
   // Ends the place that has the token. False: nobody has it.

@@ -176,7 +176,14 @@ Task<int64_t> Keys::Close(std::vector<Closing>* closings) {
     message = std::max(message, one.message);
   }
   for (const auto& [process, message] : last) {
+    const int64_t began_us = db_->Now().wall_us();
     const KeysResult<MadeChanges> made = co_await CloseUpTo(process, message);
+    if (!made.has_value()) {
+      const int64_t took_us = db_->Now().wall_us() - began_us;
+      for (const Closing& queued : closings_.TakeAfterOutage(made.error(), took_us)) {
+        queued.closed.Set(made.error());
+      }
+    }
     for (const Closing& one : *closings) {
       if (one.process != process) continue;
       if (!made.has_value()) {

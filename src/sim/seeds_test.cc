@@ -208,6 +208,14 @@ TEST(SimSeeds, RequestsEndWhileFaultsLast) {
   EXPECT_GT(counted["seconds waited under held faults"], 0U);
 }
 
+TEST(SimSeeds, CoordinationCallsEndWhileFaultsLast) {
+  Counters counted;
+  const SimOptions options = {
+      .seed = 21015, .seeds = 6, .workloads = {"keys", "fence", "watch"}, .hold_faults = true};
+  EXPECT_EQ(RunSim(options, &counted), 0);
+  EXPECT_GT(counted["seconds waited under held faults"], 0U);
+}
+
 // Replicas move, and are destroyed, while ranges split and nodes crash.
 TEST(SimSeeds, NodesComeAndGo) {
   const Names faults = {"join", "decommission", "zone", "split", "crash", "partition"};

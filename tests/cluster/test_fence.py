@@ -89,6 +89,25 @@ class FenceTest(unittest.TestCase):
                         cluster.sql("SELECT steno.break_lock(name, token) FROM steno.locks")
                     self.assertEqual("", holder.communicate(timeout=60)[0])
 
+    def test_calls_can_be_interrupted_without_a_quorum(self):
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        leader = cluster.leader()
+        node = next(node for node in cluster.nodes if node is not leader)
+        others = [other for other in cluster.nodes if other is not node]
+        client = self.enterContext(c.Client(node))
+        client.run("PREPARE take AS SELECT steno.lock('job', '1 h')")
+        client.run("EXECUTE take; SELECT steno.unlock('job')")
+        client.run("SET statement_timeout = '500ms'")
+        for other in others:
+            other.pause()
+        said = client.run("EXECUTE take")
+        for other in others:
+            other.resume()
+        self.assertIn("statement timeout", said)
+        cluster.wait_serving(node)
+        self.assertEqual("t", node.sql("SELECT steno.lock('job', wait => '30 s') > 0"))
+
     def test_scripts(self):
         with c.Cluster(nodes=1) as cluster:
             cluster.start()

@@ -71,7 +71,7 @@ Task<absl::Status> Hold(Host* host, coord::Coordination* all, h2::Call* call, st
   if (held.ok()) co_return held;
   // Nobody would know that it holds the lock.
   if (lease == 0) {
-    (void)co_await all->locks.Leave(*lock);
+    co_await all->locks.Abandon(std::vector<int64_t>(1, lock->lease));
   } else {
     (void)co_await all->locks.Withdraw(*lock);
   }

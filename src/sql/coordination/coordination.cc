@@ -11,6 +11,7 @@
 #include "base/status_macros.h"
 #include "coord/finish.h"
 #include "sql/catalog/catalog.h"
+#include "sql/coordination/await_keys.h"
 #include "sql/coordination/notification_backlog.h"
 #include "sql/exec/memory_account.h"
 #include "sql/types/errors.h"
@@ -102,8 +103,9 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
       std::string message = "only superusers may break locks";
       SqlStatus allowed = co_await host_.check_superuser(std::move(message), 0);
       CO_RETURN_IF_ERROR(allowed);
-      const auto broken = co_await all.locks.Break(std::move(call.name), call.number);
-      if (!broken.has_value()) co_return FromKeysError(broken.error());
+      const auto broken = co_await AwaitKeys(
+          &host_, all.locks.Break(std::move(call.name), call.number), {.has_effect = true});
+      CO_RETURN_IF_ERROR(broken);
       co_return *broken ? 1 : 0;
     }
     case CoordinationKind::kLeader:
@@ -112,8 +114,10 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
       co_return GiveRows(co_await locks_.Share(std::move(call)));
     case CoordinationKind::kAppend: {
       CO_RETURN_IF_ERROR(CheckCoordinationName("log", call.name));
-      const auto position = co_await all.keys.Append(std::move(call.name), std::move(call.text));
-      if (!position.has_value()) co_return FromKeysError(position.error());
+      const auto position =
+          co_await AwaitKeys(&host_, all.keys.Append(std::move(call.name), std::move(call.text)),
+                             {.has_effect = true});
+      CO_RETURN_IF_ERROR(position);
       co_return *position;
     }
     case CoordinationKind::kWatch: {
@@ -127,8 +131,8 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
     case CoordinationKind::kNotifications:
       co_return co_await ReadBehind(std::move(call));
     case CoordinationKind::kRevision: {
-      const auto last = co_await all.keys.Last();
-      if (!last.has_value()) co_return FromKeysError(last.error());
+      const auto last = co_await AwaitKeys(&host_, all.keys.Last());
+      CO_RETURN_IF_ERROR(last);
       co_return last->last;
     }
     case CoordinationKind::kNotify:
@@ -182,8 +186,8 @@ Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadNotifications(Coordin
   int64_t last_position = 0;
   for (coord::NotificationCursor after{call.number};;) {
     CO_RETURN_IF_ERROR(host_.check_cancel());
-    const auto page = co_await host_.coordination->notifications.Read(after);
-    if (!page.has_value()) co_return FromKeysError(page.error());
+    const auto page = co_await AwaitKeys(&host_, host_.coordination->notifications.Read(after));
+    CO_RETURN_IF_ERROR(page);
     for (const coord::NotificationRecord& one : page->sent) {
       const bool is_full = std::ssize(rows) >= call.max || bytes >= kNotificationsBytesMax;
       if (is_full && one.position != last_position) co_return rows;
@@ -207,8 +211,8 @@ Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadRows(CoordinationCall
   std::vector<Row> rows;
   if (call.kind == CoordinationKind::kRead) {
     // What comes while it is read wakes the next wait.
-    const auto last = co_await all.keys.Last();
-    if (!last.has_value()) co_return FromKeysError(last.error());
+    const auto last = co_await AwaitKeys(&host_, all.keys.Last());
+    CO_RETURN_IF_ERROR(last);
     *upto = last->last;
     co_return co_await ReadLog(std::move(call));
   }
@@ -220,8 +224,8 @@ Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadRows(CoordinationCall
   query.after = call.number;
   query.max = call.max;
   query.wants_previous = true;
-  const auto page = co_await all.keys.History(std::move(query));
-  if (!page.has_value()) co_return FromKeysError(page.error());
+  const auto page = co_await AwaitKeys(&host_, all.keys.History(std::move(query)));
+  CO_RETURN_IF_ERROR(page);
   *upto = page->upto;
   for (size_t i = 0; i < page->events.size(); ++i) {
     const coord::Event& event = page->events[i];
@@ -236,9 +240,9 @@ Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadRows(CoordinationCall
 
 // Who has waited in vain may have a position of another cluster, or of before a restore, and would
 // wait for ever.
-static Task<SqlStatus> CheckIsThere(coord::Keys* keys, int64_t position) {
-  const auto last = co_await keys->Last();
-  if (!last.has_value()) co_return FromKeysError(last.error());
+static Task<SqlStatus> CheckIsThere(const CoordinationHost* host, int64_t position) {
+  const auto last = co_await AwaitKeys(host, host->coordination->keys.Last());
+  CO_RETURN_IF_ERROR(last);
   if (position <= last->last) co_return SqlStatus();
   co_return errors::InvalidParameterValue(
       fmt::format("position {} is still to come: the last one is {}", position, last->last))
@@ -256,7 +260,7 @@ Task<SqlResult<int64_t>> SessionCoordination::ReadBehind(CoordinationCall call) 
     CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await ReadRows(std::move(asked), &upto));
     const int64_t left_us = call.wait_ms.value_or(0) * 1000 - (all.db->Now().wall_us() - began_us);
     if (!rows.empty() || left_us <= 0) {
-      if (rows.empty()) CO_RETURN_IF_ERROR(co_await CheckIsThere(&all.keys, position));
+      if (rows.empty()) CO_RETURN_IF_ERROR(co_await CheckIsThere(&host_, position));
       rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
       co_return 1;
     }
@@ -297,8 +301,8 @@ SqlResult<int64_t> SessionCoordination::Notify(const CoordinationCall& call) {
 Task<SqlStatus> SessionCoordination::Listen(std::string channel) {
   if (host_.coordination == nullptr) co_return NotHere();
   CO_RETURN_IF_ERROR(CheckCoordinationName("channel", channel, kChannelBytesMax));
-  const auto last = co_await host_.coordination->keys.Last();
-  if (!last.has_value()) co_return FromKeysError(last.error());
+  const auto last = co_await AwaitKeys(&host_, host_.coordination->keys.Last());
+  CO_RETURN_IF_ERROR(last);
   int64_t after = last->last;
   int64_t from = 0;
   const std::string replay = host_.settings->Show("steno.listen_from").value_or("");

@@ -8,6 +8,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/catalog.h"
+#include "sql/coordination/await_keys.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/cluster_format.h"
 #include "sql/settings/fences.h"
@@ -35,6 +36,29 @@ Task<void> Renew(coord::Leases* leases, int64_t lease, std::shared_ptr<std::atom
   }
 }
 
+// Returns false if the lease has ended.
+Task<SqlResult<bool>> RenewNow(const CoordinationHost* host, int64_t lease,
+                               std::optional<int64_t> ttl_ms = std::nullopt) {
+  // A renewal is repeated while its outcome is unknown, which can take several timeouts.
+  constexpr KeysWait kWait{.limit_us = 20'000'000};
+  CO_ASSIGN_OR_RETURN(
+      const auto renewed,
+      co_await AwaitKeys(host, host->coordination->leases.Renew(lease, ttl_ms), kWait));
+  co_return renewed.has_value();
+}
+
+Task<SqlResult<coord::Locks::Line>> LookAtLine(const CoordinationHost* host, std::string name) {
+  return AwaitKeys(host, host->coordination->locks.Look(std::move(name)));
+}
+
+Task<SqlResult<coord::Lock>> EnterLine(const CoordinationHost* host, std::string name,
+                                       std::string value, int64_t ttl_ms) {
+  coord::Locks* const locks = &host->coordination->locks;
+  return AwaitKeys<coord::Lock>(
+      host, locks->Enter(std::move(name), std::move(value), ttl_ms, coord::LeaseOwner::kSqlLock),
+      {}, [locks](const coord::Lock& late) { return locks->Abandon({late.lease}); });
+}
+
 }  // namespace
 
 FencedLocks::~FencedLocks() {
@@ -50,8 +74,9 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
   CO_ASSIGN_OR_RETURN(const bool owners_known, co_await ReadHasFormat(db, host_.cluster_settings,
                                                                       kv::ClusterFormat::kEighth));
   if (shown != nullptr && coord::IsData(*shown, owners_known)) co_return allowed;
-  const auto among_data = co_await coord::IsAmongData(db, std::move(name), owners_known);
-  if (!among_data.has_value()) co_return FromKeysError(among_data.error());
+  const auto among_data =
+      co_await AwaitKeys(&host_, coord::IsAmongData(db, std::move(name), owners_known));
+  CO_RETURN_IF_ERROR(among_data);
   if (!*among_data) co_return SqlStatus();
   co_return std::move(allowed).error().WithHint(
       "Without access to steno.kv, a name must not begin with a slash, or with a path segment that "
@@ -64,7 +89,7 @@ Task<SqlError> FencedLocks::LockLost(std::string name) {
                            "Whatever relied on it has to begin anew, with steno.unlock() and "
                            "steno.lock().");
   std::string asked = name;
-  const auto line = co_await host_.coordination->locks.Look(std::move(asked));
+  const auto line = co_await LookAtLine(&host_, std::move(asked));
   if (!line.has_value()) co_return error;
   if (line->places.empty()) co_return std::move(error).WithDetail("Nobody holds it now.");
   const coord::KeyRecord& holder = line->places[0];
@@ -85,8 +110,8 @@ Task<SqlResult<bool>> FencedLocks::WaitInLine(coord::Lock lock, int64_t ttl_ms,
   int64_t renewed_us = began_us;
   for (;;) {
     std::string name = lock.name;
-    const auto line = co_await all.locks.Look(std::move(name));
-    if (!line.has_value()) co_return FromKeysError(line.error());
+    const auto line = co_await LookAtLine(&host_, std::move(name));
+    CO_RETURN_IF_ERROR(line);
     if (line->Find(lock.token) == nullptr) co_return co_await LockLost(lock.name);
     if (line->IsFirst(lock.token)) co_return true;
     const int64_t now_us = all.db->Now().wall_us();
@@ -98,7 +123,7 @@ Task<SqlResult<bool>> FencedLocks::WaitInLine(coord::Lock lock, int64_t ttl_ms,
                              "canceling statement due to lock timeout");
     }
     if (now_us - renewed_us >= renew_us) {
-      (void)co_await all.leases.Renew(lock.lease);
+      CO_RETURN_IF_ERROR(co_await RenewNow(&host_, lock.lease));
       renewed_us = now_us;
     }
     const Promise<bool> woken;
@@ -121,13 +146,13 @@ void FencedLocks::KeepAlive(Held* held, bool keeps) {
 Task<SqlResult<int64_t>> FencedLocks::TakeAgain(CoordinationCall call, Held held) {
   coord::Coordination& all = *host_.coordination;
   // From now on it lasts as long as this call says.
-  const auto renewed = co_await all.leases.Renew(held.lock.lease, call.ttl_ms.value_or(kOwnTtlMs));
-  if (!renewed.has_value()) co_return FromKeysError(renewed.error());
-  if (!renewed->has_value()) co_return co_await LockLost(held.lock.name);
+  CO_ASSIGN_OR_RETURN(const bool renewed,
+                      co_await RenewNow(&host_, held.lock.lease, call.ttl_ms.value_or(kOwnTtlMs)));
+  if (!renewed) co_return co_await LockLost(held.lock.name);
   KeepAlive(&held_[held.lock.name], !call.ttl_ms.has_value());
   // Whoever breaks a lock leaves its lease as it is.
-  const auto line = co_await all.locks.Look(held.lock.name);
-  if (!line.has_value()) co_return FromKeysError(line.error());
+  const auto line = co_await LookAtLine(&host_, held.lock.name);
+  CO_RETURN_IF_ERROR(line);
   const coord::KeyRecord* const place = line->Find(held.lock.token);
   if (place == nullptr) co_return co_await LockLost(held.lock.name);
   if (!call.text.empty()) {
@@ -136,8 +161,9 @@ Task<SqlResult<int64_t>> FencedLocks::TakeAgain(CoordinationCall call, Held held
       CO_RETURN_IF_ERROR(co_await CheckAccess(held.lock.name, kWriteAllDataRole));
     }
     coord::Lock lock = held.lock;
-    const auto set = co_await all.locks.SetValue(std::move(lock), std::move(call.text));
-    if (!set.has_value()) co_return FromKeysError(set.error());
+    const auto set = co_await AwaitKeys(
+        &host_, all.locks.SetValue(std::move(lock), std::move(call.text)), {.has_effect = true});
+    CO_RETURN_IF_ERROR(set);
     if (!*set) co_return co_await LockLost(held.lock.name);
   }
   held_[held.lock.name].is_unlocked = false;
@@ -164,21 +190,19 @@ Task<SqlResult<int64_t>> FencedLocks::Lock(CoordinationCall call) {
   CO_RETURN_IF_ERROR(co_await CheckAccess(name, kWriteAllDataRole));
   std::string value = call.text.empty() ? host_.label : call.text;
   const int64_t began_us = all.db->Now().wall_us();
-  const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), ttl_ms,
-                                                coord::LeaseOwner::kSqlLock);
-  if (!entered.has_value()) co_return FromKeysError(entered.error());
+  const auto entered = co_await EnterLine(&host_, std::move(name), std::move(value), ttl_ms);
+  CO_RETURN_IF_ERROR(entered);
   coord::Lock lock = *entered;
   SqlResult<bool> held = co_await WaitInLine(std::move(lock), ttl_ms, call.wait_ms);
   // Renewals are paced, and a new lease lasts until the first one in the background.
   const bool is_fresh = !call.ttl_ms.has_value() && all.db->Now().wall_us() - began_us < kFreshUs;
   if (held.has_value() && *held && !is_fresh) {
     // From now on it has its whole time.
-    const auto renewed = co_await all.leases.Renew(entered->lease);
-    if (renewed.has_value() && !renewed->has_value()) held = co_await LockLost(call.name);
+    held = co_await RenewNow(&host_, entered->lease);
+    if (held.has_value() && !*held) held = co_await LockLost(call.name);
   }
   if (!held.has_value() || !*held) {
-    coord::Lock left = *entered;
-    (void)co_await all.locks.Leave(std::move(left));
+    co_await all.locks.Abandon(std::vector<int64_t>(1, entered->lease));
     CO_RETURN_IF_ERROR(held);
     co_return 0;
   }
@@ -193,8 +217,8 @@ Task<SqlStatus> FencedLocks::Release(std::string name) {
   KeepAlive(&held->second, /*keeps=*/false);
   coord::Lock lock = std::move(held->second.lock);
   held_.erase(held);
-  const auto left = co_await host_.coordination->locks.Leave(std::move(lock));
-  if (!left.has_value()) co_return FromKeysError(left.error());
+  const auto left = co_await AwaitKeys(&host_, host_.coordination->locks.Leave(std::move(lock)));
+  CO_RETURN_IF_ERROR(left);
   co_return SqlStatus();
 }
 
@@ -203,11 +227,16 @@ Task<SqlResult<int64_t>> FencedLocks::Unlock(std::string name) {
   if (held == held_.end() || held->second.is_unlocked) co_return 0;
   held->second.is_unlocked = true;
   // The lease does not tell, because it outlasts a broken lock.
-  const auto stands = co_await host_.coordination->locks.Stands(held->second.lock);
+  const auto stands =
+      co_await AwaitKeys(&host_, host_.coordination->locks.Stands(held->second.lock));
   if (host_.transaction()->buffered_bytes() == 0 && written_under_.empty()) {
+    if (!stands.has_value()) {
+      co_await ReleaseUnlocked();
+      co_return stands.error();
+    }
     CO_RETURN_IF_ERROR(co_await Release(std::move(name)));
   }
-  if (!stands.has_value()) co_return FromKeysError(stands.error());
+  CO_RETURN_IF_ERROR(stands);
   co_return *stands ? 1 : 0;
 }
 
@@ -221,8 +250,8 @@ Task<void> FencedLocks::ReleaseAll() {
 }
 
 Task<SqlResult<std::vector<Row>>> FencedLocks::Leader(std::string name) {
-  const auto line = co_await host_.coordination->locks.Look(name);
-  if (!line.has_value()) co_return FromKeysError(line.error());
+  const auto line = co_await LookAtLine(&host_, name);
+  CO_RETURN_IF_ERROR(line);
   std::vector<Row> rows;
   if (line->places.empty()) co_return rows;
   const coord::KeyRecord& first = line->places[0];
@@ -242,14 +271,12 @@ Task<SqlResult<std::vector<Row>>> FencedLocks::Share(CoordinationCall call) {
   if (call.max < 1 || call.max > kPartsMax) {
     co_return errors::InvalidParameterValue("a group has 1 to 65536 parts");
   }
-  coord::Coordination& all = *host_.coordination;
   if (!held_.contains(call.name)) {
     std::string name = call.name;
     CO_RETURN_IF_ERROR(co_await CheckAccess(name, kWriteAllDataRole));
     std::string value = host_.label;
-    const auto entered = co_await all.locks.Enter(std::move(name), std::move(value), kOwnTtlMs,
-                                                  coord::LeaseOwner::kSqlLock);
-    if (!entered.has_value()) co_return FromKeysError(entered.error());
+    const auto entered = co_await EnterLine(&host_, std::move(name), std::move(value), kOwnTtlMs);
+    CO_RETURN_IF_ERROR(entered);
     Held& mine = held_[call.name];
     mine.lock = *entered;
     mine.is_share = true;
@@ -257,8 +284,8 @@ Task<SqlResult<std::vector<Row>>> FencedLocks::Share(CoordinationCall call) {
   }
   const int64_t token = held_[call.name].lock.token;
   std::string name = call.name;
-  const auto line = co_await all.locks.Look(std::move(name));
-  if (!line.has_value()) co_return FromKeysError(line.error());
+  const auto line = co_await LookAtLine(&host_, std::move(name));
+  CO_RETURN_IF_ERROR(line);
   const coord::KeyRecord* const own = line->Find(token);
   if (own == nullptr) co_return co_await LockLost(call.name);
   held_[call.name].is_unlocked = false;
@@ -295,8 +322,8 @@ Task<SqlStatus> FencedLocks::AddNamedFences(std::string text) {
     const std::string named = fence.name + ":" + std::to_string(fence.token);
     if (!fences_.contains(named)) {
       std::string name = fence.name;
-      const auto line = co_await host_.coordination->locks.Look(std::move(name));
-      if (!line.has_value()) co_return FromKeysError(line.error());
+      const auto line = co_await LookAtLine(&host_, std::move(name));
+      CO_RETURN_IF_ERROR(line);
       // Who still waits has nothing to write.
       if (!line->IsFirst(fence.token)) co_return co_await LockLost(fence.name);
       const coord::KeyRecord& place = line->places[0];
@@ -339,11 +366,14 @@ bool FencedLocks::EndTransaction() {
 }
 
 Task<void> FencedLocks::ReleaseUnlocked() {
-  for (auto it = held_.begin(); it != held_.end();) {
-    const auto one = it++;
-    // After a failure the release goes on in the background.
-    if (one->second.is_unlocked) (void)co_await Release(one->first);
+  std::vector<int64_t> leases;
+  for (auto& [name, held] : held_) {
+    if (!held.is_unlocked) continue;
+    KeepAlive(&held, /*keeps=*/false);
+    leases.push_back(held.lock.lease);
   }
+  std::erase_if(held_, [](const auto& one) { return one.second.is_unlocked; });
+  co_await host_.coordination->locks.Abandon(std::move(leases));
 }
 
 }  // namespace steno::sql

@@ -112,6 +112,17 @@ class KeysTest(Psycopg3Test):
             other.execute("NOTIFY news")
         self.assertNotIn("hidden", raised.exception.diag.message_detail)
 
+    def test_lock_names_can_be_confined(self) -> None:
+        self.conn.execute("CREATE ROLE confined")
+        self.addCleanup(lambda: self.connect().execute("DROP ROLE confined"))
+        other = self.connect()
+        other.execute("SET steno.lock_prefix = 'locks/'; SET ROLE confined")
+        other.execute("SELECT steno.lock('locks/a'), steno.unlock('locks/a')")
+        for statement in ("SELECT steno.campaign('services/api', 'x')", "SELECT steno.share('services', 2)",
+                          "SET steno.lock_prefix = ''"):
+            with self.subTest(statement), self.assertRaises(errors.InsufficientPrivilege):
+                other.execute(statement)
+
     def test_bad_input(self) -> None:
         for statement, state in [
             ("INSERT INTO steno.kv (key, value, lease) VALUES ('a', 'b', 5)", "23503"),

@@ -70,6 +70,11 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
   std::string message = "permission denied for lock \"" + name + "\"";
   SqlStatus allowed = co_await host_.check_superuser(std::move(message), role);
   if (allowed.has_value() || allowed.error().sqlstate != "42501") co_return allowed;
+  const std::string prefix = host_.settings->Show("steno.lock_prefix").value_or("");
+  if (!name.starts_with(prefix)) {
+    co_return std::move(allowed).error().WithHint("The name must begin with \"" + prefix +
+                                                  "\" (steno.lock_prefix).");
+  }
   kv::Db* const db = host_.coordination->db;
   CO_ASSIGN_OR_RETURN(const bool owners_known, co_await ReadHasFormat(db, host_.cluster_settings,
                                                                       kv::ClusterFormat::kEighth));

@@ -13,6 +13,8 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
     {"steno.keep_locks",
      "Whether locks with a ttl stay until they expire if the session ends without releasing them."},
     {"steno.listen_from", "The revision after which LISTEN replays notifications."},
+    {"steno.lock_prefix",
+     "What the lock names of roles without access to steno.kv must begin with."},
     {"steno.max_staleness",
      "How old a snapshot queries may read from the nearest replica; 0: always read fresh data."},
     {"steno.pushdown",

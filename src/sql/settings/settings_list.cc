@@ -368,6 +368,7 @@ steno.defaults|enum||internal|steno|||steno,postgres
 steno.fence|string||user||||
 steno.keep_locks|bool||user|off|||
 steno.listen_from|string||user||||
+steno.lock_prefix|string||superuser||||
 steno.max_staleness|integer|ms|user|0|0|86400000|
 steno.postgres_version|integer||user|15|15|18|
 steno.pushdown|enum||user|auto|||off,auto,on

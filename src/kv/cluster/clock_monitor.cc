@@ -79,13 +79,14 @@ bool ClockMonitor::MayServe(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp
     bad_until_us_ = std::max(bad_until_us_, hybrid.wall_us());
     return false;
   }
-  if (has_peers_ && wall_us < bad_until_us_) {
+  if (wall_us >= bad_until_us_) {
+    bad_until_us_ = 0;
+  } else if (has_peers_ || heard_) {
     reason_ =
         absl::StrCat("the clock is ", (bad_until_us_ - wall_us) / 1000,
                      " ms behind the time that was used while it was wrong", kClocksWereAheadHint);
     return false;
   }
-  bad_until_us_ = 0;
   reason_.clear();
   return true;
 }
@@ -93,6 +94,11 @@ bool ClockMonitor::MayServe(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp
 void ClockMonitor::ExpectPeers() {
   absl::MutexLock lock(&mu_);
   has_peers_ = true;
+}
+
+void ClockMonitor::AcceptBadTimeIfAlone() {
+  absl::MutexLock lock(&mu_);
+  if (!has_peers_ && !heard_) bad_until_us_ = 0;
 }
 
 void ClockMonitor::SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us) {

@@ -72,6 +72,9 @@ class ClockMonitor {
   bool confirmed() const { return confirmed_.load(std::memory_order_relaxed); }
   // There are other nodes, which are pinged.
   void ExpectPeers();
+  // For a single node, which goes on serving from the time that its bad clock has reached. Any
+  // other node may only have started before its peers, and must not pass that time on to them.
+  void AcceptBadTimeIfAlone();
   // A ping was answered.
   void Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns,
                bool peer_has_replica = true);

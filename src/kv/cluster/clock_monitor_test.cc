@@ -189,6 +189,24 @@ TEST(ClockMonitor, ASingleNodeAcceptsAJumpAfterAWhile) {
   EXPECT_TRUE(clocks.Check(&monitor));
 }
 
+TEST(ClockMonitor, RemembersABadTimeUntilPeersAppear) {
+  for (const bool is_single_node : {false, true}) {
+    ClockMonitor monitor(kOffsetUs);
+    Clocks clocks;
+    clocks.hybrid_us = clocks.wall_us;
+    EXPECT_TRUE(clocks.Check(&monitor));
+    clocks.wall_us -= 60'000'000;
+    EXPECT_FALSE(clocks.Check(&monitor));
+    clocks.Pass(ClockMonitor::kSettleNs);
+    EXPECT_TRUE(clocks.Check(&monitor));
+    if (is_single_node) monitor.AcceptBadTimeIfAlone();
+    monitor.Observe(kv::NodeId(2), 0, 100, clocks.ns);
+    EXPECT_EQ(clocks.Check(&monitor), is_single_node);
+    clocks.Pass(60 * kSecondNs);
+    EXPECT_TRUE(clocks.Check(&monitor));
+  }
+}
+
 TEST(ClockMonitor, ComesBackWhenTheClockDoes) {
   ClockMonitor monitor(kOffsetUs);
   Clocks clocks;

@@ -53,8 +53,9 @@ void StoreHealth::PollClock() {
   is_self_sufficient_ = first != nullptr && cluster::CountVoters(first->descriptor()) == 1 &&
                         first->raft().conf().IsVoter(first->id()) &&
                         (is_self_sufficient_ || first->raft().applied() >= first->raft().commit());
-  if (!is_self_sufficient_ || clock_bound_.BehindUs() <= kWaitUsMax) return;
-  if (first->descriptor().replicas.size() > 1 || !options_.messenger->Peers().empty()) return;
+  if (!is_self_sufficient_ || first->descriptor().replicas.size() > 1) return;
+  options_.clock_monitor->AcceptBadTimeIfAlone();
+  if (clock_bound_.BehindUs() <= kWaitUsMax || !options_.messenger->Peers().empty()) return;
   LOG_WARN(
       "store: the clock is behind the time used before the restart. Add no nodes until it has "
       "caught up behind_s={}",

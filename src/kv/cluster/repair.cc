@@ -38,11 +38,19 @@ const char* ReasonFor(Defect defect) {
   return "lost replica";
 }
 
+// A damaged store is emptied only once all its ranges have dropped it, so they must agree on which
+// node goes first. The highest does, and stays the highest as it loses replicas.
+std::pair<int64_t, kv::NodeId> RebuildPriority(const Layout::Node* node) {
+  if (!node->facts.damaged) return {INT64_MIN, {}};
+  return {-std::ssize(node->ranges), node->facts.id};
+}
+
 // The voter that the range would miss least.
 Layout::Node* WorstVoter(const Layout& layout, const Layout::Range& range) {
   return *std::ranges::max_element(range.voters, {}, [&](const Layout::Node* node) {
-    return std::tuple(DefectOf(range, node), range.Lags(node), -layout.Spread(range, node, node),
-                      node->facts.id != range.facts->leader, node->total[kCount]);
+    return std::tuple(DefectOf(range, node), range.Lags(node), RebuildPriority(node),
+                      -layout.Spread(range, node, node), node->facts.id != range.facts->leader,
+                      node->total[kCount]);
   });
 }
 
@@ -83,11 +91,15 @@ bool KeepsQuorumWithout(const Layout::Range& range, const Layout::Node* voter) {
 
 void AddMissingReplica(Layout* layout, Layout::Range* range, Layout::Node* target) {
   // A damaged node empties its store once all its replicas have successors.
+  Layout::Node* next = nullptr;
   for (Layout::Node& node : layout->nodes()) {
     const bool can_start_over = node.facts.damaged && node.facts.reachable && !node.facts.leaving;
-    if (target == nullptr && can_start_over && !range->Has(&node)) {
-      return layout->Move(range, nullptr, &node, "missing replica");
+    if (can_start_over && (next == nullptr || RebuildPriority(&node) > RebuildPriority(next))) {
+      next = &node;
     }
+  }
+  if (target == nullptr && next != nullptr && !range->Has(next)) {
+    return layout->Move(range, nullptr, next, "missing replica");
   }
   if (target != nullptr && target->learners < Layout::kRepairSlots) {
     layout->Move(range, nullptr, target, "missing replica");

@@ -76,6 +76,29 @@ plan
 ----
 no orders
 
+# Two damaged nodes are rebuilt one after the other.
+reset
+nodes 3
+ranges 2 on=(1 2 3)
+node 2 damaged
+node 3 damaged
+plan
+----
+r1: remove n3 (corrupt replica)
+r2: remove n3 (corrupt replica)
+
+# Also if ranges have already dropped different ones.
+reset
+nodes 3
+ranges 1 on=(1 2)
+ranges 1 on=(1 3)
+node 2 damaged
+node 3 damaged
+plan
+----
+r1: add n3 (missing replica)
+r2: remove n3 (corrupt replica)
+
 # A corrupt replica goes before its successor comes, so that it cannot send the snapshot.
 reset
 nodes 4

@@ -87,6 +87,14 @@ void FindMissingReplicas(const health::ClusterHealth& health, std::vector<Proble
                     "The cluster has too few nodes for " + FormatCount(count, "range"),
                     "Add nodes, or lower the table's num_replicas", "/map"});
   }
+  if (const size_t count = health.CountPoorlySpread(); count > 0) {
+    out->push_back(
+        {Severity::kWarning,
+         "Losing one location would make " + FormatCount(count, "range") + " unavailable",
+         "Replicas spread by themselves if the other locations have disk space. To see the "
+         "location: steno node status",
+         "/map"});
+  }
 }
 
 std::string RemedyForUnreachable(uint32_t node, const ClusterReport& cluster) {

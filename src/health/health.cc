@@ -120,6 +120,40 @@ RangeHealth AssessRange(const std::vector<Witness>& witnesses, const Witnesses& 
   return range;
 }
 
+// The running nodes in each location of one tier.
+using LocalityTier = std::map<std::string_view, std::set<kv::NodeId>>;
+
+// The widest first.
+std::vector<LocalityTier> TiersOf(const std::vector<NodeFacts>& nodes) {
+  std::vector<LocalityTier> tiers;
+  for (const NodeFacts& node : nodes) {
+    if (!node.running) continue;
+    const std::vector<std::string_view> locations = cluster::LocationsOf(node.locality);
+    tiers.resize(std::max(tiers.size(), locations.size()));
+    for (size_t i = 0; i < locations.size(); ++i) tiers[i][locations[i]].insert(node.node);
+  }
+  return tiers;
+}
+
+std::string_view CriticalLocationOf(const range::RangeDescriptor& descriptor,
+                                    const std::vector<LocalityTier>& tiers) {
+  const int64_t voters = cluster::CountVoters(descriptor);
+  const int64_t dispensable = (voters - 1) / 2;
+  for (const LocalityTier& tier : tiers) {
+    int64_t places = 0;
+    std::string_view critical;
+    for (const auto& [location, nodes] : tier) {
+      places += std::min<int64_t>(std::ssize(nodes), dispensable);
+      const auto held = std::ranges::count_if(descriptor.replicas, [&](const auto& replica) {
+        return replica.is_voter() && nodes.contains(replica.node);
+      });
+      if (held > dispensable) critical = location;
+    }
+    if (places >= voters) return critical;
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string_view NameOf(RangeState state) {
@@ -135,6 +169,11 @@ uint32_t RangeHealth::NodesNeeded() const {
 
 size_t ClusterHealth::Count(RangeState state) const {
   return static_cast<size_t>(std::ranges::count(ranges, state, &RangeHealth::state));
+}
+
+size_t ClusterHealth::CountPoorlySpread() const {
+  return static_cast<size_t>(std::ranges::count_if(
+      ranges, [](const RangeHealth& range) { return !range.critical_location.empty(); }));
 }
 
 size_t ClusterHealth::CountUnavailable() const {
@@ -160,13 +199,17 @@ ClusterHealth Assess(const std::vector<NodeFacts>& nodes) {
   }
   Witnesses ranges = CollectWitnesses(nodes);
   RemoveMergedRanges(&ranges);
+  const std::vector<LocalityTier> tiers = TiersOf(nodes);
   ClusterHealth health;
   health.complete = !liveness.running.empty() && liveness.unreported.empty();
   health.ranges.reserve(ranges.size());
   std::vector<kv::Span> spans;
   spans.reserve(ranges.size());
   for (const auto& [id, witnesses] : ranges) {
-    health.ranges.push_back(AssessRange(witnesses, ranges, liveness));
+    RangeHealth& range = health.ranges.emplace_back(AssessRange(witnesses, ranges, liveness));
+    if (range.state == RangeState::kHealthy) {
+      range.critical_location = CriticalLocationOf(range.descriptor, tiers);
+    }
     if (HasSpan(witnesses[0].descriptor())) spans.push_back(witnesses[0].descriptor().span);
   }
   if (spans.size() == ranges.size()) health.uncovered = cluster::UncoveredSpans(std::move(spans));

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct NodeFacts {
   bool running = false;
   // Absent if the node runs but has not reported, because it is slow or of an earlier release.
   std::optional<std::vector<ReplicaReport>> replicas = std::nullopt;
+  std::string locality = {};
 };
 
 // The worst first.
@@ -45,6 +47,9 @@ struct RangeHealth {
   uint32_t voters_current = 0;
   uint32_t voters_wanted = 0;
   uint32_t voters_down = 0;  // on nodes that do not run
+  // A location, such as "region=r,zone=a", without which this otherwise healthy range has no
+  // quorum, although the running nodes allow a placement that survives any of that tier. Or empty.
+  std::string critical_location = {};
 
   bool is_unavailable() const { return state <= RangeState::kNoLeaseholder; }
   // How many nodes it needs. Range 1 has more replicas only while there are enough nodes.
@@ -59,6 +64,7 @@ struct ClusterHealth {
   bool complete = false;
 
   size_t Count(RangeState state) const;
+  size_t CountPoorlySpread() const;  // ranges with a critical location
   // In these two, an uncovered span counts as one range.
   size_t CountUnavailable() const;
   size_t CountUnknown() const;

@@ -52,6 +52,26 @@ std::string States(const ClusterHealth& health) {
   return text;
 }
 
+TEST(Assess, FindsALocationThatARangeNeedlesslyDependsOn) {
+  const auto critical = [](const std::vector<uint32_t>& voters,
+                           const std::vector<std::string>& localities) {
+    std::vector<NodeFacts> nodes;
+    for (uint32_t i = 0; i < localities.size(); ++i) {
+      nodes.emplace_back(Up(i + 1, {})).locality = localities[i];
+    }
+    nodes[0].replicas = std::vector{Serving(Follower(1, kAll, voters))};
+    return Assess(nodes).ranges[0].critical_location;
+  };
+  EXPECT_EQ(critical({1, 2, 3}, {"z=a", "z=a", "z=b", "z=c"}), "z=a");
+  EXPECT_EQ(critical({1, 2, 3}, {"r=x,z=a", "r=x,z=a", "r=x,z=b", "r=y,z=a"}), "r=x,z=a");
+  EXPECT_EQ(critical({1, 3, 4}, {"z=a", "z=a", "z=b", "z=c"}), "");
+  // No placement would be safer.
+  EXPECT_EQ(critical({1, 2, 3}, {"z=a", "z=a", "z=b", "z=b"}), "");
+  EXPECT_EQ(critical({1, 2, 3, 4, 5}, {"z=a", "z=a", "z=a", "z=b", "z=c"}), "");
+  EXPECT_EQ(critical({1}, {"z=a", "z=b", "z=c"}), "");
+  EXPECT_EQ(critical({1, 2, 3}, {"", "", "", ""}), "");
+}
+
 TEST(Assess, FindsALostQuorumWhileTheFirstRangeIsServed) {
   const ReplicaReport first = Follower(1, kLeft, {1, 2, 3, 4, 5});
   const ClusterHealth health =

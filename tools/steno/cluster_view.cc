@@ -81,6 +81,18 @@ std::string NameRanges(const std::vector<uint64_t>& ids) {
   return text;
 }
 
+void AddCriticalLocations(const health::ClusterHealth& health, std::vector<std::string>* out) {
+  std::map<std::string, std::vector<uint64_t>> ranges;
+  for (const health::RangeHealth& range : health.ranges)
+    ranges[range.critical_location].push_back(range.descriptor.id.value());
+  ranges.erase("");
+  for (const auto& [location, ids] : ranges) {
+    out->push_back(fmt::format(
+        "losing {} would make {} unavailable; if this lasts, add disk space in the other locations",
+        location, NameRanges(ids)));
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,
@@ -101,6 +113,7 @@ health::ClusterHealth ClusterView::Health() const {
   for (const NodeView& node : nodes) {
     facts.push_back({.node = node.node, .running = node.report.ok()});
     if (!node.report.ok()) continue;
+    facts.back().locality = node.report->locality;
     std::ranges::transform(node.report->ranges, std::back_inserter(facts.back().replicas.emplace()),
                            ReplicaReportOf);
   }
@@ -128,6 +141,7 @@ std::vector<std::string> ClusterView::Problems() const {
   ranges.erase("");
   for (const auto& [problem, ids] : ranges)
     out.push_back(absl::StrCat(NameRanges(ids), ": ", problem));
+  AddCriticalLocations(health, &out);
   const bool is_initialized = std::ranges::any_of(nodes, [](const NodeView& node) {
     return node.report.ok() && !node.report->cluster_id.empty();
   });

@@ -7,15 +7,22 @@
 
 namespace steno::cluster {
 
+std::vector<std::string_view> LocationsOf(std::string_view locality) {
+  std::vector<std::string_view> locations;
+  for (size_t end = 0; end < locality.size();) {
+    end = locality.find(',', end + 1);
+    locations.push_back(locality.substr(0, end));
+  }
+  return locations;
+}
+
 bool AreFiveLessSafeThanThree(const std::vector<std::string>& localities) {
   // The nodes in each location, by tier.
   std::vector<std::map<std::string_view, int>> tiers;
   for (const std::string_view locality : localities) {
-    for (size_t tier = 0, end = 0; end < locality.size(); ++tier) {
-      end = locality.find(',', end + 1);
-      if (tier == tiers.size()) tiers.emplace_back();
-      ++tiers[tier][locality.substr(0, end)];
-    }
+    const std::vector<std::string_view> locations = LocationsOf(locality);
+    tiers.resize(std::max(tiers.size(), locations.size()));
+    for (size_t i = 0; i < locations.size(); ++i) ++tiers[i][locations[i]];
   }
   return std::ranges::any_of(tiers, [&localities](const auto& locations) {
     // A location may hold two of five replicas. Nodes without this tier count as one more.

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "kv/raft/confchange/confchange.h"
@@ -22,6 +23,8 @@ inline uint32_t FactorOf(const range::RangeDescriptor& descriptor) {
 // Whether three replicas on nodes with these localities can survive the loss of any one location of
 // some tier, and five cannot.
 bool AreFiveLessSafeThanThree(const std::vector<std::string>& localities);
+// "region=r" and "region=r,zone=a" for the latter.
+std::vector<std::string_view> LocationsOf(std::string_view locality);
 // Replicas that vote.
 uint32_t CountVoters(const range::RangeDescriptor& descriptor);
 // As many replicas as there should be, all of them voters.

@@ -67,6 +67,11 @@ Task<health::ClusterHealth> AssessCluster(Node* node) {
     const bool running = answer.text.has_value() || std::ranges::count(silent, peer) == 0;
     nodes.push_back({peer, running, health::DecodeReplicaReports(answer.text.value_or(""))});
   }
+  const kv::NodeRecords records = node->registry().records().value_or(kv::NodeRecords());
+  for (health::NodeFacts& facts : nodes) {
+    const auto record = records.find(facts.node);
+    if (record != records.end()) facts.locality = record->second.locality;
+  }
   co_return health::Assess(nodes);
 }
 
@@ -77,6 +82,9 @@ HealthMetrics::HealthMetrics(metrics::Registry* registry)
       under_replicated_(registry->AddGauge(
           "steno_ranges_under_replicated",
           "Ranges of the cluster that are served, but lack an up-to-date replica.")),
+      poorly_spread_(registry->AddGauge("steno_ranges_poorly_spread",
+                                        "Ranges of the cluster whose quorum depends on one "
+                                        "location, although there are enough others.")),
       unknown_(registry->AddGauge(
           "steno_ranges_unknown",
           "Ranges of the cluster whose state is unknown, because a node has not reported.")) {
@@ -86,6 +94,7 @@ HealthMetrics::HealthMetrics(metrics::Registry* registry)
 void HealthMetrics::Publish(const health::ClusterHealth& health) {
   unavailable_->Set(static_cast<int64_t>(health.CountUnavailable()));
   under_replicated_->Set(static_cast<int64_t>(health.Count(health::RangeState::kUnderReplicated)));
+  poorly_spread_->Set(static_cast<int64_t>(health.CountPoorlySpread()));
   unknown_->Set(static_cast<int64_t>(health.CountUnknown()));
 }
 

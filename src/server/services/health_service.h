@@ -38,6 +38,7 @@ class HealthMetrics {
 
   metrics::Gauge* const unavailable_;
   metrics::Gauge* const under_replicated_;
+  metrics::Gauge* const poorly_spread_;
   metrics::Gauge* const unknown_;
 };
 

@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "console/console.h"
 #include "kv/api/id_counters.h"
+#include "kv/storage/store_identity.h"
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "server/budget/machine_budget.h"
@@ -197,6 +198,9 @@ std::string Server::Impl::StoreFault() {
   if (const absl::Status clock = node_->CheckClockBound(); !clock.ok()) {
     return std::string(clock.message());
   }
+  // Writes to open files still succeed then.
+  const auto identity = storage::ReadStoreIdentity(storage::PosixFileSystem(), options_.store_dir);
+  if (identity.ok() && !identity->has_value()) return "its store has been deleted or moved";
   const std::optional<DiskSize> disk = DiskOf(options_.store_dir);
   const bool is_full = disk.has_value() && disk->free_bytes < options_.disk_reserve_mb << 20;
   return is_full ? "its disk is full and takes no writes" : "";

@@ -155,8 +155,11 @@ class LostNodeTest(unittest.TestCase):
 
     def test_a_store_that_lost_its_identity_does_not_join(self):
         node = self.cluster.nodes[1]
-        node.kill()
         (node.store / "IDENTITY").unlink()
+        status = subprocess.run([c.binary(), "node", "status", "--insecure", f"--host={node.rpc}"],
+                                capture_output=True, text=True, timeout=60)
+        self.assertIn("its store has been deleted", status.stdout)
+        node.kill()
         node.start()
         self.assertNotEqual(0, node.wait())
         self.assertIn("has no IDENTITY", node.log_text())

@@ -43,6 +43,13 @@ DO $$DECLARE one record; BEGIN
                    CASE one.grantee WHEN 0 THEN 'PUBLIC' ELSE one.grantee::regrole::text END);
   END LOOP;
 END$$"""
+# In a function's body, Steno prints EXTRACT(hour FROM t) and the like as the calls that they stand for.
+# PostgreSQL keeps the spelling in one field of the same call.
+AS_PLAIN_CALLS = """
+CREATE CAST (text AS pg_node_tree) WITHOUT FUNCTION;
+UPDATE pg_proc SET prosqlbody = replace(prosqlbody, ':funcformat 3', ':funcformat 0')::pg_node_tree
+ WHERE pronamespace = 'public'::regnamespace;
+DROP CAST (text AS pg_node_tree)"""
 # What migrate says about a schema that it cannot keep.
 REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
 
@@ -146,6 +153,7 @@ class RoundTrip(contextlib.ExitStack):
         self.load(scratch, re.sub(r"\bpublic\.(citext|gin_trgm_ops)\b", r"pg_catalog.\1", dump))
         for name, in r.rows(scratch, FALL_BACKS):
             r.rows(scratch, f"DROP PUBLICATION {name}")
+        r.rows(scratch, AS_PLAIN_CALLS)
         if self.version >= 17:
             r.rows(scratch, WITHOUT_MAINTAIN)
         return comparable(self.client("pg_dump", scratch)) + list(map(str, r.rows(url, ROLES)))

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/status_macros.h"
 #include "sql/types/cast.h"
@@ -68,8 +69,26 @@ bool IsNumberText(std::string_view text) {
   return last >= '0' && last <= '9';
 }
 
+// Returns how many levels of nested arrays have one length each, other than 0.
+size_t RectangularLevels(const JsonValue& array) {
+  std::vector<const JsonValue*> level = {&array};
+  size_t levels = 0;
+  for (; levels < static_cast<size_t>(kArrayDimensionsMax); ++levels) {
+    std::vector<const JsonValue*> below;
+    for (const JsonValue* const one : level) {
+      if (one->kind != JsonValue::Kind::kArray || one->items.empty() ||
+          one->items.size() != level[0]->items.size()) {
+        return levels;
+      }
+      for (const JsonValue& item : one->items) below.push_back(&item);
+    }
+    level = std::move(below);
+  }
+  return levels;
+}
+
 // The elements of nested arrays, one behind the other; all on one level have one length.
-SqlStatus CollectElements(TypeId element, const JsonValue& array, size_t depth,
+SqlStatus CollectElements(const JsonValue& array, size_t depth, size_t levels,
                           const FormatSettings& settings, ArrayValue* out) {
   const auto length = static_cast<int32_t>(array.items.size());
   if (out->dimensions.size() <= depth) out->dimensions.push_back({length, 1});
@@ -78,11 +97,10 @@ SqlStatus CollectElements(TypeId element, const JsonValue& array, size_t depth,
         .WithDetail("Multidimensional arrays must have sub-arrays with matching dimensions.");
   }
   for (const JsonValue& item : array.items) {
-    const bool json = element == TypeId::kJson || element == TypeId::kJsonb;
-    if (item.kind == JsonValue::Kind::kArray && !json) {
-      RETURN_IF_ERROR(CollectElements(element, item, depth + 1, settings, out));
+    if (item.kind == JsonValue::Kind::kArray && depth + 1 < levels) {
+      RETURN_IF_ERROR(CollectElements(item, depth + 1, levels, settings, out));
     } else {
-      ASSIGN_OR_RETURN(out->elements.emplace_back(), FromJson(Type{element}, item, settings));
+      ASSIGN_OR_RETURN(out->elements.emplace_back(), FromJson(Type{out->element}, item, settings));
     }
   }
   return {};
@@ -127,7 +145,10 @@ SqlResult<Datum> FromJson(Type type, const JsonValue& value, const FormatSetting
     ArrayValue array;
     array.element = ElementOf(type.id);
     if (!value.items.empty()) {
-      RETURN_IF_ERROR(CollectElements(array.element, value, 0, settings, &array));
+      // An element that is JSON may itself be an array.
+      const bool of_json = array.element == TypeId::kJson || array.element == TypeId::kJsonb;
+      const size_t levels = of_json ? RectangularLevels(value) : SIZE_MAX;
+      RETURN_IF_ERROR(CollectElements(value, 0, levels, settings, &array));
     }
     if (array.elements.empty()) array.dimensions.clear();
     size_t expected = array.dimensions.empty() ? 0 : 1;

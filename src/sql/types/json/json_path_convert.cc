@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "sql/types/cast.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
@@ -57,9 +58,21 @@ SqlResult<Type> NumberTypeOfMethod(const JsonPathNode& method) {
 }
 
 // A number is rounded to an integer; a string must be one already.
+// These methods are of PostgreSQL 17, whose numbers may have an underscore between two digits.
+std::string WithoutDigitSeparators(std::string_view text) {
+  std::string out;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const bool separates = text[i] == '_' && i > 0 && i + 1 < text.size() &&
+                           absl::ascii_isdigit(text[i - 1]) && absl::ascii_isdigit(text[i + 1]);
+    if (!separates) out.push_back(text[i]);
+  }
+  return out;
+}
+
 SqlResult<Datum> ConvertJsonScalar(const JsonValue& item, Type to) {
   if (item.kind == JsonValue::Kind::kString) {
-    return CastDatum(Datum::String(item.string), Type{TypeId::kText}, to, CastContext::kExplicit);
+    return CastDatum(Datum::String(WithoutDigitSeparators(item.string)), Type{TypeId::kText}, to,
+                     CastContext::kExplicit);
   }
   if (to.id == TypeId::kBool) {
     ASSIGN_OR_RETURN(const int64_t number, ParseIntegerText(item.string, TypeId::kInt4));

@@ -50,7 +50,11 @@ Datum BucketOf(CallFrame& f, const Number& low, const Number& high, Compare belo
   if (count <= 0) return error("count must be greater than zero");
   const bool ascending = below(low, high);
   if (!ascending && !below(high, low)) return error("lower bound cannot equal upper bound");
-  return bucket(ascending, count);
+  const Datum number = bucket(ascending, count);
+  if (!number.is_null() && number.as_int() > INT32_MAX) {
+    return f.Fail(errors::NumericOutOfRange("integer out of range"));
+  }
+  return number;
 }
 Datum FloatWidthBucket(CallFrame& f) {
   const double value = f.arg(0).as_double();

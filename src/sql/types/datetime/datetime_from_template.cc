@@ -25,6 +25,8 @@ SqlError FormatError(std::string message) {
   return errors::Make(sqlstate::kInvalidDatetimeFormat, std::move(message));
 }
 SqlError InvalidValue(std::string_view value, const TemplatePart& part, std::string detail) {
+  // A field of fixed width may end inside a character.
+  while (!utf8::FindInvalid(value).empty()) value.remove_suffix(1);
   return FormatError(StrCat("invalid value \"", value, "\" for \"", part.name, "\""))
       .WithDetail(std::move(detail));
 }

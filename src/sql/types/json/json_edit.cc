@@ -251,6 +251,8 @@ SqlResult<Datum> JsonbEdit(const Datum& json, const Datum& path, JsonEdit edit,
                                                                    : "cannot set path in scalar");
   }
   if (steps.elements.empty()) return json;
+  const bool adds_nothing = edit == JsonEdit::kDelete || edit == JsonEdit::kReplace;
+  if (adds_nothing && (json.as_string() == "[]" || json.as_string() == "{}")) return json;
   JsonValue parsed;
   if (!value.is_null()) {
     ASSIGN_OR_RETURN(parsed, ParseJson(value.as_string()));

@@ -42,7 +42,8 @@ struct Survivors {
   }
   // Whether an earlier run has recovered ranges, and has not got as far as removing the lost nodes.
   // Once those ranges have all their replicas again, the nodes can be decommissioned instead.
-  bool IsUnfinished() const {
+  bool IsUnfinished() const { return !lost.empty() && MayBeUnfinished(); }
+  bool MayBeUnfinished() const {
     bool lacks_replicas = false;
     for (const cluster::SurvivingReplica& replica : replicas) {
       const range::RangeDescriptor& range = replica.descriptor;
@@ -53,7 +54,7 @@ struct Survivors {
         return false;
       lacks_replicas = lacks_replicas || cluster::CountVoters(range) < cluster::FactorOf(range);
     }
-    return lacks_replicas && !lost.empty();
+    return lacks_replicas;
   }
 };
 
@@ -133,7 +134,9 @@ absl::StatusOr<Survivors> AskUntilLossIsCertain(const HostFlags& flags) {
     ASSIGN_OR_RETURN(Survivors survivors, AskSurvivors(flags));
     std::erase_if(survivors.heard, [&](kv::NodeId node) { return !survivors.lost.contains(node); });
     const bool has_work = !survivors.Plan().empty() || survivors.IsUnfinished();
-    if (survivors.heard.empty() || !has_work) return survivors;
+    // A survivor that has just restarted names the lost nodes only once it has read their records.
+    const bool may_learn_more = !is_last && !has_work && survivors.MayBeUnfinished();
+    if (!may_learn_more && (survivors.heard.empty() || !has_work)) return survivors;
     if (is_last) {
       return absl::FailedPreconditionError(fmt::format(
           "nodes {} are running, but this command cannot reach them; run it where it can reach "

@@ -22,14 +22,18 @@ std::optional<int64_t> EastOfUtc(CallFrame& f) {
 }
 
 template <TypeId kResult>
-Datum Shift(int64_t moment, int64_t by, CallFrame& f) {
+Datum Shift(int64_t moment, __int128 by, CallFrame& f) {
   if (!IsFiniteTimestamp(moment)) return Datum::Int(moment);
-  if (!IsValidTimestamp(moment + by)) return f.Fail(errors::DatetimeOutOfRange(kResult));
-  return Datum::Int(moment + by);
+  const auto shifted = static_cast<int64_t>(moment + by);
+  if (shifted != moment + by || !IsValidTimestamp(shifted)) {
+    return f.Fail(errors::DatetimeOutOfRange(kResult));
+  }
+  return Datum::Int(shifted);
 }
 Datum TimestampAtDistance(CallFrame& f) {
   const std::optional<int64_t> east = EastOfUtc(f);
-  return east.has_value() ? Shift<kTimestampTz>(f.arg(1).as_int(), -*east, f) : Datum::Null();
+  return east.has_value() ? Shift<kTimestampTz>(f.arg(1).as_int(), -__int128{*east}, f)
+                          : Datum::Null();
 }
 Datum TimestampTzAtDistance(CallFrame& f) {
   const std::optional<int64_t> east = EastOfUtc(f);

@@ -1,10 +1,12 @@
 #include "sql/optimizer/implies.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
 #include "sql/optimizer/restrictions.h"
+#include "sql/types/cast.h"
 #include "sql/types/identical.h"
 #include "sql/types/text/collation.h"
 
@@ -12,14 +14,20 @@ namespace steno::sql {
 namespace {
 
 // Whether `e` is true where its only column has the value.
-bool HoldsAt(const Expr& e, int column, const Expr& value) {
+bool HoldsAt(const Expr& e, const Expr& column, Datum value) {
   const bool decided = VolatilityOf(e) == Volatility::kImmutable && !AnyNode(e, [&](const Expr& n) {
-                         return (n.kind == ExprKind::kColumn && n.index != column) ||
+                         return (n.kind == ExprKind::kColumn && n.index != column.index) ||
                                 n.kind == ExprKind::kParameter || n.kind == ExprKind::kExecParam;
                        });
   if (!decided) return false;
+  // A row of numeric(5,2) that equals 1.5 holds 1.50.
+  if (column.type.id == TypeId::kNumeric && !value.is_null()) {
+    SqlResult<Datum> stored = ApplyTypmod(column.type, std::move(value), CastContext::kAssignment);
+    if (!stored.has_value()) return false;
+    value = *std::move(stored);
+  }
   const ExprPtr at = Rewrite(std::make_shared<const Expr>(e), [&](const ExprPtr& n) -> ExprPtr {
-    return n->kind == ExprKind::kColumn ? MakeConstant(n->type, value.value) : nullptr;
+    return n->kind == ExprKind::kColumn ? MakeConstant(n->type, value) : nullptr;
   });
   EvalContext context;
   const SqlResult<Datum> holds = EvaluateConstant(*at, context);
@@ -39,7 +47,7 @@ bool HoldsForAll(const Expr& condition, const Expr& needed) {
   if (compared != column.type.id && IsCollated(compared)) return false;
   return std::all_of(condition.args.begin() + 1, condition.args.end(), [&](const ExprPtr& value) {
     return IsConstant(*value) && value->type.id == column.type.id &&
-           HoldsAt(needed, column.index, *value);
+           HoldsAt(needed, column, value->value);
   });
 }
 

@@ -33,6 +33,10 @@ class EncodingTest(Psycopg3Test):
         conn.execute("SET client_encoding = 'WIN1252'")
         self.assertEqual(("€",), conn.execute("SELECT chr(8364)").fetchone())
 
+    def test_an_error_quotes_whole_characters(self):
+        with self.assertRaisesRegex(errors.InvalidDatetimeFormat, '"日"'):
+            self.conn.execute("SELECT to_date('日本', 'yyyy')")
+
     def test_copy_with_a_character_in_two_messages(self):
         self.conn.execute("CREATE TEMP TABLE words (word text)")
         data = "表示\n".encode("sjis")

@@ -99,6 +99,23 @@ class PgbenchKillTest(unittest.TestCase):
                     self.wait_for_progress(cluster, f"progress with {node.name} back")
             self.check_sums(cluster, load.acknowledged)
 
+    def test_a_dump_of_split_tables_has_equal_sums(self):
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        subprocess.run([c.postgres_program("pgbench"), "-i", "-q", cluster.nodes[0].url], check=True)
+        for table, key in (("accounts", 50000), ("tellers", 5), ("branches", 1)):
+            cluster.sql(f"ALTER TABLE pgbench_{table} SPLIT AT VALUES ({key})")
+        with Load(cluster, "--rate=30") as load:
+            self.wait_for_progress(cluster, "progress before the dumps")
+            for node in cluster.nodes:
+                dump = subprocess.check_output([c.postgres_program("pg_dump"), node.url], text=True)
+                sums = []
+                for before, rows in re.findall(r"(?ms)^COPY (.*?)(?:balance|delta).*?;$(.*?)^\\\.", dump):
+                    at = before.count(",")
+                    sums.append(sum(int(row.split("\t")[at]) for row in rows.splitlines()[1:]))
+                self.assertEqual([sums[0]] * 4, sums)
+        self.check_sums(cluster, load.acknowledged)
+
     def check_sums(self, cluster, acknowledged):
         query = """SELECT (SELECT sum(abalance) FROM pgbench_accounts),
                           (SELECT sum(tbalance) FROM pgbench_tellers),

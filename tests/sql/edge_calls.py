@@ -3,13 +3,14 @@
 Usage: python3 tests/sql/edge_calls.py [--seed N] [--calls N] [--postgres BIN] [NAME...]
 
 A call fails the test if the node dies or answers XX000, or if PostgreSQL has the function and answers
-differently, unless edge_calls_known.txt lists the call. All errors count as the same answer.
+differently, unless edge_calls_known.txt has a rule for it. All errors count as the same answer.
 STENO_BINARY names the program. For functions that PostgreSQL 15 lacks, give --postgres the directory of a
 newer one's programs. A cast has the name of its target type.
 """
 
 import argparse
 import dataclasses
+import math
 import pathlib
 import random
 import re
@@ -188,10 +189,19 @@ def _differ(ours: wire.Result, theirs: wire.Result) -> bool:
     return ours.rows != theirs.rows
 
 
+def _is_known(sql: str, ours: wire.Result, theirs: wire.Result) -> bool:
+    # The distance to a polygon is rounded in other steps.
+    if " <-> " in sql and "::polygon" in sql and ours.rows and theirs.rows:
+        one, two = (float(result.rows[0][0] or "nan") for result in (ours, theirs))
+        return math.isclose(one, two, abs_tol=1e-14)
+    rules = pathlib.Path(__file__).with_name("edge_calls_known.txt").read_text().splitlines()
+    report = f"{sql} => {_answer(ours)} => {_answer(theirs)}"
+    return any(re.search(rule, report) for rule in rules if rule and not rule.startswith("#"))
+
+
 def run(seed: int, calls: int, names: list[str],
         programs: pathlib.Path = logic_servers.PG_BIN) -> tuple[int, list[str]]:
     """Returns the number of calls, and a report for each that failed."""
-    known = set(pathlib.Path(__file__).with_name("edge_calls_known.txt").read_text().splitlines())
     count, failures = 0, []
     with logic_servers.StenoServer() as node, logic_servers.PostgresServer("", programs) as oracle:
         steno, postgres = _connect(node.port, 1000), _connect(oracle.port, 1000)
@@ -215,9 +225,9 @@ def run(seed: int, calls: int, names: list[str],
                     continue
                 if ours.error and ours.error["C"] == "XX000":
                     failures.append(f"{sql}\n  {_answer(ours)}")
-                elif function.compared and sql not in known:
+                elif function.compared:
                     theirs = postgres.simple(sql)
-                    if _differ(ours, theirs):
+                    if _differ(ours, theirs) and not _is_known(sql, ours, theirs):
                         failures.append(f"{sql}\n  Steno:      {_answer(ours)[:200]}\n"
                                         f"  PostgreSQL: {_answer(theirs)[:200]}")
         steno.close()

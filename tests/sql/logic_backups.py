@@ -70,6 +70,9 @@ class RestorePoint:
         with _connect(self._server.port) as connection:
             _require(connection, "SET TimeZone = 'UTC'")
             self._time = _require(connection, "SELECT clock_timestamp()::timestamp")[0][0]
+            # After a large commit the node's clock is ahead, and stays in one microsecond for a while.
+            passed = f"SELECT WHERE clock_timestamp() > '{self._time}'"
+            logic_servers.c.wait_until(lambda: _require(connection, passed), 60, "the next microsecond")
             _require(connection, "RESET TimeZone")
             self._tables, self._schema = _tables_of(connection), _schema_of(connection)
 

@@ -18,7 +18,8 @@ TAIL_LINES = 20
 # Jobs count upwards from their seed, and the seeds below this range are those of CI.
 SEEDS = range(1_000_000, 2_000_000_000)
 _LISTED_TEST = re.compile(r"^ *Test +#\d+: (\S+)$", re.MULTILINE)
-_REPLAY = re.compile(r"\breplay: (.+)$", re.MULTILINE)
+# tests/sql/logic also prints counts for its context of that name.
+_REPLAY = re.compile(r"\breplay: (\D.*)$", re.MULTILINE)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -7,12 +7,13 @@ from driver import Job
 
 # The modules that run their own threads, and clusters whose nodes have several shards.
 _THREADED = "^(runtime|storage|store|link|rpc|server|cluster_pgbench_kill|cluster_ranges)$"
+_SIM = '"${{STENO_BINARY:-build/release/steno}}" sim'
 
 JOBS = [
     Job("generator", "tests/sql/generator --seed {seed} --seconds {seconds}", share=6),
-    Job("simulator", "build/release/steno sim --seed={seed} --seeds=100", share=4),
-    Job("held_faults", "build/release/steno sim --hold-faults --seed={seed} --seeds=100"),
-    Job("table_locks", "build/release/steno sim --workload=sql_table_lock --seed={seed} --seeds=50"),
+    Job("simulator", _SIM + " --seed={seed} --seeds=100", share=4),
+    Job("held_faults", _SIM + " --hold-faults --seed={seed} --seeds=100"),
+    Job("table_locks", _SIM + " --workload=sql_table_lock --seed={seed} --seeds=50"),
     Job("contexts", "tests/sql/logic --sample=100 --pairs --seed={seed}", share=2),
     Job("dependencies", "tests/sql/dependency_matrix.py --full", repeats=False),
     Job("dumps", "tests/sql/logic --context=dump", repeats=False),
@@ -20,9 +21,8 @@ JOBS = [
         "/usr/bin/python3 -B -m unittest -k equals_postgres test_replication_streams"),
     Job("round_trips", "env -C tests/cluster STENO_ROUND_TRIP_SEED={seed} STENO_ROUND_TRIP_SECONDS={seconds} "
         "/usr/bin/python3 -B -m unittest test_replication_round_trips"),
-    Job("stream_seeds", "build/release/steno sim --workload=sql_stream --seed={seed} --seeds=50"),
-    Job("vectors", "env STENO_VECTOR_SEED={seed} ctest --test-dir build/release --output-on-failure "
-        "--no-tests=error -R '^sql_vectors$'"),
+    Job("stream_seeds", _SIM + " --workload=sql_stream --seed={seed} --seeds=50"),
+    Job("vectors", "env -C tests/sql STENO_VECTOR_SEED={seed} python3 -B -m unittest test_vectors"),
     Job("clients_18", "env STENO_POSTGRES_VERSION=18 ctest --test-dir build/release --output-on-failure "
         "--no-tests=error -R '^{test}$'",
         list_tests="ctest --test-dir build/release -N -L '^clients$'", repeats=False),

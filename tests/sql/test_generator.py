@@ -108,6 +108,12 @@ class CompareTest(unittest.TestCase):
         self.assertEqual("", self.fault("(..) AS extra", rows("0"), rows("1")))
         self.assertEqual("rows", self.fault("(..) AS extra", rows("1"), rows("0")))
 
+    def test_an_audit_entry_must_be_sent(self):
+        step, answer = steps.Step(clause("TABLE t"), steps.Effect.READ, audit_entry="OBJECT,"), rows("1")
+        for notice, fault in (("AUDIT: SESSION,1", compare.NOT_AUDITED), ("AUDIT: OBJECT,1", "")):
+            answer.notices.append(notice)
+            self.assertEqual(fault, compare.judge(step, answer, rows("1")).fault)
+
     def test_types_and_tags(self):
         self.assertEqual("types", self.fault("", rows(), rows(type_="int8")))
         self.assertEqual("tag", self.fault("", rows(), rows(tag="INSERT 0 1")))

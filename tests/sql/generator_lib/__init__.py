@@ -11,7 +11,7 @@ The grammar does no I/O:
     changes                               INSERT, UPDATE, DELETE and MERGE
     statements, tables, views, routines,  productions: functions from a Context to Steps
     triggers, roles, sessions, cursors,
-    definitions, stored, newer_sql
+    definitions, stored, newer_sql, audit
     program                               the productions' weights, and the steps of a seed
     known                                 open faults that the grammar avoids
 

@@ -28,6 +28,7 @@ class Answer:
     state: str = ""
     message: str = ""
     in_routine: bool = False  # the error has a context
+    notices: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def rows(self) -> list[Row]:
@@ -112,6 +113,8 @@ class Session(wire.Connection):
                 elif kind == b"C":
                     answer.results.append(dataclasses.replace(result, tag=body[:-1].decode()))
                     result = Result([], [], "")
+                elif kind == b"N":
+                    answer.notices.append(wire._fields(body)["M"])
                 elif kind == b"E" and not answer.state:
                     fields = wire._fields(body)
                     answer.state, answer.message, answer.in_routine = fields["C"], fields["M"], "W" in fields

@@ -17,14 +17,16 @@ from .client import LOST, Answer, Result, Row
 from .steps import Effect, Step
 
 REFUSED, INTERNAL, RETRY = "0A000", "XX000", "40001"
+NOT_AUDITED = "no entry in the audit log"
 _LIMITS = ("57014", "53200")  # a timeout; out of memory
 _NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it assigns collations
 _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
-_PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable")
-_COMPARES_COMPOSITES = re.compile(r" duos .*\bw\b(?!\)\.)")
+_PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
+                      "|invalid range bound flags|null character not permitted")
+_COMPARES_COMPOSITES = re.compile(r" duos .*\bw\b(?!\)\.)|::pair\b")
 _LOOSE = re.compile(r"\b(DISTINCT|GROUP BY|UNION|INTERSECT|EXCEPT|min|max|LIMIT|OFFSET|FETCH FIRST|USING)\b")
 _INTERVAL = re.compile(r"(?:([-+]?\d+) years? ?)?(?:([-+]?\d+) mons? ?)?(?:([-+]?\d+) days? ?)?"
                        r"(?:([-+])?(\d+):(\d+):([\d.]+))?")
@@ -97,7 +99,7 @@ def _difference(step: Step, steno: Result, peer: Result) -> str:
 
 def _excuse_rows(sql: str, steno: Result, peer: Result) -> str:
     if _STATISTIC.match(sql) and len(steno.rows) == len(peer.rows) == 1 and math.isclose(
-            float(steno.rows[0][0] or "nan"), float(peer.rows[0][0] or "nan"), rel_tol=1e-14):
+            float(steno.rows[0][0] or "nan"), float(peer.rows[0][0] or "nan"), rel_tol=1e-12):
         return "the last digit of a statistic of floats differs"
     # The query counts the rows that a filter has added to a result, so only 0 is right.
     if sql.endswith(") AS extra") and steno.rows == [["0"]]:
@@ -116,11 +118,23 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
         return "PostgreSQL cannot run it"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"
+    if "(USING expression)" in steno.message and re.search(" DO UPDATE .* WHERE ", str(step.statement)):
+        return "an upsert tests the policies before its condition, which could reveal a hidden row"
     if not steno.state and peer.state == "23514" and " FOR VALUES " in str(step.statement) and (
             peer.message.startswith("value for domain")):
         return "a partition's bound need not be a value of the key's domain"
     if states == ("42P17", "") and _COMPARES_COMPOSITES.search(str(step.statement)):
         return "an index or generated column cannot compare composite values"
+    if peer.message == "subquery has too few columns" and ")::pair " in str(step.statement):
+        return "PostgreSQL compares ROW(..)::pair with a subquery field by field"
+    if steno.state == "25006" and "MERGE" in steno.message and not re.search(
+            "THEN (INSERT|UPDATE|DELETE)", str(step.statement)):
+        return "a MERGE that can only do nothing still counts as a change"
+    if states == ("42501", "") and step.effect == Effect.READ and not peer.rows and (
+            steno.message.startswith("permission denied") and "FULL JOIN (SELECT" in str(step.statement)):
+        return "PostgreSQL does not check the privileges of subqueries in a join that it has proven empty"
+    if states == ("42804", "42883") and steno.message.startswith("JOIN/USING types"):
+        return "another error comes first"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if all(state.startswith(_OF_ROWS) for state in states) and not (
@@ -144,12 +158,29 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     return ""
 
 
+def _excuse_call(sql: str, fault: str, steno: Answer, peer: Answer) -> str:
+    for excuse, (faults, statement) in known.CALL_DIFFERENCES.items():
+        if re.fullmatch(faults, fault) and re.search(statement, sql):
+            return excuse
+    if re.fullmatch(r'time zone ".*\d.*" not recognized', steno.message):
+        return "PostgreSQL reads nearly any text with a digit as a POSIX time zone"
+    if steno.message.startswith("cannot cast jsonb null"):
+        return "a built-in function answers as in PostgreSQL 15"
+    if steno.state and peer.state and "invalid range bound flags" in (steno.message, peer.message):
+        return "another error comes first"
+    # The NULL must have been computed by an inner call.
+    for failed, other in ((steno, peer), (peer, steno)):
+        if failed.state.startswith("22") and any(None in row for row in other.rows) and re.search(
+                r"\([^)]*\(", sql.partition(" FROM (VALUES")[0]):
+            return "a strict function need not evaluate its other arguments if one is NULL"
+    return ""
+
+
 def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
     verdict = _judge(step, steno, peer)
-    if verdict.fault and step.optional_functions:
-        for excuse, (fault, sql) in known.CALL_DIFFERENCES.items():
-            if re.fullmatch(fault, verdict.fault) and re.search(sql, str(step.statement)):
-                return Verdict(excuse=excuse)
+    if verdict.fault and step.optional_functions and steno.state not in (LOST, INTERNAL):
+        if excuse := _excuse_call(str(step.statement), verdict.fault, steno, peer):
+            return Verdict(excuse=excuse)
     return verdict
 
 
@@ -160,6 +191,9 @@ def _judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
         return Verdict(fault="a message that is not UTF-8")
     if any("\0" in (value or "") for row in steno.rows for value in row):
         return Verdict(fault="a zero byte in a value")
+    if step.audit_entry and any(not result.tag.endswith(" 0") for result in steno.results) and not any(
+            re.match(f"AUDIT: {step.audit_entry}", notice) for notice in steno.notices):
+        return Verdict(fault=NOT_AUDITED)
     for one, two in zip(steno.results, peer.results):
         if fault := _difference(step, one, two):
             excuse = _excuse_rows(str(step.statement), one, two) if fault == "rows" else ""

@@ -16,7 +16,10 @@ T = TypeVar("T")
 
 class Context:
     def __init__(self, seed: int, catalog: Catalog, included: Collection[str] = (), newer_sql: bool = False):
-        self.newer_sql = newer_sql  # expressions may need PostgreSQL 18
+        self.newer_sql = newer_sql  # expressions may need PostgreSQL 18, and ltree
+        self.types = datatypes.COLUMN_TYPES | (datatypes.NEWER_COLUMN_TYPES if newer_sql else {})
+        # One entry for each unit of frequency.
+        self.families = [family for family, frequency in self.types.values() for _ in range(frequency)]
         self.random = random.Random(seed)
         self.catalog = catalog
         self.schema = Schema()  # replaced between two steps, after DDL

@@ -60,6 +60,13 @@ TYPES = {
                                      "[2024-02-01 00:00:00,2024-03-01 00:00:00)"], has_min=False),
     "mood": DataType("mood", ["sad", "ok", "happy"]),
     "pair": DataType("pair", ["(1,a)", "(1,)", "(,)", "(2,b)", "(1,b)"], has_min=False),
+    "money": DataType("money", ["-2.50", "0", "0.01", "1", "1234.50"]),
+    "ltree": DataType("ltree", ["", "a", "a.b", "a.b.c", "ab", "B", "a_b.a"], has_min=False),
+    "mac": DataType("macaddr", ["00:00:00:00:00:00", "02:00:00:00:00:01", "02:00:00:ff:00:00",
+                                "ff:ff:ff:ff:ff:ff"], has_min=False),
+    "bits": DataType("varbit", ["", "0", "00", "1", "10", "10000000", "100000001"], has_min=False),
+    "spans": DataType("int4multirange", ["{}", "{[1,3)}", "{[1,3),[4,6)}", "{(,2),[3,4)}", "{[0,)}"],
+                      has_min=False),
 }
 # The statements that create the user-defined types above and below.
 DEFINITIONS = ["CREATE TYPE mood AS ENUM ('sad', 'ok', 'happy')", "CREATE TYPE pair AS (x int, y text)",
@@ -78,8 +85,9 @@ COLUMN_TYPES = {
     "bytea": ("bytea", 1), "inet": ("inet", 1), "integer[]": ("ints", 2), "jsonb": ("jsonb", 3),
     "int4range": ("range", 1), "tstzrange": ("period", 1), "mood": ("mood", 1), "pair": ("pair", 1),
 }
-# One entry for each unit of frequency.
-FAMILIES = [family for family, frequency in COLUMN_TYPES.values() for _ in range(frequency)]
+# Only for Context.newer_sql.
+NEWER_COLUMN_TYPES = {"money": ("money", 2), "ltree": ("ltree", 2), "macaddr": ("mac", 1),
+                      "bit varying": ("bits", 1), "int4multirange": ("spans", 1)}
 
 
 def widest(family: str) -> str:
@@ -89,7 +97,8 @@ def widest(family: str) -> str:
 
 def family_of(declared: str) -> str | None:
     aliases = {"character varying": "text", "bpchar": "bpchar", "character": "bpchar"}
-    return COLUMN_TYPES[declared][0] if declared in COLUMN_TYPES else aliases.get(declared)
+    types = COLUMN_TYPES | NEWER_COLUMN_TYPES
+    return types[declared][0] if declared in types else aliases.get(declared)
 
 
 def literal(family: str, value: str) -> Literal:

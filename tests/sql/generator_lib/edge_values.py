@@ -104,6 +104,10 @@ def constant(choice: random.Random, type_: str) -> Node:
     value = choice.choice(VALUES[type_])
     if type_ in ("smallint", "integer", "bigint") and choice.random() < 0.4:
         value = str(choice.randint(-20, 20))
+    elif type_ in ("numeric", "real", "double precision") and choice.random() < 0.3:
+        # Faults of rounding and printing show only with many digits.
+        digits = choice.randint(1, 17)
+        value = f"{choice.randint(-10**digits, 10**digits)}e{choice.randint(-digits, 3)}"
     if roll < 0.17:
         return Node(type_, quoted(value))  # of a type that is left open
     if roll < 0.3 and type_ == "integer" and value.isdigit():

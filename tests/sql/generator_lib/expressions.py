@@ -63,7 +63,7 @@ FORMS = {
     "timestamptz": ["($timestamp AT TIME ZONE $zone)", "lower($period)"],
     "interval": ["($interval $sign $interval)", "($interval * 2)", "(-($interval))",
                  "justify_hours($interval)", "($timestamp - $timestamp)", "age($timestamp, $timestamp)",
-                 "($timestamptz - $timestamptz)", "age($timestamptz, $timestamptz)"],
+                 "($timestamptz - $timestamptz)"],
     "ints": ["array_append($ints, 7)", "array_remove($ints, 1)", "($ints || $ints)",
              "ARRAY[($int)::int, $small]", "($ints)[1:2]"],
     "jsonb": ["($jsonb -> 'a')", "($jsonb -> 0)", "($jsonb #> '{b,0}')", "($jsonb || $jsonb)"],
@@ -81,17 +81,26 @@ STABLE_FORMS = {
     "timestamp": ["($timestamptz)::timestamp"],
     "timestamptz": ["($timestamptz $sign $interval)", "($timestamp)::timestamptz", "($date)::timestamptz",
                     "date_trunc('$unit', $timestamptz)"],
+    "interval": ["age($timestamptz, $timestamptz)"],  # declared immutable, but reads the time zone
     "jsonb": ["to_jsonb($any)", "jsonb_build_object('a', $any)"],
     "pair": ["ROW($int, $text)::pair"],
 }
-# Forms of PostgreSQL 16 to 18. After a row with an error, 18.6 applies ON ERROR to NULL documents too.
+# Forms of PostgreSQL 16 to 18, and of the newer column types.
+# After a row with an error, 18.6 applies ON ERROR to NULL documents too.
 NEWER_FORMS = {
     "bool": ["($text IS JSON)", "($jsonb IS NOT JSON SCALAR)",
-             "JSON_EXISTS(coalesce($jsonb, '0'), $path)"],
-    "int": ["($int + 0b1_0)", "JSON_VALUE(coalesce($jsonb, '0'), $path RETURNING int DEFAULT 7 ON ERROR)"],
+             "JSON_EXISTS(coalesce($jsonb, '0'), $path)", "($ltree @> $ltree)", "($ltree ~ 'a.*'::lquery)",
+             "($spans && $range)", "($spans @> $spans)"],
+    "int": ["($int + 0b1_0)", "JSON_VALUE(coalesce($jsonb, '0'), $path RETURNING int DEFAULT 7 ON ERROR)",
+            "nlevel($ltree)", "length($bits)", "upper($spans)"],
     "text": ["JSON_VALUE($jsonb, $path)", "to_bin(($int)::bigint)"],
     "ints": ["array_sort($ints)", "array_reverse($ints)"],
     "jsonb": ["JSON_QUERY($jsonb, $path WITH WRAPPER)"],
+    "money": ["($money $sign $money)", "($money * $small)", "($money / $divisor)"],
+    "ltree": ["($ltree || $ltree)", "lca($ltree, $ltree)"],
+    "mac": ["trunc($mac)", "($mac & $mac)"],
+    "bits": ["($bits || $bits)"],
+    "spans": ["($spans $sign $spans)", "($spans * $spans)", "multirange($range)"],
 }
 # Families with equal values whose text depends on no setting.
 IMMUTABLE_TEXT = ("numeric", "citext", "jsonb")
@@ -159,7 +168,7 @@ class Expressions:
         """Picks a family, mostly that of a column."""
         if scope.columns and self._c.chance(0.85):
             return self._c.pick(scope.columns).type
-        return self._c.pick(datatypes.FAMILIES)
+        return self._c.pick(self._c.families)
 
     def over_columns(self, scope: Scope, depth: int = 1, family: str = "") -> Node:
         """Returns an expression that is not constant. It may have another family than requested."""

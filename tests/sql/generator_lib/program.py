@@ -2,8 +2,8 @@
 
 from collections.abc import Collection, Iterator
 
-from . import (cursors, datatypes, definitions, newer_sql, roles, routines, sessions, statements, stored,
-               tables, triggers, views)
+from . import (audit, cursors, datatypes, definitions, newer_sql, roles, routines, sessions, statements,
+               stored, tables, triggers, views)
 from .context import Context, Production
 from .schema import JOURNAL
 from .steps import Step, ddl, steno_only
@@ -25,6 +25,7 @@ PRODUCTIONS: dict[Production, float] = {
     cursors.open_cursor: 1.5, cursors.locking_cursor: 0.4, cursors.current_of: 0.7, roles.checked_change: 1.5,
     stored.stored_expression: 1, stored.any_index: 0.7, newer_sql.volatile_place: 1,
     newer_sql.row_versions: 3, newer_sql.json_table: 1, newer_sql.virtual_column: 0.4,
+    audit.audited_session: 1, audit.audited_columns: 2,
 }
 NAMES = [production.__name__ for production in PRODUCTIONS]
 # How often each production runs to build the schema. A seed picks one count, so it may lack a feature.

@@ -163,7 +163,7 @@ class Queries:
 
     def values(self) -> Query:
         c = self._c
-        families = [c.pick(datatypes.FAMILIES) for _ in range(2)]
+        families = [c.pick(c.families) for _ in range(2)]
         integers = TYPES["int"].pool + datatypes.EXTREMES["integer"] * 2
 
         def value(family: str) -> Node:

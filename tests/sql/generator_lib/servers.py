@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import logic_servers
 from logic_servers import c as cluster
 
+from .audit import AUDITOR
 from .calls import Catalog
 from .client import Session
 from .roles import ROLES
@@ -20,6 +21,7 @@ _PEER_SETTINGS = ("default_transaction_isolation = serializable\njit = off\nauto
 _DEFAULT = "defaultdb"
 _TYPE_NAMES = """SELECT oid, typname FROM pg_type WHERE oid < 10000
                  UNION SELECT 'citext'::regtype::oid, 'citext'
+                 UNION SELECT 'ltree'::regtype::oid, 'ltree' UNION SELECT 'ltree[]'::regtype::oid, '_ltree'
                  UNION SELECT 'citext[]'::regtype::oid, '_citext'"""
 
 
@@ -31,12 +33,12 @@ class Servers:
         self._databases = 0
         self._type_names: dict[bool, dict[int, str]] = {True: {}, False: {}}
         with contextlib.closing(self._admin()) as ours, contextlib.closing(self.peer()) as theirs:
-            for extension in ("citext", "pg_trgm"):
+            for extension in ("citext", "pg_trgm", "ltree"):
                 theirs.rows(f"CREATE EXTENSION {extension} SCHEMA pg_catalog")
             # Long runs would pile up the ranges of dropped tables otherwise.
             ours.rows("ALTER SYSTEM SET steno.merge_after = '30s'")
             for session in (ours, theirs):
-                session.rows("; ".join(f"CREATE ROLE {role}" for role in ROLES))
+                session.rows("; ".join(f"CREATE ROLE {role}" for role in [*ROLES, AUDITOR]))
                 self._type_names[session is ours] = {
                     int(oid or 0): name or "" for oid, name in session.rows(_TYPE_NAMES)}
             self.catalog = Catalog(ours.rows, theirs.rows)

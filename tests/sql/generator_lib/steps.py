@@ -45,6 +45,7 @@ class Step:
     explain: bool = False  # its plan counts for coverage
     gateway: int | None = None  # first reconnect, to this node
     until_metric: str = ""  # repeat it through one node after another until this counter grows
+    audit_entry: str = ""  # a pattern of an entry that Steno must send, unless the statement finds no row
 
 
 def read(*parts: Part) -> Step:

@@ -14,7 +14,7 @@ _OBJECTS = ["CREATE TYPE duo AS (lo int, hi int)",
             "CREATE TABLE duos (v duo DEFAULT '(3,4)', w duo DEFAULT '(1,2)'::duo)",
             "INSERT INTO duos VALUES ('(1,9)', '(3,0)'), ('(2,1)', '(2,1)'), ('(7,)', '(0,7)')"]
 _CONDITIONS = ["v = w", "v IS NOT DISTINCT FROM w", "nullif(v, w) IS NULL", "v IN (w, NULL)",
-               "CASE v WHEN w THEN true ELSE false END", "(v).lo < (w).hi"]
+               "CASE v WHEN w THEN true ELSE false END", "(v).lo < (w).hi", "v IN (w, '(4,4)'::duo)"]
 _COPY = "INSERT INTO duos SELECT * FROM duos"
 _FUNCTION = "CREATE FUNCTION holds(v duo, w duo DEFAULT '(1,1)') RETURNS bool "
 _CALL = "SELECT *, holds(x, y), holds(x) FROM duos AS d(x, y)"
@@ -40,8 +40,7 @@ def _swap(head: str, one: str, two: str) -> Iterator[Step]:
 def stored_expression(c: Context) -> Iterator[Step]:
     """A stored condition keeps its fields and operators after names are swapped."""
     fields = [Node("int", f"({row}).{field}", column=True) for row in "vw" for field in ("lo", "hi")]
-    conditions = _CONDITIONS + ["v IN (w, '(4,4)'::duo)"] * c.allows("composite-literal-in-list")
-    condition = c.pick(conditions) if c.chance(0.6) else Expressions(c).condition(
+    condition = c.pick(_CONDITIONS) if c.chance(0.6) else Expressions(c).condition(
         Scope(fields, volatility=IMMUTABLE, calls=False), 1)
     definition, use = c.pick(_PLACES)
     before, after = definition.split("{}")

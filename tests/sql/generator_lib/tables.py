@@ -1,12 +1,13 @@
 """Productions that create, fill, index, split and alter tables."""
 
 import itertools
+import re
 from collections.abc import Callable, Iterator
 
 from . import statements
 from .changes import Changes
 from .context import Context
-from .datatypes import COLUMN_TYPES, TYPES
+from .datatypes import TYPES
 from .expressions import IMMUTABLE, IMMUTABLE_TEXT, Expressions, Scope
 from .nodes import Node, Part, clause, joined, listed, optional, quoted
 from .schema import LONG_PREFIX, Column, Relation
@@ -25,10 +26,10 @@ _WIDER = {"smallint": "integer", "integer": "bigint", "character varying(8)": "t
 
 
 def _column(c: Context, name: str, not_null: bool = False) -> Column:
-    declared = c.random.choices(list(COLUMN_TYPES), [weight for _, weight in COLUMN_TYPES.values()])[0]
+    declared = c.random.choices(list(c.types), [weight for _, weight in c.types.values()])[0]
     if c.chance(0.9):
         declared = c.column_types.setdefault(name, declared)
-    return Column(name, declared, COLUMN_TYPES[declared][0], not_null)
+    return Column(name, declared, c.types[declared][0], not_null)
 
 
 def _keyable(columns: list[Column]) -> list[Column]:
@@ -122,6 +123,8 @@ def create_index(c: Context) -> Iterator[Step]:
     if kind == "gin" and inverted:
         column = c.pick(inverted)
         using, keys = " USING gin", [column.name + c.pick(_INVERTED[column.family])]
+    elif kind == "gin" and columns[0].family in ("money", "bits"):  # PostgreSQL cannot hash these
+        kind = "plain"
     elif kind == "gin":
         kind, using, keys = "hash", " USING hash", [columns[0].name]
     elif kind == "expression":
@@ -232,6 +235,8 @@ def split(c: Context) -> Iterator[Step]:
     candidates = [(table, index, column) for table in c.schema.tables + c.schema.partitions
                   if table.kind == "r" for index in table.indexes[:1 if table.parent else None]
                   for column in table.columns
+                  # Only PostgreSQL numbers a repeated column in the name of a partition's index.
+                  if not (table.parent and re.search(r"_[a-z]\d?1_.*idx", index.name))
                   if column.name == index.keys[0][0] and not index.name.startswith(("gin", "other"))]
     if candidates:
         table, index, column = c.pick(candidates)

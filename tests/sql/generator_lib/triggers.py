@@ -36,7 +36,8 @@ def _before_row(c: Context, table: Relation, scope: Scope) -> Node:
 
 
 def create_trigger(c: Context) -> Iterator[Step]:
-    views = [view for view in c.schema.views if view.kind == "v"]
+    views = [view for view in c.schema.views if view.kind == "v" and (
+        c.allows("instead-of-domain") or all(column.declared != "bounded" for column in view.columns))]
     table = c.pick(views if views and c.chance(0.15) else c.schema.short_tables)
     events = c.some(["INSERT", "UPDATE", "DELETE"], 1, 3)
     scope, name, kind = _scope(table, events), c.name("trigger"), "TRIGGER"

@@ -258,6 +258,20 @@ class StoresTest(unittest.TestCase):
             node.sql("; ".join(f"DROP {name} CASCADE" for name in objects))
             self.assertEqual("a|", node.sql("INSERT INTO item (x, n) VALUES ('a'::other, 9) RETURNING x, y"))
 
+    def test_old_spellings_are_corrected_or_reported(self) -> None:
+        self.unpack("spellings7.tar.xz")
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        sql = self.node.sql
+        self.assertEqual("Inner", sql("SELECT outer_schema()"))
+        self.assertEqual("{abc}|x", sql("INSERT INTO codes (t) VALUES ('abc') RETURNING listed, initial"))
+        reported = [line.split("|")[1] for line in sql("CHECK TABLE codes").splitlines()]
+        self.assertEqual(["copied", "by_cast"], reported)
+        sql("""ALTER TABLE codes ALTER copied SET EXPRESSION AS (t::bpchar);
+               DROP INDEX by_cast; CREATE INDEX by_cast ON codes ((t::bpchar))""")
+        self.assertEqual("", sql("CHECK TABLE codes"))
+        self.assertEqual("abc\nold", sql("SELECT copied FROM codes ORDER BY 1"))
+
     def restored_copy(self, source: c.Node) -> c.Node:
         other = self.enterContext(c.Cluster(nodes=1))
         other.start()

@@ -267,9 +267,10 @@ absl::Status Server::Impl::CheckReady() {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return absl::OkStatus();
   RETURN_IF_ERROR(node_->CheckClockBound());
-  RETURN_IF_ERROR(node_->CheckPeerClocks());
   if (recovered_) return absl::OkStatus();
-  const absl::Status recovered = node_->CheckRecovered();
+  absl::Status recovered = node_->CheckRecovered();
+  // Only after a start: where /ready is a probe, one wrong clock must not take all nodes out.
+  recovered.Update(node_->CheckPeerClocks());
   recovered_ = recovered.ok() || clock_.MonotonicNs() - started_ns_ > kRecoveryNsMax;
   return recovered_ ? absl::OkStatus() : recovered;
 }

@@ -119,7 +119,8 @@ class TypeChange {
   Task<SqlStatus> CheckBodies(std::string column) const {
     const Type from = before_.FindColumn(column)->type;
     const Type to = table_.FindColumn(column)->type;
-    if (from.id == to.id || IsWider(from, to)) co_return SqlStatus();
+    const bool stays_integer = IsInteger(from.id) && IsInteger(to.id);
+    if (from.id == to.id || stays_integer || IsWider(from, to)) co_return SqlStatus();
     co_return co_await CheckColumnIsNotInBody(&before_, std::move(column), &context_);
   }
 

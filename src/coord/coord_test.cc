@@ -261,6 +261,26 @@ TEST_F(CoordTest, TransactionsOfSqlDoNotWaitForHimEither) {
   EXPECT_LT(time_.clock().MonotonicNs() - began_ns, 300'000'000);
 }
 
+TEST_F(CoordTest, WritersWaitForASlowCommitButNotForAStuckOne) {
+  for (const bool is_stuck : {false, true}) {
+    const std::unique_ptr<kv::Txn> slow = db_.Begin({.label = "slow"});
+    kv::Write row = ToWrite(KeyRecord{.key = "b", .value = "2"});
+    slow->Put(row.key, *row.value);
+    const auto finished = Wait(Finish(&db_, &all_.keys, slow.get()));
+    int written = 0;
+    for (Coordination* node : {&all_, &other_}) {
+      node->keys.Submit(Puts({{"a", "1"}}), [&written](const KeysResult<TxnAnswer>& answer) {
+        written += answer.has_value() ? 1 : 0;
+      });
+    }
+    time_.Run(is_stuck ? 3000 : 1500);
+    EXPECT_EQ(written, is_stuck ? 2 : 0);
+    EXPECT_EQ(Wait(slow->Commit()).has_value(), !is_stuck);
+    time_.Run(1000);
+    EXPECT_EQ(written, 2);
+  }
+}
+
 // Without turns all but one of them would fail.
 TEST_F(CoordTest, TransactionsOfSqlTakeTurnsAgainOnceTheLockIsFree) {
   Wait(all_.keys.Run(Puts({{"a", "1"}})));

@@ -24,6 +24,7 @@ void Coordination::Submit(TxnOp txn, Keys::Done done) {
 void Coordination::Answer(std::string_view message, std::function<void(std::string)> reply) {
   if (Relay::IsFor(message)) return relay.Answer(message, std::move(reply));
   if (Directory::IsFor(message)) return reply(directory.own_url());
+  if (RevisionHolder::IsFor(message)) return reply(holder.Answer());
   reply(hub.Answer(message));
 }
 

@@ -34,7 +34,8 @@ struct Coordination {
         executor(executor_in),
         directory(peers),
         hub(db, clock, executor, &scope, peers),
-        keys(db, &hub, executor, &scope, memory),
+        holder(clock, executor, &scope, peers),
+        keys(db, &hub, &holder, executor, &scope, memory),
         relay(
             db, &hub, peers, clock, self, executor, &scope,
             [this](TxnOp txn, Keys::Done done, Origin origin) {
@@ -59,6 +60,7 @@ struct Coordination {
   Directory directory;
   TaskScope scope;
   Hub hub;
+  RevisionHolder holder;
   Keys keys;
   Relay relay;
   Leases leases;

@@ -25,6 +25,13 @@ kv::Error Damaged() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a damaged record of a key"};
 }
 
+// Limited, because the commit may be stuck on a range that other writers do not need.
+int64_t CommitAllowanceNs(const kv::Txn& txn) {
+  constexpr int64_t kLeastNs = 2'000'000'000;
+  constexpr int64_t kNsPerByte = 4000;
+  return kLeastNs + kNsPerByte * txn.buffered_bytes();
+}
+
 // The keys as they are without the transaction. They stay so: it has the lock of the revisions.
 Task<kv::KvResult<bool>> LoadCommitted(kv::Db* db, const std::vector<kv::Write>* writes,
                                        KeyState* state) {
@@ -107,6 +114,7 @@ Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
     co_return finished;
   }
   CO_ASSIGN_OR_RETURN(Revisions revisions, co_await LockRevisions(keys, txn));
+  finished.claim = keys->ClaimTurn(CommitAllowanceNs(*txn));
   KeyState state;
   if (!changed.empty()) CO_RETURN_IF_ERROR(co_await LoadCommitted(db, &changed, &state));
   const int64_t revision = revisions.last + 1;

@@ -13,6 +13,7 @@ struct Finished {
   int64_t revision = 0;  // 0: the transaction did neither
   bool notifies = false;
   std::optional<KeysError> refused;  // why it may not commit
+  RevisionClaim claim;               // to be kept until the transaction ends
 };
 // Puts the revision into what `txn` has buffered, and adds the history.
 Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn);

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "coord/hub.h"
 #include "coord/keys.h"
 #include "coord/range_selector.h"
 #include "kv/api/limits.h"

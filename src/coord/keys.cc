@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "coord/hub.h"
 #include "coord/range_selector.h"
 #include "coord/round.h"
 #include "kv/api/limits.h"
@@ -18,10 +19,14 @@ namespace {
 constexpr size_t kOrdersMax = 512;
 constexpr int64_t kKeyBackoffNs = 500'000;
 constexpr int64_t kBackoffNsMax = 10'000'000;
-// How long others may have the lock of the revisions, which takes a commit; and how long nobody
-// asks for it once one had it for longer: until the range has ended him.
+// How long the revisions may stay locked before a waiter checks that the holder is alive; and how
+// long the lock of a dead holder is bypassed: until the range has expired it.
 constexpr int64_t kTurnNs = 200'000'000;
 constexpr int64_t kNoTurnsUs = 1000 * kTxnSilenceMsMax;
+// Between checks of a holder that was alive.
+constexpr int64_t kCheckHolderNs = 500'000'000;
+// A round depends only on the range that its waiters need too, so it may take long.
+constexpr int64_t kRoundClaimNs = 60'000'000'000;
 // Leases whose keys are read together.
 constexpr size_t kSpansMax = 256;
 
@@ -122,9 +127,9 @@ Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn) {
 }
 
 Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version) {
-  CO_ASSIGN_OR_RETURN(
-      const kv::GetResult record,
-      co_await txn->Get(RevisionsKey(), {.lock = kv::LockStrength::kExclusive, .newest = true}));
+  constexpr kv::GetOptions kLock{
+      .lock = kv::LockStrength::kExclusive, .newest = true, .always_locks = true};
+  CO_ASSIGN_OR_RETURN(const kv::GetResult record, co_await txn->Get(RevisionsKey(), kLock));
   if (version != nullptr) *version = record.version;
   co_return RevisionsIn(record);
 }
@@ -245,9 +250,11 @@ void Write(const KeyChange& change, int64_t revision, int64_t now_us, kv::Txn* t
 
 // --- Rounds ---
 
-Keys::Keys(kv::Db* db, Hub* hub, Executor* executor, TaskScope* scope, MemoryPool* memory)
+Keys::Keys(kv::Db* db, Hub* hub, RevisionHolder* holder, Executor* executor, TaskScope* scope,
+           MemoryPool* memory)
     : db_(db),
       hub_(hub),
+      holder_(holder),
       executor_(executor),
       scope_(scope),
       memory_(memory),
@@ -423,7 +430,7 @@ Task<kv::KvResult<Revisions>> Keys::TakeTurn(std::shared_ptr<kv::Txn> txn, kv::T
 Task<void> Keys::EndWait(std::shared_ptr<kv::Txn> waiting,
                          std::shared_ptr<std::atomic<bool>> decided) {
   // While one after the other has his turn there is nothing wrong, however long the queue is.
-  for (;;) {
+  for (bool is_alive = true;;) {
     const std::unique_ptr<kv::Txn> reader = db_->Begin({.label = "keys", .read_only = true});
     const auto record = co_await reader->Get(RevisionsKey(), {});
     const int64_t now_us = db_->Now().wall_us();
@@ -431,10 +438,18 @@ Task<void> Keys::EndWait(std::shared_ptr<kv::Txn> waiting,
     if (decided->load()) co_return;
     const int64_t changed_us = record.has_value() ? record->version.wall_us() : 0;
     const int64_t left_ns = kTurnNs - 1000 * (now_us - changed_us);
-    if (left_ns <= 0) break;
-    co_await Sleep(left_ns);
+    if (left_ns <= 0 && !is_alive) break;
+    // A holder without a claim may have just committed, so the record is read once more.
+    is_alive = true;
+    if (left_ns <= 0) is_alive = co_await holder_->IsAlive();
+    if (is_alive) co_await Sleep(left_ns > 0 ? left_ns : kCheckHolderNs);
   }
   if (!decided->exchange(true)) co_await waiting->Rollback();
+}
+
+RevisionClaim Keys::ClaimTurn(int64_t duration_ns) {
+  if (db_->Now().wall_us() < no_turns_until_us_.load()) return nullptr;
+  return holder_->Claim(duration_ns);
 }
 
 Task<bool> Keys::WillHaveTurn() {
@@ -468,6 +483,7 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
   const std::shared_ptr<kv::Txn> txn = db_->Begin({.label = "keys"});
   kv::Timestamp version;
   CO_ASSIGN_OR_RETURN(const Revisions before, co_await TakeTurn(txn, &version));
+  const RevisionClaim claim = ClaimTurn(kRoundClaimNs);
   if (version != known_at_) ForgetKnown();
   known_at_ = version;
   Round round{.state = KeyState(memory_),

@@ -31,14 +31,16 @@
 #include "absl/synchronization/mutex.h"
 #include "coord/combiner.h"
 #include "coord/evaluate.h"
-#include "coord/hub.h"
 #include "coord/known_keys.h"
 #include "coord/made_changes.h"
 #include "coord/page_counts.h"
+#include "coord/revision_holder.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 
 namespace steno::coord {
+
+class Hub;
 
 inline constexpr int64_t kAllRows = std::numeric_limits<int64_t>::max();
 
@@ -48,7 +50,8 @@ class Keys {
   using Done = absl::AnyInvocable<void(KeysResult<TxnAnswer>)>;
 
   // All outlive it; what it has begun ends with `scope`. `memory` may be null.
-  Keys(kv::Db* db, Hub* hub, Executor* executor, TaskScope* scope, MemoryPool* memory);
+  Keys(kv::Db* db, Hub* hub, RevisionHolder* holder, Executor* executor, TaskScope* scope,
+       MemoryPool* memory);
 
   Task<KeysResult<TxnAnswer>> Run(TxnOp txn);
   // The same for many at once, and for another process, which may ask what has become of it.
@@ -73,6 +76,8 @@ class Keys {
   Task<bool> WillHaveTurn() ABSL_LOCKS_EXCLUDED(mu_);
   // One has found the lock free: nobody who has ended is in the way any more.
   void NoteTurn() { no_turns_until_us_.store(0); }
+  // Follows LockRevisions, and makes others wait for the commit. Null if the lock is bypassed.
+  RevisionClaim ClaimTurn(int64_t duration_ns);
 
   struct Page {
     std::vector<Event> events;
@@ -167,6 +172,7 @@ class Keys {
 
   kv::Db* const db_;
   Hub* const hub_;
+  RevisionHolder* const holder_;
   Executor* const executor_;
   TaskScope* const scope_;
   MemoryPool* const memory_;

@@ -399,6 +399,7 @@ Task<SqlStatus> SessionCoordination::BeforeCommit(kv::Txn* txn) {
         co_await coord::Finish(host_.coordination->db, &host_.coordination->keys, txn);
     if (!finished.has_value()) co_return FromKvError(finished.error());
     if (finished->refused.has_value()) co_return FromKeysError(*finished->refused);
+    claim_ = finished->claim;
     changed_ = finished->revision;
     if (finished->notifies) placed_ = changed_;
   }
@@ -420,6 +421,7 @@ Task<void> SessionCoordination::AfterEnd(bool committed) {
   if (committed) sent_ = std::max(sent_, placed_);
   if (committed && changed_ != 0) host_.coordination->hub.NoteOwn(changed_);
   changed_ = placed_ = 0;
+  claim_ = nullptr;
   next_number_ = 1;
   commit_bytes_ = 0;
   const std::vector<ListenChange> changes = std::exchange(listen_changes_, {});

@@ -76,7 +76,8 @@ class SessionCoordination final : public CommitHooks {
   const CoordinationHost host_;
   FencedLocks locks_{&host_};
   SharedRows rows_;
-  int64_t commit_bytes_ = 0;  // the memory that coord::Finish will need
+  int64_t commit_bytes_ = 0;    // the memory that coord::Finish will need
+  coord::RevisionClaim claim_;  // of the commit that is under way
 
   std::set<std::string> channels_;
   std::vector<ListenChange> listen_changes_;  // they apply when the transaction commits

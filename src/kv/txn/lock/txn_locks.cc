@@ -110,6 +110,7 @@ kv::GetOptions TxnLocks::Limited(kv::GetOptions options, size_t keys) {
   }
   if (options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) return options;
   txn_.CountLocks(keys);
+  if (options.always_locks) return options;
   if (txn_.is_weak() ? held_.full() : txn_.locks_asked() > context_->thresholds.locks) {
     options.lock = LockStrength::kNone;
   }

@@ -78,6 +78,13 @@ Task<void> RepeatRemoval(std::function<Task<KeysResult<bool>>()> removal) {
   }
 }
 
+Task<kv::KvResult<kv::GetResult>> ReadPlace(kv::Db* db, kv::Key row) {
+  const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
+  kv::KvResult<kv::GetResult> stored = co_await reader->Get(std::move(row), {});
+  co_await reader->Rollback();
+  co_return stored;
+}
+
 // Any role can name any prefix, so this keeps nothing of the other keys below it.
 Task<kv::KvResult<Locks::Line>> ReadLine(kv::Db* db, std::string name) {
   const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
@@ -167,8 +174,16 @@ Task<KeysResult<bool>> Locks::SetValue(Lock lock, std::string value) {
   return Succeeds(keys_, PutPlace(lock, std::move(value)));
 }
 
-Task<KeysResult<bool>> Locks::Stands(Lock lock) {
-  return Succeeds(keys_, IfKeyHas(lock.key, Field::kCreate, lock.token));
+Task<KeysResult<std::optional<std::string>>> Locks::ReadValue(Lock lock) {
+  const kv::Key row = KeyRow(lock.key);
+  const auto stored = co_await kv::RetryTxn<kv::GetResult>({}, [&] { return ReadPlace(db_, row); });
+  if (!stored.has_value()) co_return FromKvError(stored.error());
+  std::optional<std::string> value;
+  if (!stored->value.has_value()) co_return value;
+  std::optional<KeyRecord> place = DecodeKey(row, *stored->value);
+  if (!place.has_value()) co_return KeysError{Problem::kDamaged, "a damaged record of a key"};
+  if (place->create_revision == lock.token) value = std::move(place->value);
+  co_return value;
 }
 
 Task<KeysResult<bool>> Locks::Remove(Removal removal) {

@@ -58,8 +58,8 @@ class Locks {
   Task<KeysResult<Line>> Look(std::string name);
   // Changes what others are told, while the place lasts. False: it is lost.
   Task<KeysResult<bool>> SetValue(Lock lock, std::string value);
-  // False: the place is lost.
-  Task<KeysResult<bool>> Stands(Lock lock);
+  // Returns nothing if the place is lost. Unlike Look, it does not wait for changes of other keys.
+  Task<KeysResult<std::optional<std::string>>> ReadValue(Lock lock);
   // Ends the lease of a place from Enter. False: it had ended. After a failure, this and Withdraw
   // keep trying in the background, so that no place outlasts an outage without its client.
   Task<KeysResult<bool>> Leave(Lock lock);

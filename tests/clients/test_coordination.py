@@ -43,6 +43,12 @@ class KeysTest(Psycopg3Test):
         self.assertEqual([("/a", "new", 2), ("/b", "two", 1)], self.keys())
         self.assertEqual(revision + 1, self.one("SELECT steno.revision()"))
 
+    def test_renewing_leadership_changes_no_key(self) -> None:
+        campaign = "SELECT steno.campaign('renewed', 'me', ttl => '1 min')"
+        self.assertEqual(self.one(campaign), self.one(campaign))
+        self.assertEqual(1, self.one("SELECT version FROM steno.kv WHERE value = 'me'"))
+        self.assertTrue(self.one("SELECT steno.resign('renewed')"))
+
     def test_rows_and_keys_change_together(self) -> None:
         self.create("t", "a int")
         with self.connect(autocommit=False) as conn:

@@ -156,15 +156,12 @@ Task<SqlResult<int64_t>> FencedLocks::TakeAgain(CoordinationCall call, Held held
   if (!renewed) co_return co_await LockLost(held.lock.name);
   KeepAlive(&held_[held.lock.name], !call.ttl_ms.has_value());
   // Whoever breaks a lock leaves its lease as it is.
-  const auto line = co_await LookAtLine(&host_, held.lock.name);
-  CO_RETURN_IF_ERROR(line);
-  const coord::KeyRecord* const place = line->Find(held.lock.token);
-  if (place == nullptr) co_return co_await LockLost(held.lock.name);
-  if (!call.text.empty()) {
+  CO_ASSIGN_OR_RETURN(const auto value, co_await AwaitKeys(&host_, all.locks.ReadValue(held.lock)));
+  if (!value.has_value()) co_return co_await LockLost(held.lock.name);
+  // A mere renewal takes no revision, which could mean waiting for longer than the lock lasts.
+  if (!call.text.empty() && call.text != *value) {
     // Another role may have taken it, as in a SECURITY DEFINER function.
-    if (call.text != place->value) {
-      CO_RETURN_IF_ERROR(co_await CheckAccess(held.lock.name, kWriteAllDataRole));
-    }
+    CO_RETURN_IF_ERROR(co_await CheckAccess(held.lock.name, kWriteAllDataRole));
     coord::Lock lock = held.lock;
     const auto set = co_await AwaitKeys(
         &host_, all.locks.SetValue(std::move(lock), std::move(call.text)), {.has_effect = true});
@@ -233,7 +230,7 @@ Task<SqlResult<int64_t>> FencedLocks::Unlock(std::string name) {
   held->second.is_unlocked = true;
   // The lease does not tell, because it outlasts a broken lock.
   const auto stands =
-      co_await AwaitKeys(&host_, host_.coordination->locks.Stands(held->second.lock));
+      co_await AwaitKeys(&host_, host_.coordination->locks.ReadValue(held->second.lock));
   if (host_.transaction()->buffered_bytes() == 0 && written_under_.empty()) {
     if (!stands.has_value()) {
       co_await ReleaseUnlocked();
@@ -242,7 +239,7 @@ Task<SqlResult<int64_t>> FencedLocks::Unlock(std::string name) {
     CO_RETURN_IF_ERROR(co_await Release(std::move(name)));
   }
   CO_RETURN_IF_ERROR(stands);
-  co_return *stands ? 1 : 0;
+  co_return stands->has_value() ? 1 : 0;
 }
 
 Task<void> FencedLocks::ReleaseAll() {

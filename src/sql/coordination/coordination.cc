@@ -246,7 +246,7 @@ static Task<SqlStatus> CheckIsThere(const CoordinationHost* host, int64_t positi
   if (position <= last->last) co_return SqlStatus();
   co_return errors::InvalidParameterValue(
       fmt::format("position {} is still to come: the last one is {}", position, last->last))
-      .WithHint("After a restore, read what is there, and go on from steno.revision().");
+      .WithHint("After a restore, call steno.revision(), read the data, and resume from there.");
 }
 
 Task<SqlResult<int64_t>> SessionCoordination::ReadBehind(CoordinationCall call) {

@@ -18,7 +18,7 @@ SqlError FromKeysError(const coord::KeysError& error) {
       return errors::ProgramLimitExceeded(error.message);
     case Problem::kCompacted:
       return errors::InvalidParameterValue(error.message)
-          .WithHint("Read the keys as they are in steno.kv, and go on from steno.revision().");
+          .WithHint("Call steno.revision(), then read steno.kv, and resume from that revision.");
     case Problem::kNoSuchLease:
       return errors::Make("23503", error.message);
     case Problem::kDamaged:

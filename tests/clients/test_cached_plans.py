@@ -46,6 +46,21 @@ class CachedPlansTest(Psycopg3Test):
             self.check(other, "happy")
         self.check(self.conn, "happy")
 
+    def test_parameters_after_another_session_changed_their_types(self):
+        other, pq = self.connect(), self.conn.pgconn
+        pq.prepare(b"change", b"UPDATE cached SET m = $1, p = $2")
+        rename = "ALTER TYPE cached_mood RENAME VALUE"
+        for change, label, pair in [
+                ("ALTER TYPE cached_mood ADD VALUE 'sad'", "sad", "(sad,1)"),
+                (f"{rename} 'glad' TO 'old'; {rename} 'sad' TO 'glad'", "glad", "(glad,1)"),
+                ("ALTER TYPE cached_pair ADD ATTRIBUTE z int", "old", "(old,1,2)")]:
+            other.execute(change)
+            self.assertEqual(b"", pq.exec_prepared(b"change", [label.encode(), pair.encode()]).error_message)
+            self.assertEqual((label, pair), other.execute("SELECT m, p FROM cached").fetchone())
+        other.execute("ALTER TYPE cached_mood ADD VALUE 'new'")
+        self.conn.execute("EXECUTE change('new', NULL)")
+        self.assertEqual("new", self.one("SELECT m FROM cached"))
+
     def test_rename_that_was_rolled_back(self):
         self.conn.execute("PREPARE moods AS SELECT m FROM cached")
         self.assertEqual("glad", self.one("EXECUTE moods"))

@@ -262,9 +262,46 @@ Task<SqlStatus> SessionImpl::AddPortal(Portal portal, std::string statement,
   }
   CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(prepared.parameters));
   state_.RefreshFormat();
-  CO_ASSIGN_OR_RETURN(portal.parameters,
-                      DecodeParameters(prepared, formats, parameters, state_.format()));
+  if (std::ranges::any_of(prepared.parameters, IsOwnType, &Type::id) &&
+      !NeedsNoTransaction(prepared)) {
+    CO_RETURN_IF_ERROR(
+        co_await ReadUserTypedParameters(&portal, std::move(formats), std::move(parameters)));
+  } else {
+    CO_ASSIGN_OR_RETURN(portal.parameters,
+                        DecodeParameters(prepared, formats, parameters, state_.format()));
+  }
   portals_.Add(std::move(portal));
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> SessionImpl::ReadUserTypedParameters(Portal* portal,
+                                                     std::vector<WireFormat> formats,
+                                                     std::vector<RawParameter> parameters) {
+  const PreparedPtr statement = portal->statement;
+  const auto source = std::make_shared<ParameterSource>();
+  source->read = [statement, formats = std::move(formats),
+                  raw = std::move(parameters)](const FormatSettings& settings) {
+    return DecodeParameters(*statement, formats, raw, settings);
+  };
+  // A query needs no read here: its guards check the types, and a new plan reads the values again.
+  const ast::Statement* const tree = statement->statement();
+  if (tree != nullptr && IsPlanned(*tree) && tree->kind != ast::StatementKind::kCall) {
+    source->types = statement->types;
+    state_.types().Restore(source->types);
+    if (auto values = source->read(state_.format()); values.has_value()) {
+      portal->parameters = *std::move(values);
+      portal->parameter_source = source;
+      co_return SqlStatus();
+    }
+    statement->plan_epoch = 0;  // its types may lack a new label or field
+  }
+  std::function<Task<SqlStatus>()> refresh = [&] {
+    return catalog_.RefreshTypes(statement->parameters);
+  };
+  CO_RETURN_IF_ERROR(co_await driver_.Describe(std::move(refresh)));
+  CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(statement->parameters));
+  state_.RefreshFormat();
+  CO_ASSIGN_OR_RETURN(portal->parameters, source->read(state_.format()));
   co_return SqlStatus();
 }
 
@@ -319,6 +356,7 @@ Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuf
   StartStatementTimeout();
   StatementCall call{.statement = portal->statement,
                      .parameters = portal->parameters,
+                     .parameter_source = portal->parameter_source,
                      .out = out,
                      .portal = portal,
                      .max_rows = returns_rows ? max_rows : 0,

@@ -94,6 +94,9 @@ class SessionImpl final : public Session {
                           std::vector<uint32_t> parameter_types);
   Task<SqlStatus> AddPortal(Portal portal, std::string statement, std::vector<WireFormat> formats,
                             std::vector<RawParameter> parameters);
+  // Reads parameters among which are enums or composite types.
+  Task<SqlStatus> ReadUserTypedParameters(Portal* portal, std::vector<WireFormat> formats,
+                                          std::vector<RawParameter> parameters);
   Task<Outcome> RunPortal(Portal* portal, int64_t max_rows, ResultBuffer* out);
   Task<SqlStatus> EndPipeline();
   // Any message but Sync: the client gets the pending tag, so its statement cannot be retried.

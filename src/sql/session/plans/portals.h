@@ -1,6 +1,7 @@
 // The portals and cursors of a session, and how the end of a transaction or savepoint ends them.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,12 +14,19 @@
 
 namespace steno::sql {
 
+// The origin of parameters that were read with a plan's user-defined types, which may be stale.
+struct ParameterSource {
+  std::vector<NamedType> types;
+  std::function<SqlResult<std::vector<Datum>>(const FormatSettings&)> read;
+};
+
 // A statement with its parameters, to be executed as a whole or in pieces; also a cursor.
 struct Portal {
   std::string name;
   PreparedPtr statement;
   std::vector<Datum> parameters;
-  std::unique_ptr<Execution> execution;  // null: has not begun, or has ended
+  std::shared_ptr<const ParameterSource> parameter_source;  // null: they cannot be stale
+  std::unique_ptr<Execution> execution;                     // null: has not begun, or has ended
   bool ended = false;
   bool spent = false;  // failed, or done with nothing to give: cannot be run again
   int64_t rows = 0;    // given so far

@@ -182,4 +182,17 @@ Task<SqlStatus> SessionCatalog::LoadNamesFor(std::vector<Type> types) {
   co_return SqlStatus();
 }
 
+Task<SqlStatus> SessionCatalog::RefreshTypes(std::vector<Type> types) {
+  std::erase_if(types, [](const Type& type) { return !IsOwnType(type.id); });
+  if (types.empty()) co_return SqlStatus();
+  std::function<SqlStatus(CatalogView*)> load = [&](CatalogView* view) -> SqlStatus {
+    for (const Type& type : types) {
+      RETURN_IF_ERROR(view->FindType(static_cast<DescriptorId>(EnumOf(type.id))));
+    }
+    return {};
+  };
+  std::function<bool()> is_told = [] { return true; };
+  co_return co_await Bind(std::move(load), std::move(is_told));
+}
+
 }  // namespace steno::sql

@@ -40,6 +40,8 @@ class SessionCatalog {
   Task<SqlResult<LoadedCatalogPtr>> LoadNames();
   // Calls LoadNames if values of these types are read from names.
   Task<SqlStatus> LoadNamesFor(std::vector<Type> types);
+  // Makes the session know the current labels and fields of the user-defined ones. Costs a read.
+  Task<SqlStatus> RefreshTypes(std::vector<Type> types);
   void Unload() { shared_catalog_ = {}; }
 
  private:

@@ -286,6 +286,7 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
         .WithDetail(fmt::format("Expected {} parameters but got {}.", statement->parameters.size(),
                                 execute->args.size()));
   }
+  CO_RETURN_IF_ERROR(co_await catalog_.RefreshTypes(statement->parameters));
   CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(statement->parameters));
   EvalContext eval = state_.NewEval();
   std::vector<Datum> values;

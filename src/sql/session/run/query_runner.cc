@@ -98,12 +98,19 @@ bool IsGuardOf(const PlannedStatement& plan, const kv::Key& key) {
          std::ranges::count(plan.name_guards, key, &kv::Guard::key) > 0;
 }
 
-SqlResult<std::vector<Datum>> ParametersFor(const PreparedStatement& statement,
-                                            const std::vector<Datum>& bound, int attempt,
+SqlResult<std::vector<Datum>> ParametersFor(const StatementCall& call, int attempt,
                                             const FormatSettings& settings) {
+  const PreparedStatement& statement = *call.statement;
   // After a schema change the literals may have other types.
   if (attempt > 0 && statement.shared != nullptr) return statement.ReadLiterals(settings);
-  return statement.ValuesOr(bound);
+  const auto same = [](const NamedType& a, const NamedType& b) {
+    return a.type == b.type || (a.type != nullptr && b.type != nullptr && *a.type == *b.type);
+  };
+  const ParameterSource* const source = call.parameter_source.get();
+  if (source != nullptr && !std::ranges::equal(source->types, statement.types, same)) {
+    return source->read(settings);
+  }
+  return statement.ValuesOr(call.parameters);
 }
 
 void KeepInPortal(const PlanPtr& plan, ExecuteOutcome outcome, std::unique_ptr<Execution> execution,
@@ -371,8 +378,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
   for (int retries = 0;; ++retries) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan,
                         co_await planner_.PlanToRun(statement, &call->parameters));
-    CO_ASSIGN_OR_RETURN(auto parameters,
-                        ParametersFor(*statement, call->parameters, retries, state_.format()));
+    CO_ASSIGN_OR_RETURN(auto parameters, ParametersFor(*call, retries, state_.format()));
     if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     // A function's reads count as its caller's. A query by itself has no writes to protect.

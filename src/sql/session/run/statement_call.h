@@ -19,6 +19,7 @@ struct StatementTotals {
 struct StatementCall {
   PreparedPtr statement;
   std::vector<Datum> parameters;
+  std::shared_ptr<const ParameterSource> parameter_source = nullptr;
   ResultBuffer* out = nullptr;
   StatementTotals* totals = nullptr;  // null for the statements of functions
   Portal* portal = nullptr;           // under Execute

@@ -568,6 +568,22 @@ class ReplicationTest(unittest.TestCase):
         r.wait_until_equal(self.pg, self.steno, "t")
         self.check_stops("UPDATE t SET v = 2", "sent no replica identity")
 
+    def test_changed_column_types_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY, f real, d date, code int)")
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 1, '2020-01-01', 1)")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        self.both("ALTER TABLE t ALTER f TYPE float8, ALTER d TYPE timestamp, ALTER code TYPE text")
+        r.rows(self.pg, "INSERT INTO t VALUES (2, pi(), '2020-01-01 12:34', '007')")
+        r.wait_until_equal(self.pg, self.steno, "t")
+
+    def test_identity_that_is_rounded_in(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int, n numeric, at time); ALTER TABLE t REPLICA IDENTITY FULL")
+        r.rows(self.steno, "CREATE TABLE t (id int, n numeric(5, 1), at time(0))")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 1.26, '01:01:01.3'); UPDATE t SET id = 2")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT id FROM t)")
+
     def test_equal_values_that_differ_in(self) -> None:
         pairs = [("box", "(1,1),(0,0)", "(6,6),(5,5)"), ("circle", "<(0,0),1>", "<(5,5),1>"),
                  ("path", "[(0,0),(1,1)]", "[(5,5),(6,6)]"), ("point", "(0,0)", "(5,5)"),

@@ -52,18 +52,18 @@ Task<SqlResult<int64_t>> LocalSession::Run(std::string sql, TextSink* sink) {
 Task<SqlResult<int64_t>> LocalSession::Run(BoundStatement statement) {
   constexpr size_t kPreparedMax = 1000;
   SqlStatus status;
-  if (!prepared_.contains(statement.sql)) {
+  const std::pair key(std::move(statement.sql), std::move(statement.types));
+  if (!prepared_.contains(key)) {
     if (prepared_.size() == kPreparedMax) {
       for (const auto& [text, name] : prepared_) session_->CloseStatement(name);
       prepared_.clear();
     }
     const std::string name = "apply_" + std::to_string(prepared_.size());
-    status = co_await session_->Parse(name, statement.sql, {});
+    status = co_await session_->Parse(name, key.first, key.second);
     CO_RETURN_IF_ERROR(status);
-    prepared_[statement.sql] = name;
+    prepared_[key] = name;
   }
-  status =
-      co_await session_->Bind("", prepared_[statement.sql], {}, std::move(statement.parameters));
+  status = co_await session_->Bind("", prepared_[key], {}, std::move(statement.parameters));
   CO_RETURN_IF_ERROR(status);
   sink_.rows.clear();
   const auto outcome = co_await session_->Execute("", 0, &sink_);

@@ -7,6 +7,8 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/synchronization/mutex.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -46,7 +48,8 @@ class LocalSession {
  private:
   const std::shared_ptr<const int32_t> process_;
   const std::unique_ptr<Session> session_;
-  std::map<std::string, std::string> prepared_;  // names, by text
+  // Names, by text and parameter types.
+  std::map<std::pair<std::string, std::vector<uint32_t>>, std::string> prepared_;
   TextSink sink_;
 };
 

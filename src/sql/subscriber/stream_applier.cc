@@ -413,8 +413,8 @@ class StreamApplier {
   }
 
   Task<SqlStatus> CommitBatch() {
-    const SqlStatus named = co_await mapping_.CheckNames(std::exchange(written_, {}));
-    CO_RETURN_IF_ERROR(named);
+    const SqlStatus unchanged = co_await mapping_.CheckUnchanged(std::exchange(written_, {}));
+    CO_RETURN_IF_ERROR(unchanged);
     SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
     if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
     // A deferred constraint fails only here, and SKIP needs to know the transaction.

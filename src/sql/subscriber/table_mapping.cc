@@ -30,6 +30,14 @@ std::optional<T> DecodeAs(const kv::GetResult& stored) {
   return std::get<T>(*std::move(descriptor));
 }
 
+bool KeepsColumnTypes(const TableDescriptor& before, const TableDescriptor& now) {
+  return before.version == now.version ||
+         std::ranges::all_of(before.columns, [&](const ColumnDescriptor& column) {
+           const ColumnDescriptor* const current = now.FindColumn(column.name);
+           return column.hidden || current == nullptr || current->type == column.type;
+         });
+}
+
 }  // namespace
 
 Task<SqlResult<const Subscription::Table*>> TableMapping::Find(uint32_t remote_id,
@@ -53,7 +61,7 @@ Task<SqlResult<const Subscription::Table*>> TableMapping::Find(uint32_t remote_i
   co_return reconciled_[key];
 }
 
-Task<SqlStatus> TableMapping::CheckNames(std::vector<LocalTable> tables) const {
+Task<SqlStatus> TableMapping::CheckUnchanged(std::vector<LocalTable> tables) const {
   std::vector<kv::Key> keys;
   for (const LocalTable& local : tables) {
     keys.push_back(kv::keys::Descriptor(local.table->id));
@@ -69,11 +77,13 @@ Task<SqlStatus> TableMapping::CheckNames(std::vector<LocalTable> tables) const {
     const auto table = DecodeAs<TableDescriptor>((*read)[2 * i]);
     const auto schema = DecodeAs<SchemaDescriptor>((*read)[2 * i + 1]);
     if (table.has_value() && schema.has_value() && table->name == local.table->name &&
-        table->schema_id == schema->id && schema->name == local.schema) {
+        table->schema_id == schema->id && schema->name == local.schema &&
+        KeepsColumnTypes(*local.table, *table)) {
       continue;
     }
-    co_return errors::Make(sqlstate::kSerializationFailure,
-                           "table " + local.name + " was renamed or replaced during a change");
+    co_return errors::Make(
+        sqlstate::kSerializationFailure,
+        "table " + local.name + " was renamed, altered or replaced during a change");
   }
   co_return SqlStatus();
 }

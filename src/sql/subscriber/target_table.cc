@@ -14,21 +14,31 @@
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
 
-std::string AddParameter(const RemoteValue& value, BoundStatement* statement) {
-  statement->parameters.push_back(value.text);
+// The type is declared, because a prepared statement keeps an inferred one after ALTER TABLE.
+std::string AddParameter(Type type, std::optional<std::string> text, BoundStatement* statement) {
+  statement->types.push_back(static_cast<uint32_t>(Uncollated(type.id)));
+  statement->parameters.push_back(std::move(text));
   return fmt::format("${}", statement->parameters.size());
 }
 
-// Returns a condition that holds if the column prints like the value. COALESCE gives the parameter
-// the column's type, so that the publisher's way of printing it does not matter.
-std::string SameText(const std::string& column, const RemoteValue& value,
-                     BoundStatement* statement) {
-  return fmt::format(R"(format('%L', {0}) COLLATE "C" = format('%L', coalesce({1}, {0})))", column,
-                     AddParameter(value, statement));
+// Returns the value as a column of the type stores it, for example rounded. A value that does not
+// fit is returned unchanged, and matches no row.
+std::string AsStored(Type type, const std::string& text) {
+  if (type.typmod < 0 || IsOwnType(type.id)) return text;
+  const SqlResult<Datum> value = TextIn(Uncollated(type), text);
+  if (!value.has_value()) return text;
+  const SqlResult<std::string> stored = TextOut(Uncollated(type), *value);
+  return stored.has_value() ? *stored : text;
+}
+
+// Returns a condition that holds if the column prints like the parameter.
+std::string SameText(const std::string& column, const std::string& parameter) {
+  return fmt::format(R"(format('%L', {0}) COLLATE "C" = format('%L', {1}))", column, parameter);
 }
 
 // What the publisher's rows get in a column that it does not send.
@@ -140,6 +150,7 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
     // In a whole row, a computed value adds nothing, and the two ends may disagree about it.
     const bool identifies = column.is_key && !(own.computed && remote.full_identity);
     table.columns_.push_back({.name = QuotedName(column.name),
+                              .type = own.type,
                               .is_key = by_primary ? in_primary(column.name) : identifies,
                               .fixed = own.identity == 'a',
                               .equality = EqualityOfColumn(own)});
@@ -190,7 +201,7 @@ void TargetTable::ExamineLocalKeys(const RemoteRelation& remote, const TableDesc
       const bool is_filled =
           triggers_assign || !column->default_expr.empty() || column->domain != 0;
       if (value.constant.has_value() && !triggers_assign) {
-        own_values_[QuotedName(column->name)] = *value.constant;
+        own_values_[QuotedName(column->name)] = {column->type, *value.constant};
       } else if (is_filled && !DependsOnTime(*column)) {
         filled_columns_.insert(QuotedName(column->name));
       }
@@ -230,7 +241,8 @@ BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
   for (const RemoteRow& row : rows) {
     if (&row != rows.data()) sql += ", ";
     for (const size_t i : assigned_) {
-      sql += (i == assigned_[0] ? "(" : ", ") + AddParameter(row[i], &insert);
+      sql +=
+          (i == assigned_[0] ? "(" : ", ") + AddParameter(columns_[i].type, row[i].text, &insert);
     }
     sql += ')';
   }
@@ -250,13 +262,17 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, bool picks_one,
       if (!full_identity_) return NoReplicaIdentity();
       terms.push_back(column.name + (column.equality == Equality::kNone ? "::text" : "") +
                       " IS NULL");
-    } else if (column.equality == Equality::kNone) {
-      terms.push_back(SameText(column.name, value, statement));
+      continue;
+    }
+    const std::string parameter =
+        AddParameter(column.type, AsStored(column.type, *value.text), statement);
+    if (column.equality == Equality::kNone) {
+      terms.push_back(SameText(column.name, parameter));
     } else {
-      terms.push_back(column.name + " = " + AddParameter(value, statement));
+      terms.push_back(column.name + " = " + parameter);
       // Only a preference, because the local column may store the value in another form.
       if (picks_one && column.equality == Equality::kLoose) {
-        preferences.push_back(SameText(column.name, value, statement) + " DESC");
+        preferences.push_back(SameText(column.name, parameter) + " DESC");
       }
     }
   }
@@ -299,7 +315,8 @@ SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
   for (const size_t i : assigned_) {
     const Column& column = columns_[i];
     if (new_row[i].unchanged || (is_kept_key(i) && (skips_keys || column.fixed))) continue;
-    const std::string equation = column.name + " = " + AddParameter(new_row[i], &update);
+    const std::string equation =
+        column.name + " = " + AddParameter(column.type, new_row[i].text, &update);
     if (column.fixed) {
       guards += " AND " + equation;
     } else {
@@ -320,7 +337,9 @@ SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
   std::vector<std::string> values = local_columns_;
   for (const size_t i : assigned_) {
     names.push_back(columns_[i].name);
-    values.push_back(new_row[i].unchanged ? columns_[i].name : AddParameter(new_row[i], &replace));
+    values.push_back(new_row[i].unchanged
+                         ? columns_[i].name
+                         : AddParameter(columns_[i].type, new_row[i].text, &replace));
   }
   replace.sql = fmt::format(
       "WITH deleted AS ({} RETURNING *) "
@@ -353,9 +372,8 @@ SqlResult<BoundStatement> TargetTable::SelectForeignRows(const RemoteRow& old_ro
   ASSIGN_OR_RETURN(BoundStatement select, SelectRows(old_row));
   std::vector<std::string> terms;
   terms.reserve(own_values_.size());
-  for (const auto& [column, text] : own_values_) {
-    select.parameters.emplace_back(text);
-    terms.push_back(fmt::format("{} = ${}", column, select.parameters.size()));
+  for (const auto& [column, value] : own_values_) {
+    terms.push_back(column + " = " + AddParameter(value.first, value.second, &select));
   }
   select.sql += fmt::format(" AND NOT ({})", absl::StrJoin(terms, " AND "));
   return select;

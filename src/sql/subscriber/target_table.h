@@ -7,6 +7,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sql/catalog/descriptor.h"
@@ -17,6 +18,7 @@ namespace steno::sql {
 struct BoundStatement {
   std::string sql;
   std::vector<std::optional<std::string>> parameters;
+  std::vector<uint32_t> types = {};  // of the first parameters; the others are inferred
 };
 
 struct LocalTable {
@@ -79,7 +81,8 @@ class TargetTable {
     kNone,   // it is missing, or compares something else, such as areas
   };
   struct Column {
-    std::string name;     // quoted
+    std::string name;  // quoted
+    Type type;
     bool is_key = false;  // it is used to find the row
     bool fixed = false;   // UPDATE cannot assign it
     Equality equality = Equality::kExact;
@@ -94,7 +97,7 @@ class TargetTable {
   std::vector<size_t> assigned_;            // the positions of those that are not computed
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
   // What the publisher's rows have in the key columns that it does not send, by quoted name.
-  std::map<std::string, std::string> own_values_;
+  std::map<std::string, std::pair<Type, std::string>> own_values_;
   std::set<std::string> filled_columns_;
   bool full_identity_ = false;
   bool may_have_duplicates_ = false;  // the publisher's equal rows can all be here

@@ -181,6 +181,18 @@ class FallBackTest(MigrationTest):
         self.assertTrue(r.rows(self.steno, "SELECT 1 FROM pg_publication"))
         self.check_there_and_back()
 
+    def test_accepted_schema_changes_lose_nothing(self) -> None:
+        accept = "--accept-schema-changes"
+        self.migrate(0)
+        r.rows(self.pg, "ALTER SEQUENCE t_id_seq RENAME TO renamed; CREATE SEQUENCE late")
+        self.assertIn("public.late is not copied", self.migrate(0, "--cutover", "--fall-back", accept))
+        self.assertEqual([(3,)], r.rows(self.steno, "INSERT INTO t (v) VALUES ('c') RETURNING id"))
+        r.rows(self.steno, "ALTER TABLE t ADD token uuid DEFAULT gen_random_uuid()")
+        self.assertIn("only Steno has column token", self.migrate(1, "--switch-back", accept))
+        r.rows(self.steno, "ALTER TABLE t DROP token")
+        self.migrate(0, "--switch-back", accept)
+        self.assertEqual([(4,)], r.rows(self.pg, "SELECT nextval('renamed')"))
+
     def test_switch_back_refuses_what_the_source_lacks(self) -> None:
         self.migrate(0)
         self.migrate(0, "--cutover", "--fall-back")

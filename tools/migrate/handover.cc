@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "base/status_macros.h"
@@ -35,6 +36,38 @@ absl::Status RefreshInWorkingOrder(Database& database, const std::vector<std::st
     pending = std::move(failed);
   }
   return absl::OkStatus();
+}
+
+// Returns the sequence of `from` for each of `to` that has one, and prints those that are left
+// over. The owning column counts first, because the same DDL can choose other names at each end.
+absl::StatusOr<std::map<std::string, std::string>> PairSequences(Database& from, Database& to) {
+  // A name, and the column that owns this sequence and no other.
+  constexpr char kSequences[] = R"(
+      SELECT c.oid::regclass::text, CASE WHEN count(*) OVER (PARTITION BY attrelid, attnum) = 1
+                                         THEN attrelid::regclass::text || '.' || attname END
+        FROM pg_class c
+        LEFT JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = c.oid
+              AND refclassid = classid AND deptype IN ('a', 'i')
+        LEFT JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
+       WHERE relkind = 'S' AND relpersistence <> 't')";
+  ASSIGN_OR_RETURN(const Rows originals, from.Select(kSequences));
+  ASSIGN_OR_RETURN(const Rows sequences, to.Select(kSequences));
+  std::set<std::string> names;
+  std::map<std::string, std::string> by_column;
+  for (const auto& row : originals) {
+    names.insert(row[0]);
+    if (!row[1].empty()) by_column[row[1]] = row[0];
+  }
+  std::map<std::string, std::string> pairs;
+  for (const auto& row : sequences) {
+    const std::string& original = by_column.contains(row[1]) ? by_column[row[1]] : row[0];
+    if (names.contains(original)) pairs[row[0]] = original;
+  }
+  for (const auto& [sequence, original] : pairs) names.erase(original);
+  for (const std::string& name : names) {
+    fmt::print("Sequence {} is not copied, because the other end lacks it.\n", name);
+  }
+  return pairs;
 }
 
 }  // namespace
@@ -87,15 +120,10 @@ bool IsUnchanged(std::string_view whose, std::string_view since,
 }
 
 absl::Status CopySequences(Database& from, Database& to) {
-  constexpr char kSequences[] =
-      "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't'";
-  ASSIGN_OR_RETURN(auto sequences, to.Column(kSequences));
-  ASSIGN_OR_RETURN(const auto names, from.Column(kSequences));
-  const std::set<std::string> originals(names.begin(), names.end());
-  std::erase_if(sequences, [&](const std::string& name) { return !originals.contains(name); });
-  for (const std::string& sequence : sequences) {
+  ASSIGN_OR_RETURN(const auto sequences, PairSequences(from, to));
+  for (const auto& [sequence, original] : sequences) {
     ASSIGN_OR_RETURN(const Rows state,
-                     from.Select("SELECT last_value, is_called FROM " + sequence));
+                     from.Select("SELECT last_value, is_called FROM " + original));
     RETURN_IF_ERROR(to.Run(fmt::format("SELECT setval({}, {}, {})", to.Literal(sequence),
                                        to.Literal(state[0][0]), state[0][1] == "t")));
   }

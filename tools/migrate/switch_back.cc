@@ -60,6 +60,21 @@ class ReverseCutover {
   }
 
  private:
+  // The comparison of rows reads only the source's columns.
+  absl::StatusOr<bool> SourceHasAllColumns(const std::string& table) {
+    const std::string query = fmt::format(
+        "SELECT quote_ident(attname) FROM pg_attribute WHERE attrelid = {}::regclass "
+        "AND attnum > 0 AND NOT attisdropped",
+        target_.Literal(table));
+    ASSIGN_OR_RETURN(auto missing, target_.Column(query + " AND attgenerated = ''"));
+    ASSIGN_OR_RETURN(const auto there, source_.Column(query));
+    for (const std::string& column : there) std::erase(missing, column);
+    for (const std::string& column : missing) {
+      fmt::print("  {}: DIFFERS: only Steno has column {}\n", table, column);
+    }
+    return missing.empty();
+  }
+
   absl::StatusOr<bool> CompareTables() {
     ASSIGN_OR_RETURN(const auto here, target_.Column(kSourceTables));
     ASSIGN_OR_RETURN(const auto names, source_.Column(kSourceTables));
@@ -73,7 +88,8 @@ class ReverseCutover {
         continue;
       }
       ASSIGN_OR_RETURN(const bool same, CompareTable(source_, target_, table));
-      equal = equal && same;
+      ASSIGN_OR_RETURN(const bool complete, SourceHasAllColumns(table));
+      equal = equal && same && complete;
     }
     // A table that was dropped in Steno counts as a change of the schema.
     for (const std::string& table : there) fmt::print("  {}: only the source has it\n", table);

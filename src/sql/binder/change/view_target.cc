@@ -8,6 +8,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/row_query.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
@@ -38,7 +39,11 @@ std::string_view Obstacle(const ast::Query& query) {
   }
   if (select.having != nullptr) return "Views containing HAVING are not automatically updatable.";
   const bool single = select.from.size() == 1 && select.from[0]->kind == ast::TableRefKind::kTable;
-  return single ? std::string_view() : kNoSingleTable;
+  if (!single) return kNoSingleTable;
+  if (ast::As<ast::TableName>(*select.from[0]).sample.has_value()) {
+    return "Views containing TABLESAMPLE are not automatically updatable.";
+  }
+  return {};
 }
 
 SqlError NotUpdatable(std::string_view what, const std::string& view, std::string_view why) {
@@ -75,9 +80,14 @@ ExprPtr Opaque(ExprPtr value) {
 class LevelBinder {
  public:
   // `user`: whose privileges count for the view's subqueries.
-  LevelBinder(const ViewDescriptor& view, const std::string& alias, const ViewTarget& below,
+  LevelBinder(const ViewDescriptor& view, const ast::TableName& from, const ViewTarget& below,
               DescriptorId user, BindContext* context)
-      : view_(view), alias_(alias), below_(below), user_(user), context_(*context) {}
+      : view_(view),
+        alias_(from.alias.name),
+        last_column_(LastColumnIn(from.name.name)),
+        below_(below),
+        user_(user),
+        context_(*context) {}
 
   const ViewTarget::Source& source() const { return source_; }
 
@@ -94,9 +104,10 @@ class LevelBinder {
     for (const ViewTarget::Column& column : below_.columns) {
       const ColumnId id =
           context.columns.Add({.name = column.name, .table = alias_, .type = column.value->type});
-      scope.Add({.name = column.name, .table = alias_, .id = id});
+      scope.Add({.name = column.name, .table = alias_, .id = id, .source = {0, column.number}});
       columns.emplace(id, &column);
     }
+    if (last_column_ != 0) scope.HideColumnsAfter(last_column_);
     const BindingStored binding(&context, user_, view_.id);
     Pending pending;
     QueryBinder queries(&context);
@@ -140,7 +151,7 @@ class LevelBinder {
     if (!is_table || written.kind != ast::ExprKind::kColumnRef) return false;
     const auto& ref = ast::As<ast::ColumnRef>(written);
     return !ref.star && ref.names.back() != alias_ &&
-           below_.table->FindColumn(ref.names.back()) == nullptr;
+           std::ranges::count(below_.columns, ref.names.back(), &ViewTarget::Column::name) == 0;
   }
 
   // `context` has no columns yet, so their ids are the table's ordinals.
@@ -164,6 +175,7 @@ class LevelBinder {
 
   const ViewDescriptor& view_;
   const std::string& alias_;
+  const uint32_t last_column_;  // see LastColumnIn
   const ViewTarget& below_;
   const DescriptorId user_;
   BindContext& context_;
@@ -187,10 +199,37 @@ class Reader {
     ASSIGN_OR_RETURN(const Relation relation,
                      catalog_.FindRelation(ref.name.catalog, ref.name.schema, ref.name.name));
     ASSIGN_OR_RETURN(ViewTarget target, ReadBelow(relation, view));
-    return Apply(view, select, ref.alias, std::move(target));
+    for (size_t i = 0; i < std::min(ref.alias.columns.size(), target.columns.size()); ++i) {
+      target.columns[i].name = ref.alias.columns[i];
+    }
+    // A partitioned table has no rows of its own, but still routes new ones.
+    if (ref.only && target.views.empty() && target.table->is_partitioned() &&
+        what_ != "insert into") {
+      target.levels.push_back({.view = view.name, .condition = MakeBool(false)});
+    }
+    RETURN_IF_ERROR(CheckSortKeys(view, *query, ref, target));
+    return Apply(view, select, ref, std::move(target));
   }
 
  private:
+  // An aggregate or a set-returning function in ORDER BY changes which rows the view has.
+  SqlStatus CheckSortKeys(const ViewDescriptor& view, const ast::Query& query,
+                          const ast::TableName& from, const ViewTarget& below) {
+    LevelBinder binder(view, from, below, view.owner, &context_);
+    for (const ast::SortItem& key : query.order_by) {
+      if (HasSubquery(*key.expr)) continue;
+      const SqlResult<ExprPtr> bound = binder.Bind(*key.expr, /*is_condition=*/false);
+      if (bound.has_value()) continue;
+      // Other errors do not matter, because a change does not sort.
+      const SqlError& error = bound.error();
+      if (IsNeedsLoading(error) || error.sqlstate == sqlstate::kGroupingError ||
+          error.sqlstate == sqlstate::kFeatureNotSupported) {
+        return Explain(view, error);
+      }
+    }
+    return {};
+  }
+
   SqlResult<ViewTarget> ReadBelow(const Relation& relation, const ViewDescriptor& view) {
     const ViewPtr below = AsView(relation);
     if (below != nullptr && !HasInsteadOf(*below, what_)) return Read(*below);
@@ -215,10 +254,9 @@ class Reader {
 
   // The view over `below`, by which its expressions are bound.
   SqlResult<ViewTarget> Apply(const ViewDescriptor& view, const ast::Select& select,
-                              const ast::Alias& alias, ViewTarget below) {
+                              const ast::TableName& from, ViewTarget below) {
     const bool as_invoker = inspects_ || catalog_.AccessOf(view.id).as_invoker;
-    LevelBinder binder(view, alias.name, below, as_invoker ? context_.invoker : view.owner,
-                       &context_);
+    LevelBinder binder(view, from, below, as_invoker ? context_.invoker : view.owner, &context_);
     std::vector<ViewTarget::Column> columns;
     for (size_t i = 0; i < select.items.size(); ++i) {
       SqlResult<ExprPtr> value = binder.Bind(*select.items[i].expr, /*is_condition=*/false);

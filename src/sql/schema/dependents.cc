@@ -15,6 +15,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/table/column_aliases.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
@@ -512,6 +513,19 @@ Task<SqlResult<bool>> GroupsByKey(Relation view, const TableDescriptor* table,
   co_return tables.contains(table->id);
 }
 
+// A function's body has no entries for the columns that it only gives aliases to.
+Task<SqlResult<bool>> DependsOnColumn(DependencyEntry entry, const TableDescriptor* table,
+                                      uint32_t column_id, kv::Txn* txn) {
+  if (entry.kind != DependencyKind::kSignature || entry.object_part != 0)
+    co_return entry.object_part == column_id;
+  CO_ASSIGN_OR_RETURN(const auto stored,
+                      co_await Catalog::ReadDescriptor(txn, entry.dependent, /*lock=*/false));
+  const std::optional<Relation> user = stored.has_value() ? RelationOf(*stored) : std::nullopt;
+  const RoutinePtr all = user.has_value() ? AsRoutine(*user) : nullptr;
+  const Routine* const routine = all == nullptr ? nullptr : all->Find(entry.dependent_part);
+  co_return routine != nullptr&& HasAliasForColumn(routine->body, *table, column_id);
+}
+
 }  // namespace
 
 Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
@@ -591,7 +605,9 @@ Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::Dro
   std::vector<Relation> owned;
   std::vector<DependencyEntry> views;
   for (const DependencyEntry& entry : entries) {
-    if (entry.object_part != column_id) continue;
+    CO_ASSIGN_OR_RETURN(const bool depends,
+                        co_await DependsOnColumn(entry, table, column_id, context->txn));
+    if (!depends) continue;
     if (entry.kind == DependencyKind::kView || IsUser(entry)) views.push_back(entry);
     if (IsUser(entry)) continue;
     CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(entry.dependent, context));

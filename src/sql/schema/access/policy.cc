@@ -10,6 +10,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/table/column_aliases.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -176,18 +177,20 @@ struct Readers {
   std::vector<std::string> names;       // "policy p on table t"
 };
 
-bool Reads(const Policy& policy, const Reference& column) {
-  return policy.visible.Has(column) || policy.allowed.Has(column);
-}
-
-Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t column,
+Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t column, bool drops,
                                      SchemaContext* context) {
   Readers readers;
   const Reference marker{Reference::Kind::kColumn, table->id, column};
+  const auto needs = [&](const StoredSql& condition) {
+    return condition.Has(marker) || (drops && HasAliasForColumn(condition, *table, column));
+  };
+  const auto reads = [&](const Policy& policy) {
+    return needs(policy.visible) || needs(policy.allowed);
+  };
   CO_ASSIGN_OR_RETURN(const RelationAccess access,
                       co_await ReadRelationAccess(context->txn, table->id));
   for (const Policy& policy : access.policies) {
-    if (!Reads(policy, marker)) continue;
+    if (!reads(policy)) continue;
     readers.own.push_back(policy.oid);
     readers.names.push_back(fmt::format("policy {} on table {}", QuoteIdentifier(policy.name),
                                         QuoteIdentifier(table->name)));
@@ -198,7 +201,7 @@ Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t colu
     CO_ASSIGN_OR_RETURN(const RelationAccess other,
                         co_await ReadRelationAccess(context->txn, entry.dependent));
     const auto policy = std::ranges::find(other.policies, entry.dependent_part, &Policy::oid);
-    if (policy == other.policies.end() || !Reads(*policy, marker)) continue;
+    if (policy == other.policies.end() || !reads(*policy)) continue;
     readers.others.push_back(entry);
     CO_ASSIGN_OR_RETURN(readers.names.emplace_back(), co_await NameOfUser(entry, context));
   }
@@ -209,7 +212,8 @@ Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t colu
 
 Task<SqlStatus> CheckNotInPolicy(const TableDescriptor* table, uint32_t column,
                                  SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Readers readers, co_await FindReaders(table, column, context));
+  CO_ASSIGN_OR_RETURN(const Readers readers,
+                      co_await FindReaders(table, column, /*drops=*/false, context));
   if (readers.names.empty()) co_return SqlStatus();
   const std::string& name = table->columns[static_cast<size_t>(table->OrdinalOf(column))].name;
   co_return errors::FeatureNotSupported("cannot alter type of a column used in a policy definition")
@@ -218,7 +222,8 @@ Task<SqlStatus> CheckNotInPolicy(const TableDescriptor* table, uint32_t column,
 
 Task<SqlStatus> DropPoliciesOver(const TableDescriptor* table, uint32_t column,
                                  ast::DropBehavior behavior, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Readers readers, co_await FindReaders(table, column, context));
+  CO_ASSIGN_OR_RETURN(const Readers readers,
+                      co_await FindReaders(table, column, /*drops=*/true, context));
   if (readers.names.empty()) co_return SqlStatus();
   const std::string what = fmt::format(
       "column {} of table {}",

@@ -144,6 +144,8 @@ class AuthTest(unittest.TestCase):
         self.node.sql("SET log_min_duration_statement = 0; ALTER ROLE quiet PASSWORD 'very hidden'")
         self.node.sql("""SET log_min_duration_statement = 0; DO $$DECLARE p text := 'hidden too';
             BEGIN EXECUTE format('ALTER ROLE quiet PASSWORD %L', p); END$$""")
+        self.node.sql("CREATE EXTENSION IF NOT EXISTS pgcrypto; SET log_min_duration_statement = 0;"
+                      "SELECT FROM pg_database WHERE pgp_sym_encrypt(datname, 'hidden key') IS NULL")
         seen = self.node.sql("SELECT string_agg(query, ' ') FROM pg_stat_activity")
         self.assertNotIn("hidden", self.node.log_text() + seen)
         self.assertIn("permission denied",

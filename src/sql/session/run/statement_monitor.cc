@@ -7,6 +7,7 @@
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/process_id.h"
 #include "sql/activity/statement_samples.h"
+#include "sql/audit/entry.h"
 #include "sql/plan/explain.h"
 #include "sql/services/plan_cache.h"
 #include "sql/types/datetime/epoch.h"
@@ -67,16 +68,24 @@ void StatementMonitor::LogIfSlow(const std::string& text, int64_t began) {
   if (limit_ms < 0) return;
   const int64_t micros = state_.Now() - began;
   if (micros < limit_ms * kMicrosPerMs) return;
-  std::string line(BeforePassword(utf8::Truncate(text, kTextBytesMax)));
+  std::string steps;
+  if (plan != nullptr) {
+    for (const std::string& step : Explain(*plan, ExplainOptions())) {
+      steps +=
+          (steps.empty() ? "" : " | ") + WithOwnNames(step, state_.types(), MarkerContext::kSql);
+    }
+  }
+  std::string line(BeforePassword(text));
+  if (MayHoldSecret(text) || MayHoldSecret(steps)) {
+    line = WithoutStrings(line);
+    steps = WithoutStrings(steps);
+  }
+  line.resize(utf8::Truncate(line, kTextBytesMax).size());
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   LOG_INFO("sql: statement duration_ms={:.3f} pid={} database={} statement={}",
            static_cast<double>(micros) / kMicrosPerMs, state_.options().process_id,
            state_.database().name, line);
   if (plan == nullptr) return;
-  std::string steps;
-  for (const std::string& step : Explain(*plan, ExplainOptions())) {
-    steps += (steps.empty() ? "" : " | ") + WithOwnNames(step, state_.types(), MarkerContext::kSql);
-  }
   constexpr double kNsPerMs = 1e6;
   LOG_INFO("sql: plan pid={} waited_ms={:.3f} of_it_for_locks_ms={:.3f} plan={}",
            state_.options().process_id, static_cast<double>(logged_costs_.waited_ns) / kNsPerMs,

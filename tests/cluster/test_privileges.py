@@ -1,5 +1,6 @@
 """Privileges on a cluster: what one node takes away no other goes on to give, cached plans included."""
 
+import types
 import unittest
 
 import cluster as c
@@ -38,6 +39,28 @@ class PrivilegesTest(unittest.TestCase):
         self.assertIn("permission denied to set role", client.run(become))
         self.assertEqual("ann", client.run("SELECT current_user"))
         self.check_audit_role_follows(first, second)
+        self.check_ranges_need_the_schema(first, client)
+        self.check_oids_stay_in_their_database(first, client)
+
+    def check_ranges_need_the_schema(self, node: c.Node, ann: c.Client) -> None:
+        node.sql("CREATE SCHEMA closed; CREATE TABLE closed.k (a int PRIMARY KEY);"
+                 "ALTER TABLE closed.k OWNER TO ann")
+        statements = ("SHOW RANGES FROM TABLE closed.k", "SHOW RANGES FROM INDEX closed.k_pkey",
+                      "ALTER TABLE closed.k SPLIT AT VALUES (1)")
+        for statement in statements:
+            self.assertIn("permission denied for schema closed", ann.run(statement))
+        node.sql("GRANT USAGE ON SCHEMA closed TO ann")
+        for statement in statements:
+            self.assertNotIn("ERROR", ann.run(statement))
+
+    def check_oids_stay_in_their_database(self, node: c.Node, ann: c.Client) -> None:
+        url = node.url.replace("/defaultdb", "/postgres")
+        other = self.enterContext(c.Client(types.SimpleNamespace(url=url)))
+        other.run("CREATE SEQUENCE s; GRANT ALL ON s TO PUBLIC; CREATE VIEW v AS SELECT 1")
+        sequence, view = (int(other.run(f"SELECT '{name}'::regclass::oid")) for name in "sv")
+        for call in (f"nextval({sequence})", f"setval({sequence}, 7)"):
+            self.assertIn(f"OID {sequence} does not exist", ann.run(f"SELECT {call}"))
+        self.assertEqual("t", ann.run(f"SELECT pg_get_viewdef({view}) IS NULL"))
 
     def check_audit_role_follows(self, first: c.Node, second: c.Node) -> None:
         first.sql("CREATE ROLE auditor; GRANT SELECT ON t TO ann; ALTER ROLE ann SET pgaudit.role = auditor")

@@ -257,6 +257,7 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   std::optional<std::string> ViewDefinition(uint32_t oid, bool pretty) const override {
+    if (!index_->by_id.contains(oid)) return std::nullopt;  // the snapshot has all databases
     std::vector<std::string> columns;
     for (const ViewPtr& view : snapshot_.views) {
       if (view->id != oid) continue;

@@ -85,7 +85,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       sequences_(services->sequences, services->catalog,
                  [this](DescriptorId id, std::string_view change, DescriptorId reader) {
                    const DescriptorId user = reader != 0 ? reader : settings_.user().id;
-                   return FindSequence(&services_, &txn_, user, id, change);
+                   return FindSequence(&services_, &txn_, database_.id, user, id, change);
                  }),
       locks_(
           services->advisory_locks, database_.id, options_.process_id,

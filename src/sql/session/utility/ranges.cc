@@ -42,8 +42,8 @@ SqlError IsInNoRange(const std::string& table) {
                       "\"" + table + "\" is a temporary table, which is in no range");
 }
 
-SqlResult<Place> FindPlace(const ast::QualifiedName& name, ast::ObjectType object,
-                           const std::string& database, const LoadedCatalog& catalog) {
+SqlResult<Place> LookUpPlace(const ast::QualifiedName& name, ast::ObjectType object,
+                             const std::string& database, const LoadedCatalog& catalog) {
   const bool index_wanted = object == ast::ObjectType::kIndex;
   if (!name.catalog.empty() && name.catalog != database) {
     return errors::FeatureNotSupported("cross-database references are not implemented: \"" +
@@ -70,6 +70,18 @@ SqlResult<Place> FindPlace(const ast::QualifiedName& name, ast::ObjectType objec
   }
   return errors::InsufficientPrivilege("permission denied: \"" + name.name +
                                        "\" is a system catalog");
+}
+
+// The lookup of a regclass does not check USAGE on the schema.
+SqlResult<Place> FindPlace(const ast::QualifiedName& name, ast::ObjectType object,
+                           SessionState* state, const LoadedCatalog& catalog) {
+  ASSIGN_OR_RETURN(Place place, LookUpPlace(name, object, state->database().name, catalog));
+  const DescriptorId schema = place.table->schema_id;
+  if (catalog.snapshot->roles->MayUse(state->settings().user().id, schema, privilege::kUsage))
+    return place;
+  return errors::InsufficientPrivilege(
+      "permission denied for schema " +
+      catalog.functions->NameOf(TypeId::kRegNamespace, schema).value_or(name.schema));
 }
 
 // Whether a point can be one of the index: how many columns it may have.
@@ -190,8 +202,7 @@ Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show,
     CO_RETURN_IF_ERROR(allowed);
     co_return kv::Span{kv::keys::kGlobalMin, kv::keys::kGlobalMax};
   }
-  CO_ASSIGN_OR_RETURN(const Place place,
-                      FindPlace(show->name, show->object, state->database().name, *loaded));
+  CO_ASSIGN_OR_RETURN(const Place place, FindPlace(show->name, show->object, state, *loaded));
   // Borders are values of rows.
   CO_ASSIGN_OR_RETURN(
       const std::optional<bool> may_read,
@@ -227,7 +238,7 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
                            SessionState* state, SessionCatalog* catalog) {
   const bool of_index = split->object == ast::ObjectType::kIndex;
   CO_ASSIGN_OR_RETURN(const LoadedCatalogPtr loaded, co_await catalog->LoadNames());
-  SqlResult<Place> place = FindPlace(split->name, split->object, state->database().name, *loaded);
+  SqlResult<Place> place = FindPlace(split->name, split->object, state, *loaded);
   const bool skips =
       split->if_exists && !place.has_value() && place.error().sqlstate == sqlstate::kUndefinedTable;
   if (skips) {

@@ -54,8 +54,9 @@ Task<SqlStatus> CheckSequencePrivilege(Catalog* catalog, DescriptorId user,
 }  // namespace
 
 Task<SqlResult<KnownSequence>> FindSequence(const SessionServices* services,
-                                            Transaction* transaction, DescriptorId user,
-                                            DescriptorId id, std::string_view change) {
+                                            Transaction* transaction, DescriptorId database,
+                                            DescriptorId user, DescriptorId id,
+                                            std::string_view change) {
   if (!change.empty() && transaction->read_only()) co_return errors::ReadOnlyTransaction(change);
   // What the transaction has changed only it can see; all else is read beside it, so that it does
   // not depend on the sequence.
@@ -82,7 +83,11 @@ Task<SqlResult<KnownSequence>> FindSequence(const SessionServices* services,
   }
   if (beside != nullptr) co_await beside->Rollback();
   CO_RETURN_IF_ERROR(loaded);
-  if (!loaded->relation.has_value()) {
+  // OIDs are cluster-wide. CREATE DATABASE reads the sequences of its template as root.
+  const auto is_visible = [&](const auto& one) {
+    return one->database_id == database || one->id < kFirstUserId || user == kRootRoleId;
+  };
+  if (!loaded->relation.has_value() || !std::visit(is_visible, *loaded->relation)) {
     co_return errors::Make(sqlstate::kUndefinedTable,
                            "relation with OID " + std::to_string(id) + " does not exist");
   }

@@ -9,7 +9,8 @@ namespace steno::sql {
 
 // Implements SessionSequences::Find for `user` in the session's transaction.
 Task<SqlResult<KnownSequence>> FindSequence(const SessionServices* services,
-                                            Transaction* transaction, DescriptorId user,
-                                            DescriptorId id, std::string_view change);
+                                            Transaction* transaction, DescriptorId database,
+                                            DescriptorId user, DescriptorId id,
+                                            std::string_view change);
 
 }  // namespace steno::sql

@@ -439,7 +439,8 @@ Task<SqlResult<RowBuffer>> RoutineRunner::CallRows(const Expr* call, std::vector
 Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
                                      std::function<Task<SqlStatus>()> work) {
   const Settings& settings = state_.settings();
-  const bool is_maintenance = purpose == Purpose::kMaintenance;
+  if (purpose == Purpose::kRemoval && !settings.user().superuser) co_return co_await work();
+  const bool is_maintenance = purpose != Purpose::kCascade;
   // After SET ROLE to the owner, the owner's code could still return to the role that logged in.
   if (owner == settings.user().id && (!is_maintenance || owner == settings.login_id())) {
     co_return co_await work();

@@ -56,8 +56,9 @@ class RoutineHost {
                                               bool as_columns) = 0;
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
-  // build, the functions cannot leave anything behind in another role's session.
-  enum class Purpose { kCascade, kMaintenance };
+  // build, the functions cannot leave anything behind in another role's session. kRemoval is
+  // maintenance for a superuser; other roles stay as they are, since they could gain privileges.
+  enum class Purpose { kCascade, kMaintenance, kRemoval };
   virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                                 std::function<Task<SqlStatus>()> work) = 0;
 

@@ -15,10 +15,12 @@
 #include "sql/catalog/rows/vector_index.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/calls/host_call_tape.h"
+#include "sql/exec/calls/routines.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/unique_lookup.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/types/errors.h"
 #include "sql/types/identical.h"
 
 namespace steno::sql {
@@ -190,9 +192,26 @@ Task<SqlResult<std::vector<Row>>> OldEntries::Compute(std::span<const Row> rows)
   co_return out;
 }
 
+Task<SqlResult<std::vector<Row>>> OldEntries::ComputeAsOwner(std::span<const Row> rows) {
+  std::vector<Row> out;
+  const auto store = [](OldEntries* entries, std::span<const Row> from,
+                        std::vector<Row>* to) -> Task<SqlStatus> {
+    CO_ASSIGN_OR_RETURN(*to, co_await entries->Compute(from));
+    co_return SqlStatus();
+  };
+  std::function<Task<SqlStatus>()> work = [&] { return store(this, rows, &out); };
+  CO_RETURN_IF_ERROR(co_await context_.routines->RunAs(table_.owner, RoutineHost::Purpose::kRemoval,
+                                                       std::move(work)));
+  co_return out;
+}
+
 Task<SqlResult<std::vector<Row>>> OldEntries::Find(std::span<const Row> rows,
                                                    std::span<const Row> new_rows) {
-  CO_ASSIGN_OR_RETURN(std::vector<Row> found, co_await Compute(rows));
+  const auto calls = [](const Assignment& indexed) { return CallsRoutines(*indexed.value); };
+  const bool as_owner = new_rows.empty() && context_.routines != nullptr &&
+                        std::ranges::any_of(rules_.indexed, calls);
+  Task<SqlResult<std::vector<Row>>> compute = as_owner ? ComputeAsOwner(rows) : Compute(rows);
+  CO_ASSIGN_OR_RETURN(std::vector<Row> found, co_await compute);
   for (const IndexRecheck& recheck : rules_.rechecks) {
     CO_RETURN_IF_ERROR(co_await Recheck(&recheck, &found, new_rows));
   }

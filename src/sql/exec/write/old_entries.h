@@ -28,6 +28,8 @@ class OldEntries {
   void PutTokens(std::span<const Row> old_rows, std::span<const Row> new_rows);
 
  private:
+  // For deleted rows. PostgreSQL calls no function for them, so a superuser does not expect to.
+  Task<SqlResult<std::vector<Row>>> ComputeAsOwner(std::span<const Row> rows);
   Task<SqlStatus> Recheck(const IndexRecheck* recheck, std::vector<Row>* rows,
                           std::span<const Row> new_rows);
 

@@ -211,6 +211,7 @@ class ThroughExecute(Context):
     """PL/pgSQL runs the text: a change by EXECUTE, and a query by OPEN FOR EXECUTE."""
 
     name = "execute"
+    conflicts = _any_of(r"\bREVOKE .* ON LANGUAGE plpgsql\b")
     keeps_positions = False
 
     def run(self, statement: Statement, send: Send) -> wire.Result:

@@ -82,6 +82,53 @@ class StoreTest(unittest.TestCase):
         self.assertEqual((0, "", 3), (listed.returncode, listed.stderr, BusyStore.asked))
 
 
+class PartialRestoreTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster = self.enterContext(c.Cluster(nodes=1))
+        self.cluster.start()
+        self.node = self.cluster.nodes[0]
+        self.place = self.cluster.directory / "backups"
+        self.restore = ("restore", f"--from={self.place}")
+
+    def back_up(self, statements: str) -> None:
+        self.node.sql(statements)
+        steno(self.node, "backup", f"--to={self.place}")
+
+    def in_copy(self, text: str) -> str:
+        url = self.node.url.replace("/defaultdb", "/copy")
+        return subprocess.check_output([c.postgres_program("psql"), "-XqAt", "-c", text, url],
+                                       text=True, timeout=60).strip()
+
+    def start_paused(self, scripts: int) -> tuple[subprocess.Popen, pathlib.Path]:
+        """Starts a restore that pauses after `scripts` runs of psql, until the FIFO is written."""
+        directory = self.cluster.directory / f"run{scripts}"
+        directory.mkdir()
+        os.mkfifo(directory / "resume")
+        (directory / "psql").write_text(f"""#!/bin/sh
+            {shutil.which("psql")} "$@" || exit
+            cd {directory}; echo >> calls
+            if [ $(wc -l < calls) = {scripts} ]; then touch paused; timeout 120 cat resume; fi""")
+        (directory / "psql").chmod(0o755)
+        run = subprocess.Popen([c.binary(), *self.restore, "--database=defaultdb", "--as=copy",
+                                "--insecure", f"--host={self.node.rpc}"],
+                               env={**os.environ, "PATH": f"{directory}:{os.environ['PATH']}"})
+        self.addCleanup(run.kill)
+        c.wait_until((directory / "paused").exists, 120, "the restore pauses")
+        return run, directory / "resume"
+
+    def test_a_run_does_not_publish_the_copy_of_another(self) -> None:
+        self.back_up("CREATE TABLE t AS SELECT 7")
+        first, resume_first = self.start_paused(scripts=2)
+        self.node.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname ~ '_restore_'")
+        second, resume_second = self.start_paused(scripts=1)
+        resume_first.write_text("")
+        first.wait(60)
+        resume_second.write_text("")
+        self.assertEqual((1, 0), (first.returncode, second.wait(60)))
+        self.assertEqual("7", self.in_copy("TABLE t"))
+        self.assertEqual("", self.node.sql("SELECT datname FROM pg_database WHERE datname ~ '_restore_'"))
+
+
 class BackupTest(unittest.TestCase):
     def setUp(self) -> None:
         self.cluster = self.enterContext(c.Cluster(nodes=3))

@@ -16,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
+#include "base/rng.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/api/versions.h"
@@ -202,6 +203,18 @@ absl::Status EndSessionsIn(migrate::Database& cluster, const std::string& databa
                      cluster.Literal(database));
 }
 
+// Drops what interrupted runs have left. Fails if a run is connected to its copy.
+absl::Status DropIncompleteCopies(migrate::Database& cluster, const std::string& prefix) {
+  const std::string pattern = cluster.Literal("^" + prefix + "(_[0-9a-f]{16})?$");
+  ASSIGN_OR_RETURN(
+      const std::vector<std::string> names,
+      cluster.Column("SELECT quote_ident(datname) FROM pg_database WHERE datname ~ " + pattern));
+  for (const std::string& name : names) {
+    RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + name));
+  }
+  return absl::OkStatus();
+}
+
 // Only superusers may connect while the schema is created, because each function belongs to root
 // until the script's next statement, even with SECURITY DEFINER.
 absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name) {
@@ -313,9 +326,10 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   ASSIGN_OR_RETURN(const std::string others, restored.Value(kTableOfAnotherRole));
   if (confines.empty() && !others.empty()) remarks.emplace_back(backup::kRanAsRootRemark);
 
-  // An interrupted run may have left it.
-  const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
-  RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
+  const std::string prefix = "steno_restore_" + migrate::FingerprintOf(request.new_name);
+  RETURN_IF_ERROR(DropIncompleteCopies(cluster, prefix));
+  // A run whose copy was dropped may still be running, and must not fill or rename this one.
+  const std::string temporary = fmt::format("{}_{:016x}", prefix, Rng::FromEntropy().Next());
   RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
   const auto access = PlanAccessToCopy(restored, request.target, temporary);
   absl::Status status = access.status();

@@ -128,6 +128,16 @@ class PartialRestoreTest(unittest.TestCase):
         self.assertEqual("7", self.in_copy("TABLE t"))
         self.assertEqual("", self.node.sql("SELECT datname FROM pg_database WHERE datname ~ '_restore_'"))
 
+    def test_a_trigger_stays_disabled_in_one_partition(self) -> None:
+        self.back_up("""
+            CREATE TABLE t (a int) PARTITION BY LIST (a); CREATE TABLE p PARTITION OF t DEFAULT;
+            CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+            CREATE TRIGGER g AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f();
+            ALTER TABLE p DISABLE TRIGGER g""")
+        steno(self.node, *self.restore, "--database=defaultdb", "--as=copy")
+        self.assertEqual("p|D\nt|O",
+                         self.in_copy("SELECT tgrelid::regclass, tgenabled FROM pg_trigger ORDER BY 2"))
+
 
 class BackupTest(unittest.TestCase):
     def setUp(self) -> None:

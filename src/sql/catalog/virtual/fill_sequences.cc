@@ -229,6 +229,16 @@ void EmitKeys(const VirtualContext& context, const TableDescriptor& table, RowMa
   }
 }
 
+// pg_dump must create the parent's trigger before it enables or disables a partition's copy.
+void EmitInheritedTriggers(const TableDescriptor& table, RowMaker& row) {
+  for (const TriggerDescriptor& trigger : table.triggers) {
+    if (trigger.inherited_from == 0) continue;
+    const Address copy = {kTriggerClass, trigger.oid};
+    EmitDependency(copy, {kTriggerClass, trigger.inherited_from}, 'P', row);
+    EmitDependency(copy, {kRelationClass, table.id}, 'S', row);
+  }
+}
+
 void EmitVectorClasses(const VirtualContext& context, RowMaker& row) {
   constexpr int64_t kOperatorClassClass = 2616;
   constexpr int64_t kOperatorFamilyClass = 2753;
@@ -270,6 +280,7 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
     if (table->database_id != context.database_id) continue;
     EmitDependencies(context, table, row);
     EmitKeys(context, *table, row);
+    EmitInheritedTriggers(*table, row);
     EmitEntries(context, DependenciesOf(table->id, context.snapshot.AccessOf(table->id).policies),
                 nullptr, row);
     if (table->is_materialized_view()) EmitGroupingKeys(context, table->id, row);

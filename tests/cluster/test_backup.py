@@ -138,6 +138,12 @@ class PartialRestoreTest(unittest.TestCase):
         self.assertEqual("p|D\nt|O",
                          self.in_copy("SELECT tgrelid::regclass, tgenabled FROM pg_trigger ORDER BY 2"))
 
+    def test_a_column_owns_two_sequences(self) -> None:
+        self.back_up("CREATE TABLE t (a serial); CREATE SEQUENCE s START 50 OWNED BY t.a")
+        steno(self.node, *self.restore, "--table=t", "--as=u")
+        self.assertEqual("1|50", self.node.sql(
+            "INSERT INTO u DEFAULT VALUES RETURNING a, nextval('u_a_seq1')"))
+
 
 class BackupTest(unittest.TestCase):
     def setUp(self) -> None:

@@ -279,6 +279,7 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
 
 void TableDefinition::AddSequences(const std::string& schema, const std::string& new_name,
                                    bool renamed) {
+  std::map<uint32_t, int> named;  // by column, which can own several sequences
   for (const sql::SequencePtr& s : catalog_->sequences) {
     if (s->owner_table != table_->id) continue;
     const auto column =
@@ -290,9 +291,12 @@ void TableDefinition::AddSequences(const std::string& schema, const std::string&
       sequence.name =
           fmt::format("pg_get_serial_sequence({}, {})", Literal(name_), Literal(column->name));
     } else {
+      const int earlier = named[column->id]++;
+      const std::string suffix = earlier == 0 ? "_seq" : fmt::format("_seq{}", earlier);
       const std::string name =
           QuoteIdentifier(schema) + "." +
-          QuoteIdentifier(renamed ? new_name + "_" + column->name + "_seq" : s->name);
+          QuoteIdentifier(renamed ? fmt::format("{}_{}{}", new_name, column->name, suffix)
+                                  : s->name);
       names_->Rename(s->id, name);
       before_.push_back(fmt::format("CREATE SEQUENCE {} AS {} {}", name, sql::FormatType(s->type),
                                     SequenceOptions(*s)));

@@ -258,6 +258,20 @@ class StoresTest(unittest.TestCase):
             node.sql("; ".join(f"DROP {name} CASCADE" for name in objects))
             self.assertEqual("a|", node.sql("INSERT INTO item (x, n) VALUES ('a'::other, 9) RETURNING x, y"))
 
+    def test_definitions_follow_a_field_before_finalizing(self) -> None:
+        self.unpack("definitions7.tar.xz")
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        self.node.sql("""
+            CREATE TYPE two AS (a int, b int); CREATE ROLE viewer;
+            CREATE TABLE secured (j text); INSERT INTO secured VALUES ('(1,2)'), ('(2,1)');
+            ALTER TABLE secured ENABLE ROW LEVEL SECURITY; GRANT SELECT ON secured TO viewer;
+            CREATE POLICY p ON secured USING ((j::two).a = 1);
+            CREATE TABLE limited (j text CHECK ((j::two).a = 1))""")
+        self.node.sql("ALTER TYPE two RENAME ATTRIBUTE a TO c; ALTER TYPE two RENAME ATTRIBUTE b TO a")
+        self.assertEqual("(1,2)", self.node.sql("SET ROLE viewer; TABLE secured"))
+        self.node.sql("INSERT INTO limited VALUES ('(1,2)')")
+
     def test_old_spellings_are_corrected_or_reported(self) -> None:
         self.unpack("spellings7.tar.xz")
         self.node.start()

@@ -187,6 +187,34 @@ void ReplaceEntries(kv::Txn* txn, Then then, Now now, ClusterFormat format) {
   }
 }
 
+// Calls `visit` with each relation, and with the id and the policies of each table.
+template <typename Visit>
+Task<kv::KvResult<bool>> ForEachStoredDefinition(kv::Txn* txn, const Visit* visit) {
+  // A record that cannot be decoded is reported by whoever uses it.
+  for (kv::Span span : {kv::keys::Descriptors(), kv::keys::AllAccess()}) {
+    for (bool more = true; more;) {
+      kv::Span page_span = span;
+      auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
+      if (!page.has_value()) co_return page.error();
+      for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+        char kind = 0;
+        uint64_t id = 0;
+        if (!kv::keys::DecodeAccess(page->rows.key(i), &kind, &id)) {
+          const std::optional<Descriptor> descriptor = DecodeDescriptor(page->rows.value(i));
+          const auto relation = descriptor.has_value() ? RelationOf(*descriptor) : std::nullopt;
+          if (relation.has_value()) (*visit)(*relation);
+        } else if (kind == catalog_records::kRelation) {
+          const std::optional<RelationAccess> access = DecodeRelationAccess(page->rows.value(i));
+          if (access.has_value()) (*visit)(static_cast<DescriptorId>(id), access->policies);
+        }
+      }
+      more = page->resume.has_value();
+      if (more) span.start = *page->resume;
+    }
+  }
+  co_return true;
+}
+
 }  // namespace
 
 std::vector<DependencyEntry> DependenciesOf(const Relation& relation) {
@@ -265,6 +293,17 @@ void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
       [&](ClusterFormat of) { return EntriesOf(database, triggers, of); }, ClusterFormat::kEighth);
 }
 
+Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* txn) {
+  std::vector<DependencyEntry> all;
+  const auto add = [&all](const auto&... definition) {
+    const std::vector<DependencyEntry> entries = EntriesOf(definition..., kNewestFormat);
+    all.insert(all.end(), entries.begin(), entries.end());
+  };
+  const auto visited = co_await ForEachStoredDefinition(txn, &add);
+  if (!visited.has_value()) co_return FromKvError(visited.error());
+  co_return all;
+}
+
 Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn) {
   bool added = false;
   const auto complete = [&](const auto&... definition) {
@@ -278,28 +317,8 @@ Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn) {
       added = true;
     }
   };
-  // A record that cannot be decoded is reported by whoever uses it.
-  for (kv::Span span : {kv::keys::Descriptors(), kv::keys::AllAccess()}) {
-    for (bool more = true; more;) {
-      kv::Span page_span = span;
-      auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
-      if (!page.has_value()) co_return page.error();
-      for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-        char kind = 0;
-        uint64_t id = 0;
-        if (!kv::keys::DecodeAccess(page->rows.key(i), &kind, &id)) {
-          const std::optional<Descriptor> descriptor = DecodeDescriptor(page->rows.value(i));
-          const auto relation = descriptor.has_value() ? RelationOf(*descriptor) : std::nullopt;
-          if (relation.has_value()) complete(*relation);
-        } else if (kind == catalog_records::kRelation) {
-          const std::optional<RelationAccess> access = DecodeRelationAccess(page->rows.value(i));
-          if (access.has_value()) complete(static_cast<DescriptorId>(id), access->policies);
-        }
-      }
-      more = page->resume.has_value();
-      if (more) span.start = *page->resume;
-    }
-  }
+  const auto visited = co_await ForEachStoredDefinition(txn, &complete);
+  if (!visited.has_value()) co_return visited.error();
   co_return added;
 }
 

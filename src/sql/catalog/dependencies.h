@@ -100,6 +100,8 @@ void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<P
 void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
                                  const std::vector<EventTrigger>& before,
                                  const std::vector<EventTrigger>& triggers);
+// Reads all relations and policies, and returns their entries, whether stored or not.
+Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* txn);
 // Adds the entries that formats before 8 leave out, for all definitions that `txn` sees, and
 // returns whether it wrote any. REQUIRES: the cluster has format 8 when `txn` commits.
 Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn);

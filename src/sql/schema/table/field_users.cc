@@ -18,7 +18,13 @@ namespace {
 
 // Returns the objects that can see values of the type or relation, also inside other types, in the
 // columns of other relations, or from functions.
-Task<SqlResult<std::vector<Relation>>> IndirectUsersOf(Relation owner, kv::Txn* txn) {
+Task<SqlResult<std::vector<Relation>>> IndirectUsersOf(Relation owner, SchemaContext* context) {
+  kv::Txn* const txn = context->txn;
+  // Older formats store no entry for an expression that only names a composite type.
+  std::vector<DependencyEntry> computed;
+  if (context->format < ClusterFormat::kEighth) {
+    CO_ASSIGN_OR_RETURN(computed, co_await ComputeAllDependencies(txn));
+  }
   std::vector<Relation> found = {std::move(owner)};
   std::set<DescriptorId> seen = {IdOf(found[0])};
   for (size_t i = 0; i < found.size(); ++i) {
@@ -27,6 +33,9 @@ Task<SqlResult<std::vector<Relation>>> IndirectUsersOf(Relation owner, kv::Txn* 
     if (RowTypeOf(found[i]) != nullptr) {
       CO_ASSIGN_OR_RETURN(const auto of_type, co_await DependentsOf(txn, RowTypeId(id)));
       entries.insert(entries.end(), of_type.begin(), of_type.end());
+    }
+    for (const DependencyEntry& entry : computed) {
+      if (entry.object == id || RelationOfRowType(entry.object) == id) entries.push_back(entry);
     }
     for (const DependencyEntry& entry : entries) {
       if (entry.kind == DependencyKind::kForeignKey || !seen.insert(entry.dependent).second)
@@ -75,7 +84,7 @@ void PutRenamedPolicies(RenamedUser* user, SchemaContext* context) {
 
 Task<SqlResult<std::vector<Relation>>> AffectedBy(const FieldRename* rename, Relation owner,
                                                   SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto users, co_await IndirectUsersOf(std::move(owner), context->txn));
+  CO_ASSIGN_OR_RETURN(const auto users, co_await IndirectUsersOf(std::move(owner), context));
   std::vector<Relation> affected;
   for (const Relation& user : users) {
     CO_ASSIGN_OR_RETURN(const RenamedUser trial, co_await RenameInUser(rename, user, context));
@@ -139,7 +148,7 @@ Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string
   }
   // The columns of USING and the fields of a row have no entries, but a trial rename finds them.
   const FieldRename rename{RowTypeId(table->id), column, column + "_", owner, number};
-  CO_ASSIGN_OR_RETURN(const auto users, co_await IndirectUsersOf(owner, context->txn));
+  CO_ASSIGN_OR_RETURN(const auto users, co_await IndirectUsersOf(owner, context));
   for (const Relation& user : users) {
     if (AsRoutine(user) == nullptr) continue;
     CO_ASSIGN_OR_RETURN(const RenamedUser trial, co_await RenameInUser(&rename, user, context));

@@ -272,6 +272,24 @@ class StoresTest(unittest.TestCase):
         self.assertEqual("(1,2)", self.node.sql("SET ROLE viewer; TABLE secured"))
         self.node.sql("INSERT INTO limited VALUES ('(1,2)')")
 
+    def test_finalizing_misses_no_open_definition(self) -> None:
+        self.unpack("definitions7.tar.xz")
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        clients = []
+        for i, level in enumerate(("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED")):
+            self.node.sql(f"CREATE SEQUENCE late{i}")
+            clients.append(self.enterContext(c.Client(self.node)))
+            self.assertNotIn("ERROR", clients[i].run(f"""BEGIN ISOLATION LEVEL {level};
+                CREATE TABLE open{i} (n int CHECK (n < nextval('late{i}')))"""))
+        self.node.sql("ALTER SYSTEM SET steno.format = 8")
+        for i, client in enumerate(clients):
+            client.run("COMMIT")
+            # The block has either failed or been replayed.
+            if self.node.sql(f"SELECT to_regclass('open{i}')"):
+                with self.subTest(i), self.assertRaisesRegex(c.SqlError, "2BP01"):
+                    self.node.sql(f"DROP SEQUENCE late{i}")
+
     def test_old_spellings_are_corrected_or_reported(self) -> None:
         self.unpack("spellings7.tar.xz")
         self.node.start()

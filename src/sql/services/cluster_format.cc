@@ -26,8 +26,13 @@ ClusterFormat KnownFormat(const kv::ClusterSettings* settings) {
 Task<SqlResult<ClusterFormat>> ReadFormat(kv::Db* db, const kv::ClusterSettings* settings) {
   if (IsKnownToHaveFormat(settings, kNewestFormat)) co_return kNewestFormat;
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "format", .read_only = true});
-  const auto got = co_await txn->Get(kv::keys::Setting(kv::kFormat.name), {});
+  SqlResult<ClusterFormat> format = co_await ReadFormatIn(txn.get());
   co_await txn->Rollback();
+  co_return format;
+}
+
+Task<SqlResult<ClusterFormat>> ReadFormatIn(kv::Txn* txn) {
+  const auto got = co_await txn->Get(kv::keys::Setting(kv::kFormat.name), {});
   if (!got.has_value()) co_return FromKvError(got.error());
   int64_t stored = kv::kFormat.default_value;
   if (got->value.has_value() && !absl::SimpleAtoi(*got->value, &stored)) {

@@ -22,5 +22,7 @@ Task<SqlResult<bool>> ReadHasFormat(kv::Db* db, const kv::ClusterSettings* setti
 // As the two above, but they return the format itself.
 ClusterFormat KnownFormat(const kv::ClusterSettings* settings);
 Task<SqlResult<ClusterFormat>> ReadFormat(kv::Db* db, const kv::ClusterSettings* settings);
+// Returns the format that `txn` sees.
+Task<SqlResult<ClusterFormat>> ReadFormatIn(kv::Txn* txn);
 
 }  // namespace steno::sql

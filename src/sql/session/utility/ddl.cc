@@ -94,6 +94,11 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   if (atomic) context.last = false;
   if (atomic && ddl->row->events.mode == DdlEvents::Mode::kInSteps) context.alone = false;
   context.format = ddl->format;
+  if (context.format < kNewestFormat && !host.creates_temporary()) {
+    // Finalizing converts only the definitions that it sees, so it must conflict with this one.
+    CO_ASSIGN_OR_RETURN(const ClusterFormat seen, co_await ReadFormatIn(context.txn));
+    context.format = std::max(context.format, seen);
+  }
   context.scope.usable_format = host.creates_temporary() ? kNewestFormat : context.format;
   CatalogView view(context.scope);
   view.ReadAnew();

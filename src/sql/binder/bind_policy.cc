@@ -28,7 +28,9 @@ std::string WithOwnNames(const StoredSql& stored, const TableDescriptor& table) 
     const bool is_constant = name.kind == Reference::Kind::kOid ||
                              name.kind == Reference::Kind::kObject ||
                              (name.kind == Reference::Kind::kRelation && !stored.is_query());
-    if (name.id != table.id || is_constant) return ToMarker(name);
+    // A composite type from release 0.4 or earlier can have the same OID as a table.
+    if (name.id != table.id || is_constant || name.kind == Reference::Kind::kType)
+      return ToMarker(name);
     // No alias in the policy can be like this one.
     if (name.kind == Reference::Kind::kOwnName) return QuoteIdentifier(kByIdSchema);
     if (name.kind != Reference::Kind::kColumn) return QuoteIdentifier(table.name);

@@ -43,9 +43,9 @@ SqlStatus CheckLabel(const std::string& label) {
 // Names a type of the transaction's own, and gives it an id that says what it is.
 Task<SqlStatus> Place(ast::QualifiedName name, TypeDescriptor* type, SchemaContext* context) {
   CO_RETURN_IF_ERROR(co_await NameNewType(std::move(name), type, context));
-  // The next number is its array type's.
-  constexpr uint32_t kIds = kOwnTypeStep + 1;
-  CO_ASSIGN_OR_RETURN(const DescriptorId first, co_await AllocateDescriptorIds(context->db, kIds));
+  // Room to align the id, and for the OIDs that follow it: the array type's is the last.
+  const uint32_t count = kOwnTypeStep + (type->array_id() - type->id);
+  CO_ASSIGN_OR_RETURN(const DescriptorId first, co_await AllocateDescriptorIds(context->db, count));
   type->id = (first + kOwnTypeStep - 1) / kOwnTypeStep * kOwnTypeStep;
   co_return SqlStatus();
 }
@@ -273,9 +273,9 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
 Task<SqlResult<std::string>> CreateComposite(const ast::CreateCompositeStatement* create,
                                              SchemaContext* context) {
   TypeDescriptor type;
+  type.composite = true;
   SqlStatus placed = co_await Place(create->name, &type, context);
   CO_RETURN_IF_ERROR(placed);
-  type.composite = true;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
     type.fields.clear();
     for (const ast::ColumnDef& definition : create->fields) {

@@ -421,8 +421,7 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
         comment = {about.part_id, kEventTriggerClass, 0, text};
         break;
       case Part::kTrigger:
-        comment.oid = about.part_id;
-        comment.object_class = kTriggerClass;
+        comment = {about.part_id, kTriggerClass, 0, text};
         break;
       case Part::kWhole:
         if (std::ranges::any_of(snapshot.schemas, is_it)) comment.object_class = kSchemaClass;
@@ -432,8 +431,9 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
           comment.oid = extension->shown_oid();
           comment.object_class = kExtensionClass;
         }
-        if (std::ranges::count(snapshot.types, about.object, &TypeDescriptor::id) > 0)
-          comment.object_class = kTypeClass;
+        if (const auto type = std::ranges::find(snapshot.types, about.object, &TypeDescriptor::id);
+            type != snapshot.types.end())
+          comment = {static_cast<DescriptorId>((*type)->type_id()), kTypeClass, 0, text};
         if (FindOwnCollation(snapshot, about.object) != nullptr)
           comment.object_class = kCollationClass;
         for (const auto& [database, publications] : snapshot.publications) {

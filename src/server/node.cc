@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/distance.h"
+#include "kv/api/history_epoch.h"
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
@@ -18,6 +19,7 @@
 #include "kv/store/policies/gc_horizon.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
+#include "server/cluster/pending_recovery.h"
 #include "server/cluster/relay.h"
 #include "server/services/backup_lags.h"
 #include "server/services/health_service.h"
@@ -43,6 +45,14 @@ Task<void> SplitAndTell(kv::Db* db, kv::Key key, bool records,
 Task<void> RefreshRange(kv::Db* db, txn::RangeCache* cache, kv::Key key) {
   const std::optional<kv::RangeInfo> range = co_await txn::ReadRange(db, std::move(key));
   if (range.has_value()) cache->Learn({*range});
+}
+
+txn::WatchedKey RepublishOnChange(kv::Key key, store::Store* store) {
+  return {std::move(key),
+          [store, last = std::string()](const std::string& value, kv::Timestamp) mutable {
+            if (std::exchange(last, value) != value) store->RepublishDescriptors();
+            return true;
+          }};
 }
 
 template <typename Answerer>
@@ -373,6 +383,9 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   std::vector<txn::WatchedKey> watched = {
       {kv::RowIdFloorKey(),
        std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids)},
+      // A recovery can lose entries of the range directory, and needs them for its last step.
+      RepublishOnChange(PendingRecoveryKey(), store_.get()),
+      RepublishOnChange(kv::HistoryEpochKey(), store_.get()),
       {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
   txn::WatchSettings(
       db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_, std::move(watched),

@@ -176,6 +176,32 @@ class ScalingTest(LoadedClusterTest):
             self.assertEqual(expected, node.sql("SELECT count(*), sum(v) FROM t"))
             c.wait_until(lambda n=node: n.metric("steno_range_replicas") == 1, TIMEOUT_S, "no leftovers")
 
+    def test_ranges_that_the_recovered_directory_has_missed_are_found(self):
+        first = self.start()
+        add_node(self.cluster)
+        first.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (num_replicas = 1)")
+        c.wait_until(lambda: [len(r) for r in replicas(first, "t")] == [1] and self.cluster.whole(),
+                     TIMEOUT_S, "one replica")
+        catalog, [table] = replicas(first)[0], replicas(first, "t")
+        behind = self.cluster.node(min(catalog - table))
+        [spare] = [node for node in self.cluster.nodes if node.number() not in catalog]
+        behind.kill()
+        self.cluster.wait_serving(spare)
+        spare.sql("ALTER TABLE t SPLIT AT VALUES " + ", ".join(f"({i})" for i in range(1, 10)))
+        spare.sql("INSERT INTO t SELECT generate_series(0, 9)")
+        c.wait_until(lambda: replicas(spare, "t").count({spare.number()}) in range(2, 6), TIMEOUT_S, "moves")
+        c.wait_until(lambda: all(n.metric("steno_range_replicas_quiescent") ==
+                                 n.metric("steno_range_replicas") for n in self.cluster.alive()),
+                     TIMEOUT_S, "the moves have ended")
+        for node in set(self.cluster.alive()) - {spare}:
+            node.kill()
+        behind.start()
+        c.wait_until(lambda: "Nothing was changed" in steno(behind, "debug", "recover").stdout,
+                     TIMEOUT_S, "the survivors answer")
+        applied = steno(behind, "debug", "recover", "--apply")
+        self.assertEqual(0, applied.returncode, applied.stderr)
+        self.assertEqual(spare.sql("TABLE t ORDER BY 1"), behind.sql("TABLE t ORDER BY 1"))
+
     def test_a_copy_of_a_running_store_does_not_start(self):
         first = self.start()
         copy = c.Node(self.cluster.directory, "copy", c.free_ports(3))

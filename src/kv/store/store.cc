@@ -320,6 +320,14 @@ void Store::Visit(kv::RangeId range, bool measures) {
   if (measures) agent_.Observe(replica, /*measures=*/true);
 }
 
+void Store::RepublishDescriptors() {
+  strand_.Dispatch([this] {
+    for (const range::Replica* replica : replicas_.all()) {
+      replicas_.RecordOf(replica->range()).published.may_be_lost = true;
+    }
+  });
+}
+
 // Nobody needs to look up a range that has always held all keys. A new leader publishes again,
 // because its predecessor may not have got that far.
 void Store::PublishDescriptor(const range::Replica& replica) {
@@ -328,6 +336,7 @@ void Store::PublishDescriptor(const range::Replica& replica) {
     return;
   PublishedDescriptor& last = replicas_.RecordOf(replica.range()).published;
   const PublishedDescriptor next{.term = replica.View().term, .generation = descriptor.generation};
+  if (last.may_be_lost && !last.in_flight) last = {};
   if (last.in_flight || (last.term == next.term && last.generation == next.generation)) return;
   last.in_flight = true;
   const ReplicaHandle handle = replicas_.HandleOf(replica.range());
@@ -335,7 +344,7 @@ void Store::PublishDescriptor(const range::Replica& replica) {
     scheduler_.Post(handle, [this, handle, next, written] {
       PublishedDescriptor& published = replicas_.RecordOf(handle.range).published;
       published.in_flight = false;
-      if (written) published = next;
+      if (written && !published.may_be_lost) published = next;
     });
   });
 }

@@ -48,6 +48,8 @@ class Store {
   void Start();
   // From now on leadership is given away, and not asked for.
   void Drain();
+  // Publishes the descriptors of the led ranges again, because lookups may have lost them.
+  void RepublishDescriptors();
   // True once this node leads no range (or is the only replica).
   void WhenDrained(Work done);
 

@@ -62,6 +62,7 @@ struct PublishedDescriptor {
   uint64_t term = 0;
   uint64_t generation = 0;
   bool in_flight = false;
+  bool may_be_lost = false;
 };
 
 struct RangeRecord {

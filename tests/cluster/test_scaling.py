@@ -202,6 +202,28 @@ class ScalingTest(LoadedClusterTest):
         self.assertEqual(0, applied.returncode, applied.stderr)
         self.assertEqual(spare.sql("TABLE t ORDER BY 1"), behind.sql("TABLE t ORDER BY 1"))
 
+    def test_a_disk_image_from_before_a_merge_is_rebuilt(self):
+        first = self.start()
+        node, image = self.cluster.nodes[2], self.cluster.directory / "image"
+        expected = create_split_table(first, 2)
+        first.sql("ALTER SYSTEM SET steno.merge_after = '1s'")
+        node.stop()
+        shutil.copytree(node.store, image)
+        node.start()
+        first.sql("ALTER TABLE t UNSPLIT ALL")
+        c.wait_until(lambda: len(replicas(first)) == 1, TIMEOUT_S, "the merge")
+        node.stop()
+        shutil.rmtree(node.store)
+        image.rename(node.store)
+        node.start()
+        c.wait_until(lambda: not node.alive() or
+                     "snapshot installed" in node.log_text().rpartition("node ready")[2],
+                     TIMEOUT_S, "a new replica")
+        self.assertTrue(node.alive())
+        c.wait_until(self.cluster.whole, TIMEOUT_S, "three replicas")
+        first.kill()
+        self.assertEqual(expected, node.sql("SELECT count(*), sum(v) FROM t"))
+
     def test_a_copy_of_a_running_store_does_not_start(self):
         first = self.start()
         copy = c.Node(self.cluster.directory, "copy", c.free_ports(3))

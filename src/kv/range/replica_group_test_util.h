@@ -99,6 +99,7 @@ class TestMember : public ReplicaHost {
     blocking_.push_back({std::move(blocking), std::move(done)});
   }
   void OnDiskFailure(const absl::Status& status) override { ADD_FAILURE() << status; }
+  void OnStateMissing(const absl::Status& status) override { ADD_FAILURE() << status; }
   absl::Status CheckServing() override { return serving; }
   bool IsClockConfirmed() override { return true; }
   absl::Status CheckWriting(Footprint footprint) override {

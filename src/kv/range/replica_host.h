@@ -49,6 +49,8 @@ class ReplicaHost {
   }
   // The engine could not be written. The node must stop, as its state has fallen behind its log.
   virtual void OnDiskFailure(const absl::Status& status) = 0;
+  // A range change needs state that the store has lost. The replica applies nothing more.
+  virtual void OnStateMissing(const absl::Status& status) = 0;
   // OK if this node's clock can be relied on.
   virtual absl::Status CheckServing() = 0;
   // Whether other nodes have confirmed the clock (cluster::ClockMonitor::confirmed).

@@ -42,6 +42,15 @@ class DamageWatch {
         [this, verified] { strand_->Dispatch([this, verified] { OnVerified(*verified); }); });
   }
 
+  void OnDataLost(const absl::Status& status) {
+    suspect_ = damaged_ = true;
+    LOG_ERROR(
+        "store: DAMAGED, data is lost on this disk. With other replicas the node gets it from them "
+        "by itself. Without, save what can be read (pg_dump, table by table), or go back to a "
+        "backup; and replace the disk if it happens again error={}",
+        status.ToString());
+  }
+
   // Not everything can be relied on, or it is not known.
   bool suspect() const { return suspect_; }
   // Data is lost.
@@ -54,19 +63,14 @@ class DamageWatch {
 
   void OnVerified(const absl::Status& status) {
     verifying_ = false;
+    if (damaged_) return;
     if (status.ok()) {
       LOG_WARN("store: all files can be read, what failed has passed");
       suspect_ = false;
       failures_ = 0;
       return;
     }
-    damaged_ = absl::IsDataLoss(status) || ++failures_ >= kFailuresMax;
-    if (!damaged_) return;
-    LOG_ERROR(
-        "store: DAMAGED, data is lost on this disk. With other replicas the node gets it from them "
-        "by itself. Without, save what can be read (pg_dump, table by table), or go back to a "
-        "backup; and replace the disk if it happens again error={}",
-        status.ToString());
+    if (absl::IsDataLoss(status) || ++failures_ >= kFailuresMax) OnDataLost(status);
   }
 
   storage::Engine* const engine_;

@@ -30,6 +30,7 @@ class StoreHealth {
   ClockBound& clock_bound() { return clock_bound_; }
   const ClockBound& clock_bound() const { return clock_bound_; }
   const DiskSpace& disk_space() const { return disk_space_; }
+  void OnDataLost(const absl::Status& status) { damage_watch_.OnDataLost(status); }
   const DamageWatch& damage_watch() const { return damage_watch_; }
   void Drain() { draining_ = true; }
   bool draining() const { return draining_; }

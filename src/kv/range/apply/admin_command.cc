@@ -26,8 +26,6 @@ void AddMergeWrites(const storage::Reader& reader, const AdminCommand& merge,
                     storage::WriteBatch* batch) {
   const kv::RangeId left = merge.after.id;
   const kv::RangeId right = merge.right.id;
-  CHECK(ReadDescriptor(reader, right) == merge.right)
-      << "this store lacks the frozen state of " << merge.right.ToString();
   // A commit that is repeated after the merge must find its record.
   CopyLocalKeys(reader, kv::keys::TxnRecords(right), kv::keys::TxnRecords(left).start, batch);
   CopyLocalKeys(reader, kv::keys::ClearedSpans(right), kv::keys::ClearedSpans(left).start, batch);
@@ -73,12 +71,17 @@ bool IsAdminCommand(const raft::Entry& entry) {
          entry.data->front() == kAdminVersion;
 }
 
-storage::WriteBatch AdminWrites(const storage::Reader& reader, const AdminCommand& command) {
+absl::StatusOr<storage::WriteBatch> AdminWrites(const storage::Reader& reader,
+                                                const AdminCommand& command) {
   storage::WriteBatch batch;
   if (command.kind == AdminCommand::Kind::kChecksum) return batch;
   batch.Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(command.after.id),
             command.after.Encode());
-  if (command.kind == AdminCommand::Kind::kMerge) AddMergeWrites(reader, command, &batch);
+  if (command.kind != AdminCommand::Kind::kMerge) return batch;
+  if (ReadDescriptor(reader, command.right.id) != command.right) {
+    return absl::DataLossError("this store lacks the frozen state of " + command.right.ToString());
+  }
+  AddMergeWrites(reader, command, &batch);
   return batch;
 }
 

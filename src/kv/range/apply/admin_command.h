@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/status/statusor.h"
 #include "kv/raft/types.h"
 #include "kv/range/descriptor.h"
 #include "kv/storage/engine.h"
@@ -42,6 +43,8 @@ bool IsAdminCommand(const raft::Entry& entry);
 
 // Returns what the command writes. `reader` holds all earlier entries and, for a merge, the frozen
 // state of the right range. That state stays until the store destroys the right replica.
-storage::WriteBatch AdminWrites(const storage::Reader& reader, const AdminCommand& command);
+// Fails with DataLoss if it is missing, as in a store that was restored from an older image.
+absl::StatusOr<storage::WriteBatch> AdminWrites(const storage::Reader& reader,
+                                                const AdminCommand& command);
 
 }  // namespace steno::range

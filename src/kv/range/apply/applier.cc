@@ -57,6 +57,9 @@ void Applier::WriteInBackground(const std::shared_ptr<DecodedCommand>& command) 
     *status = command->WriteInBackground(engine);
   };
   Work done = [this, command, status] {
+    if (absl::IsDataLoss(*status) && command->admin.has_value()) {
+      return parts_.host().OnStateMissing(*status);
+    }
     if (!status->ok()) return parts_.host().OnDiskFailure(*status);
     OnWritten(*command);
     parts_.host().RaftHasWork(parts_.options.range);

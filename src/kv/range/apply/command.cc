@@ -82,7 +82,10 @@ absl::Status DecodedCommand::WriteInBackground(storage::Engine* engine) {
 absl::Status DecodedCommand::Write(storage::Engine* engine) {
   if (sst.has_value()) RETURN_IF_ERROR(engine->Ingest(sst->sst));
   if (split.has_value()) batch.Append(SplitState(*engine, *split));
-  if (admin.has_value()) batch.Append(AdminWrites(*engine, *admin));
+  if (admin.has_value()) {
+    ASSIGN_OR_RETURN(const storage::WriteBatch writes, AdminWrites(*engine, *admin));
+    batch.Append(writes);
+  }
   RETURN_IF_ERROR(engine->Write(std::move(batch)));
   if (split.has_value()) {
     inherited = std::make_shared<Inherited>();

@@ -3,6 +3,8 @@
 #include <map>
 #include <utility>
 
+#include "base/check.h"
+
 namespace steno::store {
 
 void StoreHost::RunLater(Work work) {
@@ -18,6 +20,11 @@ void StoreHost::RunRangeChange(Work blocking, Work done) {
                                                done = std::move(done)]() mutable {
     scheduler->PostExclusive(replica, std::move(done));
   });
+}
+
+void StoreHost::OnStateMissing(const absl::Status& status) {
+  CHECK(options().on_replaced != nullptr) << "the store cannot be rebuilt: " << status;
+  services_.parts.health.OnDataLost(status);
 }
 
 void StoreHost::OnCleared(const kv::Span& span) {

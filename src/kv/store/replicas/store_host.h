@@ -46,6 +46,7 @@ class StoreHost final : public range::ReplicaHost {
   void RunRangeChange(Work blocking, Work done) override;
   void RunRead(Work blocking, Work done) override;
   void OnDiskFailure(const absl::Status& status) override { options().on_fatal(status); }
+  void OnStateMissing(const absl::Status& status) override;
   absl::Status CheckServing() override { return health().CheckServing(replica_.range); }
   bool IsClockConfirmed() override { return health().IsClockConfirmed(); }
   absl::Status CheckWriting(range::Footprint footprint) override {

@@ -168,8 +168,14 @@ class ScalingTest(LoadedClusterTest):
         self.assertEqual(expected, second.sql("SELECT count(*), sum(v) FROM t"))
         first.start()
         self.cluster.wait_serving(first)
+        second.sql("CREATE TABLE words (w text PRIMARY KEY)")
+        written = second.metric("steno_raft_log_written_bytes_total")
+        values = ", ".join(f"(rpad('{i}', 8000))" for i in range(300))
+        second.sql(f"ALTER TABLE words UNSPLIT AT VALUES {values}")
         second.sql("ALTER TABLE t UNSPLIT AT VALUES (100), (500)")
         c.wait_until(lambda: len(replicas(second)) == 38, TIMEOUT_S, "two merges")
+        self.assertLess(second.metric("steno_raft_log_written_bytes_total") - written, 2_000_000,
+                        "values that are no boundaries are stored")
         second.sql("ALTER TABLE t UNSPLIT ALL")
         c.wait_until(lambda: len(replicas(second)) == 1, TIMEOUT_S, "one range")
         for node in self.cluster.nodes:

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <memory>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -146,20 +148,26 @@ Task<SqlStatus> SplitAtAll(kv::Db* db, std::vector<kv::Key> keys, bool records,
 
 // Lets the planner merge at these keys; if there are none, at all boundaries inside `span`.
 Task<SqlStatus> Unsplit(kv::Db* db, kv::Span span, std::vector<kv::Key> keys) {
-  // A long key is recorded only if it is a boundary, since all records go into the first range.
-  const auto is_long = [](const kv::Key& key) { return key.size() > kSplitKeyBytesMax; };
-  if (keys.empty() || std::ranges::any_of(keys, is_long)) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "range boundaries", .read_only = true});
+  const auto records = co_await kv::ReadBoundaryRecords(txn.get());
+  co_await txn->Rollback();
+  if (!records.has_value()) co_return FromKvError(records.error());
+  // The planner may have yet to make some of these.
+  std::set<kv::Key> boundaries;
+  for (const auto& [key, record] : *records) {
+    if (record.kept && span.Contains(key)) boundaries.insert(key);
+  }
+  const auto is_unknown = [&boundaries](const kv::Key& key) { return !boundaries.contains(key); };
+  if (keys.empty() || std::ranges::any_of(keys, is_unknown)) {
     const auto ranges = co_await db->Ranges(span);
     if (!ranges.has_value()) co_return FromKvError(ranges.error());
-    std::vector<kv::Key> boundaries;
     for (const kv::RangeInfo& range : *ranges) {
-      if (range.span.start >= span.start) boundaries.push_back(range.span.start);
+      if (range.span.start >= span.start) boundaries.insert(range.span.start);
     }
-    if (keys.empty()) keys = boundaries;
-    std::erase_if(keys, [&](const kv::Key& key) {
-      return is_long(key) && std::ranges::count(boundaries, key) == 0;
-    });
   }
+  if (keys.empty()) keys.assign(boundaries.begin(), boundaries.end());
+  // The planner holds all records in memory, so other keys must not get one.
+  std::erase_if(keys, is_unknown);
   const auto written = co_await kv::WriteBoundaryRecords(db, std::move(keys), /*kept=*/false);
   if (!written.has_value()) co_return FromKvError(written.error());
   co_return SqlStatus();

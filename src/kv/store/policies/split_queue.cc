@@ -14,6 +14,8 @@ namespace {
 
 // Requests that are remembered of a range.
 constexpr size_t kUsesMax = 128;
+// A client chooses the length of its keys, and a boundary need not be a whole key.
+constexpr size_t kUsedKeyBytesMax = 8192;
 // Over so long the load is measured, and so often the size is looked at.
 constexpr int64_t kWindowNs = 10'000'000'000;
 // A range that takes more of a core, for so many windows, is too hot.
@@ -101,7 +103,9 @@ void SplitQueue::Note(const kv::BatchRequest& request) {
   if (range == nullptr) range = std::make_unique<Range>();
   if (range->uses.size() < kUsesMax) range->uses.emplace_back();
   range->uses[range->next_use++ % range->uses.size()] = {
-      .first = kv::Key(first), .last = kv::Key(last), .writes = writes};
+      .first = kv::Key(first.substr(0, kUsedKeyBytesMax)),
+      .last = kv::Key(last.substr(0, kUsedKeyBytesMax)),
+      .writes = writes};
 }
 
 void SplitQueue::Spent(kv::RangeId range, int64_t ns) {

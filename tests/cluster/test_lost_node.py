@@ -111,9 +111,11 @@ class LostNodeTest(unittest.TestCase):
         self.assertIn(f"node {lost} does not answer", status.stdout)
         c.wait_until(lambda: sorted(node.metric("steno_range_replicas_missing")
                                     for node in self.cluster.alive()) == [0, 1], 30, "the leader misses it")
-        refused = self.node_command("decommission", str(lost))
-        self.assertEqual(1, refused.returncode, refused.stdout)
-        self.assertIn(f"node {lost} has a replica of range 1", refused.stderr)
+        [stopped] = set(self.cluster.nodes) - set(self.cluster.alive())
+        for name in (str(lost), f"0{lost}", f"127.0.0.1:{stopped.sql_port}"):
+            refused = self.node_command("decommission", name)
+            self.assertEqual(1, refused.returncode, refused.stdout)
+            self.assertIn(f"node {lost} has a replica of range 1", refused.stderr)
 
     def assert_forgotten(self, lost, successor):
         status = self.node_command("status")

@@ -18,7 +18,7 @@ constexpr int64_t kTimeoutMs = 5000;
 
 NodeView AskNode(const rpc::NodeAddress& address, const std::string& cluster_id,
                  const rpc::Certificates& certificates) {
-  NodeView view{.node = address.node, .address = address.rpc};
+  NodeView view{.node = address.node, .address = address.rpc, .advertised = address};
   if (address.rpc.empty()) {
     view.report = absl::UnavailableError("no running node knows its address");
     return view;

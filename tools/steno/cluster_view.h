@@ -19,6 +19,8 @@ struct NodeView {
   absl::StatusOr<rpc::StatusReport> report = absl::UnavailableError("not asked");
   // Another node that answers at the address: this one is lost.
   kv::NodeId successor;
+  // What its peers know of its addresses, even if it does not answer.
+  rpc::NodeAddress advertised = {};
 };
 
 struct ClusterView {

@@ -42,10 +42,10 @@ absl::Status CheckKnowsMembers(const ClusterView& cluster) {
 std::set<kv::NodeId> NodesKnownAs(const ClusterView& cluster, const std::string& name) {
   std::set<kv::NodeId> found;
   for (const NodeView& node : cluster.nodes) {
-    const std::string& address = node.report.ok() ? node.report->self.rpc : node.address;
-    const bool serves_there =
-        node.report.ok() && (name == node.report->self.sql || name == node.report->self.http);
-    if (name == address || serves_there || name == std::to_string(node.node.value())) {
+    const rpc::NodeAddress& at = node.report.ok() ? node.report->self : node.advertised;
+    uint32_t id = 0;
+    const bool has_id = absl::SimpleAtoi(name, &id) && id == node.node.value();
+    if (has_id || name == at.rpc || name == at.sql || name == at.http) {
       found.insert(node.node);
     }
   }

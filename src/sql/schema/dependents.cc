@@ -214,8 +214,10 @@ class Dropping {
         CO_RETURN_IF_ERROR(removed);
         continue;
       }
-      CO_ASSIGN_OR_RETURN(TableDescriptor table,
-                          co_await LockTable(part.entry.dependent, &context_));
+      CO_ASSIGN_OR_RETURN(const auto owner, co_await LockIfThere(part.entry.dependent, &context_));
+      // A materialized view is dropped with a column that it reads, which may be an earlier part.
+      if (!owner.has_value()) continue;
+      TableDescriptor table = *AsTable(*owner);
       SqlStatus removed = co_await RemovePart(part.entry, &table);
       CO_RETURN_IF_ERROR(removed);
       PutTable(std::move(table), &context_);

@@ -399,9 +399,16 @@ Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,
   const bool adds_key = type == Type::kAddConstraint &&
                         (action->constraint.type == ast::Constraint::Type::kPrimaryKey ||
                          action->constraint.type == ast::Constraint::Type::kUnique);
+  // pg_dump drops keys with ONLY. Their copies in the partitions are dropped all the same.
+  const bool drops_check =
+      type == Type::kDropConstraint &&
+      std::ranges::any_of(table->constraints, [&](const ConstraintDescriptor& constraint) {
+        return constraint.name == action->name &&
+               constraint.kind == ConstraintDescriptor::Kind::kCheck;
+      });
   const bool needs_all =
       type == Type::kAddColumn || type == Type::kDropColumn || type == Type::kAlterType ||
-      type == Type::kSetExpression || type == Type::kDropNotNull || type == Type::kDropConstraint ||
+      type == Type::kSetExpression || type == Type::kDropNotNull || drops_check ||
       type == Type::kDropExpression || (type == Type::kAddConstraint && !adds_key);
   if (only && has_partitions && needs_all) {
     co_return errors::Make(sqlstate::kInvalidTableDefinition,

@@ -385,6 +385,8 @@ struct TypeDescriptor {
   StoredSql subtype_diff;
   DescriptorId range_collation = 0;
   std::string not_null_name = {};  // as that of a column
+  // Not stored: for a row type, the column of each field.
+  std::vector<uint32_t> column_ids = {};
 
   bool is_domain() const { return base.id != TypeId::kInvalid; }
   TypeId type_id() const { return TypeId{composite ? id + 2 : id}; }

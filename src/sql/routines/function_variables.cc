@@ -75,6 +75,12 @@ std::vector<Datum> FunctionVariables::Values() const {
   return values;
 }
 
+std::vector<Type> FunctionVariables::Types() const {
+  std::vector<Type> types(parameters_.size());
+  std::ranges::transform(parameters_, types.begin(), &Parameter::type);
+  return types;
+}
+
 ExprPtr FunctionVariables::Use(Parameter parameter) {
   const auto known = std::ranges::find_if(parameters_, [&](const Parameter& other) {
     return other.variable == parameter.variable && other.field == parameter.field &&
@@ -162,6 +168,12 @@ std::vector<Datum> DynamicVariables::Values() const {
   values.reserve(values_->size());
   for (const plpgsql::Value& value : *values_) values.push_back(value.value);
   return values;
+}
+
+std::vector<Type> DynamicVariables::Types() const {
+  std::vector<Type> types(values_->size());
+  std::ranges::transform(*values_, types.begin(), &plpgsql::Value::type);
+  return types;
 }
 
 SqlResult<ExprPtr> DynamicVariables::FindParameter(int number) {

@@ -36,6 +36,7 @@ class FunctionVariables final : public StatementVariables {
   bool Holds() const;
 
   std::vector<Datum> Values() const override;
+  std::vector<Type> Types() const override;
   void Begin() override;
   SqlResult<ExprPtr> Find(const ast::Names& names) override;
   SqlResult<ExprPtr> FindParameter(int number) override;
@@ -79,6 +80,7 @@ class DynamicVariables final : public StatementVariables {
   bool is_needed() const;
 
   std::vector<Datum> Values() const override;
+  std::vector<Type> Types() const override;
   SqlResult<ExprPtr> Find(const ast::Names& /*names*/) override { return ExprPtr(); }
   // Returns rows, with their fields. Other values are ordinary parameters.
   SqlResult<ExprPtr> FindParameter(int number) override;

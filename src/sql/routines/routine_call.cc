@@ -12,6 +12,7 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
 #include "sql/session/plans/current_of.h"
@@ -449,7 +450,11 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
   }
   if (!planned.has_value()) co_return Placed(planned.error(), sql->text, shift, true);
   const PlanPtr plan = statement->plan;
-  if (const ExprPtr expression = OnlyExpression(*plan)) {
+  // Only a statement finds out whether the plan or a value is outdated.
+  const bool fits =
+      statement->types.empty() ||
+      CheckValuesFit(variables->Values(), variables->Types(), statement->types).has_value();
+  if (const ExprPtr expression = fits ? OnlyExpression(*plan) : nullptr) {
     AddUses(*plan, &compiled_.uses);
     std::shared_ptr<const LoadedCatalog> catalog;
     if (plan->needs_system_catalog) {

@@ -1,33 +1,14 @@
 #include "sql/binder/query/as_of.h"
 
-#include <algorithm>
-#include <cstddef>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "sql/binder/check_access.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
-
-// Values have their fields by position, and fields have no ids. New ones are appended, so a drop
-// always changes the name in the last old position. Then the versions tell a drop from renames.
-bool HasSameFields(const TypeDescriptor& first, const TypeDescriptor& second) {
-  const size_t count = first.fields.size();
-  if (count > second.fields.size()) return false;
-  size_t changes = second.fields.size() - count;
-  bool has_moved = false;
-  for (size_t i = 0; i < count; ++i) {
-    const TypeField& field = first.fields[i];
-    if (field.type.id != second.fields[i].type.id) return false;
-    if (field.name == second.fields[i].name) continue;
-    ++changes;
-    has_moved = has_moved || std::ranges::count(second.fields, field.name, &TypeField::name) > 0;
-  }
-  if (count == 0 || first.fields.back().name == second.fields[count - 1].name) return true;
-  return !has_moved && first.version + changes == second.version;
-}
 
 // A value carries only its type's id, which the rest of the statement may know by another
 // definition.

@@ -69,10 +69,12 @@ TypePtr RowTypeOf(const Relation& relation) {
     for (const ColumnDescriptor& column : table->columns) {
       if (column.hidden || column.state != ElementState::kPublic) continue;
       type->fields.push_back({column.name, column.type});
+      type->column_ids.push_back(column.id);
     }
   } else if (const ViewPtr view = AsView(relation)) {
     for (const ViewDescriptor::Column& column : view->columns) {
       type->fields.push_back({column.name, column.type});
+      type->column_ids.push_back(static_cast<uint32_t>(type->fields.size()));
     }
   } else {
     return nullptr;
@@ -85,6 +87,7 @@ TypePtr RowTypeOf(const Relation& relation) {
         type->database_id = of->database_id;
         type->name = of->name;
         type->owner = of->owner;
+        type->version = of->version;
       },
       relation);
   return type;

@@ -139,6 +139,11 @@ Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaCon
   if (context->in_routine) {
     co_return errors::FeatureNotSupported(refusal + " in a function while a column uses the type");
   }
+  // So may the rows that wait for deferred triggers.
+  if (context->has_pending_triggers) {
+    co_return errors::Make("55006", refusal + " while trigger events are pending")
+        .WithHint("Run SET CONSTRAINTS ALL IMMEDIATE first.");
+  }
   CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(type.get(), field, /*drops=*/true, context));
   // Index expressions are computed from the rewritten values.
   TypeDescriptor after = *type;

@@ -28,6 +28,7 @@ class StatementVariables : public VariableNames {
  public:
   // Returns one value for each parameter.
   virtual std::vector<Datum> Values() const = 0;
+  virtual std::vector<Type> Types() const = 0;
 };
 
 // A statement that was parsed, under a name or not. `plan` is kept from one execution to the next.

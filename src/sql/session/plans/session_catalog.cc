@@ -44,6 +44,8 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
       const EvaluationScope evaluation;
       return bind(&view);
     }();
+    if (bound.has_value() && !txn_.is_historical())
+      bound = state_.types().in_temporary_tables().Check(&view, state_.temporary());
     if (bound.has_value() || !view.has_needs()) {
       const std::vector<Dependency> cached = view.cached_dependencies();
       if (cached.empty()) co_return bound;

@@ -7,6 +7,7 @@
 
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/statement_samples.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/write/change_queue.h"
 #include "sql/services/plan_cache.h"
 #include "sql/services/statistics.h"
@@ -186,6 +187,18 @@ FailureKind FailureOf(const Outcome& outcome, const SessionTxn& kv) {
                                                      : FailureKind::kOther;
 }
 
+// A variable or parameter may be older than a change of its composite type.
+SqlStatus CheckParametersFit(const PreparedStatement& statement, const PlannedStatement& plan,
+                             const std::vector<Datum>& parameters, const SessionTypes& types) {
+  const auto is_composite = [](const NamedType& one) {
+    return one.type != nullptr && one.type->composite;
+  };
+  if (std::ranges::none_of(statement.types, is_composite)) return {};
+  return CheckValuesFit(
+      parameters, statement.variables != nullptr ? statement.variables->Types() : plan.parameters,
+      types.UsedBy(plan.dependencies));
+}
+
 }  // namespace
 
 Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
@@ -349,7 +362,10 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
     ahead.emplace(&state_, call->portal);
   }
   StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
+  const SqlStatus fit = CheckParametersFit(*statement, *plan, parameters, state_.types());
   auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());
+  // After Open has added the guards, which tell if it is the plan that is outdated.
+  if (!fit.has_value() && execution.has_value()) execution = fit.error();
   Outcome outcome = execution.has_value() ? Outcome() : execution.error();
   if (outcome.has_value()) {
     outcome = AfterCommit(co_await Drain(&**execution, call, &snapshot), **execution);

@@ -15,6 +15,7 @@
 
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/objects/named_type.h"
+#include "sql/session/state/temporary_layouts.h"
 #include "sql/types/own_types.h"
 #include "sql/types/sql_error.h"
 
@@ -55,12 +56,15 @@ class SessionTypes final : public OwnTypes {
   // Labels that the transaction has added itself.
   void set_new_labels(const Labels* labels) { new_labels_ = labels; }
 
+  TemporaryLayouts& in_temporary_tables() { return in_temporary_tables_; }
+
  private:
   static NamedType FromView(const CatalogView& view, const Relation& object);
   // Without a type: it is not known.
   NamedType Find(TypeId type) const;
 
   std::map<DescriptorId, NamedType> known_;
+  TemporaryLayouts in_temporary_tables_;
   CatalogView* const* view_ = nullptr;
   const Labels* new_labels_ = nullptr;
 };

@@ -46,6 +46,7 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   context->postgres_version = HighestReportedVersion(state);
   context->sequences = &state->calls();
   context->in_routine = state->routines().is_running();
+  context->has_pending_triggers = txn->deferred().has_triggers();
   if (!context->in_routine) context->subscription = state->options().subscription;
 }
 
@@ -85,6 +86,8 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);
   SessionSchemaHost host(state, ddl->parts);
+  TemporaryLayouts& layouts = state->types().in_temporary_tables();
+  if (!state->temporary().has_catalog_changes()) layouts.Prune(state->temporary());
   SchemaContext context = NewSchemaContext(state, &eval, &host);
   if (ddl->row->CreatesTemporary()) {
     CO_ASSIGN_OR_RETURN(context.db, host.BeginTemporary());
@@ -107,6 +110,7 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
   state->notices().SendWarnings(call->out);
   CO_RETURN_IF_ERROR(tag);
+  layouts.Follow(context.relations);
   CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));
   if (ddl->statement->kind == ast::StatementKind::kCheck) {
     std::vector<std::vector<std::string>> rows = host.TakeResultRows();

@@ -219,6 +219,11 @@ ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
 
 SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastContext cast_context,
                              bool implicit) {
+  if (context.field_search != nullptr)
+    RETURN_IF_ERROR(context.field_search->CheckCast(*e, target.id, context.view));
+  if (e->kind == ExprKind::kRow) {
+    ASSIGN_OR_RETURN(e, WithAddedFields(context, e, target.id));
+  }
   if (e->type.id == TypeId::kUnknown && target.id != TypeId::kUnknown) {
     if (IsConstant(*e)) return ReadLiteral(context, e, target, cast_context, implicit);
     if (e->kind == ExprKind::kParameter) {
@@ -267,9 +272,6 @@ SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, in
   if (added_in > ClusterFormat::kFirst) {
     RETURN_IF_ERROR(CheckNewSyntax(context.view, added_in, "this cast to " + FormatType(target)));
   }
-  if (context.field_search != nullptr)
-    RETURN_IF_ERROR(context.field_search->CheckCast(*e, target.id));
-  ASSIGN_OR_RETURN(e, WithAddedFields(context, e, target.id));
   ASSIGN_OR_RETURN(ExprPtr out,
                    TryCoerce(context, std::move(e), target, CastContext::kExplicit, false));
   if (out == nullptr) return errors::CannotCast(from, target).At(position);

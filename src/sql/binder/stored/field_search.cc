@@ -52,10 +52,8 @@ bool FieldRename::MayAffect(const StoredSql& sql) const {
   const auto has = [&sql](const std::string& words) {
     return sql.bytes().find(words) != std::string::npos;
   };
-  const auto is_type = [this](const Reference& one) {
-    return one.kind == Reference::Kind::kType && EnumOf(TypeId{one.id}) == TypeId{type};
-  };
-  if (dropped_position.has_value() && std::ranges::any_of(sql.References(), is_type)) return true;
+  // An implicit cast does not name the type. The query of an ordinary table is empty.
+  if (dropped_position.has_value()) return !sql.empty();
   // Release 0.3 stored NATURAL as it was written.
   return has("." + QuoteIdentifier(from)) ||
          (relation.has_value() && (has(" USING (") || has("NATURAL ")));
@@ -79,8 +77,26 @@ SqlStatus FieldSearch::Note(const Expr& row, const std::string& written, Catalog
   return {};
 }
 
-SqlStatus FieldSearch::CheckCast(const Expr& operand, TypeId target) const {
-  if (!rename->dropped_position.has_value() || EnumOf(target) != TypeId{rename->type}) return {};
+SqlStatus FieldSearch::CheckCast(const Expr& operand, TypeId target, CatalogView* view) const {
+  if (!rename->dropped_position.has_value() || !IsOwnType(target) || operand.type.id == target)
+    return {};
+  if (operand.kind == ExprKind::kArray) {
+    for (const ExprPtr& element : operand.args)
+      RETURN_IF_ERROR(CheckCast(
+          *element, element->kind == ExprKind::kArray ? target : ElementOf(target), view));
+    return {};
+  }
+  if (EnumOf(target) != TypeId{rename->type}) {
+    if (operand.kind != ExprKind::kRow) return {};
+    ASSIGN_OR_RETURN(const TypePtr outer,
+                     view->FindType(static_cast<DescriptorId>(EnumOf(target))));
+    if (outer == nullptr) return {};
+    for (size_t i = 0; i < std::min(operand.args.size(), outer->fields.size()); ++i)
+      RETURN_IF_ERROR(CheckCast(*operand.args[i], outer->fields[i].type.id, view));
+    return {};
+  }
+  // A whole row or a parameter of the type follows its fields.
+  if (operand.kind == ExprKind::kRow && DeclaredTypeOf(operand) == target) return {};
   const bool has_field = operand.kind == ExprKind::kRow
                              ? *rename->dropped_position < operand.args.size()
                              : operand.type.id == TypeId::kUnknown && !IsNullConstant(operand);

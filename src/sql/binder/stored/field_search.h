@@ -37,7 +37,7 @@ struct FieldSearch {
   // `written` is the name in the tree.
   SqlStatus Note(const Expr& row, const std::string& written, CatalogView* view);
   // 0A000 if the cast gives a dropped field a value by its position.
-  SqlStatus CheckCast(const Expr& operand, TypeId target) const;
+  SqlStatus CheckCast(const Expr& operand, TypeId target, CatalogView* view) const;
   bool IsIn(const ast::Query& query) const;
   bool IsIn(const ast::Statement& statement) const;
   // These two return whether the tree has any use.

@@ -74,7 +74,7 @@ class FieldRenamer final : public ReferenceVisitor {
   SqlResult<StoredSql> Renamed(const ReferenceOwner& owner, const StoredSql& sql) const {
     switch (sql.form()) {
       case StoredSql::Form::kExpression:
-        return RenameInExpression(owner.columns, sql);
+        return RenameInExpression(owner, sql);
       case StoredSql::Form::kQuery: {
         ASSIGN_OR_RETURN(StoredQuery query,
                          RenameInQuery(WithUses(sql), rename_, settings_, view_));
@@ -117,7 +117,24 @@ class FieldRenamer final : public ReferenceVisitor {
     }));
   }
 
-  SqlResult<StoredSql> RenameInExpression(Columns columns, const StoredSql& sql) const {
+  // Returns the types to which a default or a generation expression is converted.
+  std::vector<TypeId> TargetsOf(const ReferenceOwner& owner, const StoredSql& sql) const {
+    std::vector<TypeId> targets;
+    const auto add = [&](const auto& list) {
+      for (const auto& one : list) {
+        if (one.default_expr == sql) targets.push_back(one.type.id);
+      }
+    };
+    add(table_.columns);
+    if (const ViewPtr view = AsView(user_)) add(view->columns);
+    if (owner.routine != nullptr) add(owner.routine->parameters);
+    if (const TypePtr type = AsType(user_); type != nullptr && type->default_expr == sql)
+      targets.push_back(type->base.id);
+    return targets;
+  }
+
+  SqlResult<StoredSql> RenameInExpression(const ReferenceOwner& owner, const StoredSql& sql) const {
+    const Columns columns = owner.columns;
     const bool may_name_column =
         RenamesColumn(columns) &&
         sql.bytes().find(QuoteIdentifier(rename_.from)) != std::string::npos;
@@ -141,6 +158,8 @@ class FieldRenamer final : public ReferenceVisitor {
     Pending pending;
     ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "stored expressions"});
     ASSIGN_OR_RETURN(const ExprPtr bound, binder.Bind(*parsed));
+    for (const TypeId target : TargetsOf(owner, sql))
+      RETURN_IF_ERROR(search.CheckCast(*bound, target, view_));
     bool changed = false;
     SqlStatus known;
     const ExprPtr renamed = Rewrite(bound, [&](const ExprPtr& e) -> ExprPtr {

@@ -10,6 +10,7 @@
 
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/publications.h"
+#include "sql/schema/table/field_users.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
@@ -91,6 +92,18 @@ SqlStatus ResetOptions(const AlterAction& action, TableDescriptor* table) {
   return {};
 }
 
+Task<SqlStatus> DropUnusedColumn(const AlterAction* action, TableDescriptor* table,
+                                 SchemaContext* context) {
+  TablePtr before = std::make_shared<const TableDescriptor>(*table);
+  CO_RETURN_IF_ERROR(co_await DropColumn(action, table, context));
+  // Afterwards, because CASCADE may have dropped the users.
+  const char* const code = action->behavior == ast::DropBehavior::kCascade
+                               ? sqlstate::kFeatureNotSupported
+                               : sqlstate::kDependentObjectsStillExist;
+  co_return co_await CheckColumnIsNoUsedField(std::move(before), action->name, "drop", code,
+                                              context);
+}
+
 Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
                           SchemaContext* context) {
   using Type = AlterAction::Type;
@@ -108,7 +121,7 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
     case Type::kDropIdentity:
       return AlterIdentity(action, table, context);
     case Type::kDropColumn:
-      return DropColumn(action, table, context);
+      return DropUnusedColumn(action, table, context);
     case Type::kAddConstraint:
       return AddConstraint(action, table, context);
     case Type::kDropConstraint:

@@ -56,7 +56,7 @@ bool FieldRename::MayAffect(const StoredSql& sql) const {
   if (dropped_position.has_value()) return !sql.empty();
   // Release 0.3 stored NATURAL as it was written.
   return has("." + QuoteIdentifier(from)) ||
-         (relation.has_value() && (has(" USING (") || has("NATURAL ")));
+         (relation.has_value() && !only_finds && (has(" USING (") || has("NATURAL ")));
 }
 
 SqlResult<bool> FieldRename::IsField(const Expr& row, const std::string& name,

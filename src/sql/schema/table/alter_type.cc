@@ -115,13 +115,17 @@ class TypeChange {
     return {};
   }
 
-  // A RETURN or BEGIN ATOMIC body would use the operators and functions of the new type.
+  // Stored SQL would use the operators and functions of the new type.
   Task<SqlStatus> CheckBodies(std::string column) const {
     const Type from = before_.FindColumn(column)->type;
     const Type to = table_.FindColumn(column)->type;
     const bool stays_integer = IsInteger(from.id) && IsInteger(to.id);
     if (from.id == to.id || stays_integer || IsWider(from, to)) co_return SqlStatus();
-    co_return co_await CheckColumnIsNotInBody(&before_, std::move(column), &context_);
+    CO_RETURN_IF_ERROR(co_await CheckColumnIsNotInBody(&before_, column, &context_));
+    TablePtr table = std::make_shared<const TableDescriptor>(before_);
+    co_return co_await CheckColumnIsNoUsedField(std::move(table), std::move(column),
+                                                "alter type of", sqlstate::kFeatureNotSupported,
+                                                &context_);
   }
 
   bool Rewrites() const {

@@ -131,6 +131,20 @@ Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field
       .WithHint("Drop what uses it, and create that again afterwards.");
 }
 
+Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std::string verb,
+                                         const char* code, SchemaContext* context) {
+  const Relation owner = table;
+  FieldRename search{RowTypeId(table->id), column, column + "_", owner,
+                     ColumnNumberOf(owner, column)};
+  if (search.column == 0) co_return SqlStatus();
+  search.only_finds = true;
+  CO_ASSIGN_OR_RETURN(const auto users, co_await AffectedBy(&search, owner, context));
+  if (users.empty()) co_return SqlStatus();
+  co_return errors::Make(code, fmt::format("cannot {} column \"{}\" because {} {} uses it", verb,
+                                           column, KindOf(users[0]), ShownName(users[0])))
+      .WithHint("Drop what uses it, and create that again afterwards.");
+}
+
 Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,
                                        SchemaContext* context) {
   const auto used_by = [&column](const std::string& user) {

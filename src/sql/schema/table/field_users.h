@@ -24,6 +24,11 @@ inline bool StoresComputedValues(const DependencyEntry& entry) {
 Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field, bool drops,
                                    SchemaContext* context);
 
+// Fails if another object takes the column as a field, as in (f()).column, for which it has no
+// dependency entry. `verb` and `code` are for the error.
+Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std::string verb,
+                                         const char* code, SchemaContext* context);
+
 // 0A000 if a RETURN or BEGIN ATOMIC body uses the column, which is about to change its type.
 Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,
                                        SchemaContext* context);

@@ -79,6 +79,9 @@ class TypeChange {
     old_keys_ = old_keys_ || version != CollationVersion(CollationOf(column.type.id));
     ASSIGN_OR_RETURN(ExprPtr value, BindConversion(action.expr.get(), before_, ordinal, column.type,
                                                    *context_.eval->settings, context_.view));
+    if (column.computed) {
+      ASSIGN_OR_RETURN(value, ConvertGenerated(action, ordinal, std::move(value)));
+    }
     // What depends on no row fails without one, and before all else.
     const bool constant =
         VolatilityOf(*value) == Volatility::kImmutable &&
@@ -201,6 +204,17 @@ class TypeChange {
     column_ids_.push_back(column.id);
     conversions_.push_back({ordinal, std::move(value)});
     return {};
+  }
+
+  // Returns the new values of a generated column, which must agree with its expression.
+  SqlResult<ExprPtr> ConvertGenerated(const AlterAction& action, int ordinal, ExprPtr value) const {
+    const Expr* source = value.get();
+    while (source->kind == ExprKind::kCast) source = source->args[0].get();
+    if (action.expr != nullptr && (source->kind != ExprKind::kColumn || source->index != ordinal))
+      return errors::Make("42611", "cannot specify USING when altering type of generated column");
+    const ColumnDescriptor& column = table_.columns[static_cast<size_t>(ordinal)];
+    ASSIGN_OR_RETURN(ExprPtr computed, ComputationOf(column, before_, context_.view));
+    return column.is_virtual ? computed : value;
   }
 
   SqlStatus CheckGenerated() const {

@@ -265,6 +265,7 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
     return {};
   }
   RETURN_IF_ERROR(SetFieldType(action.column.type, &*field, *context));
+  ASSIGN_OR_RETURN(field->type, CollatedType(action.column.collation, field->type, *context));
   return CheckNotInside(*type, field->type.id, *context);
 }
 

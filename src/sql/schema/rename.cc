@@ -179,6 +179,8 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
     const auto check =
         std::ranges::find(type.checks, rename->sub_name, &TypeDescriptor::Check::name);
     if (check != type.checks.end()) {
+      if (check->name != rename->new_name)
+        CO_RETURN_IF_ERROR(CheckConstraintNameIsFree(rename->new_name, type));
       check->name = rename->new_name;
     } else if (IsNotNullName(rename->sub_name, type, *context)) {
       CO_RETURN_IF_ERROR(NameNotNull(rename->new_name, &type, *context));

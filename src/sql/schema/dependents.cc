@@ -194,6 +194,8 @@ class Dropping {
         CO_ASSIGN_OR_RETURN(table, co_await LockTable(entry.dependent, &context_));
       }
       if (GoesWithColumn(entry, table, open ? column : 0)) continue;
+      CO_ASSIGN_OR_RETURN(const bool inherited, co_await IsDefaultBelow(entry, &table, column));
+      if (inherited) continue;
       CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(table.schema_id, &context_));
       parts.push_back({entry, NameOfPart(entry, table, prefix), object});
     }
@@ -244,6 +246,20 @@ class Dropping {
     if (entry.kind != DependencyKind::kCheck) return false;
     const ConstraintDescriptor* const check = FindConstraint(table, entry.dependent_part);
     return check == nullptr || std::ranges::any_of(check->column_ids, goes);
+  }
+
+  // Whether the entry is of the default that a partition has for the dropped column of *open_.
+  Task<SqlResult<bool>> IsDefaultBelow(DependencyEntry entry, const TableDescriptor* table,
+                                       uint32_t column) {
+    if (column == 0 || entry.kind != DependencyKind::kDefault ||
+        ColumnName(*table, entry.dependent_part) != ColumnName(*open_, column))
+      co_return false;
+    DescriptorId above = table->partition_of;
+    while (above != 0 && above != open_->id) {
+      CO_ASSIGN_OR_RETURN(const TableDescriptor parent, co_await LockTable(above, &context_));
+      above = parent.partition_of;
+    }
+    co_return above != 0;
   }
 
   // The dependencies of publications have no entries in KV.

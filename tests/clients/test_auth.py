@@ -146,6 +146,7 @@ class AuthTest(unittest.TestCase):
             BEGIN EXECUTE format('ALTER ROLE quiet PASSWORD %L', p); END$$""")
         self.node.sql("CREATE EXTENSION IF NOT EXISTS pgcrypto; SET log_min_duration_statement = 0;"
                       "SELECT FROM pg_database WHERE pgp_sym_encrypt(datname, 'hidden key') IS NULL")
+        self.node.sql("SET log_min_duration_statement = 0; SELECT hmac('a', 'hidden key', 'sha256')")
         seen = self.node.sql("SELECT string_agg(query, ' ') FROM pg_stat_activity")
         self.assertNotIn("hidden", self.node.log_text() + seen)
         self.assertIn("permission denied",

@@ -72,7 +72,8 @@ std::string FormatAuditEntry(const AuditEntry& entry, const AuditedStatement& st
 bool MayHoldSecret(std::string_view sql) {
   const std::string text = absl::AsciiStrToLower(std::string(sql));
   const auto has = [&](std::string_view word) { return text.find(word) != std::string::npos; };
-  return has("password") || has("crypt") || (has("subscription") && has("connection"));
+  return has("password") || has("crypt") || has("hmac") ||
+         (has("subscription") && has("connection"));
 }
 
 std::string WithoutStrings(std::string_view sql) {

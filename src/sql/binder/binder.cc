@@ -13,6 +13,7 @@
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/routine/variables.h"
+#include "sql/binder/stored/field_search.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/types/added_types.h"
@@ -30,6 +31,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   context.parameters.open_are_text = options.open_parameters_are_text;
   context.names = options.names;
   context.field_search = options.field_search;
+  if (context.field_search != nullptr) context.field_search->calls.clear();
   context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
   context.will_run = options.checks_access;

@@ -127,6 +127,7 @@ SqlStatus NoteRowTypeField(const BindContext& context, const Expr& row, const as
 
 void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
   if (e.type.id != TypeId::kRecord) return;
+  if (context->field_search != nullptr) context->field_search->NoteColumn(id, e);
   std::vector<RowField> fields;
   if (const Expr* row = RowOf(e)) {
     for (size_t i = 0; i < row->args.size(); ++i) {

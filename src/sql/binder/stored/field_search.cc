@@ -71,8 +71,18 @@ SqlResult<bool> FieldRename::IsField(const Expr& row, const std::string& name,
   return routine != nullptr && routine->result_row_of == RelationOfRowType(type);
 }
 
+void FieldSearch::NoteColumn(int column, const Expr& value) {
+  const Expr& source = SourceOf(value);
+  if (IsRoutineCall(source)) calls.emplace(column, source);
+}
+
+const Expr& FieldSearch::SourceOf(const Expr& row) const {
+  const auto call = row.kind == ExprKind::kColumn ? calls.find(row.index) : calls.end();
+  return call == calls.end() ? row : call->second;
+}
+
 SqlStatus FieldSearch::Note(const Expr& row, const std::string& written, CatalogView* view) {
-  ASSIGN_OR_RETURN(const bool is_it, rename->IsField(row, written, view));
+  ASSIGN_OR_RETURN(const bool is_it, rename->IsField(SourceOf(row), written, view));
   if (is_it) uses.insert(&written);
   return {};
 }

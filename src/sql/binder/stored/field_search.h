@@ -2,6 +2,7 @@
 // Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -33,7 +34,11 @@ struct FieldSearch {
   const FieldRename* rename = nullptr;
   // Some are of other trees, which may be gone, so they are only compared.
   std::set<const std::string*> uses = {};
+  // The calls whose rows the current statement's columns of type record hold.
+  std::map<int, Expr> calls = {};
 
+  void NoteColumn(int column, const Expr& value);
+  const Expr& SourceOf(const Expr& row) const;
   // `written` is the name in the tree.
   SqlStatus Note(const Expr& row, const std::string& written, CatalogView* view);
   // 0A000 if the cast gives a dropped field a value by its position.

@@ -48,13 +48,14 @@ void ClockBound::SkipAhead() {
   clock_->Forward(std::max(leased, hlc::Timestamp(previous_lease_)));
 }
 
+int64_t ClockBound::WriteLatencyNs() const {
+  if (written_ <= durable_) return took_ns_;
+  return std::max(took_ns_, clock_->clock().MonotonicNs() - under_way_since_ns_);
+}
+
 int64_t ClockBound::AheadUs() const {
-  int64_t takes_ns = took_ns_;
-  if (written_ > durable_) {
-    takes_ns = std::max(takes_ns, clock_->clock().MonotonicNs() - under_way_since_ns_);
-  }
   // The next write begins when the one under way has ended.
-  return std::min(kAheadUs + 2 * takes_ns / 1000, kAheadUsMax);
+  return std::min(kAheadUs + 2 * WriteLatencyNs() / 1000, kAheadUsMax);
 }
 
 void ClockBound::Maintain(LogPipeline* pipeline, bool syncs_anyway) {

@@ -46,6 +46,8 @@ class ClockBound {
   // Raises the bound in the gathering batch where it is due, or where that is worth it and the
   // batch `syncs_anyway`.
   void Maintain(LogPipeline* pipeline, bool syncs_anyway = false);
+  // How long the last bound took to become durable, or the next has taken so far if that is longer.
+  int64_t WriteLatencyNs() const;
 
   // Raises the recorded lease_until to at least `lease_until`, in the gathering batch.
   void CoverLease(uint64_t lease_until, LogPipeline* pipeline);

@@ -62,6 +62,8 @@ constexpr uint8_t kCommitNews = 4;
 constexpr uint8_t kTraces = 8;
 constexpr uint8_t kPlacement = 16;
 constexpr uint8_t kBoundRoutines = 32;
+// In the same byte, because that of a pong is full.
+constexpr uint8_t kDiskSlow = 64;
 // What a range counts for in the sum that stands there for what the sender leads.
 constexpr uint64_t kRangeBurden = 100;
 
@@ -86,6 +88,17 @@ kv::ClusterFormat HighestFormatOf(uint8_t abilities) {
   if ((abilities & kBoundRoutines) != 0) return kv::ClusterFormat::kBoundRoutines;
   if ((abilities & kPlacement) != 0) return kv::ClusterFormat::kPlacement;
   return (abilities & kTraces) != 0 ? kv::ClusterFormat::kTraces : kv::ClusterFormat::kFirst;
+}
+
+// A single silence, as for a restart, is not flapping.
+void NotePing(int64_t now_ns, PeerStatus* peer) {
+  constexpr int64_t kFlappingNs = 30'000'000'000;
+  const int64_t previous_ns = std::exchange(peer->pinged_ns, now_ns);
+  if (peer->last_heard_ns == 0 || peer->last_heard_ns >= previous_ns) return;
+  const int64_t missed_ns = std::exchange(peer->missed_ping_ns, now_ns);
+  if (missed_ns != 0 && peer->last_heard_ns >= missed_ns && now_ns - missed_ns < kFlappingNs) {
+    peer->flaps_until_ns = now_ns + kFlappingNs;
+  }
 }
 
 }  // namespace
@@ -488,6 +501,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
   peer.reads_commit_news = (abilities & kCommitNews) != 0;
   peer.reads_newest_format = format == static_cast<uint64_t>(kNewestFormat);
+  peer.disk_slow = (abilities & kDiskSlow) != 0;
   if (has_burden && burden >= load) {
     peer.leads = {.ranges = static_cast<uint32_t>((burden - load) / kRangeBurden),
                   .load = static_cast<uint32_t>(load)};
@@ -540,10 +554,12 @@ void Messenger::Heartbeat() {
   const int64_t now_ns = clock_->clock().MonotonicNs();
   std::vector<std::pair<kv::NodeId, std::string>> frames;
   const kv::Timestamp reads_from = handlers_.reads_from ? handlers_.reads_from() : kv::Timestamp();
-  const cluster::Share leads = handlers_.own_state ? handlers_.own_state().leads : cluster::Share{};
+  const NodeState state = handlers_.own_state ? handlers_.own_state() : NodeState();
+  const cluster::Share& leads = state.leads;
   {
     absl::MutexLock lock(&mu_);
-    for (const auto& [peer, status] : peers_) {
+    for (auto& [peer, status] : peers_) {
+      NotePing(now_ns, &status);
       ByteWriter w(NewFrame(kPing));
       w.U64(static_cast<uint64_t>(now_ns));
       w.U64(clock_->Latest().raw());
@@ -551,7 +567,8 @@ void Messenger::Heartbeat() {
       if (reads_from.empty()) continue;
       ByteWriter reads(NewFrame(kReadsFrom));
       reads.U64(reads_from.raw());
-      reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement | kBoundRoutines);
+      reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement | kBoundRoutines |
+               (state.disk_slow ? kDiskSlow : 0));
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
       reads.Varint(static_cast<uint64_t>(kNewestFormat));

@@ -86,6 +86,7 @@ struct NodeState {
   bool damaged = false;    // data is lost on its disk; see damage_watch.h
   bool clock_bad = false;  // cannot be relied on, or not yet after a restart
   cluster::Share leads;    // told by ReadsFrom
+  bool disk_slow = false;  // told by ReadsFrom
   friend bool operator==(const NodeState&, const NodeState&) = default;
 };
 
@@ -123,6 +124,10 @@ struct PeerStatus {
   bool reads_commit_news = false;       // CommittedRequest
   bool reads_newest_format = false;     // of kv/api/cluster_formats.h
   std::optional<cluster::Share> leads;  // as it said last
+  bool disk_slow = false;               // it may not persist its vote before an election times out
+  int64_t pinged_ns = 0;
+  int64_t missed_ping_ns = 0;  // when one was last found unanswered; 0: never
+  int64_t flaps_until_ns = 0;  // it has fallen silent repeatedly, and is likely to again
   // Whether to give it data.
   bool CanTakeWrites() const {
     return alive && !state.disk_full && !state.draining && !state.damaged;

@@ -34,8 +34,9 @@ constexpr uint32_t kRequestsToFollow = 48;
 constexpr uint32_t kRequestsToStay = 3;
 
 // A node with a full disk could lead, but would refuse writes and give the lease back.
+// One with a slow disk would leave the range without a leader until another node is elected.
 bool WantsLeases(const PeerStatus& peer) {
-  return peer.MayLead() && peer.CanTakeWrites();
+  return peer.MayLead() && peer.CanTakeWrites() && !peer.disk_slow;
 }
 
 // The nodes of the voters that are live and up to date.
@@ -145,6 +146,8 @@ void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
     return;
   std::map<kv::NodeId, cluster::Share> shares;
   for (const auto& [peer, status] : parts_.options.messenger->Peers()) {
+    // Each of its silences would cost the ranges that it leads a failover.
+    if (now_ns < status.flaps_until_ns) continue;
     if (WantsLeases(status) && status.leads.has_value()) shares[peer] = *status.leads;
   }
   std::vector<cluster::LedRange> led;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "kv/storage/mvcc_key.h"
 #include "kv/store/store_group_test_util.h"
@@ -148,6 +149,48 @@ TEST(SpreadLeaders, EachNodeLeadsItsShare) {
   const uint64_t before = leaderships();
   group.time().Run(60'000);
   EXPECT_EQ(leaderships(), before) << "then they stay";
+}
+
+// `fault` takes about four seconds, and leaves node 3 working.
+void ExpectStableLeadersDuring(absl::FunctionRef<void(StoreGroup*)> fault) {
+  StoreGroup group({.nodes = 3, .borders = {"g", "h", "i", "j", "k"}});
+  ASSERT_TRUE(group.WaitForVoters(3));
+  const auto has_its_share = [&] {
+    return std::ranges::count_if(group.Statuses(3), &RangeStatus::serves) == 2;
+  };
+  const auto terms_after_faults = [&] {
+    for (int i = 0; i < 6; ++i) fault(&group);
+    uint64_t sum = 0;
+    for (const RangeStatus& status : group.Statuses(1)) sum += status.term;
+    return sum;
+  };
+  ASSERT_TRUE(group.time().RunUntil(60'000, has_its_share));
+  group.Cut(3, true);
+  group.time().Run(3'000);
+  group.Cut(3, false);
+  const uint64_t settled = terms_after_faults();
+  EXPECT_EQ(terms_after_faults(), settled);
+  EXPECT_TRUE(group.time().RunUntil(60'000, has_its_share));
+}
+
+TEST(SpreadLeaders, ANodeWithASlowDiskIsOfferedNone) {
+  ExpectStableLeadersDuring([](StoreGroup* group) {
+    for (int i = 0; i < 3; ++i) {
+      group->HoldLog(3, true);
+      group->time().Run(1'300);
+      group->HoldLog(3, false);
+      group->time().Run(1);
+    }
+  });
+}
+
+TEST(SpreadLeaders, AFlappingNodeIsOfferedNone) {
+  ExpectStableLeadersDuring([](StoreGroup* group) {
+    group->Cut(3, true);
+    group->time().Run(1'500);
+    group->Cut(3, false);
+    group->time().Run(3'000);
+  });
 }
 
 TEST(SpreadLeaders, ARangeThatOneNodeReadsIsLedThere) {

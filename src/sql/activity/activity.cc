@@ -28,7 +28,9 @@ std::string_view BeforeSecret(std::string_view text, std::string_view word) {
     const bool hidden = rest.starts_with('\'') || rest.starts_with('$') || rest.starts_with('%') ||
                         rest.substr(0, 2).ends_with('\'') || rest.substr(0, 3).ends_with("&'") ||
                         rest.starts_with("--") || rest.starts_with("/*");
-    if (hidden) return {text.begin(), from};
+    // PASSWORD "x" is a syntax error, but the next attempt has the same secret.
+    const bool misquoted = value != from && rest.starts_with('"');
+    if (hidden || misquoted) return {text.begin(), from};
   }
 }
 

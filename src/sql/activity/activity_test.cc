@@ -10,7 +10,7 @@ namespace {
 
 TEST(BeforePassword, EndsWhereASecretBegins) {
   for (const char* secret : {"'x'", " 'x'", " E'x'", " U&'x'", " $$x$$", "/* */ 'x'", " --\n'x'",
-                             " %L', 'x')", " %2$L', a, 'x')"}) {
+                             " %L', 'x')", " %2$L', a, 'x')", " \"x\""}) {
     EXPECT_EQ(BeforePassword("ALTER ROLE a Password" + std::string(secret)),
               "ALTER ROLE a Password")
         << secret;

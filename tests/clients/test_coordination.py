@@ -383,6 +383,22 @@ class LogTest(Psycopg3Test):
         self.assertEqual([(second, "two")], self.conn.execute(read, [first]).fetchall())
         self.assertEqual([], self.conn.execute(read, [second]).fetchall())
 
+    def test_a_random_payload_is_appended_once(self) -> None:
+        self.conn.execute("SET statement_timeout = '20s'")
+        for payload in ("gen_random_bytes(8)", "gen_salt('bf')", "pgp_sym_encrypt('a', 'b')"):
+            appended = self.conn.execute(
+                f"SELECT steno.append(%s, {payload}::text) FROM generate_series(1, 3)", [payload])
+            entries = self.conn.execute("SELECT payload, position FROM steno.read(%s)", [payload])
+            self.assertEqual([row[0] for row in appended], list(dict(entries.fetchall()).values()))
+
+    def test_a_setting_beside_an_append_changes_once(self) -> None:
+        self.conn.execute("SET app.n = '0'")
+        self.conn.execute("SELECT steno.append('counted', current_setting('app.n')), "
+                          "set_config('app.n', (current_setting('app.n')::int + 1)::text, false), "
+                          "steno.revision()")
+        self.assertEqual("1", self.one("SHOW app.n"))
+        self.assertEqual(["0"], self.one("SELECT array_agg(payload) FROM steno.read('counted')"))
+
     def test_only_the_server_writes_it(self) -> None:
         self.conn.execute("CREATE TEMP VIEW entries AS SELECT * FROM steno.log")
         with self.assertRaises(errors.InsufficientPrivilege):

@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/calls/session_tape.h"
+#include "sql/expr/random_tape.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -75,10 +76,11 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
                                       std::function<SqlStatus()> compute, RoutineHost* routines) {
   HostCallTape tape;
   RoutineTape calls(&tape);
+  RandomTape random;
   HostCalls* const outer = eval->host_calls;
   FunctionHost* const session = eval->session;
   std::optional<SessionTape> known;
-  if (session != nullptr) known.emplace(session);
+  if (session != nullptr) known.emplace(session, &tape);
   const int64_t sleep_micros = eval->sleep_micros;
   SqlStatus status;
   for (;;) {
@@ -94,12 +96,13 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
     }
     eval->host_calls = source == nullptr ? nullptr : &tape;
     eval->routines = routines == nullptr ? nullptr : &calls;
-    status = compute();
+    status = random.Run(compute);
     eval->host_calls = outer;
     eval->session = session;
     eval->routines = nullptr;
     if (tape.complete() && !calls.awaits()) break;
     eval->sleep_micros = sleep_micros;
+    if (session != nullptr && !tape.complete()) CO_RETURN_IF_ERROR(session->CheckCancel());
     status = co_await (tape.complete() ? calls.Make(routines) : tape.Fetch(source));
     if (!status.has_value()) break;
   }

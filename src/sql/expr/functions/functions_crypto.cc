@@ -2,6 +2,7 @@
 // sql/types/crypto_functions.h.
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/random_tape.h"
 #include "sql/types/cipher.h"
 #include "sql/types/crypto_functions.h"
 #include "sql/types/values.h"
@@ -51,9 +52,12 @@ void AddCryptoFunctions(FunctionList* out) {
     out->push_back(Fn("hmac", {data, data, kText}, kBytea, Call<kernels::HmacBy>));
   }
   out->push_back(Fn("crypt", {kText, kText}, kText, CryptInTurn));
-  out->push_back(Fn("gen_salt", {kText}, kText, Call<kernels::GenSalt>, kVolatile));
-  out->push_back(Fn("gen_salt", {kText, kInt4}, kText, Call<kernels::GenSaltRounds>, kVolatile));
-  out->push_back(Fn("gen_random_bytes", {kInt4}, kBytea, Call<kernels::SecretBytes>, kVolatile));
+  out->push_back(
+      Fn("gen_salt", {kText}, kText, RandomTape::Recorded<Call<kernels::GenSalt>>, kVolatile));
+  out->push_back(Fn("gen_salt", {kText, kInt4}, kText,
+                    RandomTape::Recorded<Call<kernels::GenSaltRounds>>, kVolatile));
+  out->push_back(Fn("gen_random_bytes", {kInt4}, kBytea,
+                    RandomTape::Recorded<Call<kernels::SecretBytes>>, kVolatile));
   out->push_back(Fn("uuid_generate_v3", {kUuid, kText}, kUuid, Call<kernels::UuidByMd5>));
   out->push_back(Fn("uuid_generate_v5", {kUuid, kText}, kUuid, Call<kernels::UuidBySha1>));
   out->push_back(Fn("uuid_nil", {}, kUuid, Nil));

@@ -2,6 +2,7 @@
 #include "absl/strings/str_replace.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/random_tape.h"
 #include "sql/expr/row_list.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -113,8 +114,8 @@ void AddOpenPgpFunctions(FunctionList* out) {
     }
   };
   constexpr Volatility kRandom = Volatility::kVolatile;
-  constexpr Kernel kSymEncrypt = PgpKernel<PgpEncrypt<false>>;
-  constexpr Kernel kPubEncrypt = PgpKernel<PgpEncrypt<true>>;
+  constexpr Kernel kSymEncrypt = RandomTape::Recorded<PgpKernel<PgpEncrypt<false>>>;
+  constexpr Kernel kPubEncrypt = RandomTape::Recorded<PgpKernel<PgpEncrypt<true>>>;
   add(Fn("pgp_sym_encrypt", {kText, kText}, kBytea, kSymEncrypt, kRandom), 1);
   add(Fn("pgp_sym_encrypt_bytea", {kBytea, kText}, kBytea, kSymEncrypt, kRandom), 1);
   add(Fn("pgp_pub_encrypt", {kText, kBytea}, kBytea, kPubEncrypt, kRandom), 1);

@@ -137,6 +137,12 @@ class FenceTest(unittest.TestCase):
                 script = self.run_locked(node, "a\tb", "$SQL -c 'SHOW steno.fence'")
                 self.assertRegex(script.communicate(timeout=30)[0], r"^a\tb:\d+\n$")
             for command in (["lock", "ignored"], ["watch", "a/", "--after=0"]):
+                with self.subTest("arguments in brackets", command=command):
+                    done = subprocess.run(
+                        [c.binary(), *command, "--url", node.url, "--", "sh", "-c",
+                         'printf "<%s>" "$@"; exit 3', "sh", "[a,b]", "[]", "--", ""],
+                        capture_output=True, text=True, timeout=20)
+                    self.assertEqual("<[a,b]><[]><--><>", done.stdout)
                 with self.subTest("ignored signals", command=command):
                     done = subprocess.run(
                         ["env", "--ignore-signal=CHLD,HUP", c.binary(), *command, "--url", node.url,

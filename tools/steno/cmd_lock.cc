@@ -26,6 +26,7 @@
 #include "absl/strings/str_replace.h"
 #include "runtime/clock.h"
 #include "shell/connection.h"
+#include "steno/child_arguments.h"
 #include "steno/command.h"
 #include "steno/duration.h"
 #include "steno/sql_address.h"
@@ -265,7 +266,7 @@ void AddLockFlags(CLI::App* command, LockFlags* flags) {
       ->default_str("10s");
   AddDuration(command, "wait", &flags->wait_ms,
               "How long to wait for the lock (default: no limit)");
-  command->add_option("command", flags->command, "Command to run, after --")->required();
+  AddChildArguments(command, &flags->command, "Command to run, after --")->required();
 }
 
 int Run(const LockFlags& flags) {

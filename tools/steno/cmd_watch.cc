@@ -27,6 +27,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "shell/connection.h"
+#include "steno/child_arguments.h"
 #include "steno/command.h"
 #include "steno/sql_address.h"
 
@@ -199,8 +200,8 @@ void AddWatchCommand(CLI::App& app, int* exit_code) {
       ->add_option("--state", flags->state,
                    "Save the last processed revision in this file, and resume from it")
       ->type_name("FILE");
-  command->add_option("command", flags->command,
-                      "Command to run for each revision, after -- (default: print the changes)");
+  AddChildArguments(command, &flags->command,
+                    "Command to run for each revision, after -- (default: print the changes)");
   command->callback([flags, exit_code] { *exit_code = Watcher(*flags).Run(); });
 }
 

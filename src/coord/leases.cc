@@ -170,8 +170,10 @@ Task<kv::KvResult<bool>> Leases::TryRenew(Renewals* renewals) {
 
 Task<int64_t> Leases::RenewAll(Renewals* renewals) {
   const int64_t now_ns = clock_->MonotonicNs();
-  rounds_until_ns_ = std::max(rounds_until_ns_, now_ns) + kRoundNs;
-  const int64_t pause_ns = rounds_until_ns_ - now_ns > kRoundsAheadNs ? kRoundNs : 0;
+  // A pause only serves to fill the next round. With a backlog, leases would expire in the queue.
+  const bool is_paced = renewals->size() < kRenewalsMax;
+  if (is_paced) rounds_until_ns_ = std::max(rounds_until_ns_, now_ns) + kRoundNs;
+  const int64_t pause_ns = is_paced && rounds_until_ns_ - now_ns > kRoundsAheadNs ? kRoundNs : 0;
   // A renewal may be made twice.
   const kv::KvResult<bool> done =
       co_await kv::RetryTxn<bool>({.repeats_ambiguous = true}, [&] { return TryRenew(renewals); });

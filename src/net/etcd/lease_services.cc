@@ -8,6 +8,8 @@ namespace steno::etcd {
 namespace {
 
 constexpr int64_t kTtlMin = 2;  // seconds, as etcd has it
+// Unanswered renewals of one stream. Those of other clients queue behind them.
+constexpr int64_t kOpenRenewalsMax = 1 << 15;
 
 // Renews what its client names, which may be thousands at once. Answers come as they are ready.
 class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
@@ -17,6 +19,10 @@ class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
   static Task<void> Run(std::shared_ptr<RenewalStream> self, std::string first) {
     std::optional<std::string> message = std::move(first);
     while (message.has_value() && self->Renew(*message)) {
+      if (const std::optional<Promise<bool>> room = self->RoomIfFull()) {
+        self->call_->WakeWhenGone(*room);
+        co_await room->GetFuture();
+      }
       if (!co_await self->call_->Drained()) co_return;
       message = co_await self->call_->Read();
     }
@@ -25,6 +31,13 @@ class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
   }
 
  private:
+  // Returns what to wait for before the next request, if anything.
+  std::optional<Promise<bool>> RoomIfFull() {
+    absl::MutexLock lock(&mu_);
+    if (open_ >= kOpenRenewalsMax) room_.emplace();
+    return room_;
+  }
+
   bool Renew(const std::string& message) {
     pb::RenewRequest request;
     coord::Coordination* const all = host_->coordination();
@@ -38,7 +51,10 @@ class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
     }
     const int64_t id = request.id();
     all->leases.Submit(id, [self = shared_from_this(), all, id](coord::Leases::Renewed renewed) {
-      if (!renewed.has_value()) return self->call_->Finish(ToStatus(renewed.error()));
+      if (!renewed.has_value()) {
+        self->call_->Finish(ToStatus(renewed.error()));
+        return self->Settle(1);
+      }
       pb::RenewAnswer answer;
       self->host_->Fill(all->hub.last(), answer.mutable_header());
       answer.set_id(id);
@@ -52,19 +68,24 @@ class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
 
   // So many were answered; 0: the client has said all.
   void Settle(int64_t answered) {
+    std::optional<Promise<bool>> room;
+    bool is_done = false;
     {
       absl::MutexLock lock(&mu_);
       open_ -= answered;
       said_all_ = said_all_ || answered == 0;
-      if (open_ > 0 || !said_all_) return;
+      is_done = open_ == 0 && said_all_;
+      room.swap(room_);
     }
-    call_->Finish(absl::OkStatus());
+    if (room.has_value()) room->Set(true);
+    if (is_done) call_->Finish(absl::OkStatus());
   }
 
   Host* const host_;
   const CallPtr call_;
   absl::Mutex mu_;
   int64_t open_ ABSL_GUARDED_BY(mu_) = 0;
+  std::optional<Promise<bool>> room_ ABSL_GUARDED_BY(mu_);
   bool said_all_ ABSL_GUARDED_BY(mu_) = false;
 };
 

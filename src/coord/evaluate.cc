@@ -132,6 +132,24 @@ struct Written {
   std::vector<const KeyRange*> deletes;
 };
 
+bool DeletesPutOf(const Written& deleter, const Written& putter) {
+  return std::ranges::any_of(deleter.deletes, [&](const KeyRange* range) {
+    const auto first = putter.puts.lower_bound(range->key);
+    return first != putter.puts.end() && range->Contains(*first);
+  });
+}
+
+bool ChangeSameKey(const Written& earlier, const Written& next) {
+  const auto is_put = [&](std::string_view key) { return earlier.puts.contains(key); };
+  return std::ranges::any_of(next.puts, is_put) || DeletesPutOf(earlier, next) ||
+         DeletesPutOf(next, earlier);
+}
+
+void AddWritten(Written part, Written* whole) {
+  whole->puts.merge(part.puts);
+  whole->deletes.insert(whole->deletes.end(), part.deletes.begin(), part.deletes.end());
+}
+
 size_t BytesOf(const TxnOp& txn) {
   size_t bytes = 0;
   for (const Compare& c : txn.compares) bytes += c.range.key.size() + c.value.size();
@@ -150,7 +168,6 @@ std::optional<KeysError> CheckTxn(const TxnOp& txn, size_t left, Written* writte
 
 std::optional<KeysError> CheckOp(const Op& op, size_t left, Written* written) {
   KeysError no_key{Problem::kNoKey, "a key is missing"};
-  KeysError twice{Problem::kKeyTwice, "a key would be changed twice"};
   if (const auto* range = std::get_if<RangeOp>(&op)) {
     if (range->range.key.empty()) return no_key;
   } else if (const auto* put = std::get_if<PutOp>(&op)) {
@@ -161,14 +178,9 @@ std::optional<KeysError> CheckOp(const Op& op, size_t left, Written* written) {
     if (put->keeps_lease && put->lease != 0) {
       return KeysError{Problem::kLeaseGiven, "a lease is given, and is to be kept"};
     }
-    const bool deleted = std::ranges::any_of(
-        written->deletes, [&](const KeyRange* range) { return range->Contains(put->key); });
-    if (deleted || !written->puts.insert(put->key).second) return twice;
+    written->puts.insert(put->key);
   } else if (const auto* erased = std::get_if<DeleteOp>(&op)) {
     if (erased->range.key.empty()) return no_key;
-    const bool put_too = std::ranges::any_of(
-        written->puts, [&](std::string_view key) { return erased->range.Contains(key); });
-    if (put_too) return twice;
     written->deletes.push_back(&erased->range);
   } else if (const TxnPtr& inner = std::get<TxnPtr>(op)) {
     return CheckTxn(*inner, left, written);
@@ -187,16 +199,17 @@ std::optional<KeysError> CheckTxn(const TxnOp& txn, size_t left, Written* writte
     if (compare.range.key.empty()) return KeysError{Problem::kNoKey, "a key is missing"};
   }
   // One branch is taken, so each may write what the other does.
-  const Written before = *written;
   for (const auto* ops : {&txn.success, &txn.failure}) {
-    Written branch = before;
+    Written branch;
     for (const Op& op : *ops) {
-      if (auto error = CheckOp(op, left - used, &branch)) return error;
+      Written own;
+      if (auto error = CheckOp(op, left - used, &own)) return error;
+      if (ChangeSameKey(branch, own)) {
+        return KeysError{Problem::kKeyTwice, "a key would be changed twice"};
+      }
+      AddWritten(std::move(own), &branch);
     }
-    written->puts.insert(branch.puts.begin(), branch.puts.end());
-    written->deletes.insert(written->deletes.end(),
-                            branch.deletes.begin() + std::ssize(before.deletes),
-                            branch.deletes.end());
+    AddWritten(std::move(branch), written);
   }
   return std::nullopt;
 }

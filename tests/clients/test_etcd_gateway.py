@@ -62,6 +62,27 @@ class EtcdGatewayTest(unittest.TestCase):
         revision = int(answer["header"]["revision"])
         self.assertEqual([revision - 1, revision, revision], seen)
 
+    def test_a_burst_of_renewals_lets_no_other_lease_expire(self):
+        lease = self.post("lease/grant", TTL=4)["ID"]
+        self.connection.request("POST", "/v3/lease/keepalive",
+                                '{"ID":999}' * 50_000 + json.dumps({"ID": lease}))
+        answers = [json.loads(line)["result"] for line in self.connection.getresponse()]
+        self.assertEqual(50_001, len(answers))
+        self.assertEqual(["4"], [one.get("TTL") for one in answers if one["ID"] == lease])
+
+    def test_duplicates_are_found_among_many_nested_operations(self):
+        def nested(key, widths):
+            if not widths:
+                return {"request_put": {"key": encoded(key)}}
+            inner = [nested(f"{key}/{i}", widths[1:]) for i in range(widths[0])]
+            return {"request_txn": {"success": inner}}
+
+        few, delete = nested("", [2, 2]), {"request_delete_range": {"key": encoded("/1/1")}}
+        many = nested("", [28, 28, 28, 1])
+        for operations in ([few, delete], [delete, few], [many, nested("/9/9/9/0", [])]):
+            self.assertIn("duplicate key", self.post("kv/txn", 400, success=operations)["error"])
+        self.post("kv/txn", success=[delete], failure=[few])
+
     def test_sql_lists_locks_with_negative_leases(self):
         for lease in (-26, -2**63):
             self.post("lease/grant", ID=str(lease), TTL=60)

@@ -7,7 +7,7 @@
 #include "base/status_macros.h"
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/calls/session_tape.h"
-#include "sql/expr/random_tape.h"
+#include "sql/expr/functions/random_tape.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -1,8 +1,8 @@
 // Functions that PostgreSQL has in pgcrypto and uuid-ossp. What they compute is in
 // sql/types/crypto_functions.h.
 #include "sql/expr/function_lists.h"
+#include "sql/expr/functions/random_tape.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/expr/random_tape.h"
 #include "sql/types/cipher.h"
 #include "sql/types/crypto_functions.h"
 #include "sql/types/values.h"

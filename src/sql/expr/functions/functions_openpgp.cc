@@ -1,8 +1,8 @@
 // pgcrypto's pgp_* functions, armor() and dearmor().
 #include "absl/strings/str_replace.h"
 #include "sql/expr/function_lists.h"
+#include "sql/expr/functions/random_tape.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/expr/random_tape.h"
 #include "sql/expr/row_list.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"

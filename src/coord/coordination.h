@@ -18,7 +18,7 @@
 #include "coord/leases.h"
 #include "coord/locks.h"
 #include "coord/notifications.h"
-#include "coord/relay.h"
+#include "coord/relay/relay.h"
 #include "runtime/clock.h"
 #include "runtime/executor.h"
 #include "runtime/task.h"

@@ -28,8 +28,8 @@
 #include "absl/synchronization/mutex.h"
 #include "coord/combiner.h"
 #include "coord/hub.h"
-#include "coord/made_changes.h"
 #include "coord/peers.h"
+#include "coord/relay/made_changes.h"
 #include "kv/api/txn.h"
 #include "runtime/clock.h"
 

@@ -1,4 +1,4 @@
-#include "coord/made_changes.h"
+#include "coord/relay/made_changes.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/status_macros.h"
-#include "coord/keys_codec.h"
+#include "coord/relay/keys_codec.h"
 #include "coord/round.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"

@@ -1,12 +1,12 @@
-#include "coord/relay.h"
+#include "coord/relay/relay.h"
 
 #include <algorithm>
 #include <atomic>
 #include <utility>
 
 #include "base/bytes.h"
-#include "coord/keys_codec.h"
 #include "coord/records.h"
+#include "coord/relay/keys_codec.h"
 
 namespace steno::coord {
 namespace {

@@ -1,10 +1,10 @@
 // Changes of keys that one node has made by another.
-#include "coord/relay.h"
+#include "coord/relay/relay.h"
 
 #include <set>
 
 #include "coord/coord_test_util.h"
-#include "coord/keys_codec.h"
+#include "coord/relay/keys_codec.h"
 
 namespace steno::coord {
 namespace {

@@ -1,4 +1,4 @@
-#include "coord/keys_codec.h"
+#include "coord/relay/keys_codec.h"
 
 #include <concepts>
 #include <memory>

@@ -275,11 +275,13 @@ std::vector<std::string> Convergence::WaitForDroppedRows() {
 }
 
 std::vector<std::string> Convergence::CheckTables() {
+  // With the smallest batches and distant leaseholders, it takes a round trip for each index entry.
+  constexpr int64_t kCheckNs = 300 * kNsPerSecond;
   // An attempt that runs into the deadline outlives this call.
   const auto problems =
       std::make_shared<std::vector<std::string>>(1, "CHECK DATABASE does not end");
   auto check = [problems](Gateway gateway) { return CheckDatabase(gateway.sql, problems.get()); };
-  RunUntilTrue(first(), check, scheduler_->now_ns() + kRecoveryNs);
+  RunUntilTrue(first(), check, scheduler_->now_ns() + kCheckNs);
   return *problems;
 }
 

@@ -12,6 +12,7 @@
 #include <iterator>
 #include <memory>
 
+#include "base/log_options.h"
 #include "base/recent_log.h"
 
 namespace steno {

@@ -9,20 +9,12 @@
 #include <fmt/format.h>
 #include <fmt/ostream.h>
 
-#include <string>
 #include <string_view>
 
 namespace steno {
 
 enum class LogLevel { kDebug, kInfo, kWarn, kError, kOff };
 
-struct LogOptions {
-  LogLevel level = LogLevel::kInfo;
-  // Empty: standard error. Otherwise a file, rotated at 64 MiB, five kept.
-  std::string file;
-};
-
-void InitLog(const LogOptions& options);
 bool LogEnabled(LogLevel level);
 void LogMessage(LogLevel level, std::string_view message);
 

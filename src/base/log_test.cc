@@ -9,6 +9,8 @@
 #include <fstream>
 #include <string>
 
+#include "base/log_options.h"
+
 namespace steno {
 namespace {
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/log.h"
+#include "base/log_options.h"
 #include "kv/txn/lock/contention.h"
 #include "sim/cluster.h"
 #include "sim/convergence.h"

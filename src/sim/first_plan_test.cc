@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "base/log.h"
+#include "base/log_options.h"
 #include "sim/cluster.h"
 #include "sim/convergence.h"
 

@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_join.h"
 #include "base/allocation_meter.h"
-#include "base/log.h"
+#include "base/log_options.h"
 #include "base/memory_pool.h"
 #include "kv/api/cluster_formats.h"
 #include "sim/clients.h"

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/log.h"
+#include "base/log_options.h"
 #include "sim/workload.h"
 
 namespace steno::sim {

@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "base/crash_report.h"
 #include "base/log.h"
+#include "base/log_options.h"
 #include "manual/manual.h"
 #include "server/library_output.h"
 #include "server/server.h"

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "base/log_options.h"
 #include "base/status_macros.h"
 #include "net/tls/credentials.h"
 #include "net/tls/issue.h"

@@ -9,6 +9,7 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/replication/use_lease.h"
 
 namespace steno::sql {
 
@@ -33,10 +34,6 @@ struct ReplicationEnv {
                                        : settings->Get(kv::kSlotRetention));
   }
 };
-
-// How long a UseLease lasts, and how often its holder renews it.
-inline constexpr int64_t kUseLeaseUs = 6'000'000;
-inline constexpr int64_t kRenewEveryNs = 1'000'000'000;
 
 // Waits for so many microseconds. Fails if the statement is cancelled, also for 0.
 using PauseFunction = std::function<Task<SqlStatus>(int64_t)>;

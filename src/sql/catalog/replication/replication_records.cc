@@ -61,13 +61,6 @@ uint64_t ReadPosition(RecordReader& r) {
   return static_cast<uint64_t>(r.Signed());
 }
 
-void WriteUseLease(RecordWriter& w, const UseLease& lease) {
-  WriteSigned(w, {static_cast<int64_t>(lease.token), lease.process_id, lease.expires_us});
-}
-UseLease ReadUseLease(RecordReader& r) {
-  return {ReadPosition(r), static_cast<int32_t>(r.Signed()), r.Signed()};
-}
-
 Slot ReadSlotFields(RecordReader& r, DescriptorId database) {
   Slot slot{r.String(),
             r.String(),

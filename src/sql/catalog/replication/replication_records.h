@@ -24,19 +24,10 @@
 #include "runtime/task.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/replication/capture.h"
+#include "sql/catalog/replication/use_lease.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
-
-// Exclusive use by one session in the cluster. The holder renews it; others may take it over once
-// it has expired.
-struct UseLease {
-  uint64_t token = 0;  // 0: free
-  int32_t process_id = 0;
-  int64_t expires_us = 0;
-
-  bool IsHeld(int64_t now_us) const { return token != 0 && now_us < expires_us; }
-};
 
 struct Slot {
   // What the current consumer has been sent and has reported.

@@ -175,6 +175,8 @@ using LockMarkPtr = std::shared_ptr<const LockMark>;
 // only once somebody else wants it, so the time of the request does not tell.
 using TableModesInUse = std::function<LockSet(KeyView)>;
 
+using CommitStep = std::function<Task<KvResult<bool>>()>;
+
 // What a transaction has cost so far.
 struct TxnCosts {
   int64_t requests = 0;    // sent to ranges, each to one
@@ -293,6 +295,10 @@ class Txn {
   // stay. REQUIRES: the writes since then are rolled back.
   virtual void ReleaseLocksSince(const LockMark& mark, const TableModesInUse& tables) = 0;
 
+  // Makes a Commit with writes run `step` before it can take effect, but after the long part of a
+  // large commit. If the step fails, so does the commit. REQUIRES: the step's own transactions do
+  // not touch the keys that this one writes.
+  virtual void SetLastStep(CommitStep /*step*/) {}
   // Exactly one of these ends it. Commit gives its timestamp (where read-only: the read timestamp).
   // Rollback may come, on any thread, during an operation whose result nobody takes any more.
   virtual Task<KvResult<Timestamp>> Commit() = 0;

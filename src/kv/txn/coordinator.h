@@ -84,6 +84,7 @@ class Coordinator final : public kv::Txn {
     locks_.ReleaseLocksSince(mark, tables);
   }
 
+  void SetLastStep(kv::CommitStep step) override { committer_.SetLastStep(std::move(step)); }
   Task<kv::KvResult<kv::Timestamp>> Commit() override { return committer_.Commit(); }
   Task<void> Rollback() override;
 

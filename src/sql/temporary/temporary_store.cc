@@ -506,6 +506,7 @@ class TemporaryTxn final : public kv::Txn {
   }
   void SetWaitRules(const kv::WaitRules& rules) override { txn_->SetWaitRules(rules); }
   void HideReads(bool hidden) override { txn_->HideReads(hidden); }
+  void SetLastStep(kv::CommitStep step) override { txn_->SetLastStep(std::move(step)); }
   kv::ViewPtr BeginView(kv::ViewTime time) override { return txn_->BeginView(time); }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }
   kv::ReadId last_read() const override { return reads_here_ ? 0 : txn_->last_read(); }

@@ -152,6 +152,12 @@ Task<KvResult<Timestamp>> Committer::Commit() {
 }
 
 Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestamp present_at) {
+  if (last_step_ != nullptr) {
+    if (const KvResult<bool> done = co_await last_step_(); !done.has_value()) {
+      txn_.LetGo();
+      co_return done.error();
+    }
+  }
   auto& request = std::get<kv::CommitRequest>(batch.requests[0]);
   request.expires_at = context_->clock->Now().Plus(kCommitExpiryUs);
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
@@ -251,7 +257,8 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
   }
   RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
                       sender_.known_guards());
-  const KvResult<Timestamp> committed = co_await commit.RunLarge(writes.get(), txn_.given_up());
+  const KvResult<Timestamp> committed =
+      co_await commit.RunLarge(writes.get(), txn_.given_up(), last_step_);
   txn_.LetGo();
   if (!committed.has_value()) co_return committed;
   (void)context_->clock->Update(*committed);

@@ -12,6 +12,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "kv/txn/bulk/bulk_sender.h"
@@ -33,6 +34,7 @@ class Committer {
 
   // See kv::Txn.
   Task<kv::KvResult<kv::Timestamp>> Commit();
+  void SetLastStep(kv::CommitStep step) { last_step_ = std::move(step); }
   bool MayForwardUpdate(kv::KeyView key) const;
   Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key, std::string program);
 
@@ -66,6 +68,7 @@ class Committer {
   TxnLocks& locks_;
   ReadSender& sender_;
   BulkSender& bulk_sender_;
+  kv::CommitStep last_step_;    // may be null
   CommitFacts facts_;           // as far as they are known
   kv::Timestamp forwarded_at_;  // when ForwardUpdate has committed, if it has
 };

@@ -121,7 +121,8 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
 }
 
 Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
-                                                   const std::atomic<bool>* given_up) {
+                                                   const std::atomic<bool>* given_up,
+                                                   kv::CommitStep last_step) {
   const OpenCommits::Mark under_way(context_->open_commits, batch_.txn.id);
   writes_.spans = writes->Spans();
   writes_.keys = writes_.spans.size();
@@ -131,6 +132,9 @@ Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
   for (const kv::Span& span : writes_.spans) OfferAnchor(span.start);
   MaybeError error = co_await StageSpans();
   if (!error.has_value()) error = co_await Fill(writes, given_up);
+  if (!error.has_value() && last_step != nullptr) {
+    if (const KvResult<bool> done = co_await last_step(); !done.has_value()) error = done.error();
+  }
   if (error.has_value()) co_return co_await GiveUp(*std::move(error));
   co_return co_await StageRecordLast({});
 }

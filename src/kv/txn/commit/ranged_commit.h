@@ -71,9 +71,10 @@ class RangedCommit {
   // `may_stay`: its held keys can be checked at the read timestamp.
   Task<kv::KvResult<kv::Timestamp>> Run(bool maybe_committed, bool may_stay);
   // The same for writes that are not in the request (large_commit.cc). Once `given_up` is set it
-  // ends with kCancelled, if it has not come to its record.
+  // ends with kCancelled, if it has not come to its record. `last_step` may be null.
   Task<kv::KvResult<kv::Timestamp>> RunLarge(const Overflow* writes,
-                                             const std::atomic<bool>* given_up);
+                                             const std::atomic<bool>* given_up,
+                                             kv::CommitStep last_step);
   // It has failed before anything was written, as locks were lost with a lease. Then Unwritten()
   // gives the request, for who takes them again.
   bool locks_lost() const { return locks_lost_; }

@@ -56,8 +56,9 @@ class RoutineHost {
                                               bool as_columns) = 0;
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
-  // build, the functions cannot leave anything behind in another role's session. kRemoval is
-  // maintenance for a superuser; other roles stay as they are, since they could gain privileges.
+  // build, the functions cannot leave anything behind in another role's session. kRemoval computes
+  // the index entries of deleted rows, so that neither role gains the other's privileges; a function
+  // that would need them fails with 2F003.
   enum class Purpose { kCascade, kMaintenance, kRemoval };
   virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                                 std::function<Task<SqlStatus>()> work) = 0;

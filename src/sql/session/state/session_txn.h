@@ -100,6 +100,9 @@ class SessionTxn final : public kv::Txn {
   void HideReads(bool hidden) noexcept override {
     if (!abandoned_) txn_->HideReads(hidden);
   }
+  void SetLastStep(kv::CommitStep step) noexcept override {
+    if (!abandoned_) txn_->SetLastStep(std::move(step));
+  }
   kv::ViewPtr BeginView(kv::ViewTime time) noexcept override {
     return abandoned_ ? nullptr : txn_->BeginView(time);
   }

@@ -13,8 +13,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
+#include "absl/base/thread_annotations.h"
+#include "absl/synchronization/mutex.h"
 #include "kv/api/types.h"
 
 namespace steno::kv {
@@ -29,6 +32,10 @@ struct ClusterSetting {
   std::string_view description;
   // If not empty, SQL shows and takes these words, and the value is an index into them.
   std::span<const std::string_view> words = {};
+  // If not empty, the value is a text, and the numbers above are unused.
+  std::string_view default_text = {};
+
+  bool is_text() const { return !default_text.empty(); }
 };
 
 // A transaction reads for no longer than a day, so nobody needs older versions.
@@ -156,6 +163,36 @@ inline constexpr ClusterSetting kReservationTimeout = {
     .description =
         "How long a transaction waits for reservations in all; 0: it neither reserves nor waits."};
 
+inline constexpr ClusterSetting kCronDatabase = {
+    .index = 13,
+    .name = "cron.database_name",
+    .unit = "",
+    .default_value = 0,
+    .lowest = 0,
+    .highest = 0,
+    .description = "The database whose table cron.job has the jobs that run.",
+    .default_text = "defaultdb"};
+
+inline constexpr std::string_view kOffAndOn[] = {"off", "on"};
+inline constexpr ClusterSetting kCronLaunch = {
+    .index = 14,
+    .name = "cron.launch_active_jobs",
+    .unit = "",
+    .default_value = 1,
+    .lowest = 0,
+    .highest = 1,
+    .description = "Whether scheduled jobs run; a restore or a recovery turns it off.",
+    .words = kOffAndOn};
+
+inline constexpr ClusterSetting kCronMaxRunning = {
+    .index = 15,
+    .name = "cron.max_running_jobs",
+    .unit = "",
+    .default_value = 32,
+    .lowest = 1,
+    .highest = 128,
+    .description = "How many scheduled jobs run at the same time in the cluster."};
+
 inline constexpr std::array kClusterSettings = {&kGcTtl,
                                                 &kLogMinDuration,
                                                 &kRangeMaxSize,
@@ -168,7 +205,10 @@ inline constexpr std::array kClusterSettings = {&kGcTtl,
                                                 &kSlotRetention,
                                                 &kPostgresVersion,
                                                 &kDefaultIsolation,
-                                                &kReservationTimeout};
+                                                &kReservationTimeout,
+                                                &kCronDatabase,
+                                                &kCronLaunch,
+                                                &kCronMaxRunning};
 
 class ClusterSettings {
  public:
@@ -178,7 +218,19 @@ class ClusterSettings {
   // The default where it is not set.
   int64_t Get(const ClusterSetting& setting) const { return values_[setting.index]; }
   void Set(const ClusterSetting& setting, int64_t value) { values_[setting.index] = value; }
-  void Reset(const ClusterSetting& setting) { Set(setting, setting.default_value); }
+  void Reset(const ClusterSetting& setting) {
+    Set(setting, setting.default_value);
+    SetText(setting, std::string(setting.default_text));
+  }
+  // For settings whose value is a text.
+  std::string GetText(const ClusterSetting& setting) const {
+    absl::MutexLock lock(&mu_);
+    return texts_[setting.index];
+  }
+  void SetText(const ClusterSetting& setting, std::string text) {
+    absl::MutexLock lock(&mu_);
+    texts_[setting.index].swap(text);
+  }
 
   // Whether what is stored has been read. Before, a default may stand for another value.
   bool known() const { return known_; }
@@ -197,6 +249,8 @@ class ClusterSettings {
   std::atomic<uint64_t> protected_time_ = 0;
   std::array<std::atomic<int64_t>, kClusterSettings.size()> values_;
   std::atomic<bool> known_ = false;
+  mutable absl::Mutex mu_;
+  std::array<std::string, kClusterSettings.size()> texts_ ABSL_GUARDED_BY(mu_);
 };
 
 // Returns how far back old versions are needed: steno.gc_ttl, or more for a protected time.

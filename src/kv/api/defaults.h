@@ -29,5 +29,8 @@ inline std::string SettingText(const ClusterSetting& setting, int64_t value) {
   const bool is_word = value >= 0 && value < std::ssize(setting.words);
   return is_word ? std::string(setting.words[static_cast<size_t>(value)]) : std::to_string(value);
 }
+inline std::string SettingText(const ClusterSetting& setting, const ClusterSettings& values) {
+  return setting.is_text() ? values.GetText(setting) : SettingText(setting, values.Get(setting));
+}
 
 }  // namespace steno::kv

@@ -50,6 +50,10 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFa
   settings->SetProtectedTime(*protected_time);
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
     const std::optional<std::string>& text = (*read)[setting->index].value;
+    if (setting->is_text()) {
+      settings->SetText(*setting, text.value_or(std::string(setting->default_text)));
+      continue;
+    }
     int64_t value = setting->default_value;
     if (text.has_value() && !absl::SimpleAtoi(*text, &value)) {
       LOG_ERROR("settings: a damaged value name={}", setting->name);

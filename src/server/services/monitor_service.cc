@@ -267,8 +267,8 @@ std::vector<TextRow> MonitorService::Settings(const std::string& node) const {
     rows.push_back({node, std::string(name), fmt::format("{}", value)});
   };
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
-    add(setting->name, kv::SettingText(*setting, node_.load()->cluster_settings().Get(*setting)) +
-                           std::string(setting->unit));
+    add(setting->name,
+        kv::SettingText(*setting, node_.load()->cluster_settings()) + std::string(setting->unit));
   }
   add("--listen", options_.listen);
   add("--sql", options_.sql);

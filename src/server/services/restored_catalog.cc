@@ -199,7 +199,9 @@ Task<sql::SqlResult<std::vector<std::string>>> ResetOwnSettings(kv::Txn* txn) {
     if (setting == &kv::kFormat || IsFromBackup(*txn, key)) continue;
     const auto own = co_await txn->Get(key, {});
     if (!own.has_value()) co_return sql::FromKvError(own.error());
-    if (!own->value.has_value() || *own->value == std::to_string(setting->default_value)) continue;
+    const std::string initial = setting->is_text() ? std::string(setting->default_text)
+                                                   : std::to_string(setting->default_value);
+    if (own->value.value_or(initial) == initial) continue;
     txn->Delete(key);
     names.emplace_back(setting->name);
   }

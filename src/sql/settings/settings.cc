@@ -332,7 +332,7 @@ std::string Settings::ValueOf(const SettingDefinition& setting) const {
   const bool is_own = local_.contains(setting.name) || session_.contains(setting.name) ||
                       startup_.contains(setting.name);
   if (setting.cluster != nullptr && cluster_ != nullptr && !is_own) {
-    return kv::SettingText(*setting.cluster, cluster_->Get(*setting.cluster));
+    return kv::SettingText(*setting.cluster, *cluster_);
   }
   const std::string& value = *Find(setting.name);
   const auto role = IsIdentity(setting.name) ? roles_.find(value) : roles_.end();

@@ -68,6 +68,8 @@ cpu_index_tuple_cost|real||user|0.005|0|1.79769e+308|
 cpu_operator_cost|real||user|0.0025|0|1.79769e+308|
 cpu_tuple_cost|real||user|0.01|0|1.79769e+308|
 createrole_self_grant|string||user||||
+cron.database_name|string||sighup|defaultdb|||
+cron.launch_active_jobs|bool||sighup|on|||
 cursor_tuple_fraction|real||user|0.1|0|1|
 data_checksums|bool||internal|off|||
 data_directory|string||postmaster||||

@@ -48,6 +48,10 @@ SqlResult<std::optional<std::string>> ValueToStore(const SettingDefinition& defi
     return errors::InvalidParameterValue("SET " + definition.name + " takes only one argument");
   }
   ASSIGN_OR_RETURN(std::string text, CanonicalSetting(definition, alter.values[0].text));
+  if (definition.cluster == &kv::kCronDatabase &&
+      (text.empty() || std::ssize(text) > kNameLengthMax)) {
+    return errors::InvalidParameterValue(definition.name + " must be the name of a database");
+  }
   if (definition.cluster != nullptr && !definition.cluster->words.empty()) {
     const auto words = definition.cluster->words;
     text = std::to_string(std::ranges::find(words, std::string_view(text)) - words.begin());
@@ -187,6 +191,11 @@ Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const Sta
   // The other nodes hear of it in a moment.
   for (const Change& change : changes) {
     if (services->cluster_settings == nullptr) break;
+    if (change.setting->is_text()) {
+      services->cluster_settings->SetText(
+          *change.setting, change.value.value_or(std::string(change.setting->default_text)));
+      continue;
+    }
     int64_t value = change.setting->default_value;
     if (change.value.has_value()) CHECK(absl::SimpleAtoi(*change.value, &value));
     services->cluster_settings->Set(*change.setting, value);

@@ -28,12 +28,14 @@ class ActingRole {
         mark_(settings->Mark()),
         undoes_settings_(actor_.restricted) {
     actor_.restricted = actor_.restricted || settings_.restricted();
+    outer_caller_ = std::exchange(settings_.calling_role_, settings_.user().id);
     outer_ = std::exchange(settings_.actor_, &actor_);
     settings_.search_path_ = PathForUser(settings_.written_path_, settings_.user_name());
   }
   ~ActingRole() {
     if (undoes_settings_) settings_.RollbackTo(mark_);
     settings_.actor_ = outer_;
+    settings_.calling_role_ = outer_caller_;
     settings_.search_path_ = PathForUser(settings_.written_path_, settings_.user_name());
   }
   ActingRole(const ActingRole&) = delete;
@@ -46,6 +48,7 @@ class ActingRole {
   const size_t mark_;
   const bool undoes_settings_;
   const Settings::Actor* outer_ = nullptr;
+  DescriptorId outer_caller_ = 0;
 };
 
 }  // namespace steno::sql

@@ -9,6 +9,8 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
     {"steno.defaults",
      "postgres: READ COMMITTED and version 18; steno: SERIALIZABLE and version 15; else custom. "
      "ALTER SYSTEM, ALTER DATABASE and ALTER ROLE set both through it."},
+    {"steno.calling_role",
+     "In a SECURITY DEFINER function, the OID of the role that has called it. Read-only."},
     {"steno.fence", "The locks, as name:token, that must still be held for a commit to succeed."},
     {"steno.keep_locks",
      "Whether locks with a ttl stay until they expire if the session ends without releasing them."},

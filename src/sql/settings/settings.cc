@@ -329,6 +329,7 @@ const std::string* Settings::Find(const std::string& name) const {
 
 std::string Settings::ValueOf(const SettingDefinition& setting) const {
   if (setting.name == kv::kDefaultsName) return NameOfDefaults(*this);
+  if (setting.name == "steno.calling_role") return std::to_string(calling_role_);
   const bool is_own = local_.contains(setting.name) || session_.contains(setting.name) ||
                       startup_.contains(setting.name);
   if (setting.cluster != nullptr && cluster_ != nullptr && !is_own) {

@@ -175,6 +175,7 @@ class Settings {
   Role user_;
   std::string user_name_;
   const Actor* actor_ = nullptr;
+  DescriptorId calling_role_ = 0;  // the user before the innermost ActingRole; 0 without one
   Role session_user_;
   bool row_security_ = true;
   bool replica_ = false;

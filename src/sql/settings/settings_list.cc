@@ -366,6 +366,7 @@ ssl_tls13_ciphers|string||sighup||||
 standard_conforming_strings|bool||user|on|||
 statement_timeout|integer|ms|user|0|0|2147483647|
 stats_fetch_consistency|enum||user|cache|||none,cache,snapshot
+steno.calling_role|string||internal|0|||
 steno.defaults|enum||internal|steno|||steno,postgres
 steno.fence|string||user||||
 steno.keep_locks|bool||user|off|||

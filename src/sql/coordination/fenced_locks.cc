@@ -11,6 +11,7 @@
 #include "sql/coordination/await_keys.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/cluster_format.h"
+#include "sql/services/job_lease.h"
 #include "sql/settings/fences.h"
 #include "sql/types/errors.h"
 
@@ -303,7 +304,7 @@ Task<SqlResult<std::vector<Row>>> FencedLocks::Share(CoordinationCall call) {
 
 bool FencedLocks::has_fences() const {
   return !held_.empty() || !written_under_.empty() || !host_.settings->fence().empty() ||
-         !host_.advisory_locks->empty();
+         !host_.advisory_locks->empty() || host_.job_lease != nullptr;
 }
 
 void FencedLocks::NoteFencedWrite() {
@@ -341,6 +342,10 @@ Task<SqlStatus> FencedLocks::Guard(kv::Txn* txn) {
   if (txn->buffered_bytes() == 0 || !has_fences()) co_return SqlStatus();
   // Writes to temporary tables need no fence, whose read could make the transaction fail.
   if (!txn->HasBufferedWriteIn({kv::keys::kGlobalMin, kv::keys::kGlobalMax})) co_return SqlStatus();
+  if (host_.job_lease != nullptr) {
+    CO_ASSIGN_OR_RETURN(const bool held, co_await host_.job_lease->Fence(txn));
+    if (!held) co_return errors::Make(kLockLost, "the node has lost the lease for running jobs");
+  }
   if (!host_.advisory_locks->empty()) {
     CO_RETURN_IF_ERROR(co_await host_.advisory_locks->GuardCommit(txn));
   }

@@ -12,6 +12,7 @@
 
 namespace steno::sql {
 
+class JobLease;
 class SessionLocks;
 class SharedNotifications;
 
@@ -36,6 +37,7 @@ struct CoordinationHost {
   std::function<void()> terminate;
   SharedNotifications* notifications = nullptr;
   SessionLocks* advisory_locks = nullptr;
+  const JobLease* job_lease = nullptr;  // null unless the session runs a scheduled job
 };
 
 SqlError FromKeysError(const coord::KeysError& error);

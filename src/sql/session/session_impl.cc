@@ -86,6 +86,13 @@ SessionParts SessionImpl::Parts() {
 
 SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) {
   Settings& settings = state_.settings();
+  if (const std::optional<JobBinding>& job = state_.options().job;
+      job.has_value() &&
+      (job->role != settings.login_id() || job->database != state_.database().id)) {
+    return errors::Make(sqlstate::kInvalidAuthorization,
+                        "the role or the database is not the one that the job was scheduled for")
+        .WithHint("If the job is meant for the new one, schedule it again.");
+  }
   const bool has_client = state_.options().cancel_key.has_value();
   for (const auto& [name, value] : initial) {
     // Subscriptions and the node's other own sessions always send UTF-8.

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -11,12 +12,23 @@
 
 namespace steno::sql {
 
+class JobLease;
+
 // How a connection is encrypted; without a version it is not.
 struct Encryption {
   std::string version;  // "TLSv1.3"
   std::string cipher;
   int bits = 0;
   std::string certificate_of;  // whom the client's certificate names
+};
+
+// Ties a session to a scheduled job.
+struct JobBinding {
+  // The session opens only if its user and its database still have these OIDs.
+  uint32_t role = 0;
+  uint32_t database = 0;
+  // Every commit with writes fails with ST001 once it is lost.
+  std::shared_ptr<const JobLease> lease;
 };
 
 struct SessionOptions {
@@ -32,6 +44,7 @@ struct SessionOptions {
   Encryption encryption;
   bool replication = false;  // replication=database: Query also takes replication commands
   SubscriptionWork subscription = SubscriptionWork::kNone;
+  std::optional<JobBinding> job;
   // Tells the client 57P01 and disconnects it. Thread-safe; not called once the session is gone.
   std::function<void()> terminate = [] {};
   // There is something for TakeNotifications. Likewise.

@@ -108,7 +108,8 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
                      .wake = options_.wake,
                      .terminate = options_.terminate,
                      .notifications = services->notifications,
-                     .advisory_locks = &locks_}),
+                     .advisory_locks = &locks_,
+                     .job_lease = options_.job.has_value() ? options_.job->lease.get() : nullptr}),
       calls_(
           &sequences_, &locks_, &coordination_, &txn_, &identity_,
           SessionLargeObjects(services, &settings_, &txn_, &identity_, database_.id),

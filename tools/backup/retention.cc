@@ -39,9 +39,15 @@ absl::StatusOr<std::optional<Manifest>> FindNewestFull(Place* place,
 }
 
 // Returns the newest full backup up to `newest` before which no later backup needs anything.
-absl::StatusOr<Manifest> FindSufficientFull(Place* place, const Manifest& newest) {
+absl::StatusOr<Manifest> FindSufficientFull(Place* place, const Manifest& newest,
+                                            std::string_view only_of) {
   std::vector<std::string> damaged;
   ASSIGN_OR_RETURN(const std::vector<Manifest> all, ReadManifests(place, true, &damaged));
+  for (const Manifest& one : all) {
+    if (only_of.empty() || one.cluster == only_of) continue;
+    return absl::FailedPreconditionError(
+        "nothing was deleted, because there are backups of another cluster (" + one.cluster + ")");
+  }
   const auto unread = [](const Manifest&) { return absl::OkStatus(); };
   const std::vector<absl::Status> now = CheckChains(all, unread);
   for (auto full = all.end(); full != all.begin();) {
@@ -58,14 +64,15 @@ absl::StatusOr<Manifest> FindSufficientFull(Place* place, const Manifest& newest
 
 }  // namespace
 
-absl::StatusOr<int64_t> RemoveOldBackups(Place* place, kv::Timestamp oldest) {
+absl::StatusOr<int64_t> RemoveOldBackups(Place* place, kv::Timestamp oldest,
+                                         std::string_view only_of) {
   // "0" sorts after the slash, which includes the backup of that very time.
   ASSIGN_OR_RETURN(std::vector<std::string> names,
                    place->ListBetween("", NameOfTime(oldest) + "0"));
   std::erase_if(names, [](const std::string& name) { return !IsPartOfBackup(name); });
   ASSIGN_OR_RETURN(std::optional<Manifest> kept, FindNewestFull(place, names));
   if (!kept.has_value() || names.front() >= kept->Name()) return 0;
-  ASSIGN_OR_RETURN(kept, FindSufficientFull(place, *kept));
+  ASSIGN_OR_RETURN(kept, FindSufficientFull(place, *kept, only_of));
   names.erase(std::ranges::lower_bound(names, kept->Name()), names.end());
   if (names.empty()) return 0;
   if (const absl::Status intact = VerifyBackup(place, *kept, [](int64_t) {}); !intact.ok()) {

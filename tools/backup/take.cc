@@ -88,9 +88,12 @@ class Taker {
   }
 
   absl::Status FindBase(std::span<const Manifest> finished) {
-    ASSIGN_OR_RETURN(
-        const std::optional<Base> base,
-        ChooseBase(place_, finished.last(std::min(kNewest, finished.size())), events_.on_remark));
+    std::span<const Manifest> newest = finished.last(std::min(kNewest, finished.size()));
+    while (!options_.previous.empty() && newest.size() > 1 && newest.back().full() &&
+           newest.back().upto > options_.previous) {
+      newest = newest.first(newest.size() - 1);
+    }
+    ASSIGN_OR_RETURN(const std::optional<Base> base, ChooseBase(place_, newest, events_.on_remark));
     if (!base.has_value()) {
       events_.on_remark("there is nothing to build on yet: this is a full backup");
       return absl::OkStatus();

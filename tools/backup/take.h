@@ -31,6 +31,9 @@ struct TakeOptions {
   std::string program;
   // Builds on the newest backup that is there, if there is one.
   bool incremental = false;
+  // If set, it does not build on a full backup after this time, unless it must. That would leave
+  // the times between the two without a backup.
+  kv::Timestamp previous = {};
   // How many groups of ranges are exported at once. The source must be thread-safe if above 1.
   int workers = 1;
   size_t file_bytes = 16 << 20;  // of versions, before they are compressed

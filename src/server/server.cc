@@ -38,6 +38,7 @@
 #include "server/file_budget.h"
 #include "server/membership.h"
 #include "server/server_impl.h"
+#include "server/services/backup_scheduler.h"
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
 
@@ -369,6 +370,14 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                                               [store = &node_->store()] { return store->turns(); }),
                                     DieOfDisk);
   node_->backups().Watch();
+  node_->backups().StartScheduler(
+      {.env = {node_->db(), executor_.get(), &clock_, options_.backup_destination,
+               std::bind_front(&Impl::HandleExport, this)},
+       .settings = &node_->cluster_settings(),
+       .node = identity.node.value(),
+       .cluster = identity.cluster_id,
+       .memory_bytes = memory_.total,
+       .is_healthy = [this] { return CheckHealth().ok(); }});
   tasks_.Spawn(executor_.get(), ResumePendingRecovery(node_->db()));
   sessions_.Set(node_->sessions());
   rpc::NodeAddress self{.node = identity.node,

@@ -21,6 +21,8 @@
 
 namespace steno::server {
 
+class BackupDestination;  // services/backup_destination.h
+
 struct ServerOptions {
   std::string store_dir;
   std::string listen = "127.0.0.1:26257";
@@ -51,6 +53,8 @@ struct ServerOptions {
   int64_t replace_after_s = 300;
   // Such as "region=a,zone=b", the widest tier first.
   std::string locality;
+  // Null: this node takes no scheduled backups.
+  std::shared_ptr<const BackupDestination> backup_destination;
   // Called once, on any thread, when the node was decommissioned and must stop. The argument says
   // what to do. May be empty.
   std::function<void(std::string)> on_removed;

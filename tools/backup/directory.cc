@@ -155,15 +155,21 @@ class Directory final : public Place {
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where, bool create) {
-  if (IsS3(where)) {
-    ASSIGN_OR_RETURN(S3Address address, ParseS3Address(where));
-    return OpenS3(std::move(address));
-  }
+absl::Status CheckLocation(const std::string& where) {
+  if (IsS3(where)) return ParseS3Address(where).status();
   if (where.find("://") != std::string::npos) {
     return absl::InvalidArgumentError(where + ": backups go to a directory, or to s3://");
   }
   if (where.empty()) return absl::InvalidArgumentError("the backup location is empty");
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where, bool create) {
+  RETURN_IF_ERROR(CheckLocation(where));
+  if (IsS3(where)) {
+    ASSIGN_OR_RETURN(S3Address address, ParseS3Address(where));
+    return OpenS3(std::move(address));
+  }
   const fs::path root = fs::absolute(where);
   std::error_code error;
   const bool made = create && fs::create_directory(root, error);

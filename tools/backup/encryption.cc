@@ -65,10 +65,6 @@ absl::StatusOr<std::string> Derive(const EncryptionKey& key, std::string_view sa
   return derived;
 }
 
-absl::StatusOr<std::string> IdOfKey(const EncryptionKey& key) {
-  return Derive(key, std::string(kSaltBytes, '\0'), "steno backup key id", kKeyIdBytes);
-}
-
 std::string HeaderOf(std::string_view key_id, std::string_view salt) {
   const std::string fields = fmt::format("{}{}{}", kSealedMagic, key_id, salt);
   ByteWriter header;
@@ -192,6 +188,10 @@ class KeyedPlace final : public Place {
 };
 
 }  // namespace
+
+absl::StatusOr<std::string> IdOfKey(const EncryptionKey& key) {
+  return Derive(key, std::string(kSaltBytes, '\0'), "steno backup key id", kKeyIdBytes);
+}
 
 absl::StatusOr<EncryptionKey> ReadKeyFile(const std::string& path) {
   std::ifstream file(path);

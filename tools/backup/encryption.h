@@ -23,6 +23,9 @@ struct EncryptionKey {
 // Reads a file of 64 hexadecimal digits.
 absl::StatusOr<EncryptionKey> ReadKeyFile(const std::string& path);
 
+// Returns the id that objects carry in their headers. It reveals nothing of the key.
+absl::StatusOr<std::string> IdOfKey(const EncryptionKey& key);
+
 // Returns a place that encrypts with `key`, or without one stores objects as they are. Its Read
 // returns DataLoss for an object that was changed or renamed. It returns PermissionDenied, which no
 // caller takes for damage, for an intact object that needs another key, a key, or none.

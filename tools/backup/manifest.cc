@@ -68,6 +68,12 @@ std::string NameOfTime(kv::Timestamp time) {
                           absl::UTCTimeZone());
 }
 
+int64_t Manifest::Bytes() const {
+  int64_t bytes = 0;
+  for (const DataFile& file : files) bytes += static_cast<int64_t>(file.bytes);
+  return bytes;
+}
+
 std::string Manifest::Encode() const {
   std::string out(kFirstLine);
   absl::StrAppend(&out, "cluster ", cluster, "\nprogram ", program, "\nafter ", after.raw(),

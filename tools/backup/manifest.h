@@ -51,6 +51,7 @@ struct Manifest {
   bool full() const { return after.empty(); }
   // "20010203T040500.123456Z"
   std::string Name() const;
+  int64_t Bytes() const;  // of its data files
   std::string Encode() const;
   // DataLoss where it is damaged; Unimplemented where a later release wrote it.
   static absl::StatusOr<Manifest> Decode(std::string_view text);

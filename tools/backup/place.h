@@ -32,6 +32,9 @@ class Place {
   virtual absl::Status Remove(const std::string& name) = 0;
 };
 
+// Returns InvalidArgument if OpenPlace would refuse the text. No I/O.
+absl::Status CheckLocation(const std::string& where);
+
 // `where`: a directory or `s3://BUCKET/PREFIX` (s3.h). With `create`, a directory is created if its
 // parent exists.
 // Names may have one slash.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -20,9 +19,9 @@
 #include "base/status_macros.h"
 #include "net/rpc/rpc.h"
 #include "shell/copy_data.h"
+#include "steno/backup_flags.h"
 #include "steno/cluster_view.h"
 #include "steno/command.h"
-#include "steno/duration.h"
 #include "steno/restore_database.h"
 #include "steno/sql_address.h"
 #include "steno/version.h"
@@ -52,32 +51,13 @@ int Fail(std::string_view what, const absl::Status& status) {
 }
 
 absl::StatusOr<std::unique_ptr<backup::Place>> OpenBackups(const BackupFlags& flags, bool create) {
-  std::optional<backup::EncryptionKey> key;
-  if (!flags.key_file.empty()) {
-    ASSIGN_OR_RETURN(key, backup::ReadKeyFile(flags.key_file));
-  } else if (const std::string name = EnvironmentName(kKeyFlag);
-             std::getenv(name.c_str()) != nullptr) {
-    // CLI11 ignores an empty variable, so the flag's check has not seen it.
-    return absl::InvalidArgumentError(name + " is empty; unset it for backups without encryption");
-  }
+  ASSIGN_OR_RETURN(auto key, ReadKeyFlag(kKeyFlag, flags.key_file));
   ASSIGN_OR_RETURN(auto place, backup::OpenPlace(flags.place, create));
   return backup::WithKey(std::move(place), std::move(key));
 }
 
 CLI::Option* AddKeyFlag(CLI::App* command, BackupFlags* flags) {
-  return AddFlag(
-             command, kKeyFlag, flags->key_file,
-             "File with the key that the backups are encrypted with, from `openssl rand -hex 32`")
-      ->type_name("FILE")
-      // A script's unset variable must not turn encryption off.
-      ->check(
-          [](const std::string& path) -> std::string { return path.empty() ? "is empty" : ""; });
-}
-
-int64_t BytesOf(const backup::Manifest& manifest) {
-  int64_t bytes = 0;
-  for (const backup::DataFile& file : manifest.files) bytes += static_cast<int64_t>(file.bytes);
-  return bytes;
+  return AddKeyFileFlag(command, kKeyFlag, &flags->key_file);
 }
 
 // The finished backups of the place. Those that are damaged are told of, and make *code a failure.
@@ -92,7 +72,7 @@ absl::StatusOr<std::vector<backup::Manifest>> ReadFinished(std::string_view comm
 std::string Describe(const backup::Manifest& manifest,
                      const std::vector<backup::Manifest>& finished) {
   std::string out = fmt::format("{}  {:>10}", backup::FormatTime(manifest.upto),
-                                shell::DescribeProgress(BytesOf(manifest), 0));
+                                shell::DescribeProgress(manifest.Bytes(), 0));
   if (manifest.full()) return out + "  full";
   return out + "  any time since " +
          backup::FormatTime(backup::RestorableSince(finished, manifest));
@@ -178,7 +158,7 @@ int Verify(const BackupFlags& flags) {
     return Fail("backup verify", absl::NotFoundError("there is no finished backup"));
   }
   int64_t total = 0;
-  for (const backup::Manifest& manifest : *finished) total += BytesOf(manifest);
+  for (const backup::Manifest& manifest : *finished) total += manifest.Bytes();
   shell::CopyProgress progress(total);
   const auto read = [&](const backup::Manifest& manifest) {
     return backup::VerifyBackup(place->get(), manifest,
@@ -260,7 +240,7 @@ int Restore(const BackupFlags& flags) {
   const auto chain = backup::FindIntactChain(place->get(), *finished, at);
   if (!chain.ok()) return Fail(kCommand, chain.status());
   int64_t total = 0;
-  for (const backup::Manifest& manifest : chain->backups) total += BytesOf(manifest);
+  for (const backup::Manifest& manifest : chain->backups) total += manifest.Bytes();
   shell::CopyProgress progress(total);
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
   if (!flags.database.empty()) return RestoreOneDatabase(flags, place->get(), *chain, &progress);
@@ -295,15 +275,9 @@ static void AddBackup(CLI::App& app, int* exit_code) {
   AddSwitch(backup, "incremental", flags->incremental,
             "Back up only the changes since the latest backup, for point-in-time recovery. Takes a "
             "full backup if the latest one is older than steno.gc_ttl");
-  AddDuration(
+  AddRetention(
       backup, "keep", &flags->keep_ms,
-      "Afterwards, delete the backups that no restore point within this time needs, such as 30d")
-      ->envname(EnvironmentName("keep"))
-      ->check([](const std::string& text) -> std::string {
-        // Other flags take a bare number as seconds, which here would delete nearly all backups.
-        const bool lacks_unit = text != "0" && text.find_first_not_of("0123456789") == text.npos;
-        return lacks_unit ? "needs a unit, such as " + text + "d" : "";
-      });
+      "Afterwards, delete the backups that no restore point within this time needs, such as 30d");
   AddFlag(backup, "workers", flags->workers, "Number of ranges to export at once")
       ->check(CLI::Range(1, 64));
   const auto add_for_place = [&](const char* name, const char* help,

@@ -10,14 +10,18 @@
 #include <string>
 
 #include "absl/strings/str_split.h"
+#include "backup/scheduled.h"
 #include "base/crash_report.h"
 #include "base/log.h"
 #include "base/log_options.h"
+#include "base/status_macros.h"
 #include "manual/manual.h"
 #include "server/library_output.h"
 #include "server/server.h"
+#include "steno/backup_flags.h"
 #include "steno/command.h"
 #include "steno/service.h"
+#include "steno/version.h"
 
 namespace steno::tool {
 namespace {
@@ -28,6 +32,8 @@ struct StartFlags {
   std::string log_file;
   std::string log_level = "info";
   std::string defaults = "steno";
+  backup::ScheduledOptions backup;
+  std::string backup_key_file;
 };
 
 const std::map<std::string, LogLevel>& LogLevels() {
@@ -70,6 +76,28 @@ void AddMemoryFlags(CLI::App* command, server::ServerOptions* server) {
   AddFlag(command, "sql-memory", server->sql_memory_mb,
           "Memory limit for all statements and open transactions, in MiB; 0: 1/4 of memory")
       ->check(CLI::Range(0, 1 << 24));
+}
+
+void AddScheduledBackupFlags(CLI::App* command, StartFlags* flags) {
+  AddFlag(command, "backup-to", flags->backup.location,
+          "Where the cluster stores the backups that it takes by itself: s3://BUCKET/PREFIX, or a "
+          "directory that all nodes share (default: it takes none)")
+      ->type_name("LOCATION");
+  AddRetention(command, "backup-keep", &flags->backup.keep_ms,
+               "Delete the backups that no restore point within this time needs, such as 30d "
+               "(default: keep all)");
+  AddKeyFileFlag(command, "backup-key-file", &flags->backup_key_file);
+}
+
+absl::Status SetBackupDestination(StartFlags* flags) {
+  if (flags->backup.location.empty()) {
+    if (flags->backup.keep_ms < 0 && flags->backup_key_file.empty()) return absl::OkStatus();
+    return absl::InvalidArgumentError("--backup-keep and --backup-key-file need --backup-to");
+  }
+  ASSIGN_OR_RETURN(flags->backup.key, ReadKeyFlag("backup-key-file", flags->backup_key_file));
+  flags->backup.program = kVersionNumber;
+  ASSIGN_OR_RETURN(flags->server.backup_destination, backup::MakeDestination(flags->backup));
+  return absl::OkStatus();
 }
 
 void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
@@ -152,6 +180,10 @@ int Run(const CLI::App& app, StartFlags* flags) {
   WarnOfMisspeltVariables(app);
   flags->server.postgres_defaults = flags->defaults == "postgres";
   if (!flags->join.empty()) flags->server.join = absl::StrSplit(flags->join, ',');
+  if (const absl::Status backups = SetBackupDestination(flags); !backups.ok()) {
+    std::fprintf(stderr, "steno: %s\n", std::string(backups.message()).c_str());
+    return kExitUsage;
+  }
   // Blocked before any thread starts, so that only sigwait below sees them.
   sigset_t signals;
   sigemptyset(&signals);
@@ -194,6 +226,7 @@ void AddStartCommands(CLI::App& app, int* exit_code) {
     auto flags = std::make_shared<StartFlags>();
     flags->server.init_if_empty = single;
     AddFlags(command, flags.get(), single);
+    AddScheduledBackupFlags(command, flags.get());
     // Only tests use it, and the empty group hides it from the help.
     command->add_flag("--small-thresholds", flags->server.small_thresholds)->group("");
     if (single) AddDefaultsFlag(command, flags->defaults);

@@ -20,6 +20,8 @@
 #include "server/cluster/pending_recovery.h"
 #include "server/services/backup_holds.h"
 #include "server/services/backup_lags.h"
+#include "server/services/backup_records.h"
+#include "server/services/backup_scheduler.h"
 #include "server/services/restore_attempts.h"
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
@@ -94,7 +96,7 @@ bool IsRestored(kv::KeyView key) {
       key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;
   }
-  if (sql::JobLeases().Contains(key)) return false;
+  if (sql::JobLeases().Contains(key) || BackupScheduleSpan().Contains(key)) return false;
   if (key == PendingRecoveryKey() || BackupHolds().Contains(key)) return false;
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;
@@ -181,6 +183,11 @@ Task<absl::StatusOr<uint32_t>> ReserveTableIds(kv::Db* db, uint32_t count) {
 }
 
 }  // namespace
+
+void BackupService::StartScheduler(BackupSchedulerOptions options) {
+  scheduler_ = std::make_shared<BackupScheduler>(std::move(options), Rng::FromEntropy());
+  schedules_ = true;
+}
 
 Task<absl::StatusOr<kv::Timestamp>> BackupService::PinPresent() {
   // Clocks differ: what another node has acknowledged by now may have a time that is yet to come.

@@ -41,6 +41,9 @@
 
 namespace steno::server {
 
+class BackupScheduler;
+struct BackupSchedulerOptions;
+
 class BackupService {
  public:
   static constexpr int64_t kIdleNsMax = 60'000'000'000;
@@ -77,6 +80,10 @@ class BackupService {
 
   // Begins to look, from time to time, when a backup was taken last, through whichever node.
   void Watch() { tasks_.Spawn(executor_, LookForLast()); }
+  // Call it at most once.
+  void StartScheduler(BackupSchedulerOptions options);
+  // Null before StartScheduler.
+  const BackupScheduler* scheduler() const { return schedules_ ? scheduler_.get() : nullptr; }
   // In seconds since 1970; 0: it is not known of any.
   int64_t last_s() const { return last_s_.load(std::memory_order_relaxed); }
 
@@ -136,6 +143,8 @@ class BackupService {
   std::atomic<uint64_t> ids_free_upto_ = 0;
   std::atomic<uint64_t> restore_calls_ = 0;
   std::atomic<uint64_t> restore_calls_done_ = 0;
+  std::shared_ptr<BackupScheduler> scheduler_;
+  std::atomic<bool> schedules_ = false;
   TaskScope tasks_;
 };
 

@@ -15,13 +15,36 @@ std::string FormatMinute(double unix_seconds) {
 
 void AddBackups(const std::vector<NodeReport>& nodes, Page* page) {
   double last_s = 0;
-  for (const NodeReport& node : nodes)
+  double restorable_s = 0;
+  for (const NodeReport& node : nodes) {
     last_s = std::max(last_s, node.Get("steno_backup_last_success_timestamp_seconds"));
+    restorable_s = std::max(restorable_s, node.Get("steno_backup_restorable_timestamp_seconds"));
+  }
   page->Heading("Backups");
   page->Paragraph("Last successful backup: " + (last_s > 0 ? FormatMinute(last_s) : "never"));
+  if (restorable_s > 0) {
+    page->Paragraph("Newest restorable time: " + FormatTime("%Y-%m-%d %H:%M:%S UTC", restorable_s));
+  }
   page->Code(
-      "steno backup --to=DIRECTORY [--incremental]\n"
-      "steno restore --from=DIRECTORY [--at=TIME] [--table=TABLE --as=NAME]");
+      "steno start --backup-to=LOCATION [--backup-keep=30d]\n"
+      "steno backup --to=LOCATION [--incremental]\n"
+      "steno restore --from=LOCATION [--at=TIME] [--table=TABLE --as=NAME]");
+}
+
+Task<void> AddScheduledBackups(Visit* visit) {
+  const Result status = co_await visit->Query(
+      R"(SELECT node AS "Node", location AS "Location",
+           CASE WHEN encrypted THEN 'yes' ELSE 'no' END AS "Encrypted",
+           coalesce(error, CASE WHEN overdue THEN 'behind' ELSE 'on time' END) AS "State"
+         FROM pg_steno.backup_status ORDER BY node)");
+  AddSection("Scheduled backups", status, {"", "code"}, "No reachable node has --backup-to.",
+             &visit->page());
+  const Result runs = co_await visit->Query(
+      R"(SELECT started AS "Started", kind AS "Kind", state AS "State", node AS "Node",
+           ended - started AS "Duration", pg_size_pretty(nullif(bytes, 0)) AS "Size",
+           message AS "Message" FROM pg_steno.backup_runs ORDER BY started DESC)");
+  AddSection("Recent backup runs", runs, {"", "", "", "", "number", "number"},
+             "The cluster has run no backup by itself.", &visit->page());
 }
 
 void AddCertificates(const std::vector<NodeReport>& nodes, Page* page) {
@@ -64,6 +87,7 @@ Task<void> ShowOperations(Visit* visit) {
       AddSection("Running jobs", jobs, {"", "code", "number"}, "No jobs are running.", &page);
     }
     AddBackups(cluster->nodes, &page);
+    if (visit->has_sql()) co_await AddScheduledBackups(visit);
     AddCertificates(cluster->nodes, &page);
     AddWarnings(cluster->nodes, &page);
   }

@@ -228,8 +228,28 @@ void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
   }
 }
 
-void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
-                             std::vector<Problem>* out) {
+void FindBackupProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
+                        std::vector<Problem>* out) {
+  const bool overdue = HighestOf(nodes, "steno_backup_overdue_seconds") > 0;
+  if (overdue || HighestOf(nodes, "steno_backup_failing") > 0) {
+    out->push_back(
+        {Severity::kWarning,
+         overdue ? "Scheduled backups have fallen behind" : "Scheduled backups report an error",
+         "To see why: SELECT * FROM steno.backup_status;", "/operations"});
+    return;
+  }
+  const double backup = HighestOf(nodes, "steno_backup_last_success_timestamp_seconds");
+  if (backup == 0) {
+    out->push_back({Severity::kHint, "No backup has been taken",
+                    "Start the nodes with --backup-to=LOCATION, or run steno backup --to=LOCATION",
+                    "/operations"});
+  } else if (static_cast<double>(now_s) - backup > 2 * kSecondsPerDay) {
+    out->push_back({Severity::kWarning, "The last backup is older than two days",
+                    "Check the scheduled job that runs steno backup", "/operations"});
+  }
+}
+
+void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, std::vector<Problem>* out) {
   if (const double failing = HighestOf(nodes, "steno_subscriptions_failing"); failing > 0) {
     out->push_back({Severity::kWarning,
                     FormatSubject(static_cast<size_t>(failing), "subscription") + " failing",
@@ -243,14 +263,6 @@ void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, int64_t now_s
   if (versions.size() > 1) {
     out->push_back({Severity::kHint, "Nodes run different versions",
                     "Finish the rolling upgrade, one node at a time", "/nodes"});
-  }
-  const double backup = HighestOf(nodes, "steno_backup_last_success_timestamp_seconds");
-  if (backup == 0) {
-    out->push_back({Severity::kHint, "No backup has been taken",
-                    "To take one: steno backup --to=DIRECTORY", "/operations"});
-  } else if (static_cast<double>(now_s) - backup > 2 * kSecondsPerDay) {
-    out->push_back({Severity::kWarning, "The last backup is older than two days",
-                    "Check the scheduled job that runs steno backup", "/operations"});
   }
 }
 
@@ -298,7 +310,8 @@ std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
   FindMissingReplicas(cluster.health, &problems);
   FindUnretriedFailures(cluster.nodes, &problems);
   FindSecurityProblems(cluster.nodes, now_s, &problems);
-  FindMaintenanceProblems(cluster.nodes, now_s, &problems);
+  FindMaintenanceProblems(cluster.nodes, &problems);
+  FindBackupProblems(cluster.nodes, now_s, &problems);
   std::ranges::stable_sort(problems, {}, &Problem::severity);
   return problems;
 }

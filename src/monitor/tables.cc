@@ -49,6 +49,12 @@ constexpr TableSpec kTableSpecs[] = {
     {"index_hints", 16211, Group::kActivity,
      "node int4, time timestamptz, dbid oid, queryid int8, relid oid, columns text, "
      "statement text"},
+    {"backup_status", 16220, Group::kActivity,
+     "node int4, location text, encrypted bool, restorable_to timestamptz, overdue bool, "
+     "error text"},
+    {"backup_runs", 16221, Group::kActivity,
+     "kind text, state text, node int4, started timestamptz, ended timestamptz, "
+     "as_of timestamptz, bytes int8, message text"},
     {"range_states", 0, Group::kBundleOnly,
      "node int4, range_id int8, replicas text, leader int4, serves bool, term int8, commit int8, "
      "applied int8, last_index int8, log_bytes int8, pending_requests int8"},

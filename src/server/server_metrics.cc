@@ -14,6 +14,7 @@
 #include "server/disk/spill_directory.h"
 #include "server/file_budget.h"
 #include "server/server_impl.h"
+#include "server/services/backup_scheduler.h"
 #include "server/services/health_service.h"
 #include "sql/subscriber/replication_service.h"
 
@@ -40,6 +41,20 @@ int64_t OpenFiles() {
   std::filesystem::directory_iterator files("/proc/self/fd", error);
   // The directory itself is open while it is read.
   return error ? 0 : std::distance(begin(files), end(files)) - 1;
+}
+
+void AddBackupMetrics(metrics::Registry* registry, const std::function<BackupStatus()>& status) {
+  registry->AddCallback(
+      "steno_backup_restorable_timestamp_seconds",
+      "With --backup-to: the newest time that the scheduled backups restore; 0: none.",
+      [status] { return static_cast<double>(status().restorable_us) / 1e6; });
+  registry->AddCallback(
+      "steno_backup_overdue_seconds",
+      "With --backup-to: for how long two scheduled backups in a row have been missing.",
+      [status] { return static_cast<double>(status().overdue_us) / 1e6; });
+  registry->AddCallback("steno_backup_failing",
+                        "With --backup-to: 1 if steno.backup_status shows an error for this node.",
+                        [status] { return status().error.empty() ? 0.0 : 1.0; });
 }
 
 }  // namespace
@@ -197,6 +212,11 @@ void Server::Impl::AddGcMetrics() {
 }
 
 void Server::Impl::AddJobMetrics() {
+  AddBackupMetrics(&metrics_, [this] {
+    absl::MutexLock lock(&mu_);
+    const BackupScheduler* scheduler = node_ == nullptr ? nullptr : node_->backups().scheduler();
+    return scheduler == nullptr ? BackupStatus() : scheduler->Status();
+  });
   metrics_.AddCounterCallback(
       "steno_pushdown_pages_total", "Pages of scans that were filtered or aggregated here.",
       [this]() -> double {

@@ -20,6 +20,7 @@
 #include "monitor/changes.h"
 #include "monitor/redact.h"
 #include "server/node.h"
+#include "server/services/backup_scheduler.h"
 #include "server/services/health_service.h"
 #include "sql/activity/cluster_view.h"
 
@@ -317,6 +318,9 @@ Task<monitor::Tables> MonitorService::ReadHere(std::vector<std::string> names, i
       for (const store::RangeStatus& range : ranges) AddRangeRows(name, id, range, &rows);
     } else if (name == "lock_waits") {
       rows = LockWaitRows(id, co_await node->access().LockClaims(kClaimsMax));
+    } else if (name == "backup_status") {
+      const BackupScheduler* const scheduler = node->backups().scheduler();
+      if (scheduler != nullptr) rows = scheduler->StatusRows();
     } else {
       rows = RecordedRows(name, id, window_s);
     }
@@ -354,6 +358,11 @@ Task<monitor::Tables> MonitorService::Read(std::vector<std::string> names, int64
   monitor::Tables tables = co_await ReadHere(names, window_s);
   co_await AskOthers(&names, window_s, &tables);
   RemoveRepeatedReplicas(&tables["replicas"]);
+  // Every node has a copy of the same runs.
+  if (Node* const node = node_.load(); node != nullptr && tables.contains("backup_runs")) {
+    const BackupScheduler* const scheduler = node->backups().scheduler();
+    if (scheduler != nullptr) tables["backup_runs"] = scheduler->RunRows();
+  }
   if (tables.contains("metrics")) AddSamplesOfLostPeers(window_s, &tables["metrics"]);
   if (tables.contains("nodes") || tables.contains("node_problems") || tables.contains("ranges")) {
     const console::ClusterReport cluster = co_await survey_();

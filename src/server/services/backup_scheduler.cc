@@ -90,7 +90,11 @@ Task<sql::SqlStatus> BackupScheduler::Step() {
   }
   CO_RETURN_IF_ERROR(co_await Heartbeat(&records));
   for (const BackupLane lane : kBackupLanes) {
-    if (runs_here_[static_cast<size_t>(lane)] || records.lease(lane).IsHeld(NowUs())) continue;
+    // A node cannot export a time from before its restart, so the others may resume its run first.
+    const sql::UseLease& lease = records.lease(lane);
+    const bool was_own = lease.process_id == static_cast<int32_t>(options_.node);
+    if (lease.IsHeld(NowUs() - (was_own ? 2 * kSchedulerStepUs : 0))) continue;
+    if (runs_here_[static_cast<size_t>(lane)]) continue;
     const bool due = records.schedule.Due(lane, options_.node, NowUs(), IntervalUs()).has_value();
     if (!due || !options_.is_healthy()) continue;
     CO_RETURN_IF_ERROR(co_await Claim(lane));

@@ -148,6 +148,17 @@ TEST(FindProblems, TellsDisksOfOneHostAndSizeApartByTheirFreeSpace) {
   EXPECT_EQ(Problems(cluster), "The disk of node 2 is full, so writes are rejected there\n");
 }
 
+TEST(FindProblems, ReportsScheduledBackupsOnce) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.nodes[1].metrics["steno_backup_failing"] = 1;
+  EXPECT_EQ(Problems(cluster), "Scheduled backups report an error\n");
+  for (NodeReport& node : cluster.nodes) {
+    node.metrics["steno_backup_overdue_seconds"] = 30;
+    node.metrics["steno_backup_last_success_timestamp_seconds"] = 0;
+  }
+  EXPECT_EQ(Problems(cluster), "Scheduled backups have fallen behind\n");
+}
+
 TEST(FindProblems, NamesWhatNeedsMaintenance) {
   ClusterReport cluster = HealthyCluster();
   for (NodeReport& node : cluster.nodes) {

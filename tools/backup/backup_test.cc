@@ -158,6 +158,7 @@ class BackupTest : public testing::Test {
     options.file_bytes = file_bytes_;
     options.patience_ms = 0;
     options.workers = workers_;
+    options.previous = previous_;
     absl::Mutex mu;
     return TakeBackup(place_.get(),
                       [&](const rpc::ExportQuery& query) {
@@ -223,6 +224,7 @@ class BackupTest : public testing::Test {
   std::unique_ptr<HookedPlace> place_;
   FakeCluster cluster_;
   int workers_ = 1;
+  kv::Timestamp previous_;
   size_t file_bytes_ = 100;
   std::string remarks_;
   std::vector<std::string> damaged_;  // manifests that were read
@@ -481,6 +483,30 @@ TEST_F(BackupTest, IncrementalsThatOvertakeAFullBackupStayRestorable) {
   }
   ASSERT_TRUE(Take(100, false).ok());
   EXPECT_EQ(*RemoveOldBackups(place_.get(), At(100)), 5);
+}
+
+TEST_F(BackupTest, ContinuesItsOwnChainPastANewerFullBackup) {
+  ASSERT_TRUE(Take(50, false).ok());
+  previous_ = Take(60, true)->upto;
+  cluster_.Put(Row(20000, 1), 62, "before the full one");
+  cluster_.Put(Row(20000, 1), 75, "after it");
+  ASSERT_TRUE(Take(70, false).ok());
+  previous_ = Take(80, true)->upto;
+  for (const int64_t at : {61, 65, 70, 78}) {
+    const auto restored = Restore(at);
+    ASSERT_TRUE(restored.ok()) << restored.status();
+    EXPECT_EQ(*restored, cluster_.StateAt(at)) << at;
+  }
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(70)), 2);
+  EXPECT_FALSE(Take(90, true)->full());
+  EXPECT_EQ(*Restore(85), cluster_.StateAt(85));
+}
+
+TEST_F(BackupTest, RetentionCanSpareTheBackupsOfAnotherCluster) {
+  ASSERT_TRUE(Take(50, false).ok());
+  ASSERT_TRUE(Take(60, false).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(RemoveOldBackups(place_.get(), At(70), "d").status()));
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(70), "c"), 1);
 }
 
 TEST_F(BackupTest, RetentionReadsTheBackupThatItKeeps) {

@@ -62,7 +62,7 @@ class Exporter {
   // Exports a page as of the backup's time. The first call, on one thread, chooses that time.
   absl::StatusOr<kv::ExportPage> Ask(const kv::Span& span, kv::Timestamp after) {
     const absl::Time deadline = absl::Now() + absl::Milliseconds(options_.patience_ms);
-    for (bool told = false;; told = true) {
+    for (;;) {
       absl::StatusOr<rpc::ExportAnswer> answer =
           source_({.span = span, .after = after, .upto = manifest_.upto});
       if (answer.ok()) {
@@ -81,7 +81,9 @@ class Exporter {
           failure_.Update(status);
           return status;
         }
-        if (!told) events_.on_remark(fmt::format("waiting: {}", std::string(status.message())));
+        if (std::exchange(waited_for_, std::string(status.message())) != status.message()) {
+          events_.on_remark("waiting: " + waited_for_);
+        }
       }
       absl::SleepFor(absl::Seconds(1));
     }
@@ -238,6 +240,7 @@ class Exporter {
   std::vector<Segment> segments_;
   size_t next_segment_ = 0;
   size_t next_manifest_ = 0;  // the number of files at which it is written next
+  std::string waited_for_;    // the last error that was reported
   absl::Status failure_;
   bool cut_off_ = false;
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -10,6 +11,7 @@
 
 #include "absl/time/clock.h"
 #include "backup/chain.h"
+#include "backup/cluster_source.h"
 #include "backup/encryption.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
@@ -50,6 +52,10 @@ int Fail(std::string_view what, const absl::Status& status) {
   return kExitFailed;
 }
 
+void Remark(const std::string& text) {
+  std::fputs(fmt::format("steno backup: {}\n", text).c_str(), stderr);
+}
+
 absl::StatusOr<std::unique_ptr<backup::Place>> OpenBackups(const BackupFlags& flags, bool create) {
   ASSIGN_OR_RETURN(auto key, ReadKeyFlag(kKeyFlag, flags.key_file));
   ASSIGN_OR_RETURN(auto place, backup::OpenPlace(flags.place, create));
@@ -79,21 +85,18 @@ std::string Describe(const backup::Manifest& manifest,
 }
 
 // A resumed backup holds the time of its first run, so an incremental one follows it.
-absl::StatusOr<backup::Manifest> BackUpToPresent(backup::Place* place, rpc::AdminClient* client,
+absl::StatusOr<backup::Manifest> BackUpToPresent(backup::Place* place, const backup::Source& source,
                                                  backup::TakeOptions options) {
   for (;; options.incremental = true) {
     std::optional<shell::CopyProgress> progress(std::in_place, 0);
     std::vector<backup::Manifest> base;
     bool resumed = false;
-    auto manifest = backup::TakeBackup(
-        place, [&](const rpc::ExportQuery& query) { return client->Export(query); }, options,
-        {.on_bytes = [&](int64_t bytes) { progress->Add(bytes); },
-         .on_remark =
-             [](const std::string& text) {
-               std::fputs(fmt::format("steno backup: {}\n", text).c_str(), stderr);
-             },
-         .on_base = [&](const backup::Manifest& one) { base = {one}; },
-         .on_resume = [&] { resumed = true; }});
+    auto manifest =
+        backup::TakeBackup(place, source, options,
+                           {.on_bytes = [&](int64_t bytes) { progress->Add(bytes); },
+                            .on_remark = Remark,
+                            .on_base = [&](const backup::Manifest& one) { base = {one}; },
+                            .on_resume = [&] { resumed = true; }});
     progress.reset();  // clears its line
     if (manifest.ok()) std::puts(Describe(*manifest, base).c_str());
     if (!manifest.ok() || !resumed) return manifest;
@@ -110,11 +113,13 @@ int Take(const BackupFlags& flags) {
   }
   const auto place = OpenBackups(flags, /*create=*/true);
   if (!place.ok()) return Fail(kCommand, place.status());
-  const auto manifest = BackUpToPresent(place->get(), &client,
-                                        {.cluster = report->cluster_id,
-                                         .program = kVersionNumber,
-                                         .incremental = flags.incremental,
-                                         .workers = flags.workers});
+  backup::ClusterSource nodes(flags.host.host, *report, flags.host.certificates(), Remark);
+  const auto manifest =
+      BackUpToPresent(place->get(), std::bind_front(&backup::ClusterSource::Export, &nodes),
+                      {.cluster = report->cluster_id,
+                       .program = kVersionNumber,
+                       .incremental = flags.incremental,
+                       .workers = flags.workers});
   if (!manifest.ok()) return Fail(kCommand, manifest.status());
   const int64_t now_ms = manifest->upto.wall_us() / 1000;
   if (flags.keep_ms < 0 || flags.keep_ms >= now_ms) return 0;

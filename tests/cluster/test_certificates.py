@@ -254,6 +254,25 @@ class CertificatesTest(unittest.TestCase):
         self.assertEqual("1", last.sql("SELECT a FROM t"))
 
 
+class RotationTest(unittest.TestCase):
+    def test_a_new_authority_beside_the_old_one(self) -> None:
+        cluster = self.enterContext(SecureCluster(nodes=1))
+        cluster.start()
+        certs, new = cluster.certs, cluster.directory / "new"
+        self.assertEqual(0, steno("cert", "create-ca", f"--certs-dir={new}").returncode)
+        with open(certs / "ca.crt", "a") as both:
+            both.write((new / "ca.crt").read_text())
+        shutil.copy(new / "ca.key", certs)
+        self.assertEqual(2, steno("cert", "ls", f"--certs-dir={certs}").stdout.count("ca.crt"))
+        for arguments in (["create-node", "localhost", "127.0.0.1"], ["create-client", "root"]):
+            self.assertIn("add --overwrite", steno("cert", *arguments, f"--certs-dir={certs}").stderr)
+            renewed = steno("cert", *arguments, "--overwrite", f"--certs-dir={certs}")
+            self.assertEqual(0, renewed.returncode, renewed.stderr)
+        shutil.copy(new / "ca.crt", certs)
+        c.wait_until(cluster.nodes[0].serves, 20, "a login under the new authority alone")
+        self.assertEqual(0, cluster.nodes[0].metric("steno_certificate_file_unusable"))
+
+
 class EveryPortTest(unittest.TestCase):
     """All ports agree on each certificate, also while one of the node's files is unusable."""
 

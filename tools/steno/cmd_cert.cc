@@ -35,6 +35,7 @@ struct CertFlags {
   std::vector<std::string> names;  // of the node
   std::string role;
   std::string file;  // to revoke
+  bool overwrite = false;
 };
 
 // A file that is there stays as it is: somebody relies on it.
@@ -66,6 +67,30 @@ absl::Status Write(const tls::Issued& issued, const std::string& certificate,
   return absl::OkStatus();
 }
 
+// A process that reads the file meanwhile sees all of the old or of the new contents.
+absl::Status Replace(const std::string& path, const std::string& contents, mode_t mode) {
+  const std::string part = absl::StrCat(path, ".", getpid());
+  RETURN_IF_ERROR(WriteNew(part, contents, mode));
+  if (std::rename(part.c_str(), path.c_str()) != 0) {
+    const std::string error = std::strerror(errno);
+    unlink(part.c_str());
+    return absl::InternalError(absl::StrCat(path, ": ", error));
+  }
+  std::printf("%s\n", path.c_str());
+  return absl::OkStatus();
+}
+
+absl::Status WriteOrReplace(const CertFlags& flags, const tls::Issued& issued,
+                            const std::string& certificate, const std::string& key) {
+  if (flags.overwrite) {
+    RETURN_IF_ERROR(Replace(certificate, issued.certificate, kPublic));
+    return Replace(key, issued.key, kPrivate);
+  }
+  const absl::Status status = Write(issued, certificate, key);
+  if (status.ok() || access(key.c_str(), F_OK) != 0) return status;
+  return {status.code(), absl::StrCat(status.message(), ", or add --overwrite")};
+}
+
 absl::StatusOr<tls::Issued> ReadAuthority(const std::string& dir) {
   tls::Issued ca;
   for (const auto& [file, text] :
@@ -93,7 +118,7 @@ absl::Status CreateAuthority(const CertFlags& flags) {
 absl::Status CreateForNode(const CertFlags& flags) {
   ASSIGN_OR_RETURN(const tls::Issued ca, ReadAuthority(flags.dir));
   ASSIGN_OR_RETURN(const tls::Issued node, tls::IssueForNode(ca, flags.names, std::time(nullptr)));
-  return Write(node, flags.dir + "/node.crt", flags.dir + "/node.key");
+  return WriteOrReplace(flags, node, flags.dir + "/node.crt", flags.dir + "/node.key");
 }
 
 absl::Status CreateForClient(const CertFlags& flags) {
@@ -104,7 +129,7 @@ absl::Status CreateForClient(const CertFlags& flags) {
   ASSIGN_OR_RETURN(const tls::Issued client,
                    tls::IssueForClient(ca, flags.role, std::time(nullptr)));
   const tls::Files files = tls::FilesOfClient(flags.dir, flags.role);
-  return Write(client, files.certificate, files.key);
+  return WriteOrReplace(flags, client, files.certificate, files.key);
 }
 
 absl::Status RevokeCertificate(const CertFlags& flags) {
@@ -116,15 +141,24 @@ absl::Status RevokeCertificate(const CertFlags& flags) {
   const std::string path = tls::RevocationListOf(flags.dir + "/ca.crt");
   ASSIGN_OR_RETURN(const std::string list,
                    tls::Revoke(ca, certificate.str(), path, std::time(nullptr)));
-  // A node that shares the directory must not see half of the list.
-  const std::string part = absl::StrCat(path, ".", getpid());
-  RETURN_IF_ERROR(WriteNew(part, list, kPublic));
-  if (std::rename(part.c_str(), path.c_str()) != 0) {
-    return absl::InternalError(absl::StrCat(path, ": ", std::strerror(errno)));
-  }
-  std::printf("%s\n", path.c_str());
+  RETURN_IF_ERROR(Replace(path, list, kPublic));
   std::fprintf(stderr, "Copy this file into the certificate directory of every node.\n");
   return absl::OkStatus();
+}
+
+void PrintCertificate(const std::filesystem::path& path, const tls::CertificateFacts& facts) {
+  const int64_t left_s = facts.expires_at_s - std::time(nullptr);
+  const char* const state = facts.revoked                   ? "revoked"
+                            : left_s < 0                    ? "expired"
+                            : left_s < tls::kExpiryWarningS ? "expires soon"
+                                                            : "valid";
+  const std::string kind = facts.is_authority ? "CA"
+                           : facts.is_node    ? "node"
+                                              : "role " + facts.name;
+  fmt::print(
+      "{:<24} {:<16} {}  {}\n", path.filename().string(), kind,
+      absl::FormatTime("%Y-%m-%d", absl::FromUnixSeconds(facts.expires_at_s), absl::UTCTimeZone()),
+      state);
 }
 
 absl::Status ListCertificates(const CertFlags& flags) {
@@ -136,22 +170,15 @@ absl::Status ListCertificates(const CertFlags& flags) {
   if (paths.empty()) return absl::NotFoundError(flags.dir + " has no certificates");
   for (const std::filesystem::path& path : paths) {
     const auto facts = tls::InspectFile(path, tls::RevocationListOf(path));
-    if (!facts.ok()) {
-      return absl::InvalidArgumentError(
-          absl::StrCat(path.string(), ": ", facts.status().message()));
-    }
-    const int64_t left_s = facts->expires_at_s - std::time(nullptr);
-    const char* const state = facts->revoked                  ? "revoked"
-                              : left_s < 0                    ? "expired"
-                              : left_s < tls::kExpiryWarningS ? "expires soon"
-                                                              : "valid";
-    const std::string kind = facts->is_authority ? "CA"
-                             : facts->is_node    ? "node"
-                                                 : "role " + facts->name;
-    fmt::print("{:<24} {:<16} {}  {}\n", path.filename().string(), kind,
-               absl::FormatTime("%Y-%m-%d", absl::FromUnixSeconds(facts->expires_at_s),
-                                absl::UTCTimeZone()),
-               state);
+    const auto unreadable = [&](const absl::Status& why) {
+      return absl::InvalidArgumentError(absl::StrCat(path.string(), ": ", why.message()));
+    };
+    if (!facts.ok()) return unreadable(facts.status());
+    PrintCertificate(path, *facts);
+    if (!facts->is_authority) continue;
+    const auto others = tls::InspectFurtherAuthorities(path);
+    if (!others.ok()) return unreadable(others.status());
+    for (const tls::CertificateFacts& other : *others) PrintCertificate(path, other);
   }
   return absl::OkStatus();
 }
@@ -176,12 +203,16 @@ void AddCertCommand(CLI::App& app, int* exit_code) {
   };
   add("create-ca", "Create a certificate authority (CA), valid for ten years; keep its key secret",
       CreateAuthority);
-  add("create-node", "Create a node certificate, valid for one year", CreateForNode)
+  const auto renewable = [&](CLI::App* command) {
+    command->add_flag("--overwrite", flags->overwrite, "Replace an existing certificate and key");
+    return command;
+  };
+  renewable(add("create-node", "Create a node certificate, valid for one year", CreateForNode))
       ->add_option("names", flags->names,
                    "Host names and IP addresses that clients use for the node")
       ->required();
-  add("create-client", "Create a client certificate for a role, valid for one year",
-      CreateForClient)
+  renewable(add("create-client", "Create a client certificate for a role, valid for one year",
+                CreateForClient))
       ->add_option("role", flags->role, "Role that the certificate logs in as")
       ->required();
   add("revoke", "Add a certificate to the revocation list ca.crl; needs the CA's key",

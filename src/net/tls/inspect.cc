@@ -46,6 +46,14 @@ bool HasNodeUri(X509* certificate) {
   return false;
 }
 
+CertificateFacts FactsWithRevocation(X509* certificate,
+                                     const std::vector<OwnedRevocationList>& lists) {
+  CertificateFacts facts = FactsOf(certificate);
+  facts.revoked = std::ranges::any_of(
+      lists, [&](const OwnedRevocationList& list) { return Revokes(list.get(), certificate); });
+  return facts;
+}
+
 }  // namespace
 
 CertificateFacts FactsOf(X509* certificate) {
@@ -115,12 +123,19 @@ absl::StatusOr<CertificateFacts> InspectFile(const std::string& path,
   if (certificate == nullptr) {
     return absl::InvalidArgumentError(absl::StrCat("not a certificate in PEM: ", TakeReason()));
   }
-  CertificateFacts facts = FactsOf(certificate.get());
   ASSIGN_OR_RETURN(const auto lists, ReadRevocationLists(revocation_list));
-  facts.revoked = std::ranges::any_of(lists, [&](const OwnedRevocationList& list) {
-    return Revokes(list.get(), certificate.get());
-  });
-  return facts;
+  return FactsWithRevocation(certificate.get(), lists);
+}
+
+absl::StatusOr<std::vector<CertificateFacts>> InspectFurtherAuthorities(const std::string& path) {
+  ASSIGN_OR_RETURN(const auto certificates, ParseCertificates(PemFile::Read(path).text));
+  ASSIGN_OR_RETURN(const auto lists, ReadRevocationLists(RevocationListOf(path)));
+  std::vector<CertificateFacts> authorities;
+  for (size_t i = 1; i < certificates.size(); ++i) {
+    const CertificateFacts facts = FactsWithRevocation(certificates[i].get(), lists);
+    if (facts.is_authority) authorities.push_back(facts);
+  }
+  return authorities;
 }
 
 void NoteClientCertificate(const CertificateFacts& facts, int64_t now_s) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -27,6 +28,9 @@ std::string RevocationListOf(const std::string& authorities);
 // that cannot be parsed is an error.
 absl::StatusOr<CertificateFacts> InspectFile(const std::string& path,
                                              const std::string& revocation_list);
+
+// Describes the authorities that follow the file's first certificate, as during a rotation.
+absl::StatusOr<std::vector<CertificateFacts>> InspectFurtherAuthorities(const std::string& path);
 
 // Records that a client has presented a valid certificate, and logs a warning if it expires soon.
 void NoteClientCertificate(const CertificateFacts& facts, int64_t now_s);

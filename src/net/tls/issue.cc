@@ -46,16 +46,23 @@ absl::Status Failed(const std::string& what) {
 
 absl::StatusOr<Authority> Parse(const Issued& ca) {
   Authority out;
-  const OwnedBio certificate = BioOf(ca.certificate);
-  out.certificate.reset(PEM_read_bio_X509(certificate.get(), nullptr, NoPassword, nullptr));
   const OwnedBio key = BioOf(ca.key);
   out.key.reset(PEM_read_bio_PrivateKey(key.get(), nullptr, NoPassword, nullptr));
-  if (out.certificate == nullptr || out.key == nullptr) {
+  const OwnedBio certificates = BioOf(ca.certificate);
+  const auto next = [&] {
+    out.certificate.reset(PEM_read_bio_X509(certificates.get(), nullptr, NoPassword, nullptr));
+    return out.certificate != nullptr;
+  };
+  if (out.key == nullptr || !next()) {
     return absl::InvalidArgumentError(absl::StrCat("the authority cannot be read: ", TakeReason()));
   }
-  if (X509_check_private_key(out.certificate.get(), out.key.get()) != 1) {
+  // During a rotation the file holds two authorities, in any order.
+  while (X509_check_private_key(out.certificate.get(), out.key.get()) != 1) {
+    const bool has_more = next();
     ERR_clear_error();
-    return absl::InvalidArgumentError("the authority's key is not that of its certificate");
+    if (!has_more) {
+      return absl::InvalidArgumentError("the authority's key is not that of its certificate");
+    }
   }
   if (X509_check_ca(out.certificate.get()) == 0) {
     return absl::InvalidArgumentError("its certificate is not that of an authority");

@@ -125,6 +125,8 @@ class LostNodeTest(unittest.TestCase):
         refused = self.node_command("decommission", str(successor))
         self.assertEqual(1, refused.returncode, refused.stdout)
         self.assertIn(f"node {successor} has a replica of range 1", refused.stderr)
+        refused = self.node_command("decommission", self.cluster.node(successor).rpc)
+        self.assertIn(f"names both the lost node {lost} and the running node {successor}", refused.stderr)
         for answer in (f"node {lost} is decommissioned", "nothing to do"):
             result = self.node_command("decommission", str(lost))
             self.assertEqual(0, result.returncode, result.stderr)

@@ -87,6 +87,19 @@ absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster, cons
   return found;
 }
 
+// After a disk was replaced, the address names the new node as well as the lost one. A scale-down
+// means both, but a person may mean only the lost one.
+void WarnOfSuccessors(const ClusterView& cluster, const std::string& name,
+                      const std::set<kv::NodeId>& named) {
+  for (const NodeView& node : cluster.nodes) {
+    if (!named.contains(node.node) || !named.contains(node.successor)) continue;
+    fmt::print(stderr,
+               "steno node decommission: {} names both the lost node {} and the running node {}. "
+               "To keep the running one: steno node decommission --cancel {}\n",
+               name, node.node.value(), node.successor.value(), node.successor.value());
+  }
+}
+
 // Asks a node that stays, since the one at --host may be among those that leave.
 absl::StatusOr<ClusterView> AskAgain(const ClusterView& before, const std::set<kv::NodeId>& leaving,
                                      const rpc::Certificates& certificates) {
@@ -159,6 +172,7 @@ int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
   for (const std::string& name : options.nodes) {
     auto named = NodesNamed(*cluster, name, flags);
     if (!named.ok()) return Refuse(std::string(named.status().message()));
+    if (!options.cancel) WarnOfSuccessors(*cluster, name, *named);
     nodes.merge(*named);
   }
   if (nodes.empty()) return 0;

@@ -44,6 +44,28 @@ tests:
           - exp_labels: {severity: info, instance: a}
             exp_annotations:
               summary: "a runs with --insecure: whoever reaches it can read and change all data"
+  - name: the location of scheduled backups is lost for 50 minutes
+    interval: 1m
+    input_series:
+      - {series: 'steno_backup_overdue_seconds{instance="a"}', values: 0x15 60+60x44 0x10}
+      - {series: 'steno_backup_overdue_seconds{instance="b"}', values: 0x70}
+      - {series: 'steno_backup_failing{instance="a"}', values: 0x10 1x49 0x10}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: StenoBackupBehind}
+      - eval_time: 22m
+        alertname: StenoBackupBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Scheduled backups have fallen behind, so recent changes cannot be restored; see steno.backup_status
+      - {eval_time: 39m, alertname: StenoBackupFailing}
+      - eval_time: 42m
+        alertname: StenoBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Scheduled backups report an error; see steno.backup_status
+      - {eval_time: 65m, alertname: StenoBackupBehind}
   - name: a consumer stops, and its slot is lost
     interval: 1m
     input_series:

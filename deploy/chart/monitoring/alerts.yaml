@@ -135,6 +135,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No backup has succeeded for two days
+      - alert: StenoBackupBehind
+        expr: max by (namespace, job) (steno_backup_overdue_seconds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Scheduled backups have fallen behind, so recent changes cannot be restored; see steno.backup_status
+      - alert: StenoBackupFailing
+        expr: max by (namespace, job) (steno_backup_failing) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Scheduled backups report an error; see steno.backup_status
       - alert: StenoSlotStalled
         expr: max by (namespace, job) (steno_slot_lag_seconds) > 0.5 * max by (namespace, job) (steno_slot_retention_seconds)
         for: 5m

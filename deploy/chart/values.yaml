@@ -48,9 +48,12 @@ drain:
   # that an update does not cost the quorum. After that it stops regardless. 0 turns the wait off.
   replicaWait: 3600
 
-# Copies of all data in an S3 store, by CronJobs: no backups unless `to` says s3://BUCKET/PREFIX.
+# Copies of all data in an S3 store: no backups unless `to` says s3://BUCKET/PREFIX.
 backup:
   to: ""
+  # Who takes them. nodes: the cluster itself, which also resumes after failures and reports when it
+  # falls behind. cronjobs: Jobs, so that the nodes have neither the store's keys nor backup.key.
+  by: cronjobs
   # A Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for stores that are not
   # Amazon's, AWS_ENDPOINT_URL.
   secret: ""
@@ -60,13 +63,16 @@ backup:
   # A Secret whose entry backup.key encrypts the backups. "": they are not encrypted. A location keeps
   # the key of its first backup, so change `to` along with it.
   encryptionSecret: ""
-  # How far back restore points are kept, such as 30d. The full backups' job deletes the older ones.
+  # How far back restore points are kept, such as 30d. Older ones are deleted after a full backup.
   # "": for ever.
   keep: ""
+  # The rest is for CronJobs alone.
   # When: all data, and what has changed since. Any time between two can be restored as long as the
   # latter come more often than each steno.gc_ttl. "": never.
   full: "17 3 * * *"
   incremental: "*/5 * * * *"
+  # Seconds after which a Job is ended, so that one that cannot start blocks no later one. 0: never.
+  deadline: {full: 82800, incremental: 3600}
 
 # Only pods of this release reach the port between nodes. Needs a network that knows policies.
 networkPolicy: true
@@ -79,4 +85,5 @@ monitoring: false
 settings: {}
 # Merged into the pods' specification: {nodeSelector: {disk: fast}, priorityClassName: database}
 # Its containers and volumes are added to the chart's; one with the same name replaces the chart's.
+# Its imagePullSecrets and tolerations also apply to the Jobs.
 pod: {}

@@ -49,11 +49,13 @@ OTHER_VALUES = {
     "spread": "preferred",
     "drain": {"wait": 3, "timeout": 4, "replicaWait": 5},
     "backup": {"to": "s3://bucket/steno", "secret": "store", "full": "0 1 * * 0",
-               "incremental": "*/2 * * * *", "encryptionSecret": "backup-key"},
+               "incremental": "*/2 * * * *", "encryptionSecret": "backup-key",
+               "deadline": {"full": 7200, "incremental": 0}},
     "networkPolicy": False,
     "monitoring": True,
     "settings": {"log-level": "debug", "cache": 512, "etcd": ":2379"},
-    "pod": {"priorityClassName": "database", "nodeSelector": {"disk": "fast"}},
+    "pod": {"priorityClassName": "database", "nodeSelector": {"disk": "fast"},
+            "imagePullSecrets": [{"name": "registry"}]},
 }
 # The same with certificates.
 SECURE_VALUES = {
@@ -71,6 +73,10 @@ REFUSED: list[tuple[manifests.Object, str]] = [
     ({"insecure": True, "settings": {"join": "x:1"}}, "settings.join is the chart's own"),
     ({"insecure": True, "backup": {"to": "/backups", "secret": "store"}}, "s3://BUCKET/PREFIX"),
     ({"insecure": True, "backup": {"to": "s3://bucket/steno"}}, "backup.secret"),
+    ({"insecure": True, "backup": {"to": "s3://b/p", "secret": "s", "by": "nodes", "full": "0 1 * * 0"}},
+     "schedules of CronJobs"),
+    ({"insecure": True, "backup": {"to": "s3://b/p", "secret": "s", "by": "nodes"},
+      "settings": {"backup-keep": "1d"}}, "exclude each other"),
 ]
 
 
@@ -87,14 +93,15 @@ def install_types() -> None:
 
 
 class Chart:
-    def __init__(self, helm: str) -> None:
+    def __init__(self, helm: str, release: str = "steno") -> None:
         self.helm = helm
+        self.release = release
 
     def run(self, command: str, values: manifests.Object) -> "subprocess.CompletedProcess[str]":
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump(values, file)
             file.flush()
-            name = ["steno", f"--kube-version={OLDEST_KUBERNETES}"] if command == "template" else []
+            name = [self.release, f"--kube-version={OLDEST_KUBERNETES}"] if command == "template" else []
             return subprocess.run([self.helm, command, *name, CHART, "--values", file.name],
                                   capture_output=True, text=True)
 

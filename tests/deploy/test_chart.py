@@ -15,10 +15,11 @@ from prerequisites import requires  # noqa: E402
 
 INSECURE = {"insecure": True}
 SECURE = {"tls": {"nodeSecret": "node", "rootSecret": "root"}}
+BACKUP = {"to": "s3://bucket/steno", "secret": "n", "keep": "30d", "encryptionSecret": "7"}
 
 
-def render(values):
-    text = chart.Chart(programs.find("helm")).render(values)
+def render(values, release="steno"):
+    text = chart.Chart(programs.find("helm"), release).render(values)
     return [item for item in yaml.safe_load_all(text) if item]
 
 
@@ -67,6 +68,44 @@ class Values(unittest.TestCase):
         for address in ("127.0.0.1:2379", "localhost:2379", "[::1]:2379"):
             self.assertNotIn("steno-etcd",
                              named(render({**INSECURE, "settings": {"etcd": address}}), "Service"))
+
+    def test_nodes_take_the_backups(self):
+        objects = render({**SECURE, "backup": {**BACKUP, "by": "nodes", "serviceAccount": "y"}})
+        self.assertEqual({}, named(objects, "CronJob"))
+        spec = pod_spec(objects)
+        (node,) = spec["containers"]
+        for name, value in [("TO", BACKUP["to"]), ("KEEP", "30d"),
+                            ("KEY_FILE", "/etc/steno/encryption/backup.key")]:
+            self.assertIn({"name": f"STENO_BACKUP_{name}", "value": value}, node["env"])
+        self.assertEqual([{"secretRef": {"name": "n"}}], node["envFrom"])
+        self.assertEqual("y", spec["serviceAccountName"])
+        self.assertEqual(["data", "certs", "encryption"], names(node["volumeMounts"]))
+        self.assertEqual(["node", "7"], [volume["secret"]["secretName"] for volume in spec["volumes"]])
+
+    def test_cronjobs_take_the_backups_by_default(self):
+        # None removes the default, as `helm upgrade --reuse-values` from an older chart does.
+        objects = render({**SECURE, "backup": {**BACKUP, "by": None, "deadline": None}})
+        self.assertEqual(pod_spec(render(SECURE)), pod_spec(objects))
+        self.assertEqual({"steno-backup-full": 82800, "steno-backup-incremental": 3600},
+                         {name: job["spec"]["jobTemplate"]["spec"]["activeDeadlineSeconds"]
+                          for name, job in named(objects, "CronJob").items()})
+
+    def test_cronjobs_of_a_long_release_name(self):
+        found = [name for last in "ab"
+                 for name in named(render({**INSECURE, "backup": BACKUP}, "x" * 40 + last), "CronJob")]
+        self.assertEqual(4, len(set(found)))
+        self.assertLessEqual(max(map(len, found)), 52)
+
+    def test_jobs_can_pull_from_a_private_registry(self):
+        shared = {"imagePullSecrets": [{"name": "registry"}], "tolerations": [{"operator": "Exists"}]}
+        objects = render({**SECURE, "backup": BACKUP, "pod": {**shared, "priorityClassName": "database"}})
+        jobs = [*named(objects, "Job").values(),
+                *(item["spec"]["jobTemplate"] for item in named(objects, "CronJob").values())]
+        self.assertEqual(3, len(jobs))
+        for job in jobs:
+            spec = job["spec"]["template"]["spec"]
+            self.assertEqual(shared, {key: spec[key] for key in shared})
+            self.assertNotIn("priorityClassName", spec)
 
     def test_only_the_hook_extends_the_grace_period(self):
         # None removes the default, as `helm upgrade --reuse-values` from an older chart does.

@@ -48,7 +48,27 @@ chart's containers and volumes are added back unless .Values.pod has one of the 
 {{- toYaml $merged }}
 {{- end }}
 
+{{/* What a Job needs of .Values.pod to pull the image, and to run where the nodes may. */}}
+{{- define "steno.jobPlacement" -}}
+{{- with pick (.Values.pod | default dict) "imagePullSecrets" "tolerations" }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{/* Not empty if the nodes take the backups. An older chart's values lack backup.by. */}}
+{{- define "steno.backupByNodes" -}}
+{{- if and .Values.backup.to (eq (dig "by" "cronjobs" .Values.backup) "nodes") }}true{{ end }}
+{{- end }}
+
 {{- define "steno.check" -}}
+{{- if include "steno.backupByNodes" . }}
+{{- if or (ne .Values.backup.full "17 3 * * *") (ne .Values.backup.incremental "*/5 * * * *") }}
+{{- fail "backup.full and backup.incremental are the schedules of CronJobs; with backup.by=nodes, leave them at their defaults" }}
+{{- end }}
+{{- range $flag := list "backup-to" "backup-keep" "backup-key-file" }}
+{{- if hasKey $.Values.settings $flag }}
+{{- fail (printf "settings.%s and backup.by=nodes exclude each other" $flag) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $secrets := or .Values.tls.nodeSecret .Values.tls.rootSecret .Values.rootPasswordSecret }}
 {{- if and .Values.insecure $secrets }}
 {{- fail "tls.*, rootPasswordSecret and insecure=true exclude each other" }}
@@ -91,8 +111,12 @@ capabilities:
 
 {{- define "steno.podSpec" -}}
 {{- $replicaWait := include "steno.replicaWait" . | int }}
+{{- $backup := ternary .Values.backup dict (not (empty (include "steno.backupByNodes" .))) }}
 {{- $stopSeconds := add .Values.drain.wait .Values.drain.timeout 20 -}}
 automountServiceAccountToken: false
+{{- with $backup.serviceAccount }}
+serviceAccountName: {{ quote . }}
+{{- end }}
 # Kubernetes would set STENO_PORT and others like it, which are no settings.
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ add $replicaWait $stopSeconds }}
@@ -157,9 +181,22 @@ containers:
       - {name: STENO_JOIN, value: "{{ .Release.Name }}:26257"}
       - {name: STENO_DRAIN_WAIT, value: {{ .Values.drain.wait | quote }}}
       - {name: STENO_DRAIN_TIMEOUT, value: {{ mul .Values.drain.timeout 1000 | quote }}}
+      {{- with $backup.to }}
+      - {name: STENO_BACKUP_TO, value: {{ quote . }}}
+      {{- end }}
+      {{- with $backup.keep }}
+      - {name: STENO_BACKUP_KEEP, value: {{ quote . }}}
+      {{- end }}
+      {{- if $backup.encryptionSecret }}
+      - {name: STENO_BACKUP_KEY_FILE, value: /etc/steno/encryption/backup.key}
+      {{- end }}
       {{- range $flag, $value := .Values.settings }}
       - {name: STENO_{{ $flag | replace "-" "_" | upper }}, value: {{ include "steno.setting" $value | quote }}}
       {{- end }}
+    {{- with $backup.secret }}
+    envFrom:
+      - secretRef: {name: {{ quote . }}}
+    {{- end }}
     {{- if $replicaWait }}
     # The StatefulSet controller ignores the disruption budget: it deletes the highest outdated pod
     # even if a lower one is down or catching up.
@@ -204,9 +241,18 @@ containers:
       {{- if .Values.tls.nodeSecret }}
       - {name: certs, mountPath: /etc/steno/certs, readOnly: true}
       {{- end }}
-{{- if .Values.tls.nodeSecret }}
+      {{- if $backup.encryptionSecret }}
+      - {name: encryption, mountPath: /etc/steno/encryption, readOnly: true}
+      {{- end }}
+{{- if or .Values.tls.nodeSecret $backup.encryptionSecret }}
 volumes:
+  {{- with .Values.tls.nodeSecret }}
   - name: certs
-    secret: {secretName: {{ .Values.tls.nodeSecret }}, defaultMode: 0440}
+    secret: {secretName: {{ quote . }}, defaultMode: 0440}
+  {{- end }}
+  {{- with $backup.encryptionSecret }}
+  - name: encryption
+    secret: {secretName: {{ quote . }}, defaultMode: 0440}
+  {{- end }}
 {{- end }}
 {{- end }}

@@ -2,6 +2,7 @@
 {{- if not (and (hasPrefix "s3://" .Values.backup.to) (or .Values.backup.secret .Values.backup.serviceAccount)) }}
 {{- fail "backup.to is s3://BUCKET/PREFIX, and backup.secret names the Secret with the keys of that store, or backup.serviceAccount an account that may use it" }}
 {{- end }}
+{{- if not (include "steno.backupByNodes" .) }}
 {{- $secrets := dict }}
 {{- with .Values.tls.rootSecret }}{{ $_ := set $secrets "certs" . }}{{ end }}
 {{- with .Values.backup.encryptionSecret }}{{ $_ := set $secrets "encryption" . }}{{ end }}
@@ -11,7 +12,12 @@
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ $.Release.Name }}-backup-{{ $kind }}
+  {{- $name := printf "%s-backup-%s" $.Release.Name $kind }}
+  {{- /* The name of a CronJob has at most 52 characters. */}}
+  {{- if gt (len $name) 52 }}
+  {{- $name = printf "%s-%s-backup-%s" (trunc 24 $.Release.Name | trimAll "-.") (sha256sum $.Release.Name | trunc 8) $kind }}
+  {{- end }}
+  name: {{ $name }}
   labels:
     {{- include "steno.labels" $ | nindent 4 }}
 spec:
@@ -22,14 +28,21 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 3
+      {{- with dig "deadline" $kind (get (dict "full" 82800 "incremental" 3600) $kind) $.Values.backup | int }}
+      # A Job whose pod cannot start would otherwise block all later ones.
+      activeDeadlineSeconds: {{ . }}
+      {{- end }}
       template:
         metadata:
           labels:
             {{- include "steno.labels" $ | nindent 12 }}
         spec:
           restartPolicy: OnFailure
+          {{- with include "steno.jobPlacement" $ }}
+          {{- . | nindent 10 }}
+          {{- end }}
           {{- with $.Values.backup.serviceAccount }}
-          serviceAccountName: {{ . }}
+          serviceAccountName: {{ quote . }}
           {{- end }}
           automountServiceAccountToken: false
           enableServiceLinks: false
@@ -48,7 +61,7 @@ spec:
                 {{- end }}
               {{- with $.Values.backup.secret }}
               envFrom:
-                - secretRef: {name: {{ . }}}
+                - secretRef: {name: {{ quote . }}}
               {{- end }}
               resources:
                 requests: {cpu: 100m, memory: 128Mi}
@@ -65,9 +78,10 @@ spec:
           volumes:
             {{- range $name, $secret := $secrets }}
             - name: {{ $name }}
-              secret: {secretName: {{ $secret }}, defaultMode: 0440}
+              secret: {secretName: {{ quote $secret }}, defaultMode: 0440}
             {{- end }}
           {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

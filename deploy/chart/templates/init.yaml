@@ -1,6 +1,9 @@
 {{- define "steno.initSpec" -}}
 # A cluster that exists is left alone, so this may run as often as it likes.
 restartPolicy: OnFailure
+{{- with include "steno.jobPlacement" . }}
+{{- . | nindent 0 }}
+{{- end }}
 automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
@@ -33,10 +36,10 @@ containers:
 {{- if .Values.tls.rootSecret }}
 volumes:
   - name: certs
-    secret: {secretName: {{ .Values.tls.rootSecret }}, defaultMode: 0440}
+    secret: {secretName: {{ quote .Values.tls.rootSecret }}, defaultMode: 0440}
   {{- if .Values.rootPasswordSecret }}
   - name: password
-    secret: {secretName: {{ .Values.rootPasswordSecret }}, defaultMode: 0440}
+    secret: {secretName: {{ quote .Values.rootPasswordSecret }}, defaultMode: 0440}
   {{- end }}
 {{- end }}
 {{- end }}

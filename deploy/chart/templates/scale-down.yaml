@@ -33,6 +33,9 @@ spec:
         {{- include "steno.labels" . | nindent 8 }}
     spec:
       restartPolicy: Never
+      {{- with include "steno.jobPlacement" . }}
+      {{- . | nindent 6 }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -72,7 +75,7 @@ spec:
       {{- if .Values.tls.rootSecret }}
       volumes:
         - name: certs
-          secret: {secretName: {{ .Values.tls.rootSecret }}, defaultMode: 0440}
+          secret: {secretName: {{ quote .Values.tls.rootSecret }}, defaultMode: 0440}
       {{- end }}
 {{- end }}
 {{- end }}

@@ -400,8 +400,10 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();
   if (seams_.sources == nullptr) return;
+  worker_processes_ = std::make_unique<sql::WorkerProcesses>(sessions_->ProcessIdBase());
   replication_ = std::make_unique<sql::ReplicationService>(
-      sql::ReplicationEnvOf(sessions_->services()), sessions_.get(), seams_.rng.Fork());
+      sql::ReplicationEnvOf(sessions_->services()), sessions_.get(), worker_processes_.get(),
+      seams_.rng.Fork());
 }
 
 void Node::AddPeer(kv::NodeId peer) {

@@ -60,7 +60,8 @@
 
 namespace steno::sql {
 class ReplicationService;
-}
+class WorkerProcesses;
+}  // namespace steno::sql
 namespace steno::server {
 
 class Relay;
@@ -245,6 +246,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<NodeAccess> access_;
   std::unique_ptr<coord::Coordination> coordination_;
   std::unique_ptr<sql::SessionFactoryImpl> sessions_;
+  std::unique_ptr<sql::WorkerProcesses> worker_processes_;
   std::unique_ptr<sql::ReplicationService> replication_;
   TaskScope answers_;  // to other nodes
 

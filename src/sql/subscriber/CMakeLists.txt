@@ -1,2 +1,2 @@
 steno_module(NAME subscriber
-  DEPS steno_session steno_replication steno_changes fmt::fmt absl::synchronization absl::strings)
+  DEPS steno_session steno_workers steno_replication steno_changes fmt::fmt absl::synchronization absl::strings)

@@ -14,44 +14,10 @@
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/replication/environment.h"
 #include "sql/replication/source.h"
-#include "sql/results/text_sink.h"
-#include "sql/session/session.h"
 #include "sql/subscriber/target_table.h"
+#include "sql/workers/local_session.h"
 
 namespace steno::sql {
-
-// The process ids of a node's workers. Thread-safe.
-class WorkerProcesses {
- public:
-  explicit WorkerProcesses(uint32_t base) : base_(base) {}
-  // Returns null if all are taken. The id is free again when the last copy is destroyed.
-  std::shared_ptr<const int32_t> Take();
-
- private:
-  const uint32_t base_;
-  absl::Mutex mu_;
-  std::map<int32_t, std::weak_ptr<const int32_t>> taken_ ABSL_GUARDED_BY(mu_);
-};
-
-// A session that applies changes: as the subscription's owner, without triggers and foreign keys.
-// Thread-compatible.
-class LocalSession {
- public:
-  LocalSession(std::unique_ptr<Session> session, std::shared_ptr<const int32_t> process)
-      : process_(std::move(process)), session_(std::move(session)) {}
-
-  // Both return the number of rows in the tag.
-  Task<SqlResult<int64_t>> Run(std::string sql, TextSink* sink = nullptr);
-  Task<SqlResult<int64_t>> Run(BoundStatement statement);
-  Task<void> Close() { return session_->Close(); }
-
- private:
-  const std::shared_ptr<const int32_t> process_;
-  const std::unique_ptr<Session> session_;
-  // Names, by text and parameter types.
-  std::map<std::pair<std::string, std::vector<uint32_t>>, std::string> prepared_;
-  TextSink sink_;
-};
 
 // Thread-safe once the worker has filled in the public members.
 class SubscriptionJob {
@@ -78,7 +44,8 @@ class SubscriptionJob {
   // `check_cancel` is as in SourceOptions.
   Task<SqlResult<std::unique_ptr<SourceConnection>>> Connect(
       bool replication, std::function<SqlStatus()> check_cancel) const;
-  // The result has to be closed.
+  // The session acts as the subscription's owner, without triggers and foreign keys. It has to be
+  // closed.
   Task<SqlResult<std::unique_ptr<LocalSession>>> OpenSession(std::shared_ptr<const int32_t> id,
                                                              SubscriptionWork work);
   // 42P01 if the table has been dropped.

@@ -117,8 +117,9 @@ Task<void> RunWorker(JobPtr job) {
 
 }  // namespace
 
-ReplicationService::ReplicationService(const ReplicationEnv& env, SessionFactory* sessions, Rng rng)
-    : env_(env), sessions_(sessions), processes_(sessions->ProcessIdBase()), rng_(rng) {
+ReplicationService::ReplicationService(const ReplicationEnv& env, SessionFactory* sessions,
+                                       WorkerProcesses* processes, Rng rng)
+    : env_(env), sessions_(sessions), processes_(processes), rng_(rng) {
   scope_.Spawn(env_.executor, Watch());
   scope_.Spawn(env_.executor, MaintainLogsForever(env_));
 }
@@ -158,9 +159,9 @@ Task<SqlStatus> ReplicationService::StartWorker(DescriptorId subscription) {
   const auto job = std::make_shared<SubscriptionJob>();
   job->env = env_;
   job->sessions = sessions_;
-  job->processes = &processes_;
+  job->processes = processes_;
   job->scope = &scope_;
-  job->process = processes_.Take();
+  job->process = processes_->Take();
   if (job->process == nullptr) co_return SqlStatus();  // another node may have room
   const uint64_t token = rng_.Next() | 1;
   bool claimed = false;

@@ -28,7 +28,8 @@ struct ReplicationGauges {
 class ReplicationService {
  public:
   // Starts it.
-  ReplicationService(const ReplicationEnv& env, SessionFactory* sessions, Rng rng);
+  ReplicationService(const ReplicationEnv& env, SessionFactory* sessions,
+                     WorkerProcesses* processes, Rng rng);
 
   const ReplicationGauges& gauges() const { return gauges_; }
 
@@ -39,7 +40,7 @@ class ReplicationService {
 
   const ReplicationEnv env_;
   SessionFactory* const sessions_;
-  WorkerProcesses processes_;
+  WorkerProcesses* const processes_;
   ReplicationGauges gauges_;
   // Only Watch uses these two.
   Rng rng_;

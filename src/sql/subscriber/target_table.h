@@ -12,14 +12,9 @@
 
 #include "sql/catalog/descriptor.h"
 #include "sql/changes/pgoutput_reader.h"
+#include "sql/workers/bound_statement.h"
 
 namespace steno::sql {
-
-struct BoundStatement {
-  std::string sql;
-  std::vector<std::optional<std::string>> parameters;
-  std::vector<uint32_t> types = {};  // of the first parameters; the others are inferred
-};
 
 struct LocalTable {
   TablePtr table;

@@ -14,6 +14,7 @@ function(steno_fuzz NAME)
 endfunction()
 
 steno_fuzz(codec_fuzz steno_types)
+steno_fuzz(cron_fuzz steno_types)
 steno_fuzz(kv_fuzz steno_kv_api steno_range)
 steno_fuzz(link_fuzz steno_link)
 steno_fuzz(parser_fuzz steno_parser steno_parser_debug)

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Writes what fuzzers begin with, one directory a fuzzer: every SQL statement of tests/sql for
-parser_fuzz, every string literal in them, as a value of some type, for value_fuzz.
+parser_fuzz, every string literal in them, as a value of some type, for value_fuzz, and the
+schedules of the unit tests for cron_fuzz.
 
     tests/fuzz/seeds.py DIRECTORY
 """
@@ -37,6 +38,8 @@ def main():
         target / "value_fuzz",
         (bytes([2 * (i % VALUE_TYPES)]) + text.encode() for i, text in enumerate(sorted(literals))),
     )
+    schedules = (ROOT.parent / "src/sql/cron/testdata/schedules.td").read_text()
+    write(target / "cron_fuzz", (text.encode() for text in re.findall(r'of="(.*?)"', schedules)))
     print(f"{len(statements)} statements, {len(literals)} literals")
 
 

@@ -1,8 +1,10 @@
-// AT TIME ZONE with a distance from UTC in place of a name, and of times of day.
+// AT TIME ZONE with a distance from UTC in place of a name, and of times of day; cron schedules.
 #include <optional>
 
 #include "sql/expr/function_lists.h"
+#include "sql/types/datetime/cron_schedule.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 
@@ -80,6 +82,19 @@ Datum TimeAtLocal(CallFrame& f) {
   return TimeOfDayAt(f.arg(0), ZoneOffsetAt(now, f.context.settings->time_zone));
 }
 
+Datum NextCronTick(CallFrame& f) {
+  constexpr int64_t kSecondUs = 1'000'000;
+  constexpr int64_t kEpochS = kPostgresEpochUs / kSecondUs;
+  const SqlResult<CronSchedule> schedule = CronSchedule::Parse(f.arg(0).as_string());
+  if (!schedule.has_value()) return f.Fail(schedule.error());
+  const int64_t after = f.arg(1).as_int();
+  if (!IsFiniteTimestamp(after)) return f.arg(1);
+  const int64_t after_s = after / kSecondUs - (after % kSecondUs < 0 ? 1 : 0);
+  const std::optional<int64_t> tick_s = schedule->NextTick(after_s + kEpochS);
+  if (!tick_s.has_value()) return Datum::Null();
+  return Shift<kTimestampTz>(0, static_cast<__int128>(*tick_s - kEpochS) * kSecondUs, f);
+}
+
 }  // namespace
 
 void AddZoneFunctions(FunctionList* out) {
@@ -95,6 +110,8 @@ void AddZoneFunctions(FunctionList* out) {
     at_local.added_in = ClusterFormat::kBoundRoutines;
     out->push_back(std::move(at_local));
   }
+  out->emplace_back(Fn("steno_next_tick", {kText, kTimestampTz}, kTimestampTz, NextCronTick))
+      .added_in = ClusterFormat::kEighth;
 }
 
 }  // namespace steno::sql

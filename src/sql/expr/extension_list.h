@@ -28,6 +28,7 @@ inline constexpr Extension kExtensions[] = {
     {"citext", 0x7fff'ff01, "1.6", "data type for case-insensitive character strings"},
     {"hstore", 0x7fff'ff02, "1.8", "data type for storing sets of (key, value) pairs"},
     {"ltree", 0x7fff'ff03, "1.2", "data type for hierarchical tree-like structures"},
+    {"pg_cron", 0x7fff'ff10, "1.6", "Job scheduler for PostgreSQL"},
     {"pg_stat_statements", 13905, "1.10",
      "track planning and execution statistics of all SQL statements executed"},
     {"pg_trgm", 13906, "1.6", "text similarity measurement and index searching based on trigrams"},

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/field_users.h"
 #include "sql/schema/table/foreign_key.h"
@@ -347,6 +348,7 @@ Task<SqlResult<std::string>> AlterRelation(const ast::AlterTableStatement* alter
         SkipOrFail(errors::UndefinedTable(Dotted(alter->name)), alter->if_exists, context));
     co_return SchemaStatementTag(*alter);
   }
+  CO_RETURN_IF_ERROR(co_await CheckNotOfCron(*relation, "alter", context));
   const std::string& name = NameOf(*relation);
   const bool sequence = AsSequence(*relation) != nullptr;
   if (!sequence && alter->object == ast::ObjectType::kSequence) {
@@ -474,6 +476,8 @@ Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
   for (const AlterAction& action : alter->actions) {
     CO_RETURN_IF_ERROR(CheckTypedTableAction(action, *table));
     CO_RETURN_IF_ERROR(CheckKeepsColumnsOfQuery(action, *table));
+    if (action.type == AlterAction::Type::kRowSecurity) continue;
+    CO_RETURN_IF_ERROR(co_await CheckNotCronTable(&*table, "alter", context));
   }
   SqlStatus done = co_await ChangeTable(alter, *std::move(table), context);
   CO_RETURN_IF_ERROR(done);

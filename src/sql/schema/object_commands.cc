@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
 #include "sql/types/errors.h"
@@ -306,6 +307,9 @@ Task<SqlResult<CatalogObjects>> ResolveAndCheck(const ObjectCommand* command,
 Task<SqlStatus> RunObjectCommand(const ObjectCommand* command, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(CatalogObjects objects, co_await ResolveAndCheck(command, context));
   if (objects.empty()) co_return SqlStatus();
+  for (const CatalogObject& object : objects) {
+    CO_RETURN_IF_ERROR(co_await CheckNotOfCron(object, command->verb, context));
+  }
   NoteObjects(objects, /*dropped=*/command->verb == Verb::kDrop, context);
   co_return co_await ApplyCommand(command, std::move(objects), context);
 }

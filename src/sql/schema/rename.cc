@@ -3,6 +3,7 @@
 
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/table/field_users.h"
 #include "sql/schema/table/not_null_names.h"
@@ -169,6 +170,7 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
     co_return tag;
   }
   CO_RETURN_IF_ERROR(CheckKind(*rename, *relation));
+  CO_RETURN_IF_ERROR(co_await CheckNotOfCron(*relation, "alter", context));
   if (const ViewPtr found = AsView(*relation); found != nullptr && column) {
     CO_ASSIGN_OR_RETURN(ViewDescriptor view, co_await WithColumnRenamed(rename, *found, context));
     PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);

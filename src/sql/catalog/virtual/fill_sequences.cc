@@ -4,6 +4,7 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
@@ -261,7 +262,21 @@ void EmitUnaccent(const VirtualContext& context, RowMaker& row) {
                  extension, 'e', row);
 }
 
+void EmitCronMembers(const VirtualContext& context, RowMaker& row) {
+  const CronMembers members = FindCronMembers(context.snapshot, context.database_id);
+  if (members.schema == 0) return;
+  const Address extension = {kExtensionClass, FindExtension(kCronExtension)->shown_oid()};
+  EmitDependency({kSchemaClass, members.schema}, extension, 'e', row);
+  for (const DescriptorId id : members.relations) {
+    EmitDependency({kRelationClass, id}, extension, 'e', row);
+  }
+  for (const DescriptorId id : members.functions) {
+    EmitDependency({kRoutineClass, id}, extension, 'e', row);
+  }
+}
+
 void FillDepend(const VirtualContext& context, RowMaker& row) {
+  EmitCronMembers(context, row);
   EmitUnaccent(context, row);
   EmitVectorClasses(context, row);
   for (const EventTrigger& one : EventTriggersOf(context.snapshot, context.database_id)) {

@@ -8,6 +8,7 @@
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
+#include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/vector_classes.h"
@@ -338,10 +339,22 @@ void FillOperatorClass(const VirtualContext& context, RowMaker& row) {
   for (const OperatorClass& one : VectorClasses()) emit(one, SchemaOfExtension(context, "vector"));
 }
 
+// pg_dump includes the contents of these, each with an empty condition.
+void SetDumpedRelations(const VirtualContext& context, RowMaker& row) {
+  const CronMembers members = FindCronMembers(context.snapshot, context.database_id);
+  std::vector<Datum> oids;
+  oids.reserve(members.dumped_relations.size());
+  for (const DescriptorId id : members.dumped_relations) oids.push_back(Datum::Int(id));
+  std::vector<Datum> conditions(oids.size(), Datum::String(""));
+  row.Set("extconfig", Datum::FromArray(ArrayValue::Of(TypeId::kOid, std::move(oids))))
+      .Set("extcondition", Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(conditions))));
+}
+
 void FillExtension(const VirtualContext& context, RowMaker& row) {
   for (const Extension& extension : kExtensions) {
     if (!IsCreated(context, extension)) continue;
-    const bool own = &extension == kExtensions;
+    const bool own = &extension == kExtensions || extension.name == kCronExtension;
+    if (extension.name == kCronExtension) SetDumpedRelations(context, row);
     row.Int("oid", extension.shown_oid())
         .Text("extname", extension.name)
         .Int("extowner", kRootRoleId)

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
@@ -14,6 +16,11 @@
 
 namespace steno::sql {
 namespace {
+
+// It stays in pg_catalog, and only superusers manage it.
+bool IsOfSystem(const Extension& extension) {
+  return &extension == kExtensions || extension.name == kCronExtension;
+}
 
 Task<SqlResult<bool>> IsCreated(const Extension* extension, SchemaContext* context) {
   if (extension == nullptr) co_return false;
@@ -48,7 +55,7 @@ Task<SqlStatus> CheckManagesExtension(const Extension* extension, std::string de
   CO_ASSIGN_OR_RETURN(const bool may_create, co_await MayUsePlace(context->scope.database_id,
                                                                   privilege::kCreate, context));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  if (roles->IsSuperuser(context->scope.user) || (extension != kExtensions && may_create))
+  if (roles->IsSuperuser(context->scope.user) || (!IsOfSystem(*extension) && may_create))
     co_return SqlStatus();
   co_return errors::InsufficientPrivilege(std::move(denial));
 }
@@ -56,14 +63,13 @@ Task<SqlStatus> CheckManagesExtension(const Extension* extension, std::string de
 // Extensions that Steno lacks, and that only superusers can create in PostgreSQL.
 bool IsUntrustedElsewhere(std::string_view name) {
   constexpr std::string_view kNames[] = {
-      "adminpack",       "amcheck",    "autoinc",         "bloom",
-      "citus",           "dblink",     "earthdistance",   "file_fdw",
-      "insert_username", "intagg",     "moddatetime",     "pageinspect",
-      "pg_buffercache",  "pg_cron",    "pg_freespacemap", "pg_logicalinspect",
-      "pg_prewarm",      "pg_surgery", "pg_visibility",   "pg_walinspect",
-      "pglogical",       "pgrowlocks", "pgstattuple",     "plperlu",
-      "plpython3u",      "pltclu",     "postgis",         "postgres_fdw",
-      "refint",          "sslinfo",    "timescaledb",     "xml2"};
+      "adminpack",   "amcheck",       "autoinc",        "bloom",           "citus",
+      "dblink",      "earthdistance", "file_fdw",       "insert_username", "intagg",
+      "moddatetime", "pageinspect",   "pg_buffercache", "pg_freespacemap", "pg_logicalinspect",
+      "pg_prewarm",  "pg_surgery",    "pg_visibility",  "pg_walinspect",   "pglogical",
+      "pgrowlocks",  "pgstattuple",   "plperlu",        "plpython3u",      "pltclu",
+      "postgis",     "postgres_fdw",  "refint",         "sslinfo",         "timescaledb",
+      "xml2"};
   return std::ranges::count(kNames, name) > 0;
 }
 
@@ -105,6 +111,9 @@ Task<SqlStatus> DropExtensions(const ObjectCommand* command, CatalogObjects obje
         co_await DropUsersOfExtension(object.name, std::move(columns), command->behavior, context));
     PutComment(context->txn, MarkOf(*extension, database), std::nullopt);
     PutComment(context->txn, SchemaMarkOf(*extension, database), std::nullopt);
+    if (extension->name == kCronExtension) {
+      CO_RETURN_IF_ERROR(co_await DropCronObjects(command->behavior, context));
+    }
   }
   co_return SqlStatus();
 }
@@ -174,10 +183,20 @@ Task<SqlStatus> PlaceNewExtension(const Extension* extension, std::string schema
   co_return SqlStatus();
 }
 
+void PlaceCron(const Extension& extension, const std::string& schema, SchemaContext* context) {
+  PutSchemaOfExtension(extension, kPgCatalogId, context);
+  if (schema.empty() || schema == "pg_catalog") return;
+  context->notice("WARNING", errors::FeatureNotSupported(
+                                 fmt::format("extension \"{}\" is not created in schema \"{}\"",
+                                             extension.name, schema))
+                                 .WithHint("Its tables and functions are in schema \"cron\"."));
+}
+
 Task<SqlStatus> MoveExtension(CatalogObject object, std::string schema, SchemaContext* context) {
   const Extension* const extension = FindExtension(object.address.id);
-  if (extension == kExtensions) {
-    co_return errors::FeatureNotSupported("extension \"plpgsql\" does not support SET SCHEMA");
+  if (IsOfSystem(*extension)) {
+    co_return errors::FeatureNotSupported(
+        fmt::format("extension \"{}\" does not support SET SCHEMA", extension->name));
   }
   CO_RETURN_IF_ERROR(co_await CheckMayMove(extension, context));
   CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaForExtension(schema, context));
@@ -221,11 +240,15 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
                                    "extension \"" + create->name + "\" already exists");
     CO_RETURN_IF_ERROR(SkipOrFail(std::move(exists), create->if_not_exists, context));
   } else {
+    const bool is_cron = extension->name == kCronExtension;
+    if (is_cron) CO_RETURN_IF_ERROR(co_await CreateCronObjects(context));
     PutComment(context->txn, MarkOf(*extension, context->scope.database_id),
                std::string(extension->comment));
     NoteObjects({{{ObjectKind::kExtension, extension->oid}, create->name}}, /*dropped=*/false,
                 context);
-    if (!create->schema.empty()) {
+    if (is_cron) {
+      PlaceCron(*extension, create->schema, context);
+    } else if (!create->schema.empty()) {
       CO_RETURN_IF_ERROR(co_await PlaceNewExtension(extension, create->schema, context));
     }
   }

@@ -7,6 +7,7 @@
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/partitions.h"
@@ -321,6 +322,7 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
     co_return errors::WrongObjectType(NameOf(*relation), "a table or view");
   }
   if (const TablePtr table = AsTable(*relation)) {
+    CO_RETURN_IF_ERROR(co_await CheckNotOfCron(*relation, "change the triggers of", context));
     CO_RETURN_IF_ERROR(CheckNoPendingEvents(*table, tag, *context));
     // Partitions get a copy of a row trigger.
     if (statement->each_row)

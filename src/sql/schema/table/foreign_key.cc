@@ -11,6 +11,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/references.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
 
@@ -233,6 +234,7 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
   if (parent.id != table->id) {
     SqlStatus allowed = co_await CheckMayReferTo(&parent, &made.referenced_column_ids, context);
     CO_RETURN_IF_ERROR(allowed);
+    CO_RETURN_IF_ERROR(co_await CheckNotCronTable(&parent, "reference", context));
   }
   CO_RETURN_IF_ERROR(NameIt(*constraint, columns, *table, &made));
   CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent, *context));

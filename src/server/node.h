@@ -61,6 +61,9 @@
 namespace steno::sql {
 class ReplicationService;
 class WorkerProcesses;
+namespace cron {
+class Launcher;
+}
 }  // namespace steno::sql
 namespace steno::server {
 
@@ -105,7 +108,7 @@ struct NodeSeams {
   std::function<std::string()> describe;
   // Null: nothing is recorded.
   monitor::Monitor* monitor = nullptr;
-  // Null: the node runs no subscriptions and expires no slots.
+  // Null: the node runs no subscriptions or scheduled jobs, and expires no slots.
   sql::SourceConnector* sources = nullptr;
 };
 
@@ -165,6 +168,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   BackupService& backups() { return *backups_; }
   // Null without NodeSeams::sources.
   const sql::ReplicationService* replication() const { return replication_.get(); }
+  const sql::cron::Launcher* cron() const { return cron_.get(); }
   const kv::ClusterSettings& cluster_settings() const { return cluster_settings_; }
   NodeAccess& access() { return *access_; }
   const MemoryPool& statement_memory() const { return statement_memory_; }
@@ -198,6 +202,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
 
  private:
   std::unique_ptr<Relay> MakeRelay();
+  void StartWorkers();
   std::vector<kv::NodeId> PeerIds() const;
   txn::GatewayOptions MakeGatewayOptions();
   sql::DroppedRowsOptions MakeDroppedRowsOptions();
@@ -248,6 +253,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<sql::SessionFactoryImpl> sessions_;
   std::unique_ptr<sql::WorkerProcesses> worker_processes_;
   std::unique_ptr<sql::ReplicationService> replication_;
+  std::unique_ptr<sql::cron::Launcher> cron_;
   TaskScope answers_;  // to other nodes
 
   absl::Mutex mu_;

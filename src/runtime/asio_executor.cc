@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "base/crash_report.h"
 #include "runtime/event.h"
+#include "runtime/work_timer.h"
 
 namespace steno {
 
@@ -180,6 +181,7 @@ void AsioExecutor::Impl::Work() {
     if (work) {
       found_nothing = false;
       if (in_a_row == 1) row_began_ns = NowNs();
+      WorkTimer::Restart();
       work();
       if (in_a_row > 0 && NowNs() - row_began_ns > kQueuedNsMax) in_a_row = kQueuedInARow;
       handled.fetch_add(1, std::memory_order_relaxed);
@@ -222,6 +224,7 @@ bool AsioExecutor::Impl::Serve(bool sleeps) {
   if (events.timer) PostDueTimers();
   if (events.count == 0) return false;
   if (watches) WatchPutOff();
+  WorkTimer::Restart();
   events.ready[0]->OnReady();
   handled.fetch_add(1, std::memory_order_relaxed);
   return true;

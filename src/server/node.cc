@@ -83,10 +83,11 @@ Node::Node(NodeOptions options, NodeSeams seams)
   features_ = std::make_unique<store::NodeFeatures>(&cluster_settings_, messenger_.get());
   store_ = std::make_unique<store::Store>(MakeStoreOptions());
   front_ = std::make_unique<StoreFront>(StoreFront::Context{.store = store_.get(),
+                                                            .engine = seams_.engine,
                                                             .clock = seams_.clock,
                                                             .executor = seams_.executor,
                                                             .memory = &statement_memory_},
-                                        options_.tuning.busy_rate);
+                                        options_.tuning);
   remote_commits_ = std::make_unique<RemoteCommits>(RemoteCommits::Context{
       options_.id, store_.get(), messenger_.get(), features_.get(), &clock_monitor_, seams_.clock});
   router_ = std::make_unique<txn::Router>(
@@ -124,6 +125,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                  .dropped_rows = MakeDroppedRowsOptions(),
                                  .memory = &statement_memory_,
                                  .spill = seams_.spill,
+                                 .background = &front_->pacer(),
                                  .coordination = coordination_.get(),
                                  .cluster = access_.get(),
                                  .cluster_settings = &cluster_settings_,
@@ -568,6 +570,7 @@ Task<std::optional<kv::BatchResponse>> Node::SendTo(kv::NodeId node, kv::BatchRe
   }
   SampleKeys(seams_.monitor, request);
   if (node != options_.id) {
+    front_->NoteSent(request);
     if (remote_commits_->AppliesTo(request)) {
       co_return co_await remote_commits_->Call(node, std::move(request));
     }
@@ -585,6 +588,7 @@ Task<std::optional<kv::BatchResponse>> Node::SendBriefly(kv::NodeId node, kv::Ba
                                                          int64_t patience_ns) {
   if (node == options_.id || CheckGatewayClock(request)) return SendTo(node, std::move(request));
   SampleKeys(seams_.monitor, request);
+  front_->NoteSent(request);
   return messenger_->CallBriefly(node, std::move(request), patience_ns);
 }
 

@@ -1,13 +1,16 @@
 #include "server/store_front.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "kv/api/id_counters.h"
 #include "kv/api/limits.h"
 #include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
+#include "kv/range/eval/fits_sst.h"
 #include "server/compound_requests.h"
 #include "sql/exec/pushdown/scan_program.h"
 
@@ -19,12 +22,26 @@ constexpr int64_t kReplyWithinNs = 100'000'000;
 constexpr int kPagesPerReplyMax = 256;
 // A program that takes longer for one page is left to the gateway, which can cancel it.
 constexpr int64_t kProgramPageMaxNs = 500'000'000;
+// The remaining pieces of a bulk write follow without pauses, because its gateway is waiting.
+constexpr int64_t kPiecePausesWithinNs = 1'000'000'000;
 
 bool IsFullPage(const kv::ScanReply& page) {
   return std::ssize(page.rows) >= kScanPageRows || std::ssize(page.arena) >= kScanPageBytes;
 }
 
 }  // namespace
+
+StoreFront::StoreFront(Context context, const store::Tuning& tuning)
+    : context_(context),
+      tuning_(tuning),
+      admission_(tuning.busy_rate, static_cast<int64_t>(tuning.shards)),
+      pacer_(&admission_, context.clock) {
+  context_.engine->YieldWhile([this] { return pacer_.IsBusy(); });
+}
+
+StoreFront::~StoreFront() {
+  context_.engine->YieldWhile({});
+}
 
 void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
   if (!request.ranges.empty()) {
@@ -63,8 +80,8 @@ void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::
 
 Task<kv::BatchResponse> StoreFront::ExecutePaced(kv::BatchRequest request,
                                                  std::optional<kv::NodeId> from) {
-  const Clock& clock = *context_.clock;
-  const bool is_paced = IsBackground(request) && admission_.IsBusy(clock.MonotonicNs());
+  const bool is_paced = IsBackground(request) && pacer_.IsBusy();
+  const bool in_pieces = is_paced && NeedsPieces(request);
   request.txn.background = is_paced;
   // Others may be waiting for a commit, so the job's next read takes the pause.
   const kv::Request* const first = request.requests.empty() ? nullptr : request.requests.data();
@@ -72,17 +89,57 @@ Task<kv::BatchResponse> StoreFront::ExecutePaced(kv::BatchRequest request,
   const bool may_wait = kv::IsPlainRead(request) ||
                         std::get_if<kv::ExportRequest>(first) != nullptr ||
                         (bulk != nullptr && !bulk->staged);
-  if (is_paced && may_wait) {
-    const int64_t pause_ns = admission_.PauseNs(clock.MonotonicNs());
-    if (pause_ns > 0) co_await Sleep(pause_ns);
-  }
-  const int64_t began_ns = clock.MonotonicNs();
+  if (is_paced && may_wait) co_await pacer_.Pause();
+  if (in_pieces) co_return co_await WriteInPieces(std::move(request), from);
+  co_return co_await ExecuteCharged(std::move(request), from);
+}
+
+Task<kv::BatchResponse> StoreFront::ExecuteCharged(kv::BatchRequest request,
+                                                   std::optional<kv::NodeId> from) {
+  const bool is_paced = request.txn.background;
+  const int64_t began_ns = context_.clock->MonotonicNs();
   const Promise<kv::BatchResponse> answered;
   context_.store->Execute(
       std::move(request),
       [answered](kv::BatchResponse response) { answered.Set(std::move(response)); }, from);
   kv::BatchResponse response = co_await answered.GetFuture();
-  if (is_paced) admission_.Charge(began_ns, clock.MonotonicNs());
+  if (!is_paced) co_return response;
+  const int64_t now_ns = context_.clock->MonotonicNs();
+  admission_.ChargeRequest(now_ns - began_ns, now_ns);
+  co_return response;
+}
+
+bool StoreFront::NeedsPieces(const kv::BatchRequest& request) const {
+  if (!request.txn.background || request.requests.size() != 1) return false;
+  const auto* bulk = std::get_if<kv::BulkWriteRequest>(request.requests.data());
+  // After a refusal the gateway sends all rows again, so they must not have to be absent.
+  if (bulk == nullptr || bulk->staged || bulk->must_be_absent) return false;
+  if (bulk->rows.bytes().size() <= 2 * tuning_.apply_here_bytes_max) return false;
+  // If the engine cannot be read, the evaluation reports that.
+  return !range::FitsSst(bulk->rows, *context_.engine, tuning_.sst_bytes_min).value_or(true);
+}
+
+// Each piece is a command of its own, so writers of the same range get their turns in between.
+Task<kv::BatchResponse> StoreFront::WriteInPieces(kv::BatchRequest request,
+                                                  std::optional<kv::NodeId> from) {
+  const int64_t pauses_until_ns = context_.clock->MonotonicNs() + kPiecePausesWithinNs;
+  const auto rows_of = [](kv::BatchRequest* batch) -> kv::SortedRows& {
+    return std::get<kv::BulkWriteRequest>(batch->requests[0]).rows;
+  };
+  std::vector<kv::SortedRows> pieces =
+      kv::CutRows(std::exchange(rows_of(&request), {}),
+                  static_cast<int64_t>(std::max<uint64_t>(tuning_.apply_here_bytes_max, 1)));
+  kv::BatchResponse response;
+  kv::Timestamp closed_below;
+  for (kv::SortedRows& rows : pieces) {
+    if (context_.clock->MonotonicNs() < pauses_until_ns) co_await pacer_.Pause();
+    kv::BatchRequest piece = request;
+    rows_of(&piece) = std::move(rows);
+    response = co_await ExecuteCharged(std::move(piece), from);
+    if (!response.ok()) co_return response;
+    closed_below = std::max(closed_below, response.read_ts);
+  }
+  response.read_ts = closed_below;
   co_return response;
 }
 
@@ -141,10 +198,13 @@ Task<void> StoreFront::Extend(kv::BatchRequest next, std::optional<kv::NodeId> f
     // The gateway gets the same refusal when it continues.
     auto* rows = more.ok() ? std::get_if<kv::ScanReply>(more.replies().data()) : nullptr;
     if (rows == nullptr) break;
+    const int64_t read_ns = clock->MonotonicNs();
     if (run != nullptr && !add(*rows)) co_return;
     for (size_t i = 0; run == nullptr && i < rows->rows.size(); ++i) {
       page->Append(rows->key(i), rows->value(i), rows->rows[i].version);
     }
+    const int64_t now_ns = clock->MonotonicNs();
+    if (admission_.IsBusy(now_ns)) admission_.ChargeComputing(now_ns - read_ns, now_ns);
     resume = std::move(rows->resume);
   }
   if (run != nullptr && !run->TryFinish(context_.memory, page)) co_return;

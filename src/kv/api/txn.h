@@ -145,6 +145,8 @@ struct TxnOptions {
   Timestamp as_of = {};
   // A step of a long job, which yields to other transactions.
   bool background = false;
+  // A client's transaction whose reads yield to other transactions for as long as it has no locks.
+  bool low_priority = false;
   // See Guard::IfChanged. Returns whether reads may go on with the version of `key` at `snapshot`.
   Task<bool> (*may_keep_version)(Db* db, Key key, Timestamp snapshot) = nullptr;
 };
@@ -182,6 +184,8 @@ struct TxnCosts {
   int64_t requests = 0;    // sent to ranges, each to one
   int64_t waited_ns = 0;   // for their answers
   int64_t locking_ns = 0;  // of these, for the answers to those that ask for locks
+  // It may have locks or reservations, so its time can also be a cost to others.
+  bool may_block_others = false;
 };
 
 class Txn {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -131,6 +132,9 @@ class Engine : public Reader {
   virtual bool MayStall() const = 0;
   // Whether recent reads of files have taken longer than handing them to another thread would.
   virtual bool ReadsAreSlow() const { return false; }
+  // Flushes and compactions slow down while `is_busy` returns true, unless they are falling behind.
+  // It is called on their threads until it is replaced. Empty: they run at full speed.
+  virtual void YieldWhile(std::function<bool()> /*is_busy*/) {}
   // Makes everything written before durable.
   virtual absl::Status Flush() = 0;
   // Like Get, but sees only what is durable: what would be found after a crash now.

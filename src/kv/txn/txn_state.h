@@ -68,7 +68,11 @@ class TxnState {
   bool has_read() const { return has_read_; }
   void CountCosts(const RoutedResponse& response, int64_t sent_ns, bool locks);
   void CountLocalRead() { ++costs_.requests; }
-  kv::TxnCosts costs() const { return costs_; }
+  kv::TxnCosts costs() const {
+    kv::TxnCosts costs = costs_;
+    costs.may_block_others = may_hold_locks_;
+    return costs;
+  }
 
  private:
   const TxnContext* const context_;

@@ -10,7 +10,17 @@ constexpr int64_t kRateWindowMs = 200;
 constexpr int64_t kNsPerMilli = 1'000'000;
 // A request that took longer has mostly waited, for a lock or for a quorum.
 constexpr int64_t kChargeMaxNs = 20 * kNsPerMilli;
-constexpr int64_t kPauseMaxNs = 200 * kNsPerMilli;
+// A smaller debt is not worth a timer, and is carried over.
+constexpr int64_t kPauseMinNs = kNsPerMilli / 2;
+// Jobs that resumed together would form one long slice.
+constexpr int64_t kBetweenTurnsNs = kNsPerMilli;
+// A slice costs twice its length, and once more for each step of queueing, up to five times.
+constexpr int64_t kCostMin = 2;
+constexpr int64_t kCostMax = 5;
+constexpr int64_t kQueueingStepNs = 200'000;
+// One stall of the machine must not decide the average.
+constexpr int64_t kQueueingSampleMaxNs = 5 * kNsPerMilli;
+constexpr int64_t kQueueingSamples = 16;
 
 }  // namespace
 
@@ -34,15 +44,32 @@ bool Admission::IsBusy(int64_t now_ns) {
 
 int64_t Admission::PauseNs(int64_t now_ns) {
   absl::MutexLock lock(&mu_);
-  const int64_t pause_ns = std::max<int64_t>(next_start_ns_ - now_ns, 0);
-  paused_ns_ += pause_ns;
-  return pause_ns;
+  if (paid_at_ns_ - now_ns < kPauseMinNs) return 0;
+  last_turn_ns_ =
+      std::min(std::max(paid_at_ns_, last_turn_ns_ + kBetweenTurnsNs), now_ns + kPauseMaxNs);
+  paused_ns_ += last_turn_ns_ - now_ns;
+  return last_turn_ns_ - now_ns;
 }
 
-void Admission::Charge(int64_t began_ns, int64_t now_ns) {
+void Admission::NoteQueueing(int64_t late_ns) {
   absl::MutexLock lock(&mu_);
-  const int64_t took_ns = std::min(now_ns - began_ns, kChargeMaxNs);
-  next_start_ns_ = std::min(std::max(next_start_ns_, now_ns) + took_ns, now_ns + kPauseMaxNs);
+  const int64_t sample_ns = std::clamp<int64_t>(late_ns, 0, kQueueingSampleMaxNs);
+  queueing_ns_ += (sample_ns - queueing_ns_) / kQueueingSamples;
+}
+
+void Admission::ChargeRequest(int64_t took_ns, int64_t now_ns) {
+  Charge(std::min(took_ns, kChargeMaxNs), /*lanes=*/1, now_ns);
+}
+
+void Admission::ChargeComputing(int64_t took_ns, int64_t now_ns) {
+  Charge(took_ns, lanes_, now_ns);
+}
+
+void Admission::Charge(int64_t took_ns, int64_t lanes, int64_t now_ns) {
+  absl::MutexLock lock(&mu_);
+  const int64_t cost = std::min(kCostMin + (queueing_ns_ / kQueueingStepNs), kCostMax);
+  const int64_t from_ns = std::max(paid_at_ns_, now_ns - took_ns);
+  paid_at_ns_ = std::min(from_ns + (took_ns * cost / lanes), now_ns + kPauseMaxNs);
 }
 
 }  // namespace steno::server

@@ -4,6 +4,7 @@
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/paced.h"
 #include "sql/exec/search/nearest_scan.h"
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/subquery_search.h"
@@ -193,6 +194,9 @@ CursorPtr MakeCursor(const PhysicalNode& node, ExecContext* context) {
 
 CursorPtr OpenNode(const PhysicalNode& node, ExecContext* context) {
   CursorPtr cursor = MakeCursor(node, context);
+  if (context->low_priority) {
+    cursor = std::make_unique<PacedCursor>(std::move(cursor), context->host);
+  }
   if (context->actuals == nullptr) return cursor;
   return std::make_unique<MeasuredCursor>(std::move(cursor), node, context->actuals);
 }

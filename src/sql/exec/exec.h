@@ -131,6 +131,8 @@ struct ExecContext {
   RoutineHost* routines = nullptr;
   // session_replication_role = replica: foreign keys and ordinary triggers are off.
   bool replica = false;
+  // steno.priority = low: operators yield to transactions (paced.h). REQUIRES: there is a host.
+  bool low_priority = false;
   // The session's statements that are changing tables; null if no function can run any.
   OpenWriters* writers = nullptr;
 };

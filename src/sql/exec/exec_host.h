@@ -34,6 +34,9 @@ class ExecHost {
   // Whether the checks of a constraint wait for the commit. Defer keeps one until then.
   virtual bool IsDeferred(const ConstraintDescriptor& constraint) const = 0;
   virtual SqlStatus Defer(ReferenceCheck&& check) = 0;
+  // Charges the statement's work to the node's background budget, and may wait for it.
+  // REQUIRES: ExecContext::low_priority.
+  virtual Task<void> Pace() = 0;
   // For the table's statistics.
   virtual void NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) = 0;
 };

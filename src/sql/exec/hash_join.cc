@@ -76,6 +76,7 @@ class HashJoinCursor : public Cursor {
       CO_RETURN_IF_ERROR(built);
     }
     for (;;) {
+      if (context_->low_priority) co_await context_->host->Pace();
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       if (probe_.busy()) {
         CO_RETURN_IF_ERROR(probe_.Continue(out));
@@ -145,6 +146,7 @@ class HashJoinCursor : public Cursor {
   Task<SqlStatus> Build() {
     Batch batch;
     for (;;) {
+      if (context_->low_priority) co_await context_->host->Pace();
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       SqlResult<bool> more = co_await right_.Next(&batch);
       CO_RETURN_IF_ERROR(more);
@@ -200,6 +202,7 @@ class HashJoinCursor : public Cursor {
     BatchKeys keys(exprs, context_->eval);
     for (;;) {
       Batch batch;
+      if (context_->low_priority) co_await context_->host->Pace();
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       SqlResult<bool> more = co_await rows->Next(&batch);
       CO_RETURN_IF_ERROR(more);

@@ -29,6 +29,7 @@ class NestedLoopJoinCursor : public Cursor {
     while (queue_.empty()) {
       if (block_full_ || (left_done_ && !block_.empty())) {
         CO_RETURN_IF_ERROR(JoinSome());
+        if (context_->low_priority) co_await context_->host->Pace();
       } else if (left_done_) {
         CO_RETURN_IF_ERROR(EmitUnmatchedRight());
         break;

@@ -101,7 +101,7 @@ class SortCursor : public Cursor {
         if (sorts_parts_ && !ended) last_ = batch_.GetRow(end - 1);
         CO_RETURN_IF_ERROR(sorter_.Add(&batch_, next_, end));
         next_ = end;
-        if (ended) co_return sorter_.Sort();
+        if (ended) break;
       }
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       input_->Want(want_.Next());
@@ -111,8 +111,13 @@ class SortCursor : public Cursor {
       if (*more) continue;
       batch_.Clear();
       input_ended_ = true;
-      co_return sorter_.Sort();
+      break;
     }
+    while (context_->low_priority && sorter_.SortSome()) {
+      co_await context_->host->Pace();
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+    }
+    co_return sorter_.Sort();
   }
 
   // Where the last change of the given keys is, among the batch's rows that are left; their end

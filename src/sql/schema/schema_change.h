@@ -24,6 +24,7 @@
 #include "base/cluster_format.h"
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
+#include "runtime/background_budget.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/replication/subscription_work.h"
 #include "sql/exec/calls/host_call_tape.h"
@@ -54,6 +55,7 @@ struct SchemaChanges {
 };
 
 struct DdlEffects;  // event/ddl_effects.h
+class SpillSpace;
 class TableLocker;  // table_locking.h
 
 // When a statement locks the tables that it changes.
@@ -77,6 +79,8 @@ struct SchemaContext {
   kv::Txn* txn = nullptr;
   Catalog* catalog = nullptr;
   MemoryPool* memory = nullptr;  // of the node, for rows that are written anew; null: no bound
+  SpillSpace* spill = nullptr;   // for the entries of an online build; null: it takes short steps
+  BackgroundBudget* background = nullptr;  // paces an online build; null: nothing does
   CatalogScope scope;
   DescriptorId session_user = kNoRole;  // SESSION_USER; scope.user is CURRENT_USER
   // Whether no statement of the same transaction can come after it.

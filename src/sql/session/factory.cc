@@ -114,6 +114,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .vector_indexes = vector_indexes_.get(),
                 .memory = options.memory,
                 .spill = options.spill,
+                .background = options.background,
                 .cluster_settings = options.cluster_settings,
                 .sources = options.sources,
                 .system_id = options.system_id,

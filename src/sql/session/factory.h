@@ -37,6 +37,8 @@ struct SessionFactoryOptions {
   MemoryPool* memory = nullptr;
   // For rows that statements have no memory for; outlives the factory. Null: those fail.
   SpillSpace* spill = nullptr;
+  // Outlives the factory; null: background work runs at full speed.
+  BackgroundBudget* background = nullptr;
   // Outlives the factory; null: this node coordinates nothing.
   coord::Coordination* coordination = nullptr;
   // Outlives the factory; null: there are no other nodes.

@@ -19,6 +19,9 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
      "What the lock names of roles without access to steno.kv must begin with."},
     {"steno.max_staleness",
      "How old a snapshot queries may read from the nearest replica; 0: always read fresh data."},
+    {"steno.priority",
+     "low: statements yield to other transactions while a node is busy. If a session begins with "
+     "low, only a superuser can raise it."},
     {"steno.pushdown",
      "Whether scans filter and aggregate on the nodes that have the rows (auto: only long scans); "
      "off also stops forwarding updates."},

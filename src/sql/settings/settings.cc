@@ -12,6 +12,7 @@
 #include "sql/catalog/name_list.h"
 #include "sql/parser/parser.h"
 #include "sql/settings/fences.h"
+#include "sql/settings/priority.h"
 #include "sql/settings/setting_descriptions.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
@@ -313,12 +314,6 @@ SqlStatus Settings::CheckMayChangeRole(const std::string& name) const {
       actor_->restricted ? "security-restricted operation" : "security-definer function"));
 }
 
-// With another session user goes the role that the last one has taken on.
-void Settings::ForgetRole(bool local) {
-  Put(true, "role", std::nullopt);
-  Put(local, "role", "none");
-}
-
 const std::string* Settings::Find(const std::string& name) const {
   for (const Values* values : {&local_, &session_, &startup_}) {
     if (const auto it = values->find(name); it != values->end()) return &it->second;
@@ -355,6 +350,11 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
   RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
   RETURN_IF_ERROR(CheckPrivilege(*setting));
   ASSIGN_OR_RETURN(std::string kept, CanonicalSetting(*setting, value));
+  if (setting->name == kPrioritySetting && !user().superuser) {
+    const auto initial = startup_.find(setting->name);
+    const bool began_low = initial != startup_.end() && initial->second == kLowPriority;
+    if (began_low && kept != kLowPriority) return MayNotRaisePriority();
+  }
   if (setting->name == "DateStyle") {
     ASSIGN_OR_RETURN(kept, CheckDateStyle(kept, Show("DateStyle").value_or("ISO, MDY")));
   }
@@ -384,7 +384,11 @@ void Settings::Store(const std::string& name, std::string value, bool local) {
   MakeKnown(name);
   if (!local) Put(true, name, std::nullopt);
   Put(local, name, std::move(value));
-  if (name == "session_authorization") ForgetRole(local);
+  if (name == "session_authorization") {
+    // With another session user goes the role that the last one has taken on.
+    Put(true, "role", std::nullopt);
+    Put(local, "role", "none");
+  }
   Apply(name);
 }
 
@@ -603,6 +607,8 @@ void Settings::Apply(const std::string& name) {
     fence_ = *value;
   } else if (name == "steno.pushdown") {
     pushdown_ = *value;
+  } else if (name == kPrioritySetting) {
+    low_priority_ = *value == kLowPriority;
   } else if (name == "steno.strict") {
     strict_ = *value == "on";
   } else if (name == "client_min_messages") {

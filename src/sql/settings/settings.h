@@ -129,6 +129,8 @@ class Settings {
   const std::string& pushdown() const { return pushdown_; }
   // steno.strict.
   bool strict() const { return strict_; }
+  // steno.priority = low.
+  bool low_priority() const { return low_priority_; }
   const AuditSettings& audit() const { return audit_; }
   // Grows when something changes that plans depend on.
   uint64_t plan_epoch() const { return plan_epoch_; }
@@ -157,7 +159,6 @@ class Settings {
   // Returns the key in roles_.
   std::string RememberRole(Role role, std::string name);
   void TakeIdentity();
-  void ForgetRole(bool local);
   std::string ValueOf(const SettingDefinition& setting) const;
   void MakeKnown(const std::string& name);
   bool IsCustom(const std::string& name) const;
@@ -180,6 +181,7 @@ class Settings {
   bool row_security_ = true;
   bool replica_ = false;
   bool strict_ = false;
+  bool low_priority_ = false;
   int64_t max_staleness_ms_ = 0;
   std::string fence_;
   std::string pushdown_;

@@ -13,12 +13,17 @@
 #include "kv/mvcc/version_value.h"
 #include "kv/range/apply/sst_command.h"
 #include "kv/range/eval.h"
+#include "kv/range/eval/fits_sst.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
 namespace {
 
 using MaybeAnswer = absl::StatusOr<std::optional<Answer>>;
+
+kv::Span BoundsOfRows(const kv::SortedRows& rows) {
+  return {kv::Key(rows.first()), kv::Key(rows.last()) + '\0'};
+}
 
 absl::StatusOr<bool> HasVersions(const storage::Reader& reader, const kv::Span& span) {
   const auto versions = reader.NewIterator(
@@ -47,30 +52,20 @@ class BulkRowsEvaluation : public Evaluation {
         return kv::Refusal(kv::SnapshotTooOld{context.state->gc_threshold()});
       }
       // The index was dropped after the snapshot of its build, and nobody would clear these rows.
-      const kv::Timestamp cleared = context.state->cleared().NewestIn(Bounds());
+      const kv::Timestamp cleared = context.state->cleared().NewestIn(BoundsOfRows(rows_));
       if (cleared > context.txn->read_ts) {
         return kv::Refusal(kv::RefreshFailed{kv::Key(rows_.first()), cleared});
       }
-      ASSIGN_OR_RETURN(const bool fits, FitsSst(context));
-      if (fits) writer_ = context.ssts->NewSst();
+      if (context.ssts != nullptr) {
+        ASSIGN_OR_RETURN(const bool fits, FitsSst(rows_, *context.reader, context.sst_bytes_min));
+        if (fits) writer_ = context.ssts->NewSst();
+      }
     }
     if (writer_ != nullptr) return AddToSst(context, steps);
     return AddToBatch(context, steps);
   }
 
  private:
-  kv::Span Bounds() const { return {kv::Key(rows_.first()), kv::Key(rows_.last()) + '\0'}; }
-
-  // An SST between versions that are there would have to be merged with them, again and again.
-  absl::StatusOr<bool> FitsSst(const EvalContext& context) const {
-    if (context.ssts == nullptr || rows_.bytes().size() < context.sst_bytes_min) return false;
-    const bool one_index =
-        kv::keys::IndexPrefixOf(rows_.first()) == kv::keys::IndexPrefixOf(rows_.last());
-    if (!one_index) return false;
-    ASSIGN_OR_RETURN(const bool versions, HasVersions(*context.reader, Bounds()));
-    return !versions;
-  }
-
   MaybeAnswer AddToSst(const EvalContext& context, int64_t steps) {
     kv::KeyView key;
     std::string_view value;
@@ -127,6 +122,15 @@ class BulkRowsEvaluation : public Evaluation {
 };
 
 }  // namespace
+
+// An SST between versions that are there would have to be merged with them, again and again.
+absl::StatusOr<bool> FitsSst(const kv::SortedRows& rows, const storage::Reader& reader,
+                             uint64_t bytes_min) {
+  if (rows.bytes().size() < bytes_min) return false;
+  if (kv::keys::IndexPrefixOf(rows.first()) != kv::keys::IndexPrefixOf(rows.last())) return false;
+  ASSIGN_OR_RETURN(const bool versions, HasVersions(reader, BoundsOfRows(rows)));
+  return !versions;
+}
 
 std::unique_ptr<Evaluation> EvaluateBulkRows(const kv::BulkWriteRequest* request,
                                              storage::WriteBatch* batch, std::string* sst) {

@@ -147,6 +147,7 @@ std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {
     return EvalResult(kv::Refusal(kv::CannotSplit{kOlderNodeMayRemain}));
   }
   const int64_t begin_ns = parts_.NowNs();
+  const int64_t slice_ns = SliceNsOf(pending->request.txn);
   int64_t left = parts_.options.evaluation_steps;
   for (int64_t steps = kStepsFirst;; steps *= 2) {
     steps = std::min(left, steps);
@@ -154,7 +155,7 @@ std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {
     if (!answer.ok()) return EvalResult(answer.status());
     if (answer->has_value()) return EvalResult(**std::move(answer));
     left -= steps;
-    if (left <= 0 || parts_.NowNs() - begin_ns >= kSliceNs) return std::nullopt;
+    if (left <= 0 || parts_.NowNs() - begin_ns >= slice_ns) return std::nullopt;
   }
 }
 

@@ -38,7 +38,8 @@ HistoricalTxn::HistoricalTxn(const TxnContext* context, kv::TxnId id, kv::TxnOpt
       meta_{.id = id,
             .read_ts = options.as_of,
             .uncertainty_limit = kv::kHistorical,
-            .label = std::move(options.label)} {
+            .label = std::move(options.label),
+            .background = options.low_priority && context->features->Has(kv::Feature::kPlacement)} {
   context_->open_reads->BeginAt(meta_.read_ts, &pins_, &pin_);
 }
 

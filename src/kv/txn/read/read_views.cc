@@ -34,8 +34,10 @@ ReadViewPtr ReadViews::NewView() {
 
 kv::TxnMeta ReadViews::Meta(const ReadView& view) const {
   // Delaying a transaction that holds locks would delay those that wait for it.
-  const bool yields =
+  const bool is_long_job =
       (txn_.options().background || view.is_long) && (txn_.locks_asked() == 0 || txn_.commits());
+  const bool only_reads = txn_.locks_asked() == 0 && !txn_.may_hold_locks() && !txn_.commits();
+  const bool yields = is_long_job || (txn_.options().low_priority && only_reads);
   return {.id = txn_.id(),
           .read_ts = view.time.read_ts(),
           .uncertainty_limit = view.time.read_ts(),  // the router knows that of each range

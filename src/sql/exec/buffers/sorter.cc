@@ -137,21 +137,56 @@ SqlStatus Sorter::Charge() {
   return full ? SpillRun() : SqlStatus();
 }
 
-void Sorter::SortRows() {
+void Sorter::ListItems() {
   items_.resize(rows_.size());
   for (size_t i = 0; i < items_.size(); ++i) {
     const std::span<const Datum> row = rows_[i];
     const auto value = [&](size_t slot) -> const Datum& { return row[slot]; };
     items_[i] = {order_.PrefixOf(value), static_cast<uint32_t>(i)};
   }
-  std::sort(items_.begin(), items_.end(), [this](const Item& a, const Item& b) {
-    if (a.prefix != b.prefix) return a.prefix < b.prefix;
-    const std::span<const Datum> x = rows_[a.row];
-    const std::span<const Datum> y = rows_[b.row];
-    const int order = order_.Compare([&](size_t slot) -> const Datum& { return x[slot]; },
-                                     [&](size_t slot) -> const Datum& { return y[slot]; });
-    return order != 0 ? order < 0 : a.row < b.row;
-  });
+}
+
+inline bool Sorter::IsBefore(const Item& a, const Item& b) const {
+  if (a.prefix != b.prefix) return a.prefix < b.prefix;
+  const std::span<const Datum> x = rows_[a.row];
+  const std::span<const Datum> y = rows_[b.row];
+  const int order = order_.Compare([&](size_t slot) -> const Datum& { return x[slot]; },
+                                   [&](size_t slot) -> const Datum& { return y[slot]; });
+  return order != 0 ? order < 0 : a.row < b.row;
+}
+
+void Sorter::SortRows() {
+  const auto before = [this](const Item& a, const Item& b) { return IsBefore(a, b); };
+  if (!unsorted_.has_value()) {
+    ListItems();
+    return std::sort(items_.begin(), items_.end(), before);
+  }
+  for (const std::span<Item> part : *unsorted_) std::sort(part.begin(), part.end(), before);
+  unsorted_.reset();
+}
+
+// One step of a quicksort.
+bool Sorter::SortSome() {
+  constexpr size_t kItemsAtOnce = 2048;
+  if (!unsorted_.has_value()) {
+    if (rows_.size() <= kItemsAtOnce) return false;
+    ListItems();
+    unsorted_.emplace().emplace_back(items_);
+    return true;
+  }
+  const auto before = [this](const Item& a, const Item& b) { return IsBefore(a, b); };
+  const std::span<Item> part = unsorted_->back();
+  unsorted_->pop_back();
+  if (part.size() <= kItemsAtOnce) {
+    std::sort(part.begin(), part.end(), before);
+    return !unsorted_->empty();
+  }
+  const size_t half = part.size() / 2;
+  std::nth_element(part.begin(), part.begin() + static_cast<std::ptrdiff_t>(half), part.end(),
+                   before);
+  unsorted_->push_back(part.first(half));
+  unsorted_->push_back(part.subspan(half));
+  return true;
 }
 
 // So many more than are wanted that it is worth to sort them.
@@ -329,6 +364,7 @@ SqlResult<bool> Sorter::Next(Batch* out) {
 void Sorter::Clear() {
   rows_.Clear();
   items_.clear();
+  unsorted_.reset();
   next_ = 0;
   trimmed_ = false;
   charges_.GiveBackAll();

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -66,6 +67,8 @@ class Sorter final : public RowSieve {
   // Moves rows out of the batch.
   SqlStatus Add(Batch* batch, size_t begin, size_t end);
   SqlStatus AddRow(std::span<const Datum> row);
+  // Ends the rows, and does a small part of the work of Sort. Returns whether another call would.
+  bool SortSome();
   // Ends the rows; Next gives them from now on.
   SqlStatus Sort();
   SqlResult<bool> Next(Batch* out);
@@ -93,6 +96,8 @@ class Sorter final : public RowSieve {
   int64_t bytes() const;
   SqlStatus Added();
   SqlStatus Charge();
+  void ListItems();
+  bool IsBefore(const Item& a, const Item& b) const;
   void SortRows();
   bool IsMany() const;
   void Trim();
@@ -116,8 +121,10 @@ class Sorter final : public RowSieve {
   int64_t keep_ = kAll;
   PackedRows rows_;
   std::vector<Item> items_;  // the rows, in order
-  size_t next_ = 0;          // of items_
-  bool trimmed_ = false;     // items_ has the best rows so far, the last of which bounds new ones
+  // After SortSome: the parts of items_ that have the right items, but not yet in order.
+  std::optional<std::vector<std::span<Item>>> unsorted_;
+  size_t next_ = 0;       // of items_
+  bool trimmed_ = false;  // items_ has the best rows so far, the last of which bounds new ones
   Charges charges_;
   int64_t charged_bytes_ = 0;
   std::vector<std::unique_ptr<SpilledBatches>> runs_;

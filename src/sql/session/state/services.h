@@ -9,6 +9,9 @@
 #include "runtime/executor.h"
 #include "runtime/task.h"
 
+namespace steno {
+class BackgroundBudget;
+}
 namespace steno::coord {
 struct Coordination;
 }
@@ -60,6 +63,8 @@ struct SessionServices {
   MemoryPool* memory = nullptr;
   // For rows that statements have no memory for; null: those fail.
   SpillSpace* spill = nullptr;
+  // For index builds and low-priority statements; null: they run at full speed.
+  BackgroundBudget* background = nullptr;
   // Null: they have their defaults.
   kv::ClusterSettings* cluster_settings = nullptr;
   // See ReplicationEnv.

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "runtime/background_budget.h"
 #include "sql/catalog/temporary.h"
 #include "sql/services/statistics.h"
 
@@ -19,6 +20,15 @@ bool SessionExecHost::IsDeferred(const ConstraintDescriptor& constraint) const {
 
 SqlStatus SessionExecHost::Defer(ReferenceCheck&& check) {
   return txn_.deferred().Add(std::move(check));
+}
+
+Task<void> SessionExecHost::Pace() {
+  // Others may be waiting for its locks, so the jobs without locks pay for its time.
+  if (txn_.has_kv() && txn_.BeginKvIfNeeded()->costs().may_block_others) {
+    services_.background->Charge();
+  } else {
+    co_await services_.background->Pace();
+  }
 }
 
 void SessionExecHost::NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) {

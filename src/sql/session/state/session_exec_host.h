@@ -22,6 +22,7 @@ class SessionExecHost final : public ExecHost {
   Task<SqlStatus> ReserveRowIds(int64_t calls) override { return row_ids_.Reserve(calls); }
   bool IsDeferred(const ConstraintDescriptor& constraint) const override;
   SqlStatus Defer(ReferenceCheck&& check) override;
+  Task<void> Pace() override;
   void NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) override;
 
  private:

@@ -322,6 +322,7 @@ void SessionState::PrepareExec(ExecContext* context) {
   context->host_calls = &calls_;
   context->routines = routines_;
   context->replica = settings_.replica();
+  context->low_priority = settings_.low_priority() && services_.background != nullptr;
   context->writers = &txn_.writers();
 }
 

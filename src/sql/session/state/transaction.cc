@@ -90,6 +90,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     kv::TxnOptions options;
     options.label = label_;
     options.read_only = read_only();
+    options.low_priority = settings_->low_priority();
     options.may_keep_version = &Catalog::KeepsAccess;
     options.isolation = isolation_ = settings_->isolation();
     is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();

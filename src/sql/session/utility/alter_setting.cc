@@ -7,6 +7,7 @@
 #include "sql/session/utility/ddl.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/ignored_settings.h"
+#include "sql/settings/priority.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
@@ -46,9 +47,18 @@ void EraseSpellings(const std::string& name, std::map<std::string, std::string>*
   std::erase_if(*values, [&](const auto& one) { return absl::EqualsIgnoreCase(one.first, name); });
 }
 
+// Whether `name` is the priority, and the user may only lower it.
+bool MayOnlyLower(const std::string& name, const Settings& settings) {
+  return absl::EqualsIgnoreCase(name, std::string(kPrioritySetting)) && !settings.user().superuser;
+}
+
 SqlStatus RemoveInitial(const std::string& name, std::map<std::string, std::string>* values,
                         const Settings& settings) {
   RETURN_IF_ERROR(settings.CheckMayReset(name, values->contains(name)));
+  const auto is_kept = [&](const auto& one) { return MayOnlyLower(one.first, settings); };
+  if (name == kPrioritySetting && std::ranges::any_of(*values, is_kept)) {
+    return MayNotRaisePriority();
+  }
   EraseSpellings(name, values);
   if (name != kv::kDefaultsName) return {};
   for (const kv::NamedDefault& one : kv::kNamedDefaults) {
@@ -64,7 +74,8 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
     const std::string& name = ast::As<ast::ResetStatement>(change).name;
     if (!name.empty()) return RemoveInitial(CanonicalSettingName(name), values, state->settings());
     std::erase_if(*values, [&](const auto& one) {
-      return state->settings().CheckMayReset(one.first, /*has_value=*/true).has_value();
+      return !MayOnlyLower(one.first, state->settings()) &&
+             state->settings().CheckMayReset(one.first, /*has_value=*/true).has_value();
     });
     return {};
   }
@@ -84,7 +95,11 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
     }
     return {};
   }
-  RETURN_IF_ERROR(state->settings().Check(name, text));
+  ASSIGN_OR_RETURN(const std::string kept, state->settings().Check(name, text));
+  // A value for one database would override the role's own.
+  if (MayOnlyLower(name, state->settings()) && kept != kLowPriority) {
+    return MayNotRaisePriority();
+  }
   if (std::optional<SqlError> warning = WarningIfIgnored(name, text)) {
     state->notices().Send(state->notices().client(), "WARNING", *warning);
   }

@@ -26,6 +26,8 @@ SchemaContext NewSchemaContext(SessionState* state, EvalContext* eval, SchemaHos
   context.db = services.db;
   context.catalog = services.catalog;
   context.memory = services.memory;
+  context.spill = services.spill;
+  context.background = services.background;
   context.eval = eval;
   context.routines = &state->routines();
   context.table_locks.locker = &state->tables();

@@ -26,7 +26,7 @@ if(TARGET steno)
   set(waiting addresses audit backup_store bad_input certificates connection_flags
               damage disk_hang flag_precedence function_schema
               garbage_collection history ids init lost_node new_tables node_down pgbench_kill privileges ranges ready
-              replication replication_fall_back replication_streams schema_changes stores time_zone_data
+              replication replication_fall_back replication_streams scheduled_backups schema_changes stores time_zone_data
               vanished_client)
   set(working backup index_builds large_table pushdown replication_kill replication_round_trips scaling
               spilled_results wide_rows)

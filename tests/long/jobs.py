@@ -26,6 +26,7 @@ JOBS = [
     Job("clients_18", "env STENO_POSTGRES_VERSION=18 ctest --test-dir build/release --output-on-failure "
         "--no-tests=error -R '^{test}$'",
         list_tests="ctest --test-dir build/release -N -L '^clients$'", repeats=False),
+    Job("unattended", "bench/peers/unattended --minutes=3 --kill-every=20 --gc-ttl=20", repeats=False),
     Job("mutations", "tests/sql/mutations --seed {seed} --statements 1000000000 --seconds {seconds}"),
     Job("edge_calls", "python3 -B tests/sql/edge_calls.py --seed {seed} --calls 20"),
     Job("tests", "ctest --test-dir build/release --output-on-failure --no-tests=error -R '^{test}$'",

@@ -251,6 +251,11 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   drawn.round_trips_us = DrawDistances(seed, &rng);
   DrawUpgrade(options, seed, &rng, &drawn);
   DrawLongFaults(options, seed, &drawn);
+  if (Chosen(drawn.workloads, "sql_cron")) {
+    drawn.cluster.runs_all_jobs = true;
+    drawn.cluster.format = kv::kFormat.highest;
+    drawn.finalize_at_ops_left.reset();
+  }
   if (Chosen(drawn.workloads, "sql_table_lock")) drawn.cluster.large_change_rows = 1;
   if (options.hold_faults) drawn.hold_after_ns = rng.Between(2'000, 20'000) * kNsPerMs;
   return drawn;

@@ -168,6 +168,14 @@ TEST(SimSeeds, JobQueues) {
   EXPECT_GE(counted["sql_queue: jobs finished"], 500U);
 }
 
+TEST(SimSeeds, ScheduledJobs) {
+  const Names faults = {"crash", "pause", "partition", "jump", "skew", "split"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(23001, 6, faults, {"sql_cron"}, &counted), 0);
+  EXPECT_GE(counted["sql_cron: runs"], 30U);
+  EXPECT_GT(counted["sql_cron: runs abandoned"], 0U);
+}
+
 // Ranges that are split between the rows of registers, while everything else may happen.
 TEST(SimSeeds, Splits) {
   const Names faults = {"split", "crash", "pause", "partition", "slowdisk", "weather", "drain"};

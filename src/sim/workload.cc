@@ -14,6 +14,7 @@
 #include "sim/sql_bank_workload.h"
 #include "sim/sql_bulk_workload.h"
 #include "sim/sql_columns_workload.h"
+#include "sim/sql_cron_workload.h"
 #include "sim/sql_index_workload.h"
 #include "sim/sql_predicate_workload.h"
 #include "sim/sql_queue_workload.h"
@@ -88,6 +89,7 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "sql_append_read_committed",
                                                            "sql_columns",
                                                            "sql_queue",
+                                                           "sql_cron",
                                                            "unfenced",
                                                            "keys_unchecked",
                                                            "watch_forgetful",
@@ -133,6 +135,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_register") return std::make_unique<SqlRegisterWorkload>(keys, std::move(fail));
   if (name == "sql_unique") return std::make_unique<SqlUniqueWorkload>(std::move(fail));
   if (name == "sql_columns") return std::make_unique<SqlColumnsWorkload>(keys, std::move(fail));
+  if (name == "sql_cron") return std::make_unique<SqlCronWorkload>(std::move(fail));
   if (name == "sql_queue") return std::make_unique<SqlQueueWorkload>(std::move(fail));
   if (name == "sql_index") return std::make_unique<SqlIndexWorkload>(std::move(fail));
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));

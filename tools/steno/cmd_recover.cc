@@ -220,7 +220,8 @@ absl::Status Recover(const HostFlags& flags, bool applies) {
       RunStep(flags, flags.host, {.lost_nodes = {survivors.lost.begin(), survivors.lost.end()}}));
   fmt::print(
       "Recovered. Never start nodes {} with their old stores again. Add new nodes, and run steno "
-      "check: indexes and foreign keys may disagree with the rows.\n",
+      "check: indexes and foreign keys may disagree with the rows. If the cluster has pg_cron, "
+      "cron.launch_active_jobs is now off.\n",
       fmt::join(NumbersOf(survivors.lost), ", "));
   return absl::OkStatus();
 }

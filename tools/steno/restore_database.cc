@@ -24,6 +24,7 @@
 #include "migrate/publication.h"
 #include "net/rpc/rpc.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/objects/cron_objects.h"
 #include "steno/scratch_node.h"
 #include "steno/sql_address.h"
 
@@ -278,6 +279,21 @@ absl::StatusOr<std::vector<std::string>> PlanAccessToCopy(migrate::Database& fro
   return statements;
 }
 
+// Keeps the copy's jobs from starting when it gets its name: one may be what deleted the data.
+absl::Status PauseJobsOf(migrate::Database& from, migrate::Database& cluster,
+                         const std::string& new_name, std::vector<std::string>* remarks) {
+  ASSIGN_OR_RETURN(const std::string has_jobs,
+                   from.Value("SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'"));
+  if (has_jobs.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::string of_jobs, cluster.Value("SHOW cron.database_name"));
+  if (of_jobs != new_name) {
+    remarks->emplace_back("the copy's scheduled jobs do not run: cron.database_name is " + of_jobs);
+    return absl::OkStatus();
+  }
+  remarks->emplace_back(sql::kCronPausedRemark);
+  return cluster.Run("ALTER SYSTEM SET cron.launch_active_jobs = off");
+}
+
 // Other roles may connect only to the complete copy, which has its policies and triggers. Their
 // sessions would prevent the rename, so it is in the transaction that grants them access.
 absl::Status RenameAndGrant(migrate::Database& cluster, const std::string& name,
@@ -337,6 +353,7 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   if (status.ok() && is_closed) {
     status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");
   }
+  if (status.ok()) status = PauseJobsOf(restored, cluster, request.new_name, &remarks);
   if (status.ok()) status = RenameAndGrant(cluster, temporary, quoted, *access);
   if (status.ok()) return remarks;
   if (cluster.Run("DROP DATABASE IF EXISTS " + temporary + " WITH (FORCE)").ok()) return status;

@@ -13,6 +13,7 @@
 #include "kv/api/txn_retries.h"
 #include "server/cluster/history_epoch.h"
 #include "server/cluster/id_repair.h"
+#include "sql/cron/installation.h"
 
 namespace steno::server {
 namespace {
@@ -63,6 +64,7 @@ Task<kv::KvResult<bool>> RecordRecovery(kv::Timestamp began, kv::Timestamp seen,
   if (pending <= std::max(began, seen)) txn->Delete(PendingRecoveryKey());
   CO_ASSIGN_OR_RETURN(const kv::Timestamp epoch, co_await kv::ReadHistoryEpoch(txn));
   BeginHistoryEpoch(txn, std::max(epoch, began));
+  CO_RETURN_IF_ERROR(co_await sql::cron::PauseJobs(txn));
   co_return true;
 }
 

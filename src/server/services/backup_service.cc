@@ -28,10 +28,12 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/virtual/steno_tables.h"
+#include "sql/cron/installation.h"
 #include "sql/services/cluster_format.h"
 #include "sql/services/dropped_rows.h"
 #include "sql/services/job_lease.h"
@@ -518,6 +520,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   if (!keeps_names.has_value()) co_return ToStatus(keeps_names.error());
   const auto reset = co_await ResetOwnSettings(txn);
   if (!reset.has_value()) co_return ToStatus(reset.error());
+  const auto paused_jobs = co_await sql::cron::PauseJobs(txn);
+  if (!paused_jobs.has_value()) co_return ToStatus(paused_jobs.error());
   const bool has_settings = WritesSettings(*txn);
   auto claimed = co_await FinishRestoreAttempt(txn, restoring->attempt);
   if (claimed.has_value()) claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
@@ -530,6 +534,7 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
     remarks->push_back("these settings now have their defaults, as in the backup: " +
                        absl::StrJoin(*reset, ", "));
   }
+  if (remarks != nullptr && *paused_jobs) remarks->emplace_back(sql::kCronPausedRemark);
   if (remarks != nullptr && !*keeps_names) {
     remarks->emplace_back(
         "this cluster is not finalized, so objects from before release 0.4 hide the built-in ones "

@@ -15,6 +15,10 @@ inline constexpr char kCronSchema[] = "cron";
 inline constexpr char kCronJobTable[] = "job";
 inline constexpr char kCronStateTable[] = "job_state";
 
+inline constexpr char kCronPausedRemark[] =
+    "scheduled jobs are turned off: review cron.job, then run ALTER SYSTEM SET "
+    "cron.launch_active_jobs = on";
+
 // Dumps have the contents of these.
 inline constexpr std::string_view kCronDumpedRelations[] = {kCronJobTable, "jobid_seq",
                                                             "job_run_details", "runid_seq"};

@@ -75,6 +75,8 @@ constexpr char kAllowed[] = R"(
     o(name, owner, acl) AS (
       SELECT 'relation ' || oid::regclass::text, relowner, relacl FROM pg_class
        WHERE relkind IN ('r', 'p', 'v', 'm', 'S') AND relnamespace IN (SELECT oid FROM n)
+         AND oid NOT IN (SELECT objid FROM pg_depend
+             WHERE classid = 'pg_class'::regclass AND deptype = 'e')
       UNION ALL SELECT 'function ' || oid::regprocedure::text, proowner,
                        coalesce(proacl, acldefault('f', proowner)) FROM pg_proc
        WHERE pronamespace IN (SELECT oid FROM n) AND oid NOT IN (SELECT objid FROM pg_depend

@@ -162,6 +162,9 @@ absl::StatusOr<std::vector<Finding>> FindSideEffects(Database& source) {
         JOIN pg_class used ON refclassid = 'pg_class'::regclass AND refobjid = used.oid
        WHERE v.relkind = 'm' AND v.relispopulated AND used.relkind IN ('r', 'p', 'v', 'm')
          AND used.oid <> v.oid AND NOT has_any_column_privilege(v.relowner, used.oid, 'SELECT')
+      UNION ALL SELECT 'the jobs of pg_cron are not copied, and keep running at the source',
+             'Turn them off before the cutover, and copy them after it: see docs/jobs.md'
+        FROM pg_extension WHERE extname = 'pg_cron'
       UNION ALL SELECT 'the database has large objects',
              'The cutover copies them while writes are stopped'
         WHERE EXISTS (SELECT FROM pg_largeobject_metadata)

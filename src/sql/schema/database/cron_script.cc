@@ -77,7 +77,7 @@ BEGIN
     RAISE insufficient_privilege USING MESSAGE =
       'must be superuser to create a job for another role';
   END IF;
-  IF NEW.nodename !~ '^(localhost|127\.0\.0\.1|::1|/.*|)$' THEN
+  IF NEW.nodename !~ '^(localhost|127[.]0[.]0[.]1|::1|/.*|)$' THEN
     RAISE feature_not_supported USING MESSAGE = 'jobs on another server are not supported';
   END IF;
   IF TG_OP = 'UPDATE' THEN

@@ -93,6 +93,19 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: A subscription is failing; steno.subscription_status() shows the error
+  - name: a scheduled job fails
+    interval: 1m
+    input_series:
+      - {series: 'steno_cron_jobs_failing{instance="a"}', values: 0x10 1x10}
+      - {series: 'steno_cron_jobs_failing{instance="b"}', values: 0x20}
+    alert_rule_test:
+      - {eval_time: 13m, alertname: StenoScheduledJobFailing}
+      - eval_time: 18m
+        alertname: StenoScheduledJobFailing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A scheduled job is failing; cron.job_run_details shows the error
   - name: one node of three is lost
     interval: 30s
     input_series:

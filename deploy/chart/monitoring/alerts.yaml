@@ -165,6 +165,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A subscription is failing; steno.subscription_status() shows the error
+      - alert: StenoScheduledJobFailing
+        expr: max by (namespace, job) (steno_cron_jobs_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A scheduled job is failing; cron.job_run_details shows the error
       - alert: StenoStatementsFail
         expr: sum by (namespace, job, instance) (rate(steno_sql_errors_by_class_total{class=~"53|57|58|XX"}[5m])) > 0.1
         for: 5m

@@ -21,8 +21,10 @@ pkg_check_modules(LIBEDIT REQUIRED IMPORTED_TARGET libedit)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 # It has no file for pkg-config.
 find_library(STEMMER_LIBRARY stemmer REQUIRED)
-# Found by its file, since an imported target would add flags to every module above sql/types.
+# Found by their files, since an imported target would add flags to every module above their users.
 find_library(RNP_LIBRARY rnp REQUIRED)
+find_library(CJOSE_LIBRARY cjose REQUIRED)
+find_library(JANSSON_LIBRARY jansson REQUIRED)
 
 # Boost 1.81 is header-only here: Asio, Beast, System and Multiprecision need no library.
 add_library(boost_headers_1_81 INTERFACE)

@@ -13,6 +13,7 @@
 #include "console/bundle.h"
 #include "console/pages.h"
 #include "console/visit.h"
+#include "sql/types/errors.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::console {
@@ -123,7 +124,8 @@ Console::Console(ConsoleOptions options)
     : options_(std::move(options)),
       refused_(options_.registry->AddCounter("steno_console_login_failures_total",
                                              "Attempts to log in to the console that failed.")),
-      sessions_(options_.sessions) {}
+      guard_(options_.rules, [this](std::string user) { return FindRoleSoon(std::move(user)); }),
+      sessions_(options_.sessions, &guard_) {}
 
 Console::~Console() = default;
 
@@ -131,11 +133,7 @@ Task<http::Response> Console::Answer(http::Request request) {
   http::Response response;
   const bool encrypted = request.encrypted;
   std::string id = CookieOf(request.cookie, CookieName(encrypted));
-  std::optional<Login> login = logins_.Find(id, options_.clock->MonotonicNs());
-  if (login.has_value() && !co_await IsLoggedIn(*login)) {
-    logins_.End(id);
-    login = std::nullopt;
-  }
+  std::optional<Login> login = co_await FindLogin(id, request.peer);
   const bool foreign = request.posts && !IsOwnOrigin(request);
   if (!options_.is_own_host(HostOf(request.host))) {
     response =
@@ -151,11 +149,8 @@ Task<http::Response> Console::Answer(http::Request request) {
   } else if (request.path == "/login") {
     response = LoginPage("");
   } else if (request.path == kBundlePath) {
-    // With --insecure anyone can log in as root.
-    const bool root = options_.insecure || request.certified_role == "root" ||
-                      (login.has_value() && login->user == "root");
     response = Refuse(403, "only root may download the debug bundle");
-    if (root) response = co_await Bundle();
+    if (co_await MayDownloadBundle(&request, &login)) response = co_await Bundle();
   } else if (!login.has_value()) {
     response = Redirect("/login");
   } else if (request.posts && !auth::SameSecret(FieldOf(request.body, "token"), login->token)) {
@@ -169,6 +164,28 @@ Task<http::Response> Console::Answer(http::Request request) {
   }
   Protect(&response);
   co_return response;
+}
+
+Task<std::optional<Login>> Console::FindLogin(std::string id, std::string peer) {
+  std::optional<Login> login = logins_.Find(id, options_.clock->MonotonicNs());
+  if (!login.has_value()) co_return login;
+  if (!co_await IsLoggedIn(*login)) {
+    logins_.End(id);
+    co_return std::nullopt;
+  }
+  const auto allowed = co_await guard_.Check(&*login, std::move(peer), std::nullopt);
+  if (!allowed.has_value()) co_return std::nullopt;
+  co_return login;
+}
+
+Task<bool> Console::MayDownloadBundle(const http::Request* request,
+                                      const std::optional<Login>* login) {
+  // With --insecure anyone can log in as root.
+  if (options_.insecure || (login->has_value() && (*login)->user == "root")) co_return true;
+  if (request->certified_role != "root") co_return false;
+  // The command has only root's certificate, so a rule with any method admits it.
+  const auto methods = co_await guard_.FindMethods("root", request->peer);
+  co_return methods.has_value();
 }
 
 Task<http::Response> Console::Bundle() {
@@ -212,6 +229,13 @@ Task<std::optional<sql::LoginSecret>> Console::FindSecretSoon(std::string user) 
   std::optional<sql::LoginSecret> secret = co_await read.GetFuture();
   executor->CancelTimer(timer);
   co_return secret;
+}
+
+Task<sql::SqlResult<sql::LoginSecret>> Console::FindRoleSoon(std::string user) {
+  std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(std::move(user));
+  if (secret.has_value()) co_return *std::move(secret);
+  co_return sql::errors::Make(sql::sqlstate::kCannotConnectNow,
+                              "the login rules need the role's memberships, which cannot be read");
 }
 
 Task<bool> Console::IsLoggedIn(Login login) {
@@ -276,38 +300,66 @@ Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::s
   co_return std::nullopt;
 }
 
-Task<std::optional<std::string>> Console::AnyDatabaseOf(std::string user, std::string peer) {
+Task<bool> Console::Authenticate(Login* login, std::string secret, std::string peer,
+                                 std::string* why) {
+  const std::string shown = absl::CEscape(login->user.substr(0, 64));
+  const auto methods = co_await guard_.FindMethods(login->user, peer);
+  if (!methods.has_value()) {
+    *why = methods.error().error.message;
+    co_return false;
+  }
+  if (methods->token && auth::LooksLikeToken(secret)) {
+    login->bearer = secret;
+    const auto allowed = co_await guard_.Check(login, peer, std::nullopt);
+    if (allowed.has_value()) co_return true;
+    LOG_INFO("console: token refused user={} reason={}", shown, allowed.error().why);
+    login->bearer.clear();
+  }
+  if (!methods->password) {
+    *why = methods->token
+               ? "Wrong role name or token."
+               : "The login rules demand a client certificate, which the console cannot check.";
+    co_return false;
+  }
+  const auto verifier = co_await CheckPassword(login->user, std::move(secret), peer, why);
+  login->verifier = verifier.value_or("");
+  co_return verifier.has_value();
+}
+
+Task<std::vector<std::string>> Console::DatabasesOf(std::string user, std::string peer) {
   const std::string sql = fmt::format(
       "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND NOT datistemplate "
-      "AND pg_catalog.has_database_privilege({}, datname::text, 'CONNECT') ORDER BY 1 LIMIT 1",
+      "AND pg_catalog.has_database_privilege({}, datname::text, 'CONNECT') ORDER BY 1",
       SqlLiteral(user));
+  std::vector<std::string> names;
   for (const char* const database : {"defaultdb", "postgres", "template1"}) {
-    auto queries = co_await sessions_.Open("root", database, peer);
+    auto queries = co_await sessions_.OpenAsRoot(database, peer);
     if (!queries.has_value()) continue;
     const Result found = co_await (*queries)->Run(sql);
     co_await sessions_.Close(*std::move(queries));
-    if (!found.rows.empty()) co_return found.Get(0, 0);
+    for (size_t row = 0; row < found.rows.size(); ++row) names.push_back(found.Get(row, 0));
     break;
   }
-  co_return std::nullopt;
+  co_return names;
 }
 
 Task<sql::SqlStatus> Console::FindDatabase(Login* login, std::string peer) {
   std::vector<std::string> databases = {"defaultdb", "postgres"};
   const size_t usual = databases.size();
   for (size_t i = 0;; ++i) {
-    auto queries = co_await sessions_.Open(login->user, databases[i], peer);
+    auto queries = co_await sessions_.Open(login, databases[i], peer);
     if (queries.has_value()) {
       co_await sessions_.Close(*std::move(queries));
       login->database = databases[i];
       co_return sql::SqlStatus();
     }
     const bool depends_on_database =
+        queries.error().sqlstate == sql::sqlstate::kInvalidAuthorization ||
         queries.error().sqlstate == sql::sqlstate::kInsufficientPrivilege ||
         queries.error().sqlstate == sql::sqlstate::kInvalidCatalogName;
     if (depends_on_database && i + 1 == usual) {
-      std::optional<std::string> other = co_await AnyDatabaseOf(login->user, peer);
-      if (other.has_value()) databases.push_back(*std::move(other));
+      const std::vector<std::string> others = co_await DatabasesOf(login->user, peer);
+      databases.insert(databases.end(), others.begin(), others.end());
     }
     if (!depends_on_database || i + 1 == databases.size()) co_return queries.error();
   }
@@ -342,11 +394,7 @@ Task<http::Response> Console::LogIn(http::Request request) {
   const std::string shown = absl::CEscape(login.user.substr(0, 64));
   std::string why = "Wrong role name or password.";
   bool right = options_.insecure;
-  if (!right) {
-    const auto verifier = co_await CheckPassword(login.user, password, request.peer, &why);
-    right = verifier.has_value();
-    login.verifier = verifier.value_or("");
-  }
+  if (!right) right = co_await Authenticate(&login, password, request.peer, &why);
   if (right) {
     // Whether it may come in at all.
     const sql::SqlStatus found = co_await FindDatabase(&login, request.peer);

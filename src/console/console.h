@@ -1,7 +1,7 @@
 // Console: pages about the cluster, for who operates it: what is wrong, which statements take long,
 // who waits for whom, where the data is, and what to do.
 //
-//   browser ─ login: a role's password ─► cookie ─► page: SQL by that role's rights ─► HTML
+//   browser ─ login: password or token ─► cookie ─► page: SQL by that role's rights ─► HTML
 //                                                    │ who may read all statistics:
 //                                                    └── what nodes tell of themselves
 //
@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
@@ -21,9 +22,9 @@
 #include "auth/brake.h"
 #include "auth/verifier.h"
 #include "base/metrics.h"
-#include "console/logins.h"
 #include "console/node_report.h"
 #include "console/queries.h"
+#include "console/rule_guard.h"
 #include "monitor/monitor.h"
 #include "net/http/server.h"
 #include "runtime/clock.h"
@@ -37,6 +38,7 @@ struct ConsoleOptions {
   sql::SessionFactory* sessions = nullptr;
   const Clock* clock = nullptr;
   metrics::Registry* registry = nullptr;
+  login::RuleFiles* rules = nullptr;
   // Clients are taken for who they say they are, as on the SQL port.
   bool insecure = false;
   // Whether the node is meant by that name, without a port: others may lead a browser here.
@@ -57,6 +59,11 @@ class Console {
 
  private:
   Task<http::Response> LogIn(http::Request request);
+  // Checks a password or token, as the rules demand, and records it in `login`. May set `why`.
+  Task<bool> Authenticate(Login* login, std::string secret, std::string peer, std::string* why);
+  // Returns the request's login, if its password and the rules still allow it.
+  Task<std::optional<Login>> FindLogin(std::string id, std::string peer);
+  Task<bool> MayDownloadBundle(const http::Request* request, const std::optional<Login>* login);
   // Gives the verifier that the password is right by. Where none can be checked, `why` says so.
   Task<std::optional<std::string>> CheckPassword(std::string user, std::string password,
                                                  std::string peer, std::string* why);
@@ -65,14 +72,15 @@ class Console {
                                const auth::Verifier& verifier) ABSL_LOCKS_EXCLUDED(mu_);
   // The login with a database that the user may connect to; an error where there is none.
   Task<sql::SqlStatus> FindDatabase(Login* login, std::string peer);
-  // Returns a database that `user` may connect to, if there is one.
-  Task<std::optional<std::string>> AnyDatabaseOf(std::string user, std::string peer);
+  // Returns the databases that `user` has the privilege to connect to.
+  Task<std::vector<std::string>> DatabasesOf(std::string user, std::string peer);
   // Ends the logins whose password has changed, so that they are gone if the quorum is lost later.
   Task<void> WatchPasswords();
   // Whether the password is still the one that it was.
   Task<bool> IsLoggedIn(Login login) ABSL_LOCKS_EXCLUDED(mu_);
   // nullopt: nobody can tell soon.
   Task<std::optional<sql::LoginSecret>> FindSecretSoon(std::string user) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<sql::SqlResult<sql::LoginSecret>> FindRoleSoon(std::string user);
   http::Response LoginPage(const std::string& complaint) const;
   Task<http::Response> Show(http::Request request, Login login);
   Task<http::Response> Bundle();
@@ -81,6 +89,7 @@ class Console {
   const ConsoleOptions options_;
   metrics::Counter* const refused_;
   Logins logins_;
+  RuleGuard guard_;
   QuerySessions sessions_;
   absl::Mutex mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(mu_);

@@ -23,6 +23,7 @@ struct Login {
   std::string verifier;
   std::string token = {};  // what this user's forms carry, and nobody else knows
   int64_t ends_ns = 0;
+  std::string bearer = {};  // the JWT that it was made with, in place of a password
 };
 
 class Logins {

@@ -198,6 +198,39 @@ void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int6
   }
 }
 
+void FindLoginRuleProblems(const std::vector<NodeReport>& nodes, std::vector<Problem>* out) {
+  std::map<double, std::vector<uint32_t>> by_checksum;
+  for (const NodeReport& node : nodes) {
+    if (!node.answers) continue;
+    by_checksum[node.Get("steno_login_rules_checksum")].push_back(node.node);
+    const auto add = [&](std::string_view what, const char* remedy) {
+      out->push_back({Severity::kWarning,
+                      fmt::format("Node {} {}", node.node, what),
+                      remedy,
+                      AddressOfNode(node.node),
+                      {node.node}});
+    };
+    if (node.Get("steno_login_rules_invalid") > 0) {
+      add("has an invalid --hba-file or --ident-file, and uses the previous version",
+          "Its log names the line. Fix it before the node restarts");
+    }
+    if (node.Get("steno_login_key_sources_failing") > 0) {
+      add("cannot read the keys of a token issuer",
+          "Its log says why. Logins by token fail once the cached keys expire");
+    }
+  }
+  if (by_checksum.size() < 2) return;
+  std::vector<std::string> groups;
+  groups.reserve(by_checksum.size());
+  for (const auto& [checksum, ids] : by_checksum) {
+    groups.push_back(fmt::format("{} on node{} {}", checksum == 0 ? "none" : "one version",
+                                 ids.size() > 1 ? "s" : "", fmt::join(ids, ", ")));
+  }
+  out->push_back({Severity::kWarning,
+                  fmt::format("The nodes have different login rules: {}", fmt::join(groups, "; ")),
+                  "Give every node the same --hba-file and --ident-file"});
+}
+
 void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
                           std::vector<Problem>* out) {
   const auto earliest = [&nodes](std::string_view metric) {
@@ -310,6 +343,7 @@ std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
   FindMissingReplicas(cluster.health, &problems);
   FindUnretriedFailures(cluster.nodes, &problems);
   FindSecurityProblems(cluster.nodes, now_s, &problems);
+  FindLoginRuleProblems(cluster.nodes, &problems);
   FindMaintenanceProblems(cluster.nodes, &problems);
   FindBackupProblems(cluster.nodes, now_s, &problems);
   std::ranges::stable_sort(problems, {}, &Problem::severity);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "console/rule_guard.h"
 #include "sql/activity/process_id.h"
 #include "sql/settings/tool_settings.h"
 #include "sql/types/io.h"
@@ -59,9 +60,19 @@ std::string Result::Get(size_t row, size_t column) const {
   return row < rows.size() && column < rows[row].size() ? rows[row][column].value_or("") : "";
 }
 
-Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::Open(std::string user,
+Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::Open(const Login* login,
                                                                    std::string database,
                                                                    std::string peer) {
+  // The rules must see the database that the session would default to.
+  if (database.empty()) database = login->user;
+  const auto allowed = co_await guard_->Check(login, peer, database);
+  if (!allowed.has_value()) co_return allowed.error().error;
+  co_return co_await OpenAs(login->user, std::move(database), std::move(peer));
+}
+
+Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::OpenAs(std::string user,
+                                                                     std::string database,
+                                                                     std::string peer) {
   constexpr uint32_t kOwnSessions = sql::kFirstWorkerSession - sql::kClientSessionsMax - 1;
   const uint32_t number = sql::kClientSessionsMax + 1 + next_number_++ % kOwnSessions;
   sql::SessionOptions options;

@@ -11,10 +11,13 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
+#include "console/logins.h"
 #include "runtime/task.h"
 #include "sql/session/session.h"
 
 namespace steno::console {
+
+class RuleGuard;
 
 struct Result {
   std::vector<std::string> columns;
@@ -43,21 +46,30 @@ class Queries {
 // The console's own sessions, which end early when the node stops. Thread-safe.
 class QuerySessions {
  public:
-  // `sessions` outlives it.
-  explicit QuerySessions(sql::SessionFactory* sessions) : sessions_(sessions) {}
+  // Both outlive it.
+  QuerySessions(sql::SessionFactory* sessions, RuleGuard* guard)
+      : sessions_(sessions), guard_(guard) {}
 
-  // The caller must pass the result to Close.
-  Task<sql::SqlResult<std::unique_ptr<Queries>>> Open(std::string user, std::string database,
+  // Fails if the login rules do not allow the database. The caller must pass the result to Close.
+  Task<sql::SqlResult<std::unique_ptr<Queries>>> Open(const Login* login, std::string database,
                                                       std::string peer);
+  // The same for the console's own queries, to which no rule applies.
+  Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenAsRoot(std::string database,
+                                                            std::string peer) {
+    return OpenAs("root", std::move(database), std::move(peer));
+  }
   Task<void> Close(std::unique_ptr<Queries> queries);
   // Also cancels the sessions that are opened later.
   void CancelAll() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
+  Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenAs(std::string user, std::string database,
+                                                        std::string peer);
   void Register(Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
   void Unregister(Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
 
   sql::SessionFactory* const sessions_;
+  RuleGuard* const guard_;
   std::atomic<uint32_t> next_number_ = 0;
   absl::Mutex mu_;
   std::set<Queries*> open_ ABSL_GUARDED_BY(mu_);

@@ -15,7 +15,7 @@ Task<void> Visit::Begin() {
         "Charts show what the nodes report.",
         "bad");
   }
-  auto opened = co_await sessions_.Open(login_.user, Database(), request_.peer);
+  auto opened = co_await sessions_.Open(&login_, Database(), request_.peer);
   if (!opened.has_value()) co_return page_.Paragraph(opened.error().message, "bad");
   queries_ = *std::move(opened);
 }
@@ -35,7 +35,7 @@ Task<Result> Visit::Query(std::string sql, size_t rows_max) {
 
 Task<Result> Visit::QueryIn(std::string database, std::string sql) {
   Result result;
-  auto opened = co_await sessions_.Open(login_.user, std::move(database), request_.peer);
+  auto opened = co_await sessions_.Open(&login_, std::move(database), request_.peer);
   if (opened.has_value()) {
     result = co_await (*opened)->Run(std::move(sql));
     co_await sessions_.Close(*std::move(opened));

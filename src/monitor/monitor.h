@@ -23,6 +23,9 @@ class Monitor {
   // Returns the named tables with the rows of all nodes that answer, and the known metrics of the
   // others. It reads no range, so it works without a quorum. `window_s` is as in History::Metrics.
   virtual Task<Tables> Read(std::vector<std::string> names, int64_t window_s) = 0;
+  // Returns this node's rows of pg_hba_file_rules and pg_ident_file_mappings. Only superusers may
+  // see them, so Read and Answer do not have them.
+  virtual Tables LoginViews() = 0;
   // Returns this node's rows for another node's Read.
   virtual Task<std::string> Answer(std::string question) = 0;
 };

@@ -17,6 +17,7 @@
 #include "kv/api/keys.h"
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
+#include "login/rule_files.h"
 #include "net/etcd/server.h"
 #include "net/pgclient/connector.h"
 #include "net/tcp/address.h"
@@ -93,6 +94,19 @@ void UseSmallThresholds(NodeOptions* node) {
   node->tuning.sizes = {.scan_rows = 3, .page_bytes = 512, .resolve_keys = 4, .remove_keys = 4};
 }
 
+absl::Status CheckSecurityOptions(const ServerOptions& options) {
+  if (options.insecure != options.certs_dir.empty()) {
+    return absl::InvalidArgumentError(
+        options.insecure ? "--insecure and --certs-dir exclude each other"
+                         : "give --certs-dir=DIR, with certificates that steno cert makes, or "
+                           "--insecure on a network that you trust");
+  }
+  if (options.insecure && !options.hba_file.empty()) {
+    return absl::InvalidArgumentError("--hba-file needs --certs-dir: --insecure checks no login");
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 Server::Impl::Impl(ServerOptions options)
@@ -121,12 +135,7 @@ Server::Impl::~Impl() {
 }
 
 absl::Status Server::Impl::Start() {
-  if (options_.insecure != options_.certs_dir.empty()) {
-    return absl::InvalidArgumentError(
-        options_.insecure ? "--insecure and --certs-dir exclude each other"
-                          : "give --certs-dir=DIR, with certificates that steno cert makes, or "
-                            "--insecure on a network that you trust");
-  }
+  RETURN_IF_ERROR(CheckSecurityOptions(options_));
   if (const absl::Status limited = LimitAllocatorSlack(memory_.total); !limited.ok()) {
     LOG_WARN("server: the allocator may hold more memory than planned error={}",
              limited.ToString());
@@ -135,6 +144,8 @@ absl::Status Server::Impl::Start() {
     ASSIGN_OR_RETURN(credentials_, tls::Credentials::Load(options_.certs_dir, &clock_));
     transport_.Encrypt(credentials_.get());
   }
+  ASSIGN_OR_RETURN(login_rules_, login::RuleFiles::Load({options_.hba_file, options_.ident_file},
+                                                        &clock_, &metrics_));
   ASSIGN_OR_RETURN(ports_.rpc, tcp::ParseHostPort(options_.listen));
   ASSIGN_OR_RETURN(ports_.sql, tcp::ParseHostPort(options_.sql));
   ASSIGN_OR_RETURN(ports_.http, tcp::ParseHostPort(options_.http));
@@ -151,15 +162,16 @@ absl::Status Server::Impl::Start() {
       options_.worker_threads > 0 ? options_.worker_threads : std::max(CpusOfMachine(), 2);
   executor_ = std::make_unique<AsioExecutor>(workers, workers + kLentThreadsMax);
   store_executor_ = std::make_unique<AsioExecutor>(ShardsOf(options_));
-  log_writer_ = std::make_unique<BlockingThread>();
-  background_ = std::make_unique<BlockingThread>();
-  applier_ = std::make_unique<BlockingThread>();
+  threads_.log_writer = std::make_unique<BlockingThread>();
+  threads_.background = std::make_unique<BlockingThread>();
+  threads_.applier = std::make_unique<BlockingThread>();
   // As many reads as a cloud volume needs in flight to reach its throughput.
   constexpr size_t kReaderThreads = 16;
-  while (readers_.size() < kReaderThreads) readers_.push_back(std::make_unique<BlockingThread>());
-  collector_ = std::make_unique<BlockingThread>();
-  monitor_ =
-      std::make_unique<MonitorService>(options_, &clock_, &metrics_, [this] { return Survey(); });
+  while (threads_.readers.size() < kReaderThreads)
+    threads_.readers.push_back(std::make_unique<BlockingThread>());
+  threads_.collector = std::make_unique<BlockingThread>();
+  monitor_ = std::make_unique<MonitorService>(options_, &clock_, &metrics_, login_rules_.get(),
+                                              [this] { return Survey(); });
   health_metrics_ = std::make_unique<HealthMetrics>(&metrics_);
   // Calls of peers need it as soon as they are taken.
   membership_ = std::make_unique<Membership>(
@@ -248,6 +260,7 @@ absl::Status Server::Impl::StartSql() {
       std::make_unique<pgwire::Server>(pgwire::ServerOptions{.host = ports_.sql.host,
                                                              .port = ports_.sql.port,
                                                              .credentials = credentials_.get(),
+                                                             .rules = login_rules_.get(),
                                                              .insecure = options_.insecure,
                                                              .connections_max = files_->connections,
                                                              .handshakes_max = files_->handshakes},
@@ -313,11 +326,11 @@ NodeSeams Server::Impl::MakeSeams() {
   seams.transport = &transport_;
   seams.engine = store_.engine.get();
   seams.log = store_.log.get();
-  seams.log_writer = log_writer_.get();
-  seams.background = background_.get();
-  seams.applier = applier_.get();
-  for (const auto& reader : readers_) seams.readers.push_back(reader.get());
-  seams.collector = collector_.get();
+  seams.log_writer = threads_.log_writer.get();
+  seams.background = threads_.background.get();
+  seams.applier = threads_.applier.get();
+  for (const auto& reader : threads_.readers) seams.readers.push_back(reader.get());
+  seams.collector = threads_.collector.get();
   seams.rng = Rng::FromEntropy();
   seams.on_fatal = DieOfDisk;
   seams.on_format = [this](int64_t format) { return RaiseStoreFormat(StoreFormatOf(format)); };
@@ -366,7 +379,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   tasks_.Spawn(executor_.get(), monitor_->Run());
   tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));
   disk_watcher_ =
-      std::make_unique<DiskWatcher>(DiskWatch(log_writer_.get(), applier_.get(),
+      std::make_unique<DiskWatcher>(DiskWatch(threads_.log_writer.get(), threads_.applier.get(),
                                               [store = &node_->store()] { return store->turns(); }),
                                     DieOfDisk);
   node_->backups().Watch();
@@ -542,11 +555,11 @@ void Server::Impl::Stop() {
   }
   // A flush that ends may run what is left of the store's strand, which may ask for a write of the
   // log. What ends on the applier only posts, to an executor that has stopped.
-  background_.reset();
-  log_writer_.reset();
-  applier_.reset();
-  readers_.clear();
-  collector_.reset();
+  threads_.background.reset();
+  threads_.log_writer.reset();
+  threads_.applier.reset();
+  threads_.readers.clear();
+  threads_.collector.reset();
   if (rpc_server_ != nullptr) LOG_INFO("server: stopped");
 }
 

@@ -36,6 +36,9 @@ struct ServerOptions {
   // What nodes and clients show each other (net/tls/credentials.h). Empty with `insecure`.
   std::string certs_dir;
   bool insecure = false;
+  // Login rules (login/rule_files.h). Empty: any role logs in by certificate or password.
+  std::string hba_file;
+  std::string ident_file;
   // Makes a new cluster of this node alone where the store is empty.
   bool init_if_empty = false;
   bool postgres_defaults = false;  // of such a cluster; see rpc::InitOptions

@@ -68,7 +68,7 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
   rpc::AdminHandlers handlers;
   // Not on gRPC's thread: it asks others, and itself, and waits for the disk.
   handlers.init = [this](rpc::InitOptions options, auto done) {
-    background_->Run([this, options, done] { done(Init(options)); }, [] {});
+    threads_.background->Run([this, options, done] { done(Init(options)); }, [] {});
   };
   handlers.allow_init = [this](uint64_t asker, bool release, auto done) {
     done(AllowInit(asker, release));
@@ -353,6 +353,7 @@ absl::Status Server::Impl::StartHttp() {
       .sessions = &sessions_,
       .clock = &clock_,
       .registry = &metrics_,
+      .rules = login_rules_.get(),
       .insecure = options_.insecure,
       .is_own_host = [this](const std::string& host) { return IsOwnHost(host); },
       .survey = [this] { return Survey(); },

@@ -30,6 +30,9 @@ struct ClusterReport;
 namespace steno::etcd {
 class Server;
 }
+namespace steno::login {
+class RuleFiles;
+}
 namespace steno::tls {
 class Credentials;
 }
@@ -52,6 +55,15 @@ struct FileBudget;
 inline constexpr char kVersion[] = STENO_VERSION;
 // Threads that the pool may have besides its workers, while statements compute for long.
 inline constexpr int kLentThreadsMax = 64;
+
+// The threads that may block on the disk.
+struct DiskThreads {
+  std::unique_ptr<BlockingThread> log_writer;
+  std::unique_ptr<BlockingThread> background;
+  std::unique_ptr<BlockingThread> applier;
+  std::vector<std::unique_ptr<BlockingThread>> readers;
+  std::unique_ptr<BlockingThread> collector;
+};
 
 class Server::Impl {
  public:
@@ -158,6 +170,7 @@ class Server::Impl {
   std::unique_ptr<AsioExecutor> store_executor_;
   TaskScope tasks_;
   std::unique_ptr<tls::Credentials> credentials_;  // null with --insecure
+  std::unique_ptr<login::RuleFiles> login_rules_;
   PeerTransport transport_;
   std::unique_ptr<rpc::RpcServer> rpc_server_;
   SessionGate sessions_;
@@ -173,11 +186,7 @@ class Server::Impl {
   mutable absl::Mutex mu_;
   rpc::Identity identity_ ABSL_GUARDED_BY(mu_);
   NodeStore store_ ABSL_GUARDED_BY(mu_);
-  std::unique_ptr<BlockingThread> log_writer_;
-  std::unique_ptr<BlockingThread> background_;
-  std::unique_ptr<BlockingThread> applier_;
-  std::vector<std::unique_ptr<BlockingThread>> readers_;
-  std::unique_ptr<BlockingThread> collector_;
+  DiskThreads threads_;
   std::unique_ptr<SpillDirectory> spill_;
   std::unique_ptr<Node> node_ ABSL_GUARDED_BY(mu_);
   bool started_ ABSL_GUARDED_BY(mu_) = false;  // all that the node runs on is there

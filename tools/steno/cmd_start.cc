@@ -64,6 +64,17 @@ std::string CheckLocality(const std::string& text) {
   return "";
 }
 
+void AddLoginFlags(CLI::App* command, server::ServerOptions* server) {
+  AddFlag(command, "hba-file", server->hba_file,
+          "Login rules for SQL and the console, in the format of pg_hba.conf; reloaded when the "
+          "file changes (default: any role logs in by certificate or password)")
+      ->type_name("FILE");
+  AddFlag(command, "ident-file", server->ident_file,
+          "Maps from the identities in certificates and tokens to roles, in the format of "
+          "pg_ident.conf")
+      ->type_name("FILE");
+}
+
 void AddMemoryFlags(CLI::App* command, server::ServerOptions* server) {
   AddFlag(command, "memory", server->memory_mb,
           "Memory that the node sizes its caches and buffers for, in MiB; 0: that of the machine "
@@ -132,6 +143,7 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   AddSwitch(command, "insecure", server.insecure,
             "Disable TLS and authentication; use only on a trusted network");
   PreferSecurityFlagsToVariables(command);
+  AddLoginFlags(command, &server);
   AddFlag(command, "max-offset", server.max_offset_ms,
           "Maximum clock offset between any two nodes, in milliseconds")
       ->check(CLI::Range(1, 60'000));

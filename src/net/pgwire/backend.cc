@@ -68,6 +68,12 @@ void BackendWriter::AuthenticationOk() {
   End();
 }
 
+void BackendWriter::AuthenticationCleartextPassword() {
+  Begin('R');
+  U32(3);
+  End();
+}
+
 void BackendWriter::AuthenticationSasl(absl::Span<const std::string_view> mechanisms) {
   Begin('R');
   U32(10);

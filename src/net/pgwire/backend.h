@@ -58,6 +58,7 @@ class BackendWriter {
 
   // Startup.
   void AuthenticationOk();
+  void AuthenticationCleartextPassword();
   void AuthenticationSasl(absl::Span<const std::string_view> mechanisms);
   void AuthenticationSaslContinue(std::string_view data);
   void AuthenticationSaslFinal(std::string_view data);

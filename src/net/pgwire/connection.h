@@ -21,7 +21,6 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
-#include "auth/scram_server.h"
 #include "net/pgwire/channel.h"
 #include "net/pgwire/client_sink.h"
 #include "net/pgwire/message_decoder.h"
@@ -32,14 +31,19 @@
 #include "runtime/task.h"
 #include "sql/session/session.h"
 
+namespace steno::login {
+struct RuleSet;
+}
+
 namespace steno::pgwire {
 
 // Who wanted to come in, and what became of it.
 struct Login {
   std::string user;
   std::string peer;
-  std::string_view method;  // "certificate", "scram-sha-256"
-  std::string why_not;      // empty: he is in
+  std::string_view method;    // "certificate", "scram-sha-256", "oauth", "jwt"
+  std::string why_not;        // empty: he is in
+  std::string identity = {};  // in the token or certificate that a login rule has accepted
 };
 
 // What a connection needs of its server. Thread-safe.
@@ -51,6 +55,8 @@ class ConnectionHost {
   // Whether clients are who they say they are.
   virtual bool insecure() const = 0;
   virtual sql::SessionFactory* sessions() = 0;
+  // Null if the node has no --hba-file.
+  virtual std::shared_ptr<const login::RuleSet> LoginRules() = 0;
   // See auth/brake.h.
   struct LoginTurn {
     std::optional<int64_t> wait_ns;  // nullopt: too many wait already
@@ -135,14 +141,8 @@ class Connection {
   Task<bool> OpenSession(const StartupMessage& startup);
   bool CheckStartup(const StartupMessage& startup);
 
-  // Finds out whether the client is `user`, in authenticate.cc. False: it has to go.
-  Task<bool> Authenticate(std::string user);
-  Task<bool> CheckPassword();
-  // Returns false if the password of `who` may not be looked at in time.
-  Task<bool> WaitForLoginTurn(std::string who);
-  Task<bool> CheckProof(auth::ScramServer* scram, sql::LoginSecret secret);
-  // The client's next word about its password; none: it has said something else.
-  Task<std::optional<std::string>> ReadAnswer();
+  // Returns false if the client must be disconnected.
+  Task<bool> Authenticate(std::string database);
   // Tells the client and the log. False.
   bool Refuse(const sql::SqlError& error, std::string why);
 

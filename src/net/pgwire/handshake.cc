@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/log.h"
+#include "net/pgwire/authenticate.h"
 #include "net/pgwire/connection.h"
 #include "sql/types/errors.h"
 
@@ -146,13 +147,28 @@ bool Connection::RefuseAsTooMany() {
   return false;
 }
 
+bool Connection::Refuse(const sql::SqlError& error, std::string why) {
+  login_.why_not = std::move(why);
+  host_->NoteLogin(login_);
+  Fatal(error);
+  return false;
+}
+
+Task<bool> Connection::Authenticate(std::string database) {
+  Authenticator authenticator(host_, &channel_, &login_, &draining_);
+  if (co_await authenticator.Run(std::move(database))) co_return true;
+  if (!login_.why_not.empty()) host_->NoteLogin(login_);
+  if (authenticator.error().has_value()) Fatal(*authenticator.error());
+  co_return false;
+}
+
 Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   if (!CheckStartup(startup)) co_return false;
   // What comes from the client next takes the place of its first words.
   sql::SessionOptions options = OptionsOf(startup);
   NegotiateVersion(startup, &channel_.writer());
   login_ = {.user = options.user, .peer = socket_->peer(), .method = "none", .why_not = {}};
-  if (!host_->insecure() && !co_await Authenticate(options.user)) co_return false;
+  if (!host_->insecure() && !co_await Authenticate(options.database)) co_return false;
   const ConnectionHost::Place place = host_->AdmitSession();
   if (place == ConnectionHost::Place::kNone) co_return RefuseAsTooMany();
   started_.store(true);
@@ -169,7 +185,8 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   if (login_.method == "certificate") {
     options.system_user = "cert:CN=" + options.encryption.certificate_of;
   } else if (login_.method != "none") {
-    options.system_user = std::string(login_.method) + ":" + options.user;
+    options.system_user = fmt::format("{}:{}", login_.method,
+                                      login_.identity.empty() ? options.user : login_.identity);
   }
   options.terminate = [this] { TerminateByAdmin(); };
   options.wake = [this] { socket_->Interrupt(); };

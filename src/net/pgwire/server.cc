@@ -13,6 +13,7 @@
 #include "auth/brake.h"
 #include "base/check.h"
 #include "base/log.h"
+#include "login/rule_files.h"
 #include "net/pgwire/connection.h"
 #include "net/tcp/address.h"
 #include "net/tcp/socket.h"
@@ -150,6 +151,9 @@ class Server::Impl : public ConnectionHost {
   tls::Credentials* credentials() override { return options_.credentials; }
   bool insecure() const override { return options_.insecure; }
   sql::SessionFactory* sessions() override { return sessions_; }
+  std::shared_ptr<const login::RuleSet> LoginRules() override {
+    return options_.rules == nullptr ? nullptr : options_.rules->Current();
+  }
   LoginTurn EnterLogin(const std::string& who) override {
     absl::MutexLock lock(&login_mu_);
     return {.wait_ns = brake_.Enter(who, clock_.MonotonicNs()), .episode = brake_.Episode(who)};
@@ -170,7 +174,8 @@ class Server::Impl : public ConnectionHost {
     }
     const std::string user = absl::CEscape(login.user.substr(0, kNameBytesMax));
     if (login.why_not.empty()) {
-      LOG_INFO("pgwire: login user={} peer={} method={}", user, login.peer, login.method);
+      LOG_INFO("pgwire: login user={} peer={} method={}{}", user, login.peer, login.method,
+               login.identity.empty() ? "" : " identity=\"" + absl::CEscape(login.identity) + "\"");
     } else {
       LOG_WARN("pgwire: login refused user={} peer={} method={} reason={}", user, login.peer,
                login.method, login.why_not);

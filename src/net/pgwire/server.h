@@ -25,6 +25,10 @@
 #include "runtime/task.h"
 #include "sql/session/session.h"
 
+namespace steno::login {
+class RuleFiles;
+}
+
 namespace steno::pgwire {
 
 // Sessions beyond connections_max that only superusers get. Their files are those of handshakes.
@@ -35,6 +39,8 @@ struct ServerOptions {
   uint16_t port = 0;  // 0: the kernel chooses
   // Connections are encrypted if clients ask for it. Outlives the server; null: they are not.
   tls::Credentials* credentials = nullptr;
+  // Outlives the server; null: there are no login rules.
+  login::RuleFiles* rules = nullptr;
   // Clients are taken for who they say they are. Others have to show a certificate, or prove that
   // they know the role's password.
   bool insecure = false;

@@ -17,6 +17,7 @@
 #include "kv/api/defaults.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
+#include "login/rule_files.h"
 #include "monitor/changes.h"
 #include "monitor/redact.h"
 #include "server/node.h"
@@ -162,11 +163,13 @@ void SampleKey(monitor::Monitor* monitor, kv::RangeId range, kv::KeyView key) {
 }
 
 MonitorService::MonitorService(const ServerOptions& options, const Clock* clock,
-                               metrics::Registry* registry, Survey survey)
+                               metrics::Registry* registry, const login::RuleFiles* login_rules,
+                               Survey survey)
     : options_(options),
       path_(options.store_dir + "/HISTORY"),
       clock_(*clock),
       registry_(registry),
+      login_rules_(*login_rules),
       survey_(std::move(survey)),
       lag_(registry->AddGauge("steno_replication_lag_entries",
                               "Raft entries that leaders on other nodes have committed and this "
@@ -278,6 +281,8 @@ std::vector<TextRow> MonitorService::Settings(const std::string& node) const {
   add("--advertise", options_.advertise);
   add("--join", fmt::format("{}", fmt::join(options_.join, ",")));
   add("--insecure", options_.insecure);
+  add("--hba-file", options_.hba_file);
+  add("--ident-file", options_.ident_file);
   add("--max-offset", options_.max_offset_ms);
   add("--memory", options_.memory_mb);
   add("--cache", options_.cache_mb);
@@ -343,6 +348,10 @@ Task<std::set<uint32_t>> MonitorService::AskOthers(const std::vector<std::string
     if (monitor::DecodeTables(answer.text.value_or(""), tables)) answered.insert(answer.node);
   }
   co_return answered;
+}
+
+monitor::Tables MonitorService::LoginViews() {
+  return login_rules_.Views();
 }
 
 Task<std::string> MonitorService::Answer(std::string question) {

@@ -26,6 +26,10 @@
 #include "runtime/clock.h"
 #include "server/server.h"
 
+namespace steno::login {
+class RuleFiles;
+}
+
 namespace steno::server {
 
 class Node;
@@ -40,7 +44,7 @@ class MonitorService final : public monitor::Monitor {
 
   // All arguments outlive it. It adds metrics, so the caller must hold no lock that metrics take.
   MonitorService(const ServerOptions& options, const Clock* clock, metrics::Registry* registry,
-                 Survey survey);
+                 const login::RuleFiles* login_rules, Survey survey);
 
   // Set before the node starts, because its peers may ask at once.
   void Attach(Node* node) { node_.store(node); }
@@ -49,6 +53,7 @@ class MonitorService final : public monitor::Monitor {
 
   monitor::Recorder& recorder() override { return recorder_; }
   Task<monitor::Tables> Read(std::vector<std::string> names, int64_t window_s) override;
+  monitor::Tables LoginViews() override;
   Task<std::string> Answer(std::string question) override;
 
   // Returns `done`, wrapped so that it counts the backup's progress.
@@ -76,6 +81,7 @@ class MonitorService final : public monitor::Monitor {
   const std::string path_;
   const Clock& clock_;
   metrics::Registry* const registry_;
+  const login::RuleFiles& login_rules_;
   const Survey survey_;
   std::atomic<Node*> node_ = nullptr;
   monitor::Recorder recorder_;

@@ -1,6 +1,7 @@
 #include "sql/session/factory.h"
 
 #include <algorithm>
+#include <set>
 
 #include "auth/verifier.h"
 #include "base/log.h"
@@ -29,6 +30,21 @@ std::string WhyNoPassword(const RoleDescriptor* role, int64_t now) {
   if (role->password.empty()) return "the role has no password";
   if (role->valid_until.has_value() && *role->valid_until < now) return "the password has expired";
   return "";
+}
+
+// Unlike Roles::IsMember, it does not count a superuser as a member of every role.
+void AddMemberships(const Roles& roles, DescriptorId id, LoginSecret* secret) {
+  std::set<DescriptorId> known = {id};
+  for (std::vector<DescriptorId> open = {id}; !open.empty();) {
+    const RoleDescriptor* const role = roles.Find(open.back());
+    open.pop_back();
+    if (role == nullptr) continue;
+    secret->member_of.push_back(role->name);
+    secret->reaches_superuser |= role->superuser;
+    for (const Membership& membership : role->member_of) {
+      if (known.insert(membership.role).second) open.push_back(membership.role);
+    }
+  }
 }
 
 struct OwnSession {
@@ -163,6 +179,7 @@ Task<SqlResult<LoginSecret>> SessionFactoryImpl::FindSecret(std::string user) {
   CO_RETURN_IF_ERROR(roles);
   const RoleDescriptor* const role = (*roles)->Find(std::string_view(user));
   LoginSecret found;
+  if (role != nullptr) AddMemberships(**roles, role->id, &found);
   found.why_not = WhyNoPassword(role, services_.db->TimeOfDayUs() - kPostgresEpochUs);
   if (found.why_not.empty()) {
     found.verifier = role->password;

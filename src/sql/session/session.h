@@ -151,6 +151,9 @@ struct LoginSecret {
   // auth/verifier.h; made up where there is none, so that clients do not learn which users exist.
   std::string verifier;
   std::string why_not;  // no password is right; empty: one is
+  // For login rules: the role and those that it is a member of, directly or not.
+  std::vector<std::string> member_of = {};
+  bool reaches_superuser = false;  // one of them is a superuser
 };
 
 // An application that seems not to retry after 40001. The texts have no control characters.

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "monitor/tables.h"
 #include "sql/catalog/virtual/information_access.h"
+#include "sql/catalog/virtual/login_views.h"
 #include "sql/catalog/virtual/monitor_tables.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_columns.h"
@@ -63,7 +64,7 @@ class VirtualTables {
          {RelationFillers(), SequenceFillers(), ViewFillers(), TypeFillers(), CollationFillers(),
           ServerFillers(), StatisticsFillers(), RoutineFillers(), AccessFillers(),
           InformationFillers(), DeclarationFillers(), PartitionFillers(), ReplicationFillers(),
-          SearchFillers()}) {
+          SearchFillers(), LoginViewFillers()}) {
       for (const NamedFiller& f : list) {
         if (f.schema == schema && f.table == columns.table) entry->filler = f.fill;
       }
@@ -194,6 +195,9 @@ uint16_t ServerTopicsOf(DescriptorId id) {
   if (table->name == "pg_stat_replication") return kSessionsTopic | kReplicationTopic;
   for (const std::string_view prefix : {"pg_replication_", "pg_subscription", "pg_stat_subscr"}) {
     if (table->name.starts_with(prefix)) return kReplicationTopic;
+  }
+  if (table->name == "pg_hba_file_rules" || table->name == "pg_ident_file_mappings") {
+    return kLoginRulesTopic;
   }
   if (table->name == "pg_stat_statements") return kStatementsTopic;
   if (table->name.starts_with("pg_stat_progress_")) return kProgressTopic;

@@ -6,9 +6,11 @@
 #include <utility>
 #include <vector>
 
+#include "monitor/monitor.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/catalog/access/session_role.h"
 #include "sql/catalog/replication/replication_records.h"
+#include "sql/catalog/virtual/login_views.h"
 #include "sql/services/statistics.h"
 #include "sql/types/errors.h"
 
@@ -32,8 +34,13 @@ void SumSizes(const CatalogSnapshot& catalog, ServerView* view) {
 }  // namespace
 
 Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
-  const auto of_nodes = static_cast<ServerTopics>(topics & ~(kSettledTopic | kReplicationTopic));
+  const auto of_nodes =
+      static_cast<ServerTopics>(topics & ~(kSettledTopic | kReplicationTopic | kLoginRulesTopic));
   if (of_nodes != 0) co_await AskNodes(of_nodes);
+  monitor::Monitor* const monitor = services_.cluster_view->monitor();
+  if ((topics & kLoginRulesTopic) != 0 && monitor != nullptr) {
+    for (auto& [name, rows] : monitor->LoginViews()) view_.monitor[name] = std::move(rows);
+  }
   if ((topics & kSettledTopic) != 0) CO_RETURN_IF_ERROR(co_await FindSettledTransactions());
   if ((topics & kReplicationTopic) != 0) {
     CO_ASSIGN_OR_RETURN(ReplicationRecords records, co_await ReadReplicationRecords(services_.db));

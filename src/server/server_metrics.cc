@@ -238,6 +238,13 @@ void Server::Impl::AddJobMetrics() {
         return node_ == nullptr ? 0 : static_cast<double>(node_->remote_commits().completed());
       });
   metrics_.AddCounterCallback(
+      "steno_engine_pause_seconds_total",
+      "Time that flushes and compactions have waited for transactions.", [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        if (store_.engine == nullptr) return 0;
+        return static_cast<double>(store_.engine->Stats().yield_micros) / 1e6;
+      });
+  metrics_.AddCounterCallback(
       "steno_background_pause_seconds_total", "Time that long jobs have waited for transactions.",
       [this]() -> double {
         absl::MutexLock lock(&mu_);

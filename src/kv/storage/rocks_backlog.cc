@@ -32,6 +32,21 @@ uint64_t Level0FilesOf(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {
   return std::strtoull(files.c_str(), nullptr, 10);
 }
 
+bool IsFallingBehind(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,
+                     uint64_t memtable_bytes) {
+  // Compactions begin at 8 files, and ingestions give up at 14.
+  constexpr uint64_t kLevel0Files = 12;
+  constexpr uint64_t kDebtBytes = uint64_t{4} << 30;
+  uint64_t sealed = 0;
+  uint64_t active_bytes = 0;
+  uint64_t debt = 0;
+  db->GetIntProperty(family, rocksdb::DB::Properties::kNumImmutableMemTable, &sealed);
+  db->GetIntProperty(family, rocksdb::DB::Properties::kCurSizeActiveMemTable, &active_bytes);
+  db->GetIntProperty(family, rocksdb::DB::Properties::kEstimatePendingCompactionBytes, &debt);
+  return sealed > 1 || (sealed == 1 && active_bytes >= memtable_bytes / 2) || debt >= kDebtBytes ||
+         Level0FilesOf(db, family) >= kLevel0Files;
+}
+
 bool RocksBacklog::NearStall(rocksdb::DB* db,
                              std::span<rocksdb::ColumnFamilyHandle* const> families) {
   if (!stale_.load() || !stale_.exchange(false)) return near_stall_;

@@ -18,10 +18,15 @@ inline constexpr int kMemtablesMax = 3;
 
 uint64_t Level0FilesOf(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family);
 
+// Whether flushes and compactions need their full speed to avoid a backlog. `memtable_bytes` is the
+// size at which a memtable is sealed.
+bool IsFallingBehind(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family, uint64_t memtable_bytes);
+
 // Thread-safe.
 class RocksBacklog final : public rocksdb::EventListener {
  public:
-  // RocksDB stops all writes while it ingests a file, and may flush first.
+  // RocksDB stops all writes while it ingests a file, and may flush first. Writes also queue
+  // behind a large batch.
   class Ingestion {
    public:
     explicit Ingestion(RocksBacklog* backlog) : backlog_(backlog) { ++backlog_->ingestions_; }

@@ -15,6 +15,7 @@
 #include <cstdarg>
 #include <cstdio>
 #include <cstdlib>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -26,9 +27,11 @@
 #include "kv/storage/rocks_backlog.h"
 #include "kv/storage/rocks_file_times.h"
 #include "kv/storage/rocks_ingester.h"
+#include "kv/storage/rocks_partitioner.h"
 #include "kv/storage/rocks_read_latency.h"
 #include "kv/storage/rocks_reader.h"
 #include "kv/storage/rocks_sst.h"
+#include "kv/storage/rocks_throttle.h"
 #include "kv/storage/rocks_util.h"
 
 namespace steno::storage {
@@ -62,6 +65,7 @@ struct RocksEngine::Rep {
   std::shared_ptr<rocksdb::Statistics> statistics;
   std::shared_ptr<RocksBacklog> backlog = std::make_shared<RocksBacklog>();
   const std::shared_ptr<RocksReadLatency> read_latency = std::make_shared<RocksReadLatency>();
+  const std::shared_ptr<RocksThrottle> throttle = std::make_shared<RocksThrottle>();
   std::atomic<bool> simulates_backlog = false;
   ReadErrors read_errors;
   SpareIterators spare_iterators;
@@ -96,6 +100,8 @@ constexpr int kLevel0FilesMax = 8;
 // RocksDB does not delay an ingestion, although it may add a file to level 0. From 20 files on, it
 // slows all writes down with each further one, to 16 KiB/s.
 constexpr uint64_t kLevel0FilesToIngestMax = 14;
+// Other writers should not wait inside RocksDB for a batch of this size.
+constexpr size_t kSlowBatchBytes = 256 << 10;
 // Level-0 files at which a simulated engine compacts: reads visit every one of them.
 constexpr uint64_t kSimulatedLevel0FilesMax = 8;
 // Less than this in a span is left to RocksDB's own compactions.
@@ -188,7 +194,10 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
     result.level0_file_num_compaction_trigger = kLevel0FilesMax;
     result.write_buffer_size = static_cast<size_t>(options.memtable_bytes) / 2;
     result.max_write_buffer_number = kMemtablesMax;
-    if (cf == Cf::kData) result.memtable_prefix_bloom_size_ratio = 0.02;
+    if (cf == Cf::kData) {
+      result.memtable_prefix_bloom_size_ratio = 0.02;
+      result.sst_partitioner_factory = NewIndexPartitioner();
+    }
   }
   result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return result;
@@ -285,6 +294,10 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
   RETURN_IF_ERROR(CheckHasCurrent(rep->env, rep->options.dir));
   rocksdb::DBOptions db_options = MakeDbOptions(rep->options, rep->env);
   db_options.statistics = rep->statistics;
+  if (!rep->simulated()) {
+    db_options.rate_limiter = rep->throttle;
+    db_options.writable_file_max_buffer_size = RocksThrottle::kStepBytes;
+  }
   db_options.listeners.push_back(NewCompactionListener(&rep->read_errors));
   db_options.listeners.push_back(rep->backlog);
   db_options.listeners.push_back(rep->read_latency);
@@ -310,6 +323,7 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
 }
 
 RocksEngine::~RocksEngine() {
+  rep_->throttle->YieldWhile({});
   rep_->spare_iterators.Drop();
   for (rocksdb::ColumnFamilyHandle* handle : rep_->handles) {
     if (handle != nullptr) rep_->db->DestroyColumnFamilyHandle(handle).PermitUncheckedError();
@@ -339,6 +353,8 @@ absl::Status RocksEngine::Write(WriteBatch batch) {
   CountNoComparisons();
   rocksdb::WriteOptions write;
   write.disableWAL = true;
+  std::optional<RocksBacklog::Ingestion> holds_up_others;
+  if (batch.bytes() >= kSlowBatchBytes) holds_up_others.emplace(rep_->backlog.get());
   rocksdb::WriteBatch rocks_batch(batch.Take());
   const rocksdb::Status written = rep_->db->Write(write, &rocks_batch);
   rep_->backlog->OnWritten();
@@ -356,6 +372,19 @@ bool RocksEngine::HasBacklog() const {
 
 void RocksEngine::SimulateBacklog(bool backlog) {
   rep_->simulates_backlog = backlog;
+}
+
+void RocksEngine::YieldWhile(std::function<bool()> is_busy) {
+  if (!is_busy) return rep_->throttle->YieldWhile({});
+  rep_->throttle->YieldWhile([rep = rep_.get(), is_busy = std::move(is_busy)] {
+    const auto is_behind = [rep](rocksdb::ColumnFamilyHandle* family) {
+      return IsFallingBehind(rep->db.get(), family,
+                             static_cast<uint64_t>(rep->options.memtable_bytes) / 2);
+    };
+    // An ingestion may be waiting for a flush, with all writes stopped.
+    return is_busy() && !rep->backlog->IsIngesting() &&
+           std::ranges::none_of(rep->handles, is_behind);
+  });
 }
 
 absl::Status RocksEngine::Flush() {
@@ -384,15 +413,20 @@ absl::Status RocksEngine::Ingest(std::string_view sst) {
   ++rep_->ssts;
   const std::string path =
       absl::StrCat(rep_->ingest_dir(), "/", rep_->ingest_number.fetch_add(1), ".sst");
+  rocksdb::ColumnFamilyHandle* const data = rep_->handle(Cf::kData);
+  const bool is_crowded =
+      rep_->simulates_backlog || Level0FilesOf(rep_->db.get(), data) >= kLevel0FilesToIngestMax;
+  // RocksDB would sync it too, but then other writes would already be waiting.
+  RETURN_IF_ERROR(
+      ToStatus(rocksdb::WriteStringToFile(rep_->env, ToSlice(sst), path, /*sync=*/!is_crowded)));
   // Other writes wait behind either path.
   const RocksBacklog::Ingestion ingestion(rep_->backlog.get());
-  rocksdb::ColumnFamilyHandle* const data = rep_->handle(Cf::kData);
-  if (rep_->simulates_backlog || Level0FilesOf(rep_->db.get(), data) >= kLevel0FilesToIngestMax) {
-    const absl::Status written = WriteSstToMemtable(rep_->db.get(), data, path, sst);
+  if (is_crowded) {
+    const absl::Status written = WriteSstToMemtable(rep_->db.get(), data, path);
     rep_->backlog->OnWritten();
     return written;
   }
-  return IngestSst(rep_->db.get(), data, path, sst, &rep_->read_errors);
+  return IngestSst(rep_->db.get(), data, path, &rep_->read_errors);
 }
 
 absl::StatusOr<std::unique_ptr<SnapshotIngester>> RocksEngine::NewIngester(
@@ -421,6 +455,7 @@ EngineStats RocksEngine::Stats() const {
   stats.flush_written_bytes = counters.getTickerCount(rocksdb::FLUSH_WRITE_BYTES);
   stats.compaction_written_bytes = counters.getTickerCount(rocksdb::COMPACT_WRITE_BYTES);
   stats.stall_micros = counters.getTickerCount(rocksdb::STALL_MICROS);
+  stats.yield_micros = static_cast<uint64_t>(rep_->throttle->paused_ns()) / 1000;
   stats.skipped_keys = counters.getTickerCount(rocksdb::NUMBER_ITER_SKIP);
   stats.iterators = counters.getTickerCount(rocksdb::NO_ITERATOR_CREATED);
   stats.ssts = rep_->ssts;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -46,6 +47,7 @@ struct EngineStats {
   uint64_t flush_written_bytes = 0;
   uint64_t compaction_written_bytes = 0;
   uint64_t stall_micros = 0;
+  uint64_t yield_micros = 0;  // for which flushes and compactions have paused
   uint64_t skipped_keys = 0;  // removed or replaced, and still in the way of iterators
   uint64_t iterators = 0;     // that were made; reads of single keys share them
   uint64_t ssts = 0;          // that were taken in since it was opened
@@ -77,6 +79,7 @@ class RocksEngine : public Engine {
   bool HasBacklog() const override;
   bool MayStall() const override;
   bool ReadsAreSlow() const override;
+  void YieldWhile(std::function<bool()> is_busy) override;
   absl::Status Flush() override;
   absl::StatusOr<std::optional<std::string>> GetFlushed(Cf cf, std::string_view key) const override;
   std::unique_ptr<SstWriter> NewSst() const override;

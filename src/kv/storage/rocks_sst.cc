@@ -84,9 +84,7 @@ absl::Status RocksSstWriter::MakeRepeatable(std::string* sst) const {
 }
 
 absl::Status WriteSstToMemtable(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
-                                const std::string& path, std::string_view sst) {
-  RETURN_IF_ERROR(
-      ToStatus(rocksdb::WriteStringToFile(db->GetEnv(), ToSlice(sst), path, /*sync=*/false)));
+                                const std::string& path) {
   const absl::Status status = WriteEntriesOf(path, db, handle);
   // If this fails, the next Open deletes the file.
   db->GetEnv()->DeleteFile(path).PermitUncheckedError();
@@ -94,11 +92,9 @@ absl::Status WriteSstToMemtable(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* ha
 }
 
 absl::Status IngestSst(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
-                       const std::string& path, std::string_view sst, ReadErrors* errors) {
-  RETURN_IF_ERROR(
-      ToStatus(rocksdb::WriteStringToFile(db->GetEnv(), ToSlice(sst), path, /*sync=*/false)));
+                       const std::string& path, ReadErrors* errors) {
   rocksdb::IngestExternalFileOptions options;
-  options.move_files = true;           // it is synced there
+  options.move_files = true;
   options.write_global_seqno = false;  // kept in the manifest: files stay as written
   absl::Status status = ToStatus(db->IngestExternalFile(handle, {path}, options));
   if (status.ok()) return status;

@@ -34,12 +34,12 @@ class RocksSstWriter final : public SstWriter {
   const rocksdb::Status opened_;
 };
 
-// Writes the entries of `sst` to the memtable. `path` is the name of a temporary file.
+// Writes the entries of the SST at `path` to the memtable, and deletes it.
 absl::Status WriteSstToMemtable(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
-                                const std::string& path, std::string_view sst);
+                                const std::string& path);
 
-// `path`: where the file is on its way into the database.
+// Moves the SST at `path` into the database.
 absl::Status IngestSst(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
-                       const std::string& path, std::string_view sst, ReadErrors* errors);
+                       const std::string& path, ReadErrors* errors);
 
 }  // namespace steno::storage

@@ -13,8 +13,8 @@
 #include "sql/catalog/rows/inverted_index.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
-#include "sql/exec/memory_account.h"
 #include "sql/schema/event/ddl_effects.h"
+#include "sql/schema/index/entry_sorter.h"
 #include "sql/schema/index/index_expressions.h"
 #include "sql/schema/index/surplus_entries.h"
 #include "sql/schema/index/vector_build.h"
@@ -29,14 +29,12 @@ constexpr uint8_t kVersion = 1;
 constexpr int64_t kMostRows = 1000;  // of one transaction
 constexpr int64_t kLargeRows = 10'000;
 constexpr int64_t kNoteEveryUs = 1'000'000;
-// One snapshot is read for so long, or so many bytes of entries. With the time to write them, that
-// stays well within kIndexBuildSilentUs.
-constexpr int64_t kSnapshotReadUs = 2'000'000;
-constexpr int64_t kSnapshotEntryBytes = 32 << 20;
-// Sorting and cutting entries takes so many times their size.
-constexpr int64_t kSortCopies = 5;
-// The smallest that a range ingests as a file. Writers of the same keys wait for one chunk.
-constexpr int64_t kEntryChunkBytes = 1 << 20;
+// How long a step reads one snapshot. The entries of a later step overlap those of the first and
+// cannot be ingested, so steps are long unless the build has been interrupted or a step has failed.
+constexpr int64_t kSnapshotReadMinUs = 2'000'000;
+constexpr int64_t kSnapshotReadMaxUs = 60'000'000;
+// Rows that are turned into entries between two pauses.
+constexpr size_t kRowsPerPace = 256;
 
 using Step = SchemaStep;
 
@@ -110,6 +108,36 @@ Task<SqlResult<TableDescriptor>> ReadIndexedTable(kv::Txn* txn, const IndexBuild
   co_return std::move(*table);
 }
 
+// The rows of a page, with what indexes compute of them.
+class PageRows {
+ public:
+  // All outlive it.
+  PageRows(const TableDescriptor* table, const kv::ScanReply* page, SchemaContext* context)
+      : table_(*table),
+        page_(*page),
+        reader_(table, &table->primary(), AllOrdinals(*table)),
+        expressions_(table, context) {}
+
+  bool done() const { return next_ == page_.rows.size(); }
+  Task<SqlResult<std::vector<Row>>> Next(size_t rows_max) {
+    std::vector<Row> rows;
+    for (; !done() && rows.size() < rows_max; ++next_) {
+      if (!reader_.Decode(page_.key(next_), page_.value(next_), &rows.emplace_back())) {
+        co_return errors::DataCorrupted("a row of table \"" + table_.name + "\" cannot be read");
+      }
+    }
+    CO_RETURN_IF_ERROR(co_await expressions_.Compute(rows));
+    co_return rows;
+  }
+
+ private:
+  const TableDescriptor& table_;
+  const kv::ScanReply& page_;
+  const RowReader reader_;
+  IndexExpressions expressions_;
+  size_t next_ = 0;
+};
+
 class Filler {
  public:
   // `taken_over`: from a session that may only have been waiting, and then goes on itself.
@@ -118,6 +146,7 @@ class Filler {
         taken_over_(taken_over),
         context_(*context),
         vector_build_(context),
+        snapshot_read_us_(taken_over ? kSnapshotReadMinUs : kSnapshotReadMaxUs),
         unique_in_bulk_(!taken_over && context->format >= ClusterFormat::kBoundRoutines) {}
 
   Task<SqlStatus> Run() {
@@ -150,6 +179,7 @@ class Filler {
       std::function<void()> on_retry = [this] {
         // The fewer rows, the less is in the way of others, and they of it.
         rows_ = std::max<int64_t>(rows_ / 4, 1);
+        snapshot_read_us_ = std::max(snapshot_read_us_ / 4, kSnapshotReadMinUs);
         // The failed step's entries could arrive during the verification.
         if (unverified_) unique_in_bulk_ = false;
       };
@@ -161,6 +191,7 @@ class Filler {
       }
       CO_RETURN_IF_ERROR(filled);
       rows_ = std::min(rows_ * 2, kMostRows);
+      snapshot_read_us_ = std::min(snapshot_read_us_ * 2, kSnapshotReadMaxUs);
       build_.rows_done += filled_;
       context_.host->ReportBuild(build_);
       if (!next_.has_value()) co_return SqlStatus();
@@ -300,74 +331,73 @@ class Filler {
       unique_in_bulk_ = known.has_value() && known->process_id == build_.process_id;
       if (!unique_in_bulk_) co_return SqlStatus();
     }
-    MemoryAccount memory(context_.memory == nullptr ? kStatementMemoryBytesMax
-                                                    : context_.memory->limit_bytes() / 4);
-    memory.DrawOn(context_.memory);
-    CO_ASSIGN_OR_RETURN(kv::SortedRows entries,
-                        co_await ReadEntries(table, index, std::move(span), &memory));
-    if (entries.empty()) co_return SqlStatus();
-    std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(entries), kEntryChunkBytes);
-    for (kv::SortedRows& chunk : chunks) {
-      CO_RETURN_IF_ERROR(context_.host->CheckCancel());
+    EntrySorter entries(context_.memory, context_.spill, [this] { return Pace(); });
+    CO_RETURN_IF_ERROR(co_await ReadEntries(table, index, std::move(span), &entries));
+    for (;;) {
+      CO_ASSIGN_OR_RETURN(kv::SortedRows chunk, co_await entries.Next());
+      if (chunk.empty()) break;
       const auto written =
           co_await context_.txn->BulkWrite(std::move(chunk), /*must_be_absent=*/false);
       if (!written.has_value()) co_return FromKvError(written.error());
     }
+    if (!entries.has_duplicate()) co_return SqlStatus();
+    if (!index->unique) co_return errors::Internal("two rows have the same index entry");
+    unique_in_bulk_ = false;
     co_return SqlStatus();
   }
 
-  // Returns the entries of the first rows of `span`, and sets filled_ and next_.
-  Task<SqlResult<kv::SortedRows>> ReadEntries(const TableDescriptor* table,
-                                              const IndexDescriptor* index, kv::Span span,
-                                              MemoryAccount* memory) {
-    const int64_t until_us = context_.db->Now().wall_us() + kSnapshotReadUs;
-    kv::RowSorter entries;
-    for (bool more = true; more;) {
-      CO_RETURN_IF_ERROR(context_.host->CheckCancel());
+  // Called between two small batches of a bulk step, which holds no lock. The step may last longer
+  // than kIndexBuildSilentUs.
+  Task<SqlStatus> Pace() {
+    if (context_.background != nullptr) co_await context_.background->Pace();
+    CO_RETURN_IF_ERROR(context_.host->CheckCancel());
+    co_return co_await NoteIfDue();
+  }
+
+  // Adds the entries of the first rows of `span`, and sets filled_ and next_.
+  Task<SqlStatus> ReadEntries(const TableDescriptor* table, const IndexDescriptor* index,
+                              kv::Span span, EntrySorter* entries) {
+    const int64_t until_us = context_.db->Now().wall_us() + snapshot_read_us_;
+    for (;;) {
+      CO_RETURN_IF_ERROR(co_await Pace());
       auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
       if (!page.has_value()) co_return FromKvError(page.error());
       next_ = page->resume;
-      more = next_.has_value() && entries.bytes() < kSnapshotEntryBytes &&
-             context_.db->Now().wall_us() < until_us &&
-             memory->Charge(kSortCopies * entries.bytes() - memory->used_bytes()).has_value();
+      const bool more = next_.has_value() && context_.db->Now().wall_us() < until_us;
       if (more) {
         span.start = *next_;
         context_.txn->PrefetchScan({span}, {});
       }
-      CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
-      for (const Row& row : rows) {
-        for (const IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
-          CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
-          entries.Add(entry.key, entry.value);
-        }
-      }
-      filled_ += std::ssize(rows);
+      CO_RETURN_IF_ERROR(co_await AddEntries(table, index, &page->rows, entries));
+      filled_ += std::ssize(page->rows.rows);
       IndexBuild progress = build_;
       progress.rows_done += filled_;
       context_.host->ReportBuild(progress);
+      if (!more) co_return SqlStatus();
+      CO_ASSIGN_OR_RETURN(const bool has_room, co_await entries->MakeRoom());
+      if (!has_room) co_return SqlStatus();
     }
-    std::optional<kv::Key> duplicate;
-    kv::SortedRows sorted = entries.Sort(&duplicate);
-    if (!duplicate.has_value()) co_return sorted;
-    if (!index->unique) co_return errors::Internal("two rows have the same index entry");
-    unique_in_bulk_ = false;
-    co_return kv::SortedRows();
   }
 
-  // The rows of the page, with what indexes compute of them.
-  Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
-    const RowReader reader(table, &table->primary(), AllOrdinals(*table));
-    std::vector<Row> rows;
-    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-      Row& row = rows.emplace_back();
-      if (!reader.Decode(page->rows.key(i), page->rows.value(i), &row)) {
-        co_return errors::DataCorrupted("a row of table \"" + table->name + "\" cannot be read");
+  Task<SqlStatus> AddEntries(const TableDescriptor* table, const IndexDescriptor* index,
+                             const kv::ScanReply* page, EntrySorter* entries) {
+    PageRows reader(table, page, &context_);
+    while (!reader.done()) {
+      CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await reader.Next(kRowsPerPace));
+      for (const Row& row : rows) {
+        for (const IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
+          CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
+          entries->Add(entry.key, entry.value);
+        }
       }
+      CO_RETURN_IF_ERROR(co_await Pace());
     }
-    IndexExpressions expressions(table, &context_);
-    SqlStatus computed = co_await expressions.Compute(rows);
-    CO_RETURN_IF_ERROR(computed);
-    co_return rows;
+    co_return SqlStatus();
+  }
+
+  Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
+    PageRows reader(table, &page->rows, &context_);
+    co_return co_await reader.Next(page->rows.rows.size());
   }
 
   Task<SqlStatus> Write(const TableDescriptor* table, const IndexDescriptor* index,
@@ -418,6 +448,7 @@ class Filler {
   std::optional<kv::Key> next_;
   int64_t filled_ = 0;
   int64_t rows_ = kMostRows;
+  int64_t snapshot_read_us_;
   bool unique_in_bulk_;      // a unique index may take bulk steps
   bool unverified_ = false;  // it has, so build_.next says nothing of duplicates
   bool lost_ = false;

@@ -7,7 +7,8 @@
 //
 // A step reads rows at one timestamp, sorts their entries, and writes them in bulk at that same
 // timestamp. A later change of a row has written or deleted its entry at a higher timestamp, which
-// hides the step's version, so there is nothing to catch up with and no conflict.
+// hides the step's version, so there is nothing to catch up with and no conflict. One step covers
+// most tables: it sorts on disk (entry_sorter.h), and keeps the record fresh while it runs.
 //
 // Writers of a unique index read its entries, and do not notice one that appears in their past. So
 // an entry can hide that of another row, but every visible entry belongs to a row that has its key.

@@ -43,6 +43,14 @@ StoreFront::~StoreFront() {
   context_.engine->YieldWhile({});
 }
 
+void StoreFront::NoteSent(const kv::BatchRequest& request) {
+  // One report begins many scans and lookups a second, and must not make its own gateway busy.
+  const bool reads_one_key =
+      request.requests.size() == 1 && std::holds_alternative<kv::GetRequest>(request.requests[0]);
+  if (IsBackground(request) || (kv::IsPlainRead(request) && !reads_one_key)) return;
+  admission_.CountForeground();
+}
+
 void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
   if (!request.ranges.empty()) {
     const auto execute = [this, from](kv::BatchRequest part, Done respond) {

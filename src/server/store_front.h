@@ -40,9 +40,7 @@ class StoreFront {
   void Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from = {});
 
   // This node sends the request to another. A gateway is busy even if it leads no range.
-  void NoteSent(const kv::BatchRequest& request) {
-    if (!IsBackground(request)) admission_.CountForeground();
-  }
+  void NoteSent(const kv::BatchRequest& request);
 
   // While set, no ids are allocated from this store, because its counters may be behind.
   void set_refuses_ids(bool refuses) { refuses_ids_ = refuses; }

@@ -14,6 +14,8 @@
 
 #include "absl/debugging/symbolize.h"
 #include "base/allocation_meter.h"
+#include "base/log_options.h"
+#include "base/logging/json_line.h"
 #include "base/statement_context.h"
 
 namespace steno {
@@ -41,10 +43,18 @@ std::string_view DescribeFrame(void* address, ReportLine& line) {
                     static_cast<char*>(address) - static_cast<char*>(module.dli_fbase));
 }
 
+// One write for each line, so that other threads' entries cannot split it.
 void WriteReportLine(int log, std::string_view text) {
+  JsonLogLine line;
+  if (CurrentLogFormat() == LogFormat::kJson) {
+    line = FormatJsonLogLine({.severity = "PANIC", .message = text});
+  } else {
+    line.append(text);
+  }
+  line.push_back('\n');
   for (const int file : {STDERR_FILENO, log}) {
-    if (file < 0 || write(file, text.data(), text.size()) < 0) continue;
-    [[maybe_unused]] const ssize_t ended = write(file, "\n", 1);
+    if (file < 0) continue;
+    [[maybe_unused]] const ssize_t written = write(file, line.data(), line.size());
   }
 }
 

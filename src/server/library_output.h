@@ -4,7 +4,8 @@
 
 namespace steno::server {
 
-// Replaces the stream `stderr` with one that passes on everything else.
+// Replaces the stream `stderr` with one that passes on everything else, as JSON lines if the log
+// has that format. Call it after InitLog.
 // REQUIRES: called once, before other threads use the stream.
 void DiscardLibraryOutput();
 

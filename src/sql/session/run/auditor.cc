@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "base/log.h"
+#include "base/logging/entry.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
 #include "sql/types/errors.h"
@@ -355,12 +355,17 @@ void Auditor::Write(const AuditEntry& entry, Frame* frame) {
   const std::string line =
       FormatAuditEntry(entry, frame->statement, settings, std::exchange(frame->has_written, true));
   const SessionOptions& session = state_.options();
-  // Not LOG_INFO: --log-level must not turn auditing off.
-  LogMessage(LogLevel::kInfo,
-             OnOneLine(fmt::format(
-                 "audit: pid={} user={} role={} database={} client={} {}", session.process_id,
-                 QuoteIdentifier(session.user), QuoteIdentifier(state_.settings().user_name()),
-                 QuoteIdentifier(state_.database().name), session.client_address, line)));
+  const std::string role = state_.settings().user_name();
+  const std::string& database = state_.database().name;
+  LogEntry logged{.text = OnOneLine(fmt::format(
+                      "audit: pid={} user={} role={} database={} client={} {}", session.process_id,
+                      QuoteIdentifier(session.user), QuoteIdentifier(role),
+                      QuoteIdentifier(database), session.client_address, line)),
+                  .message = line,
+                  .fields = ClientLogFields(session.user, database, session.process_id,
+                                            session.client_address)};
+  logged.fields.push_back({"role", role});
+  WriteAudit(logged);
   ResultSink* const client = state_.notices().client();
   if (!settings.log_client || client == nullptr ||
       !ClientWants(settings.log_level, state_.settings())) {

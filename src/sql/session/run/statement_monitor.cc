@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/log.h"
+#include "base/logging/entry.h"
 #include "base/utf8.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/process_id.h"
@@ -67,7 +67,7 @@ void StatementMonitor::LogIfSlow(const std::string& text, int64_t began) {
   const int64_t limit_ms = state_.settings().log_min_duration_ms();
   if (limit_ms < 0) return;
   const int64_t micros = state_.Now() - began;
-  if (micros < limit_ms * kMicrosPerMs) return;
+  if (micros < limit_ms * kMicrosPerMs || !LogEnabled(LogLevel::kInfo)) return;
   std::string steps;
   if (plan != nullptr) {
     for (const std::string& step : Explain(*plan, ExplainOptions())) {
@@ -82,15 +82,28 @@ void StatementMonitor::LogIfSlow(const std::string& text, int64_t began) {
   }
   line.resize(utf8::Truncate(line, kTextBytesMax).size());
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
-  LOG_INFO("sql: statement duration_ms={:.3f} pid={} database={} statement={}",
-           static_cast<double>(micros) / kMicrosPerMs, state_.options().process_id,
-           state_.database().name, line);
+  const SessionOptions& session = state_.options();
+  const std::string& database = state_.database().name;
+  const auto write = [&](LogEntry entry) {
+    const std::vector<LogField> client =
+        ClientLogFields(session.user, database, session.process_id, session.client_address);
+    entry.fields.insert(entry.fields.begin(), client.begin(), client.end());
+    WriteLog(entry);
+  };
+  const double duration_ms = static_cast<double>(micros) / kMicrosPerMs;
+  write({.text = fmt::format("sql: statement duration_ms={:.3f} pid={} database={} statement={}",
+                             duration_ms, session.process_id, database, line),
+         .message = "sql: statement",
+         .fields = {{"duration_ms", duration_ms}, {"statement", line}}});
   if (plan == nullptr) return;
   constexpr double kNsPerMs = 1e6;
-  LOG_INFO("sql: plan pid={} waited_ms={:.3f} of_it_for_locks_ms={:.3f} plan={}",
-           state_.options().process_id, static_cast<double>(logged_costs_.waited_ns) / kNsPerMs,
-           static_cast<double>(logged_costs_.locking_ns) / kNsPerMs,
-           utf8::Truncate(steps, kTextBytesMax));
+  const double waited_ms = static_cast<double>(logged_costs_.waited_ns) / kNsPerMs;
+  const double locks_ms = static_cast<double>(logged_costs_.locking_ns) / kNsPerMs;
+  const std::string_view shown = utf8::Truncate(steps, kTextBytesMax);
+  write({.text = fmt::format("sql: plan pid={} waited_ms={:.3f} of_it_for_locks_ms={:.3f} plan={}",
+                             session.process_id, waited_ms, locks_ms, shown),
+         .message = "sql: plan",
+         .fields = {{"waited_ms", waited_ms}, {"of_it_for_locks_ms", locks_ms}, {"plan", shown}}});
 }
 
 }  // namespace steno::sql

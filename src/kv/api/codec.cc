@@ -19,6 +19,8 @@ constexpr uint8_t kColumnsVersion = 3;
 constexpr uint8_t kShortCommitsVersion = 4;
 // Also has the fields of Feature::kReservingReads.
 constexpr uint8_t kReservingVersion = 5;
+// Also has Unavailable::overloaded, which nodes before cluster format 8 cannot read.
+constexpr uint8_t kOverloadVersion = 6;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
@@ -48,7 +50,7 @@ class Encoder {
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    version_ = Tag(kReservingVersion + 1);
+    version_ = Tag(kOverloadVersion + 1);
     ok_ = version_ >= kVersion;
   }
 
@@ -191,7 +193,6 @@ STENO_FIELDS(WaitsReply, m.waits)
 STENO_FIELDS(HoldReply, m.until)
 STENO_FIELDS(SettleReply, m.parts)
 STENO_FIELDS(NotLeaseholder, m.leaseholder)
-STENO_FIELDS(Unavailable, m.reason)
 STENO_FIELDS(ReadUncertain, m.key, m.version)
 STENO_FIELDS(WriteTooOld, m.key, m.version)
 STENO_FIELDS(RefreshFailed, m.key, m.version)
@@ -209,6 +210,13 @@ STENO_FIELDS(NoPlace, m.key, m.floor)
 STENO_FIELDS(IntentInWay, m.key, m.txn, m.ts, m.owner, m.yield)
 STENO_FIELDS(AwaitedEntry, m.range, m.replica, m.term, m.index)
 #undef STENO_FIELDS
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, Unavailable>
+void Fields(A& a, M& m) {
+  Put(a, m.reason);
+  if (a.version() >= kOverloadVersion) Put(a, m.overloaded);
+}
 
 template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, BatchResponse>
@@ -495,6 +503,8 @@ bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
 }
 
 std::string EncodeResponse(const BatchResponse& response) {
+  const auto* unavailable = std::get_if<Unavailable>(std::get_if<Refusal>(&response.result));
+  if (unavailable != nullptr && unavailable->overloaded) return Encode(response, kOverloadVersion);
   if (TellsOfReservations(response)) return Encode(response, kReservingVersion);
   if (!response.awaited.empty() || !response.refusals.empty()) {
     return Encode(response, kShortCommitsVersion);

@@ -268,6 +268,16 @@ TEST(Codec, OnlyPushdownAndBackgroundNeedTheSecondVersion) {
   EXPECT_EQ(std::get<ScanReply>(response.replies()[0]).computed, "sums");
 }
 
+TEST(Codec, OnlyOverloadNeedsTheSixthVersion) {
+  for (const bool overloaded : {false, true}) {
+    const std::string bytes = EncodeResponse({.result = Refusal(Unavailable{"why", overloaded})});
+    EXPECT_EQ(bytes[0], overloaded ? 6 : 1);
+    BatchResponse decoded;
+    ASSERT_TRUE(DecodeResponse(bytes, &decoded));
+    EXPECT_EQ(std::get<Unavailable>(decoded.refusal()).overloaded, overloaded);
+  }
+}
+
 TEST(Codec, OnlyColumnMasksNeedTheThirdVersion) {
   const ColumnMask mask = kPresence | MaskOfColumn(62);
   BatchRequest request;

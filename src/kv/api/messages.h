@@ -424,6 +424,8 @@ struct NotLeaseholder {
 // down. The request had no effect.
 struct Unavailable {
   std::string reason;
+  // The leaseholder works, but has reached a limit. Other nodes learn it from cluster format 8 on.
+  bool overloaded = false;
 };
 struct ReadUncertain {
   Key key;

@@ -11,6 +11,7 @@
 #include "kv/range/leases/check_read.h"
 #include "kv/range/leases/read_leases.h"
 #include "kv/range/stall.h"
+#include "kv/range/to_refusal.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
@@ -23,18 +24,6 @@ constexpr int64_t kResumedNsMax = 5'000'000;
 // that are busy or have lost their quorum could otherwise starve it.
 constexpr int64_t kThrottledNsMax = 500'000'000;
 constexpr char kStalled[] = "a majority of the range's replicas takes no writes";
-
-// Translates the concurrency manager's refusals to those of kv/api.
-struct ToRefusal {
-  kv::NodeId leader;
-  kv::Refusal operator()(const kv::LockConflict& r) const { return r; }
-  kv::Refusal operator()(const kv::Deadlock& r) const { return r; }
-  kv::Refusal operator()(const kv::TxnAborted& r) const { return r; }
-  kv::Refusal operator()(const concurrency::LeaseLost&) const { return kv::NotLeaseholder{leader}; }
-  kv::Refusal operator()(const concurrency::Overloaded& r) const {
-    return kv::Unavailable{r.reason};
-  }
-};
 
 // See lease.h.
 void WidenUncertainty(const Lease& lease, kv::TxnMeta* txn) {
@@ -170,7 +159,7 @@ void RequestPath::HandleOutcome(RequestId id, concurrency::SequenceResult outcom
   }
   if (auto* refused = std::get_if<concurrency::Refused>(&outcome)) {
     if (std::holds_alternative<kv::Deadlock>(*refused)) ++parts_.stats.deadlocks;
-    return Respond(id, std::visit(ToRefusal{LeaderNode(parts_)}, *refused));
+    return Respond(id, std::visit(ToRefusal{LeaderNode(parts_), CannotCommit(parts_)}, *refused));
   }
   const auto it = requests_.find(id);
   CHECK(it != requests_.end());
@@ -410,9 +399,11 @@ std::optional<uint64_t> RequestPath::Propose(PendingRequest* pending, kv::Reply 
     parts_.host().OnProposed(parts_.options.range);
     return proposed->index;
   }
-  Finish(pending->id, std::holds_alternative<raft::Overloaded>(result)
-                          ? kv::Refusal(kv::Unavailable{"the range is overloaded with writes"})
-                          : kv::Refusal(kv::NotLeaseholder{LeaderNode(parts_)}));
+  kv::Refusal refusal = kv::NotLeaseholder{LeaderNode(parts_)};
+  if (std::holds_alternative<raft::Overloaded>(result)) {
+    refusal = kv::Unavailable{"the range is overloaded with writes", /*overloaded=*/true};
+  }
+  Finish(pending->id, std::move(refusal));
   return std::nullopt;
 }
 

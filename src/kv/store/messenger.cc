@@ -382,6 +382,9 @@ bool Messenger::OnRequest(kv::NodeId from, std::string_view body) {
     return false;
   }
   auto respond = [this, from, life, id](kv::BatchResponse response) {
+    if (auto* refused = std::get_if<kv::Unavailable>(std::get_if<kv::Refusal>(&response.result))) {
+      refused->overloaded &= kv::HasFormat(cluster_format_.load(), kv::ClusterFormat::kEighth);
+    }
     const auto frame_of = [&](const kv::BatchResponse& answer) {
       ByteWriter w(NewFrame(kResponse));
       w.Varint(id);

@@ -87,6 +87,7 @@ class Router::Attempts {
   // No answer: it may have been executed.
   Next OnSilence(NodeId target, int64_t began_ns, int64_t now_ns) {
     maybe_executed_ = true;
+    is_overloaded_ = false;
     looking_since_ns_ += std::max<int64_t>(0, now_ns - began_ns - kSilenceNs);
     entry_.leaseholder = NodeId();
     last_ = absl::StrCat("node ", target.value(), " did not answer");
@@ -95,6 +96,7 @@ class Router::Attempts {
 
   Next OnResponse(NodeId target, BatchResponse* response, int64_t began_ns, int64_t now_ns) {
     if (response->ok()) return Next::kDone;
+    is_overloaded_ = false;
     const kv::Refusal& refusal = response->refusal();
     if (const auto* elsewhere = std::get_if<kv::NotLeaseholder>(&refusal)) {
       if (now_ns - began_ns > kServedNs) looking_since_ns_ = now_ns;
@@ -104,7 +106,9 @@ class Router::Attempts {
     if (std::holds_alternative<kv::WrongRange>(refusal)) return Next::kDone;
     if (const auto* unavailable = std::get_if<kv::Unavailable>(&refusal)) {
       last_ = absl::StrCat("node ", target.value(), ": ", unavailable->reason);
-      entry_.leaseholder = NodeId();
+      is_overloaded_ = unavailable->overloaded;
+      // No other replica can serve in the place of an overloaded leaseholder.
+      entry_.leaseholder = is_overloaded_ ? target : NodeId();
       return Next::kPause;
     }
     if (const auto* ambiguous = std::get_if<kv::Ambiguous>(&refusal)) {
@@ -130,11 +134,15 @@ class Router::Attempts {
   }
 
   BatchResponse GiveUp(int64_t timeout_ms) const {
-    std::string text = absl::StrCat("no leaseholder for range ", entry_.range.value(),
-                                    ": no quorum reachable within ", timeout_ms / 1000, " s");
+    std::string text = is_overloaded_
+                           ? absl::StrCat("range ", entry_.range.value(),
+                                          " is overloaded: it has refused the request for ")
+                           : absl::StrCat("no leaseholder for range ", entry_.range.value(),
+                                          ": no quorum reachable within ");
+    absl::StrAppend(&text, timeout_ms / 1000, " s");
     if (!last_.empty()) absl::StrAppend(&text, "; ", last_);
     if (maybe_executed_ && info_.writes) return Refusal(kv::Ambiguous{std::move(text)});
-    return Refusal(kv::Unavailable{std::move(text)});
+    return Refusal(kv::Unavailable{std::move(text), is_overloaded_});
   }
 
  private:
@@ -174,6 +182,7 @@ class Router::Attempts {
   size_t next_replica_ = 0;
   NodeId asked_;
   int hints_ = 0;
+  bool is_overloaded_ = false;  // by the last answer
   bool& maybe_executed_;
   std::string last_;
 };

@@ -367,6 +367,7 @@ class TxnRunner : public datadriven::Runner {
         {"lose-request", Fault::kLoseRequest},
         {"lose-answer", Fault::kLoseAnswer},
         {"unavailable", Fault::kUnavailable},
+        {"overloaded", Fault::kOverloaded},
         {"ambiguous-lost", Fault::kAmbiguousLost},
         {"ambiguous-done", Fault::kAmbiguousDone},
         {"not-leaseholder", Fault::kNotLeaseholder},

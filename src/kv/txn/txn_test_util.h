@@ -43,6 +43,7 @@ enum class Fault {
   kLoseRequest,    // no answer, not executed
   kLoseAnswer,     // no answer, executed
   kUnavailable,    // refused, not executed
+  kOverloaded,     // likewise
   kAmbiguousLost,  // the range does not know; not executed
   kAmbiguousDone,  // the range does not know; executed
   kNotLeaseholder,
@@ -147,6 +148,7 @@ class FakeCluster : public NodeSender {
     }
     if (what == Fault::kLoseRequest) co_return std::nullopt;
     if (what == Fault::kUnavailable) co_return Refuse(kv::Unavailable{"out of order"});
+    if (what == Fault::kOverloaded) co_return Refuse(kv::Unavailable{"too many requests", true});
     if (what == Fault::kDistrustedClock) co_return Refuse(kv::TxnAborted{"the clock was wrong"});
     if (what == Fault::kNotLeaseholder) co_return Refuse(kv::NotLeaseholder{});
     if (what == Fault::kAmbiguousLost) co_return Refuse(kv::Ambiguous{"the lease was lost"});

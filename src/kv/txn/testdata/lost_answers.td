@@ -109,3 +109,16 @@ get T second
 ----
 1
 error: retry: the transaction was aborted: the clock was wrong
+
+# An overloaded leaseholder is not reported as a lost quorum, unless it then falls silent.
+begin T
+put T a 4
+fault next=(overloaded) for-ever
+commit T
+fault next=(overloaded lose-request) for-ever
+begin U
+get U a
+fault next=(none)
+----
+error: unavailable: range 1 is overloaded: it has refused the request for 8 s; node 1: too many requests
+error: unavailable: no leaseholder for range 1: no quorum reachable within 8 s; node 2 did not answer

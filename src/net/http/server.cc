@@ -22,6 +22,7 @@
 #include "net/tcp/socket.h"
 #include "net/tcp/waiting_room.h"
 #include "net/tls/stream.h"
+#include "runtime/run_on.h"
 #include "runtime/task.h"
 
 namespace steno::http {
@@ -194,7 +195,9 @@ class Server::Impl {
       const bool has_page = wanted.page.has_value() && BeginPage();
       if (has_page) {
         place.reset();
-        const Response response = co_await AnswerPage(*std::move(wanted.page));
+        Executor* const pages = options_.page_executor ? options_.page_executor : executor_;
+        const Response response =
+            co_await RunOn(pages, &scope_, AnswerPage(*std::move(wanted.page)));
         wanted.output = Render(response, wanted.head, wanted.keep_alive);
       } else if (wanted.page.has_value()) {
         wanted.output = Render(Refusal(503), wanted.head, wanted.keep_alive);

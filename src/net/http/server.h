@@ -55,7 +55,7 @@ struct Request {
   // The role of the client's verified certificate, or empty: see tls::kAdministrationServerName.
   std::string certified_role;
 };
-// Called on the executor's threads, several at a time.
+// Called on the executor of pages, several at a time.
 using PageHandler = std::function<Task<Response>(Request request)>;
 
 // Called on the executor's threads, several at a time; must not block. `query` is what stands
@@ -70,6 +70,9 @@ struct ServerOptions {
   int64_t timeout_ms = kHttpTimeoutMs;
   // Outlives the server; null: nothing is encrypted.
   tls::Credentials* credentials = nullptr;
+  // Makes the pages, so that they do not delay probes. It runs until Stop has returned. Null: the
+  // server's executor.
+  Executor* page_executor = nullptr;
 };
 
 class Server {

@@ -5,11 +5,12 @@
 
 namespace steno {
 
-// Sessions. Beyond: 53300 once the client has said who it is.
+// Sessions, by default. Beyond: 53300 once the client has said who it is.
 inline constexpr int kConnectionsMax = 1000;
-// Connections that are not sessions yet, or only carry a CancelRequest. Beyond: one of them is
-// closed (waiting_room.h).
+// Connections in their handshake while all sessions are taken. Beyond: they queue.
 inline constexpr int kHandshakesMax = 128;
+// Connections in that queue. Beyond: the server stops accepting, and they wait in the kernel.
+inline constexpr int kQueuedConnectionsMax = 8192;
 // What a connection may send, and how long it may take, before it is authenticated.
 inline constexpr int64_t kStartupBytesMax = 10000;
 inline constexpr int64_t kStartupTimeoutMs = 10000;

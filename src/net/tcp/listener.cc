@@ -109,6 +109,7 @@ error_code Listener::Impl::Open(const Endpoint& endpoint) {
   }
   if (!error) port->acceptor.bind(endpoint, error);
   if (!error) port->acceptor.listen(asio::socket_base::max_listen_connections, error);
+  if (!error) port->acceptor.non_blocking(true, error);  // for TryAccept
   if (!error) ports.push_back(std::move(port));
   return error;
 }
@@ -161,6 +162,20 @@ void Listener::StartAccept(AcceptAwaiter* awaiter, std::coroutine_handle<> waite
     impl_->accepted.pop_front();
   }
   impl_->executor->Post(waiter);
+}
+
+std::unique_ptr<Socket> Listener::TryAccept() {
+  absl::MutexLock lock(&impl_->mu);
+  if (impl_->closed) return nullptr;
+  for (const auto& port : impl_->ports) {
+    error_code error;
+    asio::ip::tcp::socket socket = port->acceptor.accept(error);
+    if (error) continue;  // Accept reports it if it lasts
+    CloseOnExec(socket.native_handle());
+    return std::make_unique<Socket>(
+        std::make_unique<Socket::Impl>(impl_->executor, std::move(socket)));
+  }
+  return nullptr;
 }
 
 void Listener::Impl::Accept(Port* port) {

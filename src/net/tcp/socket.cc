@@ -146,6 +146,12 @@ const std::string& Socket::local() const {
   return impl_->local;
 }
 
+void Socket::MoveTo(AsioExecutor* executor) {
+  if (executor == impl_->executor) return;
+  impl_->executor = executor;
+  impl_->watch.emplace(executor->poller(), impl_->fd);
+}
+
 int Socket::Release() {
   impl_->watch.reset();
   return std::exchange(impl_->fd, -1);

@@ -84,6 +84,9 @@ class Socket {
   const std::string& peer() const;
   // The same for this end.
   const std::string& local() const;
+  // From now on, waiting coroutines are resumed on `executor`, which outlives the socket.
+  // REQUIRES: no coroutine waits, and nobody calls Interrupt meanwhile.
+  void MoveTo(AsioExecutor* executor);
   // Gives the descriptor away, for another library to read, write and close. Nothing else may be
   // called after it. REQUIRES: no coroutine waits.
   int Release();
@@ -195,6 +198,8 @@ class Listener {
   // as running out of file descriptors is waited out. One coroutine at a time.
   class AcceptAwaiter;
   AcceptAwaiter Accept();
+  // Returns a connection that is pending already, or nullptr. REQUIRES: no coroutine waits.
+  std::unique_ptr<Socket> TryAccept();
 
   // Stops listening: a waiting coroutine gets nullptr, clients are refused. Thread-safe.
   void Close();

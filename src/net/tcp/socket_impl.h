@@ -55,7 +55,7 @@ struct Socket::Impl {
   }
   Impl(const Impl&) = delete;
 
-  AsioExecutor* const executor;
+  AsioExecutor* executor;
   // Valid until it is given away, so that shutdown(2) and poll(2) are safe from any thread.
   int fd = -1;
   std::optional<Poller::Watch> watch;

@@ -25,24 +25,35 @@ WaitingRoom::Place WaitingRoom::Enter(Socket* socket) {
 WaitingRoom::Place WaitingRoom::Enter(const std::string& peer, std::function<void()> disconnect) {
   std::string host = peer.substr(0, peer.rfind(':'));
   absl::MutexLock lock(&mu_);
-  if (size_ >= places_max_) EvictLocked();
+  if (size_ >= places_max_) EvictLocked(UINT64_MAX);
   const uint64_t number = next_number_++;
   waiting_[host].emplace(number, std::move(disconnect));
   ++size_;
   return std::make_shared<Seat>(this, std::move(host), number);
 }
 
-bool WaitingRoom::EvictOne() {
+bool WaitingRoom::EvictOne(uint64_t arrivals) {
   absl::MutexLock lock(&mu_);
-  return EvictLocked();
+  return EvictLocked(arrivals);
 }
 
-bool WaitingRoom::EvictLocked() {
+uint64_t WaitingRoom::arrivals() {
+  absl::MutexLock lock(&mu_);
+  return next_number_;
+}
+
+size_t WaitingRoom::size() {
+  absl::MutexLock lock(&mu_);
+  return size_;
+}
+
+bool WaitingRoom::EvictLocked(uint64_t arrivals) {
   if (waiting_.empty()) return false;
   const auto crowded = std::ranges::max_element(waiting_, {}, [](const auto& host) {
     return std::pair(host.second.size(), UINT64_MAX - host.second.begin()->first);
   });
   const auto oldest = crowded->second.begin();
+  if (oldest->first >= arrivals) return false;
   oldest->second();
   Remove(crowded->first, oldest->first);
   return true;

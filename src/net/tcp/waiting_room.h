@@ -34,11 +34,14 @@ class WaitingRoom {
   Place Enter(Socket* socket);
   // `peer` is HOST:PORT. `disconnect` is called at most once, under the room's lock.
   Place Enter(const std::string& peer, std::function<void()> disconnect) ABSL_LOCKS_EXCLUDED(mu_);
-  // Returns false if no connection waits.
-  bool EvictOne() ABSL_LOCKS_EXCLUDED(mu_);
+  // Returns false if no connection waits, or if the one to evict is not among the first `arrivals`.
+  bool EvictOne(uint64_t arrivals = UINT64_MAX) ABSL_LOCKS_EXCLUDED(mu_);
+  // Returns how many connections have ever entered.
+  uint64_t arrivals() ABSL_LOCKS_EXCLUDED(mu_);
+  size_t size() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  bool EvictLocked() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  bool EvictLocked(uint64_t arrivals) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Remove(const std::string& host, uint64_t number) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const size_t places_max_;

@@ -27,11 +27,12 @@ namespace steno::coord {
 
 struct Coordination {
   // All outlive it. `self` is a number that no other process has; `peers` and `memory` may be
-  // null. To be destroyed the way a TaskScope is.
+  // null. Leases are renewed on `renewals`, if given. To be destroyed the way a TaskScope is.
   Coordination(kv::Db* db_in, const Clock* clock, Executor* executor_in, uint64_t self,
-               Peers* peers = nullptr, MemoryPool* memory = nullptr)
+               Peers* peers = nullptr, MemoryPool* memory = nullptr, Executor* renewals = nullptr)
       : db(db_in),
         executor(executor_in),
+        renewal_executor(renewals != nullptr ? renewals : executor),
         directory(peers),
         hub(db, clock, executor, &scope, peers),
         holder(clock, executor, &scope, peers),
@@ -42,7 +43,7 @@ struct Coordination {
               keys.Submit(std::move(txn), std::move(done), origin);
             },
             [this, self](uint64_t message) { return keys.CloseMessage(self, message); }),
-        leases(db, &keys, clock, self, executor, &scope),
+        leases(db, &keys, clock, self, renewal_executor, &scope),
         locks(db, &keys, &leases, executor, &scope),
         feed(&keys, &hub, executor, &scope),
         notifications(db, &hub, executor, &scope) {}
@@ -57,6 +58,7 @@ struct Coordination {
 
   kv::Db* const db;
   Executor* const executor;
+  Executor* const renewal_executor;
   Directory directory;
   TaskScope scope;
   Hub hub;

@@ -33,7 +33,9 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                      const GatewayOptions& options)
     : node_(options.node),
       clock_(clock),
-      heartbeater_(router, &clock->clock(), executor, &background_),
+      heartbeater_(router, &clock->clock(),
+                   options.heartbeat_executor ? options.heartbeat_executor : executor,
+                   &background_),
       deadlocks_(router, clock, executor, &background_),
       guard_holds_(router, clock, executor, &background_),
       open_reads_(clock),

@@ -51,6 +51,8 @@ struct GatewayOptions {
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
   // Returns the round trip to the farthest node.
   std::function<int64_t()> round_trip_us = [] { return int64_t{0}; };
+  // Sends heartbeats, which must not wait behind statements. If null, the gateway's executor does.
+  Executor* heartbeat_executor = nullptr;
 };
 
 class GatewayDb final : public kv::Db, public kv::Exporter {

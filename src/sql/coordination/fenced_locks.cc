@@ -145,7 +145,7 @@ void FencedLocks::KeepAlive(Held* held, bool keeps) {
   if (!keeps) return std::exchange(held->ended, nullptr)->store(true);
   held->ended = std::make_shared<std::atomic<bool>>(false);
   coord::Coordination& all = *host_.coordination;
-  all.scope.Spawn(all.executor, Renew(&all.leases, held->lock.lease, held->ended));
+  all.scope.Spawn(all.renewal_executor, Renew(&all.leases, held->lock.lease, held->ended));
 }
 
 // Who takes a lock that he has shows that he lives.

@@ -53,7 +53,8 @@ Task<std::optional<kv::Timestamp>> ClockExchange::Highest() {
   if (peers.empty()) co_return clock_->Now();
   const auto poll = std::make_shared<Poll>();
   poll->missing = peers.size();
-  for (const kv::NodeId peer : peers) scope_->Start(executor_, AddToPoll(peer, poll));
+  Executor* const executor = co_await CurrentExecutor{};
+  for (const kv::NodeId peer : peers) scope_->Start(executor, AddToPoll(peer, poll));
   const bool complete = co_await poll->complete.GetFuture();
   // The replies have moved this clock, except those of a node whose clock is out of bounds. Its
   // time must not spread.
@@ -82,10 +83,12 @@ Task<void> ClockExchange::AwaitPast(kv::Timestamp ts) {
   }
   if (!announced) Announce();
   const int64_t wait_us = ts.wall_us() + clock_->max_offset_us() + 1 - clock_->clock().WallUs();
+  // A lease renewal must not wait for the executor of statements.
+  Executor* const executor = co_await CurrentExecutor{};
   const TimerId timer =
-      executor_->PostAfter(std::max<int64_t>(wait_us, 0) * 1000, [past] { past.Set(false); });
+      executor->PostAfter(std::max<int64_t>(wait_us, 0) * 1000, [past] { past.Set(false); });
   if (co_await past.GetFuture()) {
-    executor_->CancelTimer(timer);
+    executor->CancelTimer(timer);
     co_return;
   }
   absl::MutexLock lock(&mu_);

@@ -36,7 +36,8 @@ Task<std::optional<InitialSettings>> InitialSettingsReader::TryRead() {
   }
   const SettingsPromise read;
   const Promise<bool> is_in_time;
-  Executor* const executor = services_.executor;
+  // A login has its own executor, and must not wait behind statements.
+  Executor* const executor = co_await CurrentExecutor{};
   services_.scope->Start(executor, ReadInitialSettings(services_.db, read, is_in_time));
   const TimerId timer = executor->PostAfter(kWaitNs, [is_in_time] { is_in_time.Set(false); });
   const bool has_ended = co_await is_in_time.GetFuture();

@@ -24,13 +24,12 @@
 #include "server/services/backup_lags.h"
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
+#include "server/services/workers.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/rows/changed_columns.h"
-#include "sql/cron/launcher.h"
 #include "sql/services/row_ids.h"
 #include "sql/session/factory.h"
-#include "sql/subscriber/replication_service.h"
 
 namespace steno::server {
 
@@ -402,24 +401,9 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   watches_.Spawn(seams_.executor, registry_->Watch());
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();
-  if (seams_.sources != nullptr) StartWorkers();
-}
-
-void Node::StartWorkers() {
-  worker_processes_ = std::make_unique<sql::WorkerProcesses>(sessions_->ProcessIdBase());
-  replication_ = std::make_unique<sql::ReplicationService>(
-      sql::ReplicationEnvOf(sessions_->services()), sessions_.get(), worker_processes_.get(),
-      seams_.rng.Fork());
-  cron_ = std::make_unique<sql::cron::Launcher>(
-      sql::cron::LauncherEnv{.db = db_.get(),
-                             .executor = seams_.executor,
-                             .settings = &cluster_settings_,
-                             .sessions = sessions_.get(),
-                             .processes = worker_processes_.get(),
-                             .node = static_cast<int32_t>(options_.id.value()),
-                             .pause_key = PendingRecoveryKey(),
-                             .is_leaving = [this] { return leaving_.load(); }},
-      seams_.rng.Fork());
+  if (seams_.sources == nullptr) return;
+  workers_ = std::make_unique<Workers>(
+      sessions_.get(), options_.id, [this] { return leaving_.load(); }, &seams_.rng);
 }
 
 void Node::AddPeer(kv::NodeId peer) {

@@ -58,16 +58,10 @@
 #include "sql/session/session.h"
 #include "sql/types/spill/spill.h"
 
-namespace steno::sql {
-class ReplicationService;
-class WorkerProcesses;
-namespace cron {
-class Launcher;
-}
-}  // namespace steno::sql
 namespace steno::server {
 
 class Relay;
+class Workers;
 
 // What a node is made of. All outlive it.
 struct NodeSeams {
@@ -167,8 +161,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   const PlacementStats& placement_stats() const { return placement_->stats(); }
   BackupService& backups() { return *backups_; }
   // Null without NodeSeams::sources.
-  const sql::ReplicationService* replication() const { return replication_.get(); }
-  const sql::cron::Launcher* cron() const { return cron_.get(); }
+  const Workers* workers() const { return workers_.get(); }
   const kv::ClusterSettings& cluster_settings() const { return cluster_settings_; }
   NodeAccess& access() { return *access_; }
   const MemoryPool& statement_memory() const { return statement_memory_; }
@@ -202,7 +195,6 @@ class Node : public txn::NodeSender, public kv::LocalReads {
 
  private:
   std::unique_ptr<Relay> MakeRelay();
-  void StartWorkers();
   std::vector<kv::NodeId> PeerIds() const;
   txn::GatewayOptions MakeGatewayOptions();
   sql::DroppedRowsOptions MakeDroppedRowsOptions();
@@ -251,9 +243,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<NodeAccess> access_;
   std::unique_ptr<coord::Coordination> coordination_;
   std::unique_ptr<sql::SessionFactoryImpl> sessions_;
-  std::unique_ptr<sql::WorkerProcesses> worker_processes_;
-  std::unique_ptr<sql::ReplicationService> replication_;
-  std::unique_ptr<sql::cron::Launcher> cron_;
+  std::unique_ptr<Workers> workers_;
   TaskScope answers_;  // to other nodes
 
   absl::Mutex mu_;

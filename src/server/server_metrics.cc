@@ -16,7 +16,7 @@
 #include "server/server_impl.h"
 #include "server/services/backup_scheduler.h"
 #include "server/services/health_service.h"
-#include "sql/subscriber/replication_service.h"
+#include "server/services/workers.h"
 
 namespace steno::server {
 namespace {
@@ -177,8 +177,8 @@ void Server::Impl::AddReplicationMetrics() {
   const auto gauge = [this](std::atomic<int64_t> ReplicationGauges::* field, double unit = 1) {
     return [this, field, unit]() -> double {
       absl::MutexLock lock(&mu_);
-      if (node_ == nullptr || node_->replication() == nullptr) return 0;
-      return static_cast<double>((node_->replication()->gauges().*field).load()) / unit;
+      if (node_ == nullptr || node_->workers() == nullptr) return 0;
+      return static_cast<double>((node_->workers()->replication().gauges().*field).load()) / unit;
     };
   };
   metrics_.AddCallback("steno_slot_lag_seconds",

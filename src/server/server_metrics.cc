@@ -191,6 +191,22 @@ void Server::Impl::AddReplicationMetrics() {
                        gauge(&ReplicationGauges::lost_slots));
   metrics_.AddCallback("steno_subscriptions_failing", "Subscriptions that an error is blocking.",
                        gauge(&ReplicationGauges::failing_subscriptions));
+  using sql::cron::LauncherGauges;
+  const auto of_jobs = [this](std::atomic<int64_t> LauncherGauges::* field) {
+    return [this, field]() -> double {
+      absl::MutexLock lock(&mu_);
+      if (node_ == nullptr || node_->workers() == nullptr) return 0;
+      return static_cast<double>((node_->workers()->cron().gauges().*field).load());
+    };
+  };
+  metrics_.AddCallback("steno_cron_jobs_running", "Scheduled jobs that this node is running.",
+                       of_jobs(&LauncherGauges::running));
+  metrics_.AddCallback(
+      "steno_cron_jobs_failing",
+      "Active scheduled jobs whose last run has failed, on the node that runs jobs.",
+      of_jobs(&LauncherGauges::failing));
+  metrics_.AddCallback("steno_cron_paused", "1 if pg_cron is installed, but may not run jobs.",
+                       of_jobs(&LauncherGauges::paused));
 }
 
 void Server::Impl::AddGcMetrics() {

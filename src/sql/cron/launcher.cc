@@ -1,5 +1,6 @@
 #include "sql/cron/launcher.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
@@ -16,6 +17,7 @@ namespace {
 
 constexpr char kLeaseName[] = "cron";
 constexpr int64_t kSecondUs = 1'000'000;
+constexpr int64_t kPauseUsMin = 100'000;
 constexpr int64_t kIdlePollNs = 3'000'000'000;
 // After these a run is recorded like one of a dead node.
 constexpr int kFinishAttempts = 10;
@@ -117,8 +119,8 @@ Launcher::Launcher(LauncherEnv env, Rng rng) : env_(std::move(env)), rng_(rng) {
 
 Task<void> Launcher::Watch() {
   for (bool installed = false;;) {
-    // Ticks are whole seconds.
-    const int64_t left_us = kSecondUs - env_.db->Now().wall_us() % kSecondUs;
+    // Ticks are whole seconds. The hybrid time stands still after the clock was set back.
+    const int64_t left_us = std::max(kSecondUs - env_.db->Now().wall_us() % kSecondUs, kPauseUsMin);
     co_await Sleep(installed || term_ != nullptr ? left_us * 1000 : kIdlePollNs);
     const std::unique_ptr<kv::Txn> txn = env_.db->Begin({.label = "cron", .read_only = true});
     SqlResult<Orders> orders = co_await ReadOrders(txn.get());

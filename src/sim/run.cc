@@ -64,6 +64,11 @@ bool Streams(const Drawn& drawn) {
       drawn.workloads, [](const std::string& name) { return name.starts_with("sql_stream"); });
 }
 
+// The extension needs the newest format.
+bool Schedules(const Drawn& drawn) {
+  return Chosen(drawn.workloads, "sql_cron");
+}
+
 // Slots and vector indexes are refused before format 7.
 bool NeedsFormat7(const Drawn& drawn) {
   return Streams(drawn) || Chosen(drawn.workloads, "sql_vector");
@@ -101,7 +106,7 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
       rng->Chance(1, 2) ? kNsPerSecond : rng->Between(50, 300) * kNsPerMs;
   const bool all_faults = Chosen(options.faults, "all");
   // An upgraded cluster that is not finalized has no planner.
-  if (all_faults && rng->Chance(1, 8) && !NeedsFormat7(*drawn)) {
+  if (all_faults && rng->Chance(1, 8) && !NeedsFormat7(*drawn) && !Schedules(*drawn)) {
     cluster.format = static_cast<int64_t>(kv::ClusterFormat::kTraces);
     return;
   }
@@ -136,7 +141,7 @@ void DrawLimitsAndJobs(const SimOptions& options, uint64_t seed, Rng* rng, Drawn
     drawn->faults.insert(Fault::kFullDisk);
     drawn->fault_names.push_back(full_disk);
   }
-  cluster.runs_all_jobs = seed % kKinds == 4 || Streams(*drawn);
+  cluster.runs_all_jobs = seed % kKinds == 4 || Streams(*drawn) || Schedules(*drawn);
   if (seed % kKinds == 5) cluster.tuning.raft_buffer_bytes = uint64_t{256} << (seed % 4);
   if (seed % 3 == 0) cluster.dropped_rows.recorded_load_bytes = seed % 2 == 0 ? 0 : 200;
   if (seed % kKinds != 1) return;
@@ -159,7 +164,7 @@ RegionRoundTripsUs DrawDistances(uint64_t seed, Rng* rng) {
 // DrawPlacement has chosen the runs that begin at format 5. Three upgrades in four are finalized.
 void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
   int64_t& format = drawn->cluster.format;
-  if (!Chosen(options.faults, "all")) return;
+  if (!Chosen(options.faults, "all") || Schedules(*drawn)) return;
   if (format == kv::kFormat.highest && seed % 11 < 3) {
     const bool is_sixth = seed % 11 < 2 && !NeedsFormat7(*drawn);
     format = static_cast<int64_t>(is_sixth ? kv::ClusterFormat::kPlacement
@@ -251,11 +256,6 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   drawn.round_trips_us = DrawDistances(seed, &rng);
   DrawUpgrade(options, seed, &rng, &drawn);
   DrawLongFaults(options, seed, &drawn);
-  if (Chosen(drawn.workloads, "sql_cron")) {
-    drawn.cluster.runs_all_jobs = true;
-    drawn.cluster.format = kv::kFormat.highest;
-    drawn.finalize_at_ops_left.reset();
-  }
   if (Chosen(drawn.workloads, "sql_table_lock")) drawn.cluster.large_change_rows = 1;
   if (options.hold_faults) drawn.hold_after_ns = rng.Between(2'000, 20'000) * kNsPerMs;
   return drawn;

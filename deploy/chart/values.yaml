@@ -18,6 +18,10 @@ tls:
 # A Secret whose key `password` becomes that of root when the cluster is made; a later change there
 # changes nothing. "": root has no password, and a certificate alone.
 rootPasswordSecret: ""
+# A ConfigMap with the keys pg_hba.conf and pg_ident.conf, which may be empty (docs/login_rules.md).
+# Nodes apply its changes without a restart. "": any role logs in by certificate or password.
+loginRules:
+  configMap: ""
 # In place of certificates: nothing is encrypted, and nobody is asked for a password. Whoever reaches a
 # port can read and change all data; networkPolicy below says who does.
 insecure: false

@@ -235,3 +235,27 @@ tests:
           - exp_labels: {severity: critical, namespace: b, job: steno}
             exp_annotations:
               summary: No node can be scraped
+  - name: one node keeps its old login rules, and cannot reach the issuer
+    interval: 1m
+    input_series:
+      - {series: 'steno_login_rules_checksum{instance="a"}', values: 7x40}
+      - {series: 'steno_login_rules_checksum{instance="b"}', values: 7x10 9x30}
+      - {series: 'steno_login_rules_invalid{instance="a"}', values: 0x10 1x30}
+      - {series: 'steno_login_key_sources_failing{instance="a"}', values: 0x10 1x30}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: StenoLoginRulesDiffer}
+      - eval_time: 30m
+        alertname: StenoLoginRulesDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: The nodes have different login rules}
+      - eval_time: 30m
+        alertname: StenoLoginRulesInvalid
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has invalid login rules, and would not restart"}
+      - eval_time: 30m
+        alertname: StenoTokenKeysFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: a cannot read the keys of a token issuer}

@@ -56,6 +56,18 @@ class Values(unittest.TestCase):
         volumes = [{"name": "certs", "csi": {"driver": "issuer"}}]
         self.assertEqual(volumes, pod_spec(render({**SECURE, "pod": {"volumes": volumes}}))["volumes"])
 
+    def test_login_rules_are_mounted(self):
+        rules = {"loginRules": {"configMap": "rules"}}
+        spec = pod_spec(render({**SECURE, **rules}))
+        self.assertIn({"name": "login-rules", "configMap": {"name": "rules"}}, spec["volumes"])
+        node = spec["containers"][0]
+        (path,) = [mount["mountPath"] for mount in node["volumeMounts"] if mount["name"] == "login-rules"]
+        self.assertIn({"name": "STENO_HBA_FILE", "value": f"{path}/pg_hba.conf"}, node["env"])
+        self.assertIn({"name": "STENO_IDENT_FILE", "value": f"{path}/pg_ident.conf"}, node["env"])
+        for values in INSECURE, {**SECURE, "settings": {"hba-file": "/other"}}:
+            with self.assertRaisesRegex(Exception, "loginRules.configMap"):
+                render({**values, **rules})
+
     def test_the_etcd_port_is_reachable(self):
         objects = render({**INSECURE, "settings": {"etcd": ":2380"}})
         self.assertIn({"name": "etcd", "containerPort": 2380}, pod_spec(objects)["containers"][0]["ports"])

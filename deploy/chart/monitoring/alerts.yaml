@@ -56,6 +56,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A client certificate expires within two weeks; the nodes' logs name its role
+      - alert: StenoLoginRulesInvalid
+        expr: steno_login_rules_invalid > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has invalid login rules, and would not restart"
+      - alert: StenoLoginRulesDiffer
+        expr: max by (namespace, job) (steno_login_rules_checksum) != min by (namespace, job) (steno_login_rules_checksum)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The nodes have different login rules
+      - alert: StenoTokenKeysFailing
+        expr: steno_login_key_sources_failing > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the keys of a token issuer"
       - alert: StenoOpenToAll
         expr: steno_open_to_all > 0
         for: 1h

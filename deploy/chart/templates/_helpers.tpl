@@ -69,6 +69,14 @@ chart's containers and volumes are added back unless .Values.pod has one of the 
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if (.Values.loginRules).configMap }}
+{{- if .Values.insecure }}
+{{- fail "loginRules.configMap and insecure=true exclude each other" }}
+{{- end }}
+{{- if or (hasKey .Values.settings "hba-file") (hasKey .Values.settings "ident-file") }}
+{{- fail "loginRules.configMap sets settings.hba-file and settings.ident-file itself" }}
+{{- end }}
+{{- end }}
 {{- $secrets := or .Values.tls.nodeSecret .Values.tls.rootSecret .Values.rootPasswordSecret }}
 {{- if and .Values.insecure $secrets }}
 {{- fail "tls.*, rootPasswordSecret and insecure=true exclude each other" }}
@@ -190,6 +198,10 @@ containers:
       {{- if $backup.encryptionSecret }}
       - {name: STENO_BACKUP_KEY_FILE, value: /etc/steno/encryption/backup.key}
       {{- end }}
+      {{- if (.Values.loginRules).configMap }}
+      - {name: STENO_HBA_FILE, value: /etc/steno/login/pg_hba.conf}
+      - {name: STENO_IDENT_FILE, value: /etc/steno/login/pg_ident.conf}
+      {{- end }}
       {{- range $flag, $value := .Values.settings }}
       - {name: STENO_{{ $flag | replace "-" "_" | upper }}, value: {{ include "steno.setting" $value | quote }}}
       {{- end }}
@@ -241,6 +253,9 @@ containers:
       {{- if .Values.tls.nodeSecret }}
       - {name: certs, mountPath: /etc/steno/certs, readOnly: true}
       {{- end }}
+      {{- if (.Values.loginRules).configMap }}
+      - {name: login-rules, mountPath: /etc/steno/login, readOnly: true}
+      {{- end }}
       {{- if $backup.encryptionSecret }}
       - {name: encryption, mountPath: /etc/steno/encryption, readOnly: true}
       {{- end }}
@@ -249,6 +264,10 @@ volumes:
   {{- with .Values.tls.nodeSecret }}
   - name: certs
     secret: {secretName: {{ quote . }}, defaultMode: 0440}
+  {{- end }}
+  {{- with (.Values.loginRules).configMap }}
+  - name: login-rules
+    configMap: {name: {{ quote . }}}
   {{- end }}
   {{- with $backup.encryptionSecret }}
   - name: encryption

@@ -16,6 +16,13 @@ sys.path.insert(0, str(ROOT / "sql"))
 import logic_file  # noqa: E402
 
 VALUE_TYPES = 22  # of kTypes in value_fuzz.cc
+TOKEN_PARTS = [
+    b"n,,\1auth=Bearer e30.e30.e30\1\1",
+    b'{"alg": "ES256", "kid": "k", "typ": "JWT"}',
+    b'{"iss": "i", "aud": ["a"], "scp": ["s"], "sub": "ann", "exp": 1, "nbf": 0}',
+    b'{"keys": [{"kty": "RSA", "use": "sig", "alg": "PS256", "e": "AQAB", "n": "%s"}]}' % (b"x" * 344),
+    b'{"keys": [{"kty": "EC", "crv": "P-256", "x": "%s", "y": "%s"}]}' % (b"Q" * 43, b"Q" * 43),
+]
 
 
 def write(directory, inputs):
@@ -40,6 +47,9 @@ def main():
     )
     schedules = (ROOT.parent / "src/sql/cron/testdata/schedules.td").read_text()
     write(target / "cron_fuzz", (text.encode() for text in re.findall(r'of="(.*?)"', schedules)))
+    rules = [path.read_bytes() for path in (ROOT.parent / "src/auth/rules/testdata/rules").glob("*.td")]
+    write(target / "login_rules_fuzz", (line for text in rules for line in text.splitlines()))
+    write(target / "token_fuzz", TOKEN_PARTS)
     print(f"{len(statements)} statements, {len(literals)} literals")
 
 

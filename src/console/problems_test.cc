@@ -66,6 +66,18 @@ TEST(Problems, AnApplicationThatDoesNotRetryIsCountedOverAllNodes) {
   EXPECT_THAT(problems[0].remedy, HasSubstr("ALTER IT"));
 }
 
+TEST(FindProblems, ComparesTheLoginRulesOfNodesThatAnswer) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.nodes[0].metrics["steno_login_rules_checksum"] = 7;
+  cluster.nodes[1].metrics["steno_login_rules_checksum"] = 7;
+  EXPECT_EQ(Problems(cluster),
+            "The nodes have different login rules: none on node 3; one version on nodes 1, 2\n");
+  StopNode(3, RangeState::kUnderReplicated, &cluster);
+  EXPECT_THAT(Problems(cluster), testing::Not(HasSubstr("login rules")));
+  cluster.nodes[1].metrics["steno_login_key_sources_failing"] = 1;
+  EXPECT_THAT(Problems(cluster), HasSubstr("Node 2 cannot read the keys"));
+}
+
 TEST(FindProblems, IsQuietIfAllIsWell) {
   EXPECT_EQ(Problems(HealthyCluster()), "");
 }

@@ -25,7 +25,8 @@ if(TARGET steno)
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
   set(waiting addresses audit backup_store bad_input certificates connection_flags
               damage disk_hang flag_precedence function_schema
-              garbage_collection history ids init lost_node new_tables node_down pgbench_kill privileges ranges ready
+              garbage_collection history ids init login_rules login_tokens
+              lost_node new_tables node_down pgbench_kill privileges ranges ready
               replication replication_fall_back replication_streams scheduled_backups schema_changes stores time_zone_data
               vanished_client)
   set(working backup index_builds large_table pushdown replication_kill replication_round_trips scaling

@@ -3,6 +3,7 @@ what he asks for, also after a renewal."""
 
 import contextlib
 import http.client
+import json
 import os
 import pathlib
 import random
@@ -19,6 +20,8 @@ import time
 import unittest
 
 import cluster as c
+from login_clients import ConsoleClient, log_in, tls_context
+from mock_issuer import Key
 from secure_cluster import SecureCluster, SecureNode, make_certificates, steno
 
 IDLE = 180
@@ -376,6 +379,52 @@ class EveryPortTest(unittest.TestCase):
         for name, stem in kinds.items():
             with self.subTest(name):
                 self.expect(name == "valid", stem)
+
+    def ports_that_accept(self, certificate: pathlib.Path | None, secret: str) -> str:
+        """Tries root's certificate, or a password or token, or both, on each port."""
+        node, accepted = self.node, {}
+        context = self.context_of(certificate) if certificate else tls_context(self.certs)
+        with contextlib.suppress(OSError, struct.error):
+            answer = log_in(node.sql_port, context, "127.0.0.1", secret, user="root", database="defaultdb")
+            accepted["sql"] = answer.isalpha()
+        accepted["console"] = ConsoleClient(node, self.certs, "127.0.0.1").log_in("root", secret)
+        if certificate:
+            certs = f"--certs-dir={certificate.parent}"
+            accepted["bundle"] = 0 == subprocess.run(
+                [c.binary(), "debug", "bundle", certs, f"--http=127.0.0.1:{node.http_port}"], timeout=90,
+                cwd=tempfile.mkdtemp(dir=self.cluster.directory), capture_output=True).returncode
+            accepted["admin"] = steno("node", "ls", certs, f"--host={node.rpc}").returncode == 0
+        with contextlib.suppress(OSError), contextlib.closing(http.client.HTTPSConnection(
+                "localhost", self.etcd_port, timeout=30, context=context)) as connection:
+            connection.request("POST", "/v3/kv/range", '{"key": "YQ=="}', {"Authorization": secret})
+            accepted["etcd"] = connection.getresponse().status == 200
+        return " ".join(port for port, yes in accepted.items() if yes)
+
+    def test_each_credential_under_login_rules(self) -> None:
+        directory, ca = self.cluster.directory, self.certs / "ca"
+        valid, revoked = self.issue("valid", ca), self.issue("revoked", ca)
+        self.revoke(revoked, ca)
+        self.node.sql("ALTER ROLE root PASSWORD 'sesame'")
+        key = Key(directory, "issuer")
+        token = key.sign({"iss": "i", "aud": "a", "sub": "boss", "exp": time.time() + 3600})
+        (directory / "keys").write_text(json.dumps({"keys": [key.jwk]}))
+        (directory / "ident").write_text("m boss root")
+        options = f"map=m jwt_audiences=a jwt_jwks_path={directory}/keys"
+        credentials = [(valid, "x"), (None, "sesame"), (None, token), (valid, token), (revoked, token)]
+        exempt, both = "bundle admin etcd", "sql console"
+        for method, expected in {
+                "reject": ["admin etcd", "", "", "admin etcd", ""],
+                "cert": [f"sql {exempt}", "", "", f"sql {exempt}", ""],
+                "scram-sha-256": [exempt, both, "", exempt, ""],
+                f"oauth issuer=i scope= {options}": [exempt, "", both, f"{both} {exempt}", "console"],
+                f"jwt jwt_issuers=i clientcert=verify-ca {options}": [exempt, "", "", f"sql {exempt}", ""],
+        }.items():
+            self.node.kill()
+            (directory / "hba").write_text(f"hostssl all root all {method}")
+            self.node.start(f"--hba-file={directory}/hba", f"--ident-file={directory}/ident")
+            c.wait_until(lambda: self.node.health() == 200, 60, "the restart")
+            with self.subTest(method):
+                self.assertEqual(expected, [self.ports_that_accept(*one) for one in credentials])
 
     def test_clients_without_rights_fill_no_port(self) -> None:
         node, context = self.node, self.context_of(self.certs / "client.app")

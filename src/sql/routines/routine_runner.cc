@@ -290,7 +290,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
       continue;
     }
     if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
-    set = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
+    set = state_.CheckMaySetInQuery(name, value);
+    if (set.has_value()) set = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
     if (!set.has_value()) break;
   }
   if (!clauses.empty()) state_.RefreshFormat();

@@ -136,6 +136,10 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
     scope.Fail();
     co_return state_.ErrorForClient(outcome.error());
   }
+  // Parse may have begun the KV transaction at another level than this statement has chosen.
+  if (txn_.has_kv() && row.Has(statement_rule::kUsesSettings | statement_rule::kMayBeginBlock)) {
+    co_await txn_.AlignIsolation();
+  }
   // A statement that has waited for a lock should see what the last holder has committed.
   if (txn_.effects().irreversible() && *outcome == ExecuteOutcome::kComplete)
     co_await txn_.DropUnusedKv();

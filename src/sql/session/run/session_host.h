@@ -41,6 +41,7 @@ class SessionHost final : public FunctionHost {
     return state_.ShowSetting(name);
   }
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
+    RETURN_IF_ERROR(state_.CheckMaySetInQuery(name, value));
     return state_.SetSetting(name, value, local);
   }
   uint64_t Random64() override { return state_.rng().Next(); }

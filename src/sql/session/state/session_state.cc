@@ -191,7 +191,7 @@ void SessionState::NoteLockWait(bool waits) {
 }
 
 SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {
-  RETURN_IF_ERROR(CheckTransactionSetting(name, value));
+  RETURN_IF_ERROR(CheckTransactionSetting(name, value, HasQueried()));
   const SettingDefinition* const setting = FindSettingDefinition(name);
   const bool privileged =
       setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
@@ -211,6 +211,9 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
 }
 
 SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
+  if (const SettingDefinition* const setting = FindSettingDefinition(name)) {
+    RETURN_IF_ERROR(CheckTransactionSetting(name, setting->default_value, HasQueried()));
+  }
   const size_t before = settings_.Mark();
   RETURN_IF_ERROR(settings_.Reset(name, local));
   RefreshFormat();
@@ -237,13 +240,15 @@ void SessionState::SetFunctionPath(std::string text) {
   function_path_ = FunctionPath{std::move(text), std::move(schemas)};
 }
 
-SqlStatus SessionState::CheckTransactionSetting(std::string_view name,
-                                                std::string_view value) const {
+bool SessionState::HasQueried() const {
+  // The statement that has called a routine is not counted before it ends.
+  return txn_.answered().data_statements > 0 || (routines_->is_running() && txn_.has_kv());
+}
+
+SqlStatus SessionState::CheckTransactionSetting(std::string_view name, std::string_view value,
+                                                bool queried) const {
   const SettingDefinition* setting = FindSettingDefinition(name);
   if (setting == nullptr) return {};
-  // The statement that has called a routine is not counted before it ends.
-  const bool queried =
-      txn_.answered().data_statements > 0 || (routines_->is_running() && txn_.has_kv());
   if (setting->name == "transaction_isolation") {
     ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
     if (wanted == settings_.Show(setting->name)) return {};

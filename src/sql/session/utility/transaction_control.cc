@@ -97,7 +97,7 @@ Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const Statement
     Settings& settings = state->settings();
     const std::string level = *settings.Show("default_transaction_isolation");
     // Setting it counts as naming it.
-    if (settings.Show("transaction_isolation") != level) {
+    if (settings.Show("transaction_isolation") != level && !state->HasQueried()) {
       CO_RETURN_IF_ERROR(settings.Set("transaction_isolation", level, true));
     }
   }

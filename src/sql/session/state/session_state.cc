@@ -245,6 +245,15 @@ bool SessionState::HasQueried() const {
   return txn_.answered().data_statements > 0 || (routines_->is_running() && txn_.has_kv());
 }
 
+Task<SqlStatus> SessionState::ReadAsOf(kv::Timestamp at) {
+  if (routines_->is_running() && txn_.has_kv()) {
+    co_return errors::Make(sqlstate::kActiveSqlTransaction,
+                           "SET TRANSACTION SNAPSHOT must be called before any query")
+        .WithHint("The same holds for AS OF SYSTEM TIME.");
+  }
+  co_return co_await txn_.ReadAsOf(at);
+}
+
 SqlStatus SessionState::CheckTransactionSetting(std::string_view name, std::string_view value,
                                                 bool queried) const {
   const SettingDefinition* setting = FindSettingDefinition(name);

@@ -91,6 +91,8 @@ class SessionState {
   }
   // Whether a statement has used the KV transaction, which then cannot be replaced by another kind.
   bool HasQueried() const;
+  // As Transaction::ReadAsOf, but also fails within a running query.
+  Task<SqlStatus> ReadAsOf(kv::Timestamp at);
   // As RESET and RESET ALL.
   SqlStatus ResetSetting(std::string_view name, bool local);
   void ResetAllSettings();

@@ -67,7 +67,7 @@ Task<SqlStatus> SetModes(const ast::SetStatement* set, const StatementCall* call
     }
     CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
                         ResolveSnapshot(*set->snapshot, state->services().db->Now()));
-    co_return co_await state->txn().ReadAsOf(at);
+    co_return co_await state->ReadAsOf(at);
   }
   if (set->target == ast::SetStatement::Target::kTransaction) {
     // In the extended protocol, more statements may follow before the Sync.

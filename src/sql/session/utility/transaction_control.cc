@@ -82,7 +82,7 @@ Task<SqlStatus> ApplyModes(const ast::TransactionModes* modes, SessionState* sta
   CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
                       ResolveSystemTime(*modes->as_of, state->services().db->Now(), state->format(),
                                         state->host(), state->services().cluster_settings));
-  co_return co_await state->txn().ReadAsOf(at);
+  co_return co_await state->ReadAsOf(at);
 }
 
 Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const StatementCall* call,

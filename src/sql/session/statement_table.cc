@@ -156,7 +156,7 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kReset:
       return {Call<RunReset>, "RESET", kFlushes | kUsesSettings};
     case Kind::kShow:
-      return {Call<RunShow>, "SHOW", kWithoutEffect | kUsesSettings};
+      return {Call<RunShow>, "SHOW", kReplayable | kWithoutEffect | kUsesSettings};
     case Kind::kDiscard:
       return DiscardRow(ast::As<ast::DiscardStatement>(statement));
     case Kind::kAlterSetting:

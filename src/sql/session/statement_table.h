@@ -31,7 +31,7 @@ enum : uint16_t {
   // It cannot be retried, or changes how values print: earlier results go to the client first.
   kFlushes = 1 << 5,
   kReplayable = 1 << 6,     // a block may be replayed with it
-  kWithoutEffect = 1 << 7,  // a block may be replayed without it
+  kWithoutEffect = 1 << 7,  // before the first query, a block may be replayed without it
   kMayBeQuery = 1 << 8,     // steno.max_staleness applies, if its plan has no side effects
   kUsesSettings = 1 << 9,   // and nothing else
   kCommits = 1 << 10,

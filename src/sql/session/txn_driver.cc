@@ -142,8 +142,8 @@ void TxnDriver::Record(StatementCall call) {
   // Once dropped, the log stays incomplete until the transaction ends.
   if (txn_.effects().has_lasting() && txn_.answered().data_statements > 0) return DropLog();
   const StatementRow row = RowOf(call);
-  if (row.Has(statement_rule::kWithoutEffect)) return;
   if (txn_.answered().data_statements == 0) {
+    if (row.Has(statement_rule::kWithoutEffect)) return;
     // A replay of the commit would lack any statement that has come before BEGIN.
     const bool began = row.Has(statement_rule::kMayBeginBlock) &&
                        (txn_.answered().statements == 1 ||

@@ -24,6 +24,9 @@ Task<SqlStatus> SendTexts(const StatementCall* call, std::vector<std::vector<std
   for (std::vector<std::string>& texts : rows) {
     Row row;
     for (const std::string& text : texts) row.push_back(Datum::String(text));
+    if (call->totals != nullptr) {
+      for (const std::string& text : texts) call->totals->checksum.Add(text);
+    }
     batch.AppendRow(std::move(row));
     if (!batch.full()) continue;
     if (!co_await call->out->OnRows(batch)) break;

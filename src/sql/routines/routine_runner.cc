@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/catalog/access/role_rules.h"
 #include "sql/expr/collate.h"
@@ -323,6 +324,10 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
                                                                std::vector<Datum> args,
                                                                CompiledPtr* compiled,
                                                                bool may_commit) {
+  // The check of a parameter's domain may call the function again before it has begun.
+  if (calls_ >= kDepthMax) co_return TooDeep();
+  ++calls_;
+  const absl::Cleanup end = [this] { --calls_; };
   const DescriptorId id = call->routine.descriptor;
   std::optional<Transaction::InPresent> present;
   if (state_.txn().is_historical()) {

@@ -190,6 +190,7 @@ class RoutineRunner final : public SessionRoutines {
   std::set<std::weak_ptr<const PlannedStatement>, std::owner_less<>> validated_plans_;
   HelperCalls helpers_;
   int depth_ = 0;
+  int calls_ = 0;       // of CallWith, also before their functions begin
   int committing_ = 0;  // running procedures and blocks that may commit
   int trigger_depth_ = 0;
   const DdlEvent* ddl_event_ = nullptr;

@@ -241,6 +241,9 @@ Task<Interpreter::Outcome> Interpreter::RunForNumbers(const Statement* s) {
 
 Task<Interpreter::Outcome> Interpreter::RunForRows(const Statement* s) {
   CO_ASSIGN_OR_RETURN(const Rows rows, co_await RowsOf(s, 0));
+  if (rows.returns_rows && rows.rows.empty()) {
+    CO_RETURN_IF_ERROR(co_await StoreRow(&s->targets, &rows, 0));  // sets them to NULL
+  }
   std::optional<Flow> left;
   for (size_t i = 0; i < rows.rows.size() && !left.has_value(); ++i) {
     at_ = s;
@@ -339,12 +342,13 @@ Task<SqlResult<Rows>> Interpreter::RowsOf(const Statement* s, int64_t most) {
 
 Task<SqlStatus> Interpreter::RunSql(const Statement* s) {
   const bool into = !s->targets.empty();
-  CO_ASSIGN_OR_RETURN(const Rows rows, co_await RowsOf(s, !into ? 0 : s->strict ? 2 : 1));
-  row_count_ = into ? static_cast<int64_t>(std::min<size_t>(rows.rows.size(), 1)) : rows.affected;
-  if (!rows.returns_rows || s->kind == Kind::kPerform || into) {
-    // EXECUTE leaves FOUND alone.
-    if (s->kind != Kind::kExecute) SetFound(into ? !rows.rows.empty() : rows.affected > 0);
-  }
+  const bool dynamic = s->kind == Kind::kExecute;
+  // EXECUTE runs its query to the end, so every row's writes and locks take effect.
+  const int64_t most = !into || dynamic ? 0 : s->strict ? 2 : 1;
+  CO_ASSIGN_OR_RETURN(const Rows rows, co_await RowsOf(s, most));
+  row_count_ = into ? static_cast<int64_t>(rows.rows.size()) : rows.affected;
+  // EXECUTE and utility statements leave FOUND alone.
+  if (!dynamic && (rows.changes || rows.returns_rows)) SetFound(row_count_ > 0);
   if (!into) {
     if (!rows.returns_rows || s->kind != Kind::kSql) co_return SqlStatus();
     SqlError error = errors::SyntaxError("query has no destination for result data", 0);

@@ -63,6 +63,7 @@ class LittleHost final : public Host {
     if (verb == "fail") co_return errors::Make(what.c_str(), "failed");
     Rows rows;
     if (verb == "change") {
+      rows.changes = true;
       rows.affected = std::stoi(what);
       co_return rows;
     }

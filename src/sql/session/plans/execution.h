@@ -34,6 +34,7 @@ class Execution {
 
   // Reads in this view, whatever was read in since.
   void set_view(kv::ViewPtr view) { view_ = std::move(view); }
+  const kv::ViewPtr& view() const { return view_; }
 
   Task<SqlStatus> Open();
   // The next rows: at least one, at most `max_rows` (0: a whole batch). False: there are no more.

@@ -80,6 +80,9 @@ WorkAhead::~WorkAhead() {
 
 Task<SqlStatus> PortalRun::Begin(ContextScope::Trigger trigger) {
   if (!portal_.execution->can_run_ahead()) co_return SqlStatus();  // no code is left to run
+  // Its STABLE functions read in its view, and not in that of the FETCH.
+  outer_view_ = state_.txn().view();
+  if (outer_view_ != nullptr) state_.txn().EndInner(portal_.execution->view());
   const RunContext& context = portal_.context;
   // The rows that are read ahead later continue those that the client fetches now.
   if (trigger == ContextScope::Trigger::kRequest && !state_.routines().is_running() &&

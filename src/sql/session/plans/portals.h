@@ -109,6 +109,8 @@ class PortalRun {
         ahead_(state, portal),
         scope_(state),
         snapshot_(&state->txn(), portal->execution->needs_snapshot()) {}
+  ~PortalRun() { state_.txn().EndInner(std::move(outer_view_)); }
+  PortalRun(const PortalRun&) = delete;
 
   Task<SqlStatus> Begin(ContextScope::Trigger trigger);
   const StatementSnapshot* snapshot() const { return &snapshot_; }
@@ -119,6 +121,7 @@ class PortalRun {
   const WorkAhead ahead_;
   ContextScope scope_;
   const StatementSnapshot snapshot_;
+  kv::ViewPtr outer_view_;  // of the statement that runs the portal; null: not replaced
 };
 
 // Thread-compatible.

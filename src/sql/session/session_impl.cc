@@ -170,6 +170,9 @@ Task<SqlStatus> SessionImpl::RunStatements(std::vector<PreparedPtr> statements, 
       out->Retain();
     }
     StartStatementTimeout();
+    for (std::string& bound : PortalsToOpenBefore(*statements[i], nullptr)) {
+      CO_RETURN_IF_ERROR(co_await OpenPortal(std::move(bound), out));
+    }
     StatementCall call{.statement = std::move(statements[i]),
                        .out = out,
                        .alone = statements.size() == 1,
@@ -354,6 +357,31 @@ Task<Outcome> SessionImpl::Execute(std::string portal, int64_t max_rows, ResultS
   co_return outcome;
 }
 
+std::vector<std::string> SessionImpl::PortalsToOpenBefore(const PreparedStatement& next,
+                                                          const Portal* running) const {
+  std::vector<std::string> names = portals_.ListUnopened(running);
+  if (!names.empty() && (state_.txn().failed() || NeedsNoTransaction(next))) names.clear();
+  return names;
+}
+
+Task<SqlStatus> SessionImpl::OpenPortal(std::string name, ResultBuffer* out) {
+  Portal* const portal = portals_.Find(name);
+  if (portal == nullptr) co_return SqlStatus();  // a function of an earlier one has closed it
+  const auto running = portal->Activate();
+  StatementCall call{.statement = portal->statement,
+                     .parameters = portal->parameters,
+                     .parameter_source = portal->parameter_source,
+                     .out = out,
+                     .portal = portal,
+                     .max_rows = 1,
+                     .opens_only = true,
+                     .simple = false};
+  const Outcome outcome = co_await driver_.Run(std::move(call));
+  portal->spent = !outcome.has_value();
+  CO_RETURN_IF_ERROR(outcome);
+  co_return SqlStatus();
+}
+
 Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuffer* out) {
   // The statement may close its own portal.
   const std::string name = portal->name;
@@ -361,6 +389,9 @@ Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuf
   // SQL cannot name the unnamed portal.
   const auto running = name.empty() ? nullptr : portal->Activate();
   StartStatementTimeout();
+  for (std::string& bound : PortalsToOpenBefore(*portal->statement, portal)) {
+    CO_RETURN_IF_ERROR(co_await OpenPortal(std::move(bound), out));
+  }
   StatementCall call{.statement = portal->statement,
                      .parameters = portal->parameters,
                      .parameter_source = portal->parameter_source,

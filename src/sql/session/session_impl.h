@@ -97,6 +97,11 @@ class SessionImpl final : public Session {
   // Reads parameters among which are enums or composite types.
   Task<SqlStatus> ReadUserTypedParameters(Portal* portal, std::vector<WireFormat> formats,
                                           std::vector<RawParameter> parameters);
+  // A query sees the state as of its Bind. It is opened only once another statement is about to run
+  // before it, so that Bind followed by Execute can still be retried.
+  std::vector<std::string> PortalsToOpenBefore(const PreparedStatement& next,
+                                               const Portal* running) const;
+  Task<SqlStatus> OpenPortal(std::string name, ResultBuffer* out);
   Task<Outcome> RunPortal(Portal* portal, int64_t max_rows, ResultBuffer* out);
   Task<SqlStatus> EndPipeline();
   // Any message but Sync: the client gets the pending tag, so its statement cannot be retried.

@@ -141,6 +141,17 @@ Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
   co_return txn_.BeginKvIfNeeded()->error().has_value() ? finished : SqlStatus();
 }
 
+std::vector<std::string> Portals::ListUnopened(const Portal* running) const {
+  std::vector<std::string> names;
+  for (const auto& [name, portal] : portals_) {
+    if (&portal == running || name.empty()) continue;
+    if (portal.execution != nullptr || portal.ended || portal.spent) continue;
+    const ast::Statement* const tree = portal.statement->statement();
+    if (tree != nullptr && tree->kind == ast::StatementKind::kSelect) names.push_back(name);
+  }
+  return names;
+}
+
 Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
   for (auto& [name, portal] : portals_) {
     if (&portal == running || !CanReadAhead(portal)) continue;

@@ -143,6 +143,8 @@ class Portals {
   // `now`: the creation time of portals that are not cursors.
   std::vector<FunctionHost::CursorInfo> List(int64_t now) const;
 
+  // Returns the names of the queries that are bound but not opened, other than `running`.
+  std::vector<std::string> ListUnopened(const Portal* running) const;
   // Called before a change. Reads all other open portals to their end, so that they return what was
   // there when they were opened, and not what the transaction writes afterwards.
   Task<SqlStatus> FinishOthers(const Portal* running);

@@ -279,7 +279,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
   }
   bool announced = !plan.returns_rows;
   for (;;) {
-    if (call->max_rows > 0 && given == call->max_rows) {
+    if (call->opens_only || (call->max_rows > 0 && given == call->max_rows)) {
       // A function does not come back for the other rows of its statement.
       const bool may_resume = call->totals != nullptr;
       if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot));
@@ -394,6 +394,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
   for (int retries = 0;; ++retries) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan,
                         co_await planner_.PlanToRun(statement, &call->parameters));
+    // Locks and changes wait for the client's Execute.
+    if (call->opens_only && !plan->read_only) co_return ExecuteOutcome::kSuspended;
     CO_ASSIGN_OR_RETURN(auto parameters, ParametersFor(*call, retries, state_.format()));
     if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();

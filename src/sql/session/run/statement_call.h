@@ -24,6 +24,7 @@ struct StatementCall {
   StatementTotals* totals = nullptr;  // null for the statements of functions
   Portal* portal = nullptr;           // under Execute
   int64_t max_rows = 0;
+  bool opens_only = false;           // the portal is suspended before its first row
   bool alone = true;                 // the only statement of its Query
   bool simple = true;                // not of the extended protocol
   bool only_queries_follow = false;  // in its implicit transaction

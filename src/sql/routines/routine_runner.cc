@@ -12,6 +12,7 @@
 #include "sql/routines/table_use.h"
 #include "sql/schema/routine/routine_body.h"
 #include "sql/session/state/statement_snapshot.h"
+#include "sql/session/state/transaction_modes.h"
 #include "sql/settings/acting_role.h"
 #include "sql/settings/audit_settings.h"
 #include "sql/settings/set_clauses.h"
@@ -291,7 +292,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
       continue;
     }
     if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
-    set = state_.CheckMaySetInQuery(name, value);
+    set = CheckModeChangeInQuery(name, value, state_);
     if (set.has_value()) set = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
     if (!set.has_value()) break;
   }

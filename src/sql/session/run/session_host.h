@@ -9,6 +9,7 @@
 #include "sql/session/plans/portals.h"
 #include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/state/session_state.h"
+#include "sql/session/state/transaction_modes.h"
 #include "sql/types/seeded_random.h"
 
 namespace steno::sql {
@@ -41,7 +42,7 @@ class SessionHost final : public FunctionHost {
     return state_.ShowSetting(name);
   }
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
-    RETURN_IF_ERROR(state_.CheckMaySetInQuery(name, value));
+    RETURN_IF_ERROR(CheckModeChangeInQuery(name, value, state_));
     return state_.SetSetting(name, value, local);
   }
   uint64_t Random64() override { return state_.rng().Next(); }

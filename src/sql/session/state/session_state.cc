@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "sql/catalog/name_list.h"
 #include "sql/session/state/lookups/find_sequence.h"
+#include "sql/session/state/transaction_modes.h"
 #include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/epoch.h"
@@ -56,11 +57,6 @@ BackendInfo DescribeSession(const SessionOptions& options, const DatabaseDescrip
 
 bool IsHiddenBy(const std::optional<FunctionPath>& path, std::string_view setting) {
   return path.has_value() && CanonicalSettingName(std::string(setting)) == "search_path";
-}
-
-SqlError IsolationIsDecided() {
-  return errors::Make(sqlstate::kActiveSqlTransaction,
-                      "SET TRANSACTION ISOLATION LEVEL must be called before any query");
 }
 
 }  // namespace
@@ -191,7 +187,7 @@ void SessionState::NoteLockWait(bool waits) {
 }
 
 SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {
-  RETURN_IF_ERROR(CheckTransactionSetting(name, value, HasQueried()));
+  RETURN_IF_ERROR(CheckModeChange(name, value, this));
   const SettingDefinition* const setting = FindSettingDefinition(name);
   const bool privileged =
       setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
@@ -212,7 +208,7 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
 
 SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
   if (const SettingDefinition* const setting = FindSettingDefinition(name)) {
-    RETURN_IF_ERROR(CheckTransactionSetting(name, setting->default_value, HasQueried()));
+    RETURN_IF_ERROR(CheckModeChange(name, setting->default_value, this));
   }
   const size_t before = settings_.Mark();
   RETURN_IF_ERROR(settings_.Reset(name, local));
@@ -238,47 +234,6 @@ void SessionState::SetFunctionPath(std::string text) {
   std::vector<std::string> schemas = SplitNames(text).value_or(std::vector<std::string>());
   std::ranges::replace(schemas, std::string("$user"), settings_.user_name());
   function_path_ = FunctionPath{std::move(text), std::move(schemas)};
-}
-
-bool SessionState::HasQueried() const {
-  // The statement that has called a routine is not counted before it ends.
-  return txn_.answered().data_statements > 0 || (routines_->is_running() && txn_.has_kv());
-}
-
-Task<SqlStatus> SessionState::ReadAsOf(kv::Timestamp at) {
-  if (routines_->is_running() && txn_.has_kv()) {
-    co_return errors::Make(sqlstate::kActiveSqlTransaction,
-                           "SET TRANSACTION SNAPSHOT must be called before any query")
-        .WithHint("The same holds for AS OF SYSTEM TIME.");
-  }
-  co_return co_await txn_.ReadAsOf(at);
-}
-
-SqlStatus SessionState::CheckTransactionSetting(std::string_view name, std::string_view value,
-                                                bool queried) const {
-  const SettingDefinition* setting = FindSettingDefinition(name);
-  if (setting == nullptr) return {};
-  if (setting->name == "transaction_isolation") {
-    ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
-    if (wanted == settings_.Show(setting->name)) return {};
-    if (txn_.savepoints().depth() > 0) {
-      return errors::Make(sqlstate::kActiveSqlTransaction,
-                          "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
-    }
-    if (queried) return IsolationIsDecided();
-  } else if (setting->name == "transaction_read_only" && txn_.read_only()) {
-    ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
-    if (wanted == "on") return {};
-    if (txn_.savepoints().depth() > 0) {
-      return errors::Make(sqlstate::kActiveSqlTransaction,
-                          "cannot set transaction read-write mode inside a read-only transaction");
-    }
-    if (queried) {
-      return errors::Make(sqlstate::kActiveSqlTransaction,
-                          "transaction read-write mode must be set before any query");
-    }
-  }
-  return {};
 }
 
 CatalogScope SessionState::Scope() const {

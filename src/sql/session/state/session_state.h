@@ -85,14 +85,6 @@ class SessionState {
   // --- Settings ---
   // As SET and set_config(). 25001 for what cannot change once the transaction has run a query.
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local);
-  // The same check for set_config() and a function's SET clause, which are part of a query.
-  SqlStatus CheckMaySetInQuery(std::string_view name, std::string_view value) const {
-    return CheckTransactionSetting(name, value, /*queried=*/txn_.has_kv());
-  }
-  // Whether a statement has used the KV transaction, which then cannot be replaced by another kind.
-  bool HasQueried() const;
-  // As Transaction::ReadAsOf, but also fails within a running query.
-  Task<SqlStatus> ReadAsOf(kv::Timestamp at);
   // As RESET and RESET ALL.
   SqlStatus ResetSetting(std::string_view name, bool local);
   void ResetAllSettings();
@@ -134,8 +126,6 @@ class SessionState {
   // When transaction_timeout ends the transaction, or one that begins now; 0: never.
   int64_t TransactionEnd() const;
 
-  SqlStatus CheckTransactionSetting(std::string_view name, std::string_view value,
-                                    bool queried) const;
   void NoteLockWait(bool waits);
 
   const SessionServices& services_;

@@ -3,6 +3,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sql/session/plans/system_time.h"
+#include "sql/session/state/transaction_modes.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
@@ -67,7 +68,7 @@ Task<SqlStatus> SetModes(const ast::SetStatement* set, const StatementCall* call
     }
     CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
                         ResolveSnapshot(*set->snapshot, state->services().db->Now()));
-    co_return co_await state->ReadAsOf(at);
+    co_return co_await SetTransactionTime(at, state);
   }
   if (set->target == ast::SetStatement::Target::kTransaction) {
     // In the extended protocol, more statements may follow before the Sync.

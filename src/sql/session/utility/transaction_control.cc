@@ -3,6 +3,7 @@
 
 #include "sql/session/plans/subtransactions.h"
 #include "sql/session/plans/system_time.h"
+#include "sql/session/state/transaction_modes.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"
 
@@ -82,7 +83,7 @@ Task<SqlStatus> ApplyModes(const ast::TransactionModes* modes, SessionState* sta
   CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
                       ResolveSystemTime(*modes->as_of, state->services().db->Now(), state->format(),
                                         state->host(), state->services().cluster_settings));
-  co_return co_await state->ReadAsOf(at);
+  co_return co_await SetTransactionTime(at, state);
 }
 
 Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const StatementCall* call,
@@ -97,7 +98,7 @@ Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const Statement
     Settings& settings = state->settings();
     const std::string level = *settings.Show("default_transaction_isolation");
     // Setting it counts as naming it.
-    if (settings.Show("transaction_isolation") != level && !state->HasQueried()) {
+    if (settings.Show("transaction_isolation") != level && !HasQueried(state)) {
       CO_RETURN_IF_ERROR(settings.Set("transaction_isolation", level, true));
     }
   }

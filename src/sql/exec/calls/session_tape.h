@@ -17,11 +17,12 @@
 #include "base/status_macros.h"
 #include "sql/exec/calls/host_call_tape.h"
 #include "sql/expr/function_host.h"
+#include "sql/expr/system/setting_resetter.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 
-class SessionTape final : public FunctionHost {
+class SessionTape final : public FunctionHost, public SettingResetter {
  public:
   // Both outlive it.
   SessionTape(FunctionHost* session, const HostCallTape* calls)
@@ -80,14 +81,10 @@ class SessionTape final : public FunctionHost {
     return Read(&settings_[std::string(name)], session_.setting(name));
   }
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
-    // A placeholder may have led here. This run's error is discarded.
-    if (!calls_.complete()) return errors::Internal("a setting awaits an earlier call");
-    if (assignment_at_ == assignments_) {
-      RETURN_IF_ERROR(session_.SetSetting(name, value, local));
-      ++assignments_;
-    }
-    ++assignment_at_;
-    return {};
+    return AssignOnce([&] { return session_.SetSetting(name, value, local); });
+  }
+  SqlStatus ResetSetting(std::string_view name, bool local) override {
+    return AssignOnce([&] { return ResetSettingOf(&session_, name, local); });
   }
   std::vector<Setting> AllSettings() const override { return session_.AllSettings(); }
   std::vector<PreparedInfo> PreparedStatements() const override {
@@ -123,6 +120,18 @@ class SessionTape final : public FunctionHost {
   SqlStatus CheckCancel() override { return session_.CheckCancel(); }
 
  private:
+  template <typename Assign>
+  SqlStatus AssignOnce(const Assign& assign) {
+    // A placeholder may have led here. This run's error is discarded.
+    if (!calls_.complete()) return errors::Internal("a setting awaits an earlier call");
+    if (assignment_at_ == assignments_) {
+      RETURN_IF_ERROR(assign());
+      ++assignments_;
+    }
+    ++assignment_at_;
+    return {};
+  }
+
   enum class Kind : uint8_t {
     kClock,
     kRandom,

@@ -1,6 +1,7 @@
 #include "sql/session/run/session_host.h"
 
 #include "sql/activity/cluster_view.h"
+#include "sql/settings/settings_table.h"
 
 namespace steno::sql {
 
@@ -14,6 +15,13 @@ std::vector<std::string> SessionHost::search_path() const {
     if (exists) path.push_back(schema);
   }
   return path;
+}
+
+SqlStatus SessionHost::ResetSetting(std::string_view name, bool local) {
+  if (const SettingDefinition* const setting = FindSettingDefinition(name)) {
+    RETURN_IF_ERROR(CheckModeChangeInQuery(name, setting->default_value, state_));
+  }
+  return state_.ResetSetting(name, local);
 }
 
 std::vector<FunctionHost::Setting> SessionHost::AllSettings() const {

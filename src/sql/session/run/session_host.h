@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/expr/system/setting_resetter.h"
 #include "sql/session/plans/portals.h"
 #include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/state/session_state.h"
@@ -14,7 +15,7 @@
 
 namespace steno::sql {
 
-class SessionHost final : public FunctionHost {
+class SessionHost final : public FunctionHost, public SettingResetter {
  public:
   // All outlive it.
   SessionHost(SessionState* state, const sql::PreparedStatements* statements,
@@ -45,6 +46,7 @@ class SessionHost final : public FunctionHost {
     RETURN_IF_ERROR(CheckModeChangeInQuery(name, value, state_));
     return state_.SetSetting(name, value, local);
   }
+  SqlStatus ResetSetting(std::string_view name, bool local) override;
   uint64_t Random64() override { return state_.rng().Next(); }
   uint64_t SeededRandom64() override { return seeded_.has_value() ? seeded_->Next() : Random64(); }
   void SetSeed(uint64_t seed) override { seeded_.emplace(seed); }

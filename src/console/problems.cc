@@ -289,6 +289,15 @@ void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, std::vector<P
                     "To see the error in its database: SELECT * FROM steno.subscription_status();",
                     "/subscriptions"});
   }
+  if (const double failing = HighestOf(nodes, "steno_cron_jobs_failing"); failing > 0) {
+    out->push_back({Severity::kWarning,
+                    FormatSubject(static_cast<size_t>(failing), "scheduled job") + " failing",
+                    "To see why: SELECT * FROM cron.job_run_details WHERE status = 'failed';"});
+  }
+  if (HighestOf(nodes, "steno_cron_paused") > 0) {
+    out->push_back({Severity::kWarning, "Scheduled jobs are turned off",
+                    "Review cron.job, then run ALTER SYSTEM SET cron.launch_active_jobs = on;"});
+  }
   std::set<std::string> versions;
   for (const NodeReport& node : nodes) {
     if (!node.version.empty()) versions.insert(node.version);

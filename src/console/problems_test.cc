@@ -171,6 +171,13 @@ TEST(FindProblems, ReportsScheduledBackupsOnce) {
   EXPECT_EQ(Problems(cluster), "Scheduled backups have fallen behind\n");
 }
 
+TEST(FindProblems, NamesScheduledJobsThatFailOrAreOff) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.nodes[1].metrics["steno_cron_jobs_failing"] = 2;
+  cluster.nodes[2].metrics["steno_cron_paused"] = 1;
+  EXPECT_EQ(Problems(cluster), "2 scheduled jobs are failing\nScheduled jobs are turned off\n");
+}
+
 TEST(FindProblems, NamesWhatNeedsMaintenance) {
   ClusterReport cluster = HealthyCluster();
   for (NodeReport& node : cluster.nodes) {

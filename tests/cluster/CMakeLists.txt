@@ -24,12 +24,14 @@ if(TARGET steno)
   # The following assert no duration, rate or stable leader. They start early, so that they run beside
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
   set(waiting addresses audit backup_store bad_input certificates connection_flags
+              cron cron_postgres cron_privileges expiry
               damage disk_hang flag_precedence function_schema
               garbage_collection history ids init login_rules login_tokens
               lost_node new_tables node_down pgbench_kill privileges ranges ready
               replication replication_fall_back replication_streams scheduled_backups schema_changes stores time_zone_data
               vanished_client)
-  set(working backup index_builds large_table pushdown replication_kill replication_round_trips scaling
+  set(working backup expiry_large
+              index_builds large_table pushdown replication_kill replication_round_trips scaling
               spilled_results wide_rows)
   list(TRANSFORM waiting PREPEND cluster_)
   list(TRANSFORM working PREPEND cluster_)
@@ -38,5 +40,5 @@ if(TARGET steno)
   set_tests_properties(${waiting} ${working} PROPERTIES COST 60)
 
   # Each needs the whole machine for long.
-  set_property(TEST cluster_heavy_statements cluster_loads APPEND PROPERTY LABELS long)
+  set_property(TEST cluster_expiry_large cluster_heavy_statements cluster_loads APPEND PROPERTY LABELS long)
 endif()

@@ -1,0 +1,10 @@
+"""The manual's recipe for expired rows, on a million rows."""
+
+import unittest
+
+import expiry
+
+
+class LargeExpiryTest(unittest.TestCase):
+    def test_a_million_rows_expire_beside_updates_and_a_killed_node(self):
+        expiry.check(self, rows=1_000_000, wait_s=1000)

@@ -305,6 +305,7 @@ Task<bool> Console::Authenticate(Login* login, std::string secret, std::string p
   const std::string shown = absl::CEscape(login->user.substr(0, 64));
   const auto methods = co_await guard_.FindMethods(login->user, peer);
   if (!methods.has_value()) {
+    LOG_INFO("console: the login rules refuse user={} reason={}", shown, methods.error().why);
     *why = methods.error().error.message;
     co_return false;
   }

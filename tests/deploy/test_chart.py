@@ -65,7 +65,7 @@ class Values(unittest.TestCase):
         self.assertIn({"name": "STENO_HBA_FILE", "value": f"{path}/pg_hba.conf"}, node["env"])
         self.assertIn({"name": "STENO_IDENT_FILE", "value": f"{path}/pg_ident.conf"}, node["env"])
         for values in INSECURE, {**SECURE, "settings": {"hba-file": "/other"}}:
-            with self.assertRaisesRegex(Exception, "loginRules.configMap"):
+            with self.assertRaisesRegex(SystemExit, "loginRules.configMap"):
                 render({**values, **rules})
 
     def test_the_etcd_port_is_reachable(self):

@@ -61,7 +61,8 @@ def check(test: unittest.TestCase, rows: int, wait_s: float) -> None:
         test.assertTrue(extended)
         kept = node.sql("SELECT id FROM sessions WHERE id % 10 <> 0 AND expires_at > now()", wait_s)
         test.assertEqual(set(kept.split()), extended)
-        c.wait_until(lambda: node.sql("SELECT count(*) FROM sessions", wait_s) == str(rows // 10 + len(extended)),
+        c.wait_until(lambda: node.sql("SELECT count(*) FROM sessions",
+                                      wait_s) == str(rows // 10 + len(extended)),
                      wait_s, "only rows that have not expired are left")
         test.assertEqual(node.sql("SELECT return_message FROM cron.job_run_details WHERE status = 'failed'"),
                          "server restarted")

@@ -8,14 +8,16 @@ import cluster as c
 import cron
 
 LAST_RUN = """SELECT status || ': ' || split_part(return_message, E'\\n', 1) FROM cron.job_run_details
-              JOIN cron.job USING (jobid) WHERE jobname = '{}' AND end_time IS NOT NULL ORDER BY runid DESC LIMIT 1"""
+              JOIN cron.job USING (jobid) WHERE jobname = '{}' AND end_time IS NOT NULL
+              ORDER BY runid DESC LIMIT 1"""
 TICKS = """CREATE EXTENSION pg_cron; CREATE TABLE ticks (tick text);
            SELECT cron.schedule('tick', '1 second',
                                 $$INSERT INTO ticks VALUES (current_setting('cron.scheduled_time'))$$)"""
 
 
 def steno(node: c.Node, *arguments: str) -> str:
-    done = subprocess.run([c.binary(), *arguments, "--insecure", f"--host={node.rpc}"], text=True, timeout=300,
+    done = subprocess.run([c.binary(), *arguments, "--insecure", f"--host={node.rpc}"], text=True,
+                          timeout=300,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
                           env={**os.environ, "PATH": f"{os.environ['PATH']}:/usr/lib/postgresql/15/bin"})
     assert done.returncode == 0, done.stdout
@@ -36,10 +38,12 @@ class CronTest(unittest.TestCase):
             "SELECT 1; INSERT INTO t VALUES (1)": "succeeded: INSERT 0 1",
             "VACUUM": "succeeded: VACUUM",
             "SELECT 1 / 0": "failed: ERROR:  division by zero",
-            "BEGIN; INSERT INTO t VALUES (2)": "failed: the command has left a transaction open, which was rolled back",
+            "BEGIN; INSERT INTO t VALUES (2)":
+                "failed: the command has left a transaction open, which was rolled back",
             "COPY t TO STDOUT": "failed: COPY not supported",
             "SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(600)": "failed: job canceled"}
-        node.sql("".join(f"SELECT cron.schedule('{command}', '1 second', '{command}');" for command in results))
+        for command in results:
+            node.sql(f"SELECT cron.schedule('{command}', '1 second', '{command}')")
         for command, result in results.items():
             cron.await_value(node, LAST_RUN.format(command), result)
         self.assertEqual(node.sql("SELECT count(*) FROM t WHERE a = 2"), "0")
@@ -61,9 +65,11 @@ class CronTest(unittest.TestCase):
         self.assertEqual(node.sql(running), "1")
         node.sql("SELECT cron.alter_job(1, active => false)")
         cron.await_value(node, running, "2")
-        self.assertEqual(node.sql("SELECT count(*), min(runid) FROM cron.job_run_details WHERE jobid = 1"), "1000|202")
+        self.assertEqual(node.sql("SELECT count(*), min(runid) FROM cron.job_run_details WHERE jobid = 1"),
+                         "1000|202")
         node.sql("ALTER SYSTEM SET cron.launch_active_jobs = off")
-        cron.await_value(node, "SELECT count(*) FROM cron.job_run_details WHERE return_message = 'job canceled'", "2")
+        cron.await_value(
+            node, "SELECT count(*) FROM cron.job_run_details WHERE return_message = 'job canceled'", "2")
         self.assertEqual(node.metric("steno_cron_paused"), 1)
 
     def test_a_killed_node_and_a_recovery(self):
@@ -82,7 +88,8 @@ class CronTest(unittest.TestCase):
         self.assertEqual(node.sql("SELECT count(*) = count(DISTINCT tick) FROM ticks"), "t")
 
         other.kill()
-        c.wait_until(lambda: "nothing to recover" not in steno(node, "debug", "recover"), cron.WAIT_S, "no quorum")
+        c.wait_until(lambda: "nothing to recover" not in steno(node, "debug", "recover"), cron.WAIT_S,
+                     "no quorum")
         self.assertIn("cron.launch_active_jobs is now off", steno(node, "debug", "recover", "--apply"))
         cluster.wait_serving(node)
         cron.await_value(node, "SHOW cron.launch_active_jobs", "off")
@@ -100,7 +107,8 @@ class CronTest(unittest.TestCase):
         steno(node, "backup", f"--to={place}")
 
         node.sql("CREATE DATABASE clone TEMPLATE app")
-        self.assertIn("jobs do not run", steno(node, "restore", f"--from={place}", "--database=app", "--as=dumped"))
+        self.assertIn("jobs do not run",
+                      steno(node, "restore", f"--from={place}", "--database=app", "--as=dumped"))
         fresh = self.start().nodes[0]
         self.assertIn("scheduled jobs are turned off", steno(fresh, "restore", f"--from={place}"))
         copies = [cron.url_of(node, database="clone"), cron.url_of(node, database="dumped"),
@@ -118,5 +126,6 @@ class CronTest(unittest.TestCase):
         c.wait_until(lambda: cron.psql(copies[2], runs) != counts[2], cron.WAIT_S, "the restored job runs")
 
         node.sql("DROP DATABASE app WITH (FORCE)")
-        self.assertIn("scheduled jobs are turned off", steno(node, "restore", f"--from={place}", "--database=app"))
+        self.assertIn("scheduled jobs are turned off",
+                      steno(node, "restore", f"--from={place}", "--database=app"))
         self.assertEqual(node.sql("SHOW cron.launch_active_jobs"), "off")

@@ -18,8 +18,10 @@ import logic_servers  # noqa: E402
 HAS_PG_CRON = pathlib.Path("/usr/share/postgresql/15/extension/pg_cron.control").exists()
 SETTINGS = "shared_preload_libraries = pg_cron\ncron.database_name = defaultdb\nwal_level = logical\n"
 NEVER = "'0 0 30 2 *'"
-JOBS = "SELECT jobid, schedule, command, nodename, database, username, active, jobname FROM cron.job ORDER BY 1"
-SCHEDULES = ["1,2-9/3 */2 30 feb SUN", "0 0 30 2 0-7", "@yearly", "60 * * * *", "* * 0 * *", "* * * * 8", "* * * *",
+JOBS = """SELECT jobid, schedule, command, nodename, database, username, active, jobname
+          FROM cron.job ORDER BY 1"""
+SCHEDULES = ["1,2-9/3 */2 30 feb SUN", "0 0 30 2 0-7", "@yearly", "60 * * * *", "* * 0 * *", "* * * * 8",
+             "* * * *",
              "1/5 * * * *", "*/0 * * * *", "* * * mon *", "@often", "", "60 seconds"]
 STATEMENTS = [
     f"SELECT cron.schedule({NEVER}, 'SELECT 1')",
@@ -33,16 +35,20 @@ STATEMENTS = [
     "SELECT cron.schedule('a', NULL, 'SELECT')",
     f"SELECT cron.schedule('a', {NEVER}, NULL)",
     *(f"SELECT cron.alter_job({arguments})" for arguments in (
-        "1, command => 'SELECT 4', active => false", "1, '2 2 30 2 *', database => 'postgres', username => 'ann'",
-        "1", "NULL", "99, active => true", "1, 'often'", "1, database => 'missing'", "1, username => 'nologin'")),
+        "1, command => 'SELECT 4', active => false",
+        "1, '2 2 30 2 *', database => 'postgres', username => 'ann'",
+        "1", "NULL", "99, active => true", "1, 'often'", "1, database => 'missing'",
+        "1, username => 'nologin'")),
     "SELECT cron.unschedule(99)", "SELECT cron.unschedule('missing')", "SELECT cron.unschedule('there')",
     JOBS,
     "SET ROLE ann",
     f"SELECT cron.schedule('named', {NEVER}, 'SELECT 5')",
-    "SELECT cron.unschedule(2)", "SELECT cron.unschedule('there')", "SELECT cron.alter_job(1, active => true)",
+    "SELECT cron.unschedule(2)", "SELECT cron.unschedule('there')",
+    "SELECT cron.alter_job(1, active => true)",
     "DELETE FROM cron.job", "DELETE FROM cron.job_run_details",
     JOBS,
-    "RESET ROLE", "GRANT EXECUTE ON FUNCTION cron.alter_job, cron.schedule_in_database TO ann", "SET ROLE ann",
+    "RESET ROLE", "GRANT EXECUTE ON FUNCTION cron.alter_job, cron.schedule_in_database TO ann",
+    "SET ROLE ann",
     "SELECT cron.alter_job(2, active => false)", "SELECT cron.alter_job(1, username => 'root')",
     f"SELECT cron.schedule_in_database('a', {NEVER}, 'SELECT', 'postgres', 'root')",
     "SELECT cron.unschedule(1)",
@@ -51,7 +57,8 @@ STATEMENTS = [
     JOBS,
     """SELECT string_agg(attname, ',' ORDER BY attrelid::regclass::text, attnum) FROM pg_attribute
        WHERE attrelid IN ('cron.job'::regclass, 'cron.job_run_details'::regclass) AND attnum > 0""",
-    "SELECT extnamespace::regnamespace, extrelocatable, cardinality(extconfig) FROM pg_extension WHERE extname = 'pg_cron'",
+    """SELECT extnamespace::regnamespace, extrelocatable, cardinality(extconfig) FROM pg_extension
+       WHERE extname = 'pg_cron'""",
 ]
 ROLES = ["CREATE USER ann", "CREATE ROLE nologin"]
 
@@ -91,7 +98,8 @@ class CronPostgresTest(unittest.TestCase):
         environment = {**os.environ, "PATH": f"{logic_servers.PG_BIN}:{os.environ['PATH']}"}
 
         def migrate(*flags):
-            done = subprocess.run([c.binary(), "migrate", f"--from={self.postgres}", f"--url={self.steno}", *flags],
+            done = subprocess.run([c.binary(), "migrate", f"--from={self.postgres}", f"--url={self.steno}",
+                                   *flags],
                                   capture_output=True, text=True, timeout=300, env=environment, check=False)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             return done.stdout

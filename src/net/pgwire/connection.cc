@@ -143,8 +143,17 @@ void Connection::AbortVanished() {
 }
 
 Task<void> Connection::Run() {
-  const bool served = co_await Handshake();
-  if (served) co_await Serve();
+  const bool is_session = co_await Handshake();
+  Task<void> rest = is_session ? host_->RunOnWorkers(socket_, ServeAndFinish()) : Finish();
+  co_await rest;
+}
+
+Task<void> Connection::ServeAndFinish() {
+  co_await Serve();
+  co_await Finish();
+}
+
+Task<void> Connection::Finish() {
   co_await channel_.Finish();  // what is still gathered, such as a fatal error
   if (serving_ != nullptr) {
     co_await serving_->Close();
@@ -152,7 +161,7 @@ Task<void> Connection::Run() {
     absl::MutexLock lock(&mu_);
     session = std::exchange(session_, nullptr);
   }
-  if (started()) host_->ReleaseSession();
+  if (started()) host_->session_limit().Release();
 }
 
 Task<void> Connection::Serve() {

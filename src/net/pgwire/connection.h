@@ -25,6 +25,7 @@
 #include "net/pgwire/client_sink.h"
 #include "net/pgwire/message_decoder.h"
 #include "net/pgwire/rows.h"
+#include "net/pgwire/session_limit.h"
 #include "net/tcp/socket.h"
 #include "net/tls/credentials.h"
 #include "runtime/clock.h"
@@ -44,6 +45,8 @@ struct Login {
   std::string_view method;    // "certificate", "scram-sha-256", "oauth", "jwt"
   std::string why_not;        // empty: he is in
   std::string identity = {};  // in the token or certificate that a login rule has accepted
+  std::string database = {};
+  uint32_t process_id = 0;
 };
 
 // What a connection needs of its server. Thread-safe.
@@ -68,11 +71,9 @@ class ConnectionHost {
   // For the log; the second of what was asked for without the right to it.
   virtual void NoteLogin(const Login& login) = 0;
   virtual void NoteDenial(const Login& login, const std::string& error) = 0;
-  // Takes one of the places for sessions. A reserved one is for a superuser only.
-  enum class Place { kNone, kOrdinary, kReserved };
-  virtual Place AdmitSession() = 0;
-  virtual void CountRefusal() = 0;
-  virtual void ReleaseSession() = 0;
+  virtual SessionLimit& session_limit() = 0;
+  // Moves `socket` to the executor of statements, and runs `task` there.
+  virtual Task<void> RunOnWorkers(tcp::Socket* socket, Task<void> task) = 0;
   // Cancels the statement of the connection with that key, if there is one.
   virtual void CancelByKey(uint32_t process_id, uint32_t secret_key) = 0;
 };
@@ -147,6 +148,8 @@ class Connection {
   bool Refuse(const sql::SqlError& error, std::string why);
 
   // Messages.
+  Task<void> ServeAndFinish();
+  Task<void> Finish();
   Task<void> Serve();
   Task<bool> WaitForMessage(Received* received);
   Task<Next> Handle(const Received& received);

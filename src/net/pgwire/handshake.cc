@@ -142,7 +142,7 @@ bool Connection::CheckStartup(const StartupMessage& startup) {
 }
 
 bool Connection::RefuseAsTooMany() {
-  host_->CountRefusal();
+  host_->session_limit().CountRefusal();
   Fatal(Make(sqlstate::kTooManyConnections, "sorry, too many clients already"));
   return false;
 }
@@ -168,10 +168,12 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   sql::SessionOptions options = OptionsOf(startup);
   NegotiateVersion(startup, &channel_.writer());
   login_ = {.user = options.user, .peer = socket_->peer(), .method = "none", .why_not = {}};
+  login_.database = options.database;
+  login_.process_id = key_.process_id;
   if (!host_->insecure() && !co_await Authenticate(options.database)) co_return false;
-  const ConnectionHost::Place place = host_->AdmitSession();
-  if (place == ConnectionHost::Place::kNone) co_return RefuseAsTooMany();
-  started_.store(true);
+  SessionLimit& limit = host_->session_limit();
+  started_.store(limit.TryAcquire());
+  if (!started() && !limit.MayGetReserved(login_.user)) co_return RefuseAsTooMany();
   options.process_id = static_cast<int32_t>(key_.process_id);
   options.cancel_key = key_.secret_key;
   if (const tls::Stream* const stream = channel_.stream()) {
@@ -201,11 +203,15 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   }
   const auto settings = host_->sessions()->ReportedSettings(**session);
   const std::pair<std::string, std::string> superuser("is_superuser", "on");
-  if (place == ConnectionHost::Place::kReserved && std::ranges::count(settings, superuser) == 0) {
+  if (!started()) {
+    started_.store(
+        limit.TryAcquireReserved(login_.user, std::ranges::count(settings, superuser) > 0));
+  }
+  if (!started()) {
     co_await (*session)->Close();
     co_return RefuseAsTooMany();
   }
-  if (!host_->insecure()) host_->NoteLogin(login_);
+  host_->NoteLogin(login_);
   serving_ = session->get();
   {
     absl::MutexLock lock(&mu_);

@@ -2,12 +2,11 @@
 
 #include <openssl/rand.h>
 
-#include <atomic>
+#include <functional>
 #include <map>
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
-#include "absl/strings/escaping.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "auth/brake.h"
@@ -15,16 +14,19 @@
 #include "base/log.h"
 #include "login/rule_files.h"
 #include "net/pgwire/connection.h"
+#include "net/pgwire/connection_gate.h"
+#include "net/pgwire/login_log.h"
 #include "net/tcp/address.h"
 #include "net/tcp/socket.h"
 #include "net/tcp/waiting_room.h"
 #include "runtime/clock.h"
+#include "runtime/run_on.h"
 #include "sql/activity/process_id.h"
 
 namespace steno::pgwire {
 namespace {
 
-constexpr int64_t kWatchPeriodMs = 500;
+constexpr int64_t kWatchPeriodMs = ConnectionGate::kTickMs;
 // A client that was silent each time has vanished.
 constexpr int64_t kSilencePeriodMs = 15'000;
 constexpr int kSilentPeriodsMax = 5;
@@ -34,7 +36,6 @@ constexpr int64_t kTerminateNs = 500'000'000;
 constexpr int64_t kNsPerMs = 1'000'000;
 // Lines about refused logins, and as many about what was denied, a second.
 constexpr int kLogLinesMax = 100;
-constexpr size_t kNameBytesMax = 64;
 
 uint32_t RandomSecret() {
   uint32_t secret = 0;
@@ -66,14 +67,10 @@ class Server::Impl : public ConnectionHost {
        metrics::Registry* registry)
       : options_(std::move(options)),
         executor_(executor),
+        login_executor_(options_.login_executor ? options_.login_executor : executor),
         sessions_(sessions),
-        listener_(executor),
-        connections_gauge_(registry->AddGauge("steno_sql_connections", "Open SQL sessions.")),
+        listener_(login_executor_),
         error_classes_(AddErrorClasses(registry)),
-        connections_max_(
-            registry->AddGauge("steno_sql_connections_max", "The limit on SQL sessions.")),
-        accepted_(registry->AddCounter("steno_sql_connections_accepted_total",
-                                       "Connections accepted, sessions or not.")),
         refused_(registry->AddCounter("steno_sql_connections_refused_total",
                                       "Connections refused because there were too many.")),
         login_failures_(registry->AddCounter("steno_auth_failures_total", "Failed logins.")),
@@ -87,8 +84,12 @@ class Server::Impl : public ConnectionHost {
                                    "From a SQL client's message, or several that it sends at "
                                    "once, to the last answer.",
                                    metrics::LatencyBuckets()),
-            &clock_} {
-    connections_max_->Set(options_.connections_max);
+            &clock_},
+        session_limit_(options_.connections_max, refused_, registry),
+        gate_(GateOptions(registry), login_executor_, &scope_) {
+    registry->AddCallback("steno_sql_connections_queued",
+                          "Connections that wait for their handshake because the node is full.",
+                          [this] { return static_cast<double>(gate_.queued()); });
   }
 
   absl::Status Start() {
@@ -99,7 +100,7 @@ class Server::Impl : public ConnectionHost {
     LOG_INFO("pgwire: listening address={} insecure={} tls={}",
              tcp::FormatHostPort(options_.host, listener_.port()), options_.insecure,
              options_.credentials != nullptr);
-    scope_.Spawn(executor_, AcceptLoop());
+    scope_.Spawn(login_executor_, gate_.Run(&listener_));
     {
       absl::MutexLock lock(&watched_->mu);
       watched_->impl = this;
@@ -136,7 +137,7 @@ class Server::Impl : public ConnectionHost {
     {
       absl::MutexLock lock(&mu_);
       stopped_ = true;
-      executor_->CancelTimer(watch_);
+      login_executor_->CancelTimer(watch_);
     }
     {
       absl::MutexLock lock(&watched_->mu);
@@ -172,33 +173,15 @@ class Server::Impl : public ConnectionHost {
       login_failures_->Increment();
       if (!MayLog(&login_lines_)) return;
     }
-    const std::string user = absl::CEscape(login.user.substr(0, kNameBytesMax));
-    if (login.why_not.empty()) {
-      LOG_INFO("pgwire: login user={} peer={} method={}{}", user, login.peer, login.method,
-               login.identity.empty() ? "" : " identity=\"" + absl::CEscape(login.identity) + "\"");
-    } else {
-      LOG_WARN("pgwire: login refused user={} peer={} method={} reason={}", user, login.peer,
-               login.method, login.why_not);
-    }
+    LogLogin(login, options_.insecure);
   }
   void NoteDenial(const Login& login, const std::string& error) override {
-    if (!MayLog(&denial_lines_)) return;
-    LOG_INFO("pgwire: refused user={} peer={} error=\"{}\"",
-             absl::CEscape(login.user.substr(0, kNameBytesMax)), login.peer, absl::CEscape(error));
+    if (MayLog(&denial_lines_)) LogDenial(login, error);
   }
-  Place AdmitSession() override {
-    const int before = admitted_.fetch_add(1);
-    if (before >= options_.connections_max + kSuperuserConnections) {
-      admitted_.fetch_sub(1);
-      return Place::kNone;
-    }
-    connections_gauge_->Add(1);
-    return before < options_.connections_max ? Place::kOrdinary : Place::kReserved;
-  }
-  void CountRefusal() override { refused_->Increment(); }
-  void ReleaseSession() override {
-    admitted_.fetch_sub(1);
-    connections_gauge_->Add(-1);
+  SessionLimit& session_limit() override { return session_limit_; }
+  Task<void> RunOnWorkers(tcp::Socket* socket, Task<void> task) override {
+    socket->MoveTo(executor_);
+    return RunOn(executor_, &scope_, std::move(task));
   }
   void CancelByKey(uint32_t process_id, uint32_t secret_key) override {
     {
@@ -249,34 +232,22 @@ class Server::Impl : public ConnectionHost {
     uint64_t last_activity = 0;     // as the watch saw it last
   };
 
-  Task<void> AcceptLoop() {
-    while (std::unique_ptr<tcp::Socket> socket = co_await listener_.Accept()) {
-      accepted_->Increment();
-      if (connections() >= int64_t{options_.connections_max} + options_.handshakes_max) {
-        refused_->Increment();
-        if (!EvictHandshake()) continue;
-      }
-      scope_.Spawn(executor_, Serve(std::move(socket)));
-    }
+  ConnectionGate::Options GateOptions(metrics::Registry* registry) {
+    return {.places = options_.connections_max + options_.handshakes_max,
+            .queued_max = options_.queued_max,
+            .silence_ms = options_.startup_timeout_ms,
+            .accepted = registry->AddCounter("steno_sql_connections_accepted_total",
+                                             "Connections accepted, sessions or not."),
+            .evicted = refused_,
+            .serve = std::bind_front(&Impl::Serve, this)};
   }
 
-  bool EvictHandshake() {
-    absl::MutexLock lock(&mu_);
-    for (auto& [id, entry] : connections_) {
-      if (entry.connection->started()) entry.place.reset();
-    }
-    return handshakes_.EvictOne();
-  }
-
-  Task<void> Serve(std::unique_ptr<tcp::Socket> accepted) {
-    // A parameter outlives the coroutine's end; a local does not.
-    const std::unique_ptr<tcp::Socket> socket = std::move(accepted);
-    Connection connection(this, socket.get(), NextKey(), counters_);
+  Task<void> Serve(tcp::Socket* socket, tcp::WaitingRoom::Place place) {
+    Connection connection(this, socket, NextKey(), counters_);
     {
       absl::MutexLock lock(&mu_);
       if (draining_) co_return;
-      connections_.emplace(connection.key().process_id,
-                           Entry{&connection, handshakes_.Enter(socket.get())});
+      connections_.emplace(connection.key().process_id, Entry{&connection, std::move(place)});
     }
     co_await connection.Run();
     absl::MutexLock lock(&mu_);
@@ -294,6 +265,7 @@ class Server::Impl : public ConnectionHost {
 
   void BeginDrain() {
     listener_.Close();
+    gate_.Close();
     absl::MutexLock lock(&mu_);
     if (std::exchange(draining_, true)) return;
     for (const auto& [id, entry] : connections_) entry.connection->Drain();
@@ -311,7 +283,7 @@ class Server::Impl : public ConnectionHost {
 
   void ArmWatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_) {
     if (stopped_) return;
-    watch_ = executor_->PostAfter(kWatchPeriodMs * kNsPerMs, [watched = watched_] {
+    watch_ = login_executor_->PostAfter(kWatchPeriodMs * kNsPerMs, [watched = watched_] {
       absl::MutexLock lock(&watched->mu);
       if (watched->impl != nullptr) watched->impl->Watch();
     });
@@ -326,6 +298,7 @@ class Server::Impl : public ConnectionHost {
         if (entry.age_ms >= options_.startup_timeout_ms) connection.Abort();
         continue;
       }
+      entry.place.reset();
       if (entry.age_ms % kSilencePeriodMs == 0) {
         const bool silent = connection.PeerSilent(kSilencePeriodMs);
         entry.silent_periods = silent ? entry.silent_periods + 1 : 0;
@@ -336,6 +309,8 @@ class Server::Impl : public ConnectionHost {
       if (busy_since) connection.CancelIfPeerClosed();
       entry.last_activity = activity;
     }
+    gate_.Tick();
+    session_limit_.ForgetRefused();
     ArmWatch();
   }
 
@@ -347,18 +322,16 @@ class Server::Impl : public ConnectionHost {
 
   const ServerOptions options_;
   AsioExecutor* const executor_;
+  AsioExecutor* const login_executor_;
   sql::SessionFactory* const sessions_;
   tcp::Listener listener_;
-  metrics::Gauge* const connections_gauge_;
   const ErrorClasses error_classes_;
-  metrics::Gauge* const connections_max_;
-  metrics::Counter* const accepted_;
   metrics::Counter* const refused_;
   metrics::Counter* const login_failures_;
   const SystemClock clock_;
   const ConnectionCounters counters_;
-  std::atomic<int> admitted_ = 0;
-  tcp::WaitingRoom handshakes_;
+  SessionLimit session_limit_;
+  ConnectionGate gate_;
   absl::Mutex login_mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(login_mu_);
   Lines login_lines_{.what = "refused logins"};  // their counts are guarded by login_mu_

@@ -6,7 +6,7 @@
 //   co_await server.Drain(timeout_ms);       // clients finish what they are doing
 //   server.Stop();
 //
-// One coroutine accepts; each connection is a coroutine of its own. A watch looks at all of them
+// A ConnectionGate accepts; each connection is a coroutine of its own. A watch looks at all of them
 // twice a second: a client that does not finish its handshake is disconnected, and a statement that
 // outlives its client is cancelled. Sessions are limited to connections_max; beyond it a handshake
 // still completes, so that the client gets a proper error and CancelRequests get through.
@@ -31,9 +31,6 @@ class RuleFiles;
 
 namespace steno::pgwire {
 
-// Sessions beyond connections_max that only superusers get. Their files are those of handshakes.
-inline constexpr int kSuperuserConnections = 3;
-
 struct ServerOptions {
   std::string host = "127.0.0.1";
   uint16_t port = 0;  // 0: the kernel chooses
@@ -46,6 +43,10 @@ struct ServerOptions {
   bool insecure = false;
   int connections_max = kConnectionsMax;
   int handshakes_max = kHandshakesMax;
+  int queued_max = kQueuedConnectionsMax;
+  // Runs handshakes and cancel requests, so that they do not wait behind statements. It runs until
+  // Stop has returned. Null: the server's executor.
+  AsioExecutor* login_executor = nullptr;
   int64_t startup_timeout_ms = kStartupTimeoutMs;
 };
 

@@ -16,6 +16,7 @@
 #include <thread>
 #include <vector>
 
+#include "absl/synchronization/notification.h"
 #include "base/rng.h"
 #include "net/pgwire/fake_session.h"
 #include "net/pgwire/raw_client.h"
@@ -35,6 +36,7 @@ class TestServer {
     EXPECT_TRUE(status.ok()) << status;
   }
   uint16_t port() const { return server_.port(); }
+  AsioExecutor& executor() { return executor_; }
   Server& server() { return server_; }
   FakeState& state() { return factory_.state; }
   metrics::Registry& registry() { return registry_; }
@@ -177,6 +179,52 @@ TEST(Server, LimitsSessionsAndFreesTheirPlaces) {
   });
   EXPECT_NE(server.registry().PrometheusText().find("steno_sql_connections_refused_total"),
             std::string::npos);
+}
+
+TEST(Server, LogsInWhileAllWorkersAreStuck) {
+  AsioExecutor logins(1);
+  TestServer server({.insecure = true, .login_executor = &logins}, /*threads=*/1);
+  absl::Notification logged_in;
+  server.executor().Post([&] { logged_in.WaitForNotification(); });
+  RawClient client(server.port());
+  client.Login();
+  client.Send(Query("begin"));
+  logged_in.Notify();
+  EXPECT_EQ(client.Until("Z"), "C BEGIN\nZ T\n");
+}
+
+TEST(Server, ACancelRequestPassesTheQueueOfAFullServer) {
+  // The one session has the only place, so that nothing can be evicted.
+  TestServer server({.insecure = true, .connections_max = 1, .handshakes_max = 0});
+  auto session = std::make_unique<RawClient>(server.port());
+  session->Login();
+  session->Send(Query("sleep"));
+  Eventually([&] { return server.state().sleeping.load() == 1; });
+  RawClient queued(server.port());
+  queued.Send(*WireBytes("len i32:196608 \"user\" 0 \"root\" 0 0"));
+  RawClient canceller(server.port());
+  canceller.Send(*WireBytes(
+      fmt::format("len i32:80877102 i32:{} i32:{}", session->process_id(), session->secret_key())));
+  EXPECT_EQ(session->Until("Z"), "E ERROR 57014 canceling statement due to user request\nZ I\n");
+  session.reset();
+  EXPECT_TRUE(queued.Until("Z").ends_with("Z I\n"));
+}
+
+TEST(Server, StalledConnectionsMakeRoomAtTheSocketLimit) {
+  for (const int queued_max : {0, 1}) {
+    TestServer server({.insecure = true,
+                       .connections_max = 1,
+                       .handshakes_max = 0,
+                       .queued_max = queued_max,
+                       .startup_timeout_ms = 3'600'000});
+    RawClient stalled(server.port());
+    Eventually([&] { return server.server().connections() == 1; });
+    RawClient silent(server.port());
+    RawClient client(server.port());
+    client.Login();
+    EXPECT_EQ(stalled.Next(), "closed");
+    EXPECT_EQ(silent.Next(), "closed");
+  }
 }
 
 TEST(Server, CutsOffWhoDoesNotFinishTheHandshake) {

@@ -1,0 +1,79 @@
+// ConnectionGate: accepts the connections of the SQL port, and decides when each is served.
+//
+//   kernel's backlog ──► accepted ──► a place is free ──────────────────────────► served
+//     (while all sockets      └─► else: first bytes ─┬─► a CancelRequest ───────► served
+//      are taken)                                    └─► queue, fair by address ► served
+//
+// Closing handshakes to make room would let none finish in a storm of reconnecting clients. So the
+// gate queues new connections, and closes only those that stall for a second while others wait.
+// Thread-safe.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/synchronization/mutex.h"
+#include "base/metrics.h"
+#include "net/tcp/fair_semaphore.h"
+#include "net/tcp/socket.h"
+#include "net/tcp/waiting_room.h"
+#include "runtime/task.h"
+
+namespace steno::pgwire {
+
+class ConnectionGate {
+ public:
+  static constexpr int64_t kTickMs = 500;
+
+  struct Options {
+    int places = 0;  // for sessions and handshakes together
+    int queued_max = 0;
+    int64_t silence_ms = 0;  // for the first bytes of a queued connection
+    metrics::Counter* accepted = nullptr;
+    metrics::Counter* evicted = nullptr;
+    // Serves a connection to its end. It resets the place once the client has logged in.
+    std::function<Task<void>(tcp::Socket*, tcp::WaitingRoom::Place)> serve;
+  };
+
+  // The pointers outlive the gate, and `scope` must be empty before the gate is destroyed.
+  ConnectionGate(Options options, AsioExecutor* executor, TaskScope* scope);
+
+  // Accepts until `listener` is closed.
+  Task<void> Run(tcp::Listener* listener);
+  // Call it every kTickMs, from one thread at a time.
+  void Tick();
+  // Disconnects the connections that are not being served.
+  void Close();
+  int64_t queued() const;
+
+ private:
+  using SharedSocket = std::shared_ptr<tcp::Socket>;
+  enum class Entry { kNone, kWithPlace, kWithoutPlace };
+
+  Future<bool> AwaitFreeSocket();
+  void Admit(std::unique_ptr<tcp::Socket> socket);
+  Task<void> Serve(SharedSocket accepted);
+  Task<Entry> Queue(SharedSocket socket);
+
+  const Options options_;
+  AsioExecutor* const executor_;
+  TaskScope* const scope_;
+  tcp::FairSemaphore places_;
+  tcp::WaitingRoom handshakes_;
+  tcp::WaitingRoom silent_;  // queued connections that have sent nothing
+  // The rooms' arrivals at the last two ticks, the older first.
+  std::array<uint64_t, 2> handshakes_seen_ = {};
+  std::array<uint64_t, 2> silent_seen_ = {};
+  mutable absl::Mutex mu_;
+  int64_t sockets_ ABSL_GUARDED_BY(mu_) = 0;
+  std::set<tcp::Socket*> queued_ ABSL_GUARDED_BY(mu_);
+  std::optional<Promise<bool>> paused_ ABSL_GUARDED_BY(mu_);  // Run waits for a free socket
+  bool closed_ ABSL_GUARDED_BY(mu_) = false;
+};
+
+}  // namespace steno::pgwire

@@ -81,6 +81,7 @@ struct AsioExecutor::Impl {
   // The lender's.
   void Lend();
   void LendOne();
+  void RunOverduePutOff() ABSL_LOCKS_EXCLUDED(mu);
   void TakeOneBack();
 
   Poller poller;
@@ -259,6 +260,7 @@ void AsioExecutor::Impl::Lend() {
     const uint64_t moved = now - std::exchange(seen, now);
     // The probe alone: nobody else has anything to do.
     wait_ms = moved == 1 ? kIdleLookMs : kLookMs;
+    RunOverduePutOff();
     if (moved == 0 && probe_waits) {
       calm_looks = 0;
       LendOne();
@@ -269,6 +271,22 @@ void AsioExecutor::Impl::Lend() {
     if (++calm_looks < kCalmLooks) continue;
     calm_looks = 0;
     TakeOneBack();
+  }
+}
+
+// The store puts off its group commit, which heartbeats and lease renewals need even if all threads
+// are stuck and no more can be lent.
+void AsioExecutor::Impl::RunOverduePutOff() {
+  const int64_t overdue_ns = NowNs() - kStuckMs * 1'000'000;
+  for (;;) {
+    steno::Work work;
+    {
+      absl::MutexLock lock(&mu);
+      if (stopped || put_off.empty() || put_off.front().until_ns > overdue_ns) return;
+      work = std::move(put_off.front().work);
+      put_off.pop_front();
+    }
+    work();
   }
 }
 

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <deque>
 #include <functional>
+#include <latch>
 #include <map>
 #include <memory>
 #include <string>
@@ -230,6 +231,21 @@ TEST(AsioExecutor, PutsOffNothingForLong) {
   absl::Notification alone;
   executor.PutOff([&] { alone.Notify(); });
   alone.WaitForNotification();
+}
+
+TEST(AsioExecutor, RunsWhatIsPutOffWhenNoThreadIsLeftToLend) {
+  absl::Notification done;
+  std::latch stuck(2);
+  AsioExecutor executor(1, 2);
+  for (int i = 0; i < 2; ++i) {
+    executor.Post([&] {
+      stuck.count_down();
+      done.WaitForNotification();
+    });
+  }
+  stuck.wait();
+  executor.PutOff([&] { done.Notify(); });
+  done.WaitForNotification();
 }
 
 TEST(BlockingThread, RunsInOrderThenDone) {

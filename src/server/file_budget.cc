@@ -20,7 +20,7 @@ int64_t RaiseFileLimit() {
   return static_cast<int64_t>(std::min(limit.rlim_cur, kMost));
 }
 
-absl::StatusOr<FileBudget> FileBudget::For(int64_t files, bool serves_etcd) {
+absl::StatusOr<FileBudget> FileBudget::For(int64_t files, bool serves_etcd, int connections_max) {
   const int clients_min = serves_etcd ? 2 * kConnectionsMin : kConnectionsMin;
   for (FileBudget budget : {FileBudget(), kSmallFileBudget}) {
     int64_t left = files - budget.OfServer();
@@ -29,7 +29,9 @@ absl::StatusOr<FileBudget> FileBudget::For(int64_t files, bool serves_etcd) {
       budget.etcd_connections = static_cast<int>(std::min<int64_t>(left / 2, kEtcdConnectionsMax));
       left -= budget.etcd_connections;
     }
-    budget.connections = static_cast<int>(std::min<int64_t>(left, kConnectionsMax));
+    budget.connections = static_cast<int>(std::min<int64_t>(left, connections_max));
+    budget.queued_connections =
+        static_cast<int>(std::min<int64_t>(left - budget.connections, kQueuedConnectionsMax));
     return budget;
   }
   return absl::FailedPreconditionError(

@@ -20,7 +20,8 @@ struct FileBudget {
   // The Raft log, connections between nodes, what libraries open.
   int others = 256;
   int connections = kConnectionsMax;
-  int etcd_connections = 0;  // where clients of etcd are served
+  int etcd_connections = 0;    // where clients of etcd are served
+  int queued_connections = 0;  // SQL clients that wait for their handshake get what is left
 
   // What is not for clients.
   int64_t OfServer() const { return int64_t{tables} + http_connections + handshakes + others; }
@@ -29,7 +30,8 @@ struct FileBudget {
   // get half at most. Where these would be fewer than kConnectionsMin, the server gets along with
   // less itself, as the nodes of a demo do.
   // FailedPrecondition if that is not enough either.
-  static absl::StatusOr<FileBudget> For(int64_t files, bool serves_etcd = false);
+  static absl::StatusOr<FileBudget> For(int64_t files, bool serves_etcd = false,
+                                        int connections_max = kConnectionsMax);
 };
 
 inline constexpr int kConnectionsMin = 16;

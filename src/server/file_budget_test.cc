@@ -23,6 +23,14 @@ TEST(FileBudget, ClientsGetWhatTheStoreLeaves) {
   EXPECT_EQ(FileBudget::For(kFull + kConnectionsMin)->connections, kConnectionsMin);
 }
 
+TEST(FileBudget, QueuedConnectionsGetWhatSessionsLeave) {
+  const auto budget = FileBudget::For(kFull + 5100, /*serves_etcd=*/false, 5000);
+  EXPECT_EQ(budget->connections, 5000);
+  EXPECT_EQ(budget->queued_connections, 100);
+  EXPECT_EQ(FileBudget::For(kFull + kConnectionsMax)->queued_connections, 0);
+  EXPECT_EQ(FileBudget::For(1 << 20)->queued_connections, kQueuedConnectionsMax);
+}
+
 TEST(FileBudget, ClientsOfEtcdShareWithTheOthers) {
   EXPECT_EQ(FileBudget::For(1 << 20)->etcd_connections, 0);
   const auto large = FileBudget::For(1 << 20, /*serves_etcd=*/true);

@@ -97,7 +97,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
           .look_up = [this](kv::Key key) { return txn::ReadRange(db_.get(), std::move(key)); },
           .refresh =
               [this](kv::Key key) {
-                range_map_.Spawn(seams_.executor,
+                range_map_.Spawn(seams_.control_executor,
                                  RefreshRange(db_.get(), &ranges_, std::move(key)));
               },
           .nearest =
@@ -114,13 +114,15 @@ Node::Node(NodeOptions options, NodeSeams seams)
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
                                          seams_.engine, &ranges_);
   access_->set_monitor(seams_.monitor);
-  coordination_ = std::make_unique<coord::Coordination>(db_.get(), seams_.clock, seams_.executor,
-                                                        seams_.rng.Next() | 1, access_.get(),
-                                                        &statement_memory_);
+  coordination_ = std::make_unique<coord::Coordination>(
+      db_.get(), seams_.clock, seams_.executor, seams_.rng.Next() | 1, access_.get(),
+      &statement_memory_, seams_.control_executor);
   sessions_ = std::make_unique<sql::SessionFactoryImpl>(
       db_.get(), &catalog_,
       sql::SessionFactoryOptions{.rng = seams_.rng.Fork(),
                                  .executor = seams_.executor,
+                                 .control_executor = seams_.control_executor,
+                                 .connections_max = options_.connections_max,
                                  .dropped_rows = MakeDroppedRowsOptions(),
                                  .memory = &statement_memory_,
                                  .spill = seams_.spill,
@@ -212,7 +214,8 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
               [this](kv::KeyView key) {
                 return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
               },
-          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); }};
+          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
+          .heartbeat_executor = seams_.control_executor};
 }
 
 // Dropped tables are history too, but a DROP must still free a disk that is filling up. What a
@@ -390,8 +393,8 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
       RepublishOnChange(kv::HistoryEpochKey(), store_.get()),
       {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
   txn::WatchSettings(
-      db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_, std::move(watched),
-      [this, noted = int64_t{0}, read_at = kv::Timestamp()]() mutable {
+      db_.get(), &cluster_settings_, &factors_, seams_.control_executor, &watches_,
+      std::move(watched), [this, noted = int64_t{0}, read_at = kv::Timestamp()]() mutable {
         if (std::exchange(read_at, cluster_settings_.read_at()) != cluster_settings_.read_at())
           served_ns_ = seams_.clock->MonotonicNs();
         const int64_t format = cluster_settings_.Get(kv::kFormat);

@@ -70,6 +70,8 @@ struct NodeSeams {
   Executor* executor = nullptr;
   // For ticks, heartbeats and what replicas have to do, which must not wait for statements.
   Executor* store_executor = nullptr;
+  // For transaction heartbeats, lease renewals and the settings watcher. It runs no SQL either.
+  Executor* control_executor = nullptr;
   // See store::StoreOptions. May be empty.
   std::function<void(Work)> put_off;
   kv::Transport* transport = nullptr;
@@ -123,7 +125,8 @@ struct NodeOptions {
   sql::DroppedRowsOptions dropped_rows;
   int64_t replace_after_ns = 0;
   std::string locality = {};
-  uint64_t system_id = 0;  // see sql::SessionFactoryOptions
+  uint64_t system_id = 0;   // see sql::SessionFactoryOptions
+  int connections_max = 0;  // likewise
   // What its statements and transactions may keep together.
   int64_t statement_memory_bytes = std::numeric_limits<int64_t>::max();
   // If set, commits use these replication factors instead of the tables'. For the simulator.

@@ -42,6 +42,7 @@
 #include "server/services/backup_scheduler.h"
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
+#include "server/threads.h"
 
 namespace steno::server {
 namespace {
@@ -161,15 +162,7 @@ absl::Status Server::Impl::Start() {
   const int workers =
       options_.worker_threads > 0 ? options_.worker_threads : std::max(CpusOfMachine(), 2);
   executor_ = std::make_unique<AsioExecutor>(workers, workers + kLentThreadsMax);
-  store_executor_ = std::make_unique<AsioExecutor>(ShardsOf(options_));
-  threads_.log_writer = std::make_unique<BlockingThread>();
-  threads_.background = std::make_unique<BlockingThread>();
-  threads_.applier = std::make_unique<BlockingThread>();
-  // As many reads as a cloud volume needs in flight to reach its throughput.
-  constexpr size_t kReaderThreads = 16;
-  while (threads_.readers.size() < kReaderThreads)
-    threads_.readers.push_back(std::make_unique<BlockingThread>());
-  threads_.collector = std::make_unique<BlockingThread>();
+  threads_ = std::make_unique<ServerThreads>(workers, ShardsOf(options_));
   monitor_ = std::make_unique<MonitorService>(options_, &clock_, &metrics_, login_rules_.get(),
                                               [this] { return Survey(); });
   health_metrics_ = std::make_unique<HealthMetrics>(&metrics_);
@@ -246,9 +239,15 @@ absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>
 
 absl::Status Server::Impl::ShareFiles() {
   const int64_t files = options_.files_max != 0 ? options_.files_max : RaiseFileLimit();
-  ASSIGN_OR_RETURN(const FileBudget budget, FileBudget::For(files, !options_.etcd.empty()));
+  const int wanted = options_.max_connections != 0 ? options_.max_connections : kConnectionsMax;
+  ASSIGN_OR_RETURN(const FileBudget budget, FileBudget::For(files, !options_.etcd.empty(), wanted));
   files_ = std::make_unique<const FileBudget>(budget);
-  if (files_->connections < kConnectionsMax) {
+  if (files_->connections < options_.max_connections) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "--max-connections=", wanted, " needs more open files: the limit of ", files, " allows ",
+        files_->connections, " connections. Raise it (ulimit -n, LimitNOFILE)"));
+  }
+  if (files_->connections < wanted) {
     LOG_WARN("server: few files may be open, see ulimit -n files={} connections={}", files,
              files_->connections);
   }
@@ -256,15 +255,17 @@ absl::Status Server::Impl::ShareFiles() {
 }
 
 absl::Status Server::Impl::StartSql() {
-  sql_server_ =
-      std::make_unique<pgwire::Server>(pgwire::ServerOptions{.host = ports_.sql.host,
-                                                             .port = ports_.sql.port,
-                                                             .credentials = credentials_.get(),
-                                                             .rules = login_rules_.get(),
-                                                             .insecure = options_.insecure,
-                                                             .connections_max = files_->connections,
-                                                             .handshakes_max = files_->handshakes},
-                                       executor_.get(), &sessions_, &metrics_);
+  sql_server_ = std::make_unique<pgwire::Server>(
+      pgwire::ServerOptions{.host = ports_.sql.host,
+                            .port = ports_.sql.port,
+                            .credentials = credentials_.get(),
+                            .rules = login_rules_.get(),
+                            .insecure = options_.insecure,
+                            .connections_max = files_->connections,
+                            .handshakes_max = files_->handshakes,
+                            .queued_max = files_->queued_connections,
+                            .login_executor = &threads_->logins},
+      executor_.get(), &sessions_, &metrics_);
   RETURN_IF_ERROR(sql_server_->Start());
   ports_.sql.port = sql_server_->port();
   return absl::OkStatus();
@@ -321,16 +322,17 @@ NodeSeams Server::Impl::MakeSeams() {
   NodeSeams seams{.describe = [this] { return Describe(); }, .monitor = monitor_.get()};
   seams.clock = &clock_;
   seams.executor = executor_.get();
-  seams.store_executor = store_executor_.get();
+  seams.store_executor = &threads_->store;
+  seams.control_executor = &threads_->control;
   seams.put_off = [this](Work work) { executor_->PutOff(std::move(work)); };
   seams.transport = &transport_;
   seams.engine = store_.engine.get();
   seams.log = store_.log.get();
-  seams.log_writer = threads_.log_writer.get();
-  seams.background = threads_.background.get();
-  seams.applier = threads_.applier.get();
-  for (const auto& reader : threads_.readers) seams.readers.push_back(reader.get());
-  seams.collector = threads_.collector.get();
+  seams.log_writer = threads_->log_writer.get();
+  seams.background = threads_->background.get();
+  seams.applier = threads_->applier.get();
+  for (const auto& reader : threads_->readers) seams.readers.push_back(reader.get());
+  seams.collector = threads_->collector.get();
   seams.rng = Rng::FromEntropy();
   seams.on_fatal = DieOfDisk;
   seams.on_format = [this](int64_t format) { return RaiseStoreFormat(StoreFormatOf(format)); };
@@ -370,6 +372,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                    .replace_after_ns = options_.replace_after_s * 1'000'000'000,
                    .locality = options_.locality,
                    .system_id = Checksum(identity.cluster_id) >> 1,
+                   .connections_max = files_->connections,
                    .statement_memory_bytes = memory_.statements};
   if (options_.small_thresholds) UseSmallThresholds(&node);
   node_ = std::make_unique<Node>(std::move(node), MakeSeams());
@@ -379,7 +382,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   tasks_.Spawn(executor_.get(), monitor_->Run());
   tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));
   disk_watcher_ =
-      std::make_unique<DiskWatcher>(DiskWatch(threads_.log_writer.get(), threads_.applier.get(),
+      std::make_unique<DiskWatcher>(DiskWatch(threads_->log_writer.get(), threads_->applier.get(),
                                               [store = &node_->store()] { return store->turns(); }),
                                     DieOfDisk);
   node_->backups().Watch();
@@ -548,18 +551,12 @@ void Server::Impl::Stop() {
   if (rpc_server_ != nullptr) rpc_server_->Stop();
   // From here on nothing begins any more, so what the threads used may go.
   if (executor_ != nullptr) executor_->Stop();
-  if (store_executor_ != nullptr) store_executor_->Stop();
+  if (threads_ != nullptr) threads_->StopExecutors();
   {
     absl::MutexLock lock(&mu_);
     if (store_.engine != nullptr) store_.engine->StopReclaiming();
   }
-  // A flush that ends may run what is left of the store's strand, which may ask for a write of the
-  // log. What ends on the applier only posts, to an executor that has stopped.
-  threads_.background.reset();
-  threads_.log_writer.reset();
-  threads_.applier.reset();
-  threads_.readers.clear();
-  threads_.collector.reset();
+  if (threads_ != nullptr) threads_->JoinBlockingThreads();
   if (rpc_server_ != nullptr) LOG_INFO("server: stopped");
 }
 

@@ -61,8 +61,9 @@ struct ServerOptions {
   // Called once, on any thread, when the node was decommissioned and must stop. The argument says
   // what to do. May be empty.
   std::function<void(std::string)> on_removed;
-  int worker_threads = 0;  // 0: one for each processor that it may use
-  int store_shards = 0;    // 0: see StoreShardsOf
+  int max_connections = 0;  // 0: kConnectionsMax, or as many as the open file limit allows
+  int worker_threads = 0;   // 0: one for each processor that it may use
+  int store_shards = 0;     // 0: see StoreShardsOf
   // Files that may be open; 0: as many as the process may have, whose limit is raised.
   int64_t files_max = 0;
   // For tests: a few rows take the paths of large transactions and scans.

@@ -21,6 +21,7 @@
 #include "server/services/health_service.h"
 #include "server/services/key_naming.h"
 #include "server/services/monitor_service.h"
+#include "server/threads.h"
 
 namespace steno::server {
 namespace {
@@ -68,7 +69,7 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
   rpc::AdminHandlers handlers;
   // Not on gRPC's thread: it asks others, and itself, and waits for the disk.
   handlers.init = [this](rpc::InitOptions options, auto done) {
-    threads_.background->Run([this, options, done] { done(Init(options)); }, [] {});
+    threads_->background->Run([this, options, done] { done(Init(options)); }, [] {});
   };
   handlers.allow_init = [this](uint64_t asker, bool release, auto done) {
     done(AllowInit(asker, release));
@@ -343,8 +344,9 @@ absl::Status Server::Impl::StartHttp() {
       http::ServerOptions{.host = ports_.http.host,
                           .port = ports_.http.port,
                           .connections_max = files_->http_connections,
-                          .credentials = credentials_.get()},
-      executor_.get());
+                          .credentials = credentials_.get(),
+                          .page_executor = executor_.get()},
+      &threads_->probes);
   http_server_->Handle("/health", http::HealthHandler([this] { return CheckHealth(); }));
   http_server_->Handle("/ready", http::HealthHandler([this] { return CheckReady(); }));
   http_server_->Handle("/livez", http::HealthHandler([] { return absl::OkStatus(); }));

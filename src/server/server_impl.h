@@ -51,19 +51,11 @@ class HealthMetrics;
 class MonitorService;
 class SpillDirectory;
 struct FileBudget;
+struct ServerThreads;
 
 inline constexpr char kVersion[] = STENO_VERSION;
 // Threads that the pool may have besides its workers, while statements compute for long.
 inline constexpr int kLentThreadsMax = 64;
-
-// The threads that may block on the disk.
-struct DiskThreads {
-  std::unique_ptr<BlockingThread> log_writer;
-  std::unique_ptr<BlockingThread> background;
-  std::unique_ptr<BlockingThread> applier;
-  std::vector<std::unique_ptr<BlockingThread>> readers;
-  std::unique_ptr<BlockingThread> collector;
-};
 
 class Server::Impl {
  public:
@@ -166,8 +158,7 @@ class Server::Impl {
       "steno_disk_sync_seconds", "fdatasyncs of the Raft log.", metrics::LatencyBuckets());
   std::unique_ptr<storage::FileLock> store_lock_;
   std::unique_ptr<AsioExecutor> executor_;
-  // One thread that no statement runs on, for the store's ticks and heartbeats.
-  std::unique_ptr<AsioExecutor> store_executor_;
+  std::unique_ptr<ServerThreads> threads_;
   TaskScope tasks_;
   std::unique_ptr<tls::Credentials> credentials_;  // null with --insecure
   std::unique_ptr<login::RuleFiles> login_rules_;
@@ -186,7 +177,6 @@ class Server::Impl {
   mutable absl::Mutex mu_;
   rpc::Identity identity_ ABSL_GUARDED_BY(mu_);
   NodeStore store_ ABSL_GUARDED_BY(mu_);
-  DiskThreads threads_;
   std::unique_ptr<SpillDirectory> spill_;
   std::unique_ptr<Node> node_ ABSL_GUARDED_BY(mu_);
   bool started_ ABSL_GUARDED_BY(mu_) = false;  // all that the node runs on is there

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <system_error>
 
+#include "base/logging/entry.h"
 #include "net/tls/credentials.h"
 #include "net/tls/inspect.h"
 #include "server/budget/machine_budget.h"
@@ -148,6 +149,10 @@ void Server::Impl::AddSessionMetrics() {
     return [this, field]() -> double { return static_cast<double>(sessions_.Totals().*field); };
   };
   using sql::SessionTotals;
+  metrics_.AddCounterCallback(
+      "steno_audit_file_failures_total",
+      "Entries that went to the main log because --audit-file could not be written.",
+      []() -> double { return static_cast<double>(AuditFileFailures()); });
   metrics_.AddCounterCallback("steno_txn_commits_total", "SQL transactions that committed.",
                               total(&SessionTotals::commits));
   metrics_.AddCounterCallback("steno_txn_rollbacks_total", "SQL transactions that rolled back.",

@@ -179,6 +179,7 @@ server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
   seams.clock = &machines_[n]->clock;
   seams.executor = life->executor.get();
   seams.store_executor = life->executor.get();
+  seams.control_executor = life->executor.get();
   seams.put_off = [executor = life->executor.get()](Work work) {
     executor->PostAfter(kPutOffNs, std::move(work));
   };

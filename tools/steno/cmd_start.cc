@@ -14,6 +14,7 @@
 #include "base/crash_report.h"
 #include "base/log.h"
 #include "base/log_options.h"
+#include "base/logging/entry.h"
 #include "base/status_macros.h"
 #include "manual/manual.h"
 #include "server/library_output.h"
@@ -31,6 +32,8 @@ struct StartFlags {
   std::string join;
   std::string log_file;
   std::string log_level = "info";
+  std::string log_format = "text";
+  std::string audit_file;
   std::string defaults = "steno";
   backup::ScheduledOptions backup;
   std::string backup_key_file;
@@ -111,6 +114,20 @@ absl::Status SetBackupDestination(StartFlags* flags) {
   return absl::OkStatus();
 }
 
+void AddLogFlags(CLI::App* command, StartFlags* flags) {
+  AddFlag(command, "log-file", flags->log_file,
+          "Log to this file, with rotation, instead of stderr")
+      ->type_name("FILE");
+  AddFlag(command, "log-level", flags->log_level, "Minimum severity to log")
+      ->check(CLI::IsMember(LogLevels()));
+  AddFlag(command, "log-format", flags->log_format,
+          "Format of the log and the audit file; json has the keys of PostgreSQL's jsonlog")
+      ->check(CLI::IsMember({"text", "json"}));
+  AddFlag(command, "audit-file", flags->audit_file,
+          "Append audit entries and logins to this file, which the node never rotates or deletes")
+      ->type_name("FILE");
+}
+
 void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   server::ServerOptions& server = flags->server;
   AddFlag(command, "store", server.store_dir, "Data directory of this node")
@@ -147,6 +164,10 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   AddFlag(command, "max-offset", server.max_offset_ms,
           "Maximum clock offset between any two nodes, in milliseconds")
       ->check(CLI::Range(1, 60'000));
+  AddFlag(command, "max-connections", server.max_connections,
+          "Maximum number of SQL sessions, plus three for superusers; 0: 1000, or fewer if the "
+          "open file limit is low")
+      ->check(CLI::Range(0, 262'143));
   AddMemoryFlags(command, &server);
   AddFlag(command, "disk-reserve", server.disk_reserve_mb,
           "Free disk space below which writes are rejected, in MiB")
@@ -170,11 +191,7 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   AddFlag(command, "store-shards", server.store_shards,
           "Number of ranges that the store works on in parallel; 0: one per three CPUs, up to 16")
       ->check(CLI::Range(0, 64));
-  AddFlag(command, "log-file", flags->log_file,
-          "Log to this file, with rotation, instead of stderr")
-      ->type_name("FILE");
-  AddFlag(command, "log-level", flags->log_level, "Minimum severity to log")
-      ->check(CLI::IsMember(LogLevels()));
+  AddLogFlags(command, flags);
 }
 
 void WarnOfMisspeltVariables(const CLI::App& app) {
@@ -185,10 +202,26 @@ void WarnOfMisspeltVariables(const CLI::App& app) {
   }
 }
 
-int Run(const CLI::App& app, StartFlags* flags) {
-  InitLog({.level = LogLevels().at(flags->log_level), .file = flags->log_file});
-  InstallCrashHandler(flags->log_file);
+absl::Status StartLogging(const StartFlags& flags) {
+  InitLog({.level = LogLevels().at(flags.log_level),
+           .file = flags.log_file,
+           .format = flags.log_format == "json" ? LogFormat::kJson : LogFormat::kText});
+  InstallCrashHandler(flags.log_file);
   server::DiscardLibraryOutput();
+  return flags.audit_file.empty() ? absl::OkStatus() : OpenAuditFile(flags.audit_file);
+}
+
+// Returns the exit code.
+int ReportFailedStart(const absl::Status& status) {
+  std::fprintf(stderr, "steno: %s\n", std::string(status.message()).c_str());
+  // The unit does not try again what only a person can mend.
+  return absl::IsInvalidArgument(status) ? kExitUsage : kExitFailed;
+}
+
+int Run(const CLI::App& app, StartFlags* flags) {
+  if (const absl::Status status = StartLogging(*flags); !status.ok()) {
+    return ReportFailedStart(status);
+  }
   WarnOfMisspeltVariables(app);
   flags->server.postgres_defaults = flags->defaults == "postgres";
   if (!flags->join.empty()) flags->server.join = absl::StrSplit(flags->join, ',');
@@ -211,11 +244,7 @@ int Run(const CLI::App& app, StartFlags* flags) {
     kill(getpid(), SIGTERM);
   };
   auto server = server::Server::Start(flags->server);
-  if (!server.ok()) {
-    std::fprintf(stderr, "steno: %s\n", std::string(server.status().message()).c_str());
-    // The unit does not try again what only a person can mend.
-    return absl::IsInvalidArgument(server.status()) ? kExitUsage : kExitFailed;
-  }
+  if (!server.ok()) return ReportFailedStart(server.status());
   TellServiceManager("READY=1");
   int received = 0;
   sigwait(&signals, &received);

@@ -21,6 +21,7 @@ struct ReplicationEnv {
   kv::Db* db = nullptr;
   Catalog* catalog = nullptr;
   Executor* executor = nullptr;
+  Executor* control_executor = nullptr;           // for lease renewals
   TaskScope* scope = nullptr;                     // for work that may outlive a session
   MemoryPool* memory = nullptr;                   // null: no limit
   const kv::ClusterSettings* settings = nullptr;  // null: the defaults

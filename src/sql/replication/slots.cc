@@ -165,7 +165,7 @@ Task<void> RenewSlotLease(std::shared_ptr<SlotUse::State> state) {
 SlotUse::SlotUse(const ReplicationEnv& env, Slot slot) : state_(std::make_shared<State>(env)) {
   absl::MutexLock lock(&state_->mu);
   state_->slot = std::move(slot);
-  env.scope->Spawn(env.executor, RenewSlotLease(state_));
+  env.scope->Spawn(env.control_executor, RenewSlotLease(state_));
 }
 
 SlotUse::~SlotUse() {

@@ -78,10 +78,15 @@ Task<SqlStatus> RunInOwnSession(const SessionServices* services, OwnSession own,
   co_return done;
 }
 
+Executor* ControlExecutorOf(const SessionFactoryOptions& options) {
+  return options.control_executor != nullptr ? options.control_executor : options.executor;
+}
+
 }  // namespace
 
 SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFactoryOptions options)
-    : secret_(auth::RandomBytes(auth::kKeyBytes)),
+    : connections_max_(options.connections_max),
+      secret_(auth::RandomBytes(auth::kKeyBytes)),
       row_ids_(db),
       sequences_(
           db,
@@ -91,12 +96,12 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
           [cluster = options.cluster](kv::Key key, std::string question) {
             return cluster->AskLeaseholder(std::move(key), std::move(question));
           }),
-      advisory_locks_(db, options.executor, &scope_, options.rng.Next() | 1,
+      advisory_locks_(db, ControlExecutorOf(options), &scope_, options.rng.Next() | 1,
                       [this](int32_t process) { activities_.Terminate(process); }),
       dropped_rows_(db, options.executor, &scope_, options.dropped_rows),
       statistics_(db, options.executor, &scope_, options.memory),
-      table_locks_(options.cluster == nullptr ? 0 : options.cluster->node(), db, options.executor,
-                   &scope_,
+      table_locks_(options.cluster == nullptr ? 0 : options.cluster->node(), db,
+                   ControlExecutorOf(options), &scope_,
                    [this](NodeClaims told) { return cluster_view_.TellClaims(std::move(told)); }),
       notifications_(options.memory),
       vector_indexes_(std::make_shared<VectorIndexes>(
@@ -113,6 +118,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
       services_{.db = db,
                 .catalog = catalog,
                 .executor = options.executor,
+                .control_executor = ControlExecutorOf(options),
                 .scope = &scope_,
                 .row_ids = &row_ids_,
                 .sequences = &sequences_,
@@ -271,8 +277,8 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
   InitialSettingsReader reader(&services_);
   if (!initial.has_value()) initial = co_await reader.TryRead();
   const bool is_current = initial.has_value();
-  const InitialSettings::Values values =
-      KeepOrRecall(std::move(initial)).For(login.id, database.id);
+  InitialSettings::Values values = KeepOrRecall(std::move(initial)).For(login.id, database.id);
+  if (connections_max_ > 0) values["max_connections"] = std::to_string(connections_max_);
   // A node reads the cluster's settings soon after its start, and a session keeps its version.
   for (int64_t waited = 0; waited < InitialSettingsReader::kWaitNs; waited += kSettingsPollNs) {
     if (services_.cluster_settings == nullptr || services_.cluster_settings->known()) break;

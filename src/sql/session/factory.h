@@ -32,6 +32,9 @@ struct SessionFactoryOptions {
   Rng rng{0};
   // Runs what sessions leave behind, and timers. Outlives the factory.
   Executor* executor = nullptr;
+  // See SessionServices. Null: `executor`.
+  Executor* control_executor = nullptr;
+  int connections_max = 0;  // what max_connections shows; 0: its default
   DroppedRowsOptions dropped_rows;
   // For what statements and transactions keep; outlives the factory. Null: no limit.
   MemoryPool* memory = nullptr;
@@ -86,6 +89,7 @@ class SessionFactoryImpl final : public SessionFactory {
   // because root must get in to diagnose a cluster that has no quorum.
   InitialSettings KeepOrRecall(std::optional<InitialSettings> read);
 
+  const int connections_max_;
   const std::string secret_;  // of a cluster that has none
   RowIds row_ids_;
   Sequences sequences_;

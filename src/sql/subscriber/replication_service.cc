@@ -172,7 +172,7 @@ Task<SqlStatus> ReplicationService::StartWorker(DescriptorId subscription) {
   if (!status.has_value() || !claimed) co_return status;
   jobs_[subscription] = job;
   scope_.Spawn(env_.executor, RunWorker(job));
-  scope_.Spawn(env_.executor, RenewWorkerLease(job));
+  scope_.Spawn(env_.control_executor, RenewWorkerLease(job));
   co_return status;
 }
 

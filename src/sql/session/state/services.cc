@@ -8,6 +8,7 @@ ReplicationEnv ReplicationEnvOf(const SessionServices& services) {
   return {.db = services.db,
           .catalog = services.catalog,
           .executor = services.executor,
+          .control_executor = services.control_executor,
           .scope = services.scope,
           .memory = services.memory,
           .settings = services.cluster_settings,

@@ -42,6 +42,8 @@ struct SessionServices {
   kv::Db* db = nullptr;
   Catalog* catalog = nullptr;
   Executor* executor = nullptr;
+  // For lease renewals, which must not wait behind statements. It runs no SQL.
+  Executor* control_executor = nullptr;
   // Holds what sessions leave behind: KV operations that were given up, clean-up.
   TaskScope* scope = nullptr;
   RowIds* row_ids = nullptr;

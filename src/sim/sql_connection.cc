@@ -103,6 +103,7 @@ Task<sql::SqlStatus> SqlConnection::Open() {
   if (client_ % 3 == 2) options.settings["statement_timeout"] = "3s";
   // The tables here are too small to be pushed down otherwise.
   if (client_ % 2 == 1) options.settings["steno.pushdown"] = "on";
+  if (client_ % 5 == 4) options.settings["steno.priority"] = "low";
   auto opened = co_await sessions_->Open(std::move(options));
   if (!opened.has_value()) co_return opened.error();
   session_ = *std::move(opened);

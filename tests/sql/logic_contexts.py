@@ -391,6 +391,14 @@ class AtRepeatableRead(AtReadCommitted):
     settings = {"default_transaction_isolation": "repeatable read"}
 
 
+class AtLowPriority(Context):
+    """Operators yield between batches, sorts go in steps, and reads are background requests."""
+
+    name = "low_priority"
+    settings = {"steno.priority": "low"}
+    conflicts = _any_of(r"steno\.priority", r"SHOW ALL")
+
+
 class WithSmallThresholds(Context):
     """A few rows take the paths of large data: spilled writes, commits in chunks and scans in pages."""
 
@@ -453,7 +461,7 @@ class DumpedAndRestored(Context):
 
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
-    BetweenBackups, WithSmallThresholds,
+    BetweenBackups, WithSmallThresholds, AtLowPriority,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
     Replayed, AfterRollback, BesideCursor, UnusedWith, ThroughExecute, DumpedAndRestored)}
 

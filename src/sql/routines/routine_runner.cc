@@ -269,6 +269,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (is_volatile) sees_all_writes.emplace(&state_.txn());
   // The caller's plan does not tell whether this function calls a volatile one.
   const StatementSnapshot snapshot(&state_.txn(), !is_volatile);
+  const KeepView view(&state_.txn(), !is_volatile);
   if (routine.security_definer && is_volatile && portals_.HasCallsLeft(routine.owner)) {
     CO_RETURN_IF_ERROR(co_await FinishCursorsBefore(compiled.get()));
   }

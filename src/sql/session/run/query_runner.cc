@@ -452,7 +452,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     }
     catalog_.Unload();
     kv->ForgetError();
-    txn_.BeginStatement();
+    if (!txn_.looks_again() || !txn_.snapshots().keeps_view || !plan->read_only)
+      txn_.BeginStatement();
   }
 }
 

@@ -166,6 +166,7 @@ Task<SqlStatus> SessionTables::Use(PlanPtr plan) {
 // before, and only reads on, goes on with that.
 Task<SqlStatus> SessionTables::SeeWhatIsNew(kv::Span kept, bool writes) {
   if (txn_.looks_again()) {
+    if (txn_.snapshots().keeps_view && !writes) co_return SqlStatus();
     txn_.BeginStatement();
     txn_.UseView();
   }

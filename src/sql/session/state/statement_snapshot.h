@@ -48,6 +48,20 @@ class StatementSnapshot {
   bool owns_savepoint_ = false;
 };
 
+// At READ COMMITTED, the statements of a STABLE or IMMUTABLE function stay in their caller's view,
+// also if they wait for a table or are planned again.
+class KeepView {
+ public:
+  KeepView(Transaction* txn, bool keeps)
+      : snapshots_(txn->snapshots()), outer_(std::exchange(snapshots_.keeps_view, keeps)) {}
+  ~KeepView() { snapshots_.keeps_view = outer_; }
+  KeepView(const KeepView&) = delete;
+
+ private:
+  Transaction::Snapshots& snapshots_;
+  const bool outer_;
+};
+
 // Hides the caller's snapshot from a VOLATILE function for its lifetime.
 class WithoutSnapshot {
  public:

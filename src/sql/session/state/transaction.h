@@ -101,6 +101,7 @@ class Transaction {
   struct Snapshots {
     kv::SavepointToken current = 0;  // of the running statement; 0: none
     int open = 0;                    // also counts those of its callers
+    bool keeps_view = false;         // the statement is one of a STABLE or IMMUTABLE function
   };
   Snapshots& snapshots() { return snapshots_; }
   // Makes this a historical transaction. 25001 if it has run a query or has savepoints.

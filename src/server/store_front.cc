@@ -123,6 +123,8 @@ bool StoreFront::NeedsPieces(const kv::BatchRequest& request) const {
   // After a refusal the gateway sends all rows again, so they must not have to be absent.
   if (bulk == nullptr || bulk->staged || bulk->must_be_absent) return false;
   if (bulk->rows.bytes().size() <= 2 * tuning_.apply_here_bytes_max) return false;
+  // A large write waits for a backlog to end, and pieces would not.
+  if (context_.engine->HasBacklog()) return false;
   // If the engine cannot be read, the evaluation reports that.
   return !range::FitsSst(bulk->rows, *context_.engine, tuning_.sst_bytes_min).value_or(true);
 }

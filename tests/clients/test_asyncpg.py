@@ -9,7 +9,7 @@ import uuid
 
 import asyncpg
 
-from clients import VERSION, known_gap, server_url
+from clients import VERSION, known_gap, server_url, steno_only
 
 
 class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
@@ -99,6 +99,26 @@ class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(4, (await first.fetchrow())[0])
             self.assertEqual(list(range(5, 11)), [r[0] for r in await first.fetch(100)])
             self.assertEqual([], await first.fetch(1))
+
+    async def test_portal_does_not_see_writes_after_its_bind(self):
+        await self.create("bound", "id INT PRIMARY KEY")
+        for insert in ["INSERT INTO bound VALUES (1)"], ["INSERT INTO bound VALUES ($1)", 2]:
+            async with self.conn.transaction():
+                before = await self.conn.fetch("SELECT id FROM bound")
+                cursor = await self.conn.cursor("SELECT id FROM bound")
+                await self.conn.execute(*insert)
+                self.assertEqual(before, await cursor.fetch(5))
+
+    @steno_only  # PostgreSQL refuses it with 25001
+    async def test_isolation_level_that_is_set_after_parse(self):
+        await self.create("parsed", "id INT")
+        other = await self.connect()
+        async with self.conn.transaction(isolation="read_committed"):
+            count = await self.conn.prepare("SELECT count(*) FROM parsed")
+            await self.conn.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
+            self.assertEqual(0, await count.fetchval())
+            await other.execute("INSERT INTO parsed VALUES (1)")
+            self.assertEqual(0, await count.fetchval())
 
     async def test_portal_that_has_given_rows_does_not_begin_again(self):
         await self.create("seen", "id INT PRIMARY KEY")

@@ -95,6 +95,19 @@ class Replays:
             with self.conn.cursor().copy("COPY log FROM STDIN") as copy:
                 copy.write_row((1, "first"))
 
+    def test_a_replay_compares_the_answer_of_show(self):
+        self.run_sql("CREATE PROCEDURE load() LANGUAGE sql AS "
+                     "$$ SELECT set_config('app.v', v::text, true) FROM hot $$")
+        self.run_sql("BEGIN ISOLATION LEVEL SERIALIZABLE", "CALL load()", "SHOW app.v")
+        with self.assertRaises(errors.SerializationFailure):
+            self.commit_by_replay()
+
+    @steno_only
+    def test_show_does_not_prevent_a_replay(self):
+        self.run_sql("BEGIN", "SHOW TimeZone", "SELECT count(*) FROM log", "SHOW TimeZone")
+        self.commit_by_replay()
+        self.assertEqual(2, self.run_sql("SELECT v FROM hot"))
+
     def test_a_replay_does_not_take_a_session_lock_twice(self):
         self.run_sql("BEGIN", "SELECT count(*) FROM log", "SELECT pg_advisory_lock(31)")
         with self.assertRaises(errors.SerializationFailure):

@@ -52,6 +52,18 @@ bool IsFired(const TriggerDescriptor& trigger, const ChangedRows& change, char t
   });
 }
 
+// Whether the transaction has since removed the trigger from its table.
+Task<SqlResult<bool>> WasDropped(const DeferredTrigger* queued, Transaction* txn) {
+  if (!txn->changes().changed) co_return false;
+  CO_ASSIGN_OR_RETURN(
+      const CatalogView::Loaded now,
+      co_await txn->catalog()->LoadRelation(txn->BeginKvIfNeeded(), queued->table->id));
+  const TablePtr table = now.relation.has_value() ? AsTable(*now.relation) : nullptr;
+  co_return table !=
+      nullptr&& std::ranges::count(table->triggers, queued->trigger->oid,
+                                   &TriggerDescriptor::oid) == 0;
+}
+
 // Applications pass values to deferred triggers in custom settings, often just before the commit.
 void TakeCustomSettings(const Settings& settings, CarriedSettings::Values* values) {
   const auto is_custom = [](const auto& entry) {
@@ -244,6 +256,8 @@ Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
                         state_.txn().deferred().TakeDue(&place, at_commit));
     if (!due.has_value()) break;
     CO_RETURN_IF_ERROR(state_.CheckGoOn());
+    CO_ASSIGN_OR_RETURN(const bool is_dropped, co_await WasDropped(&*due, &state_.txn()));
+    if (is_dropped) continue;
     // The settings of a function that runs as its owner are not the session's.
     if (!ActingRole::IsInForce(state_.settings())) {
       TakeCustomSettings(state_.settings(), &due->context.settings);

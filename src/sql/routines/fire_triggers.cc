@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kv/api/keys.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/stored_query.h"
@@ -55,6 +56,9 @@ bool IsFired(const TriggerDescriptor& trigger, const ChangedRows& change, char t
 // Whether the transaction has since removed the trigger from its table.
 Task<SqlResult<bool>> WasDropped(const DeferredTrigger* queued, Transaction* txn) {
   if (!txn->changes().changed) co_return false;
+  // Only its own version counts: a cached one may be older than the trigger.
+  const kv::Key key = kv::keys::Descriptor(queued->table->id);
+  if (!txn->BeginKvIfNeeded()->HasBufferedWriteIn({key, key + '\0'})) co_return false;
   CO_ASSIGN_OR_RETURN(
       const CatalogView::Loaded now,
       co_await txn->catalog()->LoadRelation(txn->BeginKvIfNeeded(), queued->table->id));

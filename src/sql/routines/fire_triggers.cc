@@ -6,6 +6,7 @@
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
 #include "sql/expr/ddl_event.h"
 #include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"
@@ -58,7 +59,9 @@ Task<SqlResult<bool>> WasDropped(const DeferredTrigger* queued, Transaction* txn
   if (!txn->changes().changed) co_return false;
   // Only its own version counts: a cached one may be older than the trigger.
   const kv::Key key = kv::keys::Descriptor(queued->table->id);
-  if (!txn->BeginKvIfNeeded()->HasBufferedWriteIn({key, key + '\0'})) co_return false;
+  const bool is_own = IsTemporary(queued->table->id) ||
+                      txn->BeginKvIfNeeded()->HasBufferedWriteIn({key, key + '\0'});
+  if (!is_own) co_return false;
   CO_ASSIGN_OR_RETURN(
       const CatalogView::Loaded now,
       co_await txn->catalog()->LoadRelation(txn->BeginKvIfNeeded(), queued->table->id));

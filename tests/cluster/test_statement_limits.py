@@ -166,7 +166,7 @@ class NodeTest(unittest.TestCase):
                          r"while running fingerprint=-?\d+ statement=SELECT repeat\(\$1, \$2\) LIKE")
 
     def test_settings_without_effect_warn(self):
-        for setting in ("work_mem = '1GB'", "enable_seqscan = off", "log_statement = 'all'",
+        for setting in ("work_mem = '1GB'", "join_collapse_limit = 2", "log_statement = 'all'",
                         "array_nulls = off", "transform_null_equals = on", "temp_file_limit = 1",
                         "quote_all_identifiers = on", "timezone_abbreviations = 'India'",
                         "plan_cache_mode = force_custom_plan", "tcp_keepalives_idle = 60",
@@ -175,6 +175,7 @@ class NodeTest(unittest.TestCase):
         for sql in ("SELECT set_config('work_mem', '8MB', true)", "ALTER ROLE root SET work_mem = 99"):
             self.assertIn("has no effect", self.client.run(sql))
         for setting in ("work_mem = '4MB'", "jit = off", "synchronize_seqscans = off", "my.own = 1",
+                        "enable_seqscan = off", "join_collapse_limit = 1",
                         "xmloption = content", "default_table_access_method = heap",
                         "default_tablespace = ''", "lock_timeout = 5", "escape_string_warning = off"):
             self.assertEqual("", self.client.run("SET " + setting), setting)

@@ -5,6 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/combine.h"
 #include "sql/binder/query_binder.h"
+#include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
@@ -21,6 +22,13 @@ LogicalPtr JoinOf(JoinType type, LogicalPtr left, LogicalPtr right, ExprPtr cond
   join->inputs.push_back(std::move(left));
   join->inputs.push_back(std::move(right));
   return join;
+}
+
+SqlResult<LogicalPtr> MarkExplicit(SqlResult<LogicalPtr> joined) {
+  if (joined.has_value() && (*joined)->kind == LogicalKind::kJoin) {
+    As<LogicalJoin>(**joined).is_explicit = true;
+  }
+  return joined;
 }
 
 // Adds the merged columns that are no side's own: those of a full join, which are computed from
@@ -247,7 +255,8 @@ SqlResult<LogicalPtr> QueryBinder::JoinSides(JoinType type, LogicalPtr left, Log
                      condition != nullptr &&
                      CallsRoutinesOver(condition, type == JoinType::kLeft ? *left : *right);
   if (pending->subqueries.empty() && !calls) {
-    return CombineSides(type, std::move(left), std::move(right), std::move(condition), position);
+    return MarkExplicit(
+        CombineSides(type, std::move(left), std::move(right), std::move(condition), position));
   }
   if (type == JoinType::kFull) {
     return Unsupported("correlated subqueries over both sides in the condition of a full join are",
@@ -262,8 +271,9 @@ SqlResult<LogicalPtr> QueryBinder::JoinSides(JoinType type, LogicalPtr left, Log
     return LogicalPtr(std::move(node));
   };
   if (type == JoinType::kInner) {
-    ASSIGN_OR_RETURN(LogicalPtr joined,
-                     CombineSides(type, std::move(left), std::move(right), nullptr, position));
+    ASSIGN_OR_RETURN(
+        LogicalPtr joined,
+        MarkExplicit(CombineSides(type, std::move(left), std::move(right), nullptr, position)));
     return filter(std::move(joined));
   }
   // As if the side that may be missing were LATERAL.

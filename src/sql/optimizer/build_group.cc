@@ -137,6 +137,22 @@ Demand PhysicalBuilder::DemandOfGroups(const std::vector<ColumnId>& groups,
   return out;
 }
 
+bool PhysicalBuilder::SortInsteadOfHashing(const std::vector<LogicalSortKey>& groups,
+                                           BuiltNode* input) const {
+  if (groups.empty() || !methods_.Discourages(PlanMethod::kHashAggregate) ||
+      methods_.Discourages(PlanMethod::kSort)) {
+    return false;
+  }
+  auto sort = std::make_unique<SortNode>();
+  sort->keys = KeysOf(groups, input->layout);
+  sort->types = input->node->types;
+  sort->rows = input->node->rows;
+  sort->inputs.push_back(std::move(input->node));
+  input->node = std::move(sort);
+  input->ordered = groups.size();
+  return true;
+}
+
 BuiltNode PhysicalBuilder::BuildAggregate(const LogicalAggregate& node, const Demand& demand) {
   const LogicalNode& below = *node.inputs[0];
   const std::vector<ColumnId> groups = node.sets.empty() ? node.groups : std::vector<ColumnId>();
@@ -158,7 +174,8 @@ BuiltNode PhysicalBuilder::BuildAggregate(const LogicalAggregate& node, const De
   }
   if (input.node == nullptr || !first_decides) input = BuildNode(below, wanted);
 
-  const bool sorted = !wanted.order.empty() && input.ordered >= wanted.order.size();
+  const bool sorted = (!wanted.order.empty() && input.ordered >= wanted.order.size()) ||
+                      SortInsteadOfHashing(wanted.order, &input);
 
   auto out = std::make_unique<AggregateNode>();
   for (ColumnId id : node.groups) out->group_slots.push_back(SlotOf(input.layout, id));
@@ -200,6 +217,12 @@ BuiltNode PhysicalBuilder::BuildDistinct(const LogicalDistinct& node, const Dema
     out->sorted = !together.order.empty() && together.IsMetBy(KeysGiven(given, together));
   } else {
     out->sorted = !below.order.empty() && below.IsMetBy(input.ordered);
+  }
+  // DISTINCT ON must keep the order of the sort below it.
+  if (!out->sorted && node.inputs[0]->kind != LogicalKind::kSort) {
+    const Demand groups = DemandOfGroups(node.on, *node.inputs[0], demand);
+    out->sorted = SortInsteadOfHashing(groups.order, &input);
+    if (out->sorted) below = groups;
   }
   out->types = input.node->types;
   out->rows = CountGroups(node.on, input.node->rows);

@@ -119,7 +119,9 @@ BuiltNode PhysicalBuilder::LookupJoin(const JoinParts& parts, const LogicalScan&
   // The whole table's rows are found by the equalities alone. Where the statement writes, reading
   // more than it needs would fail it too often.
   const bool by_equality = !parts.equalities.empty() && std::ranges::none_of(parts.rest, consumed);
-  if (by_equality && statement_.read_only) {
+  const bool may_fall_back =
+      !methods_.Discourages(PlanMethod::kHashJoin) && CountDiscouraged(*whole.node, methods_) == 0;
+  if (by_equality && may_fall_back && statement_.read_only) {
     out->left_keys = ResolveAll(parts.left_keys, left.layout);
     out->right_keys = ResolveAll(parts.right_keys, scan.columns);
     out->whole = Arrange(std::move(whole), scan.columns).node;

@@ -70,6 +70,7 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   if (!Enabled("UseIndexOrder")) below.order.clear();
   const bool may_search = sorts && !node.keys[0].descending && !node.keys[0].nulls_first &&
                           below.rows > 0 && below.rows <= kBatchRows && Enabled("SelectIndex") &&
+                          !methods_.Discourages(PlanMethod::kIndexScan) &&
                           statement_.columns.Get(node.keys[0].column).type.id == TypeId::kFloat8;
   below.distance = may_search ? statement_.columns.Ref(node.keys[0].column) : nullptr;
   below.nearest_rows = below.rows;

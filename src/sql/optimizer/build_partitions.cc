@@ -42,6 +42,7 @@ std::unique_ptr<ScanNode> PhysicalBuilder::SelectorFor(const LogicalScan& node, 
   }
   request.table = table.get();
   request.stats = nullptr;
+  request.methods = PlanMethods();  // pruning is not an index scan
   IndexChoice choice = ChooseIndex(request);
   if (choice.ranges.empty()) return nullptr;
   auto selector = std::make_unique<ScanNode>();

@@ -34,6 +34,7 @@ IndexRequest PhysicalBuilder::RequestFor(const LogicalScan& node) {
   request.table = node.table.get();
   request.stats = StatsOf(*node.table);
   request.values = &values_;
+  request.methods = methods_;
   // A range waits for no function that users made.
   std::ranges::copy_if(node.filters, std::back_inserter(request.conditions),
                        [](const ExprPtr& filter) { return !CallsRoutines(*filter); });
@@ -133,11 +134,13 @@ std::optional<BuiltNode> PhysicalBuilder::TryUnion(const LogicalScan& node, cons
     cost += choice.cost;
     rows += choice.rows;
   }
+  int discouraged = methods_.Penalty(PlanMethod::kIndexScan);
   if (!demand.order.empty()) {
+    discouraged += PenaltyOfUnordered(demand.use, methods_);
     const bool hashes = demand.use != OrderUse::kSort;
     cost += hashes ? rows * kHashCost : demand.rows > 0 ? TopCost(rows) : SortCost(rows);
   }
-  if (cost >= best.wanted_cost) return std::nullopt;
+  if (Rank{discouraged, cost} >= Rank{best.discouraged, best.wanted_cost}) return std::nullopt;
   in_union_ = true;
   BuiltNode all = BuildScan(*parts[0], {});
   for (size_t i = 1; i < parts.size(); ++i) {
@@ -185,7 +188,7 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
     out->search = std::move(search->search);
     ForEachValue(&*out->search, [&](ExprPtr& value) { value = Resolve(value, {}); });
     out->search_entries_max = static_cast<int64_t>(RowsOfTable(request.stats));
-  } else if (choice.wanted_cost > kRequestCost * 4) {
+  } else if (choice.wanted_cost > kRequestCost * 4 || choice.discouraged > 0) {
     // Where an index has few rows left, there is nothing to gain.
     std::optional<BuiltNode> united = TryUnion(node, demand, choice);
     if (united.has_value()) return *std::move(united);
@@ -196,9 +199,7 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
   out->ordinals = node.ordinals;
   out->points = choice.points;
   out->array_column = choice.array_column;
-  const std::optional<Direction> direction =
-      OrderOf(*node.table, *choice.index, FixedColumns(choice.ranges, choice.array_column),
-              request.order, request.use);
+  const std::optional<Direction> direction = DirectionOf(request, choice);
   const bool one_row = choice.points && choice.ranges.size() == 1 && choice.array_column < 0;
   out->reverse = direction.has_value() && direction->reverse;
   ResolveRanges(&choice.ranges);

@@ -95,6 +95,7 @@ LogicalPtr Clone(const LogicalNode& node) {
     case LogicalKind::kJoin:
       return CloneOf(As<LogicalJoin>(node), [&](LogicalJoin& out) {
         out.type = As<LogicalJoin>(node).type;
+        out.is_explicit = As<LogicalJoin>(node).is_explicit;
         out.condition = As<LogicalJoin>(node).condition;
       });
     case LogicalKind::kAggregate:
@@ -246,6 +247,11 @@ void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
 
   const std::vector<ColumnId> columns = whole->columns;
   BuiltNode built = Arrange(BuildNode(*whole), columns);
+  // The executor may switch to these plans at any time.
+  const auto is_discouraged = [&](const PhysicalNode& plan) {
+    return CountDiscouraged(plan, methods_) > CountDiscouraged(*right.node, methods_);
+  };
+  if (is_discouraged(*built.node)) return;
   EstimateCost(built.node.get());
   for (const KeyPair& pair : pairs) {
     out->left_keys.push_back(Resolve(pair.outer, left.layout));
@@ -260,7 +266,7 @@ void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
     PhysicalPtr batched = Arrange(BuildNode(*whole), columns).node;
     EstimateCost(batched.get());
     const double each = (batched->cost + kRoundTripCost) / keys;
-    if (each < run && rows * each < all) {
+    if (each < run && rows * each < all && !is_discouraged(*batched)) {
       run = each;
       out->batched = std::move(batched);
     }

@@ -1,5 +1,7 @@
 #include "sql/optimizer/cost.h"
 
+#include <optional>
+
 #include "sql/plan/physical.h"
 
 namespace steno::sql {
@@ -64,7 +66,46 @@ Costs CostsOf(const PhysicalNode& node) {
   }
 }
 
+std::optional<PlanMethod> PlanMethodOf(const PhysicalNode& node) {
+  switch (node.kind) {
+    case PhysicalKind::kScan: {
+      const auto& scan = As<ScanNode>(node);
+      const bool reads_whole_table = scan.ranges.empty() && !scan.search.has_value() &&
+                                     scan.nearest == nullptr &&
+                                     scan.index_id == scan.table->primary().id;
+      return reads_whole_table ? PlanMethod::kSeqScan : PlanMethod::kIndexScan;
+    }
+    case PhysicalKind::kLookupJoin:
+    case PhysicalKind::kNestedLoopJoin:
+      return PlanMethod::kNestedLoop;
+    case PhysicalKind::kHashJoin:
+      return PlanMethod::kHashJoin;
+    case PhysicalKind::kMergeJoin:
+      return PlanMethod::kMergeJoin;
+    case PhysicalKind::kSort:
+    case PhysicalKind::kTopN:
+      return PlanMethod::kSort;
+    case PhysicalKind::kAggregate:
+      if (As<AggregateNode>(node).sorted || As<AggregateNode>(node).group_slots.empty()) break;
+      return PlanMethod::kHashAggregate;
+    case PhysicalKind::kDistinct:
+      if (As<DistinctNode>(node).sorted) break;
+      return PlanMethod::kHashAggregate;
+    default:
+      break;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+int CountDiscouraged(const PhysicalNode& node, PlanMethods methods) {
+  if (methods == PlanMethods()) return 0;
+  const std::optional<PlanMethod> method = PlanMethodOf(node);
+  int count = method.has_value() ? methods.Penalty(*method) : 0;
+  for (const PhysicalPtr& input : node.inputs) count += CountDiscouraged(*input, methods);
+  return count;
+}
 
 void EstimateCost(PhysicalNode* node) {
   if (node->start_cost > 0) return;

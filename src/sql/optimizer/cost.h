@@ -6,6 +6,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <compare>
+
+#include "sql/catalog/plan_methods.h"
 
 namespace steno::sql {
 
@@ -45,5 +48,17 @@ inline constexpr double kSemiPart = 0.5;
 struct PhysicalNode;
 // Fills in what the node costs, where its builder has not done so; its `rows` are known.
 void EstimateCost(PhysicalNode* node);
+
+// Orders plans; the lower one is better. Discouraged methods are counted apart from the cost,
+// because EXPLAIN, the executor and the choice of custom plans need true costs.
+struct Rank {
+  int discouraged = 0;  // the number of operators that use a discouraged method
+  double cost = 0;
+
+  auto operator<=>(const Rank&) const = default;
+};
+
+// Returns the number of operators in the tree that use a discouraged method.
+int CountDiscouraged(const PhysicalNode& node, PlanMethods methods);
 
 }  // namespace steno::sql

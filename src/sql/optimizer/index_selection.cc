@@ -227,6 +227,14 @@ bool Covers(const IndexRequest& request, const IndexDescriptor& index) {
   });
 }
 
+bool PrefersSeqScan(PlanMethods methods) {
+  return methods.Penalty(PlanMethod::kIndexScan) > methods.Penalty(PlanMethod::kSeqScan);
+}
+
+bool ReadsWholeTable(const IndexChoice& choice) {
+  return choice.index->primary && choice.ranges.empty();
+}
+
 class IndexChooser {
  public:
   explicit IndexChooser(const IndexRequest& request) : request_(request) {}
@@ -241,7 +249,7 @@ class IndexChooser {
       Ranges ranges = RangeBuilder(request_, index).Build(request_.conditions);
       const bool one_row = index.unique && ranges.equal == index.columns.size() && !ranges.null &&
                            ranges.array_column < 0 && ranges.ranges.size() == 1;
-      if (one_row) return OneRow(index, std::move(ranges));
+      if (one_row && !PrefersSeqScan(request_.methods)) return OneRow(index, std::move(ranges));
       AddChoice(index, std::move(ranges), part);
       AddAlternatives(index);
     }
@@ -257,7 +265,8 @@ class IndexChooser {
             .rows_read = 1,
             .rows = 1,
             .cost = kRequestCost + (Covers(request_, index) ? 0 : kRequestCost),
-            .ordered_keys = request_.order.size()};
+            .ordered_keys = request_.order.size(),
+            .discouraged = request_.methods.Penalty(PlanMethod::kIndexScan)};
   }
 
   // The estimated part of the table's rows that the index has; 0: it may lack some that are wanted.
@@ -366,23 +375,27 @@ class IndexChooser {
       rows = std::min(rows, std::max(passing, 1.0));
     }
     IndexChoice* best = nullptr;
-    double best_cost = 0;
     for (IndexChoice& choice : choices_) {
       choice.rows = rows;
       choice.cost = CostOfAll(choice);
       if (!request_.order.empty()) {
-        const size_t fixed = FixedColumns(choice.ranges, choice.array_column);
-        const auto order =
-            OrderOf(*request_.table, *choice.index, fixed, request_.order, request_.use);
+        const std::optional<Direction> order = DirectionOf(request_, choice);
         if (order.has_value()) choice.ordered_keys = order->keys;
       }
-      const double cost = CostOfWanted(choice);
-      if (best != nullptr && cost >= best_cost) continue;
-      best = &choice;
-      best->wanted_cost = cost;
-      best_cost = cost;
+      choice.wanted_cost = CostOfWanted(choice);
+      choice.discouraged = PenaltyOf(choice);
+      if (best == nullptr || RankOf(choice) < RankOf(*best)) best = &choice;
     }
     return std::move(*best);
+  }
+
+  static Rank RankOf(const IndexChoice& choice) { return {choice.discouraged, choice.wanted_cost}; }
+
+  int PenaltyOf(const IndexChoice& choice) const {
+    const PlanMethod scan = ReadsWholeTable(choice) ? PlanMethod::kSeqScan : PlanMethod::kIndexScan;
+    const bool is_ordered = choice.ordered_keys == request_.order.size();
+    return request_.methods.Penalty(scan) +
+           (is_ordered ? 0 : PenaltyOfUnordered(request_.use, request_.methods));
   }
 
   double CostOfAll(const IndexChoice& choice) const {
@@ -446,6 +459,23 @@ std::vector<IndexColumn> OrderingColumns(const TableDescriptor& table,
 }
 
 }  // namespace
+
+int PenaltyOfUnordered(OrderUse use, PlanMethods methods) {
+  const bool sorts = use != OrderUse::kGroup && methods.Discourages(PlanMethod::kSort);
+  const bool hashes = use != OrderUse::kSort && methods.Discourages(PlanMethod::kHashAggregate);
+  return sorts || hashes ? 1 : 0;
+}
+
+std::optional<Direction> DirectionOf(const IndexRequest& request, const IndexChoice& choice) {
+  const std::optional<Direction> direction =
+      OrderOf(*request.table, *choice.index, FixedColumns(choice.ranges, choice.array_column),
+              request.order, request.use);
+  // A table that is read backwards is an Index Scan in EXPLAIN, as in PostgreSQL.
+  const bool avoids_reverse = ReadsWholeTable(choice) && PrefersSeqScan(request.methods) &&
+                              PenaltyOfUnordered(request.use, request.methods) == 0;
+  if (direction.has_value() && direction->reverse && avoids_reverse) return std::nullopt;
+  return direction;
+}
 
 double RowsOfTable(const TableStats* stats) {
   // A table that was small may have grown since.

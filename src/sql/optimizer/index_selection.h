@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "sql/catalog/rows/table_stats.h"
+#include "sql/optimizer/cost.h"
 #include "sql/optimizer/known_values.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/plan/logical.h"
@@ -36,6 +37,7 @@ struct IndexChoice {
   // Of what is wanted alone: the first rows, or all of them and a sort.
   double wanted_cost = 0;
   size_t ordered_keys = 0;  // so many of the wanted order's first keys come in order
+  int discouraged = 0;      // as in Rank; includes a sort or hash table that it makes necessary
 };
 
 // What an order is wanted for, and so what it takes to do without.
@@ -44,6 +46,9 @@ enum class OrderUse {
   kGroupInOrder,  // groups of equal rows are made in a hash table, and sorted
   kGroup,         // the same, unsorted: equal rows have to stand together, in any order
 };
+
+// Returns 1 if rows that lack the wanted order need a discouraged method, else 0.
+int PenaltyOfUnordered(OrderUse use, PlanMethods methods);
 
 // What the reader of rows wants of them.
 struct OrdinalKey {
@@ -72,6 +77,7 @@ struct IndexRequest {
   std::vector<OrdinalKey> order;  // empty: any
   OrderUse use = OrderUse::kSort;
   double limit = 0;  // rows wanted; 0: all
+  PlanMethods methods;
 };
 
 IndexChoice ChooseIndex(const IndexRequest& request);
@@ -93,6 +99,8 @@ struct Direction {
 std::optional<Direction> OrderOf(const TableDescriptor& table, const IndexDescriptor& index,
                                  size_t fixed, const std::vector<OrdinalKey>& order,
                                  OrderUse use = OrderUse::kSort);
+// OrderOf for a choice of the request.
+std::optional<Direction> DirectionOf(const IndexRequest& request, const IndexChoice& choice);
 // How many columns of the index have one value in all ranges of the scan.
 size_t FixedColumns(const std::vector<KeyRange>& ranges, int array_column);
 

@@ -37,7 +37,7 @@ bool GivesOneRow(const PhysicalNode& node) {
 }  // namespace
 
 JoinBuilder::JoinBuilder(PhysicalBuilder* owner, const LogicalJoin& root, const Demand& demand)
-    : owner_(*owner), root_(root), demand_(demand), graph_(MakeJoinGraph(root)) {}
+    : owner_(*owner), root_(root), demand_(demand), graph_(MakeJoinGraph(root, owner->methods_)) {}
 
 BuiltNode JoinBuilder::Build() {
   for (const JoinGraph::Relation& relation : graph_.relations) {
@@ -45,16 +45,16 @@ BuiltNode JoinBuilder::Build() {
     EstimateCost(relations_.back().node.get());
   }
   JoinTreePtr tree = FindJoinTree(DescribeProblem());
-  double cost = CostOfWanted(*tree);
+  Rank rank = RankOfWanted(*tree);
   JoinGraph other_graph;
-  double other_cost = cost;
-  JoinTreePtr other = TryDistinct(&other_graph, &other_cost);
-  if (const JoinTreePtr nearest = TryNearestFirst(tree->rows, other_cost)) {
+  Rank other_rank = rank;
+  JoinTreePtr other = TryDistinct(&other_graph, &other_rank);
+  if (const JoinTreePtr nearest = TryNearestFirst(tree->rows, other_rank)) {
     return BuildTree(*nearest);
   }
   std::optional<FirstRelation> first;
-  if (demand_.rows > 0 || !demand_.order.empty()) first = TryPipelines(&tree, &cost);
-  if (other == nullptr || other_cost >= cost) {
+  if (demand_.rows > 0 || !demand_.order.empty()) first = TryPipelines(&tree, &rank);
+  if (other == nullptr || other_rank >= rank) {
     if (first.has_value()) relations_[first->relation] = std::move(first->built);
     return BuildTree(*tree);
   }
@@ -64,26 +64,27 @@ BuiltNode JoinBuilder::Build() {
   return owner_.Arrange(BuildTree(*other), root_.columns);
 }
 
-double JoinBuilder::CostOfWanted(const JoinTree& tree) const {
-  if (demand_.order.empty()) return tree.cost;
-  if (demand_.use != OrderUse::kSort) return tree.cost + tree.rows * kHashCost;
-  return tree.cost + (demand_.rows > 0 ? TopCost(tree.rows) : SortCost(tree.rows));
+Rank JoinBuilder::RankOfWanted(const JoinTree& tree) const {
+  if (demand_.order.empty()) return {tree.discouraged, tree.cost};
+  const int discouraged = tree.discouraged + PenaltyOfUnordered(demand_.use, owner_.methods_);
+  if (demand_.use != OrderUse::kSort) return {discouraged, tree.cost + tree.rows * kHashCost};
+  return {discouraged, tree.cost + (demand_.rows > 0 ? TopCost(tree.rows) : SortCost(tree.rows))};
 }
 
-JoinTreePtr JoinBuilder::TryDistinct(JoinGraph* graph, double* cost) {
+JoinTreePtr JoinBuilder::TryDistinct(JoinGraph* graph, Rank* rank) {
   if (relations_.size() > kExactMax || !owner_.Enabled("DistinctFirst")) return nullptr;
   JoinTreePtr best;
   Set distinct = 0;
   for (size_t i = 0; i < relations_.size(); ++i) {
     const Set bit = Set{1} << i;
     if (!CanBeDistinct(graph_.relations[i]) || !owner_.MayTryAnother()) continue;
-    JoinGraph made = MakeJoinGraph(root_, distinct | bit);
+    JoinGraph made = MakeJoinGraph(root_, owner_.methods_, distinct | bit);
     std::swap(graph_, made);
     ForgetFound();
     JoinTreePtr tree = FindJoinTree(DescribeProblem());
     std::swap(graph_, made);
-    if (CostOfWanted(*tree) >= *cost) continue;
-    *cost = CostOfWanted(*tree);
+    if (RankOfWanted(*tree) >= *rank) continue;
+    *rank = RankOfWanted(*tree);
     best = std::move(tree);
     *graph = std::move(made);
     distinct |= bit;
@@ -154,7 +155,8 @@ std::optional<JoinProblem::Lookup> JoinBuilder::FindLookup(size_t relation, Set 
   const bool unique = choice.points && choice.rows_read == 1;
   // Gets go together, scans one by one.
   const double cost = unique ? choice.cost * (kGetCost / kRequestCost) : choice.cost;
-  return JoinProblem::Lookup{.rows = choice.rows, .cost = cost, .unique = unique};
+  return JoinProblem::Lookup{
+      .rows = choice.rows, .cost = cost, .unique = unique, .discouraged = choice.discouraged};
 }
 
 const std::optional<JoinProblem::Lookup>& JoinBuilder::KnownLookup(size_t relation, Set from) {
@@ -166,12 +168,18 @@ const std::optional<JoinProblem::Lookup>& JoinBuilder::KnownLookup(size_t relati
 JoinProblem JoinBuilder::DescribeProblem() {
   JoinProblem problem;
   problem.graph = &graph_;
+  problem.methods = owner_.methods_;
   for (size_t i = 0; i < relations_.size(); ++i) {
     const PhysicalNode& node = *relations_[i].node;
-    const double cost =
-        node.cost + (graph_.relations[i].distinct_by.empty() ? 0 : node.rows * kHashCost);
-    problem.relations.push_back(
-        {.rows = RowsOf(i), .cost = cost, .matches = MatchesOf(i), .one_row = GivesOneRow(node)});
+    const bool hashes = !graph_.relations[i].distinct_by.empty();
+    const double cost = node.cost + (hashes ? node.rows * kHashCost : 0);
+    const int discouraged = CountDiscouraged(node, problem.methods) +
+                            (hashes ? problem.methods.Penalty(PlanMethod::kHashAggregate) : 0);
+    problem.relations.push_back({.rows = RowsOf(i),
+                                 .cost = cost,
+                                 .matches = MatchesOf(i),
+                                 .one_row = GivesOneRow(node),
+                                 .discouraged = discouraged});
   }
   for (const JoinGraph::EqualColumns& equal : graph_.equal) {
     std::vector<double>& distinct = problem.distinct.emplace_back();
@@ -181,11 +189,11 @@ JoinProblem JoinBuilder::DescribeProblem() {
     return KnownLookup(relation, from);
   };
   if (owner_.Enabled("MergeJoin")) {
-    problem.merge = [this](size_t left, size_t right) -> std::optional<double> {
+    problem.merge = [this](size_t left, size_t right) -> std::optional<Rank> {
       const auto [it, is_new] = merges_.try_emplace({left, right});
       if (is_new) {
         const std::optional<MergeOrder> order = FindMerge(left, right);
-        if (order.has_value()) it->second = order->cost;
+        if (order.has_value()) it->second = order->rank;
       }
       return it->second;
     };
@@ -207,7 +215,7 @@ std::optional<JoinBuilder::MergeOrder> JoinBuilder::FindMerge(size_t left, size_
     if (!index.unique || index.state != ElementState::kPublic || index.partial()) continue;
     if (!HasCurrentKeys(*b->table, index)) continue;
     std::optional<MergeOrder> order = MergeBy(index, *a, *b, conditions);
-    if (order.has_value() && (!best.has_value() || order->cost < best->cost)) best = order;
+    if (order.has_value() && (!best.has_value() || order->rank < best->rank)) best = order;
   }
   return best;
 }
@@ -241,12 +249,12 @@ std::optional<JoinBuilder::MergeOrder> JoinBuilder::MergeBy(const IndexDescripto
   const std::optional<IndexChoice> a = owner_.OrderedScan(left, order.left);
   const std::optional<IndexChoice> b = owner_.OrderedScan(right, order.right);
   if (!a.has_value() || !b.has_value()) return std::nullopt;
-  order.cost = a->cost + b->cost;
+  order.rank = {a->discouraged + b->discouraged, a->cost + b->cost};
   return order;
 }
 
 std::optional<JoinBuilder::FirstRelation> JoinBuilder::TryPipelines(JoinTreePtr* best,
-                                                                    double* best_cost) {
+                                                                    Rank* best_rank) {
   std::optional<FirstRelation> out;
   // Any relation may be the first where no order is wanted.
   if (demand_.order.empty() && relations_.size() > kExactMax) return out;
@@ -270,17 +278,19 @@ std::optional<JoinBuilder::FirstRelation> JoinBuilder::TryPipelines(JoinTreePtr*
     EstimateCost(first.node.get());
     const double for_rows =
         tree->cost - tree->fixed_cost - problem.relations[i].cost + first.node->cost;
-    const double cost = for_rows * part + tree->fixed_cost + kRequestCost;
-    if (cost >= *best_cost) continue;
-    *best_cost = cost;
+    const Rank rank{tree->discouraged - problem.relations[i].discouraged +
+                        CountDiscouraged(*first.node, problem.methods),
+                    for_rows * part + tree->fixed_cost + kRequestCost};
+    if (rank >= *best_rank) continue;
+    *best_rank = rank;
     *best = tree;
     out = FirstRelation{i, std::move(first)};
   }
   return out;
 }
 
-JoinTreePtr JoinBuilder::TryNearestFirst(double rows, double cost) {
-  if (demand_.distance == nullptr || IsCheapToMeasure(rows, cost)) return nullptr;
+JoinTreePtr JoinBuilder::TryNearestFirst(double rows, Rank rank) {
+  if (demand_.distance == nullptr || IsCheapToMeasure(rows, rank.cost)) return nullptr;
   for (size_t i = 0; i < relations_.size(); ++i) {
     const BuiltNode& first = relations_[i];
     const bool needs_others = AnyNode(*demand_.distance, [&](const Expr& e) {
@@ -294,7 +304,10 @@ JoinTreePtr JoinBuilder::TryNearestFirst(double rows, double cost) {
     JoinTreePtr tree = FindPipeline(DescribeProblem(), i, part);
     if (tree == nullptr) continue;
     const double of_joins = (tree->cost - tree->fixed_cost - first.node->cost) * part;
-    if (SearchCost(first.node->rows * part) + of_joins + tree->fixed_cost < cost) return tree;
+    // The search replaces the first relation's scan.
+    const int discouraged = tree->discouraged - CountDiscouraged(*first.node, owner_.methods_);
+    const double cost = SearchCost(first.node->rows * part) + of_joins + tree->fixed_cost;
+    if (Rank{discouraged, cost} < rank) return tree;
   }
   return nullptr;
 }

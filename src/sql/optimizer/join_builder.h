@@ -28,10 +28,10 @@ class JoinBuilder {
 
  private:
   // What the tree costs with the work that its reader has if it comes in another order.
-  double CostOfWanted(const JoinTree& tree) const;
-  // The best tree in which right sides of semi joins come without the rows that repeat, if it costs
-  // less than *cost. `graph` is what it joins.
-  JoinTreePtr TryDistinct(JoinGraph* graph, double* cost);
+  Rank RankOfWanted(const JoinTree& tree) const;
+  // The best tree in which right sides of semi joins come without the rows that repeat, if it is
+  // better than *rank. `graph` is what it joins.
+  JoinTreePtr TryDistinct(JoinGraph* graph, Rank* rank);
   JoinProblem DescribeProblem();
   // What was found depends on the graph.
   void ForgetFound() {
@@ -52,7 +52,7 @@ class JoinBuilder {
   struct MergeOrder {
     std::vector<LogicalSortKey> left;
     std::vector<LogicalSortKey> right;
-    double cost = 0;
+    Rank rank;
   };
   std::optional<MergeOrder> FindMerge(size_t left, size_t right) const;
   std::optional<MergeOrder> MergeBy(const IndexDescriptor& index, const LogicalScan& left,
@@ -63,11 +63,11 @@ class JoinBuilder {
     size_t relation = 0;
     BuiltNode built;
   };
-  // None: no pipeline costs less than *cost.
-  std::optional<FirstRelation> TryPipelines(JoinTreePtr* best, double* cost);
-  // A pipeline that begins with a search in an index of vectors; null if none costs less than
-  // `cost`, that of all `rows`.
-  JoinTreePtr TryNearestFirst(double rows, double cost);
+  // None: no pipeline is better than *best_rank.
+  std::optional<FirstRelation> TryPipelines(JoinTreePtr* best, Rank* best_rank);
+  // A pipeline that begins with a search in an index of vectors; null if none is better than
+  // `rank`, that of all `rows`.
+  JoinTreePtr TryNearestFirst(double rows, Rank rank);
   BuiltNode BuildLeaf(size_t relation);
   BuiltNode BuildTree(const JoinTree& tree);
   std::optional<BuiltNode> BuildMerge(const JoinTree& tree);
@@ -78,7 +78,7 @@ class JoinBuilder {
   JoinGraph graph_;
   std::vector<BuiltNode> relations_;
   std::map<std::pair<size_t, JoinGraph::Set>, std::optional<JoinProblem::Lookup>> lookups_;
-  std::map<std::pair<size_t, size_t>, std::optional<double>> merges_;
+  std::map<std::pair<size_t, size_t>, std::optional<Rank>> merges_;
 };
 
 }  // namespace steno::sql

@@ -20,12 +20,14 @@ bool IsSteady(const ExprPtr& condition) {
 
 // Whether the joins of the tree below can be done in another order. Volatile conditions are asked
 // for each pair of the sides that were written.
-bool CanOpen(const LogicalNode& node) {
+bool CanOpen(const LogicalNode& node, PlanMethods methods) {
   if (node.kind == LogicalKind::kFilter) {
-    return IsSteady(As<LogicalFilter>(node).predicate) && CanOpen(*node.inputs[0]);
+    return IsSteady(As<LogicalFilter>(node).predicate) && CanOpen(*node.inputs[0], methods);
   }
-  return node.kind == LogicalKind::kJoin && As<LogicalJoin>(node).type != JoinType::kFull &&
-         IsSteady(As<LogicalJoin>(node).condition);
+  if (node.kind != LogicalKind::kJoin) return false;
+  const auto& join = As<LogicalJoin>(node);
+  if (join.is_explicit && methods.Discourages(PlanMethod::kJoinReordering)) return false;
+  return join.type != JoinType::kFull && IsSteady(join.condition);
 }
 
 // The side whose rows an outer, semi or anti join goes through.
@@ -49,10 +51,10 @@ const Expr* ComparedColumn(const Expr& condition, const LogicalNode& relation) {
 
 class GraphMaker {
  public:
-  explicit GraphMaker(Set distinct) : distinct_(distinct) {}
+  GraphMaker(PlanMethods methods, Set distinct) : methods_(methods), distinct_(distinct) {}
 
   JoinGraph Make(const LogicalJoin& root) {
-    if (CanOpen(root)) ChooseOpened(root);
+    if (CanOpen(root, methods_)) ChooseOpened(root);
     OpenJoin(root);
     SortConditions();
     return std::move(graph_);
@@ -65,7 +67,7 @@ class GraphMaker {
     for (size_t relations = 1; !next.empty() && relations < JoinGraph::kRelationsMax;) {
       const LogicalNode& node = *next.front();
       next.pop_front();
-      if (!CanOpen(node)) continue;
+      if (!CanOpen(node, methods_)) continue;
       opened_.insert(&node);
       if (node.kind == LogicalKind::kFilter) {
         next.push_back(node.inputs[0].get());
@@ -222,6 +224,7 @@ class GraphMaker {
     graph_.equal.push_back(std::move(out));
   }
 
+  const PlanMethods methods_;
   const Set distinct_;
   JoinGraph graph_;
   std::set<const LogicalNode*> opened_;
@@ -252,8 +255,8 @@ ExprPtr ComparisonOf(const JoinGraph::EqualColumns& equal, Set left, Set right) 
 
 }  // namespace
 
-JoinGraph MakeJoinGraph(const LogicalJoin& root, Set distinct) {
-  return GraphMaker(distinct).Make(root);
+JoinGraph MakeJoinGraph(const LogicalJoin& root, PlanMethods methods, Set distinct) {
+  return GraphMaker(methods, distinct).Make(root);
 }
 
 bool CanBeDistinct(const JoinGraph::Relation& relation) {

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sql/catalog/plan_methods.h"
 #include "sql/plan/logical.h"
 
 namespace steno::sql {
@@ -66,8 +67,9 @@ struct JoinGraph {
 };
 
 // The first relation is an inner one. The right sides `distinct` of semi joins may come before the
-// left ones. REQUIRES: CanBeDistinct() of each.
-JoinGraph MakeJoinGraph(const LogicalJoin& root, JoinGraph::Set distinct = 0);
+// left ones. REQUIRES: CanBeDistinct() of each. If `methods` discourages reordering, the two
+// sides of an explicit JOIN are relations as a whole.
+JoinGraph MakeJoinGraph(const LogicalJoin& root, PlanMethods methods, JoinGraph::Set distinct = 0);
 
 // Whether a semi join is an inner one with the distinct rows of its right side: it compares nothing
 // but columns of theirs with values of others.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <tuple>
 #include <utility>
 
 #include "sql/optimizer/cost.h"
@@ -26,6 +27,9 @@ struct Part {
   Set relations = 0;
   double rows = 0;
   double cost = kNever;
+  int discouraged = std::numeric_limits<int>::max();
+
+  Rank rank() const { return {discouraged, cost}; }
 };
 
 class Search {
@@ -45,13 +49,14 @@ class Search {
     JoinTreePtr tree = Leaf(first);
     while (tree->relations != graph_.all()) {
       JoinTreePtr best;
-      double best_cost = kNever;
+      Rank best_rank = Part().rank();
       const auto consider = [&](const JoinTreePtr& right, JoinMethod method) {
         JoinTreePtr made = Continued(tree, right, method);
         const double cost = (made->cost - made->fixed_cost) * part + made->fixed_cost;
-        if (cost >= best_cost) return;
+        const Rank rank{made->discouraged, cost};
+        if (rank >= best_rank) return;
         best = std::move(made);
-        best_cost = cost;
+        best_rank = rank;
       };
       for (size_t i = 0; i < graph_.relations.size(); ++i) {
         const Set bit = Set{1} << i;
@@ -114,7 +119,9 @@ class Search {
 
   // --- Estimates ---
 
-  static Part PartOf(const JoinTree& tree) { return {tree.relations, tree.rows, tree.cost}; }
+  static Part PartOf(const JoinTree& tree) {
+    return {tree.relations, tree.rows, tree.cost, tree.discouraged};
+  }
 
   const std::optional<JoinProblem::Lookup>& LookUp(size_t relation, Set from) const {
     return problem_.lookup(relation, from & neighbours_[relation]);
@@ -188,8 +195,9 @@ class Search {
   // Few rows are in a hash table as soon.
   bool CanMerge(const Part& left, const Part& right) const {
     constexpr double kRowsMin = 10'000;
-    return problem_.merge && IsOne(left.relations) && IsOne(right.relations) &&
-           left.rows + right.rows >= kRowsMin &&
+    const bool is_worthwhile =
+        left.rows + right.rows >= kRowsMin || problem_.methods.Discourages(PlanMethod::kHashJoin);
+    return problem_.merge && IsOne(left.relations) && IsOne(right.relations) && is_worthwhile &&
            problem_.merge(FirstOf(left.relations), FirstOf(right.relations)).has_value();
   }
 
@@ -204,15 +212,32 @@ class Search {
         cost += right.cost + (left.rows + right.rows) * kHashCost;
         break;
       case JoinMethod::kMerge:
-        cost += *problem_.merge(FirstOf(left.relations), FirstOf(right.relations)) - left.cost +
-                (left.rows + right.rows) * kMergeCost;
+        cost += problem_.merge(FirstOf(left.relations), FirstOf(right.relations))->cost -
+                left.cost + (left.rows + right.rows) * kMergeCost;
         break;
       case JoinMethod::kLoop:
         cost += right.cost + left.rows * right.rows * kPairCost;
         break;
     }
     out.part.cost = cost;
+    out.part.discouraged = PenaltyOf(left, right, method);
     return out;
+  }
+
+  // Includes the penalties of the two sides, as the method reads them.
+  int PenaltyOf(const Part& left, const Part& right, JoinMethod method) const {
+    const PlanMethods methods = problem_.methods;
+    if (method == JoinMethod::kLookup) {
+      return left.discouraged + methods.Penalty(PlanMethod::kNestedLoop) +
+             LookUp(FirstOf(right.relations), left.relations)->discouraged;
+    }
+    if (method == JoinMethod::kMerge) {
+      return methods.Penalty(PlanMethod::kMergeJoin) +
+             problem_.merge(FirstOf(left.relations), FirstOf(right.relations))->discouraged;
+    }
+    const bool hashes = method == JoinMethod::kHash;
+    return left.discouraged + right.discouraged +
+           methods.Penalty(hashes ? PlanMethod::kHashJoin : PlanMethod::kNestedLoop);
   }
 
   bool HasOneRow(Set set) const { return IsOne(set) && problem_.relations[FirstOf(set)].one_row; }
@@ -222,11 +247,13 @@ class Search {
     // There may be many more rows than estimated. A hash table bears that, and costs little more
     // for a few.
     const bool may_loop = !CanHash(left.relations, right.relations) || HasOneRow(left.relations) ||
-                          HasOneRow(right.relations);
+                          HasOneRow(right.relations) ||
+                          problem_.methods.Penalty(PlanMethod::kHashJoin) >
+                              problem_.methods.Penalty(PlanMethod::kNestedLoop);
     Join best = Estimate(left, right, may_loop ? JoinMethod::kLoop : JoinMethod::kHash);
     const auto try_method = [&](JoinMethod method) {
       const Join join = Estimate(left, right, method);
-      if (join.part.cost < best.part.cost) best = join;
+      if (join.part.rank() < best.part.rank()) best = join;
     };
     if (CanHash(left.relations, right.relations)) {
       try_method(JoinMethod::kHash);
@@ -246,6 +273,7 @@ class Search {
     leaf->relation = static_cast<int>(relation);
     leaf->rows = std::max(problem_.relations[relation].rows, 1.0);
     leaf->cost = problem_.relations[relation].cost;
+    leaf->discouraged = problem_.relations[relation].discouraged;
     return leaf;
   }
 
@@ -267,6 +295,7 @@ class Search {
     tree->right = std::move(right);
     tree->rows = join.part.rows;
     tree->cost = join.part.cost;
+    tree->discouraged = join.part.discouraged;
     return tree;
   }
 
@@ -302,7 +331,7 @@ class Search {
         const Join join = Cheapest(a, b);
         rows = std::min(rows, join.part.rows);
         // Where costs are equal, the order as written, which comes last here.
-        if (join.part.cost <= out.join.part.cost) out = {join, left};
+        if (join.part.rank() <= out.join.part.rank()) out = {join, left};
       }
       // The same rows whichever way they are made.
       out.join.part.rows = rows;
@@ -337,7 +366,9 @@ class Search {
         for (size_t j = 0; j < parts.size(); ++j) {
           if (parts[i] == nullptr || parts[j] == nullptr || !joins[i][j].has_value()) continue;
           const auto rank = [&](size_t x, size_t y) {
-            return std::pair(joins[x][y]->part.rows, joins[x][y]->part.cost);
+            const Part& joined = joins[x][y]->part;
+            const int added = joined.discouraged - parts[x]->discouraged - parts[y]->discouraged;
+            return std::tuple(added, joined.rows, joined.cost);
           };
           if (a == b || rank(i, j) < rank(a, b)) {
             a = i;

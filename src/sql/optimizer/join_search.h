@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "sql/optimizer/cost.h"
 #include "sql/optimizer/join_graph.h"
 
 namespace steno::sql {
@@ -21,12 +22,14 @@ struct JoinProblem {
     // The rows of it that match one row of the others, by `on` (other joins than inner ones).
     double matches = 1;
     bool one_row = false;  // at most, proven
+    int discouraged = 0;   // as in Rank
   };
   // What is read of a relation by an index for one row of others.
   struct Lookup {
     double rows = 1;
     double cost = 0;
     bool unique = false;  // one row at most, proven
+    int discouraged = 0;
   };
   const JoinGraph* graph = nullptr;
   std::vector<Relation> relations;
@@ -37,8 +40,9 @@ struct JoinProblem {
   std::function<const std::optional<Lookup>&(size_t relation, JoinGraph::Set from)> lookup;
   // What it costs to read two relations side by side in the order of their keys, where no two rows
   // of the right one agree in them. None: it takes a sort.
-  std::function<std::optional<double>(size_t left, size_t right)> merge;
+  std::function<std::optional<Rank>(size_t left, size_t right)> merge;
   bool hash_joins = true;
+  PlanMethods methods;
 };
 
 enum class JoinMethod { kLookup, kHash, kMerge, kLoop };
@@ -50,7 +54,8 @@ struct JoinTree {
   std::shared_ptr<const JoinTree> left;
   std::shared_ptr<const JoinTree> right;
   double rows = 0;
-  double cost = 0;  // of all its rows
+  double cost = 0;      // of all its rows
+  int discouraged = 0;  // as in Rank
   // Part of a pipeline: rows come in the order of the first relation.
   bool in_order = false;
   double fixed_cost = 0;  // of it, the part that the first row has to wait for

@@ -84,6 +84,11 @@ class OptimizerRunner final : public datadriven::Runner {
     if (!parsed.has_value()) return DescribeError(parsed.error(), command.input);
     PlanOptions options;
     options.disabled_rules = command.ListArg("disable");
+    for (const std::string& name : command.ListArg("off")) {
+      const PlanMethodSetting* const setting = FindPlanMethodSetting(name);
+      if (setting == nullptr) return "no planner setting is named " + name;
+      options.methods.Set(setting->method, /*is_discouraged=*/true);
+    }
     options.stats = [this](DescriptorId table) { return stats_[table]; };
     EvalContext values;
     for (const std::string& value : command.ListArg("values")) {

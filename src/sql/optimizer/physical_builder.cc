@@ -41,9 +41,10 @@ Demand DemandOn(const std::vector<ColumnId>& input, const Demand& demand) {
 
 PhysicalBuilder::PhysicalBuilder(LogicalStatement* statement, const std::set<std::string>* disabled,
                                  const StatsSource* stats, KnownValues* values,
-                                 const IndexedColumns* indexed)
+                                 const IndexedColumns* indexed, PlanMethods methods)
     : statement_(*statement),
       disabled_(*disabled),
+      methods_(methods),
       stats_(*stats),
       values_(*values),
       indexed_(*indexed) {}
@@ -315,7 +316,12 @@ BuiltNode PhysicalBuilder::BuildSetOp(const LogicalSetOp& node) {
   for (size_t i = 0; i < node.columns.size(); ++i) distinct->slots.push_back(static_cast<int>(i));
   distinct->types = out->types;
   distinct->rows = out->rows;
-  distinct->inputs.push_back(std::move(out));
+  BuiltNode all{std::move(out), node.columns};
+  std::vector<LogicalSortKey> keys;
+  keys.reserve(node.columns.size());
+  for (const ColumnId id : node.columns) keys.push_back({id});
+  distinct->sorted = SortInsteadOfHashing(keys, &all);
+  distinct->inputs.push_back(std::move(all.node));
   return {std::move(distinct), node.columns};
 }
 

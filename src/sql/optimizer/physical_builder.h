@@ -53,7 +53,8 @@ class PhysicalBuilder {
   // `statement` is consumed by Build. Disabled: names of choices, see rules.h. `stats` may be
   // empty.
   PhysicalBuilder(LogicalStatement* statement, const std::set<std::string>* disabled,
-                  const StatsSource* stats, KnownValues* values, const IndexedColumns* indexed);
+                  const StatsSource* stats, KnownValues* values, const IndexedColumns* indexed,
+                  PlanMethods methods = {});
 
   PlannedStatement Build();
   // What the plan's scans of partitioned tables may read; also those of discarded alternatives.
@@ -80,6 +81,8 @@ class PhysicalBuilder {
   // What the rows of `node` are grouped by, and the order in which that is best done.
   Demand DemandOfGroups(const std::vector<ColumnId>& groups, const LogicalNode& input,
                         const Demand& demand);
+  // Sorts the rows by `groups` and returns true, if hashing is discouraged and sorting is not.
+  bool SortInsteadOfHashing(const std::vector<LogicalSortKey>& groups, BuiltNode* input) const;
   // How many combinations of the columns' values there are in so many rows.
   double CountGroups(const std::vector<ColumnId>& groups, double rows);
 
@@ -178,6 +181,7 @@ class PhysicalBuilder {
 
   LogicalStatement& statement_;
   const std::set<std::string>& disabled_;
+  const PlanMethods methods_;
   const StatsSource& stats_;
   KnownValues& values_;
   const IndexedColumns& indexed_;

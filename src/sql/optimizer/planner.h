@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/plan_methods.h"
 #include "sql/catalog/rows/table_stats.h"
 #include "sql/expr/eval.h"
 #include "sql/parser/ast.h"
@@ -22,6 +23,7 @@ struct PlanOptions {
   std::vector<TypeId> parameter_types;
   // Names of rules (optimizer/rules.h) to leave out.
   std::vector<std::string> disabled_rules;
+  PlanMethods methods;
   // How constants of types that depend on settings are read ('now'::timestamptz is kept unread).
   const FormatSettings* settings = &FormatSettings::Default();
   // False: nothing gives $1 a value, so naming it is 42P02.

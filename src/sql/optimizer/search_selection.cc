@@ -124,7 +124,13 @@ std::optional<SearchChoice> ChooseSearch(const IndexRequest& request, const Inde
   const bool ends_early =
       request.limit > 0 && !request.order.empty() && best.ordered_keys == request.order.size();
   const double part = ends_early ? request.limit / (best.rows_read * kSearchedPart) : 1;
-  if (best.cost * std::min(part, 1.0) <= choice.scan.cost) return std::nullopt;
+  choice.scan.discouraged =
+      request.methods.Penalty(PlanMethod::kIndexScan) +
+      (request.order.empty() ? 0 : PenaltyOfUnordered(request.use, request.methods));
+  if (Rank{best.discouraged, best.cost * std::min(part, 1.0)} <=
+      Rank{choice.scan.discouraged, choice.scan.cost}) {
+    return std::nullopt;
+  }
   return choice;
 }
 

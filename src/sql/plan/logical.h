@@ -149,7 +149,8 @@ struct LogicalProjectSet final : LogicalNodeOf<LogicalKind::kProjectSet> {
 // Output: left's columns, then right's (semi, anti: left's).
 struct LogicalJoin final : LogicalNodeOf<LogicalKind::kJoin> {
   JoinType type = JoinType::kInner;
-  ExprPtr condition;  // null: true
+  ExprPtr condition;         // null: true
+  bool is_explicit = false;  // written with JOIN
 };
 
 // The right input may have free columns that the left one makes. kScalar, kExists and kArray add

@@ -94,7 +94,10 @@ SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) 
         .WithHint("If the job is meant for the new one, schedule it again.");
   }
   const bool has_client = state_.options().cancel_key.has_value();
+  const bool applies_changes = state_.options().subscription != SubscriptionWork::kNone;
   for (const auto& [name, value] : initial) {
+    // As in PostgreSQL, a subscription finds its rows by key, whatever its owner has set.
+    if (applies_changes && FindPlanMethodSetting(name) != nullptr) continue;
     // Subscriptions and the node's other own sessions always send UTF-8.
     if (has_client || name != "client_encoding") settings.SetInitial(name, value);
   }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "sql/catalog/plan_methods.h"
 #include "sql/settings/audit_settings.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
@@ -111,9 +112,11 @@ std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view
   }
   const SqlResult<std::string> canonical = CanonicalSetting(*setting, value);
   if (!canonical.has_value() || DescribesSteno(*setting, *canonical)) return std::nullopt;
-  if (setting->name == "enable_indexscan") {
-    return errors::Make("01000",
-                        "parameter \"enable_indexscan\" affects only vector searches in Steno");
+  if (const PlanMethodSetting* const planner = FindPlanMethodSetting(setting->name)) {
+    if (*canonical == planner->discouraging_value) return std::nullopt;
+    return NoEffect(setting->name)
+        .WithDetail("Only the value " + std::string(planner->discouraging_value) +
+                    " changes plans.");
   }
   return NoEffect(setting->name);
 }

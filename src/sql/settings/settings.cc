@@ -572,7 +572,7 @@ void Settings::Apply(const std::string& name) {
   } else if (IsIdentity(name)) {
     TakeIdentity();
   } else if (name == "row_security") {
-    row_security_ = *value == "on";
+    planning_.row_security = *value == "on";
     ++plan_epoch_;
   } else if (ApplyToFormat(name, *value, &format_)) {
     ++plan_epoch_;
@@ -615,6 +615,8 @@ void Settings::Apply(const std::string& name) {
     min_messages_ = *value;
   } else if (IsAuditSetting(name)) {
     audit_.Apply(name, *value);
+  } else if (const PlanMethodSetting* const planner = FindPlanMethodSetting(name)) {
+    planning_.methods.Set(planner->method, *value == planner->discouraging_value);
   }
 }
 

@@ -21,6 +21,7 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/plan_methods.h"
 #include "sql/expr/function_host.h"
 #include "sql/settings/audit_settings.h"
 #include "sql/types/format_settings.h"
@@ -38,6 +39,12 @@ struct Timeouts {
   int64_t idle_session_ms = 0;
   int64_t transaction_ms = 0;
   int64_t reservation_ms = kv::kReservationTimeout.default_value;  // here 0 is no wait
+};
+
+struct PlanSettings {
+  bool row_security = true;  // off refuses what policies would change
+  // Not covered by plan_epoch, so that calling a function with a SET clause discards no plans.
+  PlanMethods methods;
 };
 
 class Settings {
@@ -117,8 +124,7 @@ class Settings {
   bool restricted() const { return actor_ != nullptr && actor_->restricted; }
   DescriptorId login_id() const { return login_id_; }
   const Role& session_user() const { return session_user_; }
-  // row_security: off refuses what policies would change.
-  bool row_security() const { return row_security_; }
+  const PlanSettings& planning() const { return planning_; }
   // session_replication_role = replica.
   bool replica() const { return replica_; }
   // steno.max_staleness; 0: reads are fresh.
@@ -178,7 +184,7 @@ class Settings {
   const Actor* actor_ = nullptr;
   DescriptorId calling_role_ = 0;  // the user before the innermost ActingRole; 0 without one
   Role session_user_;
-  bool row_security_ = true;
+  PlanSettings planning_;
   bool replica_ = false;
   bool strict_ = false;
   bool low_priority_ = false;

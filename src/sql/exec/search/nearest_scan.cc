@@ -42,9 +42,7 @@ class NearestScanCursor : public Cursor {
   // Returns false if the ordinary scan has to answer. That also reports what is wrong with a query.
   bool Prepare() {
     const auto cutoff = context_->shared.distance_cutoffs.find(search_.top);
-    const bool is_off =
-        context_->session != nullptr && context_->session->setting("enable_indexscan") == "off";
-    if (is_off || cutoff == context_->shared.distance_cutoffs.end() ||
+    if (cutoff == context_->shared.distance_cutoffs.end() ||
         node_.lock.strength != kv::LockStrength::kNone) {
       return false;
     }

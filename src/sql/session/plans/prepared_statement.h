@@ -52,6 +52,7 @@ struct PreparedStatement {
   std::shared_ptr<const QuickPoint> quick;  // what the plan comes to; null: no such thing
   std::vector<NamedType> types;             // the user-defined types that the plan uses
   uint64_t plan_epoch = 0;
+  PlanMethods planned_methods;
   DescriptorId planned_for = kNoRole;  // the role whose privileges the plan has checked
   kv::Timestamp planned_as_of;         // Transaction::as_of
   std::optional<FunctionPath> planned_path;

@@ -83,6 +83,7 @@ bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
   const bool fresh = txn_.has_kv() && txn_.changes().changed;
   return statement.plan != nullptr && statement.plan->cacheable && !fresh &&
          statement.plan_epoch == settings_.plan_epoch() &&
+         statement.planned_methods == settings_.planning().methods &&
          statement.planned_for == settings_.user().id && statement.planned_as_of == txn_.as_of() &&
          statement.planned_path == state_.function_path() &&
          statement.stats_epoch == services_.statistics->epoch() &&
@@ -173,6 +174,7 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
   // Nor one for the row that a cursor is on its next move.
   const bool once = fresh || CursorOf(*statement->statement()) != nullptr;
   statement->plan_epoch = once ? 0 : settings_.plan_epoch();
+  statement->planned_methods = settings_.planning().methods;
   statement->planned_for = settings_.user().id;
   statement->planned_as_of = txn_.as_of();
   statement->planned_path = state_.function_path();
@@ -208,6 +210,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   }
   options.parameters_allowed = statement->takes_parameters;
   options.settings = &settings;
+  options.methods = settings_.planning().methods;
   options.variables = statement->variables;
   options.checks_access = checks_access;
   std::set<DescriptorId> unseen;
@@ -309,7 +312,7 @@ const std::string& SessionPlanner::CacheScope() {
   const FormatSettings& format = settings_.format();
   cache_scope_ =
       fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
-                  settings_.row_security(), JoinNames(settings_.search_path()),
+                  settings_.planning().row_security, JoinNames(settings_.search_path()),
                   settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
                   static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
                   settings_.Show("DateStyle").value_or(""));
@@ -324,7 +327,7 @@ std::optional<std::string> SessionPlanner::CacheKeyPrefix() {
   // Temporary relations hide others. Sessions in which they hide the same share the other plans.
   const std::optional<std::string> names = state_.temporary().NamesAsKey();
   if (!names.has_value()) return std::nullopt;
-  return CacheScope() + *names + '\n';
+  return CacheScope() + std::to_string(settings_.planning().methods.bits()) + '\n' + *names + '\n';
 }
 
 void SessionPlanner::AdoptPlan(PlanCache::Entry entry, PreparedStatement* statement) const {
@@ -332,6 +335,7 @@ void SessionPlanner::AdoptPlan(PlanCache::Entry entry, PreparedStatement* statem
   statement->quick = std::move(entry.quick);
   statement->types = std::move(entry.types);
   statement->plan_epoch = settings_.plan_epoch();
+  statement->planned_methods = settings_.planning().methods;
   statement->planned_for = settings_.user().id;
   statement->stats_epoch = entry.stats_epoch;
   statement->for_values = entry.for_values;

@@ -247,7 +247,7 @@ CatalogScope SessionState::Scope() const {
   if (!temporary_.is_open() && named != path.end()) path.erase(named);
   if (temporary_.is_open() && named == path.end()) path.insert(path.begin(), kTemporarySchema);
   scope.user = settings_.user().id;
-  scope.row_security = settings_.row_security();
+  scope.row_security = settings_.planning().row_security;
   return scope;
 }
 

@@ -39,6 +39,7 @@ Task<SqlResult<PlanPtr>> PlanCopyTo(const ast::CopyStatement* copy, DescriptorId
   const FormatSettings settings = state->format();
   PlanOptions options;
   options.settings = &settings;
+  options.methods = state->settings().planning().methods;
   options.parameters_allowed = false;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     if (!copy->table.has_value()) {

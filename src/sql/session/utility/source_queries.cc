@@ -55,6 +55,7 @@ Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* 
   const FormatSettings settings = state_.format();
   PlanOptions options;
   options.settings = &settings;
+  options.methods = state_.settings().planning().methods;
   const PreparedStatement& whole = *call->statement;
   PreparedPtr prepared;
   if (statement->kind == ast::StatementKind::kExecute) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -12,9 +13,16 @@
 namespace steno::monitor {
 
 class Recorder;
+class StatementHistory;
+struct BucketSpan;
 
-// The first byte of an inquiry that Answer takes.
+// The first bytes of the inquiries that Answer takes.
 inline constexpr char kMonitorQuestion = '\x90';
+inline constexpr char kStatementHistoryQuestion = '\x9b';
+
+inline bool IsMonitorQuestion(const std::string& question) {
+  return question.starts_with(kMonitorQuestion) || question.starts_with(kStatementHistoryQuestion);
+}
 
 class Monitor {
  public:
@@ -26,7 +34,11 @@ class Monitor {
   // Returns this node's rows of pg_hba_file_rules and pg_ident_file_mappings. Only superusers may
   // see them, so Read and Answer do not have them.
   virtual Tables LoginViews() = 0;
-  // Returns this node's rows for another node's Read.
+  // Returns the merged buckets of all nodes that answer, also without a quorum. Returns null if
+  // --sql-memory has no room for them.
+  virtual Task<std::shared_ptr<const StatementHistory>> ReadStatements(
+      std::vector<BucketSpan> spans) = 0;
+  // Returns this node's part of another node's Read or ReadStatements.
   virtual Task<std::string> Answer(std::string question) = 0;
 };
 

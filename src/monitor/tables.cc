@@ -18,6 +18,12 @@ constexpr std::string_view kMetricsColumns =
     "memory_bytes float8, disk_free_bytes float8, data_bytes float8, replication_lag float8, "
     "replicas_missing float8, connections float8";
 
+constexpr std::string_view kStatementHistoryColumns =
+    "bucket_start_time timestamptz, interval_s int4, userid oid, dbid oid, queryid int8, "
+    "query text, calls int8, rows int8, restarts int8, errors int8, error_classes jsonb, "
+    "total_exec_time float8, min_exec_time float8, max_exec_time float8, mean_exec_time float8, "
+    "p50_ms float8, p99_ms float8";
+
 constexpr TableSpec kTableSpecs[] = {
     {"metrics", 16200, Group::kHistory, kMetricsColumns},
     {"events", 16201, Group::kActivity, "node int4, time timestamptz, kind text, detail text"},
@@ -55,6 +61,8 @@ constexpr TableSpec kTableSpecs[] = {
     {"backup_runs", 16221, Group::kActivity,
      "kind text, state text, node int4, started timestamptz, ended timestamptz, "
      "as_of timestamptz, bytes int8, message text"},
+    {"statement_history", 16230, Group::kStatements, kStatementHistoryColumns},
+    {"transaction_history", 16231, Group::kStatements, kStatementHistoryColumns},
     {"range_states", 0, Group::kBundleOnly,
      "node int4, range_id int8, replicas text, leader int4, serves bool, term int8, commit int8, "
      "applied int8, last_index int8, log_bytes int8, pending_requests int8"},

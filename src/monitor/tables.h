@@ -15,8 +15,8 @@ namespace steno::monitor {
 using TextRow = std::vector<std::string>;
 using Tables = std::map<std::string, std::vector<TextRow>>;
 
-// Tables that SQL fetches together.
-enum class Group : uint8_t { kHistory, kActivity, kHealth, kBundleOnly };
+// Tables that SQL fetches together. Those of kStatements are filled from Monitor::ReadStatements.
+enum class Group : uint8_t { kHistory, kActivity, kHealth, kBundleOnly, kStatements };
 
 struct TableSpec {
   std::string_view name;

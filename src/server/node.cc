@@ -304,6 +304,10 @@ store::StoreOptions Node::MakeStoreOptions() {
   return store;
 }
 
+const sql::SessionServices& Node::sql_services() const {
+  return sessions_->services();
+}
+
 void Node::Answer(std::string question, std::function<void(std::string)> reply) {
   if (question.starts_with(kPlannerQuestion)) return placement_->Answer(question, std::move(reply));
   if (question.starts_with(kLoadQuestion)) return reply(placement_->AnswerLoad(question));
@@ -311,7 +315,7 @@ void Node::Answer(std::string question, std::function<void(std::string)> reply) 
   if (question == kReplicaQuestion) {
     return answers_.Spawn(seams_.executor, ReplyWithReplicas(this, std::move(reply)));
   }
-  if (question.starts_with(monitor::kMonitorQuestion) && seams_.monitor != nullptr) {
+  if (monitor::IsMonitorQuestion(question) && seams_.monitor != nullptr) {
     return answers_.Spawn(seams_.executor,
                           AnswerInquiry(seams_.monitor, std::move(question), std::move(reply)));
   }

@@ -154,6 +154,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   void Drain(Work done);
 
   sql::SessionFactory* sessions() { return sessions_.get(); }
+  const sql::SessionServices& sql_services() const;
   kv::Db* db() { return db_.get(); }
   const txn::CommitRouteCounts& commit_routes() const { return db_->commit_routes(); }
   coord::Coordination& coordination() { return *coordination_; }

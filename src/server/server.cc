@@ -380,6 +380,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   node_->Start({});
   RETURN_IF_ERROR(ResumeAdoptions(node_.get(), options_.store_dir, &tasks_, executor_.get()));
   tasks_.Spawn(executor_.get(), monitor_->Run());
+  tasks_.Spawn(executor_.get(), monitor_->RecordStatements());
   tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));
   disk_watcher_ =
       std::make_unique<DiskWatcher>(DiskWatch(threads_->log_writer.get(), threads_->applier.get(),
@@ -546,6 +547,7 @@ void Server::Impl::Stop() {
   if (console_ != nullptr) console_->Stop();
   if (http_server_ != nullptr) http_server_->Stop();
   if (etcd_server_ != nullptr) etcd_server_->Stop();
+  if (monitor_ != nullptr) monitor_->Stop();
   // What ends above may still wait for an answer of another node.
   transport_.Stop();
   if (rpc_server_ != nullptr) rpc_server_->Stop();

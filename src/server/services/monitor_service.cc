@@ -1,12 +1,8 @@
 #include "server/services/monitor_service.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 #include <map>
 
 #include "base/bytes.h"
@@ -20,34 +16,17 @@
 #include "login/rule_files.h"
 #include "monitor/changes.h"
 #include "monitor/redact.h"
+#include "server/disk/ring_file.h"
 #include "server/node.h"
 #include "server/services/backup_scheduler.h"
 #include "server/services/health_service.h"
 #include "sql/activity/cluster_view.h"
+#include "sql/session/state/services.h"
 
 namespace steno::server {
 namespace {
 
 using monitor::TextRow;
-
-std::string ReadHistoryFile(const std::string& path) {
-  std::string bytes(monitor::kHistoryFileBytes, '\0');
-  std::ifstream(path, std::ios::binary).read(bytes.data(), std::ssize(bytes));
-  return bytes;
-}
-
-// Returns errno, or 0. Does not sync: a power cut may cost the last samples.
-int WriteHistoryFile(const std::string& path, const std::vector<monitor::FileWrite>& writes) {
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  if (file < 0) return errno;
-  int error = 0;
-  for (const monitor::FileWrite& write : writes) {
-    if (pwrite(file, write.bytes.data(), write.bytes.size(), static_cast<off_t>(write.offset)) < 0)
-      error = errno;
-  }
-  close(file);
-  return error;
-}
 
 void NoteAccess(monitor::Monitor* monitor, monitor::KeyAccess access, kv::KeyView start,
                 uint32_t weight) {
@@ -171,16 +150,22 @@ MonitorService::MonitorService(const ServerOptions& options, const Clock* clock,
       registry_(registry),
       login_rules_(*login_rules),
       survey_(std::move(survey)),
+      statements_(options.store_dir, clock),
       lag_(registry->AddGauge("steno_replication_lag_entries",
                               "Raft entries that leaders on other nodes have committed and this "
                               "node has not applied.")),
       disk_fill_(registry->AddGauge("steno_disk_fill_bytes_per_second",
                                     "How fast free disk space has been falling steadily.")),
-      history_(ReadHistoryFile(path_)) {
+      history_(ReadRingFile(path_, 0, monitor::kHistoryFileBytes)) {
   registry
       ->AddGauge("steno_disk_reserve_bytes",
                  "--disk-reserve: with less free space, writes are rejected.")
       ->Set(options.disk_reserve_mb << 20);
+}
+
+void MonitorService::Attach(Node* node) {
+  statements_.Attach(node->sql_services().statement_stats);
+  node_.store(node);
 }
 
 void MonitorService::Record(std::vector<monitor::Event> events) {
@@ -195,7 +180,7 @@ void MonitorService::Record(std::vector<monitor::Event> events) {
   disk_fill_->Set(static_cast<int64_t>(history_.DiskFillBytesPerS(reading.time_s)));
   writer_.Run(
       [this, writes = std::move(writes)] {
-        const int error = WriteHistoryFile(path_, writes);
+        const int error = WriteRingFile(path_, writes);
         if (!std::exchange(write_failed_, error != 0) && error != 0) {
           LOG_WARN("monitor: the metrics history cannot be written errno={}", error);
         }
@@ -354,7 +339,17 @@ monitor::Tables MonitorService::LoginViews() {
   return login_rules_.Views();
 }
 
+Task<std::shared_ptr<const monitor::StatementHistory>> MonitorService::ReadStatements(
+    std::vector<monitor::BucketSpan> spans) {
+  Node* const node = node_.load();
+  if (node == nullptr) co_return std::make_shared<const monitor::StatementHistory>(nullptr);
+  co_return co_await statements_.Read(node, std::move(spans));
+}
+
 Task<std::string> MonitorService::Answer(std::string question) {
+  if (question.starts_with(monitor::kStatementHistoryQuestion)) {
+    co_return co_await statements_.Answer(std::move(question));
+  }
   ByteReader in(std::string_view(question).substr(1));
   int64_t window_s = 0;
   std::vector<std::string> names;

@@ -25,6 +25,7 @@
 #include "runtime/asio_executor.h"
 #include "runtime/clock.h"
 #include "server/server.h"
+#include "server/services/statement_history_service.h"
 
 namespace steno::login {
 class RuleFiles;
@@ -47,13 +48,18 @@ class MonitorService final : public monitor::Monitor {
                  const login::RuleFiles* login_rules, Survey survey);
 
   // Set before the node starts, because its peers may ask at once.
-  void Attach(Node* node) { node_.store(node); }
+  void Attach(Node* node);
   // Records until the executor stops. REQUIRES: Attach was called.
   Task<void> Run();
+  Task<void> RecordStatements() { return statements_.Run(); }
+  // Writes the last statements to the history. Must be called before the node is destroyed.
+  void Stop() { statements_.Stop(); }
 
   monitor::Recorder& recorder() override { return recorder_; }
   Task<monitor::Tables> Read(std::vector<std::string> names, int64_t window_s) override;
   monitor::Tables LoginViews() override;
+  Task<std::shared_ptr<const monitor::StatementHistory>> ReadStatements(
+      std::vector<monitor::BucketSpan> spans) override;
   Task<std::string> Answer(std::string question) override;
 
   // Returns `done`, wrapped so that it counts the backup's progress.
@@ -85,6 +91,7 @@ class MonitorService final : public monitor::Monitor {
   const Survey survey_;
   std::atomic<Node*> node_ = nullptr;
   monitor::Recorder recorder_;
+  StatementHistoryService statements_;
   metrics::Gauge* const lag_;
   metrics::Gauge* const disk_fill_;
   absl::Mutex mu_;

@@ -192,7 +192,7 @@ Task<ServerView> ClusterView::Look(Question question, std::vector<uint32_t>* sil
   }
   std::vector<std::string> monitored;
   for (const monitor::TableSpec& spec : monitor::AllTableSpecs()) {
-    if (spec.group == monitor::Group::kBundleOnly) continue;
+    if (spec.group > monitor::Group::kHealth) continue;
     const int topic = kFirstMonitorTopic << static_cast<int>(spec.group);
     if ((question.topics & topic) != 0) monitored.emplace_back(spec.name);
   }

@@ -16,6 +16,9 @@
 #include <utility>
 #include <vector>
 
+namespace steno::monitor {
+class StatementHistory;
+}
 namespace steno::sql {
 
 // Bits of FunctionDef::server_topics and of plans.
@@ -26,6 +29,7 @@ inline constexpr ServerTopics kTablesTopic = 4;         // tables, bytes
 inline constexpr ServerTopics kProgressTopic = 8;       // progress
 inline constexpr ServerTopics kSettledTopic = 16;       // settled_before; the gateway works it out
 inline constexpr ServerTopics kReplicationTopic = 256;  // replication; the gateway reads it
+inline constexpr ServerTopics kStatementHistoryTopic = 2048;  // statement_history
 // This bit and the two above it: `monitor`, by monitor::Group.
 inline constexpr ServerTopics kFirstMonitorTopic = 32;
 
@@ -145,6 +149,7 @@ struct ServerView {
   // A monitor::Tables.
   std::map<std::string, std::vector<std::vector<std::string>>> monitor;
   std::shared_ptr<const ReplicationRecords> replication;
+  std::shared_ptr<const steno::monitor::StatementHistory> statement_history;
 
   const BackendInfo* FindBackend(int32_t process_id) const;
   // Whom the session waits for.

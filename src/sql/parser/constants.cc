@@ -78,4 +78,29 @@ std::string WithoutConstants(std::string_view sql) {
   return cut ? out + " ..." : out;
 }
 
+std::string WithoutComments(std::string_view text) {
+  const auto may_have_comment = [](std::string_view part) {
+    return part.find("--") != std::string_view::npos || part.find("/*") != std::string_view::npos;
+  };
+  if (!may_have_comment(text)) return std::string(text);
+  LexResult lexed;
+  Lex(text, &lexed);
+  std::string out;
+  size_t copied = 0;
+  for (const Lexeme& lexeme : lexed.tokens) {
+    if (lexeme.type == static_cast<int>(P::INVALID) || lexeme.type == static_cast<int>(P::EOF)) {
+      break;
+    }
+    const std::string_view gap = text.substr(copied, lexeme.begin - copied);
+    if (!may_have_comment(gap)) {
+      out += gap;
+    } else if (!out.empty()) {
+      out += ' ';
+    }
+    out += text.substr(lexeme.begin, lexeme.end - lexeme.begin);
+    copied = lexeme.end;
+  }
+  return out;
+}
+
 }  // namespace steno::sql

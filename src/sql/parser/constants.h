@@ -15,5 +15,8 @@ namespace steno::sql {
 inline constexpr size_t kCountedTextBytesMax = 4096;
 
 std::string WithoutConstants(std::string_view sql);
+// Replaces each comment, and the blanks around it, with one blank, or with none at the start.
+// `text` is a result of WithoutConstants.
+std::string WithoutComments(std::string_view text);
 
 }  // namespace steno::sql

@@ -20,6 +20,12 @@ TEST(WithoutConstants, LeavesNamesAndPlaces) {
   EXPECT_EQ(WithoutConstants("SELECT  a -- 'x'\n FROM t"), "SELECT  a -- 'x'\n FROM t");
 }
 
+TEST(WithoutComments, LeavesOneBlank) {
+  EXPECT_EQ(WithoutComments("/* trace=1 */ SELECT a/**/b,  c -- x\n FROM \"/* t */\""),
+            "SELECT a b,  c FROM \"/* t */\"");
+  EXPECT_EQ(WithoutComments("SELECT /* a /* b */ */ $1 ..."), "SELECT $1 ...");
+}
+
 TEST(WithoutConstants, HidesSecrets) {
   EXPECT_EQ(WithoutConstants("ALTER ROLE a PASSWORD 'secret'"), "ALTER ROLE a PASSWORD $1");
 }

@@ -8,12 +8,61 @@
 #include "sql/parser/constants.h"
 
 namespace steno::sql {
+namespace {
+
+void AddToTally(const FinishedCall& call, monitor::LiveTally* tally) {
+  tally->AddCall(static_cast<uint64_t>(std::max<int64_t>(call.micros, 0)),
+                 static_cast<uint64_t>(std::max<int64_t>(call.rows, 0)), call.sqlstate);
+}
+
+}  // namespace
 
 void StatementCounts::AddRun(int64_t began_us, int64_t micros, int64_t rows) {
-  constexpr double kMicrosPerMs = 1000;
-  const double ms = static_cast<double>(std::max<int64_t>(micros, 0)) / kMicrosPerMs;
   last_run_us_.store(began_us, std::memory_order_relaxed);
   absl::MutexLock lock(&mu_);
+  AddRunLocked(micros, rows);
+}
+
+void StatementCounts::AddCall(const FinishedCall& call) {
+  last_run_us_.store(call.began_us, std::memory_order_relaxed);
+  absl::MutexLock lock(&mu_);
+  AddToTally(call, &calls_);
+}
+
+void StatementCounts::AddRunAndCall(const FinishedCall& call) {
+  last_run_us_.store(call.began_us, std::memory_order_relaxed);
+  absl::MutexLock lock(&mu_);
+  AddRunLocked(call.micros, call.rows);
+  AddToTally(call, &calls_);
+}
+
+void StatementCounts::AddTransaction(const FinishedCall& block) {
+  absl::MutexLock lock(&mu_);
+  if (transactions_ == nullptr) transactions_ = std::make_unique<monitor::LiveTally>();
+  AddToTally(block, transactions_.get());
+}
+
+void StatementCounts::MoveTalliesTo(monitor::StatementTallies* tallies) {
+  monitor::StatementKey key{.user = user_, .query_id = query_id_};
+  monitor::Tally calls;
+  monitor::Tally transactions;
+  {
+    absl::MutexLock lock(&mu_);
+    key.database = info_.database_id;
+    calls = calls_.Take();
+    if (transactions_ != nullptr) transactions = transactions_->Take();
+  }
+  if (calls.empty() && transactions.empty()) return;
+  // Comments often have values of one request, which must not reach the disk.
+  const std::string text = WithoutComments(query_);
+  tallies->Add(key, text, calls);
+  key.is_transaction = true;
+  tallies->Add(key, text, transactions);
+}
+
+void StatementCounts::AddRunLocked(int64_t micros, int64_t rows) {
+  constexpr double kMicrosPerMs = 1000;
+  const double ms = static_cast<double>(std::max<int64_t>(micros, 0)) / kMicrosPerMs;
   info_.min_ms = info_.calls == 0 ? ms : std::min(info_.min_ms, ms);
   info_.max_ms = std::max(info_.max_ms, ms);
   info_.total_ms += ms;
@@ -25,6 +74,7 @@ void StatementCounts::AddRun(int64_t began_us, int64_t micros, int64_t rows) {
 void StatementCounts::AddRestart() {
   absl::MutexLock lock(&mu_);
   ++info_.restarts;
+  calls_.AddRestart();
 }
 
 StatementInfo StatementCounts::Get() const {
@@ -43,7 +93,7 @@ bool StatementCounts::TakeSampleTurn(int64_t now_us) {
 
 StatementCountsPtr StatementStats::Find(uint32_t user, uint32_t database, std::string_view sql) {
   std::string text = WithoutConstants(sql);
-  const auto query = static_cast<int64_t>(Checksum(text));
+  const auto query = static_cast<int64_t>(Checksum(WithoutComments(text)));
   absl::MutexLock lock(&mu_);
   const auto found = all_.find({user, database, query});
   if (found != all_.end()) return found->second;
@@ -68,21 +118,43 @@ void StatementStats::MakeRoom() {
   std::nth_element(by_age.begin(), end, by_age.end());
   for (auto it = by_age.begin(); it != end; ++it) {
     const auto old = all_.find(it->second);
-    old->second->Forget();
+    Forget(old->second);
     all_.erase(old);
   }
 }
 
 void StatementStats::Reset(uint32_t user, uint32_t database, int64_t query) {
   absl::MutexLock lock(&mu_);
-  absl::erase_if(all_, [&](const auto& entry) {
-    const auto& [of_user, of_database, of_query] = entry.first;
+  for (auto it = all_.begin(); it != all_.end();) {
+    const auto entry = it++;
+    const auto& [of_user, of_database, of_query] = entry->first;
     const bool meant = (user == 0 || user == of_user) &&
                        (database == 0 || database == of_database) &&
                        (query == 0 || query == of_query);
-    if (meant) entry.second->Forget();
-    return meant;
-  });
+    if (!meant) continue;
+    Forget(entry->second);
+    all_.erase(entry);
+  }
+}
+
+void StatementStats::Forget(const StatementCountsPtr& counts) {
+  constexpr size_t kLingeringMax = 1000;
+  counts->Forget();
+  counts->MoveTalliesTo(&forgotten_);
+  if (counts.use_count() > 1 && lingering_.size() < kLingeringMax) lingering_.push_back(counts);
+}
+
+monitor::StatementTallies StatementStats::TakeTallies() {
+  monitor::StatementTallies tallies;
+  std::vector<StatementCountsPtr> statements;
+  {
+    absl::MutexLock lock(&mu_);
+    std::swap(tallies, forgotten_);
+    statements = std::exchange(lingering_, {});
+    for (const auto& [key, counts] : all_) statements.push_back(counts);
+  }
+  for (const StatementCountsPtr& counts : statements) counts->MoveTalliesTo(&tallies);
+  return tallies;
 }
 
 std::vector<StatementInfo> StatementStats::List() const {

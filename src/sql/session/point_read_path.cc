@@ -181,7 +181,7 @@ bool PointReadPath::Answer(const PreparedPtr& statement, bool simple, QuickAnswe
   StatementScope scope(&state_, &monitor_, &call, began);
   totals.rows = *found ? 1 : 0;
   const int64_t now = state_.Now();
-  scope.Succeed(now);
+  scope.SucceedAsPointRead(now);
   if (in_block) {
     if (*found) totals.checksum.Add(answer->row, point.types(), state_.format());
     totals.checksum.Add(*found ? "SELECT 1" : "SELECT 0");

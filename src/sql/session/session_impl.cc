@@ -221,9 +221,13 @@ Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std
     state_.activity().NoteTransaction(prepared->made_micros);
     txn.Enter(prepared->made_micros);
     if (txn.has_kv()) txn.BeginKvIfNeeded()->ForgetError();
-    CO_RETURN_IF_ERROR(co_await driver_.Describe([this, statement = prepared.get()] {
+    const SqlStatus described = co_await driver_.Describe([this, statement = prepared.get()] {
       return DescribePrepared(statement, &planner_, &statements_, &portals_);
-    }));
+    });
+    if (!described.has_value()) {
+      monitor_.CountCall(prepared.get(), prepared->made_micros, /*rows=*/0, &described.error());
+      co_return described;
+    }
   }
   co_return statements_.Keep(name, std::move(prepared));
 }
@@ -246,12 +250,14 @@ Task<SqlStatus> SessionImpl::Bind(std::string portal, std::string statement,
   state_.interrupt().Arm();
   Portal made;
   made.name = std::move(portal);
-  made.statement = statements_.Find(statement);
+  const PreparedPtr prepared = statements_.Find(statement);
+  made.statement = prepared;
   const ActiveStatement active(&state_.interrupt(), state_.services().memory,
                                made.statement == nullptr ? nullptr : made.statement->source);
   const SqlStatus status = co_await AddPortal(std::move(made), std::move(statement),
                                               std::move(formats), std::move(parameters));
   if (status.has_value()) co_return status;
+  monitor_.CountCall(prepared.get(), state_.Now(), /*rows=*/0, &status.error());
   co_await state_.txn().Fail();
   co_return state_.ErrorForClient(status.error());
 }
@@ -475,6 +481,8 @@ Task<void> SessionImpl::EndMessage() {
   if (idle || (txn.failed() && txn.savepoints().empty())) co_await state_.locks().EndTransaction();
   txn.EndMessage();
   state_.tables().EndMessage();
+  monitor_.EndMessage();
+  if (idle) inspector_.ReleaseHistory();
   if (idle) co_await state_.coordination().CatchUp();
   state_.notices().DropWarnings();
   const TransactionStatus now = status();

@@ -33,6 +33,12 @@ void AddNotices(ResultBuffer* out, AnswerChecksum* checksum) {
   if (sum != 0) checksum->Add(std::to_string(sum));
 }
 
+// COMMIT or ROLLBACK, with or without AND CHAIN.
+bool EndsBlock(const StatementCall& call) {
+  const StatementRow row = RowOf(call);
+  return row.Has(statement_rule::kEndsFailedBlock) && row.Has(statement_rule::kMayBeginBlock);
+}
+
 SqlError ResultsDiffer() {
   return errors::SerializationFailure("a replayed statement has returned other results");
 }
@@ -76,8 +82,12 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
     }
   }
   reporter_.Begin();
+  const int64_t began = state_.Now();
   Outcome outcome = co_await Drive(&step);
   Report(step.phase, &outcome);
+  const SqlError* const error = outcome.has_value() ? nullptr : &outcome.error();
+  if (EndsBlock(call)) monitor_.CountBlock(error);
+  monitor_.CountCall(call.statement.get(), began, totals.rows, error);
   AddNotices(call.out, &totals.checksum);
   if (outcome.has_value()) {
     Record(std::move(call));
@@ -92,8 +102,10 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
 Task<SqlStatus> TxnDriver::Commit(ResultBuffer* out) {
   const Step step{.phase = RetryPhase::kCommit, .out = out};
   reporter_.Begin();
+  const int64_t began = state_.Now();
   Outcome outcome = co_await Drive(&step);
   Report(step.phase, &outcome);
+  monitor_.CountCommit(began, outcome.has_value() ? nullptr : &outcome.error());
   log_.Reset(LogCoverage::kNothing);
   CO_RETURN_IF_ERROR(outcome);
   co_return SqlStatus();

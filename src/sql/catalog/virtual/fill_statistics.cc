@@ -1,9 +1,12 @@
 // pg_stat_database, pg_stat_user_tables, pg_stat_statements, ...: what the nodes have counted.
 #include <cmath>
 
+#include "monitor/statements/cluster_history.h"
 #include "sql/catalog/access/session_role.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
+#include "sql/types/datetime/datetime.h"
+#include "sql/types/io.h"
 
 namespace steno::sql {
 namespace {
@@ -128,6 +131,55 @@ void FillStatements(const VirtualContext& context, RowMaker& row) {
   }
 }
 
+// Returns an object such as {"23": 2, "57": 1}.
+Datum ErrorClassesOf(const monitor::Tally& tally) {
+  std::string members;
+  for (const auto& [error_class, count] : tally.errors) {
+    members += (members.empty() ? "\"" : ", \"") + error_class + "\": " + std::to_string(count);
+  }
+  SqlResult<Datum> object = TextIn(Type{TypeId::kJsonb}, "{" + members + "}");
+  return object.has_value() ? *std::move(object) : Datum::Null();
+}
+
+void FillTally(const monitor::Tally& tally, RowMaker& row) {
+  const auto ms = [](uint64_t micros) { return Datum::Double(static_cast<double>(micros) / 1000); };
+  row.Int("calls", static_cast<int64_t>(tally.calls))
+      .Int("rows", static_cast<int64_t>(tally.rows))
+      .Int("restarts", static_cast<int64_t>(tally.restarts))
+      .Int("errors", static_cast<int64_t>(tally.ErrorCount()))
+      .Set("error_classes", ErrorClassesOf(tally))
+      .Set("total_exec_time", ms(tally.total_us))
+      .Set("min_exec_time", ms(tally.min_us))
+      .Set("max_exec_time", ms(tally.max_us))
+      .Set("mean_exec_time", Datum::Double(tally.MeanMs()))
+      .Set("p50_ms", Datum::Double(tally.QuantileMs(0.5)))
+      .Set("p99_ms", Datum::Double(tally.QuantileMs(0.99)));
+}
+
+template <bool kOfTransactions>
+void FillStatementHistory(const VirtualContext& context, RowMaker& row) {
+  const auto& history = context.session.server().statement_history;
+  if (history == nullptr) return;
+  const StatisticsReader reader(context);
+  history->ForEachBucket([&](const monitor::StatementBucket& bucket) {
+    for (const auto& [key, entry] : bucket.tallies.entries()) {
+      if (key.is_transaction != kOfTransactions) continue;
+      row.Int("bucket_start_time", (bucket.start_s - kPostgresEpochUnixSeconds) * 1'000'000)
+          .Int("interval_s", bucket.interval_s);
+      if (key.is_rest()) {
+        row.Text("query", "<other>");
+      } else {
+        row.Int("userid", key.user).Int("dbid", key.database);
+        const bool seen = reader.Sees(key.user);
+        if (seen) row.Int("queryid", key.query_id);
+        row.Text("query", seen ? std::string_view(entry.text) : "<insufficient privilege>");
+      }
+      FillTally(entry.tally, row);
+      row.Emit();
+    }
+  });
+}
+
 // Monitoring tools expect one row in each. There is no background writer or WAL archive to count.
 void FillBackgroundWriter(const VirtualContext& context, RowMaker& row) {
   for (const char* const none :
@@ -162,6 +214,8 @@ constexpr NamedFiller kStatisticsFillers[] = {
     {"pg_catalog", "pg_statio_all_tables", FillTableBlocks},
     {"pg_catalog", "pg_statio_user_tables", FillTableBlocks},
     {"pg_catalog", "pg_stat_statements", FillStatements},
+    {"steno", "statement_history", FillStatementHistory<false>},
+    {"steno", "transaction_history", FillStatementHistory<true>},
 };
 
 }  // namespace

@@ -255,8 +255,10 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
   }
 }
 
-uint8_t MonitorTopicOf(const VirtualTable& table) {
-  return kFirstMonitorTopic << static_cast<int>(monitor::FindTableSpec(table.name)->group);
+uint16_t MonitorTopicOf(const VirtualTable& table) {
+  const monitor::Group group = monitor::FindTableSpec(table.name)->group;
+  if (group == monitor::Group::kStatements) return kStatementHistoryTopic;
+  return static_cast<uint16_t>(kFirstMonitorTopic << static_cast<int>(group));
 }
 
 std::optional<Relation> FindMonitorRelation(std::string_view name) {

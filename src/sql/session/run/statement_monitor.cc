@@ -13,6 +13,18 @@
 #include "sql/types/datetime/epoch.h"
 
 namespace steno::sql {
+namespace {
+
+// A subscription's generated statements would displace those of the clients.
+bool KeepsHistory(const SessionState& state) {
+  return state.options().subscription == SubscriptionWork::kNone;
+}
+
+std::string_view SqlstateOf(const SqlError* error) {
+  return error == nullptr ? std::string_view() : std::string_view(error->sqlstate);
+}
+
+}  // namespace
 
 StatementCounts* StatementMonitor::CountsOf(PreparedStatement* statement) {
   const bool counted = services_.statement_stats != nullptr && statement != nullptr &&
@@ -43,6 +55,64 @@ void StatementMonitor::CountRun(PreparedStatement* statement, int64_t began, int
   counts->AddRun(began, ended - began, rows);
   if (statement->plan != nullptr) return;
   NoteIfDdl(services_.cluster_view->monitor(), *counts, began + kPostgresEpochUs);
+}
+
+void StatementMonitor::CountPointRead(PreparedStatement* statement, int64_t began, int64_t ended,
+                                      int64_t rows) {
+  if (!KeepsHistory(state_)) return CountRun(statement, began, ended, rows);
+  StatementCounts* const counts = CountsOf(statement);
+  if (counts == nullptr) return;
+  const FinishedCall call{began, ended - began, rows};
+  counts->AddRunAndCall(call);
+  if (state_.txn().is_explicit()) AddToBlock(*statement, call);
+}
+
+void StatementMonitor::CountCall(PreparedStatement* statement, int64_t began, int64_t rows,
+                                 const SqlError* error) {
+  FlushHeldCall({});
+  if (!KeepsHistory(state_) || CountsOf(statement) == nullptr) return;
+  const FinishedCall call{began, state_.Now() - began, rows, SqlstateOf(error)};
+  const Transaction::State txn = state_.txn().state();
+  if (txn == Transaction::State::kImplicit && error == nullptr) {
+    held_ = HeldCall{statement->counts, call};
+    return;
+  }
+  statement->counts->AddCall(call);
+  if (txn == Transaction::State::kExplicit || txn == Transaction::State::kFailed) {
+    AddToBlock(*statement, call);
+  }
+}
+
+void StatementMonitor::CountCommit(int64_t began, const SqlError* error) {
+  if (!held_.has_value()) return;
+  held_->call.micros += state_.Now() - began;
+  FlushHeldCall(SqlstateOf(error));
+}
+
+void StatementMonitor::FlushHeldCall(std::string_view sqlstate) {
+  if (!held_.has_value()) return;
+  held_->call.sqlstate = sqlstate;
+  held_->counts->AddCall(held_->call);
+  held_.reset();
+}
+
+void StatementMonitor::AddToBlock(const PreparedStatement& statement, const FinishedCall& call) {
+  if (!block_.has_value()) {
+    const ast::Statement& tree = *statement.statement();
+    if (!IsPlanned(tree) && tree.kind != ast::StatementKind::kExecute) return;
+    block_ = Block{statement.counts, state_.txn().start_micros()};
+  }
+  block_->rows += call.rows;
+  // In a failed block only ROLLBACK TO succeeds, and the other errors say nothing new.
+  if (call.sqlstate.empty() || block_->sqlstate.empty()) block_->sqlstate = call.sqlstate;
+}
+
+void StatementMonitor::CountBlock(const SqlError* error) {
+  if (!block_.has_value()) return;
+  block_->first->AddTransaction(
+      {block_->began_us, state_.Now() - block_->began_us, block_->rows,
+       error != nullptr ? SqlstateOf(error) : std::string_view(block_->sqlstate)});
+  block_.reset();
 }
 
 void StatementMonitor::CountRestart(PreparedStatement* statement) {

@@ -24,13 +24,24 @@ class StatementScope {
   // The client may rely on the results from now on. That holds for a suspended portal too.
   void Succeed(int64_t ended) {
     monitor_.CountRun(call_.statement.get(), state_.statement_micros(), ended, call_.totals->rows);
+    NoteAnswered();
+  }
+
+  // Succeed on the fast path, where this attempt is the whole call.
+  void SucceedAsPointRead(int64_t ended) {
+    monitor_.CountPointRead(call_.statement.get(), state_.statement_micros(), ended,
+                            call_.totals->rows);
+    NoteAnswered();
+  }
+
+ private:
+  void NoteAnswered() {
     Transaction& txn = state_.txn();
     if (txn.state() == Transaction::State::kIdle) return;
     if (txn.has_kv()) txn.BeginKvIfNeeded()->RelyOnGuards();
     txn.CountStatement();
   }
 
- private:
   SessionState& state_;
   StatementMonitor& monitor_;
   const StatementCall& call_;

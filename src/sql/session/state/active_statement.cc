@@ -20,8 +20,8 @@ std::string ActiveStatement::Describe() const {
   const std::string normalized = WithoutConstants(text);
   std::string line(BeforePassword(utf8::Truncate(normalized, kLoggedBytesMax)));
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
-  return fmt::format("fingerprint={} statement={}", static_cast<int64_t>(Checksum(normalized)),
-                     line);
+  return fmt::format("fingerprint={} statement={}",
+                     static_cast<int64_t>(Checksum(WithoutComments(normalized))), line);
 }
 
 void ActiveStatement::ThrowIfCancelled() const {

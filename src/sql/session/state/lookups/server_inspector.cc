@@ -7,11 +7,15 @@
 #include <vector>
 
 #include "monitor/monitor.h"
+#include "monitor/statements/cluster_history.h"
+#include "monitor/statements/rings.h"
 #include "sql/activity/cluster_view.h"
+#include "sql/activity/process_id.h"
 #include "sql/catalog/access/session_role.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/virtual/login_views.h"
 #include "sql/services/statistics.h"
+#include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -34,8 +38,8 @@ void SumSizes(const CatalogSnapshot& catalog, ServerView* view) {
 }  // namespace
 
 Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
-  const auto of_nodes =
-      static_cast<ServerTopics>(topics & ~(kSettledTopic | kReplicationTopic | kLoginRulesTopic));
+  const auto of_nodes = static_cast<ServerTopics>(
+      topics & ~(kSettledTopic | kReplicationTopic | kLoginRulesTopic | kStatementHistoryTopic));
   if (of_nodes != 0) co_await AskNodes(of_nodes);
   monitor::Monitor* const monitor = services_.cluster_view->monitor();
   if ((topics & kLoginRulesTopic) != 0 && monitor != nullptr) {
@@ -45,6 +49,22 @@ Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
   if ((topics & kReplicationTopic) != 0) {
     CO_ASSIGN_OR_RETURN(ReplicationRecords records, co_await ReadReplicationRecords(services_.db));
     view_.replication = std::make_shared<const ReplicationRecords>(std::move(records));
+  }
+  if ((topics & kStatementHistoryTopic) != 0) CO_RETURN_IF_ERROR(co_await ReadStatementHistory());
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ServerInspector::ReadStatementHistory() {
+  ReleaseHistory();
+  monitor::Monitor* const recorded = services_.cluster_view->monitor();
+  if (recorded == nullptr) co_return SqlStatus();
+  const int64_t now_s = (state_.Now() + kPostgresEpochUs) / 1'000'000;
+  view_.statement_history = co_await recorded->ReadStatements(monitor::AllBuckets(now_s));
+  if (view_.statement_history == nullptr) {
+    co_return errors::OutOfMemory("The statement history does not fit in --sql-memory.");
+  }
+  for (const auto& [node, why] : view_.statement_history->absent()) {
+    state_.notices().Warn(errors::Make("01000", monitor::DescribeAbsence(node, why)));
   }
   co_return SqlStatus();
 }
@@ -73,6 +93,8 @@ Task<void> ServerInspector::AskNodes(ServerTopics topics) {
     const SqlResult<RolesPtr> renewed = co_await state_.identity().LoadRoles();
     if (!renewed.has_value()) view_.backends.clear();
   }
+  // A page of the console runs several queries, and names the unreachable nodes once.
+  if (IsConsoleSession(state_.options().process_id)) co_return;
   for (const uint32_t node : silent) {
     state_.notices().Warn(
         errors::Make("01000", fmt::format("node {} does not answer: what it knows of its sessions "

@@ -18,6 +18,8 @@ class ServerInspector {
   // Fills view() with what a plan's server_topics name.
   Task<SqlStatus> Refresh(ServerTopics topics);
   const ServerView& view() const { return view_; }
+  // Frees the part of view() that is charged to --sql-memory, once the transaction has ended.
+  void ReleaseHistory() { view_.statement_history = nullptr; }
   // FunctionHost::SignalBackend, for a session in view().
   SqlResult<bool> SignalBackend(int32_t process_id, bool terminates);
   // SchemaContext::count_sessions.
@@ -25,6 +27,7 @@ class ServerInspector {
 
  private:
   Task<void> AskNodes(ServerTopics topics);
+  Task<SqlStatus> ReadStatementHistory();
   // Finds ServerView::settled_before, and lets the statement see what has committed before it.
   Task<SqlStatus> FindSettledTransactions();
   // 42501 if the user may not cancel or terminate that session.

@@ -22,6 +22,7 @@ struct SeriesStyle {
   const char* title;
   bool bytes = false;
   double lowest_top = 1;  // of the axis, so that noise on an idle node stays flat
+  bool is_count = false;
 
   std::string Format(double value) const {
     return bytes ? FormatBytes(value) : FormatQuantity(value);
@@ -38,8 +39,8 @@ constexpr SeriesStyle kSeriesStyles[monitor::kSeriesCount] = {
     {"Free disk space", true},
     {"Data size", true},
     {"Replication lag, Raft entries", false, 10},
-    {"Replicas missing or behind", false, 2},
-    {"Connections", false, 2},
+    {"Replicas missing or behind", false, 2, true},
+    {"Connections", false, 2, true},
 };
 
 double XOf(int64_t time_s, TimeWindow window) {
@@ -48,8 +49,9 @@ double XOf(int64_t time_s, TimeWindow window) {
 }
 
 // Returns a round number that is at least `value`, and whose half is round too.
-double AxisTop(double value, bool bytes) {
-  if (bytes) return std::exp2(std::ceil(std::log2(value)));
+double AxisTop(double value, const SeriesStyle& style) {
+  if (style.is_count && value > 2 && value < 4) return 4;
+  if (style.bytes) return std::exp2(std::ceil(std::log2(value)));
   const double decade = std::pow(10, std::floor(std::log10(value)));
   for (const double factor : {1, 2, 3, 4, 6, 8}) {
     if (factor * decade >= value) return factor * decade;
@@ -165,7 +167,7 @@ std::string DrawChart(monitor::Series series, const Timeline& timeline, const st
   for (const auto& [node, curve] : nodes) {
     for (const Point& point : curve) highest = std::max(highest, point.value);
   }
-  const double top = AxisTop(highest, style.bytes);
+  const double top = AxisTop(highest, style);
   std::string plot;
   if (has_total) {
     plot += fmt::format(R"(<path class="area" d="{}"/><path class="line total" d="{}"/>)",
@@ -202,7 +204,38 @@ std::string DrawLegend(const Timeline& timeline) {
                R"(<span><i class="dot"></i>other event</span><span>times in UTC</span></p>)";
 }
 
+std::string DrawBarChart(const BarChart& chart, TimeWindow window) {
+  constexpr double kNarrowest = 0.4;
+  const SeriesStyle style{chart.title.c_str(), false, chart.is_count ? 2.0 : 1.0, chart.is_count};
+  double highest = style.lowest_top;
+  for (const Point& bar : chart.bars) highest = std::max(highest, bar.value);
+  const double top = AxisTop(highest, style);
+  std::string plot;
+  for (const Point& bar : chart.bars) {
+    const int64_t start_s = bar.time_s - bar.interval_s;
+    const double x = std::min(XOf(start_s, window), 100 - kNarrowest);
+    const double width = std::max(0.9 * (XOf(bar.time_s, window) - x), kNarrowest);
+    plot += fmt::format(R"(<path class="bar" d="M{0:.2f} 100v-{2:.1f}h{1:.2f}V100Z"/>)"
+                        R"(<rect x="{0:.2f}" width="{1:.2f}" height="100">)"
+                        "<title>{3}\n{4}</title></rect>",
+                        x, width, 100 * bar.value / top,
+                        FormatTime("%b %d %H:%M", static_cast<double>(start_s)),
+                        style.Format(bar.value));
+  }
+  return fmt::format(
+      R"(<figure class="card"><figcaption>{0}</figcaption><svg role="img" aria-label="{0}">{1})"
+      R"(<svg y="{2}" height="{3}" viewBox="0 0 100 100" preserveAspectRatio="none">{4}</svg>)"
+      "</svg></figure>\n",
+      Escape(chart.title), DrawAxes(top, style, window), kTop, kBottom - kTop, plot);
+}
+
 }  // namespace
+
+Markup DrawBarCharts(const std::vector<BarChart>& charts, TimeWindow window) {
+  std::string out = "<div class=\"charts\">\n";
+  for (const BarChart& chart : charts) out += DrawBarChart(chart, window);
+  return {out + "</div>\n"};
+}
 
 Markup DrawCharts(std::span<const monitor::Series> series, const Timeline& timeline,
                   const std::vector<monitor::TextRow>& events) {

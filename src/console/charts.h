@@ -2,6 +2,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <vector>
 
 #include "console/html.h"
@@ -15,5 +16,12 @@ namespace steno::console {
 // and a mark for each of `events`, which are rows of the table of that name.
 Markup DrawCharts(std::span<const monitor::Series> series, const Timeline& timeline,
                   const std::vector<monitor::TextRow>& events);
+
+struct BarChart {
+  std::string title;
+  Curve bars;
+  bool is_count = false;
+};
+Markup DrawBarCharts(const std::vector<BarChart>& charts, TimeWindow window);
 
 }  // namespace steno::console

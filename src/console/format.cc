@@ -25,6 +25,10 @@ std::string FormatQuantity(double value) {
   return fmt::format("{:.3g}{}", value, kUnits[unit]);
 }
 
+std::string FormatMilliseconds(double ms) {
+  return fmt::format("{:.{}f}", ms, ms >= 100 ? 0 : ms >= 1 ? 1 : 2);
+}
+
 std::string FormatCount(size_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }

@@ -11,6 +11,8 @@ namespace steno::console {
 std::string FormatBytes(double bytes);
 // Three significant digits: "0.25", "12.5", "1.2k".
 std::string FormatQuantity(double value);
+// With the digits that matter: "0.04", "12.5", "55484".
+std::string FormatMilliseconds(double ms);
 // "1 replica", "2 replicas"
 std::string FormatCount(size_t count, std::string_view noun);
 // "1 range is", "2 ranges are"

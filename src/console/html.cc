@@ -217,13 +217,17 @@ void Page::AddTable(const std::vector<std::string>& columns, const std::vector<R
   body_ += "</table></div>\n";
 }
 
-void Page::FilterForm(std::string_view path, std::string_view filter, std::string_view order) {
+void Page::FilterForm(std::string_view path, std::string_view filter,
+                      const std::vector<std::pair<std::string, std::string>>& kept) {
+  toolbar_ += fmt::format(R"(<form class="filter" action="{}">)", Escape(path));
+  for (const auto& [name, value] : kept) {
+    toolbar_ +=
+        fmt::format(R"(<input type="hidden" name="{}" value="{}">)", Escape(name), Escape(value));
+  }
   toolbar_ += fmt::format(
-      "<form class=\"filter\" action=\"{}\"><input type=\"hidden\" name=\"order\" value=\"{}\">"
-      "<input name=\"filter\" value=\"{}\" aria-label=\"Filter\" placeholder=\"Part of a "
-      "statement\">"
+      R"(<input name="filter" value="{}" aria-label="Filter" placeholder="Part of a statement">)"
       "<button>Filter</button></form>\n",
-      Escape(path), Escape(order), Escape(filter));
+      Escape(filter));
 }
 
 void Page::AutoRefresh(std::string_view path, std::string_view query) {

@@ -79,8 +79,9 @@ class Page {
                 std::string_view actions_to = {});
   void Add(const Markup& markup);
   void AddBetweenCards(const Markup& markup);
-  // A form that reloads `path` with the field "filter".
-  void FilterForm(std::string_view path, std::string_view filter, std::string_view order);
+  // A form that reloads `path` with the field "filter" and the fields `kept`.
+  void FilterForm(std::string_view path, std::string_view filter,
+                  const std::vector<std::pair<std::string, std::string>>& kept);
   // Makes the browser reload the page every ten seconds, unless `query` has refresh=off, and adds
   // the link that switches this.
   void AutoRefresh(std::string_view path, std::string_view query);

@@ -16,8 +16,10 @@ Task<void> ShowCharts(Visit* visit);
 // operations_page.cc
 Task<void> ShowOperations(Visit* visit);
 
-// workload_pages.cc
+// statements_page.cc
 Task<void> ShowStatements(Visit* visit);
+
+// workload_pages.cc
 Task<void> ShowSessions(Visit* visit);
 Task<void> ShowKeys(Visit* visit);
 

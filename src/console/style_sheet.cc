@@ -154,6 +154,7 @@ figure rect:hover { fill: #8883; }
   stroke-linecap: round; vector-effect: non-scaling-stroke; }
 .total { color: var(--accent); stroke-width: 2.4; }
 .area { fill: var(--accent); opacity: .1; }
+.bar { fill: var(--accent); opacity: .7; }
 .event, .dot { color: #98a1b8; fill: currentColor; }
 .failure { color: var(--bad); }
 .failure line { stroke: currentColor; stroke-dasharray: 3 3; }

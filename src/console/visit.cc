@@ -11,8 +11,8 @@ Task<void> Visit::Begin() {
   if (is_root()) cluster_ = co_await options_.survey();
   if (is_root() && cluster_->health.HasLostCatalog()) {
     co_return page_.Paragraph(
-        "No statement can run, because the first range has no quorum. Overview, Nodes, Map and "
-        "Charts show what the nodes report.",
+        "No statement can run, because the first range has no quorum. Overview, Nodes, Map, "
+        "Charts and Statements show what the nodes report.",
         "bad");
   }
   auto opened = co_await sessions_.Open(&login_, Database(), request_.peer);
@@ -62,6 +62,11 @@ Task<const ClusterReport*> Visit::Cluster() {
 
 Task<monitor::Tables> Visit::ReadHistory(int64_t window_s) {
   return options_.monitor->Read({"metrics", "events"}, window_s);
+}
+
+Task<std::shared_ptr<const monitor::StatementHistory>> Visit::ReadStatements(
+    monitor::BucketSpan span) {
+  return options_.monitor->ReadStatements({span});
 }
 
 bool CheckResult(const Result& result, Page* page) {

@@ -12,6 +12,7 @@
 #include "console/console.h"
 #include "console/html.h"
 #include "console/queries.h"
+#include "monitor/statements/rings.h"
 
 namespace steno::console {
 
@@ -50,6 +51,8 @@ class Visit {
   Task<const ClusterReport*> Cluster();
   // REQUIRES: the role may monitor.
   Task<monitor::Tables> ReadHistory(int64_t window_s);
+  // Returns the statements of all roles: the caller decides which of them the role may see.
+  Task<std::shared_ptr<const monitor::StatementHistory>> ReadStatements(monitor::BucketSpan span);
 
  private:
   const ConsoleOptions& options_;

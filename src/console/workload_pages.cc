@@ -41,57 +41,6 @@ std::vector<HeatRow> BusiestRows(const Result& load) {
   return busiest;
 }
 
-Task<void> ShowPlan(Visit* visit, int64_t query) {
-  Page& page = visit->page();
-  page.set_title("Statement");
-  std::string where = fmt::format("WHERE queryid = {}", query);
-  if (uint32_t database = 0; absl::SimpleAtoi(visit->Field("dbid"), &database)) {
-    where += fmt::format(" AND dbid = {}", database);
-  }
-  const Result totals = co_await visit->Query(
-      "SELECT min(query), sum(calls), sum(total_exec_time) / greatest(sum(calls), 1), "
-      "max(max_exec_time), sum(restarts) FROM pg_stat_statements " +
-      where + " HAVING count(*) > 0");
-  if (!CheckResult(totals, &page)) co_return;
-  if (totals.rows.empty()) co_return page.Paragraph("This statement has not run lately.");
-  const auto total = [&totals](size_t column) {
-    return FormatQuantity(monitor::NumberIn(totals.Get(0, column)));
-  };
-  page.Tiles({{"Calls", total(1)},
-              {"Mean time", total(2), "ms"},
-              {"Longest time", total(3), "ms"},
-              {"Retries", total(4)}});
-  page.Heading("Text");
-  page.Code(totals.Get(0, 0));
-  // Only of the plan that is shown below, because another node may remember an outdated one.
-  const Result hint =
-      co_await visit->Query("SELECT min(statement) FROM pg_steno.index_hints " + where +
-                            " AND time >= (SELECT max(time) FROM pg_steno.plans " + where + ")");
-  if (CheckResult(hint, &page) && !hint.Get(0, 0).empty()) {
-    page.Heading("Suggested index");
-    page.Paragraph("The statement reads a whole table and discards most of its rows.");
-    page.Code(hint.Get(0, 0));
-  }
-  const Result run = co_await visit->Query(
-      "SELECT plan, date_trunc('second', time), node, round(duration_ms::numeric, 2), round_trips, "
-      "round(waited_ms::numeric, 2), round(locking_ms::numeric, 2) FROM pg_steno.plans " +
-      where + " ORDER BY time DESC LIMIT 1");
-  page.Heading("The plan that ran");
-  if (!CheckResult(run, &page)) co_return;
-  if (run.rows.empty()) {
-    co_return page.Paragraph(
-        "There is no sample of this statement: it has no plan, or has not run lately.");
-  }
-  page.Code(run.Get(0, 0));
-  Row row = {{run.Get(0, 1), "short"}};
-  for (size_t column = 2; column < run.columns.size(); ++column)
-    row.push_back(Figure(run.Get(0, column)));
-  page.AddTable({"Sampled", "Node", "Duration ms", "Round trips", "Waiting for ranges ms",
-                 "Of that for locks ms"},
-                {row});
-  page.Paragraph("A write is buffered until the commit, whose round trips are not counted here.");
-}
-
 Task<void> SignalSession(Visit* visit) {
   int32_t process = 0;
   const std::string action = FieldOf(visit->request().body, "action");
@@ -108,48 +57,6 @@ Task<void> SignalSession(Visit* visit) {
 }
 
 }  // namespace
-
-Task<void> ShowStatements(Visit* visit) {
-  Page& page = visit->page();
-  if (!visit->has_sql()) co_return;
-  if (int64_t query = 0; absl::SimpleAtoi(visit->Field("plan"), &query)) {
-    co_return co_await ShowPlan(visit, query);
-  }
-  std::string order = visit->Field("order");
-  if (order != "mean_exec_time" && order != "calls" && order != "restarts")
-    order = "total_exec_time";
-  const std::string filter = visit->Field("filter");
-  const std::string address = "/statements?filter=" + EscapeUrl(filter) + "&order=";
-  page.Tabs({{"Total time", address + "total_exec_time"},
-             {"Mean time", address + "mean_exec_time"},
-             {"Calls", address + "calls"},
-             {"Retries", address + "restarts"}},
-            address + order);
-  page.FilterForm("/statements", filter, order);
-  const Result result = co_await visit->Query(fmt::format(
-      "SELECT query, calls, rows, restarts, round(total_exec_time::numeric, 1), "
-      "round(mean_exec_time::numeric, 2), round(max_exec_time::numeric, 1), "
-      "pg_get_userbyid(userid), datname, queryid, dbid FROM pg_stat_statements s LEFT JOIN "
-      "pg_database d "
-      "ON d.oid = s.dbid WHERE queryid IS NOT NULL AND strpos(lower(query), lower({})) > 0 "
-      "ORDER BY {} DESC LIMIT 50",
-      SqlLiteral(filter), order));
-  if (!CheckResult(result, &page)) co_return;
-  if (result.rows.empty()) co_return page.Paragraph("There are no such statements.");
-  std::vector<Row> rows;
-  for (size_t i = 0; i < result.rows.size(); ++i) {
-    Row& row = rows.emplace_back();
-    row.push_back(
-        {.text = result.Get(i, 0),
-         .kind = "code",
-         .link = "/statements?plan=" + EscapeUrl(result.Get(i, 9)) + "&dbid=" + result.Get(i, 10)});
-    for (size_t column = 1; column <= 6; ++column) row.push_back(Figure(result.Get(i, column)));
-    for (const size_t column : {7, 8}) row.push_back({.text = result.Get(i, column)});
-  }
-  page.AddTable({"Statement", "Calls", "Rows", "Retries", "Total ms", "Mean ms", "Max ms", "Role",
-                 "Database"},
-                rows);
-}
 
 Task<void> ShowSessions(Visit* visit) {
   Page& page = visit->page();

@@ -19,6 +19,12 @@ namespace {
 constexpr int64_t kRecentS = 600;
 
 Task<void> AddWorkloadProblems(Visit* visit, std::vector<Problem>* problems) {
+  // The nodes report only how many subscriptions fail.
+  const auto counted = std::ranges::find(*problems, kSubscriptionsPage, &Problem::page);
+  if (counted != problems->end()) {
+    const std::vector<Problem> named = co_await FindFailingSubscriptions(visit);
+    if (!named.empty()) problems->insert(problems->erase(counted), named.begin(), named.end());
+  }
   const Result more =
       co_await visit->Query("SELECT * FROM pg_steno.workload_problems ORDER BY 1", /*rows_max=*/20);
   if (!more.error.empty()) {
@@ -31,7 +37,8 @@ Task<void> AddWorkloadProblems(Visit* visit, std::vector<Problem>* problems) {
   std::ranges::stable_sort(*problems, {}, &Problem::severity);
 }
 
-void AddNodeTable(const std::vector<NodeReport>& nodes, int64_t now_s, Page* page) {
+void AddNodeTable(const std::vector<NodeReport>& nodes, const ClusterReport& cluster, int64_t now_s,
+                  Page* page) {
   std::vector<std::string> columns = {"Node",   "State",       "Address",  "Version",
                                       "Uptime", "Connections", "Replicas", "Leases",
                                       "Memory", "Data",        "Disk free"};
@@ -50,7 +57,8 @@ void AddNodeTable(const std::vector<NodeReport>& nodes, int64_t now_s, Page* pag
                     {node.State(), node.serves() ? "state good" : "state bad"},
                     {node.address, "short"},
                     {known(node.version), "short"},
-                    {known(FormatDuration(up_s)), "short"},
+                    node.answers ? Cell{FormatDuration(up_s), "short"}
+                                 : Cell{DescribeOutage(node, cluster), "lines"},
                     count("steno_sql_connections"),
                     count("steno_range_replicas"),
                     count("steno_ranges_led"),
@@ -148,7 +156,7 @@ Task<void> ShowNode(Visit* visit, const ClusterReport* cluster, const NodeReport
   });
   if (!problems.empty()) page.Add(DrawProblems(problems));
   page.Heading("Process");
-  AddNodeTable({*node}, now_s, &page);
+  AddNodeTable({*node}, *cluster, now_s, &page);
   page.AddBetweenCards(DrawCharts(AllSeries(), timeline, tables["events"]));
   AddEvents(tables["events"], now_s - window_s, &page);
   if (node->warnings.empty()) co_return;
@@ -229,7 +237,7 @@ Task<void> ShowOverview(Visit* visit) {
                                          monitor::kCpuCores};
   page.AddBetweenCards(DrawCharts(kSeries, timeline, tables["events"]));
   page.Heading("Nodes");
-  AddNodeTable(cluster->nodes, now_s, &page);
+  AddNodeTable(cluster->nodes, *cluster, now_s, &page);
 }
 
 Task<void> ShowNodes(Visit* visit) {
@@ -243,7 +251,7 @@ Task<void> ShowNodes(Visit* visit) {
   }
   if (!wanted.empty()) page.Paragraph("The cluster has no node " + wanted + ".", "bad");
   page.Heading(FormatCount(cluster->nodes.size(), "node"));
-  AddNodeTable(cluster->nodes, visit->NowS(), &page);
+  AddNodeTable(cluster->nodes, *cluster, visit->NowS(), &page);
   AddDiskTable(DisksOf(cluster->nodes), &page);
 }
 

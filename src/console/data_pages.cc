@@ -145,7 +145,7 @@ Task<void> AddSubscriptionsOf(Visit* visit, std::string database) {
                                                 R"(SELECT name AS "Subscription", state AS "State",
            array_to_string(subpublications, ', ') AS "Publications",
            copied_tables || ' of ' || tables AS "Tables copied", copied_rows AS "Rows copied",
-           date_trunc('second', clock_timestamp() - last_msg_receipt_time) AS "Last message ago",
+           extract(epoch FROM clock_timestamp() - last_msg_receipt_time) AS "Last message ago",
            missing_rows AS "Rows not found", error AS "Error"
          FROM steno.subscription_status() JOIN pg_subscription s ON s.subname = name
            AND subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
@@ -154,8 +154,17 @@ Task<void> AddSubscriptionsOf(Visit* visit, std::string database) {
   if (!CheckResult(result, &page)) co_return;
   std::vector<Row> rows =
       RowsOf(result, {"", "", "", "number", "number", "number", "number", "bad prose"});
-  for (Row& row : rows) row[1] = StreamStateCell(row[1].text);
+  for (Row& row : rows) {
+    row[1] = StreamStateCell(row[1].text);
+    row[5] = DurationCell(row[5].text);
+  }
   page.AddTable(result.columns, rows);
+}
+
+Task<Result> DatabasesWithSubscriptions(Visit* visit) {
+  return visit->Query(
+      "SELECT DISTINCT datname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
+      "ORDER BY 1");
 }
 
 }  // namespace
@@ -184,7 +193,7 @@ Task<void> ShowSlots(Visit* visit) {
   visit->AutoRefresh();
   const Result slots = co_await visit->Query(
       R"(SELECT slot_name AS "Slot", s.state AS "State", database AS "Database", plugin AS "Plugin",
-           lag AS "Behind by", lost_in AS "Lost in",
+           extract(epoch FROM lag) AS "Behind by", extract(epoch FROM lost_in) AS "Lost in",
            concat_ws(' ', 'session ' || s.pid, nullif(application_name, ''), client_addr)
              AS "Consumer"
          FROM pg_steno.slots s LEFT JOIN pg_stat_activity a ON a.pid = s.pid
@@ -199,17 +208,35 @@ Task<void> ShowSlots(Visit* visit) {
       "A slot retains the changes that its consumer has not confirmed, and is lost when it is "
       "further behind than steno.slot_retention.");
   std::vector<Row> rows = RowsOf(slots, {"", "", "", "", "number", "number"});
-  for (Row& row : rows) row[1] = StreamStateCell(row[1].text);
+  for (Row& row : rows) {
+    row[1] = StreamStateCell(row[1].text);
+    for (const size_t column : {4, 5}) row[column] = DurationCell(row[column].text);
+  }
   page.AddTable(slots.columns, rows);
+}
+
+Task<std::vector<Problem>> FindFailingSubscriptions(Visit* visit) {
+  std::vector<Problem> problems;
+  const Result databases = co_await DatabasesWithSubscriptions(visit);
+  for (size_t i = 0; i < databases.rows.size(); ++i) {
+    const std::string database = databases.Get(i, 0);
+    const Result failing = co_await visit->QueryIn(
+        database, "SELECT name, error FROM steno.subscription_status() WHERE state = 'failing'");
+    for (size_t row = 0; row < failing.rows.size(); ++row) {
+      problems.push_back(
+          {Severity::kWarning,
+           fmt::format("Subscription {} in database {} is failing", failing.Get(row, 0), database),
+           "Its error: " + failing.Get(row, 1), kSubscriptionsPage});
+    }
+  }
+  co_return problems;
 }
 
 Task<void> ShowSubscriptions(Visit* visit) {
   Page& page = visit->page();
   if (!visit->has_sql()) co_return;
   visit->AutoRefresh();
-  const Result databases = co_await visit->Query(
-      "SELECT DISTINCT datname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
-      "ORDER BY 1");
+  const Result databases = co_await DatabasesWithSubscriptions(visit);
   if (!CheckResult(databases, &page)) co_return;
   for (size_t i = 0; i < databases.rows.size(); ++i)
     co_await AddSubscriptionsOf(visit, databases.Get(i, 0));

@@ -22,7 +22,7 @@ std::string FormatQuantity(double value) {
   size_t unit = 0;
   for (; std::round(value) >= 1000 && unit + 1 < std::size(kUnits); ++unit) value /= 1000;
   if (value < 0.01) value = std::round(value * 1000) / 1000;  // avoids an exponent
-  return fmt::format("{:.3g}{}", value, kUnits[unit]);
+  return fmt::format("{:.{}g}{}", value, value < 1 ? 2 : 3, kUnits[unit]);
 }
 
 std::string FormatMilliseconds(double ms) {

@@ -9,7 +9,7 @@ namespace steno::console {
 
 // "1.5 GiB"
 std::string FormatBytes(double bytes);
-// Three significant digits: "0.25", "12.5", "1.2k".
+// Three significant digits, or two below 1: "0.25", "12.5", "1.2k".
 std::string FormatQuantity(double value);
 // With the digits that matter: "0.04", "12.5", "55484".
 std::string FormatMilliseconds(double ms);

@@ -29,6 +29,9 @@ struct NodeReport {
   std::map<std::string, double, std::less<>> metrics = {};  // those without labels
   std::vector<std::string> warnings = {};                   // of its log, the newest first
   std::vector<Unretried> unretried = {};
+  // If it does not answer: the time since its last answer, or else since the asking node started.
+  double unreachable_s = 0;
+  bool was_heard = false;
 
   // 0 where there is none.
   double Get(std::string_view metric) const;
@@ -42,6 +45,7 @@ struct NodeReport {
 struct ClusterReport {
   std::vector<NodeReport> nodes;  // by id
   health::ClusterHealth health;
+  double replace_after_s = 0;  // steno.replace_after
 };
 
 // Nodes on one host are taken to share a disk if its size and free space are about the same.

@@ -1,6 +1,9 @@
 // The console's pages. Each adds to the page of the visit. Internal to the module.
 #pragma once
 
+#include <vector>
+
+#include "console/problems.h"
 #include "runtime/task.h"
 
 namespace steno::console {
@@ -27,5 +30,7 @@ Task<void> ShowKeys(Visit* visit);
 Task<void> ShowData(Visit* visit);
 Task<void> ShowSlots(Visit* visit);
 Task<void> ShowSubscriptions(Visit* visit);
+// Returns none if the role may not see subscriptions. REQUIRES: visit->has_sql().
+Task<std::vector<Problem>> FindFailingSubscriptions(Visit* visit);
 
 }  // namespace steno::console

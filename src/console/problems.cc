@@ -35,14 +35,6 @@ std::string DescribeExpiry(double expiry_s, int64_t now_s, int days) {
   return left_s < 0 ? "has expired" : "expires in " + FormatDuration(left_s);
 }
 
-// "node 1", "nodes 1, 2 and 3"
-std::string NameNodes(std::vector<uint32_t> nodes) {
-  const uint32_t last = nodes.back();
-  nodes.pop_back();
-  return nodes.empty() ? fmt::format("node {}", last)
-                       : fmt::format("nodes {} and {}", fmt::join(nodes, ", "), last);
-}
-
 void FindUnavailableRanges(const ClusterReport& cluster, std::vector<Problem>* out) {
   const health::ClusterHealth& health = cluster.health;
   const size_t electing = health.Count(RangeState::kNoLeaseholder);
@@ -287,7 +279,7 @@ void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, std::vector<P
     out->push_back({Severity::kWarning,
                     FormatSubject(static_cast<size_t>(failing), "subscription") + " failing",
                     "To see the error in its database: SELECT * FROM steno.subscription_status();",
-                    "/subscriptions"});
+                    kSubscriptionsPage});
   }
   if (const double failing = HighestOf(nodes, "steno_cron_jobs_failing"); failing > 0) {
     out->push_back({Severity::kWarning,
@@ -339,6 +331,31 @@ void AddRangeRows(const health::ClusterHealth& health, std::vector<monitor::Text
 }
 
 }  // namespace
+
+std::string NameNodes(std::vector<uint32_t> nodes) {
+  const uint32_t last = nodes.back();
+  nodes.pop_back();
+  return nodes.empty() ? fmt::format("node {}", last)
+                       : fmt::format("nodes {} and {}", fmt::join(nodes, ", "), last);
+}
+
+std::string DescribeOutage(const NodeReport& node, const ClusterReport& cluster) {
+  const std::string since = fmt::format("down for {}{}", node.was_heard ? "" : "at least ",
+                                        FormatDuration(node.unreachable_s));
+  const auto running = std::ranges::count_if(cluster.nodes, &NodeReport::answers);
+  bool has_replicas = false;
+  for (const RangeHealth& range : cluster.health.ranges) {
+    if (range.descriptor.FindNode(kv::NodeId(node.node)) == nullptr) continue;
+    has_replicas = true;
+    if (range.state == RangeState::kNoQuorum) return since + "\nreplacing it needs a quorum";
+    if (range.NodesNeeded() > running) return since + "\nno spare node to replace it";
+  }
+  if (!has_replicas) return since;
+  if (cluster.replace_after_s <= 0) return since + "\nautomatic replacement is off";
+  const double left_s = cluster.replace_after_s - node.unreachable_s;
+  return since + (left_s > 0 ? "\nreplicas are replaced in " + FormatDuration(left_s)
+                             : "\nreplicas are being replaced");
+}
 
 std::string AddressOfNode(uint32_t node) {
   return fmt::format("/nodes?node={}", node);

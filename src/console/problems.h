@@ -22,8 +22,14 @@ struct Problem {
   std::vector<uint32_t> nodes = {};  // empty if it concerns the whole cluster
 };
 
+inline constexpr char kSubscriptionsPage[] = "/subscriptions";
+
 // The address of the node's page.
 std::string AddressOfNode(uint32_t node);
+// "node 1", "nodes 1, 2 and 3". REQUIRES: there is at least one.
+std::string NameNodes(std::vector<uint32_t> nodes);
+// Returns a line on how long the node has been unreachable, and one on its replicas if it has any.
+std::string DescribeOutage(const NodeReport& node, const ClusterReport& cluster);
 
 // The most severe first. The texts contain no keys, so the debug bundle may have them.
 std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "console/format.h"
 #include "console/problems.h"
 
 namespace steno::console {
@@ -60,6 +61,18 @@ Task<const ClusterReport*> Visit::Cluster() {
   co_return &*cluster_;
 }
 
+Task<void> Visit::NoteUnreachableNodes(std::string what) {
+  if (!cluster_.has_value()) cluster_ = co_await options_.survey();
+  std::vector<uint32_t> nodes;
+  for (const NodeReport& node : cluster_->nodes) {
+    if (!node.answers) nodes.push_back(node.node);
+  }
+  if (nodes.empty()) co_return;
+  page_.Paragraph("This page lacks the " + what + " of " + NameNodes(nodes) + ", which " +
+                      (nodes.size() == 1 ? "is" : "are") + " unreachable.",
+                  "warn");
+}
+
 Task<monitor::Tables> Visit::ReadHistory(int64_t window_s) {
   return options_.monitor->Read({"metrics", "events"}, window_s);
 }
@@ -92,6 +105,11 @@ void AddSection(std::string_view heading, const Result& result,
   if (!CheckResult(result, page)) return;
   if (result.rows.empty()) return page->Paragraph(if_empty);
   page->AddTable(result.columns, RowsOf(result, kinds));
+}
+
+Cell DurationCell(const std::string& seconds) {
+  return {.text = seconds.empty() ? "" : FormatDuration(monitor::NumberIn(seconds)),
+          .kind = "number short"};
 }
 
 Cell NodeCell(uint32_t node) {

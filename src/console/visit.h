@@ -49,6 +49,8 @@ class Visit {
   Task<bool> MayMonitor();
   // Returns null if the role may not monitor, and then the page says so.
   Task<const ClusterReport*> Cluster();
+  // If nodes are unreachable, says on the page that it lacks their `what`.
+  Task<void> NoteUnreachableNodes(std::string what);
   // REQUIRES: the role may monitor.
   Task<monitor::Tables> ReadHistory(int64_t window_s);
   // Returns the statements of all roles: the caller decides which of them the role may see.
@@ -75,6 +77,8 @@ void AddSection(std::string_view heading, const Result& result,
 inline Cell Figure(std::string text) {
   return {.text = std::move(text), .kind = "number"};
 }
+// `seconds` is a number, or empty.
+Cell DurationCell(const std::string& seconds);
 Cell NodeCell(uint32_t node);
 Cell RangeStateCell(health::RangeState state);
 

@@ -62,12 +62,13 @@ Task<void> ShowSessions(Visit* visit) {
   Page& page = visit->page();
   if (!visit->has_sql()) co_return;
   if (visit->request().posts) co_await SignalSession(visit);
+  co_await visit->NoteUnreachableNodes("sessions");
   const Result result = co_await visit->Query(
       "SELECT pid, usename, datname, application_name, client_addr, state, "
       "CASE WHEN wait_event = 'SyncRep' THEN 'replication' WHEN wait_event_type <> 'Client' "
       "THEN wait_event_type || ': ' || wait_event END, "
       "array_to_string(pg_blocking_pids(pid), ', '), "
-      "date_trunc('second', clock_timestamp() - coalesce(xact_start, state_change)), query, "
+      "extract(epoch FROM clock_timestamp() - coalesce(xact_start, state_change)), query, "
       "(SELECT ' on ' || min(w.key) FROM pg_steno.lock_waits w WHERE w.pid = a.pid) "
       "FROM pg_stat_activity a WHERE pid <> pg_backend_pid() "
       "ORDER BY cardinality(pg_blocking_pids(pid)) DESC, state = 'active' DESC, xact_start");
@@ -85,7 +86,7 @@ Task<void> ShowSessions(Visit* visit) {
          {state, state == "active"              ? "state good"
                  : state.starts_with("idle in") ? "state warn"
                                                 : "state"},
-         Figure(result.Get(i, 8)),
+         DurationCell(result.Get(i, 8)),
          {result.Get(i, 9), "code"},
          blockers.empty() ? Cell{result.Get(i, 6)}
                           : Cell{"session " + blockers + result.Get(i, 10), "bad prose"},
@@ -107,6 +108,7 @@ Task<void> ShowKeys(Visit* visit) {
   Page& page = visit->page();
   if (!visit->has_sql() || co_await visit->Cluster() == nullptr) co_return;
   visit->AutoRefresh();
+  co_await visit->NoteUnreachableNodes("requests and conflicts");
   const Result load = co_await visit->Query(
       "SELECT concat(database, key, CASE WHEN NOT hot THEN ' r' || range_id END), hot, "
       "extract(epoch FROM time), sum(requests) FROM pg_steno.key_load "
@@ -126,7 +128,8 @@ Task<void> ShowKeys(Visit* visit) {
                  "\"Requests/s\", "
                  "round(sum(writes) / 60, 1) AS \"Writes/s\" FROM pg_steno.key_load WHERE hot AND "
                  "table_name IS NOT NULL "
-                 "AND time > now() - interval '1 min' GROUP BY 1, 2 ORDER BY 3 DESC LIMIT 10"),
+                 "AND time > now() - interval '1 min' GROUP BY 1, 2 HAVING sum(requests) >= 60 "
+                 "ORDER BY 3 DESC LIMIT 10"),
              {"code", "", "number", "number"}, "No key is hot.", &page);
   AddSection(
       "Waiting for a lock now",
@@ -142,7 +145,8 @@ Task<void> ShowKeys(Visit* visit) {
           "SELECT key AS \"Key\", query AS \"Statement that lost\", sum(conflicts) AS \"Times\", "
           "max(reason) AS \"Reason\", max(other_session) AS \"Against\", max(time)::time AS "
           "\"Last\" "
-          "FROM pg_steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC LIMIT 30"),
+          "FROM pg_steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC, max(time) DESC "
+          "LIMIT 30"),
       {"code", "code", "number"}, "There were no conflicts.", &page);
 }
 

@@ -290,6 +290,31 @@ std::string Server::Impl::Describe() {
   return console::EncodeReport(not_serving, metrics, RecentWarnings());
 }
 
+namespace {
+
+void NoteOutages(Node* node, const ServerOptions& options, const Clock& clock,
+                 console::ClusterReport* cluster) {
+  const int64_t setting_ms = node->cluster_settings().Get(kv::kReplaceAfter);
+  cluster->replace_after_s = setting_ms == kv::kReplaceAfter.default_value
+                                 ? static_cast<double>(options.replace_after_s)
+                                 : static_cast<double>(setting_ms) / 1000;
+  const auto self =
+      std::ranges::find(cluster->nodes, node->access().node(), &console::NodeReport::node);
+  if (self == cluster->nodes.end()) return;
+  const double up_s =
+      static_cast<double>(clock.WallUs()) / 1e6 - self->Get("steno_process_start_time_seconds");
+  auto peers = node->messenger().Peers();
+  for (console::NodeReport& report : cluster->nodes) {
+    if (report.answers) continue;
+    const int64_t heard_ns = peers[kv::NodeId(report.node)].last_heard_ns;
+    report.was_heard = heard_ns != 0;
+    report.unreachable_s =
+        report.was_heard ? static_cast<double>(clock.MonotonicNs() - heard_ns) / 1e9 : up_s;
+  }
+}
+
+}  // namespace
+
 Task<console::ClusterReport> Server::Impl::Survey() {
   Node* node;
   std::vector<console::NodeReport> reports(1);
@@ -325,7 +350,9 @@ Task<console::ClusterReport> Server::Impl::Survey() {
   }
   std::ranges::sort(reports, {}, &console::NodeReport::node);
   health::ClusterHealth health = co_await AssessCluster(node);
-  co_return console::ClusterReport{std::move(reports), std::move(health)};
+  console::ClusterReport cluster{std::move(reports), std::move(health)};
+  if (node != nullptr) NoteOutages(node, options_, clock_, &cluster);
+  co_return cluster;
 }
 
 // A name that others let lead here would make their pages this node's, for a browser.

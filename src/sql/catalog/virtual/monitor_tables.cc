@@ -57,10 +57,19 @@ SELECT 2, CASE WHEN state = 'lost' THEN format('Replication slot %s is lost', sl
     ELSE format('Replication slot %s is stalled: it is %s behind, and %s', slot_name, lag,
       CASE WHEN pid IS NULL THEN 'has no consumer' ELSE 'its consumer confirms nothing' END) END,
   CASE WHEN state = 'lost' THEN 'Its consumer needs a new slot and a new copy of the tables. '
-    ELSE format('It will be lost in %s. Restart its consumer, or drop it if it is not needed. ',
-      lost_in) END || format('To drop it: SELECT pg_drop_replication_slot(%L);', slot_name),
+    ELSE format('It will be lost in %s. Check its consumer for errors, and restart it. ', remaining)
+  END || format('If the slot is not needed: SELECT pg_drop_replication_slot(%L);', slot_name),
   '/slots'
-FROM {slots} AS s
+FROM (SELECT slot_name, state, pid,
+    max(words) FILTER (WHERE is_lag) AS lag, max(words) FILTER (WHERE NOT is_lag) AS remaining
+  FROM (SELECT slot_name, state, pid, is_lag,
+      CASE WHEN seconds >= 7200 THEN round(seconds / 3600) || ' hours'
+        WHEN seconds >= 120 THEN round(seconds / 60) || ' minutes'
+        ELSE round(seconds) || ' s' END AS words
+    FROM (SELECT slot_name, state, pid, is_lag,
+        extract(epoch FROM CASE WHEN is_lag THEN lag ELSE lost_in END) AS seconds
+      FROM {slots} AS s, (VALUES (true), (false)) AS v (is_lag)) d) w
+  GROUP BY slot_name, state, pid) s
 WHERE state IN ('lost', 'stalled') AND pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
 UNION ALL
 SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_discarded,
@@ -72,13 +81,16 @@ SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_di
 FROM (SELECT DISTINCT ON (dbid, queryid) * FROM {plans} AS s ORDER BY dbid, queryid, time DESC) p
 WHERE time > clock_timestamp() - interval '10 min' AND rows_discarded >= 10000)";
 
-// An LSN is a timestamp with 4096 steps in a microsecond. A connected consumer gets more patience,
-// because some confirm only once a minute.
+// An LSN is a timestamp with 4096 steps in a microsecond. A consumer that stays connected gets more
+// patience, because some confirm only once a minute. One that fails and reconnects does not, or the
+// state would change with every connection.
 constexpr std::string_view kSlotStates = R"(
 SELECT slot_name, database, plugin,
   CASE WHEN wal_status = 'lost' THEN 'lost'
-    WHEN lag > least(retention / 2, CASE WHEN active THEN interval '2 min' ELSE interval '30 s' END)
-      THEN 'stalled'
+    WHEN lag > least(retention / 2, CASE WHEN active AND NOT EXISTS (
+        SELECT FROM pg_catalog.pg_stat_activity a
+        WHERE a.pid = active_pid AND a.backend_start > clock_timestamp() - interval '30 s')
+      THEN interval '2 min' ELSE interval '30 s' END) THEN 'stalled'
     WHEN active THEN 'streaming' ELSE 'idle' END AS state,
   active_pid AS pid, lag,
   CASE WHEN wal_status <> 'lost' THEN greatest(retention - lag, interval '0') END AS lost_in

@@ -18,11 +18,15 @@ constexpr size_t kCancelRequestBytes = 16;
 // Its length and its code.
 constexpr std::string_view kCancelRequestHead("\x00\x00\x00\x10\x04\xd2\x16\x2e", 8);
 
-// Evicts up to `count_max` connections that were there two ticks ago, and returns how many.
-size_t EvictStalled(size_t count_max, tcp::WaitingRoom* room, std::array<uint64_t, 2>* seen) {
+// How long a connection may send nothing while all sockets are taken.
+constexpr int64_t kSilenceAtLimitNs = 50'000'000;
+
+// Evicts up to `count_max` connections among the first `arrivals`, and returns how many. It leaves
+// half of the room, or it would also hit a slow client that is alone at its address.
+size_t EvictStalled(tcp::WaitingRoom* room, uint64_t arrivals, size_t count_max) {
+  count_max = std::min(count_max, (room->size() + 1) / 2);
   size_t count = 0;
-  while (count < count_max && room->EvictOne((*seen)[0])) ++count;
-  *seen = {(*seen)[1], room->arrivals()};
+  while (count < count_max && room->EvictOne(arrivals)) ++count;
   return count;
 }
 
@@ -35,7 +39,8 @@ ConnectionGate::ConnectionGate(Options options, AsioExecutor* executor, TaskScop
       places_(static_cast<size_t>(options_.places)) {}
 
 Task<void> ConnectionGate::Run(tcp::Listener* listener) {
-  for (int in_a_row = 0; co_await AwaitFreeSocket();) {
+  for (int in_a_row = 0;;) {
+    co_await Pause();
     std::unique_ptr<tcp::Socket> socket;
     if (++in_a_row < kAcceptsInARow) socket = listener->TryAccept();
     if (socket == nullptr) {
@@ -47,16 +52,29 @@ Task<void> ConnectionGate::Run(tcp::Listener* listener) {
   }
 }
 
-// Resolves to false if the gate is closed.
-Future<bool> ConnectionGate::AwaitFreeSocket() {
-  const Promise<bool> is_open;
-  absl::MutexLock lock(&mu_);
-  if (closed_ || sockets_ < int64_t{options_.places} + options_.queued_max) {
-    is_open.Set(!closed_);
-  } else {
-    paused_ = is_open;
+bool ConnectionGate::MustPause() const {
+  return !closed_ && sockets_ >= int64_t{options_.places} + options_.queued_max;
+}
+
+// Waits while all sockets are taken.
+Task<void> ConnectionGate::Pause() {
+  for (;;) {
+    const Promise<bool> is_freed;
+    {
+      absl::MutexLock lock(&mu_);
+      paused_.reset();
+      if (!MustPause()) co_return;
+      paused_ = is_freed;
+    }
+    const uint64_t arrivals = silent_.arrivals();
+    const TimerId timer =
+        executor_->PostAfter(kSilenceAtLimitNs, [is_freed] { is_freed.Set(false); });
+    if (co_await is_freed.GetFuture()) {
+      executor_->CancelTimer(timer);
+    } else {
+      options_.evicted->Increment(EvictStalled(&silent_, arrivals, SIZE_MAX));
+    }
   }
-  return is_open.GetFuture();
 }
 
 void ConnectionGate::Admit(std::unique_ptr<tcp::Socket> socket) {
@@ -70,21 +88,20 @@ void ConnectionGate::Admit(std::unique_ptr<tcp::Socket> socket) {
 
 Task<void> ConnectionGate::Serve(SharedSocket accepted) {
   SharedSocket socket = std::move(accepted);
-  Entry entry = Entry::kWithPlace;
-  if (!places_.TryAcquire()) entry = co_await Queue(socket);
+  const Entry entry = co_await AwaitTurn(socket);
   if (entry != Entry::kNone) co_await options_.serve(socket.get(), handshakes_.Enter(socket.get()));
   socket.reset();
   if (entry == Entry::kWithPlace) places_.Release();
   absl::MutexLock lock(&mu_);
   --sockets_;
-  if (paused_.has_value()) std::exchange(paused_, std::nullopt)->Set(true);
+  if (paused_.has_value()) paused_->Set(true);
 }
 
-Task<ConnectionGate::Entry> ConnectionGate::Queue(SharedSocket socket) {
+Task<ConnectionGate::Entry> ConnectionGate::AwaitTurn(SharedSocket socket) {
   {
     absl::MutexLock lock(&mu_);
     if (closed_) co_return Entry::kNone;
-    queued_.insert(socket.get());
+    unserved_.insert(socket.get());
   }
   std::array<char, kCancelRequestBytes> first;
   ssize_t size = 0;
@@ -101,7 +118,7 @@ Task<ConnectionGate::Entry> ConnectionGate::Queue(SharedSocket socket) {
     entry = Entry::kWithPlace;
   }
   absl::MutexLock lock(&mu_);
-  queued_.erase(socket.get());
+  unserved_.erase(socket.get());
   co_return entry;
 }
 
@@ -111,26 +128,18 @@ void ConnectionGate::Tick() {
     absl::MutexLock lock(&mu_);
     is_paused = paused_.has_value();
   }
-  const size_t silent = EvictStalled(is_paused ? SIZE_MAX : 0, &silent_, &silent_seen_);
   // While the gate is paused, it cannot see how many wait in the kernel.
-  const size_t wanted = is_paused && silent == 0 ? SIZE_MAX : places_.waiting();
-  // Evicting all would also hit a slow client that is alone at its address.
-  const size_t half = (handshakes_.size() + 1) / 2;
-  const size_t stalled = EvictStalled(std::min(wanted, half), &handshakes_, &handshakes_seen_);
-  options_.evicted->Increment(silent + stalled);
+  const size_t wanted = is_paused && silent_.size() == 0 ? SIZE_MAX : places_.waiting();
+  options_.evicted->Increment(EvictStalled(&handshakes_, handshakes_seen_[0], wanted));
+  handshakes_seen_ = {handshakes_seen_[1], handshakes_.arrivals()};
 }
 
 void ConnectionGate::Close() {
   places_.Close();
   absl::MutexLock lock(&mu_);
   closed_ = true;
-  for (tcp::Socket* const socket : queued_) socket->Shutdown();
-  if (paused_.has_value()) std::exchange(paused_, std::nullopt)->Set(false);
-}
-
-int64_t ConnectionGate::queued() const {
-  absl::MutexLock lock(&mu_);
-  return std::ssize(queued_);
+  for (tcp::Socket* const socket : unserved_) socket->Shutdown();
+  if (paused_.has_value()) paused_->Set(true);
 }
 
 }  // namespace steno::pgwire

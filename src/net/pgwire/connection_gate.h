@@ -1,11 +1,12 @@
 // ConnectionGate: accepts the connections of the SQL port, and decides when each is served.
 //
-//   kernel's backlog ──► accepted ──► a place is free ──────────────────────────► served
-//     (while all sockets      └─► else: first bytes ─┬─► a CancelRequest ───────► served
-//      are taken)                                    └─► queue, fair by address ► served
+//   kernel's backlog ──► accepted ──► first bytes ─┬─► a CancelRequest ──────────────────► served
+//   (while all sockets                             └─► waits for a place, fair by address ► served
+//    are taken)
 //
 // Closing handshakes to make room would let none finish in a storm of reconnecting clients. So the
-// gate queues new connections, and closes only those that stall for a second while others wait.
+// gate queues new connections, and closes only those that stall while others wait: a handshake
+// after a second, and a connection that has sent nothing as soon as all sockets are taken.
 // Thread-safe.
 #pragma once
 
@@ -33,7 +34,7 @@ class ConnectionGate {
   struct Options {
     int places = 0;  // for sessions and handshakes together
     int queued_max = 0;
-    int64_t silence_ms = 0;  // for the first bytes of a queued connection
+    int64_t silence_ms = 0;  // for the first bytes
     metrics::Counter* accepted = nullptr;
     metrics::Counter* evicted = nullptr;
     // Serves a connection to its end. It resets the place once the client has logged in.
@@ -49,29 +50,29 @@ class ConnectionGate {
   void Tick();
   // Disconnects the connections that are not being served.
   void Close();
-  int64_t queued() const;
+  size_t queued() const { return places_.waiting(); }
 
  private:
   using SharedSocket = std::shared_ptr<tcp::Socket>;
   enum class Entry { kNone, kWithPlace, kWithoutPlace };
 
-  Future<bool> AwaitFreeSocket();
+  bool MustPause() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  Task<void> Pause();
   void Admit(std::unique_ptr<tcp::Socket> socket);
   Task<void> Serve(SharedSocket accepted);
-  Task<Entry> Queue(SharedSocket socket);
+  Task<Entry> AwaitTurn(SharedSocket socket);
 
   const Options options_;
   AsioExecutor* const executor_;
   TaskScope* const scope_;
   tcp::FairSemaphore places_;
   tcp::WaitingRoom handshakes_;
-  tcp::WaitingRoom silent_;  // queued connections that have sent nothing
-  // The rooms' arrivals at the last two ticks, the older first.
+  tcp::WaitingRoom silent_;  // connections that have sent nothing
+  // The arrivals of handshakes_ at the last two ticks, the older first.
   std::array<uint64_t, 2> handshakes_seen_ = {};
-  std::array<uint64_t, 2> silent_seen_ = {};
-  mutable absl::Mutex mu_;
+  absl::Mutex mu_;
   int64_t sockets_ ABSL_GUARDED_BY(mu_) = 0;
-  std::set<tcp::Socket*> queued_ ABSL_GUARDED_BY(mu_);
+  std::set<tcp::Socket*> unserved_ ABSL_GUARDED_BY(mu_);
   std::optional<Promise<bool>> paused_ ABSL_GUARDED_BY(mu_);  // Run waits for a free socket
   bool closed_ ABSL_GUARDED_BY(mu_) = false;
 };

@@ -218,6 +218,7 @@ TEST(Server, StalledConnectionsMakeRoomAtTheSocketLimit) {
                        .queued_max = queued_max,
                        .startup_timeout_ms = 3'600'000});
     RawClient stalled(server.port());
+    stalled.Send(*WireBytes("len:1000 i32:196608"));
     Eventually([&] { return server.server().connections() == 1; });
     RawClient silent(server.port());
     RawClient client(server.port());

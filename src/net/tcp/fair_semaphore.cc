@@ -4,13 +4,6 @@
 
 namespace steno::tcp {
 
-bool FairSemaphore::TryAcquire() {
-  absl::MutexLock lock(&mu_);
-  if (closed_ || free_ == 0) return false;
-  --free_;
-  return true;
-}
-
 Future<bool> FairSemaphore::Acquire(const std::string& peer) {
   const Promise<bool> acquired;
   absl::MutexLock lock(&mu_);

@@ -20,8 +20,6 @@ class FairSemaphore {
  public:
   explicit FairSemaphore(size_t places) : free_(places) {}
 
-  // Takes a place if one is free, in which case nobody waits.
-  bool TryAcquire();
   // Resolves to true once `peer`, a HOST:PORT, has a place, or to false if it is closed first.
   Future<bool> Acquire(const std::string& peer);
   void Release();

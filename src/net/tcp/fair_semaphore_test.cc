@@ -38,20 +38,18 @@ TEST_F(FairSemaphoreTest, AddressesTakeTurns) {
   for (const char* peer : {"a:1", "a:2", "a:3", "a:4", "b:1"}) Arrive(peer);
   EXPECT_EQ(Ended(), "a:1 ");
   EXPECT_EQ(places_.waiting(), 4);
-  for (int i = 0; i < 4; ++i) {
-    places_.Release();
-    EXPECT_FALSE(places_.TryAcquire());
-  }
+  for (int i = 0; i < 4; ++i) places_.Release();
   EXPECT_EQ(Ended(), "a:2 b:1 a:3 a:4 ");
   places_.Release();
-  EXPECT_TRUE(places_.TryAcquire());
+  Arrive("c:1");
+  EXPECT_EQ(Ended(), "c:1 ");
 }
 
 TEST_F(FairSemaphoreTest, ClosingEndsAllWaits) {
-  ASSERT_TRUE(places_.TryAcquire());
+  Arrive("b:1");
   Arrive("a:1");
   places_.Close();
-  EXPECT_EQ(Ended(), "a:1(closed) ");
+  EXPECT_EQ(Ended(), "b:1 a:1(closed) ");
   places_.Release();
   Arrive("a:2");
   EXPECT_EQ(Ended(), "a:2(closed) ");

@@ -10,6 +10,7 @@
 #include "absl/time/clock.h"
 #include "auth/verifier.h"
 #include "base/log.h"
+#include "base/logging/entry.h"
 #include "console/bundle.h"
 #include "console/pages.h"
 #include "console/visit.h"
@@ -392,7 +393,14 @@ Task<void> Console::WatchPasswords() {
 Task<http::Response> Console::LogIn(http::Request request) {
   Login login{.user = FieldOf(request.body, "user"), .database = {}, .verifier = {}};
   const std::string password = FieldOf(request.body, "password");
-  const std::string shown = absl::CEscape(login.user.substr(0, 64));
+  const std::string shown = login.user.substr(0, 64);
+  const auto log = [&](LogLevel level, std::string_view message) {
+    WriteLogAndAudit(
+        {.level = level,
+         .text = fmt::format("{} user={} peer={}", message, absl::CEscape(shown), request.peer),
+         .message = message,
+         .fields = ClientLogFields(shown, /*database=*/"", /*process_id=*/0, request.peer)});
+  };
   std::string why = "Wrong role name or password.";
   bool right = options_.insecure;
   if (!right) right = co_await Authenticate(&login, password, request.peer, &why);
@@ -404,10 +412,10 @@ Task<http::Response> Console::LogIn(http::Request request) {
   }
   if (!right) {
     refused_->Increment();
-    LOG_WARN("console: login refused user={} peer={}", shown, request.peer);
+    log(LogLevel::kWarn, "console: login refused");
     co_return LoginPage(why);
   }
-  LOG_INFO("console: login user={} peer={}", shown, request.peer);
+  log(LogLevel::kInfo, "console: login");
   if (!login.verifier.empty()) {
     Executor* const executor = co_await CurrentExecutor{};
     absl::MutexLock lock(&mu_);

@@ -389,7 +389,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   node_->backups().Watch();
   node_->backups().StartScheduler(
       {.env = {node_->db(), executor_.get(), &clock_, options_.backup_destination,
-               std::bind_front(&Impl::HandleExport, this)},
+               std::bind_front(&Impl::HandleExport, this), &threads_->control},
        .settings = &node_->cluster_settings(),
        .node = identity.node.value(),
        .cluster = identity.cluster_id,

@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "kv/api/cluster_formats.h"
+#include "runtime/run_on.h"
 
 namespace steno::server {
 namespace {
@@ -167,7 +168,8 @@ Task<sql::SqlStatus> BackupScheduler::Claim(BackupLane lane) {
 Task<void> BackupScheduler::Run(BackupLane lane, BackupJob job,
                                 std::shared_ptr<sql::JobLease> lease) {
   BackupWorker worker(&options_.env, &calls_, lane, lease);
-  const BackupOutcome outcome = co_await worker.Run(job);
+  const BackupOutcome outcome =
+      co_await RunOn(options_.env.control_executor, &scope_, worker.Run(job));
   if (!outcome.error.empty()) {
     LOG_WARN("backup: a run has failed kind={} error={}", NameOf(job.kind), outcome.error);
   } else if (!outcome.remarks.empty()) {

@@ -24,6 +24,7 @@ struct BackupEnv {
   const Clock* clock = nullptr;
   std::shared_ptr<const BackupDestination> destination;  // null: this node takes no backups
   std::function<void(rpc::ExportQuery, rpc::AdminHandlers::Done<rpc::ExportAnswer>)> export_page;
+  Executor* control_executor = nullptr;  // renews the lease of a run
 };
 
 class BackupWorker {

@@ -22,6 +22,7 @@ class Workers {
                      rng->Fork()),
         cron_({.db = sessions->services().db,
                .executor = sessions->services().executor,
+               .control_executor = sessions->services().control_executor,
                .settings = sessions->services().cluster_settings,
                .sessions = sessions,
                .processes = &processes_,

@@ -176,7 +176,7 @@ Task<SqlStatus> Launcher::BeginTerm(Installation installation) {
   if (!taken) co_return SqlStatus();
   term_ = std::make_shared<Term>(
       Term{.lease = lease, .tables = JobTables(env_.sessions, std::move(installation), lease)});
-  scope_.Spawn(env_.executor, JobLease::KeepRenewing(lease));
+  scope_.Spawn(env_.control_executor, JobLease::KeepRenewing(lease));
   LOG_INFO("cron: this node runs the scheduled jobs");
   co_return SqlStatus();
 }

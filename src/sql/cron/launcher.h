@@ -27,6 +27,7 @@ namespace steno::sql::cron {
 struct LauncherEnv {
   kv::Db* db = nullptr;
   Executor* executor = nullptr;
+  Executor* control_executor = nullptr;  // renews the lease
   const kv::ClusterSettings* settings = nullptr;
   SessionFactory* sessions = nullptr;
   WorkerProcesses* processes = nullptr;

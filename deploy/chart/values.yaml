@@ -86,6 +86,8 @@ monitoring: false
 
 # Further flags of `steno start`: {cache: 512, log-level: debug}. `steno help start` lists them.
 # {etcd: ":2379"} also creates the Service RELEASE-etcd and opens the port in the NetworkPolicy.
+# {log-format: json, audit-file: /var/lib/steno/audit.log} keeps the audit log on the data volume.
+# Nothing rotates it there; a container in `pod` can mount the volume `data` and ship it.
 settings: {}
 # Merged into the pods' specification: {nodeSelector: {disk: fast}, priorityClassName: database}
 # Its containers and volumes are added to the chart's; one with the same name replaces the chart's.

@@ -185,6 +185,8 @@ tests:
       - {series: 'steno_sql_connections_max{instance="a"}', values: 1000x40}
       - {series: 'steno_sql_errors_by_class_total{instance="a",class="53"}', values: 0+30x40}
       - {series: 'steno_auth_failures_total{instance="a"}', values: 0+300x40}
+      - {series: 'steno_audit_file_failures_total{instance="a"}', values: 0x20 1x20}
+      - {series: 'steno_audit_file_failures_total{instance="b"}', values: 5x40}
       - {series: 'steno_console_login_failures_total{instance="a"}', values: 0x40}
       - {series: 'steno_txn_restarts_total{instance="a"}', values: 0+30x40}
       - {series: 'steno_txn_commits_total{instance="a"}', values: 0+60x40}
@@ -203,6 +205,12 @@ tests:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations:
               summary: Statements fail at a for reasons of the server's
+      - eval_time: 15m
+        alertname: StenoAuditFileFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: a cannot write its audit file; the entries are in its main log
       - eval_time: 15m
         alertname: StenoGuessing
         exp_alerts:

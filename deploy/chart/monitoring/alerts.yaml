@@ -138,6 +138,11 @@ groups:
         labels: {severity: info}
         annotations:
           summary: An upgrade has not come to its end, as nodes run different versions
+      - alert: StenoAuditFileFailing
+        expr: increase(steno_audit_file_failures_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit file; the entries are in its main log"
       - alert: StenoGuessing
         expr: rate(steno_auth_failures_total[5m]) + rate(steno_console_login_failures_total[5m]) > 1
         for: 5m

@@ -26,7 +26,7 @@ if(TARGET steno)
   set(waiting addresses audit backup_store bad_input certificates connection_flags
               cron cron_postgres cron_privileges expiry
               damage disk_hang flag_precedence function_schema
-              garbage_collection history ids init login_rules login_tokens
+              garbage_collection history ids init login_rules login_tokens logs overload
               lost_node new_tables node_down pgbench_kill privileges ranges ready
               replication replication_fall_back replication_streams scheduled_backups schema_changes stores time_zone_data
               vanished_client)

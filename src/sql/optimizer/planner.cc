@@ -78,7 +78,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   });
   RETURN_IF_ERROR(known);
   KnownValues values(options.values);
-  PhysicalBuilder builder(&logical, &disabled, &options.stats, &values, &indexed);
+  PhysicalBuilder builder(&logical, &disabled, &options.stats, &values, &indexed, options.methods);
   auto planned = std::make_shared<PlannedStatement>(builder.Build());
   if (options.misses_values != nullptr) *options.misses_values = values.missed();
   if (builder.lost_column() >= 0) {

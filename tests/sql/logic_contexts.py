@@ -297,6 +297,47 @@ def _same_answer(block: logic_file.Block, first: wire.Result, second: wire.Resul
     return bool(logic_file.answer(block, first, {}) == logic_file.answer(block, second, {}))
 
 
+class WithoutPlanMethod(Context):
+    """A planner setting discourages a method. That run is rolled back, and must give the same answer."""
+
+    setting = ""
+    # The order in which rows are read decides their results.
+    _UNORDERED = _any_of(r"\b(LIMIT|OFFSET|FETCH|DISTINCT ON)\b(?![^;]*\bORDER BY\b)", r"\bOVER \(\)",
+                         r"\b(\w*_agg\w*|xmlagg|any_value|ARRAY|nextval) ?\(")
+    _FINAL_ORDER = re.compile(r"\bORDER BY\b([^()]|\([^()]*\))*$", re.IGNORECASE)
+
+    def run(self, statement: Statement, send: Send) -> wire.Result:
+        _require_repeatable(statement)
+        sql = statement.block.sql
+        _skip_if("ORDER BY" not in sql.upper() and self._UNORDERED.search(sql), "depends on the row order")
+        _skip_if(re.search(r"pg_settings|EXPLAIN|plan_of|<[-=#+]>", sql), "shows its settings or plan")
+
+        def steered() -> wire.Result:
+            statement.session.require(f"SET LOCAL {self.setting}")
+            return send(statement)
+
+        def outcome(result: wire.Result) -> object:
+            if result.error:
+                return result.error["C"]
+            is_ordered = self._FINAL_ORDER.search(sql) and not statement.block.sorted
+            return result.tag, result.rows if is_ordered else sorted(result.rows, key=repr)
+
+        rehearsed = statement.session.rehearser.rehearse(statement.block, steered, times=1)
+        result = send(statement)
+        return next((one for one in rehearsed if outcome(one) != outcome(result)), result)
+
+
+def _without(name: str, setting: str) -> type[Context]:
+    return type(name, (WithoutPlanMethod,),
+                {"name": name, "setting": setting, "conflicts": _any_of(r"\bSET (LOCAL )?enable_")})
+
+
+_PLANNER_CONTEXTS = (
+    *(_without(f"no_{method}", f"enable_{method} = off")
+      for method in ("seqscan", "indexscan", "nestloop", "hashjoin", "mergejoin", "hashagg", "sort")),
+    _without("written_join_order", "join_collapse_limit = 1"))
+
+
 class BesideCursor(Context):
     """A cursor is half read. Afterwards it must return its other rows, with the settings that it had."""
 
@@ -463,7 +504,8 @@ class DumpedAndRestored(Context):
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
     BetweenBackups, WithSmallThresholds, AtLowPriority,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
-    Replayed, AfterRollback, BesideCursor, UnusedWith, ThroughExecute, DumpedAndRestored)}
+    Replayed, AfterRollback, *_PLANNER_CONTEXTS, BesideCursor,
+    UnusedWith, ThroughExecute, DumpedAndRestored)}
 
 
 def applies(name: str, text: str) -> bool:

@@ -53,6 +53,20 @@ std::string Problems(const ClusterReport& cluster) {
   return out;
 }
 
+TEST(DescribeOutage, SaysSinceWhenAndWhatHappensToTheReplicas) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.replace_after_s = 300;
+  StopNode(3, RangeState::kUnderReplicated, &cluster);
+  const auto describe = [&cluster] { return DescribeOutage(cluster.nodes[2], cluster); };
+  cluster.nodes[2].unreachable_s = 120;
+  EXPECT_EQ(describe(), "down for at least 2 minutes\nno spare node to replace it");
+  cluster.nodes[2].was_heard = true;
+  cluster.nodes.push_back({.node = 4, .answers = true});
+  EXPECT_EQ(describe(), "down for 2 minutes\nreplicas are replaced in 3 minutes");
+  cluster.replace_after_s = 0;
+  EXPECT_EQ(describe(), "down for 2 minutes\nautomatic replacement is off");
+}
+
 TEST(Problems, AnApplicationThatDoesNotRetryIsCountedOverAllNodes) {
   ClusterReport cluster = HealthyCluster();
   const std::string report = EncodeReport("", UnretriedLine({"The shop", "ALTER IT", 1}), {});

@@ -28,7 +28,8 @@ if(TARGET steno)
               damage disk_hang flag_precedence function_schema
               garbage_collection history ids init login_rules login_tokens logs overload
               lost_node new_tables node_down pgbench_kill privileges ranges ready
-              replication replication_fall_back replication_streams scheduled_backups schema_changes stores time_zone_data
+              replication replication_fall_back replication_streams scheduled_backups schema_changes
+              statement_history stores time_zone_data
               vanished_client)
   set(working backup expiry_large
               index_builds large_table pushdown replication_kill replication_round_trips scaling

@@ -197,7 +197,7 @@ class Console(unittest.TestCase):
                 self.assertEqual([True, view == "plans"], [count > 0 for count in counts], view)
             owners = first.sql("SET ROLE ann; SELECT DISTINCT userid::regrole FROM steno.plans")
             self.assertEqual("ann", owners)
-            shows("/", "Replication slot orders_feed is stalled")
+            self.assertRegex(shows("/", "Replication slot orders_feed is stalled"), r"lost in \d+ [shm]")
             shows("/slots", ">stalled<")
             # The history outlives a crash.
             number = third.number()
@@ -208,6 +208,11 @@ class Console(unittest.TestCase):
             self.assertEqual(oldest, first.sql(history))
             shows(f"/nodes?node={number}", f"\nnode {number}: ")
             shows("/map", "node down")
+            shows("/nodes", "no spare node to replace it")
+            for path, times in (("/keys", 1), ("/sessions", 1), ("/statements", 1), ("/slots", 0)):
+                self.assertEqual(times, shows(path, "</main>").count('<p class="warn">'), path)
+            shows("/statements", f"Node {number} is unreachable, so its statement history is missing")
+            shows("/statements?of=transactions&order=errors", '<td class="number bad">1</td>')
             third.start()
             cluster.wait_serving(third)
             self.assertEqual(oldest, third.sql(history))
@@ -228,7 +233,21 @@ class Console(unittest.TestCase):
             overview = shows("/", "2 ranges are unavailable: no quorum")
             self.assertNotIn("is not serving SQL", overview)
             shows("/map", '<li class="stuck" title')
+            shows("/statements?window=604800", "UPDATE &quot;&lt;script&gt;")
             c.wait_until(lambda: first.metric("steno_ranges_unavailable") == 2, 30, "the metric agrees")
+
+    def test_a_failing_subscription_is_named(self) -> None:
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            port = cluster.nodes[0].sql_port
+            cluster.sql(f"""CREATE SUBSCRIPTION shop
+                CONNECTION 'host=127.0.0.1 port={port} user=root dbname=gone'
+                PUBLICATION shop WITH (connect = false)""")
+            cluster.sql("ALTER SUBSCRIPTION shop ENABLE")
+            browser = Browser(cluster.nodes[0])
+            browser.log_in("root")
+            c.wait_until(lambda: "Subscription shop in database defaultdb is failing" in browser.ask("/")[1],
+                         60, "the overview names it", 0.5)
 
     def test_index_hints(self) -> None:
         hints = {"a = 7": "(a)", "7 > b AND a IN (1, 2) AND b > 0": "(a, b)",

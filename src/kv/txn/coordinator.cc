@@ -119,10 +119,11 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   return GetResult{.value = std::move(get->value), .version = get->version};
 }
 
-kv::ColumnMask Coordinator::ColumnsOf(const kv::GetOptions& options) const {
+// Returns the columns that a read with these options relies on.
+static kv::ColumnMask ColumnsRead(const TxnState& txn, const kv::GetOptions& options) {
   const kv::ColumnMask columns = kv::kPresence | (options.only_presence ? 0 : options.columns);
   const bool narrows = columns != kv::kAllColumns && options.lock == LockStrength::kNone &&
-                       !txn_.is_weak() && context_->features->Has(kv::Feature::kColumnReads);
+                       !txn.is_weak() && txn.context()->features->Has(kv::Feature::kColumnReads);
   return narrows ? columns : kv::kAllColumns;
 }
 
@@ -139,7 +140,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (views_.fix_is_due_for_key()) co_await views_.TryFixTime();
   options = locks_.WithRoomForPresence(locks_.Limited(options, 1), 1);
   locks_.LogLock(key, options);
-  const kv::ColumnMask columns = ColumnsOf(options);
+  const kv::ColumnMask columns = ColumnsRead(txn_, options);
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = txn_.writes().Find(key, options.snapshot))
       co_return FromBuffer(*write);
@@ -182,7 +183,7 @@ std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
   if (sender_.deferred().is_due()) return std::nullopt;
   if (views_.fix_is_due_for_key() && !views_.TryFixTimeAlone()) return std::nullopt;
   kv::LocalValue found{.bytes = value};
-  columns = ColumnsOf({.columns = columns});
+  columns = ColumnsRead(txn_, {.columns = columns});
   const kv::Queueing queueing = QueueingOfGets(&txn_, *views_.current(), key, 1, {}, columns);
   if (!sender_.TryRead(key, columns, guards, queueing, &found)) return std::nullopt;
   return found.found;
@@ -239,7 +240,7 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
   }
   // One read, however many batches it takes.
-  const kv::ColumnMask columns = ColumnsOf(options);
+  const kv::ColumnMask columns = ColumnsRead(txn_, options);
   view->recent.AddKeys(columns);
   const bool is_limited = options.bytes_max > 0 && asked.size() > 1 &&
                           context_->features->Has(kv::Feature::kShortCommits);

@@ -94,8 +94,6 @@ class Coordinator final : public kv::Txn {
   bool has_read() const override { return txn_.has_read(); }
 
  private:
-  // Returns the columns that a read with these options relies on.
-  kv::ColumnMask ColumnsOf(const kv::GetOptions& options) const;
   // Where keys are read for a constraint, at the weaker levels: as they are now.
   Task<kv::KvResult<ReadViewPtr>> ViewFor(kv::GetOptions options);
   // `*counts`: whether the value itself has to stand for as long as the view does.

@@ -38,6 +38,14 @@ inline kv::WaitRules WaitRulesFor(bool in_block) {
           .patience_us = INT64_MAX};
 }
 
+// Runs `operation`, and then sets `ended`.
+template <typename T>
+Task<T> SignalingEnd(Task<T> operation, Promise<bool> ended) {
+  T result = co_await operation;
+  ended.Set(true);
+  co_return result;
+}
+
 class SessionTxn final : public kv::Txn {
  public:
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
@@ -210,18 +218,11 @@ class SessionTxn final : public kv::Txn {
   Task<bool> Stop(Promise<bool> ended);
 
   template <typename T>
-  static Task<T> Telling(Task<T> operation, Promise<bool> ended) {
-    T result = co_await operation;
-    ended.Set(true);
-    co_return result;
-  }
-
-  template <typename T>
   Task<kv::KvResult<T>> Run(Task<kv::KvResult<T>> operation) {
     // An operation that was given up may still use the transaction.
     if (abandoned_) co_return kv::Error{.kind = kv::ErrorKind::kCancelled};
     std::optional<Promise<bool>> ended;
-    if (has_savepoint_) operation = Telling(std::move(operation), ended.emplace());
+    if (has_savepoint_) operation = SignalingEnd(std::move(operation), ended.emplace());
     kv::KvResult<T> result = co_await RaceInterrupt<T>(interrupt_.get(), scope_, executor_, txn_,
                                                        std::move(operation), &abandoned_);
     if (abandoned_ && ended.has_value()) {

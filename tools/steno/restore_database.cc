@@ -79,7 +79,11 @@ constexpr char kHasDefaultPrivileges[] =
 constexpr char kTableOfAnotherRole[] =
     "SELECT 1 FROM pg_class WHERE relkind = 'r' AND pg_get_userbyid(relowner) <> 'root' LIMIT 1";
 
-// pg_dump enables row security after the rows, and the database's owner can always connect.
+// Nodes of older releases lack the setting.
+constexpr char kCanExcludeOwner[] =
+    "SELECT 1 FROM pg_settings WHERE name = 'steno.superusers_only' AND vartype = 'bool'";
+
+// pg_dump enables row security after the rows, and the owner's expressions run before that.
 constexpr char kHideRowsFromDatabaseOwner[] = R"(
     SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', c.oid::regclass)
       FROM pg_class c, pg_database
@@ -228,6 +232,16 @@ absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string&
   return EndSessionsIn(cluster, name);
 }
 
+// The owner can grant itself CONNECT, and would find other roles' tables without their triggers and
+// constraints. Adds the statement that lets it in to `access`.
+absl::Status ExcludeOwner(migrate::Database& cluster, const std::string& name,
+                          std::vector<std::string>* access) {
+  ASSIGN_OR_RETURN(const std::string is_supported, cluster.Value(kCanExcludeOwner));
+  if (is_supported.empty()) return absl::OkStatus();
+  access->push_back("ALTER DATABASE " + name + " RESET steno.superusers_only");
+  return cluster.Run("ALTER DATABASE " + name + " SET steno.superusers_only = on");
+}
+
 // Returns the statements that give a session of `to` the settings of `from` for expressions.
 absl::StatusOr<std::string> PlanSettings(migrate::Database& from, migrate::Database& to,
                                          std::vector<std::string>* remarks) {
@@ -347,8 +361,9 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   // A run whose copy was dropped may still be running, and must not fill or rename this one.
   const std::string temporary = fmt::format("{}_{:016x}", prefix, Rng::FromEntropy().Next());
   RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
-  const auto access = PlanAccessToCopy(restored, request.target, temporary);
+  auto access = PlanAccessToCopy(restored, request.target, temporary);
   absl::Status status = access.status();
+  if (status.ok()) status = ExcludeOwner(cluster, temporary, &*access);
   if (status.ok()) status = FillDatabase(restored, request.target, temporary, version, &remarks);
   if (status.ok() && is_closed) {
     status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");

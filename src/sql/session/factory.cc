@@ -13,6 +13,7 @@
 #include "sql/session/session_impl.h"
 #include "sql/session/state/lookups/initial_settings_reader.h"
 #include "sql/session/utility/ddl.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
@@ -222,6 +223,16 @@ SqlStatus SessionFactoryImpl::Admit(const Roles& roles, const std::string& user,
                       "too many connections for role \"" + user + "\"");
 }
 
+// Unlike the privilege CONNECT and ALLOW_CONNECTIONS, the database's owner cannot change this.
+static SqlStatus CheckIsOpenToAll(const InitialSettings& settings,
+                                  const DatabaseDescriptor& database) {
+  const InitialSettings::Values values = settings.For(/*role=*/0, database.id);
+  const auto found = values.find("steno.superusers_only");
+  if (found == values.end() || !ParseBoolSetting(found->second).value_or(false)) return {};
+  return errors::InsufficientPrivilege("permission denied for database \"" + database.name + "\"")
+      .WithDetail("Only superusers may connect while steno.superusers_only is on.");
+}
+
 InitialSettings SessionFactoryImpl::KeepOrRecall(std::optional<InitialSettings> read) {
   absl::MutexLock lock(&mu_);
   if (read.has_value()) initial_settings_ = *std::move(read);
@@ -267,6 +278,8 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     if (settings.has_value()) initial = *std::move(settings);
     CO_RETURN_IF_ERROR(Admit(**roles, options.user, database));
     const RoleDescriptor* const role = (*roles)->Find(std::string_view(options.user));
+    if (!role->superuser && initial.has_value())
+      CO_RETURN_IF_ERROR(CheckIsOpenToAll(*initial, database));
     if (options.replication && !role->superuser && !role->replicates) {
       co_return errors::InsufficientPrivilege(
           "must be superuser or replication role to start walsender");

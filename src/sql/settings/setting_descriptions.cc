@@ -31,6 +31,8 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
     {"steno.strict",
      "Whether a commit waits until every later transaction is ordered after it (strict "
      "serializability)."},
+    {"steno.superusers_only",
+     "Whether only superusers may connect to the database for which ALTER DATABASE has set it."},
 };
 
 }  // namespace

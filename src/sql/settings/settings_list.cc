@@ -379,6 +379,7 @@ steno.pushdown|enum||user|auto|||off,auto,on
 steno.reservation_timeout|integer|ms|user|5000|0|600000|
 steno.run_as_owner|bool||backend|off|||
 steno.strict|bool||user|off|||
+steno.superusers_only|bool||superuser|off|||
 subtransaction_buffers|integer|8kB|postmaster|0|0|131072|
 summarize_wal|bool||sighup|off|||
 superuser_reserved_connections|integer||postmaster|3|0|262143|

@@ -14,6 +14,15 @@ Task<void> SweepKeys(Keys* keys) {
   }
 }
 
+// For senders that have crashed after their commit.
+Task<void> DrainOutbox(Outbox* outbox) {
+  constexpr int64_t kDrainEveryNs = 5'000'000'000;
+  for (;;) {
+    co_await Sleep(kDrainEveryNs);
+    (void)co_await outbox->Drain();  // the next round tries again
+  }
+}
+
 }  // namespace
 
 void Coordination::Submit(TxnOp txn, Keys::Done done) {
@@ -31,6 +40,7 @@ void Coordination::Answer(std::string_view message, std::function<void(std::stri
 void Coordination::Start() {
   scope.Spawn(executor, leases.Keep());
   scope.Spawn(executor, SweepKeys(&keys));
+  scope.Spawn(executor, DrainOutbox(&outbox));
 }
 
 }  // namespace steno::coord

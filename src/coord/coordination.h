@@ -18,6 +18,7 @@
 #include "coord/leases.h"
 #include "coord/locks.h"
 #include "coord/notifications.h"
+#include "coord/outbox.h"
 #include "coord/relay/relay.h"
 #include "runtime/clock.h"
 #include "runtime/executor.h"
@@ -46,7 +47,8 @@ struct Coordination {
         leases(db, &keys, clock, self, renewal_executor, &scope),
         locks(db, &keys, &leases, executor, &scope),
         feed(&keys, &hub, executor, &scope),
-        notifications(db, &hub, executor, &scope) {}
+        notifications(db, &hub, executor, &scope),
+        outbox(db, &keys, &hub) {}
 
   // Begins to keep leases and to clear what is old.
   void Start();
@@ -69,6 +71,7 @@ struct Coordination {
   Locks locks;
   Feed feed;
   Notifications notifications;
+  Outbox outbox;
 };
 
 }  // namespace steno::coord

@@ -74,25 +74,42 @@ std::optional<KeysError> FinishKey(const kv::Write& write, int64_t revision, Key
   return std::nullopt;
 }
 
-void PlaceNotifications(const std::vector<kv::Write>& sent, int64_t revision, int64_t now_us,
-                        kv::Txn* txn) {
+}  // namespace
+
+bool ChangesKeys(const kv::Txn& txn) {
+  return txn.HasBufferedWriteIn(SpansToFinish().key_rows);
+}
+
+bool Notifies(const kv::Txn& txn) {
+  return txn.HasBufferedWriteIn(SpansToFinish().unplaced);
+}
+
+std::vector<NotificationRecord> TakeNotifications(kv::Txn* txn) {
   std::set<std::tuple<std::string, std::string>> known;
-  int64_t number = 0;
-  for (const kv::Write& write : sent) {
+  std::vector<NotificationRecord> sent;
+  for (kv::Write& buffered : txn->BufferedWritesIn(SpansToFinish().unplaced)) {
+    const kv::Write write = std::move(buffered);
     txn->Delete(write.key);
     if (!write.value.has_value()) continue;
     std::optional<NotificationRecord> one = DecodeNotification(write.key, *write.value);
-    // Equal ones of a transaction are one.
     if (!one.has_value() || !known.emplace(one->channel, one->payload).second) continue;
-    one->position = revision;
-    one->number = ++number;
-    one->sent_at_us = now_us;
-    kv::Write placed = ToWrite(*one);
+    sent.push_back(*std::move(one));
+  }
+  return sent;
+}
+
+void PlaceNotifications(std::vector<NotificationRecord> sent, int64_t revision, int64_t now_us,
+                        kv::Txn* txn) {
+  int64_t number = 0;
+  for (NotificationRecord& taken : sent) {
+    NotificationRecord one = std::move(taken);
+    one.position = revision;
+    one.number = ++number;
+    one.sent_at_us = now_us;
+    kv::Write placed = ToWrite(one);
     txn->Put(std::move(placed.key), *std::move(placed.value));
   }
 }
-
-}  // namespace
 
 int64_t FinishBytes(kv::KeyView key, size_t value_bytes) {
   const auto& [key_rows, unplaced] = SpansToFinish();
@@ -102,11 +119,10 @@ int64_t FinishBytes(kv::KeyView key, size_t value_bytes) {
 }
 
 Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
-  const auto& [key_rows, unplaced] = SpansToFinish();
   Finished finished;
-  if (!txn->HasBufferedWriteIn(key_rows) && !txn->HasBufferedWriteIn(unplaced)) co_return finished;
-  const std::vector<kv::Write> changed = txn->BufferedWritesIn(key_rows);
-  const std::vector<kv::Write> sent = txn->BufferedWritesIn(unplaced);
+  if (!ChangesKeys(*txn) && !Notifies(*txn)) co_return finished;
+  const std::vector<kv::Write> changed = txn->BufferedWritesIn(SpansToFinish().key_rows);
+  std::vector<NotificationRecord> sent = TakeNotifications(txn);
   for (const kv::Write& write : changed) {
     // As etcd's API has it. What is larger would hold up everybody's changes.
     if (write.key.size() + write.value.value_or("").size() <= kRequestBytesMax) continue;
@@ -141,8 +157,8 @@ Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
   }
   CO_RETURN_IF_ERROR(co_await KeepReplaced(db, &changes, revisions.compacted, txn));
   for (const KeyChange& change : changes) Write(change, revision, now_us, txn);
-  PlaceNotifications(sent, revision, now_us, txn);
   finished.notifies = !sent.empty();
+  PlaceNotifications(std::move(sent), revision, now_us, txn);
   if (changes.empty() && !finished.notifies) co_return finished;
   finished.revision = revisions.last = revision;
   txn->Put(RevisionsKey(), EncodeRevisions(revisions));

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "coord/keys.h"
 
@@ -17,6 +18,12 @@ struct Finished {
 };
 // Puts the revision into what `txn` has buffered, and adds the history.
 Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn);
+bool ChangesKeys(const kv::Txn& txn);
+bool Notifies(const kv::Txn& txn);
+// Removes the notifications that `txn` has buffered, and returns the distinct ones in their order.
+std::vector<NotificationRecord> TakeNotifications(kv::Txn* txn);
+void PlaceNotifications(std::vector<NotificationRecord> sent, int64_t revision, int64_t now_us,
+                        kv::Txn* txn);
 // Estimates the memory that Finish needs for a buffered write, even if that has spilled.
 int64_t FinishBytes(kv::KeyView key, size_t value_bytes);
 

@@ -24,6 +24,8 @@ constexpr char kTag = 'k';
 constexpr char kRevisionsTag = 'r';
 constexpr char kClockTag = 'c';
 constexpr char kSweptTag = 's';
+constexpr char kOutboxBatchTag = 'n';
+constexpr char kOutboxAnnouncementTag = 'o';
 
 int64_t FromTimestamp(const Datum& value) {
   return value.as_int() + kPostgresEpochUs;
@@ -316,6 +318,14 @@ kv::Key RevisionsKey() {
 
 kv::Key SweptKey() {
   return OwnKey(kSweptTag);
+}
+
+kv::Key OutboxBatchPrefix() {
+  return OwnKey(kOutboxBatchTag);
+}
+
+kv::Key OutboxAnnouncementPrefix() {
+  return OwnKey(kOutboxAnnouncementTag);
 }
 
 std::string EncodeRevisions(const Revisions& revisions) {

@@ -1,10 +1,11 @@
 // What coordination keeps in KV, and where: rows of the tables in
-// sql/catalog/virtual/steno_tables.h, and three records of their own.
+// sql/catalog/virtual/steno_tables.h, and records of their own.
 //
 //   \x04 k r    the last revision, and up to which the history is compacted
 //   \x04 k c    the clock of the leases: see leases.h
 //   \x04 k s    up to which revision what was compacted is removed, and up to which it will be, in
 //               the form of the first
+//   \x04 k n    notifications that wait for a revision, and \x04 k o, their announcements
 //
 // Pure.
 #pragma once
@@ -124,6 +125,9 @@ kv::Span UnplacedNotifications();
 
 kv::Key RevisionsKey();
 kv::Key SweptKey();
+// See outbox.h.
+kv::Key OutboxBatchPrefix();
+kv::Key OutboxAnnouncementPrefix();
 std::string EncodeRevisions(const Revisions& revisions);
 std::optional<Revisions> DecodeRevisions(std::string_view bytes);
 kv::Key LeaseClockKey();

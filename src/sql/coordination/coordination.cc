@@ -14,6 +14,7 @@
 #include "sql/coordination/await_keys.h"
 #include "sql/coordination/notification_backlog.h"
 #include "sql/exec/memory_account.h"
+#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -288,7 +289,8 @@ SqlResult<int64_t> SessionCoordination::Notify(const CoordinationCall& call) {
     return errors::InvalidParameterValue("payload string too long");
   }
   coord::NotificationRecord sent;
-  sent.number = next_number_++;
+  // Sessions share no keys, since a large commit blocks those that it writes.
+  sent.number = (int64_t{host_.process} << 32) + next_number_++;
   sent.database = host_.database;
   sent.channel = call.name;
   sent.payload = call.text;
@@ -388,20 +390,37 @@ void SessionCoordination::NoteWrite(kv::KeyView key, size_t value_bytes) {
   commit_bytes_ += coord::FinishBytes(key, value_bytes);
 }
 
+Task<SqlStatus> SessionCoordination::FinishWrites(kv::Txn* txn) {
+  coord::Coordination& all = *host_.coordination;
+  MemoryShare memory(host_.notifications->memory());
+  if (commit_bytes_ > kUnchargedCommitBytes && !memory.Add(commit_bytes_)) {
+    co_return NodeOutOfMemory(memory.limit_bytes());
+  }
+  uses_outbox_ = IsKnownToHaveFormat(host_.cluster_settings, kv::ClusterFormat::kEighth) &&
+                 all.outbox.TakeOver(txn);
+  if (uses_outbox_) co_return SqlStatus();
+  if (coord::Notifies(*txn)) {
+    if (const auto drained = co_await all.outbox.Drain(); !drained.has_value()) {
+      kv::Error error = drained.error();
+      // This transaction's own outcome is known.
+      if (error.kind == kv::ErrorKind::kAmbiguous) error.kind = kv::ErrorKind::kUnavailable;
+      co_return FromKvError(error);
+    }
+  }
+  const auto finished = co_await coord::Finish(all.db, &all.keys, txn);
+  if (!finished.has_value()) co_return FromKvError(finished.error());
+  if (finished->refused.has_value()) co_return FromKeysError(*finished->refused);
+  claim_ = finished->claim;
+  changed_ = finished->revision;
+  if (finished->notifies) placed_ = changed_;
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> SessionCoordination::BeforeCommit(kv::Txn* txn) {
   changed_ = placed_ = 0;
+  uses_outbox_ = false;
   if (host_.coordination != nullptr && txn->buffered_bytes() > 0) {
-    MemoryShare memory(host_.notifications->memory());
-    if (commit_bytes_ > kUnchargedCommitBytes && !memory.Add(commit_bytes_)) {
-      co_return NodeOutOfMemory(memory.limit_bytes());
-    }
-    const auto finished =
-        co_await coord::Finish(host_.coordination->db, &host_.coordination->keys, txn);
-    if (!finished.has_value()) co_return FromKvError(finished.error());
-    if (finished->refused.has_value()) co_return FromKeysError(*finished->refused);
-    claim_ = finished->claim;
-    changed_ = finished->revision;
-    if (finished->notifies) placed_ = changed_;
+    CO_RETURN_IF_ERROR(co_await FinishWrites(txn));
   }
   co_return co_await locks_.Guard(txn);
 }
@@ -418,6 +437,13 @@ Task<SqlStatus> SessionCoordination::CommitBeside(kv::Txn* txn) {
 }
 
 Task<void> SessionCoordination::AfterEnd(bool committed) {
+  if (std::exchange(uses_outbox_, false) && committed) {
+    // If this fails, the nodes drain the outbox in the background.
+    if (const auto drained = co_await host_.coordination->outbox.Drain(); drained.has_value()) {
+      const auto revisions = co_await host_.coordination->keys.Last();
+      if (revisions.has_value()) placed_ = revisions->last;
+    }
+  }
   if (committed) sent_ = std::max(sent_, placed_);
   if (committed && changed_ != 0) host_.coordination->hub.NoteOwn(changed_);
   changed_ = placed_ = 0;

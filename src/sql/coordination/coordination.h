@@ -71,6 +71,8 @@ class SessionCoordination final : public CommitHooks {
   Task<SqlResult<std::vector<Row>>> ReadLog(CoordinationCall call);
   SqlResult<int64_t> Notify(const CoordinationCall& call);
   Task<SqlResult<std::vector<Row>>> ReadNotifications(CoordinationCall call, int64_t* upto);
+  // Gives the transaction its revision, or moves its notifications to the outbox.
+  Task<SqlStatus> FinishWrites(kv::Txn* txn);
   void ApplyListenChanges(const std::vector<ListenChange>& changes);
 
   const CoordinationHost host_;
@@ -83,10 +85,11 @@ class SessionCoordination final : public CommitHooks {
   std::vector<ListenChange> listen_changes_;  // they apply when the transaction commits
   std::shared_ptr<Inbox> inbox_;              // null: it does not listen
   uint64_t listener_ = 0;
-  int64_t next_number_ = 1;  // of its notifications
-  int64_t changed_ = 0;      // the revision of the commit that is under way; 0: none
-  int64_t placed_ = 0;       // the same, if it has notifications
-  int64_t sent_ = 0;         // of the last one with notifications that has committed
+  int64_t next_number_ = 1;   // of its notifications
+  int64_t changed_ = 0;       // the revision of the commit that is under way; 0: none
+  int64_t placed_ = 0;        // the same, if it has notifications
+  bool uses_outbox_ = false;  // instead of these two
+  int64_t sent_ = 0;          // of the last one with notifications that has committed
 };
 
 }  // namespace steno::sql

@@ -91,6 +91,8 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot;
   planned->never_waits = effects.never_waits;
+  planned->acts_itself = effects.acts_itself;
+  planned->owners_of_scanned = effects.owners_of_scanned;
   MarkReadColumns(planned->root.get());
   PrepareScans(planned->root.get());
   return planned;

@@ -1,12 +1,14 @@
 #include "sql/optimizer/side_effects.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/function.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/plan/acting_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -22,6 +24,7 @@ class EffectFinder {
   void Add(const LogicalNode& node) {
     // AddChange adds the checks. The other rules of a table compute immutable values.
     ForEachColumnExpr(node, [this](const ExprPtr& e) { Add(*e); });
+    ForEachExpr(node, [this](const ExprPtr& e) { acts_ = acts_ || CallsActingBuiltIn(*e); });
     switch (node.kind) {
       case LogicalKind::kScan:
         scanned_.push_back(As<LogicalScan>(node).table.get());
@@ -75,9 +78,15 @@ class EffectFinder {
     const bool rereads = std::ranges::count_if(scanned_, is_changed) > target_scans_;
     const bool writes = routines_write_ || !changed_.empty();
     const bool reads = routines_read_ || rereads || (routines_write_ && !scanned_.empty());
+    std::vector<DescriptorId> owners;
+    for (const TableDescriptor* table : scanned_) {
+      if (std::ranges::count(owners, table->owner) == 0) owners.push_back(table->owner);
+    }
     return {.any = !read_only || routines_write_ || calls_services_,
             .needs_snapshot = writes && reads,
-            .never_waits = never_waits_};
+            .never_waits = never_waits_,
+            .acts_itself = !read_only || acts_,
+            .owners_of_scanned = std::move(owners)};
   }
 
  private:
@@ -109,6 +118,7 @@ class EffectFinder {
   bool routines_read_ = false;   // the others, which read in this statement's snapshot
   bool calls_services_ = false;  // sequences, advisory locks, coordination, replication slots
   bool never_waits_ = false;
+  bool acts_ = false;
 };
 
 }  // namespace

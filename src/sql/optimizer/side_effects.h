@@ -1,6 +1,8 @@
 // What a statement may write and read while it runs, also through functions and triggers. Pure.
 #pragma once
 
+#include <vector>
+
 #include "sql/plan/logical.h"
 
 namespace steno::sql {
@@ -9,6 +11,8 @@ struct SideEffects {
   bool any = false;             // PlannedStatement::has_side_effects
   bool needs_snapshot = false;  // PlannedStatement::needs_snapshot
   bool never_waits = false;     // PlannedStatement::never_waits
+  bool acts_itself = false;     // PlannedStatement::acts_itself
+  std::vector<DescriptorId> owners_of_scanned = {};
 };
 
 SideEffects SideEffectsOf(const LogicalStatement& statement);

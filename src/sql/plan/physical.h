@@ -581,6 +581,10 @@ struct PlannedStatement {
   // It, or a function that it calls, may read a table after it has been written by either.
   bool needs_snapshot = false;
   bool never_waits = false;  // it locks rows with NOWAIT or SKIP LOCKED
+  // It changes or locks rows, or calls a built-in function that may have an effect. Unlike
+  // has_side_effects, this leaves out what user-defined functions do.
+  bool acts_itself = true;
+  std::vector<DescriptorId> owners_of_scanned;  // of the tables that it reads, also for policies
   // The plan reads pg_catalog or calls functions that do: load a snapshot for the EvalContext.
   bool needs_system_catalog = false;
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)

@@ -278,6 +278,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   const bool planned = IsPlanned(*statement->statement());
   using Kind = ast::StatementKind;
   const Kind kind = statement->statement()->kind;
+  CO_RETURN_IF_ERROR(runner_.limits_.CheckStatement(planned && kind == Kind::kSelect));
   const bool changes = kind == Kind::kInsert || kind == Kind::kUpdate || kind == Kind::kDelete ||
                        kind == Kind::kMerge;
   // Not through EXECUTE, whose statements take parameters.
@@ -367,6 +368,7 @@ Task<SqlResult<std::vector<Rows::Output>>> RoutineCall::OutputsOf(PlanPtr plan) 
 
 Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
                                                   const LoadedCatalog* catalog) {
+  CO_RETURN_IF_ERROR(runner_.limits_.Check(*expression));
   EvalContext eval = state_.NewEval();
   eval.parameters = std::move(parameters);
   if (catalog != nullptr) eval.catalog = catalog->functions.get();
@@ -573,6 +575,7 @@ Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
   };
   CO_RETURN_IF_ERROR(co_await runner_.checks_.Bind(std::move(bind)));
   if (checked == nullptr) co_return SqlStatus();
+  CO_RETURN_IF_ERROR(runner_.limits_.Check(*checked));
   EvalContext eval = state_.NewEval();
   std::function<SqlStatus()> check = [&]() -> SqlStatus {
     RETURN_IF_ERROR(EvaluateConstant(*checked, eval));

@@ -1,6 +1,7 @@
 // RoutineCall: what the interpreter of one call asks for. Internal to this module.
 #pragma once
 
+#include "sql/exec/memory_account.h"
 #include "sql/routines/routine_runner.h"
 
 namespace steno::sql {

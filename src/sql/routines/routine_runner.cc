@@ -261,7 +261,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   }
   // A volatile function sees the rows that its caller has changed so far.
   OpenWriters& writers = state_.txn().writers();
-  const bool is_volatile = routine.volatility == 'v';
+  const bool is_volatile = routine.volatility == 'v' && !limits_.apply();
   if (is_volatile && compiled->uses_tables) CO_RETURN_IF_ERROR(co_await writers.Flush());
   std::optional<OpenWriters::Seal> seal;
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
@@ -447,7 +447,12 @@ Task<SqlResult<RowBuffer>> RoutineRunner::CallRows(const Expr* call, std::vector
 Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
                                      std::function<Task<SqlStatus>()> work) {
   const Settings& settings = state_.settings();
-  if (purpose == Purpose::kRemoval && !settings.user().superuser) co_return co_await work();
+  if (purpose == Purpose::kRemoval && !settings.user().superuser) {
+    const RemovalLimits outer = limits_;
+    const absl::Cleanup restore = [&] { limits_ = outer; };
+    if (owner != settings.user().id || owner != settings.login_id()) limits_.owner = owner;
+    co_return co_await work();
+  }
   const bool is_maintenance = purpose != Purpose::kCascade;
   // After SET ROLE to the owner, the owner's code could still return to the role that logged in.
   if (owner == settings.user().id && (!is_maintenance || owner == settings.login_id())) {

@@ -18,10 +18,10 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/exec/calls/routines.h"
-#include "sql/exec/memory_account.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/routines/function_variables.h"
 #include "sql/routines/helper_calls.h"
+#include "sql/routines/removal_limits.h"
 #include "sql/routines/routine_cursors.h"
 #include "sql/routines/schema_checks.h"
 #include "sql/session/plans/session_planner.h"
@@ -100,6 +100,9 @@ class RoutineRunner final : public SessionRoutines {
   void NoteGuarded(const PlanPtr& plan) override { checks_.NoteGuarded(plan); }
   bool NeedsValidation(const PlanPtr& plan) override {
     return committing_ > 0 && validated_plans_.insert(plan).second;
+  }
+  SqlStatus CheckWithinLimits(const PlannedStatement& plan) const override {
+    return limits_.Check(plan);
   }
   void AfterRelease() override { cursors_.AfterRelease(); }
   void AfterRollbackTo(size_t level) override { cursors_.AfterRollbackTo(level); }
@@ -189,6 +192,7 @@ class RoutineRunner final : public SessionRoutines {
   int64_t next_transition_table_ = 0;
   std::set<std::weak_ptr<const PlannedStatement>, std::owner_less<>> validated_plans_;
   HelperCalls helpers_;
+  RemovalLimits limits_;
   int depth_ = 0;
   int calls_ = 0;       // of CallWith, also before their functions begin
   int committing_ = 0;  // running procedures and blocks that may commit

@@ -57,8 +57,8 @@ class RoutineHost {
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
   // build, the functions cannot leave anything behind in another role's session. kRemoval computes
-  // the index entries of deleted rows, so that neither role gains the other's privileges; a function
-  // that would need them fails with 2F003.
+  // the index entries of deleted rows, so that neither role gains the other's privileges. A
+  // function that would need them fails with 2F003.
   enum class Purpose { kCascade, kMaintenance, kRemoval };
   virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                                 std::function<Task<SqlStatus>()> work) = 0;

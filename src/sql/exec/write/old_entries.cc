@@ -20,6 +20,7 @@
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/unique_lookup.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/plan/acting_calls.h"
 #include "sql/types/errors.h"
 #include "sql/types/identical.h"
 
@@ -164,10 +165,17 @@ class EntrySearch {
 
 }  // namespace
 
-Task<SqlResult<std::vector<Row>>> OldEntries::Compute(std::span<const Row> rows) {
+Task<SqlResult<std::vector<Row>>> OldEntries::ComputeEach(std::span<const Row> rows,
+                                                          bool is_deletion) {
   std::vector<Row> out(rows.begin(), rows.end());
   failed_.assign(rows.size(), false);
   for (const Assignment& indexed : rules_.indexed) {
+    // An inlined function can bring in any built-in one.
+    if (is_deletion && CallsActingBuiltIn(*indexed.value)) {
+      failed_.assign(rows.size(), true);
+      for (Row& row : out) row[static_cast<size_t>(indexed.ordinal)] = Datum();
+      continue;
+    }
     const bool calls = context_.routines != nullptr && CallsRoutines(*indexed.value);
     for (size_t i = 0; i < out.size(); ++i) {
       Datum value;
@@ -192,11 +200,15 @@ Task<SqlResult<std::vector<Row>>> OldEntries::Compute(std::span<const Row> rows)
   co_return out;
 }
 
-Task<SqlResult<std::vector<Row>>> OldEntries::ComputeAsOwner(std::span<const Row> rows) {
+Task<SqlResult<std::vector<Row>>> OldEntries::ComputeForDeletion(std::span<const Row> rows) {
+  const auto calls = [](const Assignment& indexed) { return CallsRoutines(*indexed.value); };
+  if (context_.routines == nullptr || std::ranges::none_of(rules_.indexed, calls)) {
+    co_return co_await ComputeEach(rows, /*is_deletion=*/true);
+  }
   std::vector<Row> out;
   const auto store = [](OldEntries* entries, std::span<const Row> from,
                         std::vector<Row>* to) -> Task<SqlStatus> {
-    CO_ASSIGN_OR_RETURN(*to, co_await entries->Compute(from));
+    CO_ASSIGN_OR_RETURN(*to, co_await entries->ComputeEach(from, /*is_deletion=*/true));
     co_return SqlStatus();
   };
   std::function<Task<SqlStatus>()> work = [&] { return store(this, rows, &out); };
@@ -207,10 +219,9 @@ Task<SqlResult<std::vector<Row>>> OldEntries::ComputeAsOwner(std::span<const Row
 
 Task<SqlResult<std::vector<Row>>> OldEntries::Find(std::span<const Row> rows,
                                                    std::span<const Row> new_rows) {
-  const auto calls = [](const Assignment& indexed) { return CallsRoutines(*indexed.value); };
-  const bool as_owner = new_rows.empty() && context_.routines != nullptr &&
-                        std::ranges::any_of(rules_.indexed, calls);
-  Task<SqlResult<std::vector<Row>>> compute = as_owner ? ComputeAsOwner(rows) : Compute(rows);
+  // An update calls the same functions for its new rows, as in PostgreSQL.
+  Task<SqlResult<std::vector<Row>>> compute =
+      new_rows.empty() ? ComputeForDeletion(rows) : Compute(rows);
   CO_ASSIGN_OR_RETURN(std::vector<Row> found, co_await compute);
   for (const IndexRecheck& recheck : rules_.rechecks) {
     CO_RETURN_IF_ERROR(co_await Recheck(&recheck, &found, new_rows));

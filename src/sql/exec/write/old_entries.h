@@ -20,7 +20,9 @@ class OldEntries {
       : table_(*table), rules_(*rules), context_(*context) {}
 
   // Returns the rows with the values that the expressions give now; NULL where one fails.
-  Task<SqlResult<std::vector<Row>>> Compute(std::span<const Row> rows);
+  Task<SqlResult<std::vector<Row>>> Compute(std::span<const Row> rows) {
+    return ComputeEach(rows, /*is_deletion=*/false);
+  }
   // Returns locked rows with the values that their entries have. `new_rows` replace them, or are
   // empty. An entry that the update leaves alone is not looked at.
   Task<SqlResult<std::vector<Row>>> Find(std::span<const Row> rows, std::span<const Row> new_rows);
@@ -28,8 +30,11 @@ class OldEntries {
   void PutTokens(std::span<const Row> old_rows, std::span<const Row> new_rows);
 
  private:
-  // For deleted rows. PostgreSQL calls no function for them, so a superuser does not expect to.
-  Task<SqlResult<std::vector<Row>>> ComputeAsOwner(std::span<const Row> rows);
+  // PostgreSQL calls no function for deleted rows, so the owner's code must not get the deleting
+  // role's privileges.
+  Task<SqlResult<std::vector<Row>>> ComputeForDeletion(std::span<const Row> rows);
+  // With `is_deletion`, an expression that would have an effect counts as failed.
+  Task<SqlResult<std::vector<Row>>> ComputeEach(std::span<const Row> rows, bool is_deletion);
   Task<SqlStatus> Recheck(const IndexRecheck* recheck, std::vector<Row>* rows,
                           std::span<const Row> new_rows);
 

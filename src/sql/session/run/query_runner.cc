@@ -394,6 +394,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
   for (int retries = 0;; ++retries) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan,
                         co_await planner_.PlanToRun(statement, &call->parameters));
+    CO_RETURN_IF_ERROR(state_.routines().CheckWithinLimits(*plan));
     // Locks and changes wait for the client's Execute.
     if (call->opens_only && !plan->read_only) co_return ExecuteOutcome::kSuspended;
     CO_ASSIGN_OR_RETURN(auto parameters, ParametersFor(*call, retries, state_.format()));

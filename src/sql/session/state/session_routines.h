@@ -17,6 +17,8 @@ class SessionRoutines : public RoutineHost {
   // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.
   // Returns true if such a procedure is running, and its transaction has not used the plan before.
   virtual bool NeedsValidation(const PlanPtr& plan) = 0;
+  // Fails if the running function is limited to computing a value, and the plan does more.
+  virtual SqlStatus CheckWithinLimits(const PlannedStatement& plan) const = 0;
   // As those of Portals, for the cursors of running functions.
   virtual void AfterRelease() = 0;
   virtual void AfterRollbackTo(size_t level) = 0;

@@ -27,6 +27,7 @@
 #include "kv/storage/rocks_backlog.h"
 #include "kv/storage/rocks_file_times.h"
 #include "kv/storage/rocks_ingester.h"
+#include "kv/storage/rocks_long_keys.h"
 #include "kv/storage/rocks_partitioner.h"
 #include "kv/storage/rocks_read_latency.h"
 #include "kv/storage/rocks_reader.h"
@@ -172,6 +173,7 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
   rocksdb::ColumnFamilyOptions result;
   if (cf == Cf::kData) {
     result.comparator = MvccKeyComparator();
+    table.flush_block_policy_factory = NewLongKeyBlockPolicy();
     result.prefix_extractor = UserKeyExtractor();
     result.memtable_insert_with_hint_prefix_extractor = IndexPrefixExtractor();
     result.table_properties_collector_factories.push_back(NewFileTimeRecorder());

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "kv/storage/mvcc_key.h"
+#include "kv/storage/rocks_long_keys.h"
 
 namespace steno::storage {
 namespace {
@@ -16,8 +17,9 @@ class MvccComparator final : public rocksdb::Comparator {
     return CompareMvccKeys(ToView(a), ToView(b));
   }
   bool Equal(const rocksdb::Slice& a, const rocksdb::Slice& b) const override { return a == b; }
-  // Shorter separators in index blocks would save little: keys differ early or in the suffix.
-  void FindShortestSeparator(std::string*, const rocksdb::Slice&) const override {}
+  void FindShortestSeparator(std::string* start, const rocksdb::Slice& limit) const override {
+    ShortenLongSeparator(start, ToView(limit));
+  }
   void FindShortSuccessor(std::string*) const override {}
   bool CanKeysWithDifferentByteContentsBeEqual() const override { return false; }
 };

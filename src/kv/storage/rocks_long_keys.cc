@@ -1,0 +1,91 @@
+#include "kv/storage/rocks_long_keys.h"
+
+#include <rocksdb/slice.h>
+#include <rocksdb/table.h>
+
+#include <algorithm>
+
+#include "kv/storage/mvcc_key.h"
+
+namespace steno::storage {
+namespace {
+
+// Shorter keys cost the index little.
+constexpr size_t kLongKeyBytesMin = 512;
+// A block grows to so many times its separator, so the index takes that part of a file at most.
+constexpr size_t kBlockPerSeparator = 32;
+// Blocks are read whole, so beyond this size they grow only to twice their separator.
+constexpr size_t kGrownBlockBytesMax = 4 << 20;
+
+size_t SharedBytes(std::string_view a, std::string_view b) {
+  return rocksdb::Slice(a).difference_offset(b);
+}
+
+class LongKeyBlockPolicy final : public rocksdb::FlushBlockPolicy {
+ public:
+  LongKeyBlockPolicy(rocksdb::FlushBlockPolicy* by_size, int restart_interval)
+      : by_size_(by_size), restart_interval_(static_cast<size_t>(restart_interval)) {}
+
+  // Returns whether the block ends before `key`.
+  bool Update(const rocksdb::Slice& key, const rocksdb::Slice& value) override {
+    size_t shared = SharedBytes(previous_, key.ToStringView());
+    const size_t grown_bytes =
+        std::min(kBlockPerSeparator * shared, std::max(2 * shared, kGrownBlockBytesMax));
+    const bool ends =
+        by_size_->Update(key, value) && (shared < kLongKeyBytesMin || bytes_ >= grown_bytes);
+    if (ends) bytes_ = keys_ = 0;
+    // A block stores a key without the prefix that it shares, except at a restart point.
+    if (keys_++ % restart_interval_ == 0) shared = 0;
+    bytes_ += key.size() - shared + value.size();
+    previous_.assign(key.data(), key.size() < kLongKeyBytesMin ? 0 : key.size());
+    return ends;
+  }
+
+ private:
+  const std::unique_ptr<rocksdb::FlushBlockPolicy> by_size_;
+  const size_t restart_interval_;
+  std::string previous_;  // the last key if it is long, else empty
+  size_t keys_ = 0;       // in the current block
+  size_t bytes_ = 0;      // likewise, about
+};
+
+class LongKeyBlockPolicyFactory final : public rocksdb::FlushBlockPolicyFactory {
+ public:
+  const char* Name() const override { return "steno.long_keys"; }
+  rocksdb::FlushBlockPolicy* NewFlushBlockPolicy(
+      const rocksdb::BlockBasedTableOptions& options,
+      const rocksdb::BlockBuilder& block) const override {
+    auto policy = std::make_unique<LongKeyBlockPolicy>(by_size_.NewFlushBlockPolicy(options, block),
+                                                       options.block_restart_interval);
+    return policy.release();
+  }
+
+ private:
+  const rocksdb::FlushBlockBySizePolicyFactory by_size_;
+};
+
+}  // namespace
+
+void ShortenLongSeparator(std::string* start, std::string_view limit) {
+  if (start->size() < kLongKeyBytesMin || limit.size() < kMvccSuffixBytes) return;
+  const std::string_view below = MvccUserKey(*start);
+  const std::string_view above = MvccUserKey(limit);
+  const size_t length = SharedBytes(below, above) + 1;
+  if (length >= below.size()) return;
+  // Both choices lie strictly between the two user keys, as the filters of prefixes need.
+  if (length < above.size()) {
+    *start = MvccBound(above.substr(0, length));
+    return;
+  }
+  const size_t raised = below.find_first_not_of('\xff', length);
+  if (raised == std::string_view::npos || raised + 1 == below.size()) return;
+  std::string between(below.substr(0, raised + 1));
+  between.back() = static_cast<char>(static_cast<unsigned char>(between.back()) + 1);
+  *start = MvccBound(between);
+}
+
+std::shared_ptr<rocksdb::FlushBlockPolicyFactory> NewLongKeyBlockPolicy() {
+  return std::make_shared<LongKeyBlockPolicyFactory>();
+}
+
+}  // namespace steno::storage

@@ -52,8 +52,7 @@ void Core::HandleAppendResponse(const Message& m, tracker::Progress* progress) {
     const bool has_lost = progress->state() != ProgressState::kSnapshot && m.index > 0 &&
                           m.index <= progress->match() && m.sent_at_ns > progress->matched_at_ns;
     if (has_lost) {
-      LOG_WARN("raft: replica {} has lost entries up to {}; its disk may be an older copy",
-               m.from.value(), progress->match());
+      progress->loss_unreported = true;
       progress->ForgetMatch(hint);
     }
     if (has_lost || progress->Reject(m.index, hint)) progress->append_owed = true;

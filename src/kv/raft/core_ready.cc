@@ -33,6 +33,9 @@ Ready Core::TakeReady() {
   TakePersist(&ready);
   ready.messages = std::exchange(messages_, {});
   ready.messages_after_persist = std::exchange(messages_after_persist_, {});
+  for (auto& [id, progress] : tracker_.all()) {
+    if (std::exchange(progress.loss_unreported, false)) ready.lost_entries.push_back(id);
+  }
   if (!applying() && handed_out_ < CommittedHere()) {
     ready.committed =
         log_.Entries(handed_out_ + 1, CommittedHere() + 1, config_.committed_bytes_max);

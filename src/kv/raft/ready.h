@@ -45,6 +45,8 @@ struct Ready {
   std::vector<Message> messages_after_persist;
   std::vector<Entry> committed;
   std::optional<SoftState> soft_state;  // if changed
+  // Followers that no longer have entries which they had acknowledged. The leader sends them again.
+  std::vector<ReplicaId> lost_entries;
 };
 
 }  // namespace steno::raft

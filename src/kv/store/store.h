@@ -95,6 +95,7 @@ class Store {
   RangeCounts range_counts() const { return survey_.published().counts(); }
   uint64_t turns() const { return survey_.published().turns(); }
   int64_t longest_delay_ns() const { return survey_.published().longest_delay_ns(); }
+  size_t CountPeersWithLostEntries() const { return health_.CountPeersWithLostEntries(); }
   int64_t ClockBehindBoundUs() const { return health_.clock_bound().BehindUs(); }
   int64_t ClosedAgeUs() const { return followers_.closer.ClosedAgeUs(); }
   uint64_t follower_reads() const { return followers_.closer.follower_reads(); }

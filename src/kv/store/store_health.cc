@@ -75,6 +75,21 @@ absl::Status StoreHealth::CheckWriting(range::Footprint footprint) const {
                                                    " MiB left"));
 }
 
+void StoreHealth::NoteLostEntries(kv::NodeId peer) {
+  absl::MutexLock lock(&mu_);
+  peers_with_lost_entries_.insert(peer);
+}
+
+size_t StoreHealth::CountPeersWithLostEntries() const {
+  const auto peers = options_.messenger->Peers();
+  absl::MutexLock lock(&mu_);
+  size_t count = 0;
+  for (const auto& [node, status] : peers) {
+    if (status.alive && peers_with_lost_entries_.contains(node)) ++count;
+  }
+  return count;
+}
+
 void StoreHealth::PollDiskSpace() {
   if (!disk_space_.Poll()) return;
   LOG_WARN("store: {} free_bytes={}",

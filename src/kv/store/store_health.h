@@ -2,6 +2,10 @@
 // Shards may call the const methods. All else is exclusive work.
 #pragma once
 
+#include <set>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/synchronization/mutex.h"
 #include "kv/store/clock_bound.h"
 #include "kv/store/damage_watch.h"
 #include "kv/store/disk_space.h"
@@ -27,6 +31,11 @@ class StoreHealth {
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();
 
+  // `peer` has lost Raft entries that it had acknowledged. These two are thread-safe.
+  void NoteLostEntries(kv::NodeId peer) ABSL_LOCKS_EXCLUDED(mu_);
+  // Counts those that still run. A node with a new store has a new id.
+  size_t CountPeersWithLostEntries() const ABSL_LOCKS_EXCLUDED(mu_);
+
   ClockBound& clock_bound() { return clock_bound_; }
   const ClockBound& clock_bound() const { return clock_bound_; }
   const DiskSpace& disk_space() const { return disk_space_; }
@@ -46,6 +55,8 @@ class StoreHealth {
   // Whether this node is the only voter of the first range, so that it may have no peer to ask.
   bool is_self_sufficient_ = false;
   bool draining_ = false;
+  mutable absl::Mutex mu_;
+  std::set<kv::NodeId> peers_with_lost_entries_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace steno::store

@@ -73,6 +73,7 @@ class Progress {
   bool recent_active = false;
   // An append is owed even if it holds no entry: to probe, or to carry a commit index.
   bool append_owed = false;
+  bool loss_unreported = false;  // see Ready::lost_entries
   // The newest of the leader's own times that the follower has echoed; 0 for none.
   int64_t acked_sent_at_ns = 0;
   // For how long it has lacked entries without `match` growing, counted in ticks.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/container/inlined_vector.h"
+#include "base/log.h"
 #include "kv/raft/codec.h"
 #include "kv/store/range_log.h"
 
@@ -14,6 +15,19 @@ namespace {
 
 // Proposals gather for no longer, even if all workers are busy.
 constexpr int64_t kGatherNsMax = 2'000'000;
+
+void ReportLostEntries(const range::Replica& leader, const raft::Ready& ready,
+                       StoreHealth* health) {
+  for (const raft::ReplicaId id : ready.lost_entries) {
+    const range::ReplicaDescriptor* const follower = leader.descriptor().Find(id);
+    if (follower == nullptr) continue;
+    LOG_ERROR(
+        "store: a node has lost entries that it had acknowledged. Its disk ignores fsync, or is an "
+        "older copy node={} range={}",
+        follower->node.value(), leader.range().value());
+    health->NoteLostEntries(follower->node);
+  }
+}
 
 }  // namespace
 
@@ -138,6 +152,7 @@ void RaftShard::TakeTurns(std::vector<Turn>* round) {
     }
     round->push_back({{range, record->serial}, replica->TakeReady()});
     quiescer_->OnReady(record, round->back().ready);
+    ReportLostEntries(*replica, round->back().ready, &parts_.health);
     NoteReady(range);  // this may lead to more
   }
   ranges.clear();

@@ -7,6 +7,7 @@
 //                                       └─ Feed ◄── history ──────┘
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -72,6 +73,8 @@ struct Coordination {
   Feed feed;
   Notifications notifications;
   Outbox outbox;
+  // When a role without access to the keys last took a lock whose name it could choose freely.
+  std::atomic<int64_t> unconfined_lock_at_us = 0;
 };
 
 }  // namespace steno::coord

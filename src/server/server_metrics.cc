@@ -274,6 +274,31 @@ void Server::Impl::AddJobMetrics() {
       });
 }
 
+namespace {
+
+struct NodeGauge {
+  const char* name;
+  const char* help;
+  double (*read)(Node& node);
+};
+
+constexpr NodeGauge kProblemGauges[] = {
+    {"steno_store_damaged", "1 if data is lost on the node's disk, and not yet replaced.",
+     [](Node& node) { return node.store().state().damaged ? 1.0 : 0.0; }},
+    {"steno_peers_relayed", "Peers that the node reaches only through a third node.",
+     [](Node& node) { return static_cast<double>(node.relayed_peers()); }},
+    {"steno_peers_lost_entries",
+     "Running peers that have lost Raft entries after acknowledging them to this node.",
+     [](Node& node) { return static_cast<double>(node.store().CountPeersWithLostEntries()); }},
+    {"steno_unconfined_lock_timestamp_seconds",
+     "When a role without access to steno.kv last took a lock without steno.lock_prefix.",
+     [](Node& node) {
+       return static_cast<double>(node.coordination().unconfined_lock_at_us) / 1e6;
+     }},
+};
+
+}  // namespace
+
 // What an operator is to be told of.
 void Server::Impl::AddClusterMetrics() {
   const auto ranges = [this](uint32_t store::RangeCounts::* field) {
@@ -285,18 +310,14 @@ void Server::Impl::AddClusterMetrics() {
   using store::RangeCounts;
   metrics_.AddCallback("steno_serving", "1 if the node can serve.",
                        [this]() -> double { return CheckHealth().ok() ? 1 : 0; });
-  metrics_.AddCallback("steno_store_damaged",
-                       "1 if data is lost on the node's disk, and not yet replaced.",
-                       [this]() -> double {
-                         absl::MutexLock lock(&mu_);
-                         return node_ != nullptr && node_->store().state().damaged ? 1 : 0;
-                       });
-  metrics_.AddCallback("steno_peers_relayed",
-                       "Peers that the node reaches only through a third node.",
-                       [this]() -> double {
-                         absl::MutexLock lock(&mu_);
-                         return node_ == nullptr ? 0 : static_cast<double>(node_->relayed_peers());
-                       });
+  metrics_.AddCallback("steno_etcd_enabled", "1 if the node serves the etcd API.",
+                       [this]() -> double { return options_.etcd.empty() ? 0 : 1; });
+  for (const NodeGauge& gauge : kProblemGauges) {
+    metrics_.AddCallback(gauge.name, gauge.help, [this, read = gauge.read]() -> double {
+      absl::MutexLock lock(&mu_);
+      return node_ == nullptr ? 0 : read(*node_);
+    });
+  }
   metrics_.AddCallback("steno_range_replicas", "Ranges of which the node has a replica.",
                        ranges(&RangeCounts::replicas));
   metrics_.AddCallback("steno_ranges_led", "Ranges that the node leads.",

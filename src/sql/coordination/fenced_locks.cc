@@ -83,7 +83,12 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
   const auto among_data =
       co_await AwaitKeys(&host_, coord::IsAmongData(db, std::move(name), owners_known));
   CO_RETURN_IF_ERROR(among_data);
-  if (!*among_data) co_return SqlStatus();
+  if (!*among_data) {
+    if (prefix.empty() && role == kWriteAllDataRole) {
+      host_.coordination->unconfined_lock_at_us = db->TimeOfDayUs();
+    }
+    co_return SqlStatus();
+  }
   co_return std::move(allowed).error().WithHint(
       "Without access to steno.kv, a name must not begin with a slash, or with a path segment that "
       "other keys use.");

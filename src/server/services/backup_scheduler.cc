@@ -32,14 +32,22 @@ std::string DescribeDifference(const BackupConfig& own, const BackupConfig& stor
   return "this node takes no backups while other nodes run with " + flag;
 }
 
-// Wraps a change that needs no transaction of its own.
-Task<sql::SqlResult<bool>> ChangeInMemory(std::function<bool(BackupRecords*)> change,
-                                          kv::Txn* /*txn*/, BackupRecords* records) {
-  co_return change(records);
+Task<sql::SqlResult<bool>> ReadyBackupChange(bool changed) {
+  co_return changed;
 }
 
+Task<sql::SqlResult<bool>> ReleaseIfHeld(const sql::JobLease* lease, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const bool held, co_await lease->Fence(txn));
+  if (!held) co_return false;
+  CO_RETURN_IF_ERROR(co_await lease->Release(txn));
+  co_return true;
+}
+
+// For a change that reads and writes no other record.
 Task<sql::SqlStatus> CommitBackupChange(kv::Db* db, std::function<bool(BackupRecords*)> change) {
-  BackupChange wrapped = std::bind_front(ChangeInMemory, std::move(change));
+  BackupChange wrapped = [&change](kv::Txn* /*txn*/, BackupRecords* records) {
+    return ReadyBackupChange(change(records));
+  };
   const sql::SqlResult<bool> changed = co_await ChangeBackupRecords(db, std::move(wrapped));
   if (!changed.has_value()) co_return changed.error();
   co_return sql::SqlStatus();
@@ -146,16 +154,16 @@ Task<sql::SqlStatus> BackupScheduler::Claim(BackupLane lane) {
   const auto lease = std::make_shared<sql::JobLease>(
       options_.env.db, LeaseNameOf(lane), rng_.Next() | 1, static_cast<int32_t>(options_.node));
   BackupJob job{.cluster = options_.cluster, .previous = {}, .memory_bytes = options_.memory_bytes};
-  BackupChange claim = [&](kv::Txn* txn, BackupRecords* records) -> Task<sql::SqlResult<bool>> {
+  BackupChange claim = [&](kv::Txn* txn, BackupRecords* records) {
     BackupSchedule& schedule = records->schedule;
     const auto kind = schedule.Due(lane, options_.node, NowUs(), IntervalUs());
     if (!kind.has_value() || schedule.config() != options_.env.destination->config()) {
-      co_return false;
+      return ReadyBackupChange(false);
     }
     job.kind = *kind;
     job.previous = schedule.Previous();
     schedule.Begin(lane, *kind, options_.node, NowUs());
-    co_return co_await lease->Acquire(txn);
+    return lease->Acquire(txn);
   };
   CO_ASSIGN_OR_RETURN(const bool claimed,
                       co_await ChangeBackupRecords(options_.env.db, std::move(claim)));
@@ -175,15 +183,12 @@ Task<void> BackupScheduler::Run(BackupLane lane, BackupJob job,
   } else if (!outcome.remarks.empty()) {
     LOG_INFO("backup: a run has finished kind={} remarks={}", NameOf(job.kind), outcome.remarks);
   }
-  BackupChange end = [&](kv::Txn* txn, BackupRecords* records) -> Task<sql::SqlResult<bool>> {
-    CO_ASSIGN_OR_RETURN(const bool held, co_await lease->Fence(txn));
-    if (!held) co_return false;
-    CO_RETURN_IF_ERROR(co_await lease->Release(txn));
+  BackupChange end = [&](kv::Txn* txn, BackupRecords* records) {
     // A node with other flags may have replaced the schedule.
     if (records->schedule.running(lane).has_value()) {
       records->schedule.End(lane, outcome, NowUs(), IntervalUs());
     }
-    co_return true;
+    return ReleaseIfHeld(lease.get(), txn);
   };
   const sql::SqlResult<bool> ended = co_await ChangeBackupRecords(options_.env.db, std::move(end));
   if (!ended.has_value()) {

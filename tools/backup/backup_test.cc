@@ -491,6 +491,7 @@ TEST_F(BackupTest, ContinuesItsOwnChainPastANewerFullBackup) {
   cluster_.Put(Row(20000, 1), 62, "before the full one");
   cluster_.Put(Row(20000, 1), 75, "after it");
   ASSERT_TRUE(Take(70, false).ok());
+  EXPECT_EQ(cluster_.completed, 2);
   previous_ = Take(80, true)->upto;
   for (const int64_t at : {61, 65, 70, 78}) {
     const auto restored = Restore(at);

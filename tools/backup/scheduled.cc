@@ -98,8 +98,8 @@ class ScheduledDestination final : public server::BackupDestination {
     options.cluster = job.cluster;
     options.program = options_.program;
     options.incremental = job.kind == server::BackupKind::kIncremental;
+    options.previous = job.previous;
     if (options.incremental && !job.previous.empty()) {
-      options.previous = job.previous;
       const absl::Status read = place->Read(NameOfTime(job.previous) + "/" + kManifest).status();
       outcome->previous_is_missing = absl::IsNotFound(read);
       if (absl::IsUnavailable(read)) return read;

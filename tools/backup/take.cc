@@ -59,9 +59,11 @@ class Taker {
     }
     RETURN_IF_ERROR(Finish());
     // So that the cluster can say when it was backed up last. The backup is there in any case.
-    (void)source_(rpc::ExportQuery{.span = {kv::keys::kGlobalMax, kv::keys::kGlobalMax},
-                                   .after = manifest_.after,
-                                   .upto = manifest_.upto});
+    if (options_.incremental || options_.previous.empty()) {
+      (void)source_(rpc::ExportQuery{.span = {kv::keys::kGlobalMax, kv::keys::kGlobalMax},
+                                     .after = manifest_.after,
+                                     .upto = manifest_.upto});
+    }
     if (manifest_.upto == resumed_) events_.on_resume();
     return manifest_;
   }

@@ -31,8 +31,9 @@ struct TakeOptions {
   std::string program;
   // Builds on the newest backup that is there, if there is one.
   bool incremental = false;
-  // If set, it does not build on a full backup after this time, unless it must. That would leave
-  // the times between the two without a backup.
+  // If set, the end of a chain that is to have no gap. An incremental backup does not build on a
+  // full one after it, unless it must. A full one is not reported to the cluster, which would clear
+  // dropped rows before the chain has their last changes.
   kv::Timestamp previous = {};
   // How many groups of ranges are exported at once. The source must be thread-safe if above 1.
   int workers = 1;

@@ -207,6 +207,17 @@ class LocationTest(Fixture):
             "FROM steno.backup_status"))
         self.assertEqual(before, self.store.objects)
 
+    def test_a_restored_cluster_backs_up_to_a_new_location(self):
+        self.start(1, f"--backup-to={LOCATION}")
+        written = self.wait_until_restorable()
+        self.gateway.kill()
+        self.gateway = self.new_cluster(1, "--backup-to=s3://bucket/new").nodes[0]
+        c.wait_until(lambda: self.gateway.metric("steno_backup_restorable_timestamp_seconds"), 60,
+                     "a backup of the empty cluster")
+        self.steno("restore", f"--from={LOCATION}", f"--at={self.marks[written - 1]}")
+        self.wait_until_restorable()
+        self.assert_restores([self.wait_until_restorable()], "s3://bucket/new")
+
     def test_old_backups_are_deleted_and_recent_times_stay(self):
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (directory / "key").write_text("ab" * 32)

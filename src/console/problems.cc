@@ -177,6 +177,11 @@ void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int6
     add(Severity::kWarning, "reaches another node only through a third one",
         "Its log names the peer. Repair the network between the two");
   }
+  if (node.Get("steno_peers_lost_entries") > 0) {
+    add(Severity::kWarning, "has noticed that another node lost writes after acknowledging them",
+        "Its log names the peer. The writes were sent again, but that disk ignores fsync or is an "
+        "older copy. Replace the peer: with one more failure, such a disk can lose committed data");
+  }
   if (node.Get("steno_certificate_file_unusable") > 0) {
     add(Severity::kWarning, "cannot use a file in its certificate directory",
         "Its log names the file. Fix it before the node restarts");
@@ -244,6 +249,17 @@ void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
     out->push_back({Severity::kWarning, "A client certificate " + expiry,
                     "The recent warnings name its role. Renew it with steno cert create-client",
                     "/operations"});
+  }
+  constexpr double kSecondsPerHour = 3600;
+  const double locked_s = HighestOf(nodes, "steno_unconfined_lock_timestamp_seconds");
+  if (HighestOf(nodes, "steno_etcd_enabled") > 0 &&
+      static_cast<double>(now_s) - locked_s < kSecondsPerHour) {
+    out->push_back(
+        {Severity::kWarning,
+         "Within the last hour, a role without access to steno.kv has added an etcd key by taking "
+         "a lock",
+         "If etcd clients trust keys that do not begin with a slash, confine lock names: "
+         "ALTER ROLE ALL SET steno.lock_prefix = 'locks/'"});
   }
   if (earliest("steno_open_to_all") > 0) {
     out->push_back(

@@ -417,6 +417,35 @@ class NotifyTest(Psycopg3Test):
             conn.execute("SELECT 1")
         return found
 
+    @steno_only
+    def test_a_large_commit_takes_its_revisions_afterwards_in_small_steps(self) -> None:
+        self.create("t", "a int PRIMARY KEY, b text")
+        large, start = self.connect(), self.one("SELECT steno.revision()")
+        large.execute("""BEGIN; INSERT INTO t SELECT i, repeat('x', 4000) FROM generate_series(1, 5000) i;
+                         SELECT count(pg_notify('large', i::text)) FROM generate_series(1, 5000) i""")
+        commit = threading.Thread(target=large.execute, args=["COMMIT"])
+        commit.start()
+        while commit.is_alive():
+            self.conn.execute("NOTIFY small")
+        read = f"SELECT * FROM steno.notifications('large', {start}, max => 5000)"
+        sent = self.conn.execute(read).fetchall()
+        self.assertEqual([str(i) for i in range(1, 5001)], [row[1] for row in sent])
+        self.assertEqual(2, len({row[0] for row in sent}))
+
+    def test_a_notification_follows_those_of_a_large_commit_that_it_has_waited_for(self) -> None:
+        self.create("t", "a int PRIMARY KEY, b text")
+        self.conn.execute("INSERT INTO t VALUES (0, '')")
+        listener, large = self.connect(), self.connect()
+        listener.execute("LISTEN news")
+        large.execute("""BEGIN; UPDATE t SET b = 'first'; NOTIFY news, 'first';
+                         INSERT INTO t SELECT i, repeat('x', 4000) FROM generate_series(1, 2000) i""")
+        waiter = threading.Thread(target=self.conn.execute,
+                                  args=["UPDATE t SET b = 'second' WHERE a = 0; NOTIFY news, 'second'"])
+        waiter.start()
+        large.execute("COMMIT")
+        waiter.join()
+        self.assertEqual([("news", "first"), ("news", "second")], self.heard(listener, count=2))
+
     def test_listeners_hear_what_commits(self) -> None:
         listener = self.connect()
         listener.execute("LISTEN news")

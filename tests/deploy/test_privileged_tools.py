@@ -248,8 +248,45 @@ class PrivilegedTools(unittest.TestCase):
             "has_sequence_privilege('app', 'again_id_seq', 'USAGE') FROM again WHERE title = 'Y'"))
         self.assertEqual([], self.connect("docs", "reader")("TABLE again"))
 
-    def test_an_incomplete_copy_shows_no_hidden_rows(self) -> None:
-        self.database_of_alice("hidden")
+    def test_a_delete_lends_no_privileges_to_an_indexs_function(self) -> None:
+        alice, root = self.database_of_alice("lent"), self.connect("lent")
+        root("""CREATE TABLE private (i int); CREATE SEQUENCE counter; INSERT INTO private VALUES (1);
+                GRANT ALL ON private, counter TO app""")
+        alice("CREATE TABLE own (i int); GRANT ALL ON own TO app; CREATE VIEW mirror WITH (security_invoker) "
+              "AS TABLE private; GRANT ALL ON mirror TO app")
+        app = self.connect("lent", "app")
+        stop = "RAISE query_canceled"
+        bodies = [f"LANGUAGE plpgsql AS $$BEGIN {action}; RETURN $1; END$$" for action in (
+            "DELETE FROM private", "WITH d AS (DELETE FROM private) INSERT INTO own VALUES (1)",
+            "EXECUTE 'TRUNCATE private'", "PERFORM nextval('counter')", "SET lent.taken = 'yes'",
+            "IF set_config('lent.taken', 'yes', false) = '' THEN END IF",
+            "PERFORM (SELECT max(nextval('counter')) FROM generate_series(1, 2))",
+            f"IF EXISTS (TABLE private) THEN {stop}; END IF",
+            f"IF EXISTS (TABLE mirror) THEN {stop}; END IF")]
+        bodies.append("LANGUAGE sql AS $$SELECT $1 + 0 * length(set_config('lent.taken', 'yes', false))$$")
+        for body in bodies:
+            with self.subTest(body):
+                alice("""DROP TABLE IF EXISTS t; CREATE TABLE t (i int PRIMARY KEY); GRANT ALL ON t TO app;
+                         CREATE OR REPLACE FUNCTION act(int) RETURNS int LANGUAGE sql AS 'SELECT $1';
+                         CREATE OR REPLACE FUNCTION f(int) RETURNS int LANGUAGE sql IMMUTABLE
+                           AS 'SELECT act($1)';
+                         CREATE UNIQUE INDEX ON t (f(i)); INSERT INTO t VALUES (1), (2)""")
+                alice(f"CREATE OR REPLACE FUNCTION act(int) RETURNS int {body}")
+                app("SET lent.taken = 'no'; DELETE FROM t WHERE i = 1")
+                self.assertEqual([(1, False, "no")], app(
+                    "SELECT (SELECT count(*) FROM private), is_called, current_setting('lent.taken') "
+                    "FROM counter"))
+                alice("CREATE OR REPLACE FUNCTION act(int) RETURNS int LANGUAGE sql AS 'SELECT $1'")
+                alice("INSERT INTO t VALUES (1)")  # its old entry is gone
+            root("TRUNCATE private; INSERT INTO private VALUES (1); ALTER SEQUENCE counter RESTART")
+        # A function that reads its owner's tables still runs, which saves searching the index.
+        alice("""CREATE OR REPLACE FUNCTION act(int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
+                   PERFORM FROM own; RAISE query_canceled USING MESSAGE = 'has run'; END$$""")
+        with self.assertRaisesRegex(psycopg2.Error, "has run"):
+            app("DELETE FROM t")
+
+    def test_an_incomplete_copy_is_closed_to_its_owner(self) -> None:
+        alice = self.database_of_alice("hidden")
         root = self.connect("hidden")
         root("""CREATE TABLE a AS SELECT 'secret' AS t; GRANT ALL ON a TO PUBLIC;
                 ALTER TABLE a ENABLE ROW LEVEL SECURITY;
@@ -264,9 +301,12 @@ class PrivilegedTools(unittest.TestCase):
             loading = "SELECT datname FROM pg_stat_activity WHERE query LIKE 'COPY public.z%'"
             copy = c.wait_until(lambda: root(loading), 120, "the last table is being loaded")[0][0]
             try:
-                self.assertEqual([], self.connect(copy, "alice")("TABLE a"))
+                alice(f"GRANT CONNECT ON DATABASE {copy} TO alice, app; ALTER DATABASE {copy} RESET ALL")
+                for role in ("alice", "app"):
+                    with self.assertRaisesRegex(psycopg2.Error, "permission denied"):
+                        self.connect(copy, role)
                 with self.assertRaisesRegex(psycopg2.Error, "permission denied"):
-                    self.connect(copy, "app")
+                    alice(f"ALTER DATABASE {copy} SET steno.superusers_only = off")
             finally:
                 self.connect(copy)("SELECT nextval('opened')")
             restored.result()

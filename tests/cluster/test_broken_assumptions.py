@@ -1,0 +1,98 @@
+"""What the cluster reports if its machines break their promises, and that the remedies work."""
+
+import pathlib
+import shutil
+import struct
+import subprocess
+import unittest
+import urllib.error
+import urllib.request
+
+import cluster as c
+
+
+def complaint(node: c.Node) -> str:
+    """The reason for which /health fails, if it does."""
+    try:
+        urllib.request.urlopen(f"http://127.0.0.1:{node.http_port}/health", timeout=10).close()
+    except urllib.error.HTTPError as error:
+        return error.read().decode()
+    except OSError:
+        pass
+    return ""
+
+
+def has_problem(node: c.Node, words: str) -> bool:
+    return words in node.sql("SELECT problem FROM steno.node_problems")
+
+
+class BrokenAssumptionsTest(unittest.TestCase):
+    def test_a_disk_that_loses_acknowledged_entries_is_reported(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        c.wait_until(cluster.whole, 120, "all replicas exist")
+        number = c.wait_until(lambda: [n for n, r in cluster.ranges().items() if r.role == "leaseholder"], 60,
+                              "range 1 has a leaseholder")[0]
+        leader = next(node for node in cluster.nodes if node.number() == number)
+        follower = next(node for node in cluster.nodes if node is not leader)
+        older = cluster.directory / "older"
+        follower.kill()
+        shutil.copytree(follower.store, older)
+        follower.start()
+        leader.sql("CREATE TABLE t AS SELECT 1 AS i")
+        c.wait_until(lambda: follower.health("/ready") == 200 and cluster.whole(), 120, "it is current")
+        self.assertFalse(has_problem(leader, "lost writes"))
+        follower.kill()
+        shutil.rmtree(follower.store)
+        older.rename(follower.store)
+        follower.start()
+        c.wait_until(lambda: has_problem(leader, "lost writes"), 60, "the loss is reported")
+        self.assertIn(f"older copy node={follower.number()} ", leader.log_text())
+        cluster.wait_serving(follower)
+        self.assertEqual("1", follower.sql("TABLE t"))
+        follower.kill()
+        c.wait_until(lambda: not has_problem(leader, "lost writes"), 60, "the report ends with the node")
+
+    def test_clocks_that_were_ahead_together(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        library, offset = cluster.directory / "clock_offset.so", cluster.directory / "offset"
+        subprocess.run([shutil.which("clang-19") or "cc", "-shared", "-fPIC", "-o", library,
+                        pathlib.Path(__file__).with_name("clock_offset.c")], check=True)
+        offset.touch()
+
+        def set_clocks(ahead_s: int) -> None:
+            with open(offset, "r+b") as file:
+                file.write(struct.pack("q", ahead_s * 1_000_000))
+
+        def check_outage_and_remedy() -> None:
+            for node in cluster.nodes:
+                c.wait_until(lambda node=node: "ahead again" in complaint(node), 60, "/health has the hint")
+            set_clocks(3600)
+            for node in cluster.nodes:
+                cluster.wait_serving(node)
+                self.assertEqual("1", node.sql("TABLE t"))
+            cluster.sql("UPDATE t SET i = 1")
+
+        for node in cluster.nodes:
+            node.environment = {"LD_PRELOAD": str(library), "CLOCK_OFFSET": str(offset)}
+        set_clocks(3600)
+        cluster.start()
+        cluster.sql("CREATE TABLE t AS SELECT 1 AS i")
+        c.wait_until(cluster.whole, 120, "all replicas exist")
+        set_clocks(0)
+        check_outage_and_remedy()
+        for node in cluster.nodes:
+            node.kill()
+        set_clocks(0)
+        for node in cluster.nodes:
+            node.start()
+        check_outage_and_remedy()
+
+    def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")
+        cluster.sql("CREATE ROLE app; SELECT steno.lock('services')")
+        cluster.sql("SET steno.lock_prefix = 'locks/'; SET ROLE app; SELECT steno.lock('locks/a')")
+        self.assertEqual(0, cluster.nodes[0].metric("steno_unconfined_lock_timestamp_seconds"))
+        cluster.sql("SET ROLE app; SELECT steno.campaign('services', 'forged')")
+        c.wait_until(lambda: has_problem(cluster.nodes[0], "added an etcd key"), 60, "the lock is reported")

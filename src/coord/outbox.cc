@@ -1,5 +1,6 @@
 #include "coord/outbox.h"
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -22,8 +23,8 @@ namespace {
 constexpr int64_t kOutboxTxnBytesMin = 256 << 10;
 constexpr size_t kOutboxBatchBytes = 1 << 20;
 constexpr size_t kOutboxBatchRows = 4096;
-// No commit begins so long after its last step.
-constexpr int64_t kAnnouncementLifeUs = 300'000'000;
+// A commit has written its batches, or has expired, so long after its last step.
+constexpr int64_t kAnnouncementLifeUs = 60'000'000;
 constexpr int64_t kPlacingClaimNs = 10'000'000'000;
 constexpr uint8_t kOutboxVersion = 1;
 
@@ -113,18 +114,30 @@ Task<kv::KvResult<bool>> WriteAnnouncement(kv::Db* db, Announcement announcement
   co_return error;
 }
 
+// Leaves out the recent announcements without a batch, so that failed commits cost no lock each.
 Task<kv::KvResult<std::vector<kv::Key>>> ListAnnouncements(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "notifications", .read_only = true});
-  std::vector<kv::Key> keys;
+  const kv::Key first_recent = AnnouncementKey(
+      kv::Timestamp::FromWall(std::max<int64_t>(db->Now().wall_us() - kAnnouncementLifeUs, 0)), {});
+  std::vector<kv::Key> due;
   kv::Span span{OutboxAnnouncementPrefix(), PrefixEnd(OutboxAnnouncementPrefix())};
   for (bool more = true; more;) {
     CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(span, {}));
-    for (size_t i = 0; i < page.rows.rows.size(); ++i) keys.emplace_back(page.rows.key(i));
+    std::vector<kv::Key> batches;
+    for (size_t i = 0; i < page.rows.rows.size(); ++i) {
+      const Announcement one = DecodeAnnouncement(page.rows.value(i)).value_or(Announcement());
+      batches.push_back(BatchKey(one.txn, one.next));
+    }
+    const auto note = [&](size_t i, const std::optional<std::string>& batch) {
+      if (batch.has_value() || page.rows.key(i) < first_recent) due.emplace_back(page.rows.key(i));
+      return true;
+    };
+    CO_RETURN_IF_ERROR(co_await GetEach(txn.get(), &batches, note));
     more = page.resume.has_value();
     if (more) span.start = *page.resume;
   }
   co_await txn->Rollback();
-  co_return keys;
+  co_return due;
 }
 
 // Removes an announcement that leads to nothing, since it would delay every later notification.

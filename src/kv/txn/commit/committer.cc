@@ -152,14 +152,14 @@ Task<KvResult<Timestamp>> Committer::Commit() {
 }
 
 Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestamp present_at) {
+  auto& request = std::get<kv::CommitRequest>(batch.requests[0]);
+  request.expires_at = context_->clock->Now().Plus(kCommitExpiryUs);
   if (last_step_ != nullptr) {
     if (const KvResult<bool> done = co_await last_step_(); !done.has_value()) {
       txn_.LetGo();
       co_return done.error();
     }
   }
-  auto& request = std::get<kv::CommitRequest>(batch.requests[0]);
-  request.expires_at = context_->clock->Now().Plus(kCommitExpiryUs);
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
   RoutedResponse response = co_await context_->router->Send(batch);
   // A commit waits for reservations once.

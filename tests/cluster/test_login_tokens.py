@@ -1,8 +1,10 @@
 """Login by token, over OAUTHBEARER, as the password, and in the console."""
 
+import contextlib
 import hmac
 import json
 import pathlib
+import ssl
 import subprocess
 import sys
 import time
@@ -87,7 +89,9 @@ class TokenTest(unittest.TestCase):
                 self.expect(self.ec.sign(self.claims(**changes)), reason)
         self.expect(self.ec.sign('{"sub": "x", ' + json.dumps(self.claims())[1:]), "malformed")
         self.assertEqual("jwt", self.log_in(self.ec.sign(self.claims(pad="x" * 48000))))
-        self.assertRegex(self.log_in(self.ec.sign(self.claims(pad="x" * 50000))), "^08P01")
+        # The node may disconnect while the client is still sending.
+        with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+            self.assertRegex(self.log_in(self.ec.sign(self.claims(pad="x" * 50000))), "^08P01")
         self.assertIn('identity="ann@corp"', self.node.log_text())
         self.assertNotIn("eyJ", self.node.log_text())
 

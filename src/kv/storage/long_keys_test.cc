@@ -38,6 +38,19 @@ TEST(LongKeys, ASeparatorLiesBetweenItsKeys) {
   EXPECT_GT(shortened, 1000);
 }
 
+TEST(LongKeys, TheLastOneOfAFileIsStoredOnce) {
+  MemoryDisk disk;
+  auto engine = RocksEngine::Open({.dir = "/s", .memory_disk = &disk});
+  ASSERT_TRUE(engine.ok()) << engine.status();
+  const std::string key = EncodeMvccKey(std::string(1 << 20, 'x'), hlc::Timestamp(1));
+  WriteBatch batch;
+  batch.Put(Cf::kData, key, "v");
+  ASSERT_TRUE((*engine)->Write(std::move(batch)).ok());
+  ASSERT_TRUE((*engine)->Flush().ok());
+  EXPECT_LT((*engine)->Stats().sst_bytes, 2 * key.size());
+  EXPECT_EQ((*engine)->Get(Cf::kData, key).value(), "v");
+}
+
 TEST(LongKeys, StayOutOfTheMemoryThatFilesPin) {
   constexpr int kKeys = 400;
   const std::string filler(32 << 10, 'x');

@@ -174,6 +174,8 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
   if (cf == Cf::kData) {
     result.comparator = MvccKeyComparator();
     table.flush_block_policy_factory = NewLongKeyBlockPolicy();
+    table.index_shortening =
+        rocksdb::BlockBasedTableOptions::IndexShorteningMode::kShortenSeparatorsAndSuccessor;
     result.prefix_extractor = UserKeyExtractor();
     result.memtable_insert_with_hint_prefix_extractor = IndexPrefixExtractor();
     result.table_properties_collector_factories.push_back(NewFileTimeRecorder());

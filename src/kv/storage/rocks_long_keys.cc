@@ -21,6 +21,16 @@ size_t SharedBytes(std::string_view a, std::string_view b) {
   return rocksdb::Slice(a).difference_offset(b);
 }
 
+// Increments the first byte of the user key from `from` on that allows it, and drops the rest.
+void RaiseAndCut(size_t from, std::string* key) {
+  const std::string_view user_key = MvccUserKey(*key);
+  const size_t raised = user_key.find_first_not_of('\xff', from);
+  if (raised == std::string_view::npos || raised + 1 == user_key.size()) return;
+  std::string above(user_key.substr(0, raised + 1));
+  above.back() = static_cast<char>(static_cast<unsigned char>(above.back()) + 1);
+  *key = MvccBound(above);
+}
+
 class LongKeyBlockPolicy final : public rocksdb::FlushBlockPolicy {
  public:
   LongKeyBlockPolicy(rocksdb::FlushBlockPolicy* by_size, int restart_interval)
@@ -77,11 +87,11 @@ void ShortenLongSeparator(std::string* start, std::string_view limit) {
     *start = MvccBound(above.substr(0, length));
     return;
   }
-  const size_t raised = below.find_first_not_of('\xff', length);
-  if (raised == std::string_view::npos || raised + 1 == below.size()) return;
-  std::string between(below.substr(0, raised + 1));
-  between.back() = static_cast<char>(static_cast<unsigned char>(between.back()) + 1);
-  *start = MvccBound(between);
+  RaiseAndCut(length, start);
+}
+
+void ShortenLongSuccessor(std::string* key) {
+  if (key->size() >= kLongKeyBytesMin) RaiseAndCut(kLongKeyBytesMin / 2, key);
 }
 
 std::shared_ptr<rocksdb::FlushBlockPolicyFactory> NewLongKeyBlockPolicy() {

@@ -15,6 +15,9 @@ namespace steno::storage {
 // Replaces a long MVCC key `start` by a shorter one between it and `limit`, if there is one.
 void ShortenLongSeparator(std::string* start, std::string_view limit);
 
+// Replaces a long MVCC key, the last of its file, by a shorter one above it, if there is one.
+void ShortenLongSuccessor(std::string* key);
+
 // Ends blocks by size, but lets one grow while its end would need a long separator.
 std::shared_ptr<rocksdb::FlushBlockPolicyFactory> NewLongKeyBlockPolicy();
 

@@ -20,7 +20,7 @@ class MvccComparator final : public rocksdb::Comparator {
   void FindShortestSeparator(std::string* start, const rocksdb::Slice& limit) const override {
     ShortenLongSeparator(start, ToView(limit));
   }
-  void FindShortSuccessor(std::string*) const override {}
+  void FindShortSuccessor(std::string* key) const override { ShortenLongSuccessor(key); }
   bool CanKeysWithDifferentByteContentsBeEqual() const override { return false; }
 };
 

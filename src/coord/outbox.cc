@@ -21,7 +21,8 @@ namespace {
 
 // A smaller transaction commits about as fast as a batch is placed.
 constexpr int64_t kOutboxTxnBytesMin = 256 << 10;
-constexpr size_t kOutboxBatchBytes = 1 << 20;
+// A batch is placed by one Raft command.
+constexpr size_t kOutboxBatchBytes = 3 << 20;
 constexpr size_t kOutboxBatchRows = 4096;
 // A commit has written its batches, or has expired, so long after its last step.
 constexpr int64_t kAnnouncementLifeUs = 60'000'000;

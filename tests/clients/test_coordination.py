@@ -427,8 +427,9 @@ class NotifyTest(Psycopg3Test):
         commit.start()
         while commit.is_alive():
             self.conn.execute("NOTIFY small")
-        read = f"SELECT * FROM steno.notifications('large', {start}, max => 5000)"
-        sent = self.conn.execute(read).fetchall()
+        read = "SELECT * FROM steno.notifications('large', %s)"
+        sent = self.conn.execute(read, [start]).fetchall()
+        sent += self.conn.execute(read, [sent[-1][0]]).fetchall()
         self.assertEqual([str(i) for i in range(1, 5001)], [row[1] for row in sent])
         self.assertEqual(2, len({row[0] for row in sent}))
 

@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: e7babc9853039bab
+# Digest: ecd64e3c3c2f5ce9
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1

@@ -45,9 +45,9 @@ class OverloadTest(unittest.TestCase):
         # An audit entry blocks its thread while the pipe is full, which takes no CPU.
         cluster = self.enterContext(c.Cluster(nodes=1))
         node = cluster.nodes[0]
-        audit = cluster.directory / "audit"
-        os.mkfifo(audit)
-        pipe = os.open(audit, os.O_RDONLY | os.O_NONBLOCK)
+        log = cluster.directory / "log"
+        os.mkfifo(log)
+        pipe = os.open(log, os.O_RDONLY | os.O_NONBLOCK)
         self.addCleanup(os.close, pipe)
 
         def drain():
@@ -55,8 +55,8 @@ class OverloadTest(unittest.TestCase):
                 while os.read(pipe, 1 << 16):
                     pass
 
-        cluster.start("--threads=1", f"--audit-file={audit}")
-        node.sql("CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 0)")
+        cluster.start("--threads=1", f"--log-file={log}", "--log-level=error")
+        node.sql("CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 0); CREATE USER app")
         holder, waiter = self.connect(node), self.connect(node)
         holder.simple("SELECT pg_advisory_lock(1); BEGIN; SELECT * FROM t FOR UPDATE")
         stuck = [self.connect(node) for _ in range(THREADS_MAX + 1)]
@@ -75,6 +75,8 @@ class OverloadTest(unittest.TestCase):
                         self.assertEqual(200, node.health(path))
                     self.assertEqual(1, node.metric("steno_serving"))
                     time.sleep(0.5)
+                for user in ("root", "app"):
+                    self.connect(node, user)
                 self.assertFalse(any(statement.done() for statement in statements))
                 c.wait_until(lambda: drain() or all(statement.done() for statement in statements), 60,
                              "the statements end", interval_s=0.002)

@@ -264,7 +264,8 @@ absl::Status Server::Impl::StartSql() {
                             .connections_max = files_->connections,
                             .handshakes_max = files_->handshakes,
                             .queued_max = files_->queued_connections,
-                            .login_executor = &threads_->logins},
+                            .login_executor = &threads_->logins,
+                            .crowd_executor = &threads_->crowd_logins},
       executor_.get(), &sessions_, &metrics_);
   RETURN_IF_ERROR(sql_server_->Start());
   ports_.sql.port = sql_server_->port();

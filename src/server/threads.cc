@@ -16,12 +16,14 @@ ServerThreads::ServerThreads(int workers, int store_shards)
     : store(store_shards),
       control(1),
       probes(1, kProbeThreadsMax),
-      logins(std::max(workers / 2, 2)) {
+      logins(std::max(workers / 2, 2)),
+      crowd_logins(std::max(workers / 2, 2)) {
   while (readers.size() < kReaderThreads) readers.push_back(std::make_unique<BlockingThread>());
 }
 
 void ServerThreads::StopExecutors() {
-  for (AsioExecutor* const executor : {&logins, &probes, &control, &store}) executor->Stop();
+  for (AsioExecutor* const executor : {&logins, &crowd_logins, &probes, &control, &store})
+    executor->Stop();
 }
 
 // A flush that ends may run what is left of the store's strand, which may ask for a write of the

@@ -17,10 +17,11 @@ struct ServerThreads {
   void StopExecutors();
   void JoinBlockingThreads();
 
-  AsioExecutor store;    // Raft ticks and the work of replicas
-  AsioExecutor control;  // transaction heartbeats, lease renewals and the settings watcher
-  AsioExecutor probes;   // the HTTP port, except for the console's pages
-  AsioExecutor logins;   // the SQL port, until a client has logged in
+  AsioExecutor store;         // Raft ticks and the work of replicas
+  AsioExecutor control;       // transaction heartbeats, lease renewals and the settings watcher
+  AsioExecutor probes;        // the HTTP port, except for the console's pages
+  AsioExecutor logins;        // the SQL port, until a client has logged in
+  AsioExecutor crowd_logins;  // the same for an address with several logins at once
 
   std::unique_ptr<BlockingThread> log_writer = std::make_unique<BlockingThread>();
   std::unique_ptr<BlockingThread> background = std::make_unique<BlockingThread>();

@@ -6,6 +6,7 @@
 
 #include "net/tcp/deadline.h"
 #include "runtime/asio_executor.h"
+#include "runtime/run_on.h"
 
 namespace steno::pgwire {
 namespace {
@@ -88,13 +89,38 @@ void ConnectionGate::Admit(std::unique_ptr<tcp::Socket> socket) {
 
 Task<void> ConnectionGate::Serve(SharedSocket accepted) {
   SharedSocket socket = std::move(accepted);
+  const std::string host = socket->peer().substr(0, socket->peer().rfind(':'));
+  std::shared_ptr<void> pending = CountPending(host);
   const Entry entry = co_await AwaitTurn(socket);
-  if (entry != Entry::kNone) co_await options_.serve(socket.get(), handshakes_.Enter(socket.get()));
+  if (entry != Entry::kNone) {
+    Task<void> serve =
+        options_.serve(socket.get(), {handshakes_.Enter(socket.get()), std::move(pending)});
+    if (entry == Entry::kWithPlace && options_.crowd_executor != nullptr && IsCrowded(host)) {
+      socket->MoveTo(options_.crowd_executor);
+      co_await RunOn(options_.crowd_executor, scope_, std::move(serve));
+    } else {
+      co_await serve;
+    }
+  }
   socket.reset();
   if (entry == Entry::kWithPlace) places_.Release();
   absl::MutexLock lock(&mu_);
   --sockets_;
   if (paused_.has_value()) paused_->Set(true);
+}
+
+std::shared_ptr<void> ConnectionGate::CountPending(const std::string& host) {
+  absl::MutexLock lock(&mu_);
+  ++pending_by_host_[host];
+  return {nullptr, [this, host](void*) {
+            absl::MutexLock relock(&mu_);
+            if (--pending_by_host_[host] == 0) pending_by_host_.erase(host);
+          }};
+}
+
+bool ConnectionGate::IsCrowded(const std::string& host) {
+  absl::MutexLock lock(&mu_);
+  return pending_by_host_.at(host) > 1;
 }
 
 Task<ConnectionGate::Entry> ConnectionGate::AwaitTurn(SharedSocket socket) {

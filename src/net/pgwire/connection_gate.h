@@ -13,9 +13,11 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -31,14 +33,23 @@ class ConnectionGate {
  public:
   static constexpr int64_t kTickMs = 500;
 
+  // While it exists, its connection counts as not logged in, and may be evicted.
+  struct LoginHandle {
+    tcp::WaitingRoom::Place place;
+    std::shared_ptr<void> pending;
+  };
+
   struct Options {
     int places = 0;  // for sessions and handshakes together
     int queued_max = 0;
     int64_t silence_ms = 0;  // for the first bytes
+    // Serves a connection if others from its address have yet to log in, so that their TLS
+    // handshakes do not delay a lone client or the gate. Null: the gate's executor.
+    AsioExecutor* crowd_executor = nullptr;
     metrics::Counter* accepted = nullptr;
     metrics::Counter* evicted = nullptr;
-    // Serves a connection to its end. It resets the place once the client has logged in.
-    std::function<Task<void>(tcp::Socket*, tcp::WaitingRoom::Place)> serve;
+    // Serves a connection to its end. It resets the handle once the client has logged in.
+    std::function<Task<void>(tcp::Socket*, LoginHandle)> serve;
   };
 
   // The pointers outlive the gate, and `scope` must be empty before the gate is destroyed.
@@ -60,6 +71,9 @@ class ConnectionGate {
   Task<void> Pause();
   void Admit(std::unique_ptr<tcp::Socket> socket);
   Task<void> Serve(SharedSocket accepted);
+  // Counts a connection of `host` as not logged in, until the result is destroyed.
+  std::shared_ptr<void> CountPending(const std::string& host);
+  bool IsCrowded(const std::string& host);
   Task<Entry> AwaitTurn(SharedSocket socket);
 
   const Options options_;
@@ -73,6 +87,7 @@ class ConnectionGate {
   absl::Mutex mu_;
   int64_t sockets_ ABSL_GUARDED_BY(mu_) = 0;
   std::set<tcp::Socket*> unserved_ ABSL_GUARDED_BY(mu_);
+  std::map<std::string, int> pending_by_host_ ABSL_GUARDED_BY(mu_);
   std::optional<Promise<bool>> paused_ ABSL_GUARDED_BY(mu_);  // Run waits for a free socket
   bool closed_ ABSL_GUARDED_BY(mu_) = false;
 };

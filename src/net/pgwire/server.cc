@@ -18,7 +18,6 @@
 #include "net/pgwire/login_log.h"
 #include "net/tcp/address.h"
 #include "net/tcp/socket.h"
-#include "net/tcp/waiting_room.h"
 #include "runtime/clock.h"
 #include "runtime/run_on.h"
 #include "sql/activity/process_id.h"
@@ -226,28 +225,29 @@ class Server::Impl : public ConnectionHost {
 
   struct Entry {
     Connection* connection;
-    tcp::WaitingRoom::Place place;  // until it is known to be a session
-    int64_t age_ms = 0;             // counted by the watch
-    int silent_periods = 0;         // one after the other, up to now
-    uint64_t last_activity = 0;     // as the watch saw it last
+    ConnectionGate::LoginHandle login;  // until it is known to be a session
+    int64_t age_ms = 0;                 // counted by the watch
+    int silent_periods = 0;             // one after the other, up to now
+    uint64_t last_activity = 0;         // as the watch saw it last
   };
 
   ConnectionGate::Options GateOptions(metrics::Registry* registry) {
     return {.places = options_.connections_max + options_.handshakes_max,
             .queued_max = options_.queued_max,
             .silence_ms = options_.startup_timeout_ms,
+            .crowd_executor = options_.crowd_executor,
             .accepted = registry->AddCounter("steno_sql_connections_accepted_total",
                                              "Connections accepted, sessions or not."),
             .evicted = refused_,
             .serve = std::bind_front(&Impl::Serve, this)};
   }
 
-  Task<void> Serve(tcp::Socket* socket, tcp::WaitingRoom::Place place) {
+  Task<void> Serve(tcp::Socket* socket, ConnectionGate::LoginHandle login) {
     Connection connection(this, socket, NextKey(), counters_);
     {
       absl::MutexLock lock(&mu_);
       if (draining_) co_return;
-      connections_.emplace(connection.key().process_id, Entry{&connection, std::move(place)});
+      connections_.emplace(connection.key().process_id, Entry{&connection, std::move(login)});
     }
     co_await connection.Run();
     absl::MutexLock lock(&mu_);
@@ -298,7 +298,7 @@ class Server::Impl : public ConnectionHost {
         if (entry.age_ms >= options_.startup_timeout_ms) connection.Abort();
         continue;
       }
-      entry.place.reset();
+      entry.login = {};
       if (entry.age_ms % kSilencePeriodMs == 0) {
         const bool silent = connection.PeerSilent(kSilencePeriodMs);
         entry.silent_periods = silent ? entry.silent_periods + 1 : 0;

@@ -47,6 +47,8 @@ struct ServerOptions {
   // Runs handshakes and cancel requests, so that they do not wait behind statements. It runs until
   // Stop has returned. Null: the server's executor.
   AsioExecutor* login_executor = nullptr;
+  // Likewise, for the handshakes of an address that has several at once. Null: login_executor.
+  AsioExecutor* crowd_executor = nullptr;
   int64_t startup_timeout_ms = kStartupTimeoutMs;
 };
 

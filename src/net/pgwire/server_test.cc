@@ -193,6 +193,28 @@ TEST(Server, LogsInWhileAllWorkersAreStuck) {
   EXPECT_EQ(client.Until("Z"), "C BEGIN\nZ T\n");
 }
 
+TEST(Server, ACrowdedAddressLeavesTheLoginThreadsFree) {
+  AsioExecutor logins(1), crowd(1);
+  TestServer server({.insecure = true, .login_executor = &logins, .crowd_executor = &crowd});
+  absl::Notification resume;
+  crowd.Post([&] { resume.WaitForNotification(); });
+  const std::string startup = *WireBytes("len i32:196608 \"user\" 0 \"root\" 0 0");
+  RawClient lone(server.port());
+  lone.Send(startup.substr(0, 4));
+  Eventually([&] { return server.server().connections() == 1; });
+  RawClient second(server.port());
+  second.Send(startup);
+  // The one login thread takes connections in order, so it has seen the second after this.
+  RawClient canceller(server.port());
+  canceller.Send(*WireBytes("len i32:80877102 i32:1 i32:1"));
+  EXPECT_EQ(canceller.Next(), "closed");
+  lone.Send(startup.substr(4));
+  EXPECT_TRUE(lone.Until("Z").ends_with("Z I\n"));
+  EXPECT_EQ(server.state().open.load(), 1);
+  resume.Notify();
+  EXPECT_TRUE(second.Until("Z").ends_with("Z I\n"));
+}
+
 TEST(Server, ACancelRequestPassesTheQueueOfAFullServer) {
   // The one session has the only place, so that nothing can be evicted.
   TestServer server({.insecure = true, .connections_max = 1, .handshakes_max = 0});

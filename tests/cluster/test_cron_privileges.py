@@ -15,7 +15,6 @@ GRANT ALL ON SCHEMA public TO PUBLIC;
 GRANT ALL ON ALL TABLES IN SCHEMA cron TO trusted;
 GRANT ALL ON ALL SEQUENCES IN SCHEMA cron TO trusted;
 GRANT ALL ON ALL FUNCTIONS IN SCHEMA cron TO trusted;
-GRANT EXECUTE ON FUNCTION cron.add_job TO bob;
 CREATE TABLE seen (what text, who text); GRANT ALL ON seen TO PUBLIC;
 SELECT cron.schedule('of root', '0 0 30 2 *', 'SELECT');
 SET ROLE ann; SELECT cron.schedule('of ann', '0 0 30 2 *', 'SELECT');
@@ -41,7 +40,6 @@ CASES = [
     ("ann", "SET steno.calling_role = 10", "55P02"),
     ("ann", "SELECT set_config('steno.calling_role', '10', true)", "55P02"),
     ("ann", "SELECT cron.add_job(10, 'a', '@yearly', 'SELECT', NULL, NULL, true)", "42501"),
-    ("bob", "SELECT cron.add_job(10, 'a', '@yearly', 'SELECT', NULL, NULL, true)", "42501"),
     ("root", """SET ROLE bob; SELECT as_ann(); RESET ROLE;
                 SELECT username FROM cron.job WHERE command = 'definer'""", "ann"),
     ("ann", """CREATE TEMP VIEW pg_roles AS SELECT oid, 'root'::name rolname, true rolsuper, true rolcanlogin

@@ -106,7 +106,8 @@ ALTER TABLE cron.job ENABLE ALWAYS TRIGGER job_database;
 ALTER TABLE cron.job ENABLE ALWAYS TRIGGER job_role;
 )sql";
 
-// These believe their argument `caller`, so they must not be SECURITY DEFINER.
+// These believe their argument `caller`, so they must not be SECURITY DEFINER. They keep their
+// default privileges, because a dump that names them would not load into PostgreSQL.
 constexpr char kCronHelpers[] = R"sql(
 CREATE FUNCTION cron.check_job_owner(caller oid, named_role text, named_database text, refusal text)
   RETURNS text {invoker} AS $$
@@ -228,8 +229,7 @@ BEGIN
   IF FOUND THEN RETURN true; END IF;
   RAISE undefined_object USING MESSAGE = format('could not find valid entry for job ''%s''', $1);
 END $$;
-REVOKE ALL ON FUNCTION cron.schedule_in_database, cron.alter_job, cron.add_job,
-  cron.check_job_owner, cron.job_changed FROM PUBLIC;
+REVOKE ALL ON FUNCTION cron.schedule_in_database, cron.alter_job FROM PUBLIC;
 )sql";
 
 constexpr char kCronDrop[] = R"sql(

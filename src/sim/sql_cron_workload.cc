@@ -9,9 +9,9 @@ namespace {
 constexpr char kCronStepsSetup[] = R"sql(
 CREATE EXTENSION IF NOT EXISTS pg_cron;
 CREATE TABLE IF NOT EXISTS job_steps (place bigint PRIMARY KEY, tick bigint, step int, is_live int);
-CREATE OR REPLACE PROCEDURE take_steps() LANGUAGE plpgsql AS $$
+CREATE OR REPLACE PROCEDURE take_steps() LANGUAGE plpgsql AS '
 DECLARE
-  due bigint := extract(epoch FROM current_setting('cron.scheduled_time')::timestamptz);
+  due bigint := extract(epoch FROM current_setting(''cron.scheduled_time'')::timestamptz);
 BEGIN
   FOR i IN 1..3 LOOP
     INSERT INTO job_steps SELECT coalesce(max(place), 0) + 1, due, i,
@@ -21,7 +21,7 @@ BEGIN
     PERFORM pg_sleep(0.5);
     COMMIT;
   END LOOP;
-END $$;
+END';
 SELECT cron.schedule('steps', '1 second', 'CALL take_steps()'))sql";
 
 }  // namespace

@@ -6,17 +6,16 @@ import subprocess
 import cluster as c
 
 WAIT_S = 120
-ERROR_DETAILS = re.compile(
-    r'(CONTEXT|DETAIL|HINT|LOCATION|LINE \d+|\w+ NAME):|PL/pgSQL |SQL statement| *\^')
+ERROR_DETAILS = re.compile(r"(DETAIL|HINT|LOCATION|LINE \d+|\w+ NAME):| *\^")
 
 
 def psql(url: str, *statements: str) -> str:
     """Runs the statements in one session. Returns their output, with errors as "SQLSTATE: message"."""
     script = "".join(f"{statement};\n" for statement in statements)
-    done = subprocess.run([c.postgres_program("psql"), "-XqAt", "-v", "VERBOSITY=verbose", "-d", url],
-                          input=script,
-                          text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=WAIT_S,
-                          check=True)
+    done = subprocess.run([c.postgres_program("psql"), "-XqAt", "-v", "VERBOSITY=verbose",
+                           "-v", "SHOW_CONTEXT=never", "-d", url],
+                          input=script, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          timeout=WAIT_S, check=True)
     lines = (re.sub(r"^(psql:\S+ )?(ERROR|WARNING):  ", "", line) for line in done.stdout.splitlines()
              if not ERROR_DETAILS.match(line))
     return "\n".join(lines).strip()

@@ -6,8 +6,6 @@ import unittest
 import cluster as c
 import cron
 
-LOAD_ROWS = 50_000
-
 
 def recipe() -> str:
     section = (c.ROOT / "docs/jobs.md").read_text().split("## Deleting expired rows")[1]
@@ -22,10 +20,11 @@ def check(test: unittest.TestCase, rows: int, wait_s: float) -> None:
         cluster.sql("CREATE EXTENSION pg_cron")
         cluster.sql(recipe())
         cluster.sql("SELECT cron.alter_job(1, schedule => '1 second')")
-        for first in range(1, rows + 1, LOAD_ROWS):
+        step = rows // 20
+        for first in range(1, rows + 1, step):
             cluster.sql(f"""INSERT INTO sessions SELECT g, CASE WHEN g % 10 = 0 THEN timestamptz '2999-01-01'
                               ELSE timestamptz '2020-01-01' + g % 5 * interval '1 day' END, 'x'
-                            FROM generate_series({first}, {min(first + LOAD_ROWS - 1, rows)}) g""", wait_s)
+                            FROM generate_series({first}, {first + step - 1}) g""", wait_s)
         # This stops the first run in its third batch, whatever the speed of the machine.
         cluster.sql("""CREATE TABLE hold (); INSERT INTO hold DEFAULT VALUES;
             CREATE SEQUENCE batches;

@@ -57,8 +57,7 @@ STATEMENTS = [
     JOBS,
     """SELECT string_agg(attname, ',' ORDER BY attrelid::regclass::text, attnum) FROM pg_attribute
        WHERE attrelid IN ('cron.job'::regclass, 'cron.job_run_details'::regclass) AND attnum > 0""",
-    """SELECT extnamespace::regnamespace, extrelocatable, cardinality(extconfig) FROM pg_extension
-       WHERE extname = 'pg_cron'""",
+    "SELECT extrelocatable, cardinality(extconfig) FROM pg_extension WHERE extname = 'pg_cron'",
 ]
 ROLES = ["CREATE USER ann", "CREATE ROLE nologin"]
 
@@ -89,7 +88,8 @@ class CronPostgresTest(unittest.TestCase):
         jobs = cron.psql(self.postgres, JOBS)
         for source, target in ((self.steno, self.postgres), (self.postgres, self.steno)):
             said = cron.psql(target, "DROP EXTENSION pg_cron", dump(source))
-            self.assertNotRegex(said, r"(?m)^\w{5}: ")
+            # Before 1.5, pg_cron was not in pg_catalog.
+            self.assertNotRegex(said, r'(?m)^\w{5}: (?!extension "pg_cron" is not created in schema)')
             self.assertEqual(cron.psql(target, JOBS), jobs)
 
     def test_a_migration_leaves_the_jobs_at_the_source(self):

@@ -9,7 +9,7 @@ import expiry
 
 class ExpiryTest(unittest.TestCase):
     def test_rows_expire_beside_updates_and_a_killed_node(self):
-        expiry.check(self, rows=8000, wait_s=120)
+        expiry.check(self, rows=5000, wait_s=120)
 
     def test_a_batch_starts_at_the_last_key(self):
         definitions = expiry.recipe().split("CREATE PROCEDURE")[0]

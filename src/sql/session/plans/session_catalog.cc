@@ -92,6 +92,8 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
   if (txn_.is_historical()) return;
   using IfChanged = kv::Guard::IfChanged;
   const bool read_only = txn_.read_only();
+  // Such a query cannot move on to the view in which a definition has changed.
+  const bool stays_in_view = txn_.snapshots().keeps_view && plan != nullptr && plan->read_only;
   for (const Dependency& dependency : dependencies) {
     if (dependency.version.empty()) continue;
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
@@ -101,7 +103,7 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
     const bool for_statement =
         txn_.looks_again() && (plan != nullptr ? is_followed || !MustLast(*plan, dependency)
                                                : !dependency.constrains_rows());
-    const IfChanged rule = read_only
+    const IfChanged rule = read_only || (stays_in_view && for_statement)
                                ? RuleForReadOnly(dependency, state_.settings().user().superuser)
                                : IfChanged::kFail;
     kv->AddGuard({GuardedKey(dependency), dependency.version, for_statement, rule});

@@ -465,7 +465,13 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
       CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
     }
     const StatementSnapshot snapshot(&state_.txn(), plan->needs_snapshot);
+    // Like a statement, it shows its STABLE functions what has committed meanwhile. The condition
+    // of a trigger, whose id is negative, belongs to the statement that changes the row.
+    const bool sees_more = state_.txn().looks_again() && compiled_.routine.volatility == 'v' &&
+                           sql->id >= 0 && Awaited::By({expression}).routines;
+    kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
     SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
+    state_.txn().EndInner(std::move(outer));
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
     co_return value;
   }

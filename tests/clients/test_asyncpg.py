@@ -9,7 +9,7 @@ import uuid
 
 import asyncpg
 
-from clients import VERSION, known_gap, server_url, steno_only
+from clients import VERSION, server_url, steno_only
 
 
 class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
@@ -159,8 +159,6 @@ class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
                     async with self.conn.transaction():  # a savepoint
                         await cursor.fetch(2000)
 
-    @known_gap("MOVE in a portal of the extended protocol",
-               "^0A000 .*FETCH from a portal is not supported")
     async def test_forward(self):
         async with self.conn.transaction():
             cursor = await self.conn.cursor("SELECT g FROM generate_series(1, 10) g")

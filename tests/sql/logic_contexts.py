@@ -310,10 +310,11 @@ class WithoutPlanMethod(Context):
         _require_repeatable(statement)
         sql = statement.block.sql
         _skip_if("ORDER BY" not in sql.upper() and self._UNORDERED.search(sql), "depends on the row order")
-        _skip_if(re.search(r"pg_settings|EXPLAIN|plan_of|<[-=#+]>", sql), "shows its settings or plan")
+        _skip_if(re.search(r"pg_settings|statement_timeout|EXPLAIN|plan_of|<[-=#+]>", sql), "shows its settings or plan")
 
         def steered() -> wire.Result:
-            statement.session.require(f"SET LOCAL {self.setting}")
+            # A join of large tables may now compare all pairs of rows.
+            statement.session.require(f"SET LOCAL {self.setting}; SET LOCAL statement_timeout = '3s'")
             return send(statement)
 
         def outcome(result: wire.Result) -> object:
@@ -323,6 +324,7 @@ class WithoutPlanMethod(Context):
             return result.tag, result.rows if is_ordered else sorted(result.rows, key=repr)
 
         rehearsed = statement.session.rehearser.rehearse(statement.block, steered, times=1)
+        _skip_if(any(outcome(one) == "57014" for one in rehearsed), "the plan is too slow")
         result = send(statement)
         return next((one for one in rehearsed if outcome(one) != outcome(result)), result)
 

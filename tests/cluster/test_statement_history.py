@@ -32,7 +32,7 @@ class StatementHistory(unittest.TestCase):
             node = cluster.nodes[0]
             node.sql("""CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1);
                 CREATE FUNCTION check_late() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-                  PERFORM pg_sleep(0.1), 1 / NEW.n; RETURN NULL; END $$;
+                  PERFORM pg_sleep(0.1); PERFORM 1 / NEW.n; RETURN NULL; END $$;
                 CREATE CONSTRAINT TRIGGER late AFTER UPDATE ON t INITIALLY DEFERRED
                   FOR EACH ROW EXECUTE FUNCTION check_late();
                 CREATE ROLE ann LOGIN; CREATE ROLE mona LOGIN IN ROLE pg_monitor""")
@@ -68,13 +68,13 @@ class StatementHistory(unittest.TestCase):
             def seen_by(role):
                 return node.sql(f"""SET ROLE {role}; SELECT string_agg(DISTINCT userid::regrole::text, ' ')
                     FROM steno.statement_history WHERE userid::regrole::text IN ('root', 'ann', 'bea')
-                      AND (queryid IS NOT NULL OR query <> '<insufficient privilege>')""").splitlines()[-1]
+                      AND (queryid IS NOT NULL OR query <> '<insufficient privilege>')""")
 
             node.sql("SET ROLE ann; SELECT 'hers'")
             self.assertEqual(["ann", "ann root"], [seen_by("ann"), seen_by("mona")])
             # A role that takes over a name does not take over its history.
             node.sql("ALTER ROLE ann RENAME TO bea; CREATE ROLE ann")
-            self.assertEqual(["bea", "ann"], [seen_by("bea"), seen_by("ann")])
+            self.assertEqual(["bea", ""], [seen_by("bea"), seen_by("ann")])
 
     def test_crashes(self):
         with c.Cluster(nodes=3) as cluster:

@@ -40,6 +40,10 @@ if(TARGET steno)
   steno_test_needs(CORE ${working})
   set_tests_properties(${waiting} ${working} PROPERTIES COST 60)
 
+  # It mostly waits for leases to expire.
+  steno_test_needs(LITTLE cluster_scheduled_backup_changes)
+  set_property(TEST cluster_scheduled_backup_changes APPEND PROPERTY LABELS long)
+
   # Each needs the whole machine for long.
   set_property(TEST cluster_expiry_large cluster_heavy_statements cluster_loads APPEND PROPERTY LABELS long)
 endif()

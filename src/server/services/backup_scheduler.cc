@@ -76,8 +76,7 @@ Task<void> BackupScheduler::Watch() {
       absl::MutexLock lock(&mu_);
       step_error_ = status.has_value() ? "" : status.error().message;
     }
-    const bool takes_part = options_.env.destination != nullptr;
-    co_await Sleep((takes_part ? kSchedulerStepUs : HeartbeatEveryUs()) * 1000);
+    co_await Sleep((takes_backups() ? kSchedulerStepUs : HeartbeatEveryUs()) * 1000);
   }
 }
 
@@ -93,7 +92,7 @@ Task<sql::SqlStatus> BackupScheduler::Step() {
     if (!records.schedule.ExpireHold(lane, expires_us, NowUs())) continue;
     CO_RETURN_IF_ERROR(co_await ExpireHold(lane, expires_us));
   }
-  if (options_.env.destination == nullptr) co_return sql::SqlStatus();
+  if (!takes_backups()) co_return sql::SqlStatus();
   if (records.schedule.config() != options_.env.destination->config()) {
     co_return co_await AdoptIfAbandoned(&records);
   }
@@ -198,7 +197,7 @@ Task<void> BackupScheduler::Run(BackupLane lane, BackupJob job,
 }
 
 BackupStatus BackupScheduler::Status() const {
-  if (options_.env.destination == nullptr) return {};
+  if (!takes_backups()) return {};
   const BackupConfig& own = options_.env.destination->config();
   const int64_t now_us = NowUs();
   absl::MutexLock lock(&mu_);
@@ -219,7 +218,7 @@ BackupStatus BackupScheduler::Status() const {
 }
 
 std::vector<monitor::TextRow> BackupScheduler::StatusRows() const {
-  if (options_.env.destination == nullptr) return {};
+  if (!takes_backups()) return {};
   const BackupConfig& own = options_.env.destination->config();
   const BackupStatus status = Status();
   return {{std::to_string(options_.node), own.location, fmt::to_string(!own.key_id.empty()),

@@ -46,6 +46,7 @@ class BackupScheduler {
   // Starts it.
   BackupScheduler(BackupSchedulerOptions options, Rng rng);
 
+  bool takes_backups() const { return options_.env.destination != nullptr; }
   BackupStatus Status() const ABSL_LOCKS_EXCLUDED(mu_);
   // This node's rows of the tables "backup_status" and "backup_runs".
   std::vector<monitor::TextRow> StatusRows() const;

@@ -264,6 +264,13 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   if (query.span.start == kv::keys::kGlobalMax) {
     co_await NoteLast(query.upto);
     co_await Release(query.upto);
+    // The schedule protects the history itself. A pin that lingered would count as an open
+    // transaction, and make the backups of the next minute repeat this one's changes.
+    if (scheduler() != nullptr && scheduler()->takes_backups()) {
+      decltype(pins_)::node_type finished;
+      absl::MutexLock lock(&mu_);
+      finished = pins_.extract(query.upto);
+    }
     co_return answer;
   }
   if (answer.upto.empty()) {

@@ -310,7 +310,8 @@ class WithoutPlanMethod(Context):
         _require_repeatable(statement)
         sql = statement.block.sql
         _skip_if("ORDER BY" not in sql.upper() and self._UNORDERED.search(sql), "depends on the row order")
-        _skip_if(re.search(r"pg_settings|statement_timeout|EXPLAIN|plan_of|<[-=#+]>", sql), "shows its settings or plan")
+        _skip_if(re.search(r"pg_settings|statement_timeout|EXPLAIN|plan_of|<[-=#+]>", sql),
+                 "shows its settings or plan")
 
         def steered() -> wire.Result:
             # A join of large tables may now compare all pairs of rows.

@@ -54,6 +54,10 @@ class ContextTest(unittest.TestCase):
         self.assertEqual(["beside read committed"],
                          self.sent_answers(["open_cursor", "read_committed"], "SELECT * FROM t", probe))
 
+    def test_a_planner_setting_applies_to_the_first_run(self):
+        self.assertEqual(["off", "on"], self.sent_answers(["no_hashjoin"], "SELECT * FROM t",
+                                                          "SHOW enable_hashjoin"))
+
     def test_the_server_replays(self):
         before = self.server.total("steno_txn_restarts_total")
         self.sent_answers(["replay"], "INSERT INTO t VALUES (1)", "SELECT 1")

@@ -70,10 +70,11 @@ TEST_F(ScheduledJobs, MissedTicksBecomeOneRun) {
 
 TEST_F(ScheduledJobs, NothingIsWrittenWithoutTheExtension) {
   const auto is_at_rest = [this] {
-    Wait(30 * kNsPerSecond);
-    const uint64_t applied = cluster_.Status(0)->applied;
-    Wait(30 * kNsPerSecond);
-    return cluster_.Status(0)->applied == applied;
+    Wait(10 * kNsPerSecond);
+    const int leader = Leaseholder();
+    const uint64_t commits = cluster_.Status(leader)->stats.commits;
+    Wait(10 * kNsPerSecond);
+    return cluster_.Status(leader)->stats.commits == commits;
   };
   EXPECT_TRUE(is_at_rest());
   ASSERT_EQ(Sql(0, "CREATE EXTENSION pg_cron"), "CREATE EXTENSION");

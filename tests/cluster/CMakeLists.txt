@@ -31,7 +31,7 @@ if(TARGET steno)
               replication replication_fall_back replication_streams scheduled_backups schema_changes
               statement_history stores time_zone_data
               vanished_client)
-  set(working backup expiry_large
+  set(working backup expiry_large priority
               index_builds large_table pushdown replication_kill replication_round_trips scaling
               spilled_results wide_rows)
   list(TRANSFORM waiting PREPEND cluster_)

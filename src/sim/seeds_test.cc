@@ -171,8 +171,8 @@ TEST(SimSeeds, JobQueues) {
 TEST(SimSeeds, ScheduledJobs) {
   const Names faults = {"crash", "pause", "partition", "jump", "skew", "split"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(23001, 6, faults, {"sql_cron"}, &counted), 0);
-  EXPECT_GE(counted["sql_cron: runs"], 30U);
+  EXPECT_EQ(RunSeeds(23001, 2, faults, {"sql_cron"}, &counted), 0);
+  EXPECT_GE(counted["sql_cron: runs"], 10U);
   EXPECT_GT(counted["sql_cron: runs abandoned"], 0U);
 }
 

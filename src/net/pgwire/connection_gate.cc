@@ -157,7 +157,8 @@ void ConnectionGate::Tick() {
   // While the gate is paused, it cannot see how many wait in the kernel.
   const size_t wanted = is_paused && silent_.size() == 0 ? SIZE_MAX : places_.waiting();
   options_.evicted->Increment(EvictStalled(&handshakes_, handshakes_seen_[0], wanted));
-  handshakes_seen_ = {handshakes_seen_[1], handshakes_.arrivals()};
+  std::ranges::rotate(handshakes_seen_, handshakes_seen_.begin() + 1);
+  handshakes_seen_.back() = handshakes_.arrivals();
 }
 
 void ConnectionGate::Close() {

@@ -6,7 +6,7 @@
 //
 // Closing handshakes to make room would let none finish in a storm of reconnecting clients. So the
 // gate queues new connections, and closes only those that stall while others wait: a handshake
-// after a second, and a connection that has sent nothing as soon as all sockets are taken.
+// after 3 s, and a connection that has sent nothing as soon as all sockets are taken.
 // Thread-safe.
 #pragma once
 
@@ -82,8 +82,9 @@ class ConnectionGate {
   tcp::FairSemaphore places_;
   tcp::WaitingRoom handshakes_;
   tcp::WaitingRoom silent_;  // connections that have sent nothing
-  // The arrivals of handshakes_ at the last two ticks, the older first.
-  std::array<uint64_t, 2> handshakes_seen_ = {};
+  // The arrivals of handshakes_ at the last ticks, the oldest first. Its size sets the time that a
+  // handshake gets, in which a slow machine must finish all of them side by side.
+  std::array<uint64_t, 6> handshakes_seen_ = {};
   absl::Mutex mu_;
   int64_t sockets_ ABSL_GUARDED_BY(mu_) = 0;
   std::set<tcp::Socket*> unserved_ ABSL_GUARDED_BY(mu_);

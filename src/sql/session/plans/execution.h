@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sql/exec/exec.h"
-#include "sql/session/state/loaded_catalog.h"
+#include "sql/session/state/lookups/loaded_catalog.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/spill/row_buffer.h"

@@ -17,7 +17,7 @@
 #include "sql/results/result_sink.h"
 #include "sql/services/for_values.h"
 #include "sql/services/statement_stats.h"
-#include "sql/session/state/function_path.h"
+#include "sql/session/state/lookups/function_path.h"
 
 namespace steno::sql {
 

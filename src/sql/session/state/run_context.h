@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "sql/catalog/catalog_view.h"
-#include "sql/session/state/function_path.h"
+#include "sql/session/state/lookups/function_path.h"
 #include "sql/settings/carried_settings.h"
 
 namespace steno::sql {

@@ -602,15 +602,15 @@ void Settings::Apply(const std::string& name) {
   } else if (name == "session_replication_role") {
     replica_ = *value == "replica";
   } else if (name == "steno.max_staleness") {
-    max_staleness_ms_ = std::atoll(value->c_str());
+    execution_.max_staleness_ms = std::atoll(value->c_str());
   } else if (name == "steno.fence") {
-    fence_ = *value;
+    execution_.fence = *value;
   } else if (name == "steno.pushdown") {
-    pushdown_ = *value;
+    execution_.pushdown = *value;
   } else if (name == kPrioritySetting) {
-    low_priority_ = *value == kLowPriority;
+    execution_.low_priority = *value == kLowPriority;
   } else if (name == "steno.strict") {
-    strict_ = *value == "on";
+    execution_.strict = *value == "on";
   } else if (name == "client_min_messages") {
     min_messages_ = *value;
   } else if (IsAuditSetting(name)) {

@@ -47,6 +47,15 @@ struct PlanSettings {
   PlanMethods methods;
 };
 
+// The steno.* settings that say how and where statements run.
+struct ExecutionSettings {
+  bool strict = false;
+  bool low_priority = false;
+  int64_t max_staleness_ms = 0;
+  std::string fence;
+  std::string pushdown;
+};
+
 class Settings {
  public:
   // Somebody whom the session acts as.
@@ -128,15 +137,15 @@ class Settings {
   // session_replication_role = replica.
   bool replica() const { return replica_; }
   // steno.max_staleness; 0: reads are fresh.
-  int64_t max_staleness_ms() const { return max_staleness_ms_; }
+  int64_t max_staleness_ms() const { return execution_.max_staleness_ms; }
   // steno.fence.
-  const std::string& fence() const { return fence_; }
+  const std::string& fence() const { return execution_.fence; }
   // steno.pushdown.
-  const std::string& pushdown() const { return pushdown_; }
+  const std::string& pushdown() const { return execution_.pushdown; }
   // steno.strict.
-  bool strict() const { return strict_; }
+  bool strict() const { return execution_.strict; }
   // steno.priority = low.
-  bool low_priority() const { return low_priority_; }
+  bool low_priority() const { return execution_.low_priority; }
   const AuditSettings& audit() const { return audit_; }
   // Grows when something changes that plans depend on.
   uint64_t plan_epoch() const { return plan_epoch_; }
@@ -186,11 +195,7 @@ class Settings {
   Role session_user_;
   PlanSettings planning_;
   bool replica_ = false;
-  bool strict_ = false;
-  bool low_priority_ = false;
-  int64_t max_staleness_ms_ = 0;
-  std::string fence_;
-  std::string pushdown_;
+  ExecutionSettings execution_;
   bool in_transaction_ = false;
   bool reported_changed_ = true;  // perhaps
   const kv::ClusterSettings* const cluster_;

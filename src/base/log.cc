@@ -21,12 +21,14 @@
 #include "base/logging/json_line.h"
 #include "base/recent_log.h"
 #include "base/status_macros.h"
+#include "base/utf8.h"
 
 namespace steno {
 namespace {
 
 constexpr size_t kLogFileBytesMax = 64 << 20;
 constexpr size_t kLogFilesMax = 5;
+constexpr size_t kRecentLineBytesMax = 4096;
 
 constexpr char kTextPattern[] = "%Y-%m-%dT%H:%M:%S.%eZ %L %v";
 
@@ -54,10 +56,35 @@ std::unique_ptr<spdlog::formatter> UtcFormatter(const char* pattern) {
   return std::make_unique<spdlog::pattern_formatter>(pattern, spdlog::pattern_time_type::utc);
 }
 
-using RingSink = std::shared_ptr<spdlog::sinks::ringbuffer_sink_mt>;
+// Keeps the start of the last lines. An entry can be as long as a statement, and no budget counts
+// this memory.
+class RecentLines final : public spdlog::sinks::sink {
+ public:
+  explicit RecentLines(size_t lines) : ring_(lines) {}
+
+  void log(const spdlog::details::log_msg& message) override {
+    const std::string_view start =
+        utf8::Truncate({message.payload.data(), message.payload.size()}, kRecentLineBytesMax);
+    spdlog::details::log_msg cut = message;
+    cut.payload = {start.data(), start.size()};
+    ring_.log(cut);
+  }
+  void flush() override {}
+  void set_pattern(const std::string& pattern) override { ring_.set_pattern(pattern); }
+  void set_formatter(std::unique_ptr<spdlog::formatter> formatter) override {
+    ring_.set_formatter(std::move(formatter));
+  }
+
+  std::vector<std::string> Formatted() { return ring_.last_formatted(); }
+
+ private:
+  spdlog::sinks::ringbuffer_sink_mt ring_;
+};
+
+using RingSink = std::shared_ptr<RecentLines>;
 
 const RingSink* NewRingSink(size_t lines, spdlog::level::level_enum level) {
-  auto made = std::make_shared<spdlog::sinks::ringbuffer_sink_mt>(lines);
+  auto made = std::make_shared<RecentLines>(lines);
   made->set_level(level);
   made->set_formatter(UtcFormatter(kTextPattern));
   return new RingSink(std::move(made));
@@ -215,7 +242,7 @@ bool LogEnabled(LogLevel level) {
 }
 
 std::vector<std::string> RecentWarnings() {
-  std::vector<std::string> lines = RecentSink()->last_formatted();
+  std::vector<std::string> lines = RecentSink()->Formatted();
   for (std::string& line : lines) {
     if (line.ends_with('\n')) line.pop_back();
   }
@@ -226,7 +253,7 @@ std::vector<std::string> RecentWarnings() {
 std::string LogTail() {
   constexpr std::streamoff kTailBytes = 1 << 20;
   const std::string path = FileOfLogger(TextLogger());
-  if (path.empty()) return fmt::format("{}", fmt::join(TailSink()->last_formatted(), ""));
+  if (path.empty()) return fmt::format("{}", fmt::join(TailSink()->Formatted(), ""));
   std::ifstream file(path, std::ios::ate);
   file.seekg(std::max<std::streamoff>(file.tellg() - kTailBytes, 0));
   return {std::istreambuf_iterator<char>(file), {}};

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "base/log_options.h"
+#include "base/recent_log.h"
 
 namespace steno {
 namespace {
@@ -29,6 +30,13 @@ TEST(Log, AFileHasTheTimeInUtcWhereverTheMachineIs) {
   tm utc{};
   ASSERT_NE(strptime(line.c_str(), "%Y-%m-%dT%H:%M:%S", &utc), nullptr) << line;
   EXPECT_LE(std::abs(timegm(&utc) - before), 60) << line;
+}
+
+TEST(Log, MemoryKeepsOnlyTheStartOfALongEntry) {
+  LOG_WARN("test: {}", std::string(9000, 'x'));
+  const std::string line = RecentWarnings().front();
+  EXPECT_NE(line.find("test: xxx"), std::string::npos);
+  EXPECT_LT(line.size(), 4200U);
 }
 
 }  // namespace

@@ -139,6 +139,16 @@ class LogsTest(unittest.TestCase):
         (entry,) = only(entries_of(self.audit), "console: login")
         self.assertEqual(("console: login", "root"), (entry["message"], entry["user"]))
 
+    def test_a_role_cannot_fill_the_log_with_long_errors(self):
+        self.cluster.start()
+        self.node.sql("CREATE USER app; ALTER ROLE app SET pgaudit.log = 'read'")
+        with connect_to(self.node, "app") as connection:
+            connection.simple("DO $$BEGIN RAISE '%', repeat('y', 9000) USING ERRCODE = '42501'; END$$")
+            connection.simple(f"SELECT '{'z' * 9000}'")
+        log = self.node.log_text()
+        self.assertIn(f'error="{"y" * 1024}"', log)
+        self.assertIn("z" * 9000, log)
+
     def test_an_unusable_audit_file_prevents_the_start(self):
         cases = [([f"--audit-file={self.audit}/below"], "cannot open the audit file"),
                  ([f"--audit-file={self.audit}", f"--log-file={self.audit}"], "cannot be the log file")]

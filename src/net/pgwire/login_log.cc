@@ -4,6 +4,7 @@
 
 #include "absl/strings/escaping.h"
 #include "base/logging/entry.h"
+#include "base/utf8.h"
 
 namespace steno::pgwire {
 namespace {
@@ -12,6 +13,12 @@ namespace {
 std::string_view LoggedName(std::string_view name) {
   constexpr size_t kNameBytesMax = 64;
   return name.substr(0, kNameBytesMax);
+}
+
+// Any role can raise a permission error with a message of its choice.
+std::string_view LoggedReason(std::string_view reason) {
+  constexpr size_t kReasonBytesMax = 1024;
+  return utf8::Truncate(reason, kReasonBytesMax);
 }
 
 LogEntry EntryOfLogin(LogLevel level, std::string_view message, const Login& login) {
@@ -39,16 +46,18 @@ void LogLogin(const Login& login, bool insecure) {
     entry.fields.push_back({"identity", login.identity});
   }
   if (is_refused) {
-    entry.text += " reason=" + login.why_not;
-    entry.fields.push_back({"detail", login.why_not});
+    const std::string_view reason = LoggedReason(login.why_not);
+    entry.text += fmt::format(" reason={}", reason);
+    entry.fields.push_back({"detail", reason});
   }
   only_audits ? WriteAudit(entry) : WriteLogAndAudit(entry);
 }
 
 void LogDenial(const Login& login, std::string_view error) {
   LogEntry entry = EntryOfLogin(LogLevel::kInfo, "pgwire: refused", login);
-  entry.text += fmt::format(" error=\"{}\"", absl::CEscape(std::string(error)));
-  entry.fields.push_back({"detail", error});
+  const std::string_view reason = LoggedReason(error);
+  entry.text += fmt::format(" error=\"{}\"", absl::CEscape(std::string(reason)));
+  entry.fields.push_back({"detail", reason});
   WriteLogAndAudit(entry);
 }
 

@@ -1,5 +1,7 @@
 // HbaFile: which rule applies.
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "auth/rules/hba_file.h"
 
@@ -38,15 +40,29 @@ bool IsForAllDatabases(const HbaRule& rule) {
                              [](const NamePattern& pattern) { return pattern.word().Is("all"); });
 }
 
+// The text of a database's pattern, and whether it is in quotes.
+using DatabaseWords = std::set<std::pair<std::string_view, bool>>;
+
+// Adds the rule's databases to `taken`. Returns false if earlier rules have taken them all.
+bool TakeDatabases(const HbaRule& rule, DatabaseWords* taken) {
+  const size_t before = taken->size();
+  for (const NamePattern& pattern : rule.databases) {
+    const ConfigWord& word = pattern.word();
+    if (!word.Is("replication")) taken->emplace(word.text, word.quoted);
+  }
+  return taken->size() > before;
+}
+
 }  // namespace
 
 std::optional<std::vector<const HbaRule*>> HbaFile::Match(const HbaAttempt& attempt,
                                                           const RoleFacts* facts) const {
   std::vector<const HbaRule*> matches;
+  DatabaseWords taken;
   for (const HbaRule& rule : rules) {
     const Verdict verdict = MatchRule(rule, attempt, facts);
     if (verdict == Verdict::kNeedsRole) return std::nullopt;
-    if (verdict == Verdict::kNo) continue;
+    if (verdict == Verdict::kNo || !TakeDatabases(rule, &taken)) continue;
     matches.push_back(&rule);
     if (attempt.database.has_value() || IsForAllDatabases(rule)) break;
   }

@@ -108,3 +108,17 @@ host shop all all reject
 match ann 10.0.0.1 db=other
 ----
 none
+
+# For any database, a rule does not count if earlier ones have taken its databases.
+hba
+host shop ann all reject
+host shop,replication all all scram-sha-256
+host shop,other all all scram-sha-256
+----
+1 | host | shop | ann | all | reject
+2 | host | shop;replication | all | all | scram-sha-256
+3 | host | shop;other | all | all | scram-sha-256
+
+match ann 10.0.0.1
+----
+line 1 3

@@ -11,9 +11,11 @@
 #include "auth/verifier.h"
 #include "base/log.h"
 #include "base/logging/entry.h"
+#include "base/utf8.h"
 #include "console/bundle.h"
 #include "console/pages.h"
 #include "console/visit.h"
+#include "login/rule_files.h"
 #include "sql/types/errors.h"
 #include "sql/types/sqlstate.h"
 
@@ -104,6 +106,35 @@ bool Admits(const sql::LoginSecret& secret, const std::string& verifier) {
   return secret.why_not.empty() && auth::SameSecret(secret.verifier, verifier);
 }
 
+// Returns the identity in the login's token, or "" if the rule for its database refuses the token.
+Task<std::string> IdentityOfToken(login::RuleCheck check, const Login* login) {
+  const auto rules = co_await check.FindRules(login->database);
+  if (!rules.has_value() || !rules->front()->takes_token()) co_return "";
+  const auto identity = co_await check.CheckToken(rules->front(), login->bearer);
+  co_return identity.has_value() ? *identity : std::string();
+}
+
+// `detail` is the reason for a refusal, or the identity in an accepted token.
+void LogConsoleLogin(std::string_view user, std::string_view peer, bool is_refused,
+                     std::string_view detail) {
+  constexpr size_t kNameBytesMax = 64;
+  constexpr size_t kDetailBytesMax = 1024;
+  user = user.substr(0, kNameBytesMax);
+  detail = utf8::Truncate(detail, kDetailBytesMax);
+  const std::string_view message = is_refused ? "console: login refused" : "console: login";
+  LogEntry entry{
+      .level = is_refused ? LogLevel::kWarn : LogLevel::kInfo,
+      .text = fmt::format("{} user={} peer={}", message, absl::CEscape(std::string(user)), peer),
+      .message = message,
+      .fields = ClientLogFields(user, /*database=*/"", /*process_id=*/0, peer)};
+  if (!detail.empty()) {
+    entry.text += fmt::format(" {}=\"{}\"", is_refused ? "reason" : "identity",
+                              absl::CEscape(std::string(detail)));
+    entry.fields.push_back({is_refused ? "detail" : "identity", detail});
+  }
+  WriteLogAndAudit(entry);
+}
+
 void Protect(http::Response* response) {
   const bool is_page = response->content_type.starts_with("text/html");
   for (const auto& [name, value] : std::initializer_list<std::pair<const char*, const char*>>{
@@ -174,7 +205,8 @@ Task<std::optional<Login>> Console::FindLogin(std::string id, std::string peer) 
     logins_.End(id);
     co_return std::nullopt;
   }
-  const auto allowed = co_await guard_.Check(&*login, std::move(peer), std::nullopt);
+  // A rule for any database would not do: that database may not exist, and some pages open none.
+  const auto allowed = co_await guard_.Check(&*login, std::move(peer), login->database);
   if (!allowed.has_value()) co_return std::nullopt;
   co_return login;
 }
@@ -393,14 +425,6 @@ Task<void> Console::WatchPasswords() {
 Task<http::Response> Console::LogIn(http::Request request) {
   Login login{.user = FieldOf(request.body, "user"), .database = {}, .verifier = {}};
   const std::string password = FieldOf(request.body, "password");
-  const std::string shown = login.user.substr(0, 64);
-  const auto log = [&](LogLevel level, std::string_view message) {
-    WriteLogAndAudit(
-        {.level = level,
-         .text = fmt::format("{} user={} peer={}", message, absl::CEscape(shown), request.peer),
-         .message = message,
-         .fields = ClientLogFields(shown, /*database=*/"", /*process_id=*/0, request.peer)});
-  };
   std::string why = "Wrong role name or password.";
   bool right = options_.insecure;
   if (!right) right = co_await Authenticate(&login, password, request.peer, &why);
@@ -410,12 +434,18 @@ Task<http::Response> Console::LogIn(http::Request request) {
     right = found.has_value();
     if (!right) why = found.error().message;
   }
+  std::string identity;
+  if (right && !login.bearer.empty()) {
+    login::RuleCheck check(options_.rules->Current(), {login.user, request.peer},
+                           [this](std::string user) { return FindRoleSoon(std::move(user)); });
+    identity = co_await IdentityOfToken(std::move(check), &login);
+    right = !identity.empty();
+  }
+  LogConsoleLogin(login.user, request.peer, /*is_refused=*/!right, right ? identity : why);
   if (!right) {
     refused_->Increment();
-    log(LogLevel::kWarn, "console: login refused");
     co_return LoginPage(why);
   }
-  log(LogLevel::kInfo, "console: login");
   if (!login.verifier.empty()) {
     Executor* const executor = co_await CurrentExecutor{};
     absl::MutexLock lock(&mu_);

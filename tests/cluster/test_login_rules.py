@@ -139,6 +139,18 @@ class OneNodeTest(unittest.TestCase):
         self.cluster.write(self.node, "hba", "hostssl all all 127.0.0.2/32 cert\n")
         self.assertEqual(303, browser.ask("/nodes")[0])
 
+    def test_a_rule_that_admits_to_no_database_does_not_open_the_console(self):
+        allow = "host defaultdb all all scram-sha-256\n"
+        self.cluster.write(self.node, "hba", allow)
+        browser = ConsoleClient(self.node, self.certs, "127.0.0.2")
+        self.assertTrue(browser.log_in("root", "sesame"))
+        self.cluster.write(self.node, "hba", "host sameuser all all scram-sha-256\n")
+        self.assertEqual([303, 403], [browser.ask(path)[0] for path in ("/nodes", "/debug/bundle")])
+        self.cluster.write(self.node, "hba", "host defaultdb root all reject\n" + allow)
+        self.assertEqual(*(browser.ask("/login", {"user": "root", "password": one})
+                           for one in ("sesame", "no")))
+        self.assertRegex(self.node.log_text(), 'console: login refused user=root .* reason="pg_hba.conf rej')
+
     def test_an_invalid_file_keeps_the_rules(self):
         self.cluster.write(self.node, "hba", "host all ann 127.0.0.2/32 scram-sha-256\n")
         self.cluster.write(self.node, "hba", "host all all all scram-sha-256\nhost all all all trust\n")

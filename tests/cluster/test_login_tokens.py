@@ -92,7 +92,8 @@ class TokenTest(unittest.TestCase):
         # The node may disconnect while the client is still sending.
         with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
             self.assertRegex(self.log_in(self.ec.sign(self.claims(pad="x" * 50000))), "^08P01")
-        self.assertIn('identity="ann@corp"', self.node.log_text())
+        for listener in "pgwire", "console":
+            self.assertRegex(self.node.log_text(), f'{listener}: login user=ann .* identity="ann@corp"')
         self.assertNotIn("eyJ", self.node.log_text())
 
     def test_signatures(self):

@@ -103,6 +103,11 @@ class CronTest(unittest.TestCase):
         self.assertEqual(cron.psql(app, TICKS), "1")
         runs = "SELECT count(*) FROM cron.job_run_details"
         c.wait_until(lambda: cron.psql(app, "SELECT count(*) > 0 FROM ticks") == "t", cron.WAIT_S, "a tick")
+        node.sql("CREATE USER carl")
+        self.assertEqual("2", cron.psql(
+            app, "SELECT cron.schedule_in_database('lost', '1 second', 'SELECT', 'postgres', 'carl')",
+            "REVOKE DELETE ON cron.job_run_details FROM PUBLIC"))
+        node.sql("ALTER ROLE carl RENAME TO old_carl; CREATE USER carl SUPERUSER")
         place = cluster.directory / "backups"
         steno(node, "backup", f"--to={place}")
 
@@ -117,10 +122,11 @@ class CronTest(unittest.TestCase):
         later = f"SELECT count(*) >= {int(cron.psql(app, runs)) + 4} FROM cron.job_run_details"
         c.wait_until(lambda: cron.psql(app, later) == "t", cron.WAIT_S, "the original goes on")
         for url, count in zip(copies, counts):
-            self.assertEqual(cron.psql(url, runs, "SELECT jobid, jobname FROM cron.job"), f"{count}\n1|tick")
+            self.assertEqual(cron.psql(url, runs, "SELECT jobid, jobname FROM cron.job ORDER BY 1"),
+                             f"{count}\n1|tick\n2|lost")
         # The dump has the sequences too.
         self.assertEqual(cron.psql(copies[1], "SELECT cron.schedule('@daily', 'SELECT')"),
-                         "01000: the job does not run while cron.database_name names another database\n2")
+                         "01000: the job does not run while cron.database_name names another database\n3")
 
         fresh.sql("ALTER SYSTEM SET cron.launch_active_jobs = on")
         c.wait_until(lambda: cron.psql(copies[2], runs) != counts[2], cron.WAIT_S, "the restored job runs")
@@ -129,3 +135,13 @@ class CronTest(unittest.TestCase):
         self.assertIn("scheduled jobs are turned off",
                       steno(node, "restore", f"--from={place}", "--database=app"))
         self.assertEqual(node.sql("SHOW cron.launch_active_jobs"), "off")
+        self.assertEqual("t|f", cron.psql(app, """
+            SELECT has_table_privilege('old_carl', 'cron.job_run_details', 'SELECT'),
+                   has_table_privilege('old_carl', 'cron.job_run_details', 'DELETE')"""))
+        # A job keeps its database, and does not pass to the role that has taken its owner's name.
+        since = node.sql("SELECT now()")
+        node.sql("ALTER SYSTEM SET cron.launch_active_jobs = on")
+        results = f"""SELECT DISTINCT jobid, status FROM cron.job_run_details
+                      WHERE start_time > '{since}' AND end_time IS NOT NULL ORDER BY 1"""
+        c.wait_until(lambda: "\n" in cron.psql(app, results), cron.WAIT_S, "both jobs have run")
+        self.assertEqual(cron.psql(app, results), "1|succeeded\n2|failed")

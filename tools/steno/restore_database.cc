@@ -93,6 +93,23 @@ constexpr char kHideRowsFromDatabaseOwner[] = R"(
 constexpr char kOwnerOfDatabase[] =
     "SELECT datdba::regrole FROM pg_database WHERE datname = current_database()";
 
+constexpr char kHasJobs[] = "SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'";
+
+// Loading a job binds it to the role and the database that have its names at that moment. But a job
+// that had lost either must not get another, and the copy has a temporary name.
+constexpr char kStatesOfJobs[] = R"(
+    SELECT format('UPDATE cron.job_state SET handled_until = %L, runid = %L, failed = %L, '
+                  'role_oid = %s, database_oid = %s WHERE jobid = %s',
+                  handled_until, runid, failed,
+                  CASE WHEN r.oid IS NULL THEN 'NULL' ELSE 'role_oid' END,
+                  CASE WHEN d.oid IS NULL THEN 'NULL'
+                       WHEN d.datname <> current_database() THEN 'database_oid'
+                       ELSE '(SELECT oid FROM pg_database WHERE datname = current_database())' END,
+                  jobid)
+      FROM cron.job j JOIN cron.job_state s USING (jobid)
+      LEFT JOIN pg_roles r ON r.oid = s.role_oid AND r.rolname::text = j.username
+      LEFT JOIN pg_database d ON d.oid = s.database_oid AND d.datname::text = j.database)";
+
 // The first version whose catalog and pg_dump tell virtual columns from stored ones.
 constexpr int kVirtualColumnsVersion = 18;
 constexpr int kOldestDumpVersion = 15;
@@ -293,11 +310,22 @@ absl::StatusOr<std::vector<std::string>> PlanAccessToCopy(migrate::Database& fro
   return statements;
 }
 
+// Dumps omit cron.job_state.
+absl::Status CopyStatesOfJobs(migrate::Database& from, const HostFlags& target,
+                              const std::string& name) {
+  ASSIGN_OR_RETURN(const std::string has_jobs, from.Value(kHasJobs));
+  if (has_jobs.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::vector<std::string> updates, from.Column(kStatesOfJobs));
+  migrate::Database to;
+  RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
+  for (const std::string& update : updates) RETURN_IF_ERROR(to.Run(update));
+  return absl::OkStatus();
+}
+
 // Keeps the copy's jobs from starting when it gets its name: one may be what deleted the data.
 absl::Status PauseJobsOf(migrate::Database& from, migrate::Database& cluster,
                          const std::string& new_name, std::vector<std::string>* remarks) {
-  ASSIGN_OR_RETURN(const std::string has_jobs,
-                   from.Value("SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'"));
+  ASSIGN_OR_RETURN(const std::string has_jobs, from.Value(kHasJobs));
   if (has_jobs.empty()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const std::string of_jobs, cluster.Value("SHOW cron.database_name"));
   if (of_jobs != new_name) {
@@ -365,6 +393,7 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   absl::Status status = access.status();
   if (status.ok()) status = ExcludeOwner(cluster, temporary, &*access);
   if (status.ok()) status = FillDatabase(restored, request.target, temporary, version, &remarks);
+  if (status.ok()) status = CopyStatesOfJobs(restored, request.target, temporary);
   if (status.ok() && is_closed) {
     status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");
   }

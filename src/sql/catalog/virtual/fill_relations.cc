@@ -4,6 +4,7 @@
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/foreign_key_switch.h"
+#include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/rows/index_method.h"
@@ -204,6 +205,29 @@ Acl OpenSchemaAcl() {
   return open;
 }
 
+// What CREATE EXTENSION pg_cron grants. Without it, dumps would omit revocations from PUBLIC.
+void EmitCronInitPrivs(const VirtualContext& context, RowMaker& row) {
+  const CronMembers members = FindCronMembers(context.snapshot, context.database_id);
+  const auto emit = [&](DescriptorId id, ObjectClass object, Privileges of_public) {
+    if (std::ranges::count(members.dumped_relations, id) == 0) return;
+    Acl acl = DefaultAcl(object, kRootRoleId);
+    acl.push_back({kPublicRole, kRootRoleId, of_public, 0});
+    row.Int("objoid", id)
+        .Int("classoid", kRelationClass)
+        .Char("privtype", 'e')
+        .Set("initprivs", AclDatum(context.snapshot, acl))
+        .Emit();
+  };
+  for (const TablePtr& table : context.snapshot.tables) {
+    constexpr Privileges kOfRuns = privilege::kSelect | privilege::kDelete;
+    emit(table->id, ObjectClass::kTable,
+         table->name == kCronJobTable ? privilege::kSelect : kOfRuns);
+  }
+  for (const auto& sequence : context.snapshot.sequences) {
+    emit(sequence->id, ObjectClass::kSequence, privilege::kSelect);
+  }
+}
+
 // What every database begins with, and dumps therefore leave out.
 void FillInitPrivs(const VirtualContext& context, RowMaker& row) {
   for (const DescriptorId id : {kPgCatalogId, kInformationSchemaId}) {
@@ -213,6 +237,7 @@ void FillInitPrivs(const VirtualContext& context, RowMaker& row) {
         .Set("initprivs", AclDatum(context.snapshot, OpenSchemaAcl()))
         .Emit();
   }
+  EmitCronInitPrivs(context, row);
 }
 
 void FillNamespace(const VirtualContext& context, RowMaker& row) {

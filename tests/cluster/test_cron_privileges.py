@@ -81,6 +81,8 @@ CASES = [
         "ALTER TABLE cron.job ADD CHECK (true)", "ALTER TABLE cron.job RENAME command TO c",
         "ALTER TABLE cron.job RENAME TO j", "ALTER TABLE cron.job SET SCHEMA public",
         "ALTER SCHEMA cron RENAME TO c",
+        "CREATE TABLE p (LIKE cron.job) PARTITION BY LIST (jobid); "
+        "ALTER TABLE p ATTACH PARTITION cron.job DEFAULT",
         "DROP TABLE cron.job_state", "DROP FUNCTION cron.alter_job", "DROP SCHEMA cron CASCADE")),
 ]
 

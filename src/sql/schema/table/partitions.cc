@@ -9,6 +9,7 @@
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/partition_writer.h"
+#include "sql/schema/database/cron_extension.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/types/errors.h"
 
@@ -216,6 +217,7 @@ Task<SqlStatus> AttachPartition(const AlterAction* action, TableDescriptor paren
   if (!parent.is_partitioned()) co_return NotPartitioned(parent);
   if (!action->bound.has_value()) co_return errors::WrongObjectType(parent.name, "an index");
   CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockNamedPartition(action, context));
+  CO_RETURN_IF_ERROR(co_await CheckNotCronTable(&table, "attach", context));
   if (table.of_type != 0) {
     co_return errors::Make(sqlstate::kWrongObjectType, "cannot attach a typed table as partition");
   }

@@ -253,7 +253,7 @@ class PrivilegedTools(unittest.TestCase):
         root("""CREATE TABLE private (i int); CREATE SEQUENCE counter; INSERT INTO private VALUES (1);
                 GRANT ALL ON private, counter TO app""")
         alice("CREATE TABLE own (i int); GRANT ALL ON own TO app; CREATE VIEW mirror WITH (security_invoker) "
-              "AS TABLE private; GRANT ALL ON mirror TO app")
+              "AS TABLE private; GRANT ALL ON mirror TO app; CREATE TABLE unshared (i int)")
         app = self.connect("lent", "app")
         stop = "RAISE query_canceled"
         bodies = [f"LANGUAGE plpgsql AS $$BEGIN {action}; RETURN $1; END$$" for action in (
@@ -261,6 +261,7 @@ class PrivilegedTools(unittest.TestCase):
             "EXECUTE 'TRUNCATE private'", "PERFORM nextval('counter')", "SET lent.taken = 'yes'",
             "IF set_config('lent.taken', 'yes', false) = '' THEN END IF",
             "PERFORM (SELECT max(nextval('counter')) FROM generate_series(1, 2))",
+            "PERFORM FROM unshared", "RAISE SQLSTATE 'U0001'",
             f"IF EXISTS (TABLE private) THEN {stop}; END IF",
             f"IF EXISTS (TABLE mirror) THEN {stop}; END IF")]
         bodies.append("LANGUAGE sql AS $$SELECT $1 + 0 * length(set_config('lent.taken', 'yes', false))$$")

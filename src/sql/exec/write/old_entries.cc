@@ -35,6 +35,19 @@ bool IsErrorOfExpression(const SqlError& error) {
          std::ranges::count(kClasses, state.substr(0, 2)) > 0;
 }
 
+// Whether the statement cannot go on after the error, whichever expression has met it.
+bool EndsStatement(const SqlError& error) {
+  static constexpr std::string_view kClasses[] = {"08", "25", "40", "53", "57", "58", "72", "XX"};
+  const std::string_view state = error.sqlstate;
+  return state == sqlstate::kLockNotAvailable ||
+         std::ranges::count(kClasses, state.substr(0, 2)) > 0;
+}
+
+// PostgreSQL calls no function for a deleted row, so no error of a function may keep the row.
+bool FallsBackToSearch(const SqlError& error, bool is_deletion) {
+  return is_deletion ? !EndsStatement(error) : IsErrorOfExpression(error);
+}
+
 bool KeepsInputs(const IndexRecheck& recheck, const Row& old_row, const Row& new_row) {
   return std::ranges::all_of(recheck.inputs, [&](int ordinal) {
     const auto i = static_cast<size_t>(ordinal);
@@ -190,7 +203,7 @@ Task<SqlResult<std::vector<Row>>> OldEntries::ComputeEach(std::span<const Row> r
       } else {
         computed = compute();
       }
-      if (!computed.has_value() && !IsErrorOfExpression(computed.error())) {
+      if (!computed.has_value() && !FallsBackToSearch(computed.error(), is_deletion)) {
         co_return std::move(computed).error();
       }
       if (!computed.has_value()) failed_[i] = true;

@@ -187,6 +187,13 @@ class IndexBuildsTest(unittest.TestCase):
         self.assertEqual("t", self.looks.sql(valid))
         self.assertEqual("", self.looks.sql("CHECK TABLE few"))
 
+    def test_the_table_is_dropped(self):
+        build = self.begin_unique()
+        self.writes.sql("DROP TABLE big")
+        build.join()
+        # The build may have ended first.
+        self.assertRegex(self.answer, "^$|42704: the index was dropped")
+
     def test_equal_values(self):
         self.looks.sql("UPDATE big SET v = 'v1' WHERE id = 59000")
         left = "SELECT indexrelid::regclass, indisvalid FROM pg_index WHERE indrelid = 'big'::regclass"

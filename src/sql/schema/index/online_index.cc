@@ -108,6 +108,14 @@ Task<SqlResult<TableDescriptor>> ReadIndexedTable(kv::Txn* txn, const IndexBuild
   co_return std::move(*table);
 }
 
+// The table may have been dropped since the last step, which is no damage to the catalog.
+Task<SqlResult<TableDescriptor>> LockIndexedTable(const IndexBuild* build, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const std::optional<Descriptor> descriptor,
+                      co_await Catalog::ReadDescriptor(context->txn, build->table, /*lock=*/true));
+  if (!descriptor.has_value()) co_return Gone();
+  co_return co_await LockTable(build->table, context);
+}
+
 // The rows of a page, with what indexes compute of them.
 class PageRows {
  public:
@@ -214,7 +222,7 @@ class Filler {
   }
 
   Task<SqlStatus> ShutOutWriters() {
-    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build_.table, &context_));
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockIndexedTable(&build_, &context_));
     PutTable(std::move(table), &context_);
     co_return SqlStatus();
   }
@@ -495,7 +503,7 @@ Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context)
   SqlStatus built = co_await filler.Run();
   if (built.has_value()) {
     Step show = [&]() -> Task<SqlStatus> {
-      CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build.table, context));
+      CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockIndexedTable(&build, context));
       const auto index = std::ranges::find(table.indexes, build.index, &IndexDescriptor::oid);
       if (index == table.indexes.end()) co_return Gone();
       index->state = ElementState::kPublic;

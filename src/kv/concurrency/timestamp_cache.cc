@@ -5,9 +5,14 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
+#include "base/encoding.h"
 
 namespace steno::concurrency {
 namespace {
+
+// The cache counts entries, so each must be small. A wider span is safe: it only says that more was
+// read.
+constexpr size_t kBoundaryBytesMax = 512;
 
 // The highest timestamp that `txn` must write above because of a mark.
 template <typename Mark>
@@ -37,9 +42,15 @@ void TimestampCache::AddRead(SpanView span, Timestamp ts, const TxnId& txn) {
   page.max_ts = std::max(page.max_ts, ts);
   if (span.point()) {
     Raise(&page.points[Checksum(span.start)], ts, txn);
-  } else {
-    AddRange(&page, span, ts, txn);
+    return;
   }
+  span.start = span.start.substr(0, kBoundaryBytesMax);
+  if (span.end.size() <= kBoundaryBytesMax) return AddRange(&page, span, ts, txn);
+  const Key end = PrefixEnd(span.end.substr(0, kBoundaryBytesMax));
+  // No short key lies above it.
+  if (end.empty()) return SetLowWater(ts);
+  span.end = end;
+  AddRange(&page, span, ts, txn);
 }
 
 void TimestampCache::AddRead(KeyView key, kv::ColumnMask columns, Timestamp ts, const TxnId& txn) {

@@ -58,6 +58,9 @@ class RocksIterator final : public Iterator {
     });
   }
   ~RocksIterator() override {
+    // Its buffers keep the size of the longest key that it has looked for.
+    constexpr size_t kSpareKeyBytesMax = 64 << 10;
+    if (spare_.bound != nullptr && spare_.bound->bytes.capacity() > kSpareKeyBytesMax) return;
     if (spares_ != nullptr && status().ok()) spares_->Put(std::move(spare_));
   }
   RocksIterator(const RocksIterator&) = delete;

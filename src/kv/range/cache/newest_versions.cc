@@ -20,6 +20,12 @@ constexpr size_t kCountingBytes = 2;
 // After so many useless guesses that a table grows, only every kGuessInterval-th is followed.
 constexpr uint64_t kGuessesMax = 4;
 constexpr uint64_t kGuessInterval = 64;
+// Only entries are charged to the budget, so no longer key is remembered elsewhere.
+constexpr size_t kUnchargedKeyBytesMax = 8192;
+
+bool HasLongBound(kv::KeyView start, kv::KeyView end) {
+  return std::max(start.size(), end.size()) > kUnchargedKeyBytesMax;
+}
 
 size_t ValueBytes(const NewestVersions::Newest& newest) {
   return newest.value.has_value() ? newest.value->size() : 0;
@@ -61,7 +67,7 @@ bool NewestVersions::IsKnown(kv::KeyView key, Entry* entry) const {
 }
 
 void NewestVersions::Remove(kv::Span span) {
-  if (removed_.size() == kRemovedMax) return Clear();
+  if (removed_.size() == kRemovedMax || HasLongBound(span.start, span.end)) return Clear();
   removed_.push_back({std::move(span), ++epoch_});
 }
 
@@ -93,6 +99,7 @@ NewestVersions::Empty* NewestVersions::FindEmpty(kv::KeyView key) {
 }
 
 bool NewestVersions::GrowsAt(kv::KeyView key) {
+  if (key.size() > kUnchargedKeyBytesMax) return false;
   const kv::KeyView last = last_absent_;
   const size_t same = key.size() - std::min(key.size(), kCountingBytes);
   const bool grows =
@@ -108,7 +115,7 @@ bool NewestVersions::GrowsAt(kv::KeyView key) {
 }
 
 void NewestVersions::InsertEmpty(kv::KeyView start, kv::KeyView end) {
-  if (start >= end) return;
+  if (start >= end || HasLongBound(start, end)) return;
   std::erase_if(empty_, [&](const Empty& old) { return start < old.end && old.start < end; });
   if (empty_.size() == kEmptyMax) {
     empty_.erase(std::ranges::min_element(empty_, {}, &Empty::used));
@@ -120,7 +127,9 @@ void NewestVersions::CutEmpty(kv::KeyView key) {
   Empty* const around = empty_.empty() ? nullptr : FindEmpty(key);
   if (around == nullptr) return;
   const kv::Key before = std::exchange(around->start, kv::Key(key) + '\0');
-  if (around->start >= around->end) empty_.erase(empty_.begin() + (around - empty_.data()));
+  if (around->start >= around->end || HasLongBound(around->start, around->end)) {
+    empty_.erase(empty_.begin() + (around - empty_.data()));
+  }
   InsertEmpty(before, key);
 }
 

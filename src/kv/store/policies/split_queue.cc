@@ -42,6 +42,15 @@ double BytesOf(const storage::Engine& engine, kv::KeyView start, kv::KeyView end
   return static_cast<double>(engine.CountBytes(VersionsOf(start, end)));
 }
 
+// A boundary stays in the memory of every node. Returns one that divides the rows as `key` does.
+kv::Key ShortBoundaryAt(kv::Key key, storage::Iterator* rows) {
+  if (key.size() <= kUsedKeyBytesMax) return key;
+  rows->SeekForPrev(storage::MvccBound(key));
+  if (!rows->Valid()) return key;
+  const auto differs = std::ranges::mismatch(key, storage::MvccUserKey(rows->key())).in1;
+  return key.substr(0, static_cast<size_t>(differs - key.begin()) + 1);
+}
+
 }  // namespace
 
 struct SplitQueue::Range {
@@ -249,6 +258,7 @@ std::optional<kv::Key> FindKeyAt(const storage::Engine& engine, const kv::Span& 
     }
     (over < 0 ? low : high) = std::move(key);
   }
+  if (best.has_value()) best = ShortBoundaryAt(*std::move(best), it.get());
   return it->status().ok() ? best : std::nullopt;
 }
 

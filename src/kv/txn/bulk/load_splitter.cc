@@ -15,6 +15,8 @@ namespace {
 
 // Indexes whose loads are counted at a time.
 constexpr size_t kLoadRunsMax = 256;
+// Runs and range boundaries stay in memory, and neither needs a whole key.
+constexpr size_t kLoadKeyBytesMax = 8192;
 // After a failure, so that a cluster in trouble does not delay a load at every range.
 constexpr int64_t kLoadSplitPauseNs = 30'000'000'000;
 
@@ -22,6 +24,8 @@ constexpr int64_t kLoadSplitPauseNs = 30'000'000'000;
 
 bool LoadSplitter::Batch::Add(kv::KeyView key, size_t value_bytes) {
   if (!counts() || key < splitter_.options_.first_key) return false;
+  const size_t row_bytes = key.size() + value_bytes;
+  key = key.substr(0, kLoadKeyBytesMax);
   if (const kv::KeyView index = kv::keys::IndexPrefixOf(key); index != index_) {
     Flush();
     index_ = index;
@@ -30,7 +34,7 @@ bool LoadSplitter::Batch::Add(kv::KeyView key, size_t value_bytes) {
     room_ = key > run.highest ? limit_ - run.bytes : INT64_MAX;
   }
   last_ = key;
-  last_bytes_ = static_cast<int64_t>(key.size() + value_bytes);
+  last_bytes_ = static_cast<int64_t>(row_bytes);
   const bool is_full = bytes_ >= room_;
   bytes_ += last_bytes_;
   return is_full;

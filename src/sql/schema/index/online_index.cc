@@ -33,8 +33,10 @@ constexpr int64_t kNoteEveryUs = 1'000'000;
 // cannot be ingested, so steps are long unless the build has been interrupted or a step has failed.
 constexpr int64_t kSnapshotReadMinUs = 2'000'000;
 constexpr int64_t kSnapshotReadMaxUs = 60'000'000;
-// Rows that are turned into entries between two pauses.
+// The most that is turned into entries between two pauses. An expression can be far longer than
+// its row, so the size of a page says nothing of the memory for its entries.
 constexpr size_t kRowsPerPace = 256;
+constexpr size_t kEntryBytesPerPace = 1 << 20;
 
 using Step = SchemaStep;
 
@@ -127,6 +129,8 @@ class PageRows {
         expressions_(table, context) {}
 
   bool done() const { return next_ == page_.rows.size(); }
+  // REQUIRES: !done().
+  kv::KeyView next_key() const { return page_.key(next_); }
   Task<SqlResult<std::vector<Row>>> Next(size_t rows_max) {
     std::vector<Row> rows;
     for (; !done() && rows.size() < rows_max; ++next_) {
@@ -376,31 +380,39 @@ class Filler {
         span.start = *next_;
         context_.txn->PrefetchScan({span}, {});
       }
-      CO_RETURN_IF_ERROR(co_await AddEntries(table, index, &page->rows, entries));
-      filled_ += std::ssize(page->rows.rows);
+      CO_ASSIGN_OR_RETURN(const bool has_room,
+                          co_await AddEntries(table, index, &page->rows, entries));
       IndexBuild progress = build_;
       progress.rows_done += filled_;
       context_.host->ReportBuild(progress);
-      if (!more) co_return SqlStatus();
-      CO_ASSIGN_OR_RETURN(const bool has_room, co_await entries->MakeRoom());
-      if (!has_room) co_return SqlStatus();
+      if (!more || !has_room) co_return SqlStatus();
     }
   }
 
-  Task<SqlStatus> AddEntries(const TableDescriptor* table, const IndexDescriptor* index,
-                             const kv::ScanReply* page, EntrySorter* entries) {
+  // Returns false if the sorter has no room for more. If that is within the page, it sets next_.
+  Task<SqlResult<bool>> AddEntries(const TableDescriptor* table, const IndexDescriptor* index,
+                                   const kv::ScanReply* page, EntrySorter* entries) {
     PageRows reader(table, page, &context_);
     while (!reader.done()) {
-      CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await reader.Next(kRowsPerPace));
+      CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await reader.Next(batch_rows_));
+      size_t bytes = 1;
       for (const Row& row : rows) {
         for (const IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
           CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
           entries->Add(entry.key, entry.value);
+          bytes += entry.key.size() + entry.value.size();
         }
       }
+      filled_ += std::ssize(rows);
+      batch_rows_ = std::clamp<size_t>(rows.size() * kEntryBytesPerPace / bytes, 1,
+                                       std::min(2 * batch_rows_, kRowsPerPace));
       CO_RETURN_IF_ERROR(co_await Pace());
+      CO_ASSIGN_OR_RETURN(const bool has_room, co_await entries->MakeRoom());
+      if (has_room) continue;
+      if (!reader.done()) next_ = kv::Key(reader.next_key());
+      co_return false;
     }
-    co_return SqlStatus();
+    co_return true;
   }
 
   Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
@@ -456,6 +468,7 @@ class Filler {
   std::optional<kv::Key> next_;
   int64_t filled_ = 0;
   int64_t rows_ = kMostRows;
+  size_t batch_rows_ = 1;  // of a bulk step, between two pauses
   int64_t snapshot_read_us_;
   bool unique_in_bulk_;      // a unique index may take bulk steps
   bool unverified_ = false;  // it has, so build_.next says nothing of duplicates

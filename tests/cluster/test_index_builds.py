@@ -194,6 +194,25 @@ class IndexBuildsTest(unittest.TestCase):
         # The build may have ended first.
         self.assertRegex(self.answer, "^$|42704: the index was dropped")
 
+    def test_a_table_that_its_function_reads_is_altered(self):
+        self.looks.sql("""CREATE TABLE few AS SELECT i FROM generate_series(1, 9) i;
+            CREATE TABLE other (i int); CREATE SEQUENCE calls; CREATE SEQUENCE altered;
+            CREATE FUNCTION hold() RETURNS void LANGUAGE plpgsql AS $$BEGIN
+              PERFORM FROM other; PERFORM nextval('calls');
+              WHILE pg_sequence_last_value('altered') IS NULL LOOP PERFORM pg_sleep(0.05); END LOOP;
+            END$$;
+            CREATE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE plpgsql
+              AS 'BEGIN PERFORM hold(); RETURN $1; END'""")
+        build = self.begin("CREATE INDEX CONCURRENTLY ON few (f(i))")
+        c.wait_until(lambda: self.looks.sql("SELECT is_called FROM calls") == "t", 60, "a call")
+        self.builds.sql("ALTER TABLE other ADD j int")
+        self.builds.sql("SELECT nextval('altered')")
+        build.join()
+        self.assertRegex(self.answer, "^$|55000")
+        self.looks.sql("REINDEX TABLE few")
+        self.assertEqual("t", self.looks.sql(
+            "SELECT indisvalid FROM pg_index WHERE indexrelid::regclass::text LIKE 'few_f%'"))
+
     def test_equal_values(self):
         self.looks.sql("UPDATE big SET v = 'v1' WHERE id = 59000")
         left = "SELECT indexrelid::regclass, indisvalid FROM pg_index WHERE indrelid = 'big'::regclass"

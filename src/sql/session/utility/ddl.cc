@@ -111,6 +111,10 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   const SessionTypes::Following following(&state->types(), &context.view);
   SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
   state->notices().SendWarnings(call->out);
+  // A retry would meet that index or add a second one. A transaction without reads needs none.
+  if (host.HasLeftIndex(tag.has_value()) && context.txn->has_read()) {
+    state->txn().effects().NoteIrreversible();
+  }
   CO_RETURN_IF_ERROR(tag);
   layouts.Follow(context.relations);
   CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));

@@ -40,6 +40,7 @@ void SessionSchemaHost::ClearDropped(const kv::Span& span) {
 }
 
 void SessionSchemaHost::ReportBuild(const IndexBuild& build) {
+  builds_concurrently_ = build.concurrently;
   if (!progress_.has_value()) {
     progress_.emplace(&state_.activity(),
                       std::make_shared<Progress>(ProgressInfo::Command::kCreateIndex, build.table));
@@ -55,7 +56,21 @@ void SessionSchemaHost::AddResultRow(std::vector<std::string> row) {
   result_rows_.push_back(std::move(row));
 }
 
+SqlStatus SessionSchemaHost::CheckCancel() {
+  if (cleans_up_) return {};
+  RETURN_IF_ERROR(state_.CheckGoOn());
+  // The functions of indexes run in the session's transaction. Once that has failed, every attempt
+  // at a step would fail too, so the error must not be one that steps retry.
+  Transaction& txn = state_.txn();
+  if (!takes_steps_ || !txn.has_kv() || !txn.BeginKvIfNeeded()->error().has_value()) return {};
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "the functions of an index can no longer be called in this statement")
+      .WithDetail("A function, or a table that it reads, may have been altered meanwhile.")
+      .WithHint("Run the statement again, or REINDEX if it has left an invalid index.");
+}
+
 Task<SqlStatus> SessionSchemaHost::CommitBeside(kv::Txn* txn) {
+  takes_steps_ = true;
   if (!cleans_up_) co_return co_await state_.coordination().CommitBeside(txn);
   const auto committed = co_await txn->Commit();
   co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());

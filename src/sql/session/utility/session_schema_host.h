@@ -35,7 +35,7 @@ class SessionSchemaHost final : public SchemaHost {
   void RecordDropped(const kv::Span& span, kv::Txn* txn) override;
   void ClearDropped(const kv::Span& span) override;
   void AddResultRow(std::vector<std::string> row) override;
-  SqlStatus CheckCancel() override { return cleans_up_ ? SqlStatus() : state_.CheckGoOn(); }
+  SqlStatus CheckCancel() override;
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
   void BeginCleanUp() override { cleans_up_ = true; }
   int64_t EstimateRows(DescriptorId table) override;
@@ -51,6 +51,10 @@ class SessionSchemaHost final : public SchemaHost {
   Task<SqlResult<std::string>> ChangeSubscription(const ast::SubscriptionStatement* statement,
                                                   SchemaContext* context) override;
 
+  // Whether an online build has left an index, which no rollback of the statement removes.
+  bool HasLeftIndex(bool succeeded) const {
+    return progress_.has_value() && (succeeded || builds_concurrently_);
+  }
   std::vector<std::vector<std::string>> TakeResultRows() { return std::move(result_rows_); }
 
  private:
@@ -61,6 +65,8 @@ class SessionSchemaHost final : public SchemaHost {
   std::vector<std::vector<std::string>> result_rows_;
   bool creates_temporary_ = false;
   bool cleans_up_ = false;
+  bool builds_concurrently_ = false;
+  bool takes_steps_ = false;  // in transactions of their own
 };
 
 }  // namespace steno::sql

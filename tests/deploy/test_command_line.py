@@ -90,7 +90,7 @@ class Completion(unittest.TestCase):
         self.assertEqual(self.bash("steno ver"), ["version"])
         self.assertIn("status", self.bash("steno node "))
         self.assertNotIn("status", self.bash("steno "))
-        self.assertEqual(self.bash("steno start --max"), ["--max-offset"])
+        self.assertEqual(self.bash("steno start --max-o"), ["--max-offset"])
         self.assertEqual(self.bash("steno completion f"), ["fish"])
         self.assertEqual(self.bash("steno help --format=m"), ["man", "markdown"])
         self.assertEqual(self.bash("steno start --http "), [])
@@ -113,14 +113,14 @@ class Completion(unittest.TestCase):
             self.assertEqual(complete("steno ver"), ["version"])
             self.assertIn("status", complete("steno node "))
             self.assertNotIn("status", complete("steno "))
-            self.assertEqual(complete("steno start --max"), ["--max-offset"])
+            self.assertEqual(complete("steno start --max-o"), ["--max-offset"])
             self.assertEqual(complete("steno completion z"), ["zsh"])
 
     def test_zsh(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
             (pathlib.Path(directory) / "_steno").write_text(steno("completion", "zsh"))
             for line, offer in {"steno ver": "steno version", "steno node stat": "steno node status",
-                                "steno start --max": "--max-offset", "steno completion fi": "fish"}.items():
+                                "steno start --max-o": "--max-offset", "steno completion fi": "fish"}.items():
                 self.assertIn(offer, self.zsh(directory, line))
 
     def zsh(self, directory: str, line: str) -> str:

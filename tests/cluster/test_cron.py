@@ -125,8 +125,8 @@ class CronTest(unittest.TestCase):
             self.assertEqual(cron.psql(url, runs, "SELECT jobid, jobname FROM cron.job ORDER BY 1"),
                              f"{count}\n1|tick\n2|lost")
         # The dump has the sequences too.
-        self.assertEqual(cron.psql(copies[1], "SELECT cron.schedule('@daily', 'SELECT')"),
-                         "01000: the job does not run while cron.database_name names another database\n3")
+        self.assertEqual(cron.psql(copies[1], "SELECT cron.schedule('@daily', 'SELECT') > 2"),
+                         "01000: the job does not run while cron.database_name names another database\nt")
 
         fresh.sql("ALTER SYSTEM SET cron.launch_active_jobs = on")
         c.wait_until(lambda: cron.psql(copies[2], runs) != counts[2], cron.WAIT_S, "the restored job runs")

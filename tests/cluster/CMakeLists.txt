@@ -32,8 +32,8 @@ if(TARGET steno)
               statement_history stores time_zone_data
               vanished_client)
   set(working backup expiry_large priority
-              index_builds large_table pushdown replication_kill replication_round_trips scaling
-              spilled_results wide_rows)
+              index_builds large_table long_keys pushdown replication_kill replication_round_trips
+              scaling spilled_results wide_rows)
   list(TRANSFORM waiting PREPEND cluster_)
   list(TRANSFORM working PREPEND cluster_)
   steno_test_needs(LITTLE ${waiting})

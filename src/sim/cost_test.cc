@@ -141,7 +141,7 @@ class TransactionCost : public testing::Test {
   }
 
   // The same for tables in several ranges, at one gateway, with the means of all ranges together.
-  // They include resolving the intents.
+  // They include resolving the intents, and the nodes' polls for settings, jobs and notifications.
   template <typename Make>
   CostOverRanges RemoteCostOf(Make make) {
     constexpr int kManyRounds = 120;
@@ -342,7 +342,7 @@ TEST_F(TpcCCost, OfANewOrderOverRanges) {
   // one finds a hold lapsed, which costs up to two more round trips.
   EXPECT_LE(cost.low_round_trips, 10);
   EXPECT_LE(cost.round_trips, 12);
-  EXPECT_THAT(cost.reads, testing::DoubleNear(22.5, 1));
+  EXPECT_THAT(cost.reads, testing::DoubleNear(24, 1));
   EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
 }
 

@@ -356,7 +356,7 @@ std::string NameNodes(std::vector<uint32_t> nodes) {
 }
 
 std::string DescribeOutage(const NodeReport& node, const ClusterReport& cluster) {
-  const std::string since = fmt::format("down for {}{}", node.was_heard ? "" : "at least ",
+  std::string since = fmt::format("down for {}{}", node.was_heard ? "" : "at least ",
                                         FormatDuration(node.unreachable_s));
   const auto running = std::ranges::count_if(cluster.nodes, &NodeReport::answers);
   bool has_replicas = false;

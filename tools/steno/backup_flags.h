@@ -40,7 +40,7 @@ inline CLI::Option* AddKeyFileFlag(CLI::App* command, const std::string& name, s
 inline absl::StatusOr<std::optional<backup::EncryptionKey>> ReadKeyFlag(const std::string& name,
                                                                         const std::string& path) {
   if (!path.empty()) {
-    ASSIGN_OR_RETURN(const backup::EncryptionKey key, backup::ReadKeyFile(path));
+    ASSIGN_OR_RETURN(backup::EncryptionKey key, backup::ReadKeyFile(path));
     return key;
   }
   // CLI11 ignores an empty variable, so the flag's check has not seen it.

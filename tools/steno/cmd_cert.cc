@@ -86,7 +86,7 @@ absl::Status WriteOrReplace(const CertFlags& flags, const tls::Issued& issued,
     RETURN_IF_ERROR(Replace(certificate, issued.certificate, kPublic));
     return Replace(key, issued.key, kPrivate);
   }
-  const absl::Status status = Write(issued, certificate, key);
+  absl::Status status = Write(issued, certificate, key);
   if (status.ok() || access(key.c_str(), F_OK) != 0) return status;
   return {status.code(), absl::StrCat(status.message(), ", or add --overwrite")};
 }

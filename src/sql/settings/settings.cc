@@ -602,7 +602,7 @@ void Settings::Apply(const std::string& name) {
   } else if (name == "session_replication_role") {
     replica_ = *value == "replica";
   } else if (name == "steno.max_staleness") {
-    execution_.max_staleness_ms = std::atoll(value->c_str());
+    execution_.max_staleness_ms = std::strtoll(value->c_str(), nullptr, 10);
   } else if (name == "steno.fence") {
     execution_.fence = *value;
   } else if (name == "steno.pushdown") {

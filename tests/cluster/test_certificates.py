@@ -171,8 +171,10 @@ class CertificatesTest(unittest.TestCase):
             one.close()
 
     def test_idle_clients_cost_little(self) -> None:
-        self.cluster.start()
         node = self.cluster.nodes[0]
+        # With huge pages, each thread's memory grows in steps of 2 MiB.
+        node.environment["MALLOC_CONF"] = "thp:default"
+        self.cluster.start()
         context = ssl.create_default_context(cafile=f"{self.certs}/ca.crt")
         context.load_cert_chain(f"{self.certs}/client.root.crt", f"{self.certs}/client.root.key")
 

@@ -120,5 +120,5 @@ begin U
 get U a
 fault next=(none)
 ----
-error: unavailable: range 1 is overloaded: it has refused the request for 8 s; node 1: too many requests
-error: unavailable: no leaseholder for range 1: no quorum reachable within 8 s; node 2 did not answer
+error: unavailable: range 1 is overloaded: it has refused the request for 8 s; node 3: too many requests
+error: unavailable: no leaseholder for range 1: no quorum reachable within 8 s; node 3 did not answer

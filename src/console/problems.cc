@@ -357,7 +357,7 @@ std::string NameNodes(std::vector<uint32_t> nodes) {
 
 std::string DescribeOutage(const NodeReport& node, const ClusterReport& cluster) {
   std::string since = fmt::format("down for {}{}", node.was_heard ? "" : "at least ",
-                                        FormatDuration(node.unreachable_s));
+                                  FormatDuration(node.unreachable_s));
   const auto running = std::ranges::count_if(cluster.nodes, &NodeReport::answers);
   bool has_replicas = false;
   for (const RangeHealth& range : cluster.health.ranges) {

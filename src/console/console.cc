@@ -338,7 +338,9 @@ Task<bool> Console::Authenticate(Login* login, std::string secret, std::string p
   const std::string shown = absl::CEscape(login->user.substr(0, 64));
   const auto methods = co_await guard_.FindMethods(login->user, peer);
   if (!methods.has_value()) {
-    LOG_INFO("console: the login rules refuse user={} reason={}", shown, methods.error().why);
+    if (MayLogRefusal()) {
+      LOG_INFO("console: the login rules refuse user={} reason={}", shown, methods.error().why);
+    }
     *why = methods.error().error.message;
     co_return false;
   }
@@ -346,7 +348,9 @@ Task<bool> Console::Authenticate(Login* login, std::string secret, std::string p
     login->bearer = secret;
     const auto allowed = co_await guard_.Check(login, peer, std::nullopt);
     if (allowed.has_value()) co_return true;
-    LOG_INFO("console: token refused user={} reason={}", shown, allowed.error().why);
+    if (MayLogRefusal()) {
+      LOG_INFO("console: token refused user={} reason={}", shown, allowed.error().why);
+    }
     login->bearer.clear();
   }
   if (!methods->password) {
@@ -441,7 +445,9 @@ Task<http::Response> Console::LogIn(http::Request request) {
     identity = co_await IdentityOfToken(std::move(check), &login);
     right = !identity.empty();
   }
-  LogConsoleLogin(login.user, request.peer, /*is_refused=*/!right, right ? identity : why);
+  if (right || MayLogRefusal()) {
+    LogConsoleLogin(login.user, request.peer, /*is_refused=*/!right, right ? identity : why);
+  }
   if (!right) {
     refused_->Increment();
     co_return LoginPage(why);

@@ -20,7 +20,7 @@
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "auth/brake.h"
-#include "auth/verifier.h"
+#include "base/logging/line_limit.h"
 #include "base/metrics.h"
 #include "console/node_report.h"
 #include "console/queries.h"
@@ -30,6 +30,10 @@
 #include "runtime/clock.h"
 #include "runtime/task.h"
 #include "sql/session/session.h"
+
+namespace steno::auth {
+struct Verifier;
+}
 
 namespace steno::console {
 
@@ -84,10 +88,12 @@ class Console {
   http::Response LoginPage(const std::string& complaint) const;
   Task<http::Response> Show(http::Request request, Login login);
   Task<http::Response> Bundle();
+  bool MayLogRefusal() { return refusal_lines_.Admits(options_.clock->MonotonicNs()); }
   int64_t NowS() const { return options_.clock->WallUs() / 1'000'000; }
 
   const ConsoleOptions options_;
   metrics::Counter* const refused_;
+  LineLimit refusal_lines_{"console: refused logins"};
   Logins logins_;
   RuleGuard guard_;
   QuerySessions sessions_;

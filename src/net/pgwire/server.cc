@@ -12,6 +12,7 @@
 #include "auth/brake.h"
 #include "base/check.h"
 #include "base/log.h"
+#include "base/logging/line_limit.h"
 #include "login/rule_files.h"
 #include "net/pgwire/connection.h"
 #include "net/pgwire/connection_gate.h"
@@ -33,8 +34,6 @@ constexpr int64_t kDrainPollNs = 10'000'000;
 // For clients that the end of a drain has found busy to be told why they are disconnected.
 constexpr int64_t kTerminateNs = 500'000'000;
 constexpr int64_t kNsPerMs = 1'000'000;
-// Lines about refused logins, and as many about what was denied, a second.
-constexpr int kLogLinesMax = 100;
 
 uint32_t RandomSecret() {
   uint32_t secret = 0;
@@ -170,12 +169,12 @@ class Server::Impl : public ConnectionHost {
   void NoteLogin(const Login& login) override {
     if (!login.why_not.empty()) {
       login_failures_->Increment();
-      if (!MayLog(&login_lines_)) return;
+      if (!login_lines_.Admits(clock_.MonotonicNs())) return;
     }
     LogLogin(login, options_.insecure);
   }
   void NoteDenial(const Login& login, const std::string& error) override {
-    if (MayLog(&denial_lines_)) LogDenial(login, error);
+    if (denial_lines_.Admits(clock_.MonotonicNs())) LogDenial(login, error);
   }
   SessionLimit& session_limit() override { return session_limit_; }
   Task<void> RunOnWorkers(tcp::Socket* socket, Task<void> task) override {
@@ -196,33 +195,6 @@ class Server::Impl : public ConnectionHost {
   }
 
  private:
-  // Lines of a kind: who floods the log with one keeps no other out of it.
-  struct Lines {
-    const char* const what;
-    int64_t second = 0;
-    int count = 0;  // in that second
-    int64_t left_out = 0;
-  };
-  // Whether there is room for one more.
-  bool MayLog(Lines* lines) ABSL_LOCKS_EXCLUDED(login_mu_) {
-    int64_t left_out = 0;
-    {
-      absl::MutexLock lock(&login_mu_);
-      const int64_t second = clock_.MonotonicNs() / (1000 * kNsPerMs);
-      if (second != lines->second) {
-        lines->second = second;
-        lines->count = 0;
-      }
-      if (++lines->count > kLogLinesMax) {
-        ++lines->left_out;
-        return false;
-      }
-      left_out = std::exchange(lines->left_out, 0);
-    }
-    if (left_out > 0) LOG_INFO("pgwire: {} that are not logged count={}", lines->what, left_out);
-    return true;
-  }
-
   struct Entry {
     Connection* connection;
     ConnectionGate::LoginHandle login;  // until it is known to be a session
@@ -334,8 +306,8 @@ class Server::Impl : public ConnectionHost {
   ConnectionGate gate_;
   absl::Mutex login_mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(login_mu_);
-  Lines login_lines_{.what = "refused logins"};  // their counts are guarded by login_mu_
-  Lines denial_lines_{.what = "denials"};
+  LineLimit login_lines_{"pgwire: refused logins"};
+  LineLimit denial_lines_{"pgwire: denials"};
   const std::shared_ptr<Watched> watched_ = std::make_shared<Watched>();
   absl::Mutex mu_;                                              // taken before a Connection's own
   std::map<uint32_t, Entry> connections_ ABSL_GUARDED_BY(mu_);  // by process id

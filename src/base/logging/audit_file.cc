@@ -38,7 +38,7 @@ absl::Status AuditFile::Open() {
   if (fd_ < 0) return AuditFileError("open", path_);
   struct stat file{};
   bool is_usable = fcntl(fd_, F_SETFL, O_APPEND) == 0 && fstat(fd_, &file) == 0;
-  if (is_usable && S_ISREG(file.st_mode) && (file.st_mode & S_IRWXO) != 0) {
+  if (is_usable && S_ISREG(file.st_mode) && (file.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
     is_usable = fchmod(fd_, kAuditFileMode) == 0;
   }
   if (!is_usable) {

@@ -20,7 +20,7 @@ class AuditFile {
   ~AuditFile();
   AuditFile(const AuditFile&) = delete;
 
-  // Creates the file with mode 0600. An existing file gets that mode if everybody has access to it.
+  // Creates the file with mode 0600. An existing file gets that mode if others have access to it.
   absl::Status Open();
   // Appends `line` and a newline. After an error, the next call tries again.
   absl::Status Append(std::string_view line);

@@ -42,9 +42,12 @@ TEST_F(AuditFileTest, FollowsARotation) {
 
 TEST_F(AuditFileTest, KeepsAnExistingFileButHidesItFromOthers) {
   std::ofstream(path_) << "a\n";
-  std::filesystem::permissions(path_, std::filesystem::perms{0644});
+  std::filesystem::permissions(path_, std::filesystem::perms{0640});
   ASSERT_TRUE(file_.Append("b").ok());
   EXPECT_EQ(Read("audit"), "a\nb\n");
+  EXPECT_EQ(Mode(), 0600);
+  std::filesystem::permissions(path_, std::filesystem::perms{0604});
+  ASSERT_TRUE(file_.Open().ok());
   EXPECT_EQ(Mode(), 0600);
 }
 

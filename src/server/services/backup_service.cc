@@ -36,7 +36,6 @@
 #include "sql/cron/installation.h"
 #include "sql/services/cluster_format.h"
 #include "sql/services/dropped_rows.h"
-#include "sql/services/job_lease.h"
 #include "sql/services/load_records.h"
 
 namespace steno::server {
@@ -98,7 +97,7 @@ bool IsRestored(kv::KeyView key) {
       key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;
   }
-  if (sql::JobLeases().Contains(key) || BackupScheduleSpan().Contains(key)) return false;
+  if (BackupScheduleSpan().Contains(key)) return false;
   if (key == PendingRecoveryKey() || BackupHolds().Contains(key)) return false;
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;

@@ -11,16 +11,17 @@
 namespace steno::sql {
 namespace {
 
+constexpr char kJobLeaseTag = 'j';
 constexpr uint8_t kJobLeaseVersion = 1;
 constexpr kv::GetOptions kLockJobLease = {
     .lock = kv::LockStrength::kExclusive, .newest = true, .always_locks = true};
 
 kv::Key JobExpiryKey(const std::string& name) {
-  return kv::keys::Setting("job_lease/expiry/" + name);
+  return kv::Key{kv::keys::kSystemPrefix, kJobLeaseTag, 'e'} + name;
 }
 
 kv::Key JobFenceKey(const std::string& name) {
-  return kv::keys::Setting("job_lease/fence/" + name);
+  return kv::Key{kv::keys::kSystemPrefix, kJobLeaseTag, 'f'} + name;
 }
 
 Task<SqlResult<std::optional<std::string>>> GetJobRecord(kv::Txn* txn, kv::Key key,
@@ -41,10 +42,6 @@ Task<SqlResult<UseLease>> GetJobLease(kv::Txn* txn, std::string name, kv::GetOpt
 }
 
 }  // namespace
-
-kv::Span JobLeases() {
-  return {kv::keys::Setting("job_lease/"), kv::keys::Setting("job_lease0")};
-}
 
 Task<SqlResult<UseLease>> ReadJobLease(kv::Txn* txn, std::string name) {
   return GetJobLease(txn, std::move(name), {});

@@ -27,8 +27,6 @@
 
 namespace steno::sql {
 
-kv::Span JobLeases();
-
 // Returns the stored lease without locking it; its token is 0 if there is none.
 Task<SqlResult<UseLease>> ReadJobLease(kv::Txn* txn, std::string name);
 

@@ -214,7 +214,7 @@ absl::Status StartLogging(const StartFlags& flags) {
 // Returns the exit code.
 int ReportFailedStart(const absl::Status& status) {
   std::fprintf(stderr, "steno: %s\n", std::string(status.message()).c_str());
-  // The unit does not try again what only a person can mend.
+  // systemd does not restart after kExitUsage, because an operator has to fix the arguments.
   return absl::IsInvalidArgument(status) ? kExitUsage : kExitFailed;
 }
 

@@ -38,7 +38,7 @@ struct JobPlan {
   int64_t failing = 0;             // active jobs whose last run has failed, or that cannot run
 };
 
-// `busy` has the jobs with an action under way; there may be `busy_max` at a time.
+// `busy` has the jobs with an action in progress; there may be `busy_max` at a time.
 JobPlan PlanJobs(const std::vector<JobStatus>& jobs, const std::set<int64_t>& busy, size_t busy_max,
                  int64_t now_s);
 

@@ -19,6 +19,7 @@ SCRIPTS = pathlib.Path(__file__).resolve().parent / "scripts"
 # Name -> arguments of pgbench.
 SCENARIOS = {
     "tpcb": ["-b", "tpcb-like"],
+    "simple-update": ["-b", "simple-update"],
     "select": ["-b", "select-only"],
     "join": ["-f", str(SCRIPTS / "join.sql")],
     "update": ["-f", str(SCRIPTS / "update.sql")],

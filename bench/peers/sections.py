@@ -51,6 +51,8 @@ DEFAULT = [
     Section("storm", "Probes and logins beside reports and a reconnect storm", 2.5,
             ["bench/peers/storm", "bench/peers/storm --tls",
              "bench/peers/storm --tls --storm-from=127.0.0.2"]),
+    Section("overload", "pgbench with 2,400 clients against its peak", 3,
+            [f"bench/peers/overload {scenario}" for scenario in ("simple-update", "tpcb")]),
     Section("scale-out", "More nodes, 1,000 ranges, and replica moves", 5,
             [f"bench/peers/scaling {scenario}" for scenario in ("capacity", "idle", "move")]),
     Section("bulk", "Statements over all rows of a table", 1, ["bench/peers/bulk"]),

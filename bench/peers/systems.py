@@ -252,6 +252,10 @@ class Steno:
     def sql(self, text: str) -> str:
         return self._cluster.sql(text)
 
+    def metric(self, name: str) -> list[float]:
+        """Returns its value on each node."""
+        return [node.metric(name) for node in self._cluster.nodes]
+
 
 class StrictSteno(Steno):
     """Three nodes whose sessions have steno.strict on."""

@@ -24,9 +24,15 @@ constexpr int kPagesPerReplyMax = 256;
 constexpr int64_t kProgramPageMaxNs = 500'000'000;
 // The remaining pieces of a bulk write follow without pauses, because its gateway is waiting.
 constexpr int64_t kPiecePausesWithinNs = 1'000'000'000;
+// Commits wait behind a reply on the link and at its decoding, so a busy node sends smaller ones.
+constexpr int64_t kBusyRepliesPerPage = 4;
 
-bool IsFullPage(const kv::ScanReply& page) {
-  return std::ssize(page.rows) >= kScanPageRows || std::ssize(page.arena) >= kScanPageBytes;
+// `run` has the output if there is a program, and `page` otherwise.
+bool IsFullReply(const sql::ScanProgramRun* run, const kv::ScanReply& page, bool is_busy) {
+  const int64_t parts = is_busy ? kBusyRepliesPerPage : 1;
+  if (run != nullptr) return run->bytes() >= kScanPageBytes / parts;
+  return std::ssize(page.rows) >= kScanPageRows / parts ||
+         std::ssize(page.arena) >= kScanPageBytes / parts;
 }
 
 }  // namespace
@@ -195,12 +201,18 @@ Task<void> StoreFront::Extend(kv::BatchRequest next, std::optional<kv::NodeId> f
     const int64_t until_ns = clock->MonotonicNs() + kProgramPageMaxNs;
     return run->TryAdd(rows, context_.memory, [=] { return clock->MonotonicNs() > until_ns; });
   };
+  const auto charge = [&](int64_t since_ns) {
+    const int64_t now_ns = clock->MonotonicNs();
+    if (admission_.IsBusy(now_ns)) admission_.ChargeComputing(now_ns - since_ns, now_ns);
+  };
   // If the program fails, the first page stays as it is, and the gateway finds the error itself.
   if (run != nullptr && !add(*page)) co_return;
   auto& scan = std::get<kv::ScanRequest>(next.requests[0]);
   std::optional<kv::Key> resume = page->resume;
+  // A scan that ends with its first page may never pause, so it is not charged.
+  if (resume.has_value()) charge(began_ns);
   for (int pages = 1; resume.has_value() && pages < kPagesPerReplyMax; ++pages) {
-    if (run != nullptr ? run->full() : IsFullPage(*page)) break;
+    if (IsFullReply(run.get(), *page, pacer_.IsBusy())) break;
     if (clock->MonotonicNs() - began_ns > kReplyWithinNs) break;
     (scan.reverse ? scan.span.end : scan.span.start) = *resume;
     if (scan.span.start >= scan.span.end) break;
@@ -213,8 +225,7 @@ Task<void> StoreFront::Extend(kv::BatchRequest next, std::optional<kv::NodeId> f
     for (size_t i = 0; run == nullptr && i < rows->rows.size(); ++i) {
       page->Append(rows->key(i), rows->value(i), rows->rows[i].version);
     }
-    const int64_t now_ns = clock->MonotonicNs();
-    if (admission_.IsBusy(now_ns)) admission_.ChargeComputing(now_ns - read_ns, now_ns);
+    charge(read_ns);
     resume = std::move(rows->resume);
   }
   if (run != nullptr && !run->TryFinish(context_.memory, page)) co_return;

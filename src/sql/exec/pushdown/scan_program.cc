@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "kv/api/limits.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/buffers/group_table.h"
 #include "sql/exec/buffers/sorter.h"
@@ -123,7 +122,7 @@ class EntriesRun : public FilteringRun {
         program().index_id == table.primary().id && wanted_ids_.size() < table.columns.size();
   }
 
-  bool full() const override { return std::ssize(out_.arena) >= kScanPageBytes; }
+  int64_t bytes() const override { return std::ssize(out_.arena); }
   SqlResult<ScanSummary> Finish(kv::ScanReply* entries) override {
     *entries = std::move(out_);
     return summary();
@@ -169,7 +168,7 @@ class TopRun final : public EntriesRun {
   explicit TopRun(ScanProgram source)
       : EntriesRun(std::move(source)), order_(OrderOf(program().top)) {}
 
-  bool full() const override { return bytes_ >= kScanPageBytes; }
+  int64_t bytes() const override { return bytes_; }
   SqlResult<ScanSummary> Finish(kv::ScanReply* entries) override {
     Prune();
     std::ranges::sort(best_, {}, &Candidate::number);
@@ -248,7 +247,7 @@ class AggregatingRun final : public FilteringRun {
   explicit AggregatingRun(ScanProgram source)
       : FilteringRun(std::move(source)), groups_(KeyTypesOf(program())) {}
 
-  bool full() const override { return groups_.bytes() >= kScanPageBytes; }
+  int64_t bytes() const override { return groups_.bytes(); }
   SqlResult<ScanSummary> Finish(kv::ScanReply* /*entries*/) override {
     ScanSummary result = summary();
     const size_t calls = program().calls.size();

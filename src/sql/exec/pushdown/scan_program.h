@@ -61,8 +61,8 @@ class ScanProgramRun {
   virtual SqlStatus Add(const kv::ScanReply& page) = 0;
   // False if it only drops columns, which is not worth a copy within one node.
   virtual bool drops_rows() const = 0;
-  // Whether the output is as large as a page.
-  virtual bool full() const = 0;
+  // Returns the size of the output so far.
+  virtual int64_t bytes() const = 0;
   // Call it once. Replaces `*entries` if the program returns any.
   virtual SqlResult<ScanSummary> Finish(kv::ScanReply* entries) = 0;
 

@@ -13,6 +13,7 @@ class BackgroundBudget {
   virtual ~BackgroundBudget() = default;
 
   // Charges the time for which the calling coroutine has run since it last did so or waited.
+  // A wait drops the time before it, so charge before reads too.
   virtual void Charge() = 0;
   // Charges, and then waits for a bounded time if the budget is overdrawn. The caller should hold
   // nothing that a transaction may be waiting for.

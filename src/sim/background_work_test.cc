@@ -56,6 +56,23 @@ TEST_F(BackgroundWork, OnlyALowPriorityTransactionWithoutLocksPauses) {
   EXPECT_EQ(Sql(n, "COMMIT"), "COMMIT");
 }
 
+TEST_F(BackgroundWork, TheSmallReadsOfAPacedStatementFindAllRows) {
+  CreateRows(600);
+  const int n = Follower();
+  ASSERT_EQ(Sql(n, "ALTER TABLE t ADD w int DEFAULT 1"), "ALTER TABLE");
+  ASSERT_EQ(Sql(n, "CREATE INDEX i ON t (v)"), "CREATE INDEX");
+  ASSERT_EQ(Sql(n, "ALTER TABLE t SPLIT AT VALUES (200), (400)"), "ALTER TABLE");
+  ASSERT_EQ(Sql(n, "SET steno.priority = low"), "SET");
+  ASSERT_EQ(Sql(n, "SET steno.pushdown = on"), "SET");
+  EXPECT_EQ(Sql(n, "SELECT sum(id) FROM t"), "180300");
+  for (const std::string method : {"seqscan", "hashjoin", "mergejoin"}) {
+    ASSERT_EQ(Sql(n, "SET enable_" + method + " = off"), "SET");
+  }
+  EXPECT_EQ(Sql(n, "SELECT sum(id * w) FROM t WHERE v >= 0"), "180300");
+  EXPECT_EQ(Sql(n, "SELECT sum(id * w) FROM generate_series(1, 700) g JOIN t ON id = g"), "180300");
+  EXPECT_EQ(Sql(n, "SELECT sum(b.id * b.w) FROM t a JOIN t b ON b.v = a.v"), "180300");
+}
+
 TEST_F(BackgroundWork, EntriesThatAreNotIngestedGoInPieces) {
   CreateRows(1000);
   const uint64_t before = cluster_.Status(Leaseholder())->last_index;

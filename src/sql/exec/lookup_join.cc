@@ -12,6 +12,7 @@
 #include "sql/exec/batch_size.h"
 #include "sql/exec/buffers/join_table.h"
 #include "sql/exec/measured.h"
+#include "sql/exec/paced.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/optimizer/cost.h"
@@ -138,7 +139,7 @@ class LookupJoinCursor : public Cursor {
   Task<SqlStatus> ReadAhead() {
     pages_.clear();
     place_.clear();
-    const size_t end = std::min(batch_.rows(), next_ + ranges_per_scan_);
+    const size_t end = std::min(batch_.rows(), next_ + LookupsPerRead(*context_, ranges_per_scan_));
     std::map<std::pair<kv::Key, kv::Key>, size_t> places;
     std::vector<kv::Span> spans;
     std::vector<size_t> shared;
@@ -180,7 +181,8 @@ class LookupJoinCursor : public Cursor {
     std::vector<std::optional<size_t>> wanted;  // by each input row, among the keys
     std::map<kv::Key, size_t> places;
     std::vector<kv::Key> keys;
-    for (size_t i = next_; i < batch_.rows() && keys.size() <= source_.keys_per_get(); ++i) {
+    const size_t keys_max = source_.keys_per_get();
+    for (size_t i = next_; i < batch_.rows() && keys.size() <= keys_max; ++i) {
       CO_ASSIGN_OR_RETURN(std::optional<kv::Span> span,
                           SpanOf(node_, batch_.GetRow(i), *context_->eval));
       wanted.emplace_back();

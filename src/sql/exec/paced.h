@@ -1,14 +1,28 @@
 // How the operators of a low-priority statement yield to transactions. Internal to this directory.
 #pragma once
 
+#include <cstddef>
 #include <utility>
 
 #include "sql/exec/exec.h"
 
 namespace steno::sql {
 
-// Paces the statement after each batch of the cursor inside. An operator that can compute for long
-// without taking or returning a batch calls ExecHost::Pace itself.
+// A paced statement makes one small read at a time. Pauses come only between reads, so a large one
+// or several at once would keep the store and the workers busy for many slices. That holds on
+// an idle gateway too, which cannot tell whether the nodes with the rows are busy.
+inline bool IsPaced(const ExecContext& context) {
+  return context.low_priority && !context.txn->costs().may_block_others;
+}
+
+// Returns how many keys or short spans the next read may have, which is at most `wanted`.
+inline size_t LookupsPerRead(const ExecContext& context, size_t wanted) {
+  constexpr size_t kPacedLookups = 128;
+  return wanted > kPacedLookups && IsPaced(context) ? kPacedLookups : wanted;
+}
+
+// Paces the statement after each batch of the cursor inside. An operator calls ExecHost::Pace
+// itself before it reads, and if it can compute for long without taking or returning a batch.
 class PacedCursor final : public Cursor {
  public:
   // `host` outlives it.

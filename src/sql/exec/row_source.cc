@@ -11,6 +11,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/paced.h"
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/types/errors.h"
@@ -87,8 +88,16 @@ RowSource::RowSource(TablePtr table, uint32_t index_id, const std::vector<int>& 
   if (!is_primary()) primary_.emplace(table_.get(), &table_->primary(), ordinals);
 }
 
+size_t RowSource::keys_per_get() const {
+  return LookupsPerRead(*context_, keys_per_get_);
+}
+
+int64_t RowSource::FetchRows() const {
+  return static_cast<int64_t>(LookupsPerRead(*context_, static_cast<size_t>(fetch_rows_)));
+}
+
 bool RowSource::shortens_pages() const {
-  return !direct() && fetch_rows_ < kScanPageRows;
+  return !direct() && FetchRows() < kScanPageRows;
 }
 
 SqlError RowSource::Damaged() const {
@@ -97,9 +106,10 @@ SqlError RowSource::Damaged() const {
 
 Task<SqlResult<RowSource::Found>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
   const bool skips_locked = lock.wait == kv::WaitPolicy::kSkip;
-  keys.resize(std::min(keys.size(), keys_per_get_));
+  keys.resize(std::min(keys.size(), keys_per_get()));
   Found out;
   if (keys.empty()) co_return out;
+  if (context_->low_priority) co_await context_->host->Pace();
   const bool is_limited = !skips_locked || keys.size() > kSkipLockedKeysUnlimited;
   const kv::GetOptions options{.lock = lock.strength,
                                .wait = lock.wait,
@@ -141,6 +151,7 @@ Task<SqlResult<RowSource::Found>> RowSource::Get(std::vector<kv::Key> keys, Lock
 Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
   Rows out;
   if (primary_keys.empty()) co_return out;
+  if (context_->low_priority) co_await context_->host->Pace();
   const kv::GetOptions options{.lock = will_lock_,
                                .newest = newest_,
                                .snapshot = snapshot(),
@@ -188,11 +199,12 @@ Task<SqlResult<RowSource::Page>> RowSource::Scan(kv::Span span, bool reverse, in
 
 Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Span> spans,
                                                               bool reverse, int64_t max_rows) {
+  if (context_->low_priority) co_await context_->host->Pace();
   kv::ScanOptions options;
   options.reverse = reverse;
   options.max_rows = max_rows;
-  if (spans.size() == 1 && shortens_pages() && (max_rows == 0 || max_rows > fetch_rows_)) {
-    options.max_rows = fetch_rows_;
+  if (spans.size() == 1 && shortens_pages()) {
+    options.max_rows = max_rows == 0 ? FetchRows() : std::min(max_rows, FetchRows());
   }
   options.newest = newest_;
   options.snapshot = snapshot();
@@ -256,11 +268,11 @@ Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages, const std::vector<kv:
   const int64_t bytes_end = fetched_bytes_ + kFetchBytesMax;
   // The first page that lacks rows.
   for (size_t next = 0; next < pages->size() && fetched_bytes_ < bytes_end;) {
+    const int64_t keys_max = FetchRows();
     std::vector<kv::Key> keys;
     for (size_t i = next; i < pages->size(); ++i) {
       const Rows& page = (*pages)[i].rows;
-      for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < fetch_rows_;
-           ++k) {
+      for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < keys_max; ++k) {
         keys.push_back(page.keys[k]);
       }
     }

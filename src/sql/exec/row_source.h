@@ -57,7 +57,7 @@ class RowSource {
   // may be none at first. `lock` also locks absent rows. REQUIRES: is_primary() if it locks.
   Task<SqlResult<Found>> Get(std::vector<kv::Key> keys, LockMode lock);
   // The next Get reads at most so many keys.
-  size_t keys_per_get() const { return keys_per_get_; }
+  size_t keys_per_get() const;
   // The first page of each span, in one read. The more spans, the smaller the pages.
   Task<SqlResult<std::vector<Page>>> Scan(std::vector<kv::Span> spans, bool reverse,
                                           int64_t max_rows);
@@ -74,7 +74,8 @@ class RowSource {
   // `to_end` that nothing comes behind them. Rows with the primary keys `skipped` decided nothing.
   void Use(const Rows& page, size_t used, bool to_end, const std::vector<kv::Key>& skipped);
 
-  // Whether Scan now returns fewer rows than a full page, because those behind the index are large.
+  // Whether Scan now returns fewer rows than a full page, because those behind the index are large
+  // or the statement is paced.
   bool shortens_pages() const;
 
   bool is_primary() const { return index_->primary; }
@@ -89,6 +90,8 @@ class RowSource {
 
  private:
   kv::SavepointToken snapshot() const { return newest_ ? 0 : context_->ReadSnapshot(); }
+  // Returns how many rows behind the index the next read may fetch.
+  int64_t FetchRows() const;
   // Returns only some first rows, or none, if they are larger than expected.
   Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys);
   // Gets the rows that the keys of the pages lead to, until they fill the memory for one read. The

@@ -19,6 +19,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/exec/batch_size.h"
 #include "sql/exec/measured.h"
+#include "sql/exec/paced.h"
 #include "sql/exec/pushdown/expr_codec.h"
 #include "sql/exec/pushdown/pushed_scan.h"
 #include "sql/exec/row_sieve.h"
@@ -234,6 +235,7 @@ class ScanCursor : public Cursor {
     if (!rest_.has_value() || !MayReadEarly() || page_rows_ != 0 || source_.shortens_pages())
       return;
     if (may_push_down_ && IsLongByNow()) return;  // the next request will be another
+    if (IsPaced(*context_)) return;
     context_->TxnFor(*node_.table)->PrefetchScan({*rest_}, {.reverse = node_.reverse});
   }
 

@@ -7,6 +7,7 @@
 #include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/temporary.h"
+#include "sql/exec/paced.h"
 #include "sql/exec/pushdown/expr_codec.h"
 #include "sql/exec/pushdown/program_codec.h"
 #include "sql/plan/read_ordinals.h"
@@ -76,7 +77,8 @@ void PushedScan::CutPieces() {
 std::vector<PushedScan::Piece*> PushedScan::PiecesToRead() {
   CutPieces();
   std::vector<Piece*> asked;
-  for (size_t i = 0; i < std::min(width_, pieces_.size()); ++i) {
+  const size_t width = IsPaced(context_) ? 1 : width_;
+  for (size_t i = 0; i < std::min(width, pieces_.size()); ++i) {
     Piece& piece = pieces_[i];
     if (!piece.rest.has_value() || std::cmp_greater_equal(piece.bytes, kScanPageBytes)) continue;
     asked.push_back(&piece);
@@ -113,13 +115,14 @@ Task<SqlStatus> PushedScan::ReadRound() {
 }
 
 Task<SqlResult<PushedScan::Page>> PushedScan::Next() {
+  if (context_.low_priority) co_await context_.host->Pace();
   if (pieces_.front().pages.empty()) CO_RETURN_IF_ERROR(co_await ReadRound());
   Piece& first = pieces_.front();
   Page page = std::move(first.pages.front());
   first.pages.pop_front();
   first.bytes -= page.reply.arena.size() + page.reply.computed.size();
   if (first.pages.empty() && !first.rest.has_value()) pieces_.pop_front();
-  if (reads_all_ && !done() && pieces_.front().pages.empty()) {
+  if (reads_all_ && !done() && pieces_.front().pages.empty() && !IsPaced(context_)) {
     txn_->PrefetchScan(RestsOf(PiecesToRead()), options_);
   }
   co_return page;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/binder/standalone.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr.h"
 #include "sql/parser/parser.h"
@@ -150,7 +151,7 @@ SqlResult<std::vector<PolicySet>> PoliciesFor(const BindContext& context, Descri
 bool HoldsFor(const Policy& policy, const Roles& roles, DescriptorId user, char command,
               DescriptorId database) {
   const auto includes_user = [&](DescriptorId role) {
-    return roles.Inherits(user, role == kDatabaseOwnerRole ? roles.PlaceOf(database).owner : role);
+    return InheritsInDatabase(roles, database, user, role);
   };
   const bool named = policy.roles.empty() || std::ranges::any_of(policy.roles, includes_user);
   return named && (policy.command == '*' || policy.command == command);

@@ -299,9 +299,9 @@ class SnapshotCatalog final : public SystemCatalog {
     const DescriptorId who = role.value_or(CurrentRole());
     return std::ranges::any_of(asked, [&](const AskedRole& one) {
       return one.admin   ? roles.Administers(who, of)
-             : one.usage ? roles.Inherits(who, of)
+             : one.usage ? InheritsInDatabase(roles, session_.database_id(), who, of)
              : one.set   ? roles.MayBecome(who, of)
-                         : roles.IsMember(who, of);
+                         : IsMemberInDatabase(roles, session_.database_id(), who, of);
     });
   }
 
@@ -333,8 +333,8 @@ class SnapshotCatalog final : public SystemCatalog {
           return any({.granted = privilege::kUsage | (roles.IsSuperuser(role) ? ~0u : 0u)});
         }
         // As it is asked for everywhere else.
-        Roles::Held held =
-            roles.HeldBy(role, roles.PlaceOf(*place).owner, roles.AclOfPlace(*place));
+        const PlaceAccess at = roles.PlaceOf(*place);
+        auto held = HeldInDatabase(roles, at.database, role, at.owner, roles.AclOfPlace(*place));
         for (const AskedPrivilege& one : asked) {
           if (roles.MayUse(role, *place, one.privilege)) held.granted |= one.privilege;
         }

@@ -321,9 +321,8 @@ bool PoliciesHold(const Roles& roles, DescriptorId user, const TableDescriptor& 
   if (!access.row_security || roles.IsSuperuser(user)) return false;
   const RoleDescriptor* const role = roles.Find(user);
   if (role != nullptr && role->bypasses_rows) return false;
-  const bool owns = roles.Inherits(user, table.owner) ||
-                    (table.owner == kDatabaseOwnerRole && roles.OwnsPlace(user, table.database_id));
-  return access.forced_row_security || !owns;
+  return access.forced_row_security ||
+         !InheritsInDatabase(roles, table.database_id, user, table.owner);
 }
 
 }  // namespace steno::sql

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/schema/access/builtin_privileges.h"
@@ -193,7 +194,8 @@ class RelationChange {
     Acl acl = AclOf(relation_, access);
     const Acl before = acl;
     const DescriptorId user = context_.scope.user;
-    const auto [grantor, may] = roles_.BestGrantor(user, owner_, acl, wanted);
+    const auto [grantor, may] =
+        BestGrantorInDatabase(roles_, context_.scope.database_id, user, owner_, acl, wanted);
     const Privileges held = HeldOnRelation(roles_, user, relation_, access).granted;
     RETURN_IF_ERROR(TellOfOthers(change_, wanted, may, held, std::string(KindOf(relation_)),
                                  NameOf(relation_), &context_));
@@ -218,7 +220,8 @@ class RelationChange {
     Acl both = AclOf(relation_, access);
     both.insert(both.end(), acl.begin(), acl.end());
     const DescriptorId user = context_.scope.user;
-    const auto [grantor, may] = roles_.BestGrantor(user, owner_, both, wanted);
+    const auto [grantor, may] =
+        BestGrantorInDatabase(roles_, context_.scope.database_id, user, owner_, both, wanted);
     const Privileges held = HeldOnColumn(roles_, user, relation_, access, id).granted;
     RETURN_IF_ERROR(TellOfOthers(change_, wanted, may, held, std::string(KindOf(relation_)),
                                  NameOf(relation_), &context_));
@@ -258,9 +261,9 @@ Task<SqlStatus> GrantOnPlace(const Change* change, DescriptorId id, DescriptorId
   const Acl before = acl;
   Roles::Grantor grantor{place.owner, change->whole};
   if (!roles->OwnsPlace(user, id)) {
-    grantor = roles->BestGrantor(user, place.owner, acl, change->whole);
+    grantor = BestGrantorInDatabase(*roles, database, user, place.owner, acl, change->whole);
   }
-  const Privileges held = roles->HeldBy(user, place.owner, acl).granted;
+  const Privileges held = HeldInDatabase(*roles, database, user, place.owner, acl).granted;
   CO_RETURN_IF_ERROR(TellOfOthers(*change, change->whole, grantor.may, held, kind, name, context));
   if (grantor.may == 0) co_return SqlStatus();
   CO_RETURN_IF_ERROR(Apply(*change, grantor.may, grantor.role, place.owner, *roles, &acl));
@@ -298,12 +301,14 @@ Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement
 Task<SqlStatus> GrantOnLargeObjects(const Change* change, const Roles* roles,
                                     SchemaContext* context) {
   const DescriptorId user = context->scope.user;
+  const DescriptorId database = context->scope.database_id;
   for (const ast::QualifiedName& name : change->statement->names) {
     CO_ASSIGN_OR_RETURN(LargeObject object, co_await LockLargeObject(name.name, context));
     Acl acl = object.privileges();
-    const Roles::Grantor grantor = roles->BestGrantor(user, object.owner, acl, change->whole);
-    CO_RETURN_IF_ERROR(TellOfOthers(*change, change->whole, grantor.may,
-                                    roles->HeldBy(user, object.owner, acl).granted, "large object",
+    const Roles::Grantor grantor =
+        BestGrantorInDatabase(*roles, database, user, object.owner, acl, change->whole);
+    const Privileges held = HeldInDatabase(*roles, database, user, object.owner, acl).granted;
+    CO_RETURN_IF_ERROR(TellOfOthers(*change, change->whole, grantor.may, held, "large object",
                                     name.name, context));
     if (grantor.may == 0) continue;
     CO_RETURN_IF_ERROR(Apply(*change, grantor.may, grantor.role, object.owner, *roles, &acl));
@@ -461,6 +466,10 @@ Task<SqlStatus> TouchSchema(DescriptorId schema, SchemaContext* context) {
 Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatement* statement,
                                             SchemaContext* context) {
   const auto* grant = &ast::As<ast::GrantStatement>(*statement->grant);
+  for (const ast::GrantStatement::Privilege& privilege : grant->privileges) {
+    if (!privilege.columns.empty())
+      co_return errors::Make(kInvalidGrant, "default privileges cannot be set for columns");
+  }
   CO_ASSIGN_OR_RETURN(const ObjectClass object, ClassOf(*grant->object));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   CO_ASSIGN_OR_RETURN(const Change change, ChangeOf(*grant, object, *roles, *context));
@@ -480,7 +489,7 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
   const DescriptorId all = AllSchemasOf(context->scope.database_id);
   if (schemas.empty()) schemas.push_back(all);
   for (const DescriptorId owner : owners) {
-    if (!roles->Inherits(context->scope.user, owner)) {
+    if (!InheritsInDatabase(*roles, context->scope.database_id, context->scope.user, owner)) {
       CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
     }
     CO_ASSIGN_OR_RETURN(auto defaults, co_await DefaultsToChange(owner, context));

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/access/session_role.h"
 #include "sql/catalog/describe/type_names.h"
@@ -102,8 +103,8 @@ Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> 
 Task<SqlStatus> CheckActsAs(DescriptorId owner, std::string what, SchemaContext* context) {
   if (context->scope.user == kRootRoleId) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  if (owner == kDatabaseOwnerRole) owner = roles->PlaceOf(context->scope.database_id).owner;
-  if (roles->Inherits(context->scope.user, owner)) co_return SqlStatus();
+  if (InheritsInDatabase(*roles, context->scope.database_id, context->scope.user, owner))
+    co_return SqlStatus();
   co_return MustOwn(what);
 }
 

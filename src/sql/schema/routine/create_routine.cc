@@ -7,6 +7,7 @@
 #include "sql/binder/routine/check_routine.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -387,7 +388,8 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
                                                   create->name.name));
     }
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-    if (!roles->Inherits(context->scope.user, before->owner)) {
+    if (!InheritsInDatabase(*roles, context->scope.database_id, context->scope.user,
+                            before->owner)) {
       co_return errors::InsufficientPrivilege("must be owner of function " + create->name.name);
     }
     CO_RETURN_IF_ERROR(CheckReplacement(all, *before, routine));

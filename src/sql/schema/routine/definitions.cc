@@ -8,6 +8,7 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/function.h"
@@ -57,7 +58,8 @@ Task<SqlResult<CatalogObject>> WithOwnerOfCast(CatalogObject object, const Catal
   for (const TypeId id : types) {
     const TypePtr type =
         IsOwnType(id) ? context->view->KnownType(static_cast<DescriptorId>(EnumOf(id))) : nullptr;
-    if (type != nullptr && roles->Inherits(context->scope.user, type->owner))
+    if (type != nullptr &&
+        InheritsInDatabase(*roles, type->database_id, context->scope.user, type->owner))
       object.owner = type->owner;
   }
   co_return object;

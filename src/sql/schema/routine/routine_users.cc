@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
@@ -164,9 +165,10 @@ Task<SqlStatus> GrantOn(const ast::RoutineStatement* grant, FoundRoutine found,
                       co_await ReadRelationAccess(context->txn, found.all->id));
   const auto own = access.columns.find(found.oid);
   Acl acl = own == access.columns.end() ? DefaultAcl(ObjectClass::kFunction, owner) : own->second;
+  const DescriptorId database = context->scope.database_id;
   const auto [grantor, may] =
-      roles->BestGrantor(context->scope.user, owner, acl, privilege::kExecute);
-  const Privileges held = roles->HeldBy(context->scope.user, owner, acl).granted;
+      BestGrantorInDatabase(*roles, database, context->scope.user, owner, acl, privilege::kExecute);
+  const Privileges held = HeldInDatabase(*roles, database, context->scope.user, owner, acl).granted;
   if (may == 0 && held != 0) {
     const bool revokes = grant->op == Op::kRevoke;
     context->notice("WARNING",

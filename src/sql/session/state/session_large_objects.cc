@@ -6,6 +6,7 @@
 
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/asked_privileges.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/catalog.h"
 #include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
@@ -58,7 +59,8 @@ Task<SqlResult<LargeObject>> SessionLargeObjects::GetAllowed(uint32_t oid, Privi
     if (one->owner == user && !one->acl.has_value()) continue;
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await identity_.LoadRoles());
     if (!roles->IsSuperuser(user) &&
-        (roles->HeldBy(user, one->owner, one->privileges()).granted & wanted) != wanted) {
+        (HeldInDatabase(*roles, database_, user, one->owner, one->privileges()).granted & wanted) !=
+            wanted) {
       co_return errors::InsufficientPrivilege(
           fmt::format("permission denied for large object {}", oid));
     }
@@ -168,7 +170,8 @@ Task<SqlResult<Datum>> SessionLargeObjects::HasPrivilege(const LargeObjectCall* 
       const auto object,
       co_await store.Find(static_cast<uint32_t>(call->numbers.back()), /*lock=*/false));
   if (!object.has_value()) co_return Datum::Null();
-  const Roles::Held held = roles->HeldBy(role, object->owner, object->privileges());
+  const Roles::Held held =
+      HeldInDatabase(*roles, database_, role, object->owner, object->privileges());
   for (const auto& [privilege, with_option] : asked) {
     if (((with_option ? held.grantable : held.granted) & privilege) != 0)
       co_return Datum::Bool(true);

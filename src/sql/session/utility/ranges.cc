@@ -12,6 +12,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/describe/border_names.h"
 #include "sql/catalog/temporary.h"
@@ -221,7 +222,8 @@ Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show,
   // Policies may hide some of those.
   const CatalogSnapshot& catalog = *loaded->snapshot;
   if (catalog.AccessOf(place.table->id).row_security &&
-      !catalog.roles->Inherits(state->settings().user().id, place.table->owner)) {
+      !InheritsInDatabase(*catalog.roles, place.table->database_id, state->settings().user().id,
+                          place.table->owner)) {
     SqlStatus allowed = co_await state->identity().CheckSuperuser(
         "must be superuser or have privileges of pg_monitor to see ranges of a table with "
         "row-level security",
@@ -257,7 +259,8 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
     co_return SqlStatus();
   }
   CO_RETURN_IF_ERROR(place);
-  if (!loaded->snapshot->roles->Inherits(state->settings().user().id, place->table->owner)) {
+  if (!InheritsInDatabase(*loaded->snapshot->roles, place->table->database_id,
+                          state->settings().user().id, place->table->owner)) {
     co_return errors::InsufficientPrivilege(
         "must be owner of " +
         (of_index ? "index " + place->index->name : "table " + place->table->name));

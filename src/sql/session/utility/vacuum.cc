@@ -4,6 +4,7 @@
 #include <span>
 
 #include "sql/binder/change/partitions.h"
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/services/statistics.h"
@@ -93,7 +94,9 @@ Task<SqlStatus> RunVacuum(const ast::VacuumStatement* vacuum, const StatementCal
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->identity().LoadRoles());
   std::erase_if(tables, [&](const TablePtr& table) {
     const DescriptorId user = state->settings().user().id;
-    if (roles->Inherits(user, table->owner) || roles->Inherits(user, kMaintainRole)) return false;
+    if (InheritsInDatabase(*roles, table->database_id, user, table->owner) ||
+        roles->Inherits(user, kMaintainRole))
+      return false;
     state->notices().Send(
         call->out, "WARNING",
         errors::Make("01000", "skipping \"" + table->name +

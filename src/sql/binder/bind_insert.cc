@@ -93,11 +93,19 @@ class InsertBinder {
     return row;
   }
 
+  const std::string& NameOfTarget(size_t i) const {
+    if (!statement_.columns.empty()) return statement_.columns[i].name;
+    return target_.view.has_value() ? target_.view->columns[i].name : ColumnAt(targets_[i]).name;
+  }
+
   void NoteTargets() {
-    target_.NoteWrites(&context_, "insert into", {targets_.begin(), targets_.end()});
-    if (context_.names == nullptr || !statement_.columns.empty()) return;
     NameLog::Insert insert{&statement_, {}};
-    for (const int ordinal : targets_) insert.columns.push_back(target_.SourceOf(ordinal));
+    std::set<uint32_t> numbers;
+    for (size_t i = 0; i < targets_.size(); ++i) {
+      numbers.insert(insert.columns.emplace_back(target_.SourceOf(NameOfTarget(i))).number);
+    }
+    target_.NoteWrites(&context_, "insert into", std::move(numbers));
+    if (context_.names == nullptr || !statement_.columns.empty()) return;
     context_.names->inserts.push_back(std::move(insert));
   }
 
@@ -413,9 +421,6 @@ class InsertBinder {
     ExprBinder binder(&context_, &scope, &queries_, &pending, {.construct = "ON CONFLICT"});
     ASSIGN_OR_RETURN(node_->conflict_set,
                      BindAssignments(&context_, &binder, conflict.set, target_));
-    std::set<int> assigned;
-    for (const LogicalAssignment& a : node_->conflict_set) assigned.insert(a.ordinal);
-    target_.NoteWrites(&context_, "update", assigned);
     if (target_.view.has_value()) {
       for (const ViewTarget::Level& level : target_.view->levels) {
         node_->rules.checks.push_back(
@@ -456,6 +461,13 @@ class InsertBinder {
     return table;
   }
 
+  // Returns null if the name is not that of a column of the table.
+  const ColumnDescriptor* FindArbiterColumn(const std::string& name) const {
+    if (!target_.view.has_value()) return table_->FindColumn(name);
+    const SqlResult<int> ordinal = target_.view->OrdinalOf(name, "insert into", 0);
+    return ordinal.has_value() ? &ColumnAt(*ordinal) : nullptr;
+  }
+
   SqlStatus RefuseDeferrable(
       const std::function<bool(const ConstraintDescriptor&)>& arbitrates) const {
     for (const ConstraintDescriptor& c : table_->constraints) {
@@ -482,7 +494,7 @@ class InsertBinder {
         std::set<int> read;
         for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));
         read.erase(-1);
-        target_.NoteReads(&context_, read);
+        target_.NoteReads(&context_, target_.NumbersOf(read));
         return {};
       }
     }
@@ -511,14 +523,14 @@ class InsertBinder {
         continue;
       }
       const std::string& name = ast::As<ast::ColumnRef>(*item.expr).names.back();
-      const ColumnDescriptor* found = named.FindColumn(name);
+      const ColumnDescriptor* found = FindArbiterColumn(name);
       if (found == nullptr) return errors::UndefinedColumn(name).At(item.expr->position);
+      const StoredColumn source = target_.SourceOf(name);
       if (context_.names != nullptr) {
-        context_.names->columns.push_back({&ast::As<ast::ColumnRef>(*item.expr),
-                                           target_.SourceOf(table_->OrdinalOf(found->id)), ""});
+        context_.names->columns.push_back({&ast::As<ast::ColumnRef>(*item.expr), source, ""});
       }
       wanted.insert(found->id);
-      read.insert(table_->OrdinalOf(found->id));
+      target_.NoteReads(&context_, {source.number});
     }
     ExprList conditions;
     if (conflict.arbiter_where != nullptr) {
@@ -529,7 +541,7 @@ class InsertBinder {
     }
     for (const ExprPtr& e : expressions) CollectColumns(*e, &read);
     for (const ExprPtr& e : conditions) CollectColumns(*e, &read);
-    target_.NoteReads(&context_, read);
+    target_.NoteReads(&context_, target_.NumbersOf(read));
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
       ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));

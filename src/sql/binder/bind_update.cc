@@ -29,7 +29,6 @@ SqlResult<BoundChange> BindUpdate(BindContext* context, QueryBinder* queries,
   ASSIGN_OR_RETURN(node->rules, RulesOf(target, context->view));
   TableChange change;
   for (const LogicalAssignment& a : node->assignments) change.assigned.insert(a.ordinal);
-  target.NoteWrites(context, "update", change.assigned);
   ASSIGN_OR_RETURN(node->foreign_keys, ForeignKeysOf(context->view, node->table, change));
 
   node->row_columns = AddRowColumns(context, *node->table, node->alias);

@@ -48,6 +48,21 @@ StoredColumn SourceIn(const ViewTarget& view, const ViewTarget::Column& column,
   return {view.views.front()->id, column.number, alias == view.name};
 }
 
+// Returns the id for a column of the view over `row`, and whether it is a new one, which has to be
+// computed. Privileges are checked by id, so a second copy of a table's column needs its own.
+std::pair<ColumnId, bool> IdOfShown(BindContext* context, const ViewTarget& view,
+                                    const ViewTarget::Column& column,
+                                    const std::vector<ColumnId>& row, const std::string& alias) {
+  if (column.ordinal < 0) {
+    return {context->columns.Add({.name = column.name, .table = alias, .type = column.value->type}),
+            true};
+  }
+  const ColumnId id = row[static_cast<size_t>(column.ordinal)];
+  const auto first = std::ranges::find(view.columns, column.ordinal, &ViewTarget::Column::ordinal);
+  if (first->number == column.number) return {id, false};
+  return {context->columns.Add(ColumnInfo(context->columns.Get(id))), true};
+}
+
 LogicalPtr WithViewCondition(LogicalPtr rows, ExprPtr condition, bool is_barrier) {
   // The first barrier can guard the scan as a policy does, which lets the scan take the locks.
   if (is_barrier && rows->kind == LogicalKind::kScan && !As<LogicalScan>(*rows).secured) {
@@ -86,9 +101,8 @@ void ShowThroughView(BindContext* context, const ViewTarget& view, const std::st
   Scope scope(from->scope.parent());
   scope.AddTable(EntryOf(*context, view, alias));
   for (const ViewTarget::Column& column : view.columns) {
-    ColumnId id = column.ordinal < 0 ? -1 : row[static_cast<size_t>(column.ordinal)];
-    if (id < 0) {
-      id = context->columns.Add({.name = column.name, .table = alias, .type = column.value->type});
+    const auto [id, is_new] = IdOfShown(context, view, column, row, alias);
+    if (is_new) {
       project->columns.push_back(id);
       project->exprs.push_back(over_scan(column.value));
     }
@@ -238,9 +252,8 @@ std::set<uint32_t> ChangeTarget::NumbersOf(const std::set<int>& ordinals) const 
 }
 
 void ChangeTarget::NoteWrites(BindContext* context, std::string_view what,
-                              const std::set<int>& ordinals) const {
+                              std::set<uint32_t> numbers) const {
   const bool inserts = what == "insert into";
-  std::set<uint32_t> numbers = NumbersOf(ordinals);
   for (size_t i = first_use; i < end_use; ++i) {
     if (i > first_use) {
       const std::vector<uint32_t>& shown = view->sources[i - first_use - 1].shown;
@@ -252,9 +265,9 @@ void ChangeTarget::NoteWrites(BindContext* context, std::string_view what,
   }
 }
 
-void ChangeTarget::NoteReads(BindContext* context, const std::set<int>& ordinals) const {
+void ChangeTarget::NoteReads(BindContext* context, std::set<uint32_t> numbers) const {
   if (first_use == end_use) return;
-  context->access.uses[first_use].read.merge(NumbersOf(ordinals));
+  context->access.uses[first_use].read.merge(numbers);
 }
 
 SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
@@ -268,13 +281,17 @@ SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
   if (ordinal < 0) {
     return errors::UndefinedColumnOfRelation(column.name, instance.table->name).At(column.position);
   }
-  if (names != nullptr) names->target_columns.push_back({&column, SourceOf(ordinal)});
+  if (names != nullptr) names->target_columns.push_back({&column, SourceOf(column.name)});
   return ordinal;
 }
 
-StoredColumn ChangeTarget::SourceOf(int ordinal) const {
-  const DescriptorId relation = view.has_value() ? view->views.front()->id : instance.table->id;
-  return {relation, *NumbersOf({ordinal}).begin()};
+StoredColumn ChangeTarget::SourceOf(std::string_view name) const {
+  if (!view.has_value()) {
+    const TableDescriptor& table = *instance.table;
+    return {table.id, table.columns[static_cast<size_t>(table.OrdinalOf(name))].id};
+  }
+  const auto shown = std::ranges::find(view->columns, name, &ViewTarget::Column::name);
+  return {view->views.front()->id, shown->number};
 }
 
 void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const {
@@ -321,14 +338,14 @@ SqlResult<ExprPtr> ChangeTarget::DefaultFor(int ordinal, CatalogView* catalog) c
   return DefaultOf(column, catalog);
 }
 
-SqlResult<ExprPtr> ChangeTarget::DefaultForUpdate(int ordinal, CatalogView* catalog) const {
+SqlResult<ExprPtr> ChangeTarget::DefaultForUpdate(int ordinal, std::string_view name,
+                                                  CatalogView* catalog) const {
   ColumnDescriptor column = instance.table->columns[static_cast<size_t>(ordinal)];
   if (!view.has_value() || column.computed || column.identity == 'a') {
     return DefaultFor(ordinal, catalog);
   }
-  const auto shown = std::ranges::find(view->columns, ordinal, &ViewTarget::Column::ordinal);
   column.identity = 0;
-  column.default_expr = view->views.front()->columns[shown->number - 1].default_expr;
+  column.default_expr = view->views.front()->columns[SourceOf(name).number - 1].default_expr;
   return DefaultOf(WithDomainDefault(column, catalog), catalog);
 }
 
@@ -342,9 +359,8 @@ void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>&
   }
   scope->AddTable(EntryOf(*context, *view, name));
   for (const ViewTarget::Column& column : view->columns) {
-    ColumnId id = column.ordinal < 0 ? -1 : ids[static_cast<size_t>(column.ordinal)];
-    if (id < 0) {
-      id = context->columns.Add({.name = column.name, .table = name, .type = column.value->type});
+    const auto [id, is_new] = IdOfShown(context, *view, column, ids, name);
+    if (is_new) {
       computed_[id] = RemapColumns(column.value,
                                    [&](int ordinal) { return ids[static_cast<size_t>(ordinal)]; });
     }
@@ -637,6 +653,7 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
     for (size_t i = 0; i < assignment.columns.size(); ++i) {
       const ast::TargetColumn& target = assignment.columns[i];
       ASSIGN_OR_RETURN(const int ordinal, target_of_set.OrdinalOf(target, "update"));
+      target_of_set.NoteWrites(context, "update", {target_of_set.SourceOf(target.name).number});
       const bool part = !target.steps.empty();
       const auto other_part = part ? in_parts.find(ordinal) : in_parts.end();
       if (!seen.insert(ordinal).second && other_part == in_parts.end()) {
@@ -652,7 +669,7 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       const ast::Expr& value = row != nullptr ? *row->fields[i] : *assignment.value;
       ASSIGN_OR_RETURN(ExprPtr bound,
                        value.kind == ast::ExprKind::kDefault && !part
-                           ? target_of_set.DefaultForUpdate(ordinal, context->view)
+                           ? target_of_set.DefaultForUpdate(ordinal, target.name, context->view)
                            : BindAssigned(context, binder, value,
                                           values.empty() ? nullptr : std::move(values[i]),
                                           table.columns[static_cast<size_t>(ordinal)], target,

@@ -55,7 +55,8 @@ struct ChangeTarget {
   // The value of DEFAULT: the view's, the column's, or its domain's.
   SqlResult<ExprPtr> DefaultFor(int ordinal, CatalogView* catalog) const;
   // The same for SET. Through a view, the defaults of the relations below it do not apply.
-  SqlResult<ExprPtr> DefaultForUpdate(int ordinal, CatalogView* catalog) const;
+  SqlResult<ExprPtr> DefaultForUpdate(int ordinal, std::string_view name,
+                                      CatalogView* catalog) const;
   // Makes the columns of a row of the table known, `ids` by ordinal, as statements see them.
   // `alias`: empty for that of the target.
   void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,
@@ -77,10 +78,10 @@ struct ChangeTarget {
   SqlStatus DropReadPolicies(BindContext* context, char command, LogicalNode* plan) const;
   // Expressions over that scope, over the row's columns alone.
   void ResolveComputed(ExprList* exprs) const;
-  // Notes which columns are written, by their ordinals: `what` as in BindTarget.
-  void NoteWrites(BindContext* context, std::string_view what, const std::set<int>& ordinals) const;
+  // Notes which columns are written, by their numbers (SourceOf): `what` as in BindTarget.
+  void NoteWrites(BindContext* context, std::string_view what, std::set<uint32_t> numbers) const;
   // Notes that these columns need SELECT although no expression names them.
-  void NoteReads(BindContext* context, const std::set<int>& ordinals) const;
+  void NoteReads(BindContext* context, std::set<uint32_t> numbers) const;
 
   // Whose privileges count for the table: those of the last view's owner, or the user's.
   DescriptorId user = kNoRole;
@@ -90,13 +91,13 @@ struct ChangeTarget {
 
   // Notes that the columns of the scope are those of the view.
   void NoteColumns(BindContext* context, const Scope& scope) const;
-  // The column behind this one of the table, in the relation that the statement names.
-  StoredColumn SourceOf(int ordinal) const;
-
- private:
-  // The numbers that these columns of the table have in the relation that the statement names.
+  // A column of the relation that the statement names. Its ordinal would not do, because a view can
+  // show a column twice. REQUIRES: it exists.
+  StoredColumn SourceOf(std::string_view name) const;
+  // All numbers that these columns of the table have in the relation that the statement names.
   std::set<uint32_t> NumbersOf(const std::set<int>& ordinals) const;
 
+ private:
   SqlStatus AddRowVersion(BindContext* context, std::vector<ColumnId> ids, const std::string& alias,
                           Scope* scope);
 
@@ -152,7 +153,8 @@ SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table,
 // 428C9 of a column that is GENERATED ALWAYS: `what` names the attempt.
 SqlError GeneratedAlways(const ColumnDescriptor& column, std::string what);
 
-// SET: values cast to their columns' types. Pending subqueries are the caller's to attach.
+// SET: values cast to their columns' types, which are noted as written. Pending subqueries are the
+// caller's to attach.
 SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, ExprBinder* binder,
                                                           const std::vector<ast::Assignment>& set,
                                                           const ChangeTarget& target);

@@ -39,7 +39,8 @@ class MergeBinder {
     BoundChange out;
     if (!statement_.returning.empty()) RETURN_IF_ERROR(BindReturned(&out));
     for (const char rows : AskedRows()) {
-      const bool reads = rows == 'w' || (rows == 'a' && out.has_returning);
+      const bool reads =
+          rows == 'w' || (rows == 'a' && out.has_returning && target_.IsRead(context_));
       RETURN_IF_ERROR(
           AddPolicyChecks(&context_, target_.user, rows, reads, *table, &node_->rules.checks));
     }
@@ -177,10 +178,7 @@ class MergeBinder {
         out.action = MergeNode::Action::kUpdate;
         ExprBinder binder(&context_, &scope, &queries_, &pending_, {.construct = "UPDATE"});
         ASSIGN_OR_RETURN(out.values, BindAssignments(&context_, &binder, when.set, target_));
-        std::set<int> assigned;
-        for (const LogicalAssignment& a : out.values) assigned.insert(a.ordinal);
-        target_.NoteWrites(&context_, "update", assigned);
-        change_.assigned.merge(assigned);
+        for (const LogicalAssignment& a : out.values) change_.assigned.insert(a.ordinal);
         break;
       }
       case Action::kInsert: {

@@ -270,6 +270,34 @@ Task<SqlStatus> ChangeMembers(MembershipChange change, RoleRules rules, SchemaCo
   co_return SqlStatus();
 }
 
+Task<SqlStatus> RevokeGrantsBy(std::vector<DescriptorId> grantors, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
+  if (!rules.limited()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  // The grants of superusers count as root's.
+  std::erase_if(grantors, [&](DescriptorId id) { return roles->IsSuperuser(id); });
+  bool has_kept = false;
+  const auto is_revoked = [&](const Membership& one) {
+    if (std::ranges::count(grantors, one.grantor) == 0) return false;
+    const bool allowed = CheckMayGrantRole(*roles, rules, one.role, /*revoke=*/true).has_value();
+    has_kept |= !allowed;
+    return allowed;
+  };
+  std::set<DescriptorId> affected;
+  for (const auto& [id, before] : roles->all()) {
+    RoleDescriptor member = before;
+    if (std::erase_if(member.member_of, is_revoked) == 0) continue;
+    PutRole(context->txn, member);
+    affected.merge(roles->WithMembers(id));
+  }
+  if (has_kept) {
+    context->notice("WARNING", errors::Make("01006", "not all memberships could be revoked")
+                                   .WithHint("Run the statement as a superuser."));
+  }
+  if (affected.empty()) co_return SqlStatus();
+  co_return co_await ChangePrivilegesOf(std::move(affected), RolesChange::kAdds, context);
+}
+
 Task<SqlStatus> GrantToCreator(DescriptorId role, RoleRules rules, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   RoleDescriptor creator = *roles->Find(rules.user());

@@ -26,6 +26,10 @@ struct MembershipChange {
 // 42501, 0LP01; 55000 for options that the cluster's format cannot store.
 Task<SqlStatus> ChangeMembers(MembershipChange change, RoleRules rules, SchemaContext* context);
 
+// For DROP OWNED, under the rules of PostgreSQL 16: revokes the memberships that these roles have
+// granted. Warns of those that the user may not revoke.
+Task<SqlStatus> RevokeGrantsBy(std::vector<DescriptorId> grantors, SchemaContext* context);
+
 // Gives the user ADMIN OPTION on a role that it has created, and what createrole_self_grant names.
 Task<SqlStatus> GrantToCreator(DescriptorId role, RoleRules rules, SchemaContext* context);
 

@@ -356,6 +356,7 @@ Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaCo
   if (drops) {
     CO_RETURN_IF_ERROR(co_await DropAll(std::move(objects), owned->behavior, context));
     CO_RETURN_IF_ERROR(co_await TakeRights(&from, catalog.get(), context));
+    CO_RETURN_IF_ERROR(co_await RevokeGrantsBy(from, context));
     co_return std::string("DROP OWNED");
   }
   for (const CatalogObject& object : objects) {

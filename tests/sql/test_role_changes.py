@@ -134,6 +134,38 @@ class RoleChanges:
         self.administer("ALTER ROLE demoted NOSUPERUSER")
         self.expect(DENIED, demoted, "ALTER ROLE demoted SET lo_compat_privileges = on")
 
+    def test_demoted_role_cannot_reset_a_superuser_setting(self):
+        self.administer("CREATE USER fallen")
+        fallen = self.log_in("fallen")
+        for sql in ("RESET lo_compat_privileges", "SET lo_compat_privileges TO DEFAULT",
+                    "SELECT set_config('lo_compat_privileges', NULL, false)"):
+            self.administer("ALTER ROLE fallen SUPERUSER")
+            self.expect([], fallen, "SET ROLE NONE; SET lo_compat_privileges = on")
+            self.administer("ALTER ROLE fallen NOSUPERUSER")
+            self.expect(DENIED, fallen, sql)
+            self.expect(["on"], fallen, "SHOW lo_compat_privileges")
+
+    def test_owner_of_the_database_grants_as_pg_database_owner(self):
+        self.administer("""
+            CREATE USER landlord; CREATE ROLE lodger; CREATE TABLE flat (n int);
+            CREATE FUNCTION rent() RETURNS int RETURN 1; ALTER FUNCTION rent OWNER TO pg_database_owner;
+            ALTER TABLE flat OWNER TO pg_database_owner; GRANT DELETE ON flat TO lodger""")
+        landlord = self.log_in("landlord")
+        self.expect(DENIED, landlord, "GRANT SELECT ON flat TO lodger")
+        self.administer("ALTER DATABASE defaultdb OWNER TO landlord")
+        self.addCleanup(self.administer, "ALTER DATABASE defaultdb OWNER TO root")
+        self.expect(["t", "t", "f", "f"], landlord, """
+            GRANT SELECT, UPDATE (n) ON flat TO lodger; REVOKE DELETE ON flat FROM lodger;
+            CREATE OR REPLACE FUNCTION rent() RETURNS int RETURN 2; REVOKE ALL ON FUNCTION rent FROM PUBLIC;
+            SELECT has_table_privilege('lodger', 'flat', 'SELECT'),
+                has_column_privilege('lodger', 'flat', 'n', 'UPDATE'),
+                has_table_privilege('lodger', 'flat', 'DELETE'),
+                has_function_privilege('lodger', 'rent()', 'EXECUTE')""")
+        self.expect(["t", "t", "f", "t"], landlord, """
+            SELECT pg_has_role('pg_database_owner', 'MEMBER'), pg_has_role('pg_database_owner', 'USAGE'),
+                pg_has_role('lodger', 'pg_database_owner', 'MEMBER'),
+                has_table_privilege('flat', 'SELECT WITH GRANT OPTION')""")
+
     def test_set_config_follows_memberships(self):
         self.administer("""
             CREATE USER guest; CREATE ROLE staff; CREATE TABLE memo AS SELECT 7 AS n; CREATE SEQUENCE ticket;
@@ -210,6 +242,15 @@ class OtherNodeTest(RoleChanges, unittest.TestCase):
         nodes = cls.enterClassContext(cluster.Cluster(nodes=3))
         nodes.start()
         cls.use(nodes.nodes[0].sql_port, nodes.nodes[1].sql_port)
+
+    def test_demoted_role_cannot_end_its_audit(self):
+        for number, sql in enumerate(("RESET pgaudit.log", "RESET ALL", "DISCARD ALL")):
+            self.administer(f"CREATE USER watched{number} SUPERUSER")
+            watched = self.log_in(f"watched{number}")
+            self.expect([], watched, "SET pgaudit.log = 'role'")
+            self.administer(f"ALTER ROLE watched{number} NOSUPERUSER")
+            watched.simple(sql)  # it fails, or leaves the setting
+            self.expect(["role"], watched, "SHOW pgaudit.log")
 
 
 if __name__ == "__main__":

@@ -450,7 +450,8 @@ SqlStatus Settings::CheckMayReset(const std::string& name, bool has_value) const
   return CheckPrivilege(*setting);
 }
 
-void Settings::ResetAll() {
+std::vector<std::string> Settings::ResetAll() {
+  std::vector<std::string> privileged;
   std::vector<std::string> names;
   for (const auto& [name, value] : session_) names.push_back(name);
   for (const auto& [name, value] : local_) names.push_back(name);
@@ -458,11 +459,15 @@ void Settings::ResetAll() {
     // DISCARD and RESET ALL leave the transaction's settings and the user's identity alone.
     if (IsOfTransaction(name) || IsIdentity(name)) continue;
     // As in PostgreSQL, any role can return to the values that the session began with.
-    if (IsAuditSetting(name) && !user().superuser) continue;
+    if (IsAuditSetting(name)) {
+      if (!user().superuser) continue;
+      privileged.push_back(name);
+    }
     Put(true, name, std::nullopt);
     Put(false, name, std::nullopt);
     Apply(name);
   }
+  return privileged;
 }
 
 // A setting that nobody has defined stays one once it is named: empty by default.

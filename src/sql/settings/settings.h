@@ -95,7 +95,8 @@ class Settings {
   // 42501 unless the user may remove a value of the setting, which takes what setting it takes.
   // `name` is canonical. Without a value nothing changes, and only audit settings are refused.
   SqlStatus CheckMayReset(const std::string& name, bool has_value) const;
-  void ResetAll();
+  // Returns the settings that it has reset only because the user is a superuser.
+  std::vector<std::string> ResetAll();
   // Whether SET LOCAL, or the SET clause of a function, decides its value now.
   bool IsLocal(const std::string& name) const { return local_.contains(name); }
   // SHOW's text. nullopt: unknown.

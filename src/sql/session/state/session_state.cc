@@ -25,6 +25,14 @@ std::string LabelOf(const SessionOptions& options) {
       options.process_id);
 }
 
+// The session may have yet to learn that another node has demoted its role.
+void ClaimIfPrivileged(std::string_view name, const Settings& settings, Identity* identity) {
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  const bool privileged =
+      setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
+  if (privileged && settings.user().superuser) identity->ClaimSuperuser(setting->name);
+}
+
 // The session as others see it, before its first statement.
 BackendInfo DescribeSession(const SessionOptions& options, const DatabaseDescriptor& database,
                             DescriptorId login, int64_t now) {
@@ -188,10 +196,7 @@ void SessionState::NoteLockWait(bool waits) {
 
 SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {
   RETURN_IF_ERROR(CheckModeChange(name, value, this));
-  const SettingDefinition* const setting = FindSettingDefinition(name);
-  const bool privileged =
-      setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
-  if (privileged && settings_.user().superuser) identity_.ClaimSuperuser(setting->name);
+  ClaimIfPrivileged(name, settings_, &identity_);
   if (IsHiddenBy(function_path_, name)) {
     ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));
     SetFunctionPath(std::move(text));
@@ -210,6 +215,7 @@ SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
   if (const SettingDefinition* const setting = FindSettingDefinition(name)) {
     RETURN_IF_ERROR(CheckModeChange(name, setting->default_value, this));
   }
+  ClaimIfPrivileged(name, settings_, &identity_);
   const size_t before = settings_.Mark();
   RETURN_IF_ERROR(settings_.Reset(name, local));
   RefreshFormat();
@@ -220,7 +226,7 @@ SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
 }
 
 void SessionState::ResetAllSettings() {
-  settings_.ResetAll();
+  for (const std::string& name : settings_.ResetAll()) identity_.ClaimSuperuser(name);
   RefreshFormat();
   if (function_path_.has_value()) SetFunctionPath(settings_.Show("search_path").value_or(""));
 }

@@ -76,8 +76,6 @@ class StoresTest(unittest.TestCase):
             node.start()
         for node in cluster.nodes:
             cluster.wait_serving(node)
-        # A node shows the default until it has read the cluster's settings.
-        c.wait_until(lambda: cluster.sql("SHOW steno.format") != "1", 60, "node 1 reads the settings")
         self.assertEqual("7", cluster.sql("SHOW steno.format"))
         self.assertEqual((STORES / "expected7.txt").read_text(), dump(cluster.nodes[0], "dump7.sql"))
 

@@ -12,6 +12,7 @@
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/state/lookups/initial_settings_reader.h"
+#include "sql/session/state/unread_settings.h"
 #include "sql/session/utility/ddl.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
@@ -21,7 +22,6 @@
 namespace steno::sql {
 namespace {
 
-constexpr int64_t kSettingsPollNs = 5'000'000;
 // After a failure, which the next report would probably meet again.
 constexpr int64_t kTendAgainNs = 2'000'000'000;
 
@@ -233,6 +233,16 @@ static SqlStatus CheckIsOpenToAll(const InitialSettings& settings,
       .WithDetail("Only superusers may connect while steno.superusers_only is on.");
 }
 
+// Returns whether the node has read them in time.
+static Task<bool> AwaitClusterSettings(const kv::ClusterSettings* settings, int64_t limit_ns) {
+  for (int64_t waited = 0; settings != nullptr && !settings->known();
+       waited += kClusterSettingsPollNs) {
+    if (waited >= limit_ns) co_return false;
+    co_await Sleep(kClusterSettingsPollNs);
+  }
+  co_return true;
+}
+
 InitialSettings SessionFactoryImpl::KeepOrRecall(std::optional<InitialSettings> read) {
   absl::MutexLock lock(&mu_);
   if (read.has_value()) initial_settings_ = *std::move(read);
@@ -292,11 +302,11 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
   const bool is_current = initial.has_value();
   InitialSettings::Values values = KeepOrRecall(std::move(initial)).For(login.id, database.id);
   if (connections_max_ > 0) values["max_connections"] = std::to_string(connections_max_);
-  // A node reads the cluster's settings soon after its start, and a session keeps its version.
-  for (int64_t waited = 0; waited < InitialSettingsReader::kWaitNs; waited += kSettingsPollNs) {
-    if (services_.cluster_settings == nullptr || services_.cluster_settings->known()) break;
-    co_await Sleep(kSettingsPollNs);
-  }
+  // A session keeps its version and isolation level. Root gets in even without a quorum.
+  const bool knows_cluster = co_await AwaitClusterSettings(
+      services_.cluster_settings,
+      is_current ? kClusterSettingsWaitNs : InitialSettingsReader::kWaitNs);
+  if (!knows_cluster && login.id != kRootRoleId) co_return ClusterSettingsUnread();
   auto session = std::make_unique<SessionImpl>(&services_, std::move(options), std::move(database),
                                                login, rng);
   CO_RETURN_IF_ERROR(session->Start(values));

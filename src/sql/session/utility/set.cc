@@ -4,6 +4,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/session/plans/system_time.h"
 #include "sql/session/state/transaction_modes.h"
+#include "sql/session/state/unread_settings.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
@@ -99,6 +100,19 @@ Task<SqlStatus> SetModes(const ast::SetStatement* set, const StatementCall* call
   co_return SqlStatus();
 }
 
+Task<SqlStatus> AwaitClusterSetting(const SettingDefinition* setting, SessionState* state) {
+  using Context = SettingDefinition::Context;
+  const kv::ClusterSettings* const cluster = state->services().cluster_settings;
+  // A setting that sessions can change shows the value that holds for this one.
+  const bool is_own = setting->context == Context::kUser || setting->context == Context::kSuperuser;
+  if (setting->cluster == nullptr || cluster == nullptr || is_own) co_return SqlStatus();
+  for (int64_t waited = 0; !cluster->known(); waited += kClusterSettingsPollNs) {
+    if (waited >= kClusterSettingsWaitNs) co_return ClusterSettingsUnread();
+    CO_RETURN_IF_ERROR(co_await state->Pause(kClusterSettingsPollNs / 1000));
+  }
+  co_return SqlStatus();
+}
+
 }  // namespace
 
 SqlResult<std::string> TextOfSetting(const ast::SetStatement& set, const Settings& settings) {
@@ -148,9 +162,13 @@ Task<SqlStatus> RunShow(const ast::ShowStatement* show, const StatementCall* cal
   std::vector<std::vector<std::string>> rows;
   if (show->name.empty()) {
     for (const SettingDefinition& setting : AllSettingDefinitions()) {
+      CO_RETURN_IF_ERROR(co_await AwaitClusterSetting(&setting, state));
       rows.push_back({setting.name, *state->ShowSetting(setting.name), ""});
     }
   } else {
+    if (const SettingDefinition* const setting = FindSettingDefinition(show->name)) {
+      CO_RETURN_IF_ERROR(co_await AwaitClusterSetting(setting, state));
+    }
     const std::optional<std::string> value = state->ShowSetting(show->name);
     if (!value.has_value()) co_return errors::UndefinedSetting(show->name);
     rows.push_back({*value});
@@ -166,8 +184,7 @@ Task<SqlStatus> RunDiscard(const ast::DiscardStatement* discard, const Statement
     statements->Clear();
     portals->Clear();
     CO_RETURN_IF_ERROR(state->settings().Reset("session_authorization"));
-    state->settings().ResetAll();
-    state->RefreshFormat();
+    state->ResetAllSettings();
     co_await state->locks().UnlockAll();
     co_await state->coordination().ReleaseAll();
   }

@@ -158,6 +158,16 @@ class LocksTest(Psycopg3Test):
         self.other = self.connect()
         self.create("t", "a int")
 
+    def test_names_are_listed_as_they_are(self) -> None:
+        name = "a\\101/\u00e9\u0800\u20ac\ud7ff\U0001f512\U00040000\U0010ffff"
+        self.other.execute("SELECT steno.lock(%s)", [name])
+        lease = self.one("SELECT lease FROM steno.locks")
+        self.conn.execute("INSERT INTO steno.kv (key, value, lease) VALUES (%s, %s, %s)",
+                          [b"\xed\xa0\x80/%x" % lease, b"\0", lease])
+        listed = self.conn.execute("SELECT name, holder FROM steno.locks ORDER BY token").fetchall()
+        self.assertEqual((name, (r"\355\240\200", r"\000")), (listed[0][0], listed[1]))
+        self.assertTrue(self.one("SELECT steno.break_lock(name, token) FROM steno.locks WHERE name ~ '^a'"))
+
     def test_one_holds_it_and_the_next_has_a_higher_token(self) -> None:
         token = self.one("SELECT steno.lock('job')")
         self.assertEqual(token, self.one("SELECT steno.lock('job')"))

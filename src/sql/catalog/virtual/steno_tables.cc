@@ -59,6 +59,18 @@ TablePtr MakeTable(DescriptorId id, std::string name, const std::vector<ColumnSp
   return table;
 }
 
+// Returns SQL for a bytea as text. Only etcd clients can write what is not UTF-8 or has a zero
+// byte, which is escaped.
+std::string AsTextOrEscaped(const std::string& bytes) {
+  // The byte sequences of RFC 3629, in hexadecimal.
+  const std::string tail = "[89ab].";
+  const std::string character =
+      "0[1-9a-f]|[1-7].|(?:c[2-9a-f]|d.|e0[ab].|ed[89].|(?:e[1-9abcef]|f0[9ab].|f48.|f[1-3]" +
+      tail + ")" + tail + ")" + tail;
+  return "CASE WHEN encode(" + bytes + ", 'hex') ~ '^(?:" + character + ")*$' THEN convert_from(" +
+         bytes + ", 'UTF8') ELSE encode(" + bytes + ", 'escape') END";
+}
+
 // A key that stands for a lock ends with a slash and its lease: who came first holds it.
 ViewPtr MakeLocksView() {
   auto view = std::make_shared<ViewDescriptor>();
@@ -71,10 +83,13 @@ ViewPtr MakeLocksView() {
                    {"holder", Type{TypeId::kText}},
                    {"lease", Type{TypeId::kInt8}}};
   view->query.text = StoredSql::Query(
-      "SELECT l.name, l.create_revision AS token, "
-      "l.create_revision = min(l.create_revision) OVER (PARTITION BY l.name) AS held, "
-      "encode(l.value, 'escape') AS holder, l.lease "
-      "FROM (SELECT regexp_replace(encode(k.key, 'escape'), '/[^/]*$', '') AS name, "
+      "SELECT " + AsTextOrEscaped("l.name") +
+      " AS name, l.create_revision AS token, "
+      "l.create_revision = min(l.create_revision) OVER (PARTITION BY l.name) AS held, " +
+      AsTextOrEscaped("l.value") +
+      " AS holder, l.lease "
+      "FROM (SELECT decode(regexp_replace(encode(k.key, 'escape'), '/[^/]*$', ''), 'escape') "
+      "AS name, "
       "k.create_revision, k.value, k.lease FROM " +
       NameById({.kind = Reference::Kind::kRelation, .id = kKeysId}) +
       " AS k "

@@ -303,6 +303,25 @@ class BackupTest(unittest.TestCase):
                         check=False)
         self.assertIn("no table public.nobody", missing.stderr)
 
+    def test_the_sequence_of_an_identity_keeps_its_name(self) -> None:
+        node = self.cluster.nodes[0]
+        self.cluster.sql("""
+            CREATE TABLE ticket (id int GENERATED ALWAYS AS IDENTITY (SEQUENCE NAME numbers), stub int);
+            ALTER TABLE ticket ALTER stub SET DEFAULT nextval('numbers');
+            INSERT INTO ticket DEFAULT VALUES""")
+        steno(node, "backup", f"--to={self.place}")
+        command = ["restore", f"--from={self.place}", "--table=ticket"]
+        self.assertIn("temporary table", steno(node, *command, "--as=pg_temp.t", check=False).stderr)
+        steno(node, *command, "--as=spare")
+        self.cluster.sql("DROP TABLE ticket")
+        steno(node, *command)
+        self.cluster.sql("ALTER SEQUENCE numbers RENAME TO others; ALTER SEQUENCE others RESTART 10")
+        insert = "INSERT INTO {} DEFAULT VALUES RETURNING id + stub"
+        self.assertEqual(["7", "21"], [self.cluster.sql(insert.format(t)) for t in ("spare", "ticket")])
+        self.cluster.sql("DROP TABLE ticket; CREATE SEQUENCE numbers")
+        self.assertIn("numbers is called ticket_id_seq", steno(node, *command).stderr)
+        self.assertEqual("7", self.cluster.sql(insert.format("ticket")))
+
     def test_a_partitioned_table_comes_back(self) -> None:
         self.cluster.sql("""
             CREATE TABLE sale (id serial, day date, price int CHECK (price > 0), PRIMARY KEY (id, day))
@@ -349,7 +368,20 @@ class BackupTest(unittest.TestCase):
             INSERT INTO stock.item (s) VALUES ('new');
             CREATE TYPE span AS RANGE (subtype = float8); SELECT lo_from_bytea(77, 'scan');
             CREATE VIEW items AS TABLE stock.item; GRANT SELECT ON items TO clerk;
-            REVOKE CONNECT ON DATABASE depot FROM PUBLIC; ALTER DATABASE depot SET work_mem = '8MB'""")
+            REVOKE CONNECT ON DATABASE depot FROM PUBLIC; ALTER DATABASE depot SET work_mem = '8MB';
+            CREATE ROLE keeper; ALTER DATABASE depot OWNER TO keeper;
+            REVOKE CREATE ON DATABASE depot FROM keeper;
+            SET steno.postgres_version = 18; CREATE DOMAIN code int CONSTRAINT has_code NOT NULL;
+            CREATE TABLE bin (b int CONSTRAINT "Has b" NOT NULL, a int CONSTRAINT bin_b_not_null NOT NULL)
+                PARTITION BY LIST (a);
+            CREATE TABLE rest PARTITION OF bin DEFAULT;
+            CREATE PUBLICATION feed WITH (publish_generated_columns = stored)""")
+        details = """SET steno.postgres_version = 18; SELECT pubgencols FROM pg_publication;
+            SELECT conrelid::regclass::text, conkey, conname FROM pg_constraint
+             WHERE contype = 'n' ORDER BY 1, 2;
+            SELECT privilege FROM unnest('{CREATE,CONNECT}'::text[]) privilege
+             WHERE has_database_privilege('keeper', current_database(), privilege)"""
+        before = run("depot", details)
         steno(node, "backup", f"--to={self.place}")
         command = ["restore", f"--from={self.place}", "--database=depot"]
         self.assertIn("already exists; --as", steno(node, *command, check=False).stderr)
@@ -361,6 +393,7 @@ class BackupTest(unittest.TestCase):
                 SELECT *, nextval('stock.item_id_seq'), has_table_privilege('clerk', 'items', 'SELECT'),
                        has_database_privilege('clerk', current_database(), 'CONNECT') FROM items"""))
             self.assertEqual("[1,2)|scan", run(database, "SELECT span(1, 2), encode(lo_get(77), 'escape')"))
+            self.assertEqual(before, run(database, details))
         missing = steno(node, "restore", f"--from={self.place}", "--database=nothing", check=False)
         self.assertIn("no database nothing", missing.stderr)
         self.assertEqual("", self.cluster.sql("SELECT datname FROM pg_database WHERE datname LIKE 'steno%'"))

@@ -17,6 +17,10 @@ namespace {
 
 constexpr size_t kCopyChunkBytes = 64 << 10;
 
+constexpr char kNamesOfRelations[] = R"(
+    SELECT format('%s.%s', nspname, relname)
+      FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace)";
+
 // {0}: the restored tables.
 constexpr char kRevokeDefaultPrivileges[] = R"(
     SELECT DISTINCT format('REVOKE ALL ON %s %s FROM %s',
@@ -78,14 +82,16 @@ class TableRestorer {
   absl::Status Begin() {
     const std::string database =
         options_.database.empty() ? sql::kDefaultDatabase : options_.database;
-    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_, {}));
+    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_, {}, {}));
     options_.database = tables_[0]->database();
     const std::string error = connection_.Open(options_);
     if (!error.empty()) return absl::UnavailableError(error);
     ASSIGN_OR_RETURN(
         const TypeChanges changes,
         FindTypeChanges(tables_[0]->descriptor(), tables_[0]->names(), domains_, &connection_));
-    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_, changes));
+    ASSIGN_OR_RETURN(const std::vector<std::string> in_use, Column(kNamesOfRelations));
+    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, database, wanted_, as_, changes,
+                                                    {in_use.begin(), in_use.end()}));
     result_.remarks = changes.remarks;
     RETURN_IF_ERROR(Run("BEGIN ISOLATION LEVEL SERIALIZABLE"));
     for (const auto& table : tables_) {

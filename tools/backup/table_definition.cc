@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_join.h"
 #include "base/status_macros.h"
+#include "base/utf8.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
@@ -22,6 +23,7 @@
 #include "sql/parser/parser.h"
 #include "sql/types/io.h"
 #include "sql/types/own_types.h"
+#include "sql/types/type.h"
 
 namespace steno::backup {
 namespace {
@@ -104,8 +106,10 @@ std::vector<std::string> RemarksOnReferences(const sql::TableDescriptor& table,
 // Names as the backup's catalog has them, but for sequences that get new ones.
 class TableDefinition::Names final : public sql::RegNames {
  public:
-  Names(const sql::CatalogSnapshot* catalog, sql::DescriptorId database, TypeChanges changes)
+  Names(const sql::CatalogSnapshot* catalog, sql::DescriptorId database, TypeChanges changes,
+        std::set<std::string> in_use)
       : changes_(std::move(changes)),
+        in_use_(std::move(in_use)),
         session_(database),
         catalog_(sql::MakeSystemCatalog(catalog, &session_)) {
     for (const sql::TablePtr& table : catalog->tables)
@@ -113,6 +117,10 @@ class TableDefinition::Names final : public sql::RegNames {
     for (const sql::ViewPtr& view : catalog->views) row_types_[view->id] = sql::RowTypeOf(view);
   }
 
+  // Returns false if a relation has the name already.
+  bool Take(const std::string& schema, const std::string& name) {
+    return in_use_.insert(schema + "." + name).second;
+  }
   void Rename(uint32_t oid, std::string name) { renamed_[oid] = std::move(name); }
   const sql::SystemCatalog& catalog() const { return *catalog_; }
   // Returns the column as it is created.
@@ -151,6 +159,7 @@ class TableDefinition::Names final : public sql::RegNames {
 
  private:
   const TypeChanges changes_;
+  std::set<std::string> in_use_;
   sql::NoSession session_;
   const std::unique_ptr<sql::SystemCatalog> catalog_;
   std::map<uint32_t, std::string> renamed_;
@@ -166,11 +175,9 @@ TableDefinition::TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> cat
 
 TableDefinition::~TableDefinition() = default;
 
-absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries& catalog,
-                                                            const std::string& default_database,
-                                                            std::string_view table,
-                                                            std::string_view as,
-                                                            const TypeChanges& changes) {
+absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(
+    const CatalogEntries& catalog, const std::string& default_database, std::string_view table,
+    std::string_view as, const TypeChanges& changes, std::set<std::string> in_use) {
   std::vector<std::string> from = sql::SplitRelationName(table);
   std::vector<std::string> to = sql::SplitRelationName(as.empty() ? table : as);
   const auto is_name = [](const std::vector<std::string>& parts, size_t most) {
@@ -184,6 +191,10 @@ absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries
     return absl::InvalidArgumentError(fmt::format("\"{}\" is no new name of a table", as));
   }
   const bool has_schema = to.size() > 1;
+  if (!as.empty() && has_schema && to[0].starts_with("pg_temp")) {
+    return absl::InvalidArgumentError(
+        fmt::format("\"{}\" would be a temporary table, which ends with this command", as));
+  }
   if (from.size() < 2) from.insert(from.begin(), "public");
   if (from.size() < kPartsMax) from.insert(from.begin(), default_database);
   const auto snapshot = sql::SnapshotOf(catalog);
@@ -199,7 +210,8 @@ absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries
     if (!found) continue;
     Tree tree;
     tree.push_back(std::unique_ptr<TableDefinition>(new TableDefinition(
-        *snapshot, one, std::make_shared<Names>(snapshot->get(), one->database_id, changes))));
+        *snapshot, one,
+        std::make_shared<Names>(snapshot->get(), one->database_id, changes, std::move(in_use)))));
     tree[0]->database_ = from[0];
     const std::string new_schema = has_schema ? to[to.size() - 2] : from[1];
     const bool renamed = new_schema != from[1] || to.back() != from[2];
@@ -264,7 +276,11 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
     out +=
         fmt::format(" GENERATED {} AS IDENTITY", column.identity == 'a' ? "ALWAYS" : "BY DEFAULT");
     if (sequence != catalog_->sequences.end()) {
-      out += " (" + SequenceOptions(**sequence) + ")";
+      const std::optional<std::string> name =
+          names_->NameOf(sql::TypeId::kRegClass, (*sequence)->id);
+      const bool is_own = (*sequence)->owner_table == table_->id && name.has_value();
+      out += fmt::format(" ({}{})", is_own ? "SEQUENCE NAME " + *name + " " : "",
+                         SequenceOptions(**sequence));
     }
   } else if (column.computed) {
     out += " GENERATED ALWAYS AS (" + expression + (column.is_virtual ? ") VIRTUAL" : ") STORED");
@@ -277,30 +293,44 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
   return column.not_null ? out + " NOT NULL" : out;
 }
 
+// `stem` is the table's new name and the column's.
+std::string TableDefinition::NameSequence(const sql::SequenceDescriptor& sequence,
+                                          const std::string& schema, const std::string& stem,
+                                          bool renamed) {
+  // Other tables may use a sequence that is not an identity's, so a conflict is an error.
+  if (!renamed && (names_->Take(schema, sequence.name) || !sequence.identity)) return sequence.name;
+  for (int i = 0;; ++i) {
+    const std::string suffix = i == 0 ? "_seq" : fmt::format("_seq{}", i);
+    std::string name =
+        std::string(utf8::Truncate(stem, sql::kNameLengthMax - suffix.size())) + suffix;
+    if (!names_->Take(schema, name)) continue;
+    if (!renamed) {
+      remarks_.push_back(fmt::format("the sequence {} is called {}, because its name is in use",
+                                     QuoteIdentifier(sequence.name), QuoteIdentifier(name)));
+    }
+    return name;
+  }
+}
+
 void TableDefinition::AddSequences(const std::string& schema, const std::string& new_name,
                                    bool renamed) {
-  std::map<uint32_t, int> named;  // by column, which can own several sequences
+  names_->Take(schema, new_name);
   for (const sql::SequencePtr& s : catalog_->sequences) {
     if (s->owner_table != table_->id) continue;
     const auto column =
         std::ranges::find(table_->columns, s->owner_column, &sql::ColumnDescriptor::id);
     if (column == table_->columns.end()) continue;
-    Sequence sequence{
-        .key = sql::SequenceKey(*s), .name = {}, .value = sql::FirstValueOf(*s), .owner = {}};
-    if (s->identity) {
-      sequence.name =
-          fmt::format("pg_get_serial_sequence({}, {})", Literal(name_), Literal(column->name));
-    } else {
-      const int earlier = named[column->id]++;
-      const std::string suffix = earlier == 0 ? "_seq" : fmt::format("_seq{}", earlier);
-      const std::string name =
-          QuoteIdentifier(schema) + "." +
-          QuoteIdentifier(renamed ? fmt::format("{}_{}{}", new_name, column->name, suffix)
-                                  : s->name);
-      names_->Rename(s->id, name);
+    const std::string name =
+        QuoteIdentifier(schema) + "." +
+        QuoteIdentifier(NameSequence(*s, schema, new_name + "_" + column->name, renamed));
+    names_->Rename(s->id, name);
+    Sequence sequence{.key = sql::SequenceKey(*s),
+                      .name = Literal(name),
+                      .value = sql::FirstValueOf(*s),
+                      .owner = {}};
+    if (!s->identity) {
       before_.push_back(fmt::format("CREATE SEQUENCE {} AS {} {}", name, sql::FormatType(s->type),
                                     SequenceOptions(*s)));
-      sequence.name = Literal(name);
       sequence.owner = fmt::format("ALTER SEQUENCE {} OWNED BY {}.{}", name, name_,
                                    QuoteIdentifier(column->name));
     }
@@ -356,12 +386,29 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
                                   renamed ? "" : QuoteIdentifier(index.name) + " ", name_,
                                   FromUsingOn(*text)));
   }
+  BindDefaultsToIdentities();
   AddOptions();
   AddRemarks();
   reader_ = std::make_unique<sql::RowReader>(table_.get(), &table_->primary(), ordinals_);
   rows_ = kv::keys::IndexPrefix(table_->id, table_->primary().id);
   end_ = kv::keys::TableSpan(table_->id).end;
   for (const Sequence& sequence : sequences_) end_ = std::max(end_, sequence.key + '\0');
+}
+
+// In CREATE TABLE, a default knows the sequences that the statement creates only by their names,
+// and would not follow a rename.
+void TableDefinition::BindDefaultsToIdentities() {
+  for (const int ordinal : ordinals_) {
+    const sql::ColumnDescriptor column =
+        names_->Retyped(table_->columns[static_cast<size_t>(ordinal)]);
+    const std::string expression = sql::ShownSql(column.default_expr, *names_);
+    const auto is_used = [&](const Sequence& one) {
+      return one.owner.empty() && expression.find(one.name) != std::string::npos;
+    };
+    if (column.identity != 0 || std::ranges::none_of(sequences_, is_used)) continue;
+    before_.push_back(fmt::format("ALTER TABLE {} ALTER {} SET DEFAULT {}", name_,
+                                  QuoteIdentifier(column.name), expression));
+  }
 }
 
 // The other options have no effect.

@@ -8,6 +8,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,10 +33,12 @@ class TableDefinition {
   // same name. NotFound, and InvalidArgument for what is no name, or no table.
   // Returns the table and all its partitions, each after its parent. If the table gets a new name,
   // the partitions' names begin with that.
+  // `in_use` has the cluster's relations as SCHEMA.NAME, without quotes. Sequences avoid them.
   using Tree = std::vector<std::unique_ptr<TableDefinition>>;
   static absl::StatusOr<Tree> Find(const CatalogEntries& catalog,
                                    const std::string& default_database, std::string_view table,
-                                   std::string_view as, const TypeChanges& changes);
+                                   std::string_view as, const TypeChanges& changes,
+                                   std::set<std::string> in_use);
   ~TableDefinition();
 
   const std::string& database() const { return database_; }
@@ -76,8 +79,11 @@ class TableDefinition {
   static absl::Status AddPartitions(const std::string& schema, const std::string& prefix,
                                     Tree* tree);
   void Describe(const std::string& schema, const std::string& new_name, bool renamed);
+  std::string NameSequence(const sql::SequenceDescriptor& sequence, const std::string& schema,
+                           const std::string& stem, bool renamed);
   void AddSequences(const std::string& schema, const std::string& new_name, bool renamed);
   std::string ColumnText(const sql::ColumnDescriptor& column) const;
+  void BindDefaultsToIdentities();
   void AddOptions();
   void AddRemarks();
 

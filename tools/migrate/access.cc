@@ -49,6 +49,10 @@ constexpr char kDatabaseAccess[] = R"(
                             CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
                             CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END), 3
       FROM d, aclexplode(datacl) WHERE grantee <> datdba
+    UNION ALL SELECT format('REVOKE %s ON DATABASE %I FROM %s', privilege, {0}, datdba::regrole), 4
+      FROM d, unnest(ARRAY['CREATE', 'CONNECT', 'TEMPORARY']) privilege
+     WHERE datacl IS NOT NULL AND privilege NOT IN
+           (SELECT privilege_type FROM d, aclexplode(datacl) WHERE grantee = datdba)
     ORDER BY 2, 1)";
 
 constexpr char kDatabasePrivileges[] = R"(

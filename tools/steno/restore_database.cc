@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -117,6 +118,21 @@ constexpr char kVirtualColumns[] = R"(
     SELECT format('the virtual column %s.%I is a stored one; pg_dump 18 would keep it virtual',
                   attrelid::regclass, attname)
       FROM pg_attribute WHERE attgenerated = 'v' ORDER BY 1)";
+
+// The start of a statement that renames each NOT NULL constraint, its column, its name, and whether
+// that is the default one.
+constexpr char kNotNullConstraints[] = R"(
+    SELECT format('ALTER TABLE %s RENAME CONSTRAINT', conrelid::regclass), attname,
+           quote_ident(conname), conname = format('%s_%s_not_null', relname, attname)::name
+      FROM pg_constraint JOIN pg_class c ON c.oid = conrelid
+      JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1] WHERE contype = 'n'
+    UNION ALL SELECT format('ALTER DOMAIN %s RENAME CONSTRAINT', contypid::regtype), '',
+           quote_ident(conname), conname = format('%s_not_null', typname)::name
+      FROM pg_constraint JOIN pg_type t ON t.oid = contypid WHERE contype = 'n')";
+
+constexpr char kPublishGeneratedColumns[] = R"(
+    SELECT format('ALTER PUBLICATION %I SET (publish_generated_columns = stored)', pubname)
+      FROM pg_publication WHERE pubgencols = 's')";
 
 // Returns 0 if pg_dump does not tell.
 int MajorVersionOfPgDump() {
@@ -281,6 +297,39 @@ absl::StatusOr<std::string> PlanSettings(migrate::Database& from, migrate::Datab
   return script;
 }
 
+// Only dumps of PostgreSQL 18 have these names. REQUIRES: `from` reports that version.
+absl::Status CopyNamesOfNotNulls(migrate::Database& from, migrate::Database& to) {
+  ASSIGN_OR_RETURN(const migrate::Rows original, from.Select(kNotNullConstraints));
+  std::map<std::pair<std::string, std::string>, std::string> wanted;
+  for (const std::vector<std::string>& row : original) {
+    if (row[3] != "t") wanted[{row[0], row[1]}] = row[2];
+  }
+  if (wanted.empty()) return absl::OkStatus();
+  RETURN_IF_ERROR(to.Run(fmt::format("SET steno.postgres_version = {}", kVirtualColumnsVersion)));
+  ASSIGN_OR_RETURN(const migrate::Rows copied, to.Select(kNotNullConstraints));
+  // In two steps, because one may need the name that another has now.
+  std::vector<std::string> renames;
+  for (const std::vector<std::string>& row : copied) {
+    const auto name = wanted.find({row[0], row[1]});
+    if (name == wanted.end() || name->second == row[2]) continue;
+    const std::string interim = fmt::format("steno_restore_{}", renames.size());
+    RETURN_IF_ERROR(to.Run(fmt::format("{} {} TO {}", row[0], row[2], interim)));
+    renames.push_back(fmt::format("{} {} TO {}", row[0], interim, name->second));
+  }
+  for (const std::string& rename : renames) RETURN_IF_ERROR(to.Run(rename));
+  return absl::OkStatus();
+}
+
+// Adds what a pg_dump before 18 omits.
+absl::Status CompleteDump(migrate::Database& from, const HostFlags& target,
+                          const std::string& name) {
+  migrate::Database to;
+  RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
+  ASSIGN_OR_RETURN(const auto publications, from.Column(kPublishGeneratedColumns));
+  for (const std::string& statement : publications) RETURN_IF_ERROR(to.Run(statement));
+  return CopyNamesOfNotNulls(from, to);
+}
+
 absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, const std::string& name,
                           int version, std::vector<std::string>* remarks) {
   migrate::Database to;
@@ -393,6 +442,7 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   absl::Status status = access.status();
   if (status.ok()) status = ExcludeOwner(cluster, temporary, &*access);
   if (status.ok()) status = FillDatabase(restored, request.target, temporary, version, &remarks);
+  if (status.ok()) status = CompleteDump(restored, request.target, temporary);
   if (status.ok()) status = CopyStatesOfJobs(restored, request.target, temporary);
   if (status.ok() && is_closed) {
     status = cluster.Run("ALTER DATABASE " + temporary + " ALLOW_CONNECTIONS false");

@@ -150,7 +150,7 @@ struct IndexSearch {
 // a locking get of their primary key; a point on the primary index locks in the first get. A locked
 // value is the one that was read, or the transaction fails, so the filter stays decided. Rows that
 // come back `skipped` are left out.
-struct ScanNode final : PhysicalNodeOf<PhysicalKind::kScan> {
+struct ScanFields {
   TablePtr table;
   uint32_t index_id = 0;
   std::string alias;          // for EXPLAIN
@@ -178,6 +178,8 @@ struct ScanNode final : PhysicalNodeOf<PhysicalKind::kScan> {
   // For the index's entries and `ordinals` but for unread ones. Null: whoever scans makes one.
   std::shared_ptr<const RowReader> reader;
 };
+// The fields have a struct of their own so that exec/write/quick_write.cc can list them all.
+struct ScanNode final : PhysicalNodeOf<PhysicalKind::kScan>, ScanFields {};
 
 struct VirtualScanNode final : PhysicalNodeOf<PhysicalKind::kVirtualScan> {
   TablePtr table;  // FindVirtualTable(table->id)
@@ -473,7 +475,7 @@ struct RowRules {
 // NULL (23502), check constraints (23514) and uniqueness (23505; keys are read with a lock first),
 // then writes the row and all its index entries. Computed columns are filled in by the node.
 // `returning` is over the full new row.
-struct InsertNode final : PhysicalNodeOf<PhysicalKind::kInsert> {
+struct InsertFields {
   struct OnConflict {
     enum class Action { kNone, kNothing, kUpdate };
     Action action = Action::kNone;
@@ -489,11 +491,12 @@ struct InsertNode final : PhysicalNodeOf<PhysicalKind::kInsert> {
   ExprList returning;  // empty: no output rows
   bool has_returning = false;
 };
+struct InsertNode final : PhysicalNodeOf<PhysicalKind::kInsert>, InsertFields {};
 
 // Input: the full old row (one slot an ordinal), then other columns that expressions use. Rows are
 // locked by the node itself unless `rows_locked`. A row that comes twice is changed once, the first
 // time. `returning` is over the new full row, then the input's other columns.
-struct UpdateNode final : PhysicalNodeOf<PhysicalKind::kUpdate> {
+struct UpdateFields {
   TablePtr table;
   std::vector<Assignment> assignments;  // over the input
   RowRules rules;
@@ -502,6 +505,7 @@ struct UpdateNode final : PhysicalNodeOf<PhysicalKind::kUpdate> {
   ExprList returning;
   bool has_returning = false;
 };
+struct UpdateNode final : PhysicalNodeOf<PhysicalKind::kUpdate>, UpdateFields {};
 
 // Input as of UpdateNode; `returning` is over the input.
 struct DeleteNode final : PhysicalNodeOf<PhysicalKind::kDelete> {

@@ -153,6 +153,13 @@ void Server::Impl::AddSessionMetrics() {
       "steno_audit_file_failures_total",
       "Entries that went to the main log because --audit-file could not be written.",
       []() -> double { return static_cast<double>(AuditFileFailures()); });
+  metrics_.AddCounterCallback(
+      "steno_sql_quick_writes_total",
+      "Statements that locked, updated or inserted one row on the fast path.", [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        if (node_ == nullptr) return 0;
+        return static_cast<double>(node_->sql_services().statement_stats->quick_writes());
+      });
   metrics_.AddCounterCallback("steno_txn_commits_total", "SQL transactions that committed.",
                               total(&SessionTotals::commits));
   metrics_.AddCounterCallback("steno_txn_rollbacks_total", "SQL transactions that rolled back.",

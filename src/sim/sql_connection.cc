@@ -104,6 +104,7 @@ Task<sql::SqlStatus> SqlConnection::Open() {
   // The tables here are too small to be pushed down otherwise.
   if (client_ % 2 == 1) options.settings["steno.pushdown"] = "on";
   if (client_ % 5 == 4) options.settings["steno.priority"] = "low";
+  if (client_ % 4 >= 2) options.settings["steno.quick_writes"] = "off";
   auto opened = co_await sessions_->Open(std::move(options));
   if (!opened.has_value()) co_return opened.error();
   session_ = *std::move(opened);

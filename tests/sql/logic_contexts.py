@@ -443,6 +443,14 @@ class AtLowPriority(Context):
     conflicts = _any_of(r"steno\.priority", r"SHOW ALL")
 
 
+class WithoutQuickWrites(Context):
+    """Statements that lock, update or insert one row run through the ordinary operators."""
+
+    name = "no_quick_writes"
+    settings = {"steno.quick_writes": "off"}
+    conflicts = _any_of(r"SHOW ALL")
+
+
 class WithSmallThresholds(Context):
     """A few rows take the paths of large data: spilled writes, commits in chunks and scans in pages."""
 
@@ -505,7 +513,7 @@ class DumpedAndRestored(Context):
 
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
-    BetweenBackups, WithSmallThresholds, AtLowPriority,
+    BetweenBackups, WithSmallThresholds, AtLowPriority, WithoutQuickWrites,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
     Replayed, AfterRollback, *_PLANNER_CONTEXTS, BesideCursor,
     UnusedWith, ThroughExecute, DumpedAndRestored)}

@@ -9,6 +9,7 @@
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/subquery_search.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/quick_write.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
@@ -94,6 +95,11 @@ Task<SqlResult<Datum>> RunInitPlan(const InitPlan& init, ExecContext* context) {
   co_return Datum();
 }
 
+// Whether OpenNode puts another cursor around each operator's.
+bool IsWrapped(const ExecContext& context) {
+  return context.low_priority || context.actuals != nullptr;
+}
+
 }  // namespace
 
 bool ConcernsReadersOnly(const SqlError& error) {
@@ -118,8 +124,10 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
       co_return std::move(value).error();
     }
   }
-  if (changes == nullptr) co_return OpenNode(*plan->root, context);
-  co_return MakeWithChanges(*plan, std::move(changes), context);
+  if (changes != nullptr) co_return MakeWithChanges(*plan, std::move(changes), context);
+  const bool may_be_quick = !plan->read_only && !IsWrapped(*context);
+  CursorPtr quick = may_be_quick ? MakeQuickWrite(*plan->root, context) : nullptr;
+  co_return quick != nullptr ? std::move(quick) : OpenNode(*plan->root, context);
 }
 
 namespace {
@@ -194,6 +202,7 @@ CursorPtr MakeCursor(const PhysicalNode& node, ExecContext* context) {
 
 CursorPtr OpenNode(const PhysicalNode& node, ExecContext* context) {
   CursorPtr cursor = MakeCursor(node, context);
+  if (!IsWrapped(*context)) return cursor;
   if (context->low_priority) {
     cursor = std::make_unique<PacedCursor>(std::move(cursor), context->host);
   }

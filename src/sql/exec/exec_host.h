@@ -39,6 +39,8 @@ class ExecHost {
   virtual Task<void> Pace() = 0;
   // For the table's statistics.
   virtual void NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) = 0;
+  // For the node's metrics; see write/quick_write.h.
+  virtual void NoteQuickWrite() = 0;
 };
 
 }  // namespace steno::sql

@@ -202,7 +202,7 @@ class InsertCursor : public Cursor {
       case InsertNode::OnConflict::Action::kNone: {
         CO_RETURN_IF_ERROR(Return(rows));
         CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
-        if (CanRerunAtCommit(rows)) writer_.AssumeUnique();
+        if (CanRerunAtCommit(node_, rows, *context_)) writer_.AssumeUnique();
         co_return co_await writer_.Insert(std::move(rows));
       }
       case InsertNode::OnConflict::Action::kNothing: {
@@ -228,21 +228,6 @@ class InsertCursor : public Cursor {
     return std::ranges::any_of(node_.rules.checks, [](const CheckConstraint& check) {
       return !check.view.empty() && check.policy == 0;
     });
-  }
-
-  // The session can rerun a statement only while it holds back all of its output.
-  bool CanRerunAtCommit(const std::vector<Row>& rows) const {
-    constexpr int64_t kReturnedBytesMax = 2048;
-    if (!context_->early_commit.can_rerun || !node_.table->triggers.empty()) return false;
-    if (returning_.wanted()) {
-      int64_t bytes = 0;
-      for (const Row& row : rows) bytes += BytesOf(row);
-      const auto is_column = [](const ExprPtr& e) { return e->kind == ExprKind::kColumn; };
-      if (bytes > kReturnedBytesMax || !std::ranges::all_of(node_.returning, is_column) ||
-          node_.returning.size() > node_.table->columns.size())
-        return false;
-    }
-    return context_->early_commit.can_rerun();
   }
 
   Task<SqlStatus> UpsertAll(std::vector<Row> rows) {
@@ -400,6 +385,22 @@ class InsertCursor : public Cursor {
 };
 
 }  // namespace
+
+// The session can rerun a statement only while it holds back all of its output.
+bool CanRerunAtCommit(const InsertNode& node, const std::vector<Row>& rows,
+                      const ExecContext& context) {
+  constexpr int64_t kReturnedBytesMax = 2048;
+  if (!context.early_commit.can_rerun || !node.table->triggers.empty()) return false;
+  if (node.has_returning) {
+    int64_t bytes = 0;
+    for (const Row& row : rows) bytes += BytesOf(row);
+    const auto is_column = [](const ExprPtr& e) { return e->kind == ExprKind::kColumn; };
+    if (bytes > kReturnedBytesMax || !std::ranges::all_of(node.returning, is_column) ||
+        node.returning.size() > node.table->columns.size())
+      return false;
+  }
+  return context.early_commit.can_rerun();
+}
 
 CursorPtr MakeInsert(const InsertNode& node, ExecContext* context) {
   return std::make_unique<InsertCursor>(node, context);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -49,7 +50,12 @@ CursorPtr MakeRecursiveUnion(const RecursiveUnionNode& node, ExecContext* contex
 CursorPtr MakeWorkTableScan(const WorkTableScanNode& node, ExecContext* context);
 CursorPtr MakeLockRows(const LockRowsNode& node, ExecContext* context);
 CursorPtr MakeInsert(const InsertNode& node, ExecContext* context);
+// Whether the uniqueness of these new rows may be left to the commit.
+bool CanRerunAtCommit(const InsertNode& node, const std::vector<Row>& rows,
+                      const ExecContext& context);
 CursorPtr MakeUpdate(const UpdateNode& node, ExecContext* context);
+// Returns the key of the update's row if the transaction may ask another node to change it.
+std::optional<kv::Key> KeyToForward(const UpdateNode& node, const ExecContext& context);
 CursorPtr MakeDelete(const DeleteNode& node, ExecContext* context);
 CursorPtr MakeMerge(const MergeNode& node, ExecContext* context);
 

@@ -166,17 +166,11 @@ class UpdateCursor final : public ChangeCursor {
 
  private:
   std::optional<Task<SqlStatus>> Forward() override {
-    const ScanNode* const scan =
-        context_->early_commit.may_forward_update ? PointScanOf(node_) : nullptr;
-    if (scan == nullptr || context_->actuals != nullptr) return std::nullopt;
-    // If this fails, the scan reports it.
-    SqlResult<std::vector<kv::Span>> spans = SpansOf(*scan, *context_->eval);
-    if (!spans.has_value() || spans->size() != 1) return std::nullopt;
-    kv::Key& key = spans->front().start;
-    if (!context_->txn->MayForwardUpdate(key)) return std::nullopt;
+    std::optional<kv::Key> key = KeyToForward(node_, *context_);
+    if (!key.has_value()) return std::nullopt;
     std::optional<std::string> program = EncodeUpdateProgram(node_, context_->eval);
     if (!program.has_value()) return std::nullopt;
-    return Send(scan, std::move(key), *std::move(program));
+    return Send(PointScanOf(node_), *std::move(key), *std::move(program));
   }
 
   Task<SqlStatus> Send(const ScanNode* scan, kv::Key key, std::string program) {
@@ -280,6 +274,18 @@ Task<SqlStatus> WriteOrQueue(ChangeQueue::Step write, ChangeQueue::Step finish,
   SqlStatus written = co_await write();
   CO_RETURN_IF_ERROR(written);
   co_return co_await finish();
+}
+
+std::optional<kv::Key> KeyToForward(const UpdateNode& node, const ExecContext& context) {
+  const ScanNode* const scan =
+      context.early_commit.may_forward_update ? PointScanOf(node) : nullptr;
+  if (scan == nullptr || context.actuals != nullptr) return std::nullopt;
+  // If this fails, the scan reports it.
+  SqlResult<std::vector<kv::Span>> spans = SpansOf(*scan, *context.eval);
+  if (!spans.has_value() || spans->size() != 1) return std::nullopt;
+  kv::Key& key = spans->front().start;
+  if (!context.txn->MayForwardUpdate(key)) return std::nullopt;
+  return std::move(key);
 }
 
 CursorPtr MakeUpdate(const UpdateNode& node, ExecContext* context) {

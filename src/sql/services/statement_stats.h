@@ -93,6 +93,8 @@ class StatementStats {
   // Counts all statements since the node's start, those that are forgotten included.
   void NoteRestart() { restarts_.fetch_add(1, std::memory_order_relaxed); }
   uint64_t restarts() const { return restarts_.load(std::memory_order_relaxed); }
+  void NoteQuickWrite() { quick_writes_.fetch_add(1, std::memory_order_relaxed); }
+  uint64_t quick_writes() const { return quick_writes_.load(std::memory_order_relaxed); }
 
  private:
   using Key = std::tuple<uint32_t, uint32_t, int64_t>;
@@ -100,6 +102,7 @@ class StatementStats {
   void Forget(const StatementCountsPtr& counts) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   std::atomic<uint64_t> restarts_ = 0;
+  std::atomic<uint64_t> quick_writes_ = 0;
   mutable absl::Mutex mu_;
   absl::flat_hash_map<Key, StatementCountsPtr> all_ ABSL_GUARDED_BY(mu_);
   monitor::StatementTallies forgotten_ ABSL_GUARDED_BY(mu_);

@@ -25,6 +25,9 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
     {"steno.pushdown",
      "Whether scans filter and aggregate on the nodes that have the rows (auto: only long scans); "
      "off also stops forwarding updates."},
+    {"steno.quick_writes",
+     "Whether statements that lock, update or insert one row take a fast path. It changes no "
+     "result."},
     {"steno.run_as_owner",
      "Whether a superuser runs other roles' functions, and COPY FROM into their tables, as the "
      "owner. Only a connection's options can set it."},

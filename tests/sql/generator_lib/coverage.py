@@ -18,7 +18,8 @@ PLAN_NODES = [
     "grouping", "upsert", "spill", "primary index", "plain index", "partial index", "expression index",
     "covering index", "gin index",
 ]
-METRICS = {"pushdown": "steno_pushdown_pages_total", "forwarded update": "steno_forwarded_updates_total"}
+METRICS = {"pushdown": "steno_pushdown_pages_total", "forwarded update": "steno_forwarded_updates_total",
+           "quick write": "steno_sql_quick_writes_total"}
 # Steno has no counter for these two, so the runner counts the runs that qualify.
 CACHED_PLAN, PREPARED_AGAIN = "third run of a text", "prepared statement run again"
 REQUIRED = [*PLAN_NODES, *METRICS, CACHED_PLAN, PREPARED_AGAIN]

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/exec/calls/routines.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/plan/physical.h"
 

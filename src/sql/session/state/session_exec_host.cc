@@ -4,6 +4,7 @@
 
 #include "runtime/background_budget.h"
 #include "sql/catalog/temporary.h"
+#include "sql/services/statement_stats.h"
 #include "sql/services/statistics.h"
 
 namespace steno::sql {
@@ -37,6 +38,10 @@ void SessionExecHost::NoteWritten(const TablePtr& table, const WrittenRowCounts&
   if (rows.inserted > 0) services_.statistics->NoteChanges(table, Change::kInsert, rows.inserted);
   if (rows.updated > 0) services_.statistics->NoteChanges(table, Change::kUpdate, rows.updated);
   if (rows.deleted > 0) services_.statistics->NoteChanges(table, Change::kDelete, rows.deleted);
+}
+
+void SessionExecHost::NoteQuickWrite() {
+  if (services_.statement_stats != nullptr) services_.statement_stats->NoteQuickWrite();
 }
 
 }  // namespace steno::sql

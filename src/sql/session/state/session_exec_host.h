@@ -24,6 +24,7 @@ class SessionExecHost final : public ExecHost {
   SqlStatus Defer(ReferenceCheck&& check) override;
   Task<void> Pace() override;
   void NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) override;
+  void NoteQuickWrite() override;
 
  private:
   const SessionServices& services_;

@@ -23,7 +23,7 @@ namespace {
 
 struct LiteralObject {
   DescriptorId oid = 0;
-  DescriptorId descriptor = 0;  // 0 for a schema or a built-in object
+  DescriptorId descriptor = 0;  // 0 for a schema, a role or a built-in object
   bool is_part = false;         // the OID does not tell the descriptor
 };
 using MaybeObject = std::optional<LiteralObject>;
@@ -33,7 +33,7 @@ bool HasFixedOid(TypeId type) {
 }
 
 MaybeObject ObjectWithOid(TypeId type, DescriptorId oid, const CatalogSnapshot& catalog) {
-  if (type == TypeId::kRegNamespace) return LiteralObject{oid};
+  if (type == TypeId::kRegNamespace || type == TypeId::kRegRole) return LiteralObject{oid};
   if (oid < kFirstUserId) return HasFixedOid(type) ? MaybeObject({oid}) : std::nullopt;
   if (type == TypeId::kRegClass) {
     for (const TablePtr& table : catalog.tables) {
@@ -112,7 +112,7 @@ void LogObjects(const std::vector<LiteralObject>& objects, const Expr& constant,
 }
 
 bool StoresObjectLiteral(const BindContext& context, const Expr& literal, TypeId element) {
-  if (!IsReg(element) || element == TypeId::kRegRole || context.view == nullptr ||
+  if (!IsReg(element) || context.view == nullptr ||
       context.view->scope().usable_format < ClusterFormat::kEighth)
     return false;
   if (context.names != nullptr) return context.names->literals.contains(literal.position);

@@ -387,6 +387,9 @@ struct TypeDescriptor {
   std::string not_null_name = {};  // as that of a column
   // Not stored: for a row type, the column of each field.
   std::vector<uint32_t> column_ids = {};
+  // The ids of the fields that a composite type has lost since format 8, in ascending order. Its
+  // fields have the other numbers from 1 on: see FieldIdAt.
+  std::vector<uint32_t> dropped_field_ids = {};
 
   bool is_domain() const { return base.id != TypeId::kInvalid; }
   TypeId type_id() const { return TypeId{composite ? id + 2 : id}; }

@@ -173,6 +173,7 @@ bool IsTypeOfVersion7(TypeId type) {
 void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
   w.Varint(type.base_domain);
   if (!type.not_null_name.empty()) w.String(type.not_null_name);
+  if (!type.dropped_field_ids.empty()) w.Ids(type.dropped_field_ids);
   if (!IsOwnRangeId(type.id)) return;
   w.String(type.subtype_diff.bytes());
   w.Varint(type.range_collation);
@@ -181,6 +182,7 @@ void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
 void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type) {
   type->base_domain = r.Id();
   if (type->not_null && !r.AtEnd()) type->not_null_name = r.String();
+  if (type->composite && !r.AtEnd()) type->dropped_field_ids = r.Ids();
   if (!IsOwnRangeId(type->id)) return;
   type->subtype_diff = StoredSql::Name(r.String());
   type->range_collation = r.Id();

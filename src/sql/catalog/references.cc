@@ -202,7 +202,7 @@ void VisitReferences(ViewDescriptor* view, ReferenceVisitor* visitor) {
 void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, labels, base, base_domain, not_null,
          composite, default_expr, checks, fields, subtype_diff, range_collation, not_null_name,
-         column_ids] = *type;
+         column_ids, dropped_field_ids] = *type;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   const ReferenceOwner whole = PartOwner(DependencyKind::kDomain, 0);
   visitor->VisitType(whole, &base, &base_domain);

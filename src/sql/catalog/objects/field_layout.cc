@@ -34,8 +34,7 @@ SqlStatus CheckValueFits(const Datum& value, TypeId type, std::span<const NamedT
     return first == elements.end() ? SqlStatus() : CheckValueFits(*first, ElementOf(type), known);
   }
   if (value.kind() != Datum::Kind::kRecord || !RecordFits(value.as_record(), *named->type)) {
-    return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                        "type " + named->name + " has changed while one of its values was in use");
+    return TypeChangedInUse(named->name);
   }
   const std::vector<Datum>& fields = value.as_record().values;
   for (size_t i = 0; i < fields.size(); ++i)
@@ -43,26 +42,66 @@ SqlStatus CheckValueFits(const Datum& value, TypeId type, std::span<const NamedT
   return {};
 }
 
+// Whether a field may have been dropped before format 8, which left no id behind. New fields are
+// appended, so a drop always changes the name in the last old position. Then the versions tell a
+// drop from renames.
+bool MayHideDrop(const TypeDescriptor& first, const TypeDescriptor& second) {
+  if (!first.column_ids.empty() || !first.dropped_field_ids.empty()) return false;
+  const size_t count = std::min(first.fields.size(), second.fields.size());
+  if (count == 0 || first.fields[count - 1].name == second.fields[count - 1].name) return false;
+  size_t changes = std::max(first.fields.size(), second.fields.size()) - count;
+  for (size_t i = 0; i < count; ++i) {
+    const std::string& name = first.fields[i].name;
+    if (name == second.fields[i].name) continue;
+    if (std::ranges::count(second.fields, name, &TypeField::name) > 0) return true;
+    ++changes;
+  }
+  return first.version + changes != second.version;
+}
+
 }  // namespace
 
-// Values have their fields by position, and only columns have ids. New ones are appended, so a drop
-// always changes the name in the last old position. Then the versions tell a drop from renames.
-bool HasSameFields(const TypeDescriptor& first, const TypeDescriptor& second) {
-  const size_t count = first.fields.size();
-  if (count > second.fields.size()) return false;
-  size_t changes = second.fields.size() - count;
-  bool has_moved = false;
-  for (size_t i = 0; i < count; ++i) {
-    const TypeField& field = first.fields[i];
-    if (field.type.id != second.fields[i].type.id) return false;
-    if (field.name == second.fields[i].name) continue;
-    ++changes;
-    has_moved = has_moved || std::ranges::count(second.fields, field.name, &TypeField::name) > 0;
+DescriptorId CompositeIdOf(TypeId type) {
+  const bool is_composite = IsOwnType(type) && (IsComposite(type) || IsComposite(ElementOf(type)));
+  return is_composite ? static_cast<DescriptorId>(EnumOf(type)) : 0;
+}
+
+uint32_t FieldIdAt(const TypeDescriptor& type, size_t position) {
+  if (!type.column_ids.empty()) return type.column_ids[position];
+  auto id = static_cast<uint32_t>(position + 1);
+  for (const uint32_t dropped : type.dropped_field_ids) id += dropped <= id ? 1 : 0;
+  return id;
+}
+
+void EraseFieldAt(size_t position, bool keeps_ids, TypeDescriptor* type) {
+  const auto offset = static_cast<std::ptrdiff_t>(position);
+  if (!type->column_ids.empty()) {
+    type->column_ids.erase(type->column_ids.begin() + offset);
+  } else if (keeps_ids) {
+    const uint32_t id = FieldIdAt(*type, position);
+    type->dropped_field_ids.insert(std::ranges::lower_bound(type->dropped_field_ids, id), id);
   }
-  if (!first.column_ids.empty())
-    return std::ranges::equal(first.column_ids, std::span(second.column_ids).first(count));
-  if (count == 0 || first.fields.back().name == second.fields[count - 1].name) return true;
-  return !has_moved && first.version + changes == second.version;
+  type->fields.erase(type->fields.begin() + offset);
+}
+
+bool KeepsPositions(const TypeDescriptor& one, const TypeDescriptor& other) {
+  for (size_t i = 0; i < std::min(one.fields.size(), other.fields.size()); ++i) {
+    if (FieldIdAt(one, i) != FieldIdAt(other, i)) return false;
+  }
+  return one.version <= other.version ? !MayHideDrop(one, other) : !MayHideDrop(other, one);
+}
+
+bool HasSameFields(const TypeDescriptor& first, const TypeDescriptor& second) {
+  if (first.fields.size() > second.fields.size()) return false;
+  for (size_t i = 0; i < first.fields.size(); ++i) {
+    if (first.fields[i].type.id != second.fields[i].type.id) return false;
+  }
+  return KeepsPositions(first, second);
+}
+
+SqlError TypeChangedInUse(const std::string& name) {
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "type " + name + " has changed while one of its values was in use");
 }
 
 SqlStatus CheckValuesFit(std::span<const Datum> values, std::span<const Type> types,

@@ -9,6 +9,7 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/catalog/references.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/alter_table.h"
@@ -147,7 +148,7 @@ Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaCon
   CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(type.get(), field, /*drops=*/true, context));
   // Index expressions are computed from the rewritten values.
   TypeDescriptor after = *type;
-  std::erase(after.fields, *dropped);
+  EraseFieldAt(holders.position, context->format >= ClusterFormat::kEighth, &after);
   CatalogView::Loaded loaded;
   loaded.relation = std::make_shared<const TypeDescriptor>(std::move(after));
   context->view->Provide(type->id, std::move(loaded));

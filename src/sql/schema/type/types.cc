@@ -9,6 +9,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
@@ -224,10 +225,17 @@ Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* contex
   co_return SqlStatus();
 }
 
+void RemoveField(const std::string& name, TypeDescriptor* type, const SchemaContext& context) {
+  const auto field = std::ranges::find(type->fields, name, &TypeField::name);
+  if (field == type->fields.end()) return;
+  EraseFieldAt(static_cast<size_t>(field - type->fields.begin()),
+               context.format >= ClusterFormat::kEighth, type);
+}
+
 Task<SqlStatus> EraseField(std::string name, TypeDescriptor* type, SchemaContext* context) {
   TypePtr before = std::make_shared<const TypeDescriptor>(*type);
   CO_RETURN_IF_ERROR(co_await DropStoredField(std::move(before), name, context));
-  std::erase_if(type->fields, [&](const TypeField& field) { return field.name == name; });
+  RemoveField(name, type, *context);
   co_return SqlStatus();
 }
 
@@ -261,7 +269,7 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
                       context);
   }
   if (action.type == AlterAction::Type::kDropColumn) {
-    type->fields.erase(field);
+    RemoveField(action.name, type, *context);
     return {};
   }
   RETURN_IF_ERROR(SetFieldType(action.column.type, &*field, *context));

@@ -30,6 +30,9 @@ class SessionTypes final : public OwnTypes {
   std::string OwnTypeName(TypeId type) const override;
   bool IsSettled(TypeId type, const EnumLabel& label) const override;
 
+  // Returns the version of a type that was seen last; null: none.
+  TypePtr FindDescriptor(DescriptorId id) const { return Find(TypeId{id}).type; }
+
   // `error` with the names of types and labels.
   SqlError WithNames(SqlError error) const;
 

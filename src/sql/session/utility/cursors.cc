@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/write/change_queue.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/scroll.h"
@@ -92,6 +93,37 @@ SqlStatus CheckDeclare(const ast::DeclareCursorStatement& declare, const Planned
   return {};
 }
 
+// Adds the composite types in `type`, as the cursor was planned with them.
+void AddCursorTypes(Type type, const Portal& cursor, std::vector<NamedType>* out) {
+  const DescriptorId id = CompositeIdOf(type.id);
+  const std::vector<NamedType>& planned = cursor.statement->types;
+  const auto found = std::ranges::find(planned, id, &NamedType::id);
+  if (found == planned.end() || std::ranges::count(*out, id, &NamedType::id) > 0) return;
+  out->push_back(*found);
+  for (const TypeField& field : found->type->fields) AddCursorTypes(field.type, cursor, out);
+}
+
+// 55000 if the cursor's rows have a field that was dropped or altered since.
+Task<SqlStatus> CheckCursorTypes(const Portal* cursor, SessionState* state,
+                                 SessionCatalog* catalog) {
+  std::vector<NamedType> planned;
+  for (const ResultColumn& column : cursor->columns())
+    AddCursorTypes(column.type, *cursor, &planned);
+  // Within its transaction, the cursor's own version counts until a later statement sees another.
+  if (cursor->held && !planned.empty()) {
+    std::vector<Type> types;
+    types.reserve(planned.size());
+    for (const NamedType& one : planned) types.push_back(Type{one.type->type_id()});
+    CO_RETURN_IF_ERROR(co_await catalog->RefreshTypes(std::move(types)));
+  }
+  for (const NamedType& one : planned) {
+    const TypePtr now = state->types().FindDescriptor(one.id);
+    if (now != nullptr && now->version > one.type->version && !HasSameFields(*one.type, *now))
+      co_return TypeChangedInUse(one.name);
+  }
+  co_return SqlStatus();
+}
+
 // Gives the rows, but for MOVE; how many they are. RELATIVE n gives the last of n, and n = 0 the
 // row that the cursor is on.
 Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cursor,
@@ -146,6 +178,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   if (portals->Find(declare->name) != nullptr) co_return errors::DuplicateCursor(declare->name);
   statement->source = call->statement->source;
   statement->made_micros = state->statement_micros();
+  statement->types = call->statement->types;
   statement->columns = ColumnsOf(*statement->plan);
   std::erase_if(statement->columns, [](const ResultColumn& column) { return column.name.empty(); });
   statement->described = true;
@@ -177,7 +210,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
 }
 
 Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* call,
-                       SessionState* state, Portals* portals) {
+                       SessionState* state, SessionCatalog* catalog, Portals* portals) {
   using Direction = ast::FetchStatement::Direction;
   Portal* const found = portals->Find(fetch->cursor);
   if (found == nullptr) co_return errors::UndefinedCursor(fetch->cursor);
@@ -195,6 +228,8 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
     CO_RETURN_IF_ERROR(BeginScrolling(&cursor));
   const auto active = cursor.Activate();
   if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
+  if (!fetch->move && !cursor.statement->types.empty())
+    CO_RETURN_IF_ERROR(co_await CheckCursorTypes(&cursor, state, catalog));
   co_await call->out->PassThrough();
   if (!fetch->move) call->out->OnColumns(cursor.columns());
   std::optional<PortalRun> run;

@@ -116,7 +116,7 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
     state->txn().effects().NoteIrreversible();
   }
   CO_RETURN_IF_ERROR(tag);
-  layouts.Follow(context.relations);
+  layouts.Follow(context.relations, view);
   CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));
   if (ddl->statement->kind == ast::StatementKind::kCheck) {
     std::vector<std::vector<std::string>> rows = host.TakeResultRows();

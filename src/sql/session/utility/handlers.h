@@ -85,7 +85,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
                            SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
                            Portals* portals, QueryRunner* queries);
 Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* call,
-                       SessionState* state, Portals* portals);
+                       SessionState* state, SessionCatalog* catalog, Portals* portals);
 SqlStatus RunCloseCursor(const ast::CloseCursorStatement* close, const StatementCall* call,
                          Portals* portals);
 

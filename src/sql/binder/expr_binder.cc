@@ -17,6 +17,7 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/binder/stored/relation_constant.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -547,6 +548,16 @@ SqlResult<ExprPtr> ExprBinder::BindCollate(const ast::CollateExpr& e) {
 }
 
 SqlResult<ExprPtr> ExprBinder::BindRow(const ast::RowExpr& e) {
+  if (IsRowList(e)) {
+    auto row = NewNode(ExprKind::kRow, Type{TypeId::kRecord}, {}, e.position);
+    std::vector<Datum> names;
+    for (size_t i = 0; i + 1 < e.fields.size(); ++i) {
+      ASSIGN_OR_RETURN(row->args.emplace_back(), Bind(*e.fields[i]));
+      names.push_back(Datum::String(ast::As<ast::ColumnRef>(*e.fields[i]).names.back()));
+    }
+    row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
+    return ExprPtr(std::move(row));
+  }
   ASSIGN_OR_RETURN(ExprList fields, BindFields(e));
   for (ExprPtr& field : fields) {
     ASSIGN_OR_RETURN(field, LeaveOpen(context_, std::move(field)));

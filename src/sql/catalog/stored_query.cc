@@ -94,6 +94,7 @@ std::string ToParsable(const StoredSql& expression) {
   return expression.Printed([](const Reference& name) -> std::optional<std::string> {
     using enum Reference::Kind;
     if (name.kind == kLabel || name.kind == kOid) return std::nullopt;
+    if (name.kind == kWholeRow) return QuoteIdentifier(kEndOfRowAlias);
     return name.kind == kObject ? std::to_string(name.part) : NameById(name);
   });
 }

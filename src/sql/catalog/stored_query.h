@@ -31,7 +31,7 @@ inline constexpr std::string_view kByIdSchema("\0oid", 4);
 // Has the built-in functions and types of pg_catalog. Unlike pg_catalog, it does not suggest that a
 // call was written in a syntax of its own, such as EXTRACT(.. FROM ..).
 inline constexpr std::string_view kBuiltInSchema("\0builtin", 8);
-// The column alias that the marker kEndOfRow is read as.
+// The name that the markers kEndOfRow and kWholeRow are read as.
 inline constexpr std::string_view kEndOfRowAlias("\0end", 4);
 inline bool IsBuiltInSchema(std::string_view schema) {
   return schema == "pg_catalog" || schema == kBuiltInSchema;

@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sql/expr/extension_names.h"
+#include "sql/stored/row_lists.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -125,12 +126,13 @@ static std::string PrintObjects(std::string_view text, const RegNames* names) {
 }
 
 std::string ShownSql(std::string_view text, const RegNames& names) {
-  return WithOwnNames(WithExtensionSchemas(PrintObjects(text, &names), names), names,
-                      MarkerContext::kSql);
+  return WithOwnNames(
+      WithExtensionSchemas(PrintObjects(WithWholeRowsShown(text, ""), &names), names), names,
+      MarkerContext::kSql);
 }
 
 std::string SqlForMessage(const StoredSql& sql) {
-  return PrintObjects(sql.bytes(), nullptr);
+  return PrintObjects(WithWholeRowsShown(sql.bytes(), ""), nullptr);
 }
 
 StoredRoutine RoutineNamedById(std::string_view name) {

@@ -18,6 +18,7 @@
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table/sequence.h"
+#include "sql/schema/table/whole_row_users.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -152,6 +153,7 @@ Task<SqlStatus> InitializeColumn(const TableDescriptor* before, TableDescriptor*
     done = co_await CheckNoNulls(table, static_cast<int>(table->columns.size()) - 1, context);
   }
   CO_RETURN_IF_ERROR(done);
+  CO_RETURN_IF_ERROR(co_await AddToWholeRows(table, context));
   co_return co_await CheckDomainOf(table, table->columns.back().id, context);
 }
 
@@ -262,6 +264,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   SqlStatus unread = co_await DropPoliciesOver(table, id, action->behavior, context);
   if (unread.has_value()) unread = co_await UnpublishColumn(table, id, action->behavior, context);
   CO_RETURN_IF_ERROR(unread);
+  CO_ASSIGN_OR_RETURN(const bool rebuilds, co_await RemoveFromWholeRows(id, table, context));
   std::vector<uint32_t> hidden;
   CO_ASSIGN_OR_RETURN(const std::vector<std::string> generated,
                       co_await ComputedFrom(table, id, &hidden, context));
@@ -284,8 +287,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   };
   CO_RETURN_IF_ERROR(
       CheckExclusionsBeside(*table, id, what, concerned, action->behavior, *context));
-  SqlStatus owned = co_await DropOwnedBy(table, id, action->behavior, context);
-  CO_RETURN_IF_ERROR(owned);
+  CO_RETURN_IF_ERROR(co_await DropOwnedBy(table, id, action->behavior, context));
   PutComment(context->txn, {table->id, CommentedObject::Part::kColumn, id}, std::nullopt);
   TableDescriptor without = *table;
   std::erase_if(without.indexes, concerned);
@@ -318,6 +320,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   CO_RETURN_IF_ERROR(left);
   CO_RETURN_IF_ERROR(co_await EraseColumn(action->name, table, context));
   DropUnusedComputed(table);
+  if (rebuilds) CO_RETURN_IF_ERROR(co_await RebuildForWholeRows(table, context));
   co_return SqlStatus();
 }
 

@@ -10,8 +10,10 @@
 
 #include "sql/binder/expr/collations.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/inverted_index.h"
 #include "sql/catalog/rows/vector_index.h"
@@ -191,7 +193,9 @@ class IndexBuilder {
     column.id = table_.next_column_id;
     column.name = what == Computation::kIndexPredicate ? "predicate" : NameFor(expr);
     column.hidden = true;
-    RETURN_IF_ERROR(BindComputation(expr, what, table_, settings_, &column, view_));
+    ASSIGN_OR_RETURN(const ExprPtr value,
+                     BindComputation(expr, what, table_, settings_, &column, view_));
+    column.default_expr = StoredText(WithRowLists(value, table_, *view_));
     ASSIGN_OR_RETURN(const ExprPtr inlined, ComputationOf(column, table_, view_));
     if (CallsRoutines(*inlined) && !index.unique) {
       Warn("will not be used for conditions that call a user-defined function",

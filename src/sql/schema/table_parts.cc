@@ -240,7 +240,9 @@ SqlStatus AddCheck(const Constraint& constraint, TableDescriptor* table, NameNum
   ASSIGN_OR_RETURN(const ExprPtr bound,
                    BindCheck(*constraint.expr, *table, *context.eval->settings, &check.check_expr,
                              &check.column_ids, context.view));
-  RETURN_IF_ERROR(CheckNeedsNoColumnNames(*bound));
+  const ExprPtr stored = WithRowLists(bound, *table, *context.view);
+  RETURN_IF_ERROR(CheckNeedsNoColumnNames(*stored));
+  check.check_expr = StoredText(stored);
   const auto taken = [&](const std::string& name) {
     return std::any_of(table->constraints.begin(), table->constraints.end(),
                        [&](const ConstraintDescriptor& other) { return other.name == name; });

@@ -14,7 +14,7 @@ using Kind = Reference::Kind;
 
 constexpr char kBegin = '\x02';
 constexpr char kEnd = '\x03';
-constexpr std::string_view kMarkerLetters = "rncxtlkfvbpeu";
+constexpr std::string_view kMarkerLetters = "rncxtlkfvbpeuw";
 constexpr size_t kNone = std::string_view::npos;
 
 constexpr uint32_t kRegClassOid = 2205;
@@ -177,6 +177,7 @@ std::vector<Occurrence> ScanReferences(std::string_view text) {
     found->literal_type = at < close ? literal_type : 0;
     found->is_element = at > 0 && (text[at - 1] == '{' || text[at - 1] == ',');
     found->in_name = at < close && text[open] == '"';
+    found->is_quoted = at < close;
     at = found->end;
     all.push_back(*std::move(found));
   }

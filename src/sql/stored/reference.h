@@ -36,6 +36,7 @@ struct Reference {
     kBuiltIn = 'b',    // the schema of a built-in function or type
     kParameter = 'p',  // of the function whose body it is in
     kEndOfRow = 'e',   // among the column aliases of functions in FROM: ends one function's columns
+    kWholeRow = 'w',   // the last field of a ROW(..) that is a whole row: see row_lists.h
     kLateBound = 'u',  // begins a body whose names, operators and casts are resolved at each call
   };
   Kind kind = Kind::kRelation;
@@ -56,6 +57,7 @@ struct Occurrence {
   uint32_t literal_type = 0;  // in a literal of regclass or a similar type: the OID of that type
   bool is_element = false;    // it follows the brace or a comma of an array's text
   bool in_name = false;       // in SQL: between the double quotes of an identifier
+  bool is_quoted = false;     // in SQL: in such an identifier, or in a literal
 };
 // Markers count wherever they are. Digits count only in a literal that is cast to regclass or a
 // similar type, or is the argument of a sequence function.

@@ -177,8 +177,9 @@ class FieldRenamer final : public ReferenceVisitor {
     });
     RETURN_IF_ERROR(known);
     if (!changed) return sql;
-    return StoredText(columns == Columns::kOfOldAndNew ? WithTriggerRows(renamed, table_)
-                                                       : renamed);
+    if (columns == Columns::kOfOldAndNew) return StoredText(WithTriggerRows(renamed, table_));
+    return StoredText(columns == Columns::kByName ? WithRowLists(renamed, table_, *view_)
+                                                  : renamed);
   }
 
   const FieldRename& rename_;

@@ -1,17 +1,15 @@
 // Whole-row references in stored expressions. By default one prints as ROW(..) of the table's
-// present columns, which has neither their names nor the columns that are added later. Pure.
+// present columns, which has neither their names nor the columns that are added later. A list
+// (stored/row_lists.h) has both. Pure.
 #pragma once
 
 #include <algorithm>
-#include <memory>
-#include <string>
-#include <utility>
 
-#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/expr.h"
 #include "sql/expr/function.h"
-#include "sql/expr/routine_calls.h"
+#include "sql/parser/ast_expr.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -21,33 +19,15 @@ inline bool IsWholeRowReference(const Expr& e) {
          e.args[0]->kind == ExprKind::kColumn;
 }
 
-// Returns how a trigger's condition stores `row` as an argument of `parent`; empty: as ROW(..).
-inline std::string TriggerRowText(const Expr& parent, const Expr& row,
-                                  const TableDescriptor& table) {
-  // A partition's row has another type, and may have another order.
-  const bool converts = parent.kind == ExprKind::kCast && IsComposite(parent.type.id) &&
-                        (table.is_partitioned() ||
-                         RelationOfRowType(static_cast<uint32_t>(parent.type.id)) != table.id);
-  if (converts || (IsRoutineCall(parent) && table.is_partitioned())) return "";
-  const std::string& column = row.args[0]->name;
-  // ROW(new.*) would list the columns.
-  const bool is_field = parent.kind == ExprKind::kRow || parent.kind == ExprKind::kRowCompare;
-  return column.substr(0, column.find('.')) + (is_field ? "" : ".*");
-}
+// Whether it is the list of a stored whole row, whose last field is the marker.
+bool IsRowList(const ast::RowExpr& e);
 
-// Makes whole rows print as old.* and new.*. REQUIRES: the columns' names begin with their row's.
-inline ExprPtr WithTriggerRows(const ExprPtr& condition, const TableDescriptor& table) {
-  return Rewrite(condition, [&table](const ExprPtr& node) -> ExprPtr {
-    auto parent = std::make_shared<Expr>(*node);
-    for (ExprPtr& arg : parent->args) {
-      if (!IsWholeRowReference(*arg)) continue;
-      auto row = std::make_shared<Expr>(*arg);
-      row->name = TriggerRowText(*node, *arg, table);
-      arg = std::move(row);
-    }
-    return parent;
-  });
-}
+// Makes whole rows print as old.* and new.*, or as lists where a partition may have another order.
+// REQUIRES: the columns' names begin with their row's.
+ExprPtr WithTriggerRows(const ExprPtr& condition, const TableDescriptor& table);
+// Makes the whole rows of a check or an index expression print as lists, if the format has them.
+// REQUIRES: column ids are ordinals.
+ExprPtr WithRowLists(const ExprPtr& e, const TableDescriptor& table, const CatalogView& view);
 
 // 0A000 if a built-in function reads the names that ROW(..) does not keep.
 inline SqlStatus CheckNeedsNoColumnNames(const Expr& stored) {
@@ -56,7 +36,9 @@ inline SqlStatus CheckNeedsNoColumnNames(const Expr& stored) {
         e.kind == ExprKind::kFunction &&
         (e.type.id == TypeId::kJson || e.type.id == TypeId::kJsonb || e.function->name == "hstore");
     return makes_keys && std::ranges::any_of(e.args, [](const ExprPtr& arg) {
-             return IsWholeRowReference(*arg) && arg->type.id == TypeId::kRecord;
+             // A list keeps them. It ends with its marker, which has no type.
+             return IsWholeRowReference(*arg) && arg->type.id == TypeId::kRecord &&
+                    arg->args.back()->type.id != TypeId::kUnknown;
            });
   };
   if (!AnyNode(stored, needs_names)) return {};

@@ -7,6 +7,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/parser/parser.h"
+#include "sql/stored/row_lists.h"
 
 namespace steno::sql {
 namespace {
@@ -175,7 +176,7 @@ std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& rela
   }
   out += trigger.each_row ? "FOR EACH ROW " : "FOR EACH STATEMENT ";
   if (!trigger.condition.empty()) {
-    const std::string condition = TriggerConditionOf(trigger, relation);
+    const std::string condition = WithWholeRowsShown(TriggerConditionOf(trigger, relation), "");
     out += "WHEN (" + OnLines(pretty ? PrettyText(condition) : condition) + ") ";
   }
   out += "EXECUTE FUNCTION " + function + "(";

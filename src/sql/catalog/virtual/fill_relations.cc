@@ -428,7 +428,8 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
             OperatorClassFor(MethodOf(index).oid, part.operator_class, column.type.id));
         collations.push_back(CollationOidOf(context.snapshot, column.type.id, column.collation));
         if (column.only_in_indexes()) {
-          expressions += (expressions.empty() ? "" : ", ") + column.default_expr.bytes();
+          expressions +=
+              (expressions.empty() ? "" : ", ") + TextInTable(column.default_expr, table);
         }
         constexpr int kDescending = 1;  // INDOPTION_DESC
         constexpr int kNullsFirst = 2;
@@ -574,7 +575,7 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
       } else {
         row.Char("confupdtype", ' ').Char("confdeltype", ' ').Char("confmatchtype", ' ');
       }
-      if (HasCheck(c)) row.Text("conbin", c.check_expr.bytes());
+      if (HasCheck(c)) row.Text("conbin", TextInTable(c.check_expr, table));
       row.Emit();
     }
   });

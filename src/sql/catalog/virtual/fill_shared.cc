@@ -7,6 +7,7 @@
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/parser/parser.h"
+#include "sql/stored/row_lists.h"
 
 namespace steno::sql {
 namespace {
@@ -65,7 +66,7 @@ std::string IndexColumnText(const TableDescriptor& table, const IndexColumn& par
   std::string out = QuoteIdentifier(column.name);
   std::string collation;
   if (column.only_in_indexes()) {
-    std::string expr = column.default_expr.bytes();
+    std::string expr = TextInTable(column.default_expr, table);
     collation = TakeCollation(&expr);
     const bool plain = std::ranges::any_of(table.columns, [&](const ColumnDescriptor& other) {
       return !other.hidden && QuoteIdentifier(other.name) == expr;
@@ -90,10 +91,14 @@ std::string IncludeText(const TableDescriptor& table, const IndexDescriptor* ind
 
 }  // namespace
 
+std::string TextInTable(const StoredSql& sql, const TableDescriptor& table) {
+  return WithWholeRowsShown(sql.bytes(), QuoteIdentifier(table.name));
+}
+
 std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index) {
   if (!index.partial()) return "";
-  return table.columns[static_cast<size_t>(table.OrdinalOf(index.predicate_column))]
-      .default_expr.bytes();
+  const auto ordinal = static_cast<size_t>(table.OrdinalOf(index.predicate_column));
+  return TextInTable(table.columns[ordinal].default_expr, table);
 }
 
 void ForEachTable(const VirtualContext& context,
@@ -240,8 +245,8 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
              ")" + IncludeText(table, index) + timing;
     case ConstraintDescriptor::Kind::kCheck:
       return "CHECK (" +
-             OnLines(pretty ? PrettyText(constraint.check_expr.bytes())
-                            : constraint.check_expr.bytes()) +
+             OnLines(pretty ? PrettyText(TextInTable(constraint.check_expr, table))
+                            : TextInTable(constraint.check_expr, table)) +
              ")" + (constraint.validated ? "" : " NOT VALID");
     case ConstraintDescriptor::Kind::kExclusion:
       return ExclusionText(table, constraint, pretty) + timing;

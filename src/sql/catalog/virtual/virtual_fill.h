@@ -154,6 +154,8 @@ const IndexDescriptor* ReferencedIndexOf(const CatalogSnapshot& snapshot,
                                          const ConstraintDescriptor& constraint);
 // The condition of a partial index; "": it has all rows.
 std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index);
+// Returns a check or an index expression with the table's name for its whole rows.
+std::string TextInTable(const StoredSql& sql, const TableDescriptor& table);
 // The hidden key's index is nobody's business, nor are those made for foreign keys.
 bool IsShown(const TableDescriptor& table, const IndexDescriptor& index);
 // Also true of the index of a deferrable key.

@@ -10,6 +10,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"
@@ -113,6 +114,7 @@ class TypeChange {
                     &constraint.column_ids, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
+      constraint.check_expr = StoredText(WithRowLists(*bound, table_, *context_.view));
       if (constraint.validated) checks_.push_back({constraint.name, *std::move(bound)});
     }
     return {};
@@ -250,6 +252,7 @@ class TypeChange {
           FormatSettings::Default(), &column, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
+      column.default_expr = StoredText(WithRowLists(*bound, table_, *context_.view));
       RETURN_IF_ERROR(CheckIndexesOver(table_, column));
       computed_ = true;
     }

@@ -188,6 +188,7 @@ struct TxnCosts {
   bool may_block_others = false;
 };
 
+// No method has a default, so that a wrapper cannot forget to forward one.
 class Txn {
  public:
   virtual ~Txn() = default;
@@ -197,10 +198,8 @@ class Txn {
   // have to be waited for or another node asked, or anything is out of the ordinary. Gives whether
   // the key has a value, which goes to *value. `guards` are proven with it, as if added before.
   // `columns`: as in GetOptions.
-  virtual std::optional<bool> TryGet(KeyView /*key*/, ColumnMask /*columns*/,
-                                     std::span<const Guard> /*guards*/, std::string* /*value*/) {
-    return std::nullopt;
-  }
+  virtual std::optional<bool> TryGet(KeyView key, ColumnMask columns, std::span<const Guard> guards,
+                                     std::string* value) = 0;
   // The keys' values in the order of `keys`, in as few rounds as possible.
   virtual Task<KvResult<std::vector<GetResult>>> MultiGet(std::vector<Key> keys,
                                                           GetOptions options) = 0;
@@ -211,30 +210,26 @@ class Txn {
                                                           ScanOptions options) = 0;
   // Announces a Scan or MultiScan with exactly these arguments. It does not wait or fail, and
   // changes no result: the spans count as read only once that call has come.
-  virtual void PrefetchScan(std::vector<Span> /*spans*/, ScanOptions /*options*/) {}
+  virtual void PrefetchScan(std::vector<Span> spans, ScanOptions options) = 0;
 
   // Whether another node serves the key, and the transaction has done nothing that rules out
   // ForwardUpdate. No I/O.
-  virtual bool MayForwardUpdate(KeyView /*key*/) const { return false; }
+  virtual bool MayForwardUpdate(KeyView key) const = 0;
   // Asks that node to lock the key, to compute a new value with `program`, and to commit the
   // transaction with that one write (ADR 17). Returns the new value if it has; only Commit may
   // follow then. Otherwise nothing was written, and the caller updates the key itself.
   // REQUIRES: MayForwardUpdate(key). Like a commit, it must be awaited to its end.
-  virtual Task<KvResult<std::optional<std::string>>> ForwardUpdate(Key /*key*/,
-                                                                   std::string /*program*/) {
-    co_return std::optional<std::string>();
-  }
+  virtual Task<KvResult<std::optional<std::string>>> ForwardUpdate(Key key,
+                                                                   std::string program) = 0;
 
   // Cuts the span where the first ranges are believed to end, into at most `parts` pieces. No I/O.
-  virtual std::vector<Span> CutAtRanges(Span span, size_t /*parts*/) const {
-    return {std::move(span)};
-  }
+  virtual std::vector<Span> CutAtRanges(Span span, size_t parts) const = 0;
 
   // Says how the next operations reserve, and wait for reservations (ADR 26).
-  virtual void SetWaitRules(const WaitRules& /*rules*/) {}
+  virtual void SetWaitRules(const WaitRules& rules) = 0;
   // While set, the caller shows no client what it reads, but only computes writes from it. If a
   // failover has lost a lock, that may then be reported by a later read or by the commit.
-  virtual void HideReads(bool /*hidden*/) {}
+  virtual void HideReads(bool hidden) = 0;
 
   // What is read from now on is what has committed until now. Only READ COMMITTED has more than one
   // view; otherwise this returns the same one.
@@ -302,7 +297,7 @@ class Txn {
   // Makes a Commit with writes run `step` before it can take effect, but after the long part of a
   // large commit. If the step fails, so does the commit. REQUIRES: the step's own transactions do
   // not touch the keys that this one writes.
-  virtual void SetLastStep(CommitStep /*step*/) {}
+  virtual void SetLastStep(CommitStep step) = 0;
   // Exactly one of these ends it. Commit gives its timestamp (where read-only: the read timestamp).
   // Rollback may come, on any thread, during an operation whose result nobody takes any more.
   virtual Task<KvResult<Timestamp>> Commit() = 0;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,16 @@ class HistoricalTxn final : public kv::Txn {
   }
   void AddGuard(kv::Guard guard) override;
   void RelyOnGuards() override { relied_ = guards_.size(); }
+
+  // It takes no shortcuts, and waits for nobody.
+  std::optional<bool> TryGet(kv::KeyView /*key*/, kv::ColumnMask /*columns*/,
+                             std::span<const kv::Guard> /*guards*/,
+                             std::string* /*value*/) override {
+    return std::nullopt;
+  }
+  void PrefetchScan(std::vector<kv::Span> /*spans*/, kv::ScanOptions /*options*/) override {}
+  void SetWaitRules(const kv::WaitRules& /*rules*/) override {}
+  void HideReads(bool /*hidden*/) override {}
 
   // There is one view, and nothing to validate or to undo.
   kv::ViewPtr BeginView(kv::ViewTime /*time*/) override { return nullptr; }
@@ -52,6 +63,12 @@ class HistoricalTxn final : public kv::Txn {
     co_return RefuseWrite();
   }
   Task<kv::KvResult<bool>> ClearSpan(kv::Span /*span*/) override { co_return RefuseWrite(); }
+  bool MayForwardUpdate(kv::KeyView /*key*/) const override { return false; }
+  Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key /*key*/,
+                                                               std::string /*program*/) override {
+    co_return RefuseWrite();
+  }
+  void SetLastStep(kv::CommitStep /*step*/) override {}  // only a commit with writes runs it
   int64_t buffered_bytes() const override { return 0; }
   bool HasBufferedWriteIn(const kv::Span& /*span*/) const override { return false; }
   std::vector<kv::Write> BufferedWritesIn(const kv::Span& /*span*/) const override { return {}; }

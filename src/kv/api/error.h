@@ -44,6 +44,8 @@ enum class ErrorKind {
   kDiskFull,
   // A limit of kv/api/limits.h. SQL: 54000.
   kTooLarge,
+  // TxnOptions::memory is used up. Nothing of the operation took effect. SQL: 53200.
+  kOutOfMemory,
   // The caller gave up (statement timeout, cancel). SQL: 57014.
   kCancelled,
   // Damage or a bug that was contained. SQL: XX000.

@@ -20,8 +20,8 @@
 // transactions queue up instead of failing each other at commit.
 //
 // After an error of kind kRetry, kSnapshotTooOld, kDeadlock, kAmbiguous, kUnavailable or kTooLarge
-// the transaction can only be rolled back. kLockNotAvailable, kDuplicateKey and kGuardFailed leave
-// it usable.
+// the transaction can only be rolled back. kLockNotAvailable, kDuplicateKey, kGuardFailed and
+// kOutOfMemory leave it usable.
 //
 // Thread-compatible: one operation at a time. Destroying a Txn that is neither committed nor rolled
 // back releases its locks in the background.
@@ -35,6 +35,7 @@
 #include <string>
 #include <vector>
 
+#include "base/memory_pool.h"
 #include "kv/api/access.h"
 #include "kv/api/changes.h"
 #include "kv/api/columns.h"
@@ -149,6 +150,9 @@ struct TxnOptions {
   bool low_priority = false;
   // See Guard::IfChanged. Returns whether reads may go on with the version of `key` at `snapshot`.
   Task<bool> (*may_keep_version)(Db* db, Key key, Timestamp snapshot) = nullptr;
+  // Pays for the copies of long keys that its locks and its commit hold; kOutOfMemory if it cannot.
+  // Outlives the transaction. Null: no limit.
+  MemoryPool* memory = nullptr;
 };
 
 // One state of the map that a transaction reads.

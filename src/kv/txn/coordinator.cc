@@ -31,17 +31,18 @@ bool GoesOn(const Reply& reply) {
   return page != nullptr && page->resume.has_value();
 }
 
-// A schema change holds its table, and a long job must not make transactions wait for it.
-bool MayReserveIn(const ReadView& view) {
-  return !view.is_fixed && !view.defines && !view.is_long;
+// A schema change holds its table, and a long job must not make transactions wait for it. Ranges
+// keep reserved keys whole, so the read's long ones are taken from the allowance.
+bool MayReserveIn(const ReadView& view, size_t long_bytes, LongKeyAllowance* allowance) {
+  return !view.is_fixed && !view.defines && !view.is_long && allowance->TryTake(long_bytes);
 }
 
-kv::Queueing QueueingOfGets(TxnState* txn, const ReadView& view, kv::KeyView first, size_t keys,
+kv::Queueing QueueingOfGets(TxnState* txn, bool may_reserve, kv::KeyView first, size_t keys,
                             const kv::GetOptions& options, kv::ColumnMask columns) {
   if (options.wait != kv::WaitPolicy::kBlock || options.only_presence) return {};
   if (options.lock != LockStrength::kNone) return txn->reservations().ForLocks();
   return txn->reservations().ForRead(
-      {.key = first, .count = keys, .columns = columns, .may_reserve = MayReserveIn(view)});
+      {.key = first, .count = keys, .columns = columns, .may_reserve = may_reserve});
 }
 
 GetResult FromBuffer(const std::optional<std::string>& write) {
@@ -140,12 +141,14 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (views_.fix_is_due_for_key()) co_await views_.TryFixTime();
   options = locks_.WithRoomForPresence(locks_.Limited(options, 1), 1);
   locks_.LogLock(key, options);
+  CO_RETURN_IF_ERROR(locks_.Charge(options));
   const kv::ColumnMask columns = ColumnsRead(txn_, options);
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = txn_.writes().Find(key, options.snapshot))
       co_return FromBuffer(*write);
   }
-  const kv::Queueing queueing = QueueingOfGets(&txn_, *views_.current(), key, 1, options, columns);
+  const bool may_reserve = MayReserveIn(*views_.current(), LongBytesOf(key), &reserved_keys_);
+  const kv::Queueing queueing = QueueingOfGets(&txn_, may_reserve, key, 1, options, columns);
   if (options.lock == LockStrength::kNone) {
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
@@ -184,7 +187,8 @@ std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
   if (views_.fix_is_due_for_key() && !views_.TryFixTimeAlone()) return std::nullopt;
   kv::LocalValue found{.bytes = value};
   columns = ColumnsRead(txn_, {.columns = columns});
-  const kv::Queueing queueing = QueueingOfGets(&txn_, *views_.current(), key, 1, {}, columns);
+  const bool may_reserve = MayReserveIn(*views_.current(), LongBytesOf(key), &reserved_keys_);
+  const kv::Queueing queueing = QueueingOfGets(&txn_, may_reserve, key, 1, {}, columns);
   if (!sender_.TryRead(key, columns, guards, queueing, &found)) return std::nullopt;
   return found.found;
 }
@@ -218,6 +222,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
       if (!IsSpare(i, options)) locks_.LogLock(keys[i], options);
     }
   }
+  CO_RETURN_IF_ERROR(locks_.Charge(options));
   if (options.lock != LockStrength::kNone && !asked.empty()) {
     locks_.MayLock(keys);
     for (Future<bool>& release : locks_.TakeReleases()) co_await std::move(release);
@@ -252,11 +257,14 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
     }
     const size_t end = std::min(begin + context_->thresholds.batch_keys, asked.size());
     std::vector<kv::Request> requests;
+    size_t long_bytes = 0;
     for (size_t i = begin; i < end; ++i) {
+      long_bytes += LongBytesOf(keys[asked[i]]);
       requests.emplace_back(kv::GetRequest{keys[asked[i]], options.lock, options.wait, columns});
     }
     const kv::Queueing queueing =
-        QueueingOfGets(&txn_, *view, keys[asked[begin]], asked.size(), options, columns);
+        QueueingOfGets(&txn_, MayReserveIn(*view, long_bytes, &reserved_keys_), keys[asked[begin]],
+                       asked.size(), options, columns);
     Task<KvResult<std::vector<Reply>>> send =
         at_once ? sender_.LockAtOnce(view, std::move(requests), options.locks_only_absence)
                 : sender_.SendReads(view, std::move(requests),
@@ -319,10 +327,13 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   if (txn_.is_weak()) {
     if (will_lock) extras.queueing = txn_.reservations().ForLocks();
   } else if (count > 0) {
+    size_t long_bytes = 0;
+    for (const Span& span : spans) long_bytes += LongBytesOf(span);
+    const bool may_reserve = MayReserveIn(*views_.current(), long_bytes, &reserved_keys_);
     extras.queueing = txn_.reservations().ForRead({.key = spans[0].start,
                                                    .count = spans.size(),
                                                    .is_scan = true,
-                                                   .may_reserve = MayReserveIn(*views_.current()),
+                                                   .may_reserve = may_reserve,
                                                    .will_lock = will_lock});
   }
   ReadViewPtr view = views_.current();

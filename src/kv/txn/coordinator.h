@@ -108,6 +108,7 @@ class Coordinator final : public kv::Txn {
   std::string ProgramFor(const std::vector<kv::Span>& spans, const kv::ScanOptions& options) const;
 
   const TxnContext* const context_;
+  LongKeyAllowance reserved_keys_;
   TxnState txn_;
   ReadViews views_{&txn_};
   TxnLocks locks_{&txn_, &views_};

@@ -88,6 +88,11 @@ Error BufferTooLarge(int64_t bytes_max) {
           .message = absl::StrCat("the transaction writes more than ", bytes_max >> 20, " MiB")};
 }
 
+Error NoMemoryForKeys() {
+  return {.kind = ErrorKind::kOutOfMemory,
+          .message = "the node has no memory left for the long keys of the transaction"};
+}
+
 Error TooManyMoves() {
   return {.kind = ErrorKind::kRetry,
           .message = "the transaction's read timestamp had to move too often"};
@@ -125,6 +130,7 @@ bool EndsTxn(ErrorKind kind) {
     case ErrorKind::kLockTimeout:
     case ErrorKind::kGuardFailed:
     case ErrorKind::kDuplicateKey:
+    case ErrorKind::kOutOfMemory:
     case ErrorKind::kCancelled:
       return false;
   }

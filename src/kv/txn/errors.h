@@ -16,6 +16,7 @@ kv::Error ReliedGuardFailed(kv::Key key);
 // `key` was changed by another transaction after this one had read it.
 kv::Error ReadChanged(kv::Key key);
 kv::Error BufferTooLarge(int64_t bytes_max);
+kv::Error NoMemoryForKeys();
 kv::Error TooManyMoves();
 kv::Error AlreadyEnded();
 kv::Error ReplyOfWrongKind();

@@ -34,10 +34,19 @@ bool IsPoint(KeyView start, KeyView end) {
 
 }  // namespace
 
+bool SpanSet::Covers(const Span& span) const {
+  const auto it = spans_.upper_bound(span.start);
+  if (it == spans_.begin()) return false;
+  return span.point() ? span.start < std::prev(it)->second : span.end <= std::prev(it)->second;
+}
+
 void SpanSet::Add(const Span& span) {
-  Key start = span.start;
-  Key end = span.point() ? span.start + '\0' : span.end;
-  if (end <= start) return;
+  if (!span.point() && span.end <= span.start) return;
+  const size_t long_bytes = LongBytesOf(span);
+  if (long_bytes > 0 && Covers(span)) return;
+  const bool is_exact = long_keys_.TryTake(long_bytes);
+  auto [start, end] = is_exact ? span : WithShortBounds(span);
+  if (end.empty()) end = start + '\0';
   auto it = spans_.upper_bound(start);
   if (it != spans_.begin() && std::prev(it)->second >= start) {
     --it;

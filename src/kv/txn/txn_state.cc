@@ -13,6 +13,8 @@ using kv::KvResult;
 
 // The write buffer spills once it has the keys of so many commands.
 constexpr size_t kBufferedCommands = 4;
+// On its way from the write buffer to the memtable, a key is in so many places at once.
+constexpr int64_t kCommitKeyCopies = 8;
 
 Task<void> SendRollback(Router* router, kv::TxnMeta meta, std::vector<kv::Span> locks) {
   kv::BatchRequest batch;
@@ -32,6 +34,14 @@ TxnState::TxnState(const TxnContext* context, kv::TxnId id, kv::TxnOptions optio
       writes_({.space = context->overflow,
                .memory_bytes_max = context->thresholds.memory_bytes,
                .memory_keys_max = kBufferedCommands * context->thresholds.command_keys}) {}
+
+void TxnState::BeginCommit() {
+  commits_ = true;
+  // Only one key that is longer than a chunk is sent at a time.
+  const int64_t bytes = kCommitKeyCopies * static_cast<int64_t>(writes_.longest_key_bytes());
+  if (bytes <= kBulkChunkBytes || failure_ || commit_memory_.Add(bytes)) return;
+  failure_ = NoMemoryForKeys();
+}
 
 void TxnState::Rollback() {
   if (commits_) given_up_ = true;

@@ -39,7 +39,8 @@ class TxnState {
   kv::Error Fail(kv::Error error);
   bool failed() const { return failure_.has_value(); }
   bool ended() const { return ended_; }
-  void BeginCommit() { commits_ = true; }
+  // The transaction fails if the node has no memory for its commit.
+  void BeginCommit();
   bool commits() const { return commits_; }
   // During a commit it only sets given_up(), and the commit decides. Thread-safe.
   void Rollback();
@@ -82,6 +83,7 @@ class TxnState {
   std::optional<OpenReads::Pin> bulk_pin_;
   TxnReservations reservations_;
   WriteBuffer writes_;
+  MemoryShare commit_memory_{options_.memory};
   BulkWrites bulk_;
   kv::TxnCosts costs_;
   int64_t locks_asked_ = 0;

@@ -68,6 +68,8 @@ std::string Name(kv::ErrorKind kind) {
       return "disk full";
     case kv::ErrorKind::kTooLarge:
       return "too large";
+    case kv::ErrorKind::kOutOfMemory:
+      return "out of memory";
     case kv::ErrorKind::kLockTimeout:
     case kv::ErrorKind::kCancelled:
       return "cancelled";

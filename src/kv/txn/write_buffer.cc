@@ -31,6 +31,7 @@ int64_t WriteBuffer::BytesOf(const Key& key, const Entry& entry) {
 
 void WriteBuffer::Write(Key key, std::optional<std::string> value) {
   const kv::SavepointToken newest = savepoints_.empty() ? 0 : savepoints_.back().token;
+  longest_key_bytes_ = std::max(longest_key_bytes_, key.size());
   auto [it, added] = entries_.try_emplace(std::move(key));
   Entry& entry = it->second;
   if (newest != 0 && (added || entry.savepoint != newest)) {
@@ -262,7 +263,7 @@ ScanPage WriteBuffer::Merge(const Entries& entries, const Span& span, bool rever
 }
 
 kv::SavepointToken WriteBuffer::CreateSavepoint() {
-  savepoints_.push_back({++last_token_, undo_.size()});
+  savepoints_.push_back({++last_token_, undo_.size(), longest_key_bytes_});
   return last_token_;
 }
 
@@ -292,6 +293,7 @@ void WriteBuffer::RollbackTo(kv::SavepointToken savepoint) {
       entries_.erase(it);
     }
   }
+  longest_key_bytes_ = savepoints_[index].longest_key_bytes;
   savepoints_.resize(index + 1);
 }
 

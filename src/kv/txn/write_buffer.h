@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "absl/container/btree_map.h"
+#include "absl/functional/function_ref.h"
 #include "kv/api/limits.h"
 #include "kv/api/messages.h"
 #include "kv/api/txn.h"
@@ -58,6 +59,12 @@ class WriteBuffer {
   kv::Span Bounds() const {
     return {entries_.begin()->first, std::prev(entries_.end())->first + '\0'};
   }
+  // Visits them in their order.
+  void VisitKeys(absl::FunctionRef<void(kv::KeyView)> visit) const {
+    for (const auto& [key, entry] : entries_) visit(key);
+  }
+  // Counts all writes that no rollback to a savepoint has undone.
+  size_t longest_key_bytes() const { return longest_key_bytes_; }
   const std::optional<kv::Error>& failure() const { return failure_; }
 
   // The buffered write of `key`, or null. Valid until the next call.
@@ -97,6 +104,7 @@ class WriteBuffer {
   struct Savepoint {
     kv::SavepointToken token;
     size_t undo_size;
+    size_t longest_key_bytes;
   };
 
   static int64_t BytesOf(const kv::Key& key, const Entry& entry);
@@ -122,6 +130,7 @@ class WriteBuffer {
   std::vector<Undo> undo_;
   kv::SavepointToken last_token_ = 0;
   int64_t bytes_ = 0;
+  size_t longest_key_bytes_ = 0;
   size_t unspillable_keys_ = 0;  // that the last Spill has left
   std::unique_ptr<Overflow> overflow_;
   mutable std::optional<std::string> found_;  // in the file, last

@@ -56,6 +56,9 @@ SqlError FromKvError(const kv::Error& error) {
               "Split the work into smaller transactions, or load by COPY in the transaction that "
               "creates or truncates the table (BEGIN; TRUNCATE t; \\copy t from 'file'; COMMIT): "
               "that has no such limit.");
+    case kv::ErrorKind::kOutOfMemory:
+      return errors::OutOfMemory(error.message)
+          .WithHint("Use smaller transactions, or start the node with a larger --sql-memory.");
     case kv::ErrorKind::kCancelled:
       return errors::QueryCanceled();
     case kv::ErrorKind::kInternal:

@@ -14,6 +14,7 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   CO_RETURN_IF_ERROR(context->host->CheckCancel());
   kv::TxnOptions options;
   options.background = true;
+  options.memory = context->memory;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;
   const std::unique_ptr<kv::Txn> txn = context->db->Begin(std::move(options));
   DdlTableLocks outer_locks =

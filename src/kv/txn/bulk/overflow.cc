@@ -8,6 +8,7 @@
 #include "base/checksum.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "kv/txn/long_keys.h"
 
 namespace steno::txn {
 namespace {
@@ -26,6 +27,13 @@ kv::Error Damaged() {
 // What is written in one index is one span; it would take many to tell its keys apart.
 KeyView Together(KeyView key) {
   return key.starts_with(kv::keys::kTablePrefix) ? kv::keys::IndexPrefixOf(key) : key;
+}
+
+// Requests, intents and the record all repeat the bounds. The spans of keys outside of tables stay
+// exact, or they could overlap.
+kv::Span SpanAround(KeyView first, KeyView last) {
+  if (!first.starts_with(kv::keys::kTablePrefix)) return {Key(first), Key(last) + '\0'};
+  return {ShortKeyAtOrBelow(first), ShortKeyAbove(last)};
 }
 
 }  // namespace
@@ -62,9 +70,10 @@ class Overflow::Filter {
 struct Overflow::Run {
   explicit Run(size_t keys) : filter(keys) {}
   std::vector<Block> blocks;
-  Key last;
   std::vector<kv::Span> spans;
   Filter filter;
+  // The first keys of the blocks, and the longest key for the block that a Reader holds.
+  size_t key_bytes = 0;
 };
 
 Overflow::Overflow(std::unique_ptr<OverflowFile> file) : file_(std::move(file)) {}
@@ -77,12 +86,16 @@ KvResult<bool> Overflow::Add(kv::SavepointToken savepoint, const std::vector<Wri
   Key first(writes[0].key);
   const auto end_block = [&]() -> KvResult<bool> {
     const std::string bytes = std::exchange(block, ByteWriter()).Take();
+    run->key_bytes += first.size();
     run->blocks.push_back({std::move(first), size_, bytes.size()});
     RETURN_IF_ERROR(file_->Append(bytes));
     size_ += bytes.size();
     return true;
   };
   size_t keys = 0;
+  size_t longest = 0;
+  KeyView span_first = writes[0].key;
+  KeyView previous = span_first;
   for (const auto& [key, value] : writes) {
     if (++keys % kBlockKeysMax == 0 || block.size() >= kBlockBytes) {
       RETURN_IF_ERROR(end_block());
@@ -92,14 +105,15 @@ KvResult<bool> Overflow::Add(kv::SavepointToken savepoint, const std::vector<Wri
     block.String(key);
     block.U8(value->has_value() ? 1 : 0);
     if (value->has_value()) block.String(**value);
-    if (run->spans.empty() || Together(run->spans.back().start) != Together(key)) {
-      run->spans.push_back({Key(key), {}});
+    if (Together(span_first) != Together(key)) {
+      run->spans.push_back(SpanAround(std::exchange(span_first, key), previous));
     }
-    run->spans.back().end.assign(key);
+    previous = key;
+    longest = std::max(longest, key.size());
   }
   RETURN_IF_ERROR(end_block());
-  for (kv::Span& span : run->spans) span.end.push_back('\0');
-  run->last = Key(writes.back().key);
+  run->spans.push_back(SpanAround(span_first, previous));
+  run->key_bytes += longest;
   runs_.push_back(std::move(run));
   savepoints_.push_back(savepoint);
   return true;
@@ -122,7 +136,7 @@ void Overflow::Release(kv::SavepointToken savepoint, kv::SavepointToken earlier)
 int64_t Overflow::memory_bytes() const {
   size_t bytes = 0;
   for (const auto& run : runs_) {
-    bytes += run->filter.bytes() + run->blocks.size() * (sizeof(Block) + run->last.size());
+    bytes += run->filter.bytes() + run->blocks.size() * sizeof(Block) + run->key_bytes;
   }
   return static_cast<int64_t>(bytes);
 }
@@ -175,7 +189,8 @@ KvResult<bool> Overflow::Find(KeyView key, std::optional<std::string>* value,
   const uint64_t hash = Checksum(key);
   for (size_t i = RunsBefore(snapshot); i-- > 0;) {
     const Run& run = *runs_[i];
-    const bool may_hold = key >= run.blocks[0].first && key <= run.last && run.filter.MayHold(hash);
+    const bool may_hold =
+        key >= run.blocks[0].first && key < run.spans.back().end && run.filter.MayHold(hash);
     if (!may_hold) continue;
     const size_t block = BlockOf(run, key);
     if (found_in_ != &run || found_block_ != block) {
@@ -220,7 +235,8 @@ KvResult<bool> Overflow::Reader::Seek(Cursor* cursor) const {
   const auto overlaps = [this](const kv::Span& written) {
     return written.start < span_.end && span_.start < written.end;
   };
-  if (std::ranges::none_of(run.spans, overlaps)) return false;
+  // The spans may be wider than the keys.
+  if (std::ranges::none_of(run.spans, overlaps) || span_.end <= run.blocks[0].first) return false;
   cursor->block = BlockOf(run, reverse_ ? span_.end : span_.start);
   // The end is exclusive.
   if (reverse_ && run.blocks[cursor->block].first == span_.end) --cursor->block;

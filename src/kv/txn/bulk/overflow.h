@@ -63,8 +63,8 @@ class Overflow {
   // The newest write of the key, before the savepoint `snapshot` if set. False: there is none.
   kv::KvResult<bool> Find(kv::KeyView key, std::optional<std::string>* value,
                           kv::SavepointToken snapshot = 0) const;
-  // Where it has writes: from the first to the last key of each index; other keys by themselves. By
-  // key.
+  // Where it has writes: around all keys of each index, with short bounds; other keys by
+  // themselves. By key.
   std::vector<kv::Span> Spans() const;
 
   class Reader;

@@ -83,13 +83,14 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
   Overflow::Reader reader(writes, {kv::Key(), kv::keys::kGlobalMax});
   std::deque<Future<MaybeError>> under_way;
   MaybeError failed;
+  size_t at_once = kChunksAtOnce;
   for (bool more = true; more || !under_way.empty();) {
     if (*given_up && !failed.has_value()) {
       failed = Error{.kind = kv::ErrorKind::kCancelled, .message = "interrupted"};
       more = false;
       continue;
     }
-    if (!more || under_way.size() == kChunksAtOnce) {
+    if (!more || under_way.size() >= at_once) {
       MaybeError error = co_await std::move(under_way.front());
       under_way.pop_front();
       if (error.has_value() && !failed.has_value()) failed = std::move(error);
@@ -108,6 +109,8 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
       chunk.writes.push_back(std::move(write));
     }
     if (chunk.writes.empty()) continue;
+    // TxnState::BeginCommit has paid for the copies of one such key.
+    at_once = std::ssize(chunk.writes.back().key) > kBulkChunkBytes ? 1 : kChunksAtOnce;
     kv::BatchRequest batch;
     batch.txn = batch_.txn;
     batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;

@@ -5,12 +5,15 @@
 #include <utility>
 
 #include "kv/api/lock_modes.h"
+#include "kv/txn/long_keys.h"
 
 namespace steno::txn {
 
 void LockLog::Add(const kv::Key& key, kv::LockStrength mode) {
   entries_.push_back({key, mode, added_++});
-  if (entries_.size() - indexed_ > kUnindexedMax) Index();
+  charge_ += ChargeForHeldKey(key);
+  // A long key that is locked again and again must count once.
+  if (entries_.size() - indexed_ > kUnindexedMax || LongBytesOf(key) > 0) Index();
 }
 
 void LockLog::AddGuardAt(uint64_t place, const kv::Key& key) {
@@ -22,6 +25,7 @@ void LockLog::AddGuardAt(uint64_t place, const kv::Key& key) {
     ++indexed_;
   }
   entries_.insert(at, {key, kv::LockStrength::kNone, place});
+  charge_ += ChargeForHeldKey(key);
   if (entries_.size() - indexed_ > kUnindexedMax) Index();
 }
 
@@ -33,7 +37,10 @@ bool LockLog::Has(const kv::Key& key) const {
 void LockLog::Index() {
   for (size_t i = indexed_; i < entries_.size(); ++i) {
     kv::LockSet& modes = modes_[entries_[i].key];
-    if ((modes & kv::SetOf(entries_[i].mode)) != 0) continue;
+    if ((modes & kv::SetOf(entries_[i].mode)) != 0) {
+      charge_ -= ChargeForHeldKey(entries_[i].key);
+      continue;
+    }
     modes |= kv::SetOf(entries_[i].mode);
     if (indexed_ != i) entries_[indexed_] = std::move(entries_[i]);
     ++indexed_;
@@ -50,6 +57,7 @@ std::vector<LockLog::Undone> LockLog::TakeSince(uint64_t mark) {
     const auto found = modes_.find(entry.key);
     const kv::LockSet left = found->second &= static_cast<kv::LockSet>(~kv::SetOf(entry.mode));
     if (left == 0) modes_.erase(found);
+    charge_ -= ChargeForHeldKey(entry.key);
     undone.push_back({std::move(entry.key), entry.mode, left});
   }
   indexed_ = entries_.size();

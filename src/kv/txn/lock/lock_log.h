@@ -27,6 +27,8 @@ class LockLog {
   void AddGuardAt(uint64_t place, const kv::Key& key);
   bool Has(const kv::Key& key) const;
   uint64_t mark() const { return added_; }
+  // The sum of ChargeForHeldKey.
+  int64_t charge() const { return charge_; }
   // Removes what was new since the mark and returns it, the latest first.
   std::vector<Undone> TakeSince(uint64_t mark);
 
@@ -46,6 +48,7 @@ class LockLog {
   size_t indexed_ = 0;  // modes_ covers this many entries
   absl::flat_hash_map<kv::Key, kv::LockSet> modes_;
   uint64_t added_ = 0;
+  int64_t charge_ = 0;
 };
 
 }  // namespace steno::txn

@@ -7,7 +7,9 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/lock_modes.h"
+#include "kv/txn/errors.h"
 #include "kv/txn/lock/deadlock_watch.h"
+#include "kv/txn/long_keys.h"
 
 namespace steno::txn {
 namespace {
@@ -52,7 +54,13 @@ void TxnLocks::BeginWait(const std::vector<kv::Key>& keys) {
 
 void TxnLocks::NotePresent(const kv::Key& key, kv::Timestamp read_ts) {
   if (present_.empty()) present_at_ = read_ts;
-  present_.insert(key);
+  if (present_.insert(key).second && !txn_.is_weak()) present_charge_ += ChargeForHeldKey(key);
+}
+
+kv::KvResult<bool> TxnLocks::Charge(const kv::GetOptions& options) {
+  const bool holds = options.lock != LockStrength::kNone || options.only_presence;
+  if (!holds || memory_.Resize(log_.charge() + present_charge_)) return true;
+  return NoMemoryForKeys();
 }
 
 Task<void> TxnLocks::Unlock(std::vector<kv::KeyModes> keys) {
@@ -269,6 +277,8 @@ void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesI
       keys.push_back({std::move(undone.key), kv::SetOf(undone.mode)});
     }
   }
+  // If the rest is still too much, the next lock fails.
+  (void)memory_.Resize(log_.charge() + present_charge_);
   unlogged_.TakeUnused(tables, &keys);
   if (keys.empty() || !txn_.may_hold_locks()) return;
   locked_rows_.Clear();

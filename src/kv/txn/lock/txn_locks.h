@@ -24,7 +24,8 @@ class TxnLocks {
       : context_(txn->context()),
         txn_(*txn),
         views_(*views),
-        held_(static_cast<size_t>(context_->thresholds.locks)) {}
+        held_(static_cast<size_t>(context_->thresholds.locks)),
+        memory_(txn->options().memory) {}
 
   // --- Choosing ---
   // Returns the options with the lock that is to be taken: one that all nodes know, and none where
@@ -45,6 +46,9 @@ class TxnLocks {
 
   // --- Taking ---
   void LogLock(const kv::Key& key, const kv::GetOptions& options);
+  // Pays for the keys that were logged or noted as present. Call it before a read with these
+  // options is sent.
+  kv::KvResult<bool> Charge(const kv::GetOptions& options);
   // Notes that a request may lock these keys, and keeps the locks alive.
   void MayLock(const std::vector<kv::Key>& keys);
   // See kv::Txn. Thread-safe.
@@ -98,6 +102,7 @@ class TxnLocks {
   TxnState& txn_;
   ReadViews& views_;
   HeldKeys held_;
+  MemoryShare memory_;
   LockedRows locked_rows_;
   LockLog log_;
   UnloggedLocks unlogged_;
@@ -109,6 +114,7 @@ class TxnLocks {
   std::optional<uint64_t> before_mark_;
   std::vector<Future<bool>> releases_;
   std::set<kv::Key, std::less<>> present_;
+  int64_t present_charge_ = 0;  // of those that are not in the log
   kv::Timestamp present_at_;
 };
 

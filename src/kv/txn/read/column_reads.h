@@ -1,6 +1,6 @@
 // ColumnReads: the keys of which a transaction has read only some columns (ADR 19).
 //
-// Keys beyond the limit go to the SpanSet, where all columns count. Thread-compatible.
+// Keys beyond the limits go to the SpanSet, where all columns count. Thread-compatible.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,9 @@ class ColumnReads {
 
   // Adds the key here, or else to `whole`.
   void Add(kv::Key key, kv::ColumnMask columns, SpanSet* whole) {
-    const bool has_room = std::ssize(keys_) < keys_max_ || keys_.contains(key);
-    if (columns == kv::kAllColumns || !has_room) return whole->Add(kv::Span::Point(std::move(key)));
+    if (columns == kv::kAllColumns || !MakeRoomFor(key)) {
+      return whole->Add(kv::Span::Point(std::move(key)));
+    }
     keys_[std::move(key)] |= columns;
   }
 
@@ -39,7 +40,14 @@ class ColumnReads {
   }
 
  private:
+  bool MakeRoomFor(const kv::Key& key) {
+    const bool has_room = std::ssize(keys_) < keys_max_;
+    if (has_room && LongBytesOf(key) == 0) return true;
+    return keys_.contains(key) || (has_room && long_keys_.TryTake(key.size()));
+  }
+
   const int64_t keys_max_;
+  LongKeyAllowance long_keys_;
   absl::btree_map<kv::Key, kv::ColumnMask> keys_;
 };
 

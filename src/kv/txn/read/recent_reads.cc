@@ -9,19 +9,35 @@ namespace steno::txn {
 using kv::Key;
 using kv::Span;
 
+Span RecentReads::Bounded(Span span) {
+  if (long_keys_.TryTake(LongBytesOf(span))) return span;
+  if (span.point() || span.start < span.end) return WithShortBounds(span);
+  return {ShortKeyAtOrBelow(span.end), ShortKeyAtOrBelow(span.end)};
+}
+
 void RecentReads::AddScan(Span span, bool reverse) {
+  long_keys_ = {};
+  span = Bounded(std::move(span));
   Add({.id = 0, .is_scan = true, .span = std::move(span), .reverse = reverse, .keys = {}});
 }
 
 void RecentReads::AddNextSpan(Span span, bool reverse) {
+  span = Bounded(std::move(span));
   open_.push_back(
       {.id = ++last_, .is_scan = true, .span = std::move(span), .reverse = reverse, .keys = {}});
 }
 
 void RecentReads::AddKeys(kv::ColumnMask columns) {
+  long_keys_ = {};
   Read read;
   read.columns = columns;
   Add(std::move(read));
+}
+
+void RecentReads::AddKey(Key key) {
+  Read& read = open_.back();
+  if (long_keys_.TryTake(LongBytesOf(key))) return read.keys.push_back(std::move(key));
+  settled_columns_.Add(std::move(key), read.columns, &settled_);
 }
 
 void RecentReads::Add(Read read) {

@@ -32,8 +32,8 @@ class RecentReads {
   void AddNextSpan(kv::Span span, bool reverse);
   // A read of single keys, which AddKey then names.
   void AddKeys(kv::ColumnMask columns);
-  // REQUIRES: the last read was begun by AddKeys.
-  void AddKey(kv::Key key) { open_.back().keys.push_back(std::move(key)); }
+  // REQUIRES: the last read was begun by AddKeys. Beyond a few, long keys count as used at once.
+  void AddKey(kv::Key key);
 
   // Without effect for a read that counts as a whole already.
   void Use(kv::ReadId id, const kv::UsedPart& part);
@@ -53,10 +53,12 @@ class RecentReads {
   };
   static void AddWhole(const Read& read, SpanSet* spans, ColumnReads* columns);
   void Add(Read read);
+  kv::Span Bounded(kv::Span span);
 
   SpanSet& settled_;
   ColumnReads& settled_columns_;
   std::deque<Read> open_;
+  LongKeyAllowance long_keys_;  // of the last Scan, MultiScan or MultiGet
   kv::ReadId& last_;
 };
 

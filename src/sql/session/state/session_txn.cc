@@ -151,6 +151,7 @@ void SessionTxn::Note(const kv::Error& error) {
     case kv::ErrorKind::kCancelled:  // abandoned_ tells
     case kv::ErrorKind::kDuplicateKey:
     case kv::ErrorKind::kGuardFailed:
+    case kv::ErrorKind::kOutOfMemory:
       return;
     default:
       dead_ = true;

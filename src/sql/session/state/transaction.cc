@@ -91,6 +91,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     options.label = label_;
     options.read_only = read_only();
     options.low_priority = settings_->low_priority();
+    options.memory = services_->memory;
     options.may_keep_version = &Catalog::KeepsAccess;
     options.isolation = isolation_ = settings_->isolation();
     is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();

@@ -7,6 +7,7 @@
 
 #include "sql/exec/operators.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/computed_parts.h"
 #include "sql/exec/write/open_writers.h"
 #include "sql/exec/write/row_triggers.h"
 #include "sql/types/errors.h"
@@ -34,6 +35,7 @@ Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWr
   const OpenWriters::Buffer buffer(context->writers, write);
   const bool one_by_one = reader->awaited().routines || triggers->fires_before();
   const size_t step = one_by_one ? 1 : rows.size();
+  int64_t bytes = 0;
   for (size_t first = 0; first < rows.size(); first += step) {
     const auto begin = std::make_move_iterator(rows.begin() + static_cast<ptrdiff_t>(first));
     std::vector<Row> some(begin, begin + static_cast<ptrdiff_t>(step));
@@ -46,10 +48,16 @@ Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWr
       CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(nullptr, some.data()));
       if (!wanted) continue;
     }
-    status = co_await writer->ComputeWithCalls(&some);
-    CO_RETURN_IF_ERROR(status);
-    CO_RETURN_IF_ERROR(triggers->NoteInserted(some));
-    std::ranges::move(some, std::back_inserter(accepted));
+    for (ComputedParts parts(writer, std::move(some)); !parts.done();) {
+      CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
+      CO_RETURN_IF_ERROR(triggers->NoteInserted(part));
+      std::ranges::move(part, std::back_inserter(accepted));
+      bytes += parts.bytes();
+      if (bytes < kComputedBytesPerBatch) continue;
+      bytes = 0;
+      CO_RETURN_IF_ERROR(co_await write());
+      CO_RETURN_IF_ERROR(context->check_cancel());
+    }
   }
   co_return co_await write();
 }

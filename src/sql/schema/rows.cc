@@ -44,6 +44,21 @@ SqlStatus Decode(const TableDescriptor& table, const RowReader& reader, const kv
   return errors::DataCorrupted("a row of table \"" + table.name + "\" cannot be read");
 }
 
+Task<SqlStatus> ComputeAndFill(std::span<Row> rows, IndexExpressions* expressions,
+                               BulkWriter* filler) {
+  while (!rows.empty()) {
+    CO_ASSIGN_OR_RETURN(const size_t count, co_await expressions->ComputeSome(rows));
+    for (Row& row : rows.first(count)) {
+      CO_RETURN_IF_ERROR(filler->Add(row));
+      // Its values make room for those of the next rows.
+      if (count < rows.size()) row.clear();
+      if (filler->full()) CO_RETURN_IF_ERROR(co_await filler->Send());
+    }
+    rows = rows.subspan(count);
+  }
+  co_return SqlStatus();
+}
+
 }  // namespace
 
 SqlError CannotCreateUnique(const TableDescriptor& table, const IndexDescriptor& index,
@@ -139,14 +154,7 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
           co_await EvaluateWithHostCalls(context->sequences, context->eval, nullptr,
                                          std::move(compute), calls ? context->routines : nullptr);
       CO_RETURN_IF_ERROR(computed);
-      computed = co_await expressions.Compute(mapped);
-      CO_RETURN_IF_ERROR(computed);
-      for (const Row& row : mapped) {
-        CO_RETURN_IF_ERROR(filler.Add(row));
-        if (!filler.full()) continue;
-        SqlStatus sent = co_await filler.Send();
-        CO_RETURN_IF_ERROR(sent);
-      }
+      CO_RETURN_IF_ERROR(co_await ComputeAndFill(mapped, &expressions, &filler));
     }
   }
   co_return co_await filler.Finish();

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "sql/exec/memory_account.h"
 #include "sql/plan/physical.h"
 #include "sql/schema/schema_change.h"
 
@@ -15,17 +16,25 @@ class IndexExpressions {
  public:
   // Both outlive it.
   IndexExpressions(const TableDescriptor* table, SchemaContext* context)
-      : table_(*table), context_(*context) {}
+      : table_(*table), context_(*context) {
+    memory_.DrawOn(context->memory);
+  }
 
-  // Completes full rows of the table.
+  // Completes the first of these full rows of the table, until the computed values take a few
+  // megabytes. Returns how many: at least one, if there is one.
+  Task<SqlResult<size_t>> ComputeSome(std::span<Row> rows);
+  // Completes all of them. What is beyond a few megabytes is charged until the next call.
   Task<SqlStatus> Compute(std::span<Row> rows);
 
  private:
-  Task<SqlStatus> ComputeAsOwner(std::span<Row> rows);
+  // Shortens `rows` to those that it has completed.
+  Task<SqlStatus> ComputeAsOwner(std::span<Row>* rows);
 
   const TableDescriptor& table_;
   SchemaContext& context_;
   std::vector<Assignment> expressions_;  // empty until the first rows come
+  int64_t bytes_ = 0;                    // that the last ComputeSome has computed
+  MemoryAccount memory_;
 };
 
 }  // namespace steno::sql

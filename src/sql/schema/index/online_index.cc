@@ -131,6 +131,7 @@ class PageRows {
   bool done() const { return next_ == page_.rows.size(); }
   // REQUIRES: !done().
   kv::KeyView next_key() const { return page_.key(next_); }
+  // Returns fewer rows if their expressions are long.
   Task<SqlResult<std::vector<Row>>> Next(size_t rows_max) {
     std::vector<Row> rows;
     for (; !done() && rows.size() < rows_max; ++next_) {
@@ -138,7 +139,9 @@ class PageRows {
         co_return errors::DataCorrupted("a row of table \"" + table_.name + "\" cannot be read");
       }
     }
-    CO_RETURN_IF_ERROR(co_await expressions_.Compute(rows));
+    CO_ASSIGN_OR_RETURN(const size_t computed, co_await expressions_.ComputeSome(rows));
+    next_ -= rows.size() - computed;
+    rows.resize(computed);
     co_return rows;
   }
 
@@ -256,8 +259,10 @@ class Filler {
       if (partial == nullptr) {
         count += std::ssize(page->rows.rows);
       } else {
-        CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
-        for (const Row& row : rows) count += HasEntry(*table, *partial, row) ? 1 : 0;
+        for (PageRows reader(table, &page->rows, &context_); !reader.done();) {
+          CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await reader.Next(kRowsPerPace));
+          for (const Row& row : rows) count += HasEntry(*table, *partial, row) ? 1 : 0;
+        }
       }
       if (!page->resume.has_value()) co_return count;
       span.start = *page->resume;
@@ -323,9 +328,14 @@ class Filler {
     options.max_rows = rows_;
     auto page = co_await context_.txn->Scan(std::move(span), options);
     if (!page.has_value()) co_return FromKvError(page.error());
-    filled_ = static_cast<int64_t>(page->rows.rows.size());
+    PageRows reader(table, &page->rows, &context_);
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await reader.Next(page->rows.rows.size()));
+    filled_ = std::ssize(rows);
     next_ = page->resume;
-    CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+    if (!reader.done()) {
+      next_ = kv::Key(reader.next_key());
+      rows_ = filled_;
+    }
     if (vectors.has_value()) co_return co_await vector_build_.Add(&*vectors, &rows);
     co_return co_await Write(table, index, &rows);
   }
@@ -413,11 +423,6 @@ class Filler {
       co_return false;
     }
     co_return true;
-  }
-
-  Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
-    PageRows reader(table, &page->rows, &context_);
-    co_return co_await reader.Next(page->rows.rows.size());
   }
 
   Task<SqlStatus> Write(const TableDescriptor* table, const IndexDescriptor* index,

@@ -54,13 +54,18 @@ Task<SqlStatus> PageCheck::Validate(const IndexDescriptor* index, std::vector<En
     rows.push_back(std::move(row));
     with_row.push_back(readable[i]);
   }
-  SqlStatus computed = co_await expressions_.Compute(rows);
-  CO_RETURN_IF_ERROR(computed);
   std::map<kv::Key, std::vector<IndexEntry>> entries_of;
-  for (size_t i = 0; i < rows.size(); ++i) {
+  for (size_t i = 0, computed = 0; i < rows.size(); ++i) {
+    if (i == computed) {
+      entries_of.clear();
+      CO_ASSIGN_OR_RETURN(const size_t count,
+                          co_await expressions_.ComputeSome(std::span(rows).subspan(i)));
+      computed += count;
+    }
     // A page of an inverted index may name one long row many times.
     auto [known, is_new] = entries_of.try_emplace(with_row[i]->row);
     if (is_new) known->second = IndexEntriesOf(table_, *index, rows[i]);
+    rows[i].clear();
     const auto right =
         std::ranges::lower_bound(known->second, with_row[i]->key, {}, &IndexEntry::key);
     with_row[i]->valid = right != known->second.end() && right->key == with_row[i]->key &&
@@ -212,23 +217,32 @@ Task<SqlStatus> PageCheck::FindOrphans(const ConstraintDescriptor* constraint,
   co_return SqlStatus();
 }
 
-Task<SqlStatus> PageCheck::Rows(std::vector<const IndexDescriptor*> indexes,
-                                const kv::ScanReply* page) {
+Task<SqlResult<size_t>> PageCheck::Rows(std::vector<const IndexDescriptor*> indexes,
+                                        const kv::ScanReply* page) {
   const RowReader reader(&table_, &table_.primary(), AllOrdinals(table_));
   std::vector<Row> rows;
+  std::vector<size_t> places;
+  std::vector<size_t> unreadable;
   for (size_t i = 0; i < page->rows.size(); ++i) {
-    if (reader.Decode(page->key(i), page->value(i), &rows.emplace_back())) continue;
+    const bool readable = reader.Decode(page->key(i), page->value(i), &rows.emplace_back());
+    (readable ? places : unreadable).push_back(i);
+    if (readable) continue;
     if (repairs_) {
       co_return errors::DataCorrupted("a row of table \"" + table_.name + "\" cannot be read");
     }
     rows.pop_back();
+  }
+  CO_ASSIGN_OR_RETURN(const size_t computed, co_await expressions_.ComputeSome(rows));
+  const size_t looked_at = computed == rows.size() ? page->rows.size() : places[computed];
+  rows.resize(computed);
+  for (const size_t i : unreadable) {
+    if (i >= looked_at) break;
     damage_.push_back({Damage::Kind::kUnreadableRow,
                        table_.name,
                        kv::Span::Point(kv::Key(page->key(i))).ToString(),
                        {}});
   }
-  SqlStatus status = co_await expressions_.Compute(rows);
-  CO_RETURN_IF_ERROR(status);
+  SqlStatus status;
   for (const IndexDescriptor* const index : indexes) {
     status = co_await FindMissing(index, &rows);
     CO_RETURN_IF_ERROR(status);
@@ -240,7 +254,7 @@ Task<SqlStatus> PageCheck::Rows(std::vector<const IndexDescriptor*> indexes,
     status = co_await FindOrphans(&constraint, &rows);
     CO_RETURN_IF_ERROR(status);
   }
-  co_return SqlStatus();
+  co_return looked_at;
 }
 
 }  // namespace steno::sql

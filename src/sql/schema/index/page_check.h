@@ -35,7 +35,9 @@ class PageCheck {
   // Finds the stray entries among those of the page.
   Task<SqlStatus> Entries(const IndexDescriptor* index, const kv::ScanReply* page);
   // Finds what the rows of the page lack in `indexes` and, unless it repairs, in their parents.
-  Task<SqlStatus> Rows(std::vector<const IndexDescriptor*> indexes, const kv::ScanReply* page);
+  // Returns how many of the rows it has looked at: not all if their index expressions are long.
+  Task<SqlResult<size_t>> Rows(std::vector<const IndexDescriptor*> indexes,
+                               const kv::ScanReply* page);
 
   // Adds the primary keys that the stray entries of the page lead to.
   Task<SqlStatus> FindRowsOfStrays(const IndexDescriptor* index, const kv::ScanReply* page,

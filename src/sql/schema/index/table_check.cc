@@ -83,10 +83,17 @@ Task<SqlStatus> TableCheck::Walk(const IndexDescriptor* index) {
       resume = page->resume;
       read = page->rows.rows.size();
       PageCheck check(&table_, options_.repairs, &context_);
-      SqlStatus checked = co_await (index->primary ? check.Rows(Indexes(), &page->rows)
-                                                   : check.Entries(index, &page->rows));
+      if (index->primary) {
+        CO_ASSIGN_OR_RETURN(read, co_await check.Rows(Indexes(), &page->rows));
+      } else {
+        CO_RETURN_IF_ERROR(co_await check.Entries(index, &page->rows));
+      }
+      if (read < page->rows.rows.size()) {
+        resume = kv::Key(page->rows.key(read));
+        page_rows = std::min(page_rows, static_cast<int64_t>(read));
+      }
       damage = check.TakeDamage();
-      co_return checked;
+      co_return SqlStatus();
     };
     SqlStatus done = co_await RunUpkeepStep(std::move(step), IsTemporary(table_.id), &context_);
     CO_RETURN_IF_ERROR(done);

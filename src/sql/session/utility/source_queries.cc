@@ -5,6 +5,7 @@
 #include "sql/binder/query/as_of.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/computed_parts.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/errors.h"
 
@@ -136,11 +137,10 @@ Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
     if (!*more) break;
     SqlStatus reserved = co_await state_.row_ids().Reserve(static_cast<int64_t>(batch.rows()));
     CO_RETURN_IF_ERROR(reserved);
-    std::vector<Row> rows = RowsFor(batch, target, state_.host());
-    SqlStatus computed = co_await writer.ComputeWithCalls(&rows);
-    CO_RETURN_IF_ERROR(computed);
-    SqlStatus written = co_await writer.Insert(std::move(rows));
-    CO_RETURN_IF_ERROR(written);
+    for (ComputedParts parts(&writer, RowsFor(batch, target, state_.host())); !parts.done();) {
+      CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await parts.Next());
+      CO_RETURN_IF_ERROR(co_await writer.Insert(std::move(rows)));
+    }
   }
   SqlStatus flushed = co_await writer.Finish();
   CO_RETURN_IF_ERROR(flushed);

@@ -7,6 +7,7 @@
 
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/stored/row_lists.h"
@@ -49,6 +50,8 @@ WholeRowChanges ChangeWholeRows(const ColumnDescriptor& column, bool adds, Table
 
 Task<SqlStatus> AddToWholeRows(TableDescriptor* table, SchemaContext* context) {
   const WholeRowChanges changes = ChangeWholeRows(table->columns.back(), /*adds=*/true, table);
+  if (changes.checks.empty() && !changes.has_index) co_return SqlStatus();
+  CO_RETURN_IF_ERROR(CheckNoMarker(table->columns.back().name));
   for (ConstraintDescriptor* const check : changes.checks)
     check->column_ids.push_back(table->columns.back().id);
   if (!changes.has_index) co_return SqlStatus();

@@ -9,6 +9,7 @@
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_writer.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/computed_parts.h"
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_set.h"
 #include "sql/exec/write/row_triggers.h"
@@ -127,16 +128,18 @@ class InsertCursor : public Cursor {
 
   // For when all parts of the statement have read; what is returned is wanted now.
   Task<SqlStatus> Keep(std::vector<Row> rows) {
-    if (returning_.wanted()) {
-      SqlStatus computed = co_await writer_.ComputeWithCalls(&rows);
-      CO_RETURN_IF_ERROR(computed);
+    if (!returning_.wanted()) co_return KeepRows(std::move(rows));
+    for (ComputedParts parts(&writer_, std::move(rows)); !parts.done();) {
+      CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
       if (node_.on_conflict.action != InsertNode::OnConflict::Action::kNone) {
-        co_return co_await Settle(std::move(rows));
+        CO_RETURN_IF_ERROR(co_await Settle(std::move(part)));
+        continue;
       }
-      CO_RETURN_IF_ERROR(Return(rows));
-      CO_RETURN_IF_ERROR(co_await writer_.Announce(rows, /*taken=*/true));
+      CO_RETURN_IF_ERROR(Return(part));
+      CO_RETURN_IF_ERROR(co_await writer_.Announce(part, /*taken=*/true));
+      CO_RETURN_IF_ERROR(KeepRows(std::move(part)));
     }
-    co_return KeepRows(std::move(rows));
+    co_return SqlStatus();
   }
 
   SqlStatus KeepRows(std::vector<Row> rows) {
@@ -195,9 +198,16 @@ class InsertCursor : public Cursor {
       through_view_ += static_cast<int64_t>(rows.size());
       co_return Return(rows);
     }
-    SqlStatus computed =
-        writer_.calls() ? co_await writer_.ComputeWithCalls(&rows) : writer_.Compute(&rows);
-    CO_RETURN_IF_ERROR(computed);
+    for (ComputedParts parts(&writer_, std::move(rows));;) {
+      CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
+      CO_RETURN_IF_ERROR(co_await WriteComputed(std::move(part)));
+      if (parts.done()) co_return SqlStatus();
+      // This also charges what the transaction has buffered.
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+    }
+  }
+
+  Task<SqlStatus> WriteComputed(std::vector<Row> rows) {
     switch (node_.on_conflict.action) {
       case InsertNode::OnConflict::Action::kNone: {
         CO_RETURN_IF_ERROR(Return(rows));

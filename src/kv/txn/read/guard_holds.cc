@@ -26,6 +26,7 @@ void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, Kno
         continue;
       }
       Hold& hold = holds_[guard.key];
+      hold.used_ns = now_ns;
       const bool holds = hold.version == guard.version && needed <= hold.until;
       const bool lasts = holds && needed.Plus(kAheadUs) <= hold.until;
       const bool settled = guard.version.empty() || guard.version.wall_us() + kSettledUs <= wall_us;
@@ -50,14 +51,49 @@ Task<void> GuardHolds::Ask(std::vector<kv::Guard> guards) {
   const std::optional<kv::Reply> reply =
       co_await router_->Ask(kNoTxn, clock_->Now(), kv::HoldRequest{guards});
   const auto* hold = reply.has_value() ? std::get_if<kv::HoldReply>(&*reply) : nullptr;
-  if (hold == nullptr || hold->until.empty()) co_return;
-  absl::MutexLock lock(&mu_);
-  for (const kv::Guard& guard : guards) {
-    Hold& known = holds_[guard.key];
-    // A late answer may be about an older version.
-    if (hold->until <= known.until) continue;
-    known.version = guard.version;
-    known.until = hold->until;
+  {
+    absl::MutexLock lock(&mu_);
+    if (hold == nullptr || hold->until.empty()) {
+      // One changed key would spoil every renewal. The others return when statements ask for them.
+      for (const kv::Guard& guard : guards) renewed_.erase(guard.key);
+      co_return;
+    }
+    for (const kv::Guard& guard : guards) {
+      Hold& known = holds_[guard.key];
+      // A late answer may be about an older version.
+      if (hold->until <= known.until) continue;
+      known.version = guard.version;
+      known.until = hold->until;
+      if (renewed_.size() < kRenewedMax) renewed_.insert(guard.key);
+    }
+    if (std::exchange(is_renewing_, true)) co_return;
+  }
+  scope_->Spawn(executor_, Renew());
+}
+
+Task<void> GuardHolds::Renew() {
+  for (;;) {
+    co_await Sleep(kRenewEveryNs);
+    const kv::Timestamp wanted = clock_->Now().Plus(clock_->max_offset_us() + kRenewAheadUs);
+    const int64_t now_ns = clock_->clock().MonotonicNs();
+    std::vector<kv::Guard> due;
+    {
+      absl::MutexLock lock(&mu_);
+      for (auto key = renewed_.begin(); key != renewed_.end();) {
+        const auto hold = holds_.find(*key);
+        if (hold == holds_.end() || now_ns - hold->second.used_ns > kInUseNs) {
+          key = renewed_.erase(key);
+          continue;
+        }
+        if (hold->second.until < wanted) due.push_back({*key, hold->second.version});
+        ++key;
+      }
+      if (renewed_.empty()) {
+        is_renewing_ = false;
+        co_return;
+      }
+    }
+    if (!due.empty()) co_await Ask(std::move(due));
   }
 }
 

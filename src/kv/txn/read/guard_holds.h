@@ -5,6 +5,9 @@
 //                                 └─ others ─────────► go with the read, as always
 //                                          └─► asked for in the background, for those who come next
 //
+// What was granted is renewed ahead of its end for as long as it is in use. A renewal is a request
+// like the first, so it adds nothing to what a change has to respect.
+//
 // The range refuses a whole request if one of its keys was changed a moment ago. So recent versions
 // are left out, and absent keys, which may have just been deleted, get a request of their own.
 //
@@ -13,6 +16,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -72,6 +76,11 @@ class GuardHolds {
   static constexpr int64_t kAheadUs = 100'000;
   static constexpr int64_t kAskNs = 100'000'000;
   static constexpr size_t kKeysMax = 1 << 14;
+  // A key is in use for so long after a statement. A change of it meanwhile waits for the hold.
+  static constexpr int64_t kInUseNs = 3'000'000'000;
+  static constexpr int64_t kRenewEveryNs = 50'000'000;
+  static constexpr int64_t kRenewAheadUs = 200'000;
+  static constexpr size_t kRenewedMax = 1024;
   // As ranges see it (kv/range/eval/cmd_hold.cc).
   static constexpr int64_t kSettledUs = 10'000'000;
 
@@ -79,8 +88,11 @@ class GuardHolds {
     kv::Timestamp version;
     kv::Timestamp until;
     int64_t ask_again_ns = 0;
+    int64_t used_ns = 0;
   };
   Task<void> Ask(std::vector<kv::Guard> guards);
+  // Runs while renewed_ has keys.
+  Task<void> Renew();
 
   Router* const router_;
   hlc::HybridClock* const clock_;
@@ -88,6 +100,8 @@ class GuardHolds {
   TaskScope* const scope_;
   absl::Mutex mu_;
   absl::flat_hash_map<kv::Key, Hold> holds_ ABSL_GUARDED_BY(mu_);
+  std::set<kv::Key> renewed_ ABSL_GUARDED_BY(mu_);
+  bool is_renewing_ ABSL_GUARDED_BY(mu_) = false;
 };
 
 }  // namespace steno::txn

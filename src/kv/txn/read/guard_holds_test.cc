@@ -68,6 +68,34 @@ TEST(GuardHolds, KeepTransactionsAwayFromTheRangeOfTheCatalog) {
   EXPECT_LE(asked, 30);
 }
 
+Task<void> UseRarely(StoreGateways* all, kv::Db* db, const int* checks) {
+  const auto version = co_await WriteKey(db, Schema(), "a table");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
+  co_await Sleep(kSettledNs);
+  (void)co_await Use(db, *version, 0);
+  const int checks_of_first = *checks;
+  EXPECT_GT(checks_of_first, 0);
+  for (int i = 0; i < 10; ++i) {
+    co_await Sleep(1'370 * kNsPerMs);
+    EXPECT_FALSE((co_await Use(db, *version, i)).has_value());
+  }
+  EXPECT_EQ(*checks, checks_of_first);
+  co_await Sleep(4'000 * kNsPerMs);
+  const int requests = all->requests(1);
+  co_await Sleep(4'000 * kNsPerMs);
+  EXPECT_EQ(all->requests(1), requests) << "the table is no longer in use";
+}
+
+TEST(GuardHolds, AreRenewedWhileInUse) {
+  StoreGateways all(kv::keys::TableSpan(52).start);
+  int checks = 0;
+  all.delay_ns = [&checks](const kv::BatchRequest& batch) {
+    checks += static_cast<int>(batch.guards.size());
+    return 0;
+  };
+  all.Run(UseRarely(&all, &all.db(11), &checks));
+}
+
 // Its locks are lost with a split. While it takes them again it has to ask for the schema, and has
 // one key more to prove.
 Task<void> CommitAfterLosingLocks(kv::Db* db, int rows, int64_t pause_ms) {

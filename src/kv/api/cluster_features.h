@@ -25,6 +25,7 @@ enum class Feature : uint8_t {
   kSpareLocks,      // BatchRequest::locks_max
   kReservingReads,  // BatchRequest::queueing, and inquiries about reservations
   kVoterPairs,      // two voters join or leave a range in one change
+  kFewerTrips,      // commits in node batches; BatchRequest::refreshes and companions
 };
 
 // Thread-safe.

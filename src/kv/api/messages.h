@@ -118,7 +118,7 @@ struct CommitRequest {
   Timestamp latest = {};
   HeldKeys held = {};
   // Refuse with TxnAborted if a RecordRequest at the first written key has aborted the transaction.
-  // Not sent: only the node that serves a forwarded update sets it.
+  // Not sent: the node that serves a forwarded update or a node batch sets it.
   bool abortable = false;
   std::vector<ColumnRead> column_reads = {};  // as in RefreshRequest
 };

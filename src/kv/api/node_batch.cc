@@ -66,6 +66,7 @@ Task<void> ServeNodeBatch(BatchRequest batch, ExecuteAtRange execute, Respond re
                        .completes_quorum = batch.completes_quorum,
                        .queueing = batch.queueing});
     }
+    if (auto* commit = std::get_if<CommitRequest>(&batch.requests[i])) commit->abortable = true;
     parts.back().requests.push_back(std::move(batch.requests[i]));
   }
   std::vector<Future<BatchResponse>> checked;

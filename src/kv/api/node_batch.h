@@ -1,6 +1,8 @@
 // A node batch carries one transaction's requests for several ranges of one node: first the checks
 // of what it has read, then its writes. The node starts the writes only if all checks have passed.
 // See BatchRequest::ranges, and ADR 6 for why recovery may rely on that.
+//
+// With Feature::kFewerTrips the write may be an exact commit, which is then abortable.
 #pragma once
 
 #include <functional>

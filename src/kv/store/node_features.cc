@@ -27,6 +27,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
       return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kReservingReads:
     case kv::Feature::kVoterPairs:
+    case kv::Feature::kFewerTrips:
       return kv::ClusterFormat::kEighth;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -66,6 +67,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kSpareLocks:
     case kv::Feature::kReservingReads:
     case kv::Feature::kVoterPairs:
+    case kv::Feature::kFewerTrips:
       break;  // they rule out a downgrade
   }
   return false;

@@ -125,6 +125,10 @@ class Router {
   // the uncertainty limit in each range; null: it is that of the batch. WrongRange: it cannot be
   // cut, and no range holds all of its keys. The arguments outlive the task.
   Task<RoutedResponse> Send(const kv::BatchRequest& batch, const ReadTime* time = nullptr);
+  // The same for a batch of which an earlier copy may have been executed, or may still be.
+  Task<RoutedResponse> Resend(const kv::BatchRequest& batch) {
+    return Route(batch, nullptr, /*maybe_executed=*/true);
+  }
 
   // Brings the transaction to its end whose intent that is (recovery.cc). False: it is there still.
   Task<bool> Settle(kv::IntentInWay intent);

@@ -507,6 +507,11 @@ class FakeCluster : public NodeSender {
     if (const auto done = records.find(txn.id); done != records.end()) {
       return kv::Reply(kv::CommitReply{done->second});
     }
+    const auto record = staged.find(txn.id);
+    if (r.abortable && record != staged.end() &&
+        record->second.state == kv::RecordState::kAborted) {
+      return kv::Refusal(kv::TxnAborted{"its gateway has given it up"});
+    }
     hlc::HybridClock& hlc = ClockOf(asked_);
     if (hlc.Now() > r.expires_at) return kv::Refusal(kv::TxnAborted{"it began too late"});
     kv::Timestamp at = txn.read_ts;

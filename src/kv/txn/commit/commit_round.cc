@@ -10,8 +10,9 @@ namespace steno::txn {
 namespace {
 
 Task<void> Route(Router* router, const kv::BatchRequest* part,
-                 std::optional<kv::BatchResponse>* response) {
-  RoutedResponse routed = co_await router->Send(*part);
+                 std::optional<kv::BatchResponse>* response, bool maybe_executed = false) {
+  Task<RoutedResponse> send = maybe_executed ? router->Resend(*part) : router->Send(*part);
+  RoutedResponse routed = co_await send;
   *response = std::move(routed.response);
 }
 
@@ -38,9 +39,19 @@ CommitRound::CommitRound(const TxnContext* context, const std::vector<kv::BatchR
       group.checks.push_back(std::move(part.batch));
     }
   }
-  if (stage != nullptr) writes_ = ranges.SplitBatch(*stage);
+  if (is_exact()) {
+    writes_.push_back({.batch = *stage, .places = {}});
+    // The checks of a node batch share this header, and have to pass at its time.
+    writes_[0].batch.txn.can_forward_read_ts = false;
+  } else if (stage != nullptr) {
+    writes_ = ranges.SplitBatch(*stage);
+  }
   responses_.resize(writes_.size());
   for (size_t i = 0; i < writes_.size(); ++i) GroupOf(&writes_[i].batch).writes.push_back(i);
+}
+
+bool CommitRound::is_exact() const {
+  return stage_ != nullptr && std::holds_alternative<kv::CommitRequest>(stage_->requests[0]);
 }
 
 CommitRound::Group& CommitRound::GroupOf(kv::BatchRequest* part) {
@@ -76,12 +87,14 @@ Task<void> CommitRound::SendNodeBatch(Group* group) {
   const std::vector<kv::RangeId> ranges = batch.ranges;
   std::optional<kv::BatchResponse> response =
       co_await context_->router->AskOnce(group->node, std::move(batch));
+  group->maybe_executed = true;
   if (!response.has_value()) {
     // Otherwise each part would wait for the silent node again.
     for (const kv::RangeId range : ranges) context_->router->ranges().SetLeaseholder(range, {});
     co_return;
   }
   if (!response->ok()) {
+    group->maybe_executed = std::holds_alternative<kv::Ambiguous>(response->refusal());
     if (std::holds_alternative<kv::RefreshFailed>(response->refusal())) {
       group->failed_check = response->refusal();
     }
@@ -90,6 +103,9 @@ Task<void> CommitRound::SendNodeBatch(Group* group) {
   const size_t count = group->writes.size();
   if (response->replies().size() != count || response->refusals.size() != count) co_return;
   group->checks.clear();
+  group->maybe_executed = std::ranges::any_of(response->refusals, [](const auto& refusal) {
+    return refusal.has_value() && std::holds_alternative<kv::Ambiguous>(*refusal);
+  });
   for (size_t i = 0; i < count; ++i) {
     const std::optional<kv::Refusal>& refusal = response->refusals[i];
     std::optional<kv::BatchResponse>& own = responses_[group->writes[i]];
@@ -121,7 +137,9 @@ Task<void> CommitRound::Send(Group* group) {
   group->checks.clear();
   for (const size_t i : group->writes) {
     if (responses_[i].has_value()) continue;
-    tasks.push_back(Route(context_->router, &writes_[i].batch, &responses_[i]));
+    // Of intents the record tells what has become of them.
+    const bool maybe_executed = is_exact() && group->maybe_executed;
+    tasks.push_back(Route(context_->router, &writes_[i].batch, &responses_[i], maybe_executed));
   }
   co_await RunAll(std::move(tasks));
 }
@@ -153,6 +171,7 @@ Task<kv::BatchResponse> CommitRound::Stage() {
   }
   co_await RunAll(std::move(tasks));
   if (auto refusal = FailedCheck()) co_return kv::BatchResponse{.result = *std::move(refusal)};
+  if (is_exact()) co_return *std::move(responses_[0]);
   size_t refused = 0;
   co_return JoinResponses(*stage_, writes_, std::move(responses_), &refused);
 }

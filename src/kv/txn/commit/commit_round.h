@@ -5,6 +5,8 @@
 // some intent is written: checks travel with the intents of their node, and those that have none to
 // travel with go first. If a node batch fails, its parts go through the router, in the same order.
 //
+// An exact commit takes the place of the intents, and the same holds for it.
+//
 // Thread-compatible.
 #pragma once
 
@@ -18,7 +20,8 @@ namespace steno::txn {
 
 class CommitRound {
  public:
-  // `stage` has a StageRequest and outlives the round; null: there are only checks.
+  // `stage` has a StageRequest or an exact CommitRequest, and outlives the round; null: there are
+  // only checks.
   CommitRound(const TxnContext* context, const std::vector<kv::BatchRequest>& checks,
               const kv::BatchRequest* stage);
 
@@ -27,6 +30,8 @@ class CommitRound {
   // Sends the rest. A reply or NoPlace means that all checks have passed. After any other refusal
   // only the record can tell the outcome. REQUIRES: CheckAhead has succeeded.
   Task<kv::BatchResponse> Stage();
+  // Why a check has not passed. An exact commit that was sent with it may take effect all the same.
+  std::optional<kv::Refusal> FailedCheck() const;
 
  private:
   struct Group {
@@ -34,6 +39,7 @@ class CommitRound {
     std::vector<kv::BatchRequest> checks = {};
     std::vector<size_t> writes = {};  // indexes into writes_
     std::optional<kv::Refusal> failed_check = {};
+    bool maybe_executed = false;  // the outcome of its node batch is not known
   };
 
   // Also sets the part's range.
@@ -41,7 +47,7 @@ class CommitRound {
   Task<void> Send(Group* group);
   Task<void> SendNodeBatch(Group* group);
   Task<void> RunAll(std::vector<Task<void>> tasks);
-  std::optional<kv::Refusal> FailedCheck() const;
+  bool is_exact() const;
 
   const TxnContext* const context_;
   const kv::BatchRequest* const stage_;

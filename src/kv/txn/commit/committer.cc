@@ -189,6 +189,8 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
         queued = again.queued();
       }
       txn_.LetGo();
+    } else if (const auto range = commit.ExactRange(); range.has_value() && committed.has_value()) {
+      txn_.OnCommitted(*range);
     } else {
       txn_.LetGo(committed.has_value() ? commit.staged() : std::span<const kv::Write>());
     }

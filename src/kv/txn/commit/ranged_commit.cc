@@ -120,8 +120,7 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
   const Timestamp to = stays ? lowest : std::max(now, lowest);
   facts_.writes_span_ranges = !context_->router->ranges().InOneRange(writes);
   std::vector<kv::BatchRequest> checks;
-  // Lost locks can be taken again only while nothing is written.
-  if (stages() && held_.since.empty()) {
+  if (ChecksWithWrites()) {
     checks = ChecksFor(to);
     ts_ = present_at_ = to;
   } else if (const std::optional<kv::Refusal> refusal = co_await Validate(to)) {
@@ -135,12 +134,19 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
     if (stages()) {
       outcome = co_await TryStaged(std::exchange(checks, {}));
     } else {
-      outcome = co_await TryExact();
+      outcome = co_await TryExact(std::exchange(checks, {}));
     }
     if (outcome.has_value()) co_return *std::move(outcome);
   }
   if (stages()) SettleBehind(RecordAction::kAbort);
   co_return TooManyMoves();
+}
+
+bool RangedCommit::ChecksWithWrites() const {
+  // Lost locks can be taken again only while nothing is written.
+  if (!held_.since.empty()) return false;
+  // An abortable commit looks for the record at its first key, which then is the anchor.
+  return stages() || (!facts_.mixes_factors && context_->features->Has(kv::Feature::kFewerTrips));
 }
 
 std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
@@ -170,8 +176,13 @@ Task<std::optional<kv::Refusal>> RangedCommit::Validate(Timestamp to) {
   co_return refusal;
 }
 
-Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact() {
-  RoutedResponse routed = co_await context_->router->Send(batch_);
+Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact(
+    std::vector<kv::BatchRequest> checks) {
+  CommitRound round(context_, checks, &batch_);
+  if (auto refusal = co_await round.CheckAhead()) co_return Outcome(ToError(*refusal));
+  RoutedResponse routed;
+  routed.response = co_await round.Stage();
+  if (auto refusal = round.FailedCheck()) co_return co_await GiveUp(ToError(*refusal));
   NoteQueued(routed.response.queued);
   if (routed.ok()) {
     const auto* commit = std::get_if<kv::CommitReply>(&routed.response.replies()[0]);
@@ -303,6 +314,11 @@ Timestamp RangedCommit::LaterThan(Timestamp floor) const {
 void RangedCommit::SettleBehind(RecordAction action) {
   if (action != RecordAction::kCommit) news_.reset();
   context_->settle_together->Add({batch_.txn.id, ts_, owner_, writes_, action, std::move(news_)});
+}
+
+std::optional<kv::RangeId> RangedCommit::ExactRange() const {
+  if (!std::holds_alternative<kv::CommitRequest>(batch_.requests[0])) return std::nullopt;
+  return context_->router->ranges().RangeOf(owner_.anchor);
 }
 
 std::span<const kv::Write> RangedCommit::staged() const {

@@ -30,6 +30,10 @@
 //   - Of two commits that meet the younger gives up. A refresh fails over an intent, as over a
 //     version, and waits for none. So commits never wait for each other in a circle.
 //
+// An exact commit travels with the checks of its node. If they fail, another copy may have passed
+// them, or may still; they also fail over the commit's own writes if its answer was lost. So the
+// record is aborted, which stops every such copy, and tells the outcome.
+//
 // If the written keys differ in their replication factors, the record goes with the first key of
 // the highest one, and is staged in a second round, after all intents stand. It says so (see
 // IsDecided), and recovery then commits it without asking the other ranges, which may be lost.
@@ -83,6 +87,8 @@ class RangedCommit {
   const kv::Queued& queued() const { return queued_; }
   // The writes that became intents, by key. Their locks are gone.
   std::span<const kv::Write> staged() const;
+  // After a commit without intents: the range that has ended the transaction with it.
+  std::optional<kv::RangeId> ExactRange() const;
 
  private:
   using Outcome = kv::KvResult<kv::Timestamp>;
@@ -94,8 +100,8 @@ class RangedCommit {
   // Sends them, and moves `ts_` there if they pass.
   Task<std::optional<kv::Refusal>> Validate(kv::Timestamp to);
   // Nothing: all is to be written again, at `ts_`.
-  Task<std::optional<Outcome>> TryExact();
   // REQUIRES: there are no `checks` if anything was written before.
+  Task<std::optional<Outcome>> TryExact(std::vector<kv::BatchRequest> checks);
   Task<std::optional<Outcome>> TryStaged(std::vector<kv::BatchRequest> checks);
   Task<Outcome> StageRecordLast(std::vector<kv::Write> anchor_write);
   Task<Outcome> OnRecordStaged(RoutedResponse routed);
@@ -104,6 +110,8 @@ class RangedCommit {
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);
   Task<Outcome> GiveUp(kv::Error why);
   bool stages() const { return ChooseRoute(facts_) != CommitRoute::kExact; }
+  // Whether the checks may go with the writes, and not in a round of their own.
+  bool ChecksWithWrites() const;
   void NoteQueued(const kv::Queued& queued);
   void BeginStaging();
   void HoldKnown();

@@ -158,6 +158,34 @@ void ServeLockingScan(const StoreFront::Context& context, kv::BatchRequest reque
   context.store->Execute(std::move(request), std::move(on_scanned), from);
 }
 
+void ServeRefreshingLock(const StoreFront::Context& context, kv::BatchRequest request,
+                         StoreFront::Done done, std::optional<kv::NodeId> from,
+                         kv::ExecuteAtRange execute) {
+  kv::BatchRequest checks{.txn = request.txn};
+  for (kv::RangeRefresh& refresh : std::exchange(request.refreshes, {})) {
+    checks.ranges.push_back(refresh.range);
+    checks.requests.emplace_back(std::move(refresh.reads));
+  }
+  auto on_locked = [executor = context.executor, execute = std::move(execute),
+                    done = std::move(done),
+                    checks = std::move(checks)](kv::BatchResponse locked) mutable {
+    if (!locked.ok() || locked.read_ts <= checks.txn.read_ts) return done(std::move(locked));
+    checks.txn.read_ts = checks.txn.uncertainty_limit = locked.read_ts;
+    checks.txn.can_forward_read_ts = checks.txn.can_pass_newer = false;
+    auto on_checked = [done = std::move(done),
+                       locked = std::move(locked)](const kv::BatchResponse& checked) mutable {
+      if (checked.ok()) locked.replies().emplace_back(kv::EmptyReply{});
+      done(std::move(locked));
+    };
+    // The replica that calls this is still busy with the locks.
+    executor->Post([execute = std::move(execute), checks = std::move(checks),
+                    on_checked = std::move(on_checked)]() mutable {
+      execute(std::move(checks), std::move(on_checked));
+    });
+  };
+  context.store->Execute(std::move(request), std::move(on_locked), from);
+}
+
 Task<void> ServeSpareLocks(StoreFront::Context context, kv::BatchRequest request,
                            StoreFront::Done done, std::optional<kv::NodeId> from) {
   // All steps have to read at one time.

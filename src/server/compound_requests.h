@@ -6,6 +6,7 @@
 
 #include <optional>
 
+#include "kv/api/node_batch.h"
 #include "server/store_front.h"
 
 namespace steno::server {
@@ -18,6 +19,12 @@ void ServeForwardedUpdate(const StoreFront::Context& context, kv::BatchRequest r
 // Scans a page and locks its rows; see kv::BatchRequest::locks_rows.
 void ServeLockingScan(const StoreFront::Context& context, kv::BatchRequest request,
                       StoreFront::Done done, std::optional<kv::NodeId> from);
+
+// Takes locks, and refreshes earlier reads if that has moved the time; see
+// kv::BatchRequest::refreshes. `execute` serves a node batch.
+void ServeRefreshingLock(const StoreFront::Context& context, kv::BatchRequest request,
+                         StoreFront::Done done, std::optional<kv::NodeId> from,
+                         kv::ExecuteAtRange execute);
 
 // Locks the first keys that are free; see kv::BatchRequest::locks_max.
 Task<void> ServeSpareLocks(StoreFront::Context context, kv::BatchRequest request,

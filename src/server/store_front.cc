@@ -58,10 +58,10 @@ void StoreFront::NoteSent(const kv::BatchRequest& request) {
 }
 
 void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
+  const auto execute = [this, from](kv::BatchRequest part, Done respond) {
+    Execute(std::move(part), std::move(respond), from);
+  };
   if (!request.ranges.empty()) {
-    const auto execute = [this, from](kv::BatchRequest part, Done respond) {
-      Execute(std::move(part), std::move(respond), from);
-    };
     return tasks_.Start(context_.executor,
                         kv::ServeNodeBatch(std::move(request), execute, std::move(done)));
   }
@@ -85,6 +85,9 @@ void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::
     admission_.CountForeground();
     if (request.locks_rows != kv::LockStrength::kNone) {
       return ServeLockingScan(context_, std::move(request), std::move(done), from);
+    }
+    if (!request.refreshes.empty()) {
+      return ServeRefreshingLock(context_, std::move(request), std::move(done), from, execute);
     }
     return context_.store->Execute(std::move(request), std::move(done), from);
   }

@@ -325,6 +325,15 @@ TEST(Codec, CarriesTheLimitOfLocks) {
   EXPECT_EQ(decoded.locks_max, 3U);
 }
 
+TEST(Codec, CarriesRefreshes) {
+  BatchRequest request;
+  request.refreshes.push_back({RangeId(3), {.spans = {Span::Point("k")}, .from = Timestamp(5)}});
+  BatchRequest decoded;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_EQ(decoded.refreshes.at(0).range, RangeId(3));
+  EXPECT_EQ(decoded.refreshes.at(0).reads.from, Timestamp(5));
+}
+
 TEST(Codec, CarriesNodeBatchesAndEarlyAnswers) {
   BatchRequest request{.ranges = {RangeId(3), RangeId(4)}, .completes_quorum = NodeId(2)};
   request.requests = {RefreshRequest{.held = {{{"k", Timestamp(5)}}}}, StageRequest{}};

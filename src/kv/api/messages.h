@@ -317,6 +317,11 @@ struct AnchorRange {
   NodeId leaseholder;
 };
 
+struct RangeRefresh {
+  RangeId range;
+  RefreshRequest reads;
+};
+
 struct BatchRequest {
   RangeId range;
   TxnMeta txn;
@@ -344,6 +349,11 @@ struct BatchRequest {
   uint32_t locks_max = 0;
   // Ranges look at this one. Feature::kReservingReads.
   Queueing queueing = {};
+
+  // The rest needs Feature::kFewerTrips.
+  // With TxnMeta::can_pass_newer: if read_ts moves, the node refreshes these to the new time. It
+  // adds an EmptyReply if all have passed.
+  std::vector<RangeRefresh> refreshes = {};
 };
 
 // --- answers ---

@@ -14,11 +14,18 @@ constexpr size_t kDeferredRowsMax = 64;
 
 }  // namespace
 
-bool DeferredRefresh::Defer(kv::RefreshRequest* reads) {
+bool DeferredRefresh::MayDefer() const {
+  // A rollback to a savepoint would release the locks.
+  return allowed_ && !txn_.is_weak() && !locks_.has_marks() &&
+         txn_.context()->features->Has(kv::Feature::kShortCommits);
+}
+
+std::optional<std::vector<kv::Guard>> DeferredRefresh::Defer(kv::RefreshRequest* reads) const {
   const auto is_local = [context = txn_.context()](const kv::Key& key) {
     return context->router->ranges().FindServedBy(context->node, key).has_value();
   };
-  if (!std::ranges::all_of(reads->column_reads, is_local, &kv::ColumnRead::key)) return false;
+  if (!std::ranges::all_of(reads->column_reads, is_local, &kv::ColumnRead::key))
+    return std::nullopt;
   std::vector<kv::Guard> rows = rows_;
   std::vector<kv::Span> local;
   for (const kv::Span& span : reads->spans) {
@@ -28,24 +35,21 @@ bool DeferredRefresh::Defer(kv::RefreshRequest* reads) {
     }
     std::optional<kv::Guard> row = locks_.rows().GuardOf(span.start);
     if (!span.point() || !row.has_value() || txn_.writes().Find(span.start) == nullptr)
-      return false;
+      return std::nullopt;
     // The first version counts: another one would mean that the lock was lost.
     if (std::ranges::count(rows, span.start, &kv::Guard::key) == 0) rows.push_back(*std::move(row));
-    if (rows.size() > kDeferredRowsMax) return false;
+    if (rows.size() > kDeferredRowsMax) return std::nullopt;
   }
-  rows_ = std::move(rows);
   reads->spans = std::move(local);
-  return true;
+  return rows;
 }
 
 Task<kv::KvResult<bool>> DeferredRefresh::MoveTo(ReadViewPtr view, kv::Timestamp ts) {
-  // A rollback to a savepoint would release the locks.
-  const bool may_defer = allowed_ && ts > view->time.read_ts() && !txn_.is_weak() &&
-                         !locks_.has_marks() &&
-                         txn_.context()->features->Has(kv::Feature::kShortCommits);
-  kv::RefreshRequest reads;
-  if (may_defer) reads = view->ToRefresh();
-  if (!may_defer || !Defer(&reads)) co_return co_await views_.MoveTo(view, ts);
+  if (!MayDefer() || ts <= view->time.read_ts()) co_return co_await views_.MoveTo(view, ts);
+  kv::RefreshRequest reads = view->ToRefresh();
+  std::optional<std::vector<kv::Guard>> rows = Defer(&reads);
+  if (!rows.has_value()) co_return co_await views_.MoveTo(view, ts);
+  rows_ = *std::move(rows);
   if (!reads.spans.empty() || !reads.column_reads.empty()) {
     const kv::KvResult<bool> same = co_await views_.Refresh(std::move(reads), ts, &view->time);
     if (!same.has_value()) co_return txn_.Fail(same.error());

@@ -6,6 +6,7 @@
 // client still sees one snapshot. Thread-compatible.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "kv/txn/lock/txn_locks.h"
@@ -21,6 +22,10 @@ class DeferredRefresh {
   void Allow(bool allowed) { allowed_ = allowed; }
   // Like ReadViews::MoveTo.
   Task<kv::KvResult<bool>> MoveTo(ReadViewPtr view, kv::Timestamp ts);
+  // Whether MoveTo would leave the remote ones of these reads for later.
+  bool WouldDefer(kv::RefreshRequest reads) const {
+    return MayDefer() && Defer(&reads).has_value();
+  }
   // The rows that are still to be checked.
   const std::vector<kv::Guard>& rows() const { return rows_; }
   // Whether Run must precede the next read.
@@ -28,8 +33,10 @@ class DeferredRefresh {
   Task<kv::KvResult<bool>> Run();
 
  private:
-  // Moves the locked rows from `reads` to rows_, unless the rest needs a round trip anyway.
-  bool Defer(kv::RefreshRequest* reads);
+  bool MayDefer() const;
+  // Takes the locked rows out of `reads` and returns them with rows_, unless the rest needs a round
+  // trip anyway.
+  std::optional<std::vector<kv::Guard>> Defer(kv::RefreshRequest* reads) const;
 
   TxnState& txn_;
   ReadViews& views_;

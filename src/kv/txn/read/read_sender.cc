@@ -7,6 +7,7 @@
 
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
+#include "kv/api/request_info.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/lock/deadlock_watch.h"
 #include "kv/txn/read/local_read.h"
@@ -80,8 +81,9 @@ bool UpgradeIfMissing(const kv::BatchRequest& batch, RoutedResponse* response, k
   return true;
 }
 
-// Only spares may lack a reply.
+// Only spares may lack a reply, and the commit of a forwarded update.
 bool AnswersAll(const kv::BatchRequest& batch, size_t replies) {
+  if (kv::IsForwardedUpdate(batch)) return replies == 1;
   if (replies >= batch.requests.size()) return replies == batch.requests.size();
   return batch.locks_max > 0 && replies >= batch.locks_max;
 }
@@ -161,6 +163,9 @@ bool ReadSender::MaySkip(const ReadView& view, const RoutedResponse& routed,
 Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
                                                RoutedResponse* routed, bool locks_only_absence) {
   const Timestamp read_ts = routed->response.read_ts;
+  if (with_lock_.TakeAnswer(batch, &routed->response)) co_await with_lock_.Move(view, read_ts);
+  if (!AnswersAll(batch, routed->response.replies().size()))
+    co_return txn_.Fail(ReplyOfWrongKind());
   if (batch.txn.can_pass_newer && read_ts > view->time.read_ts()) {
     CO_RETURN_IF_ERROR(co_await deferred_.MoveTo(view, read_ts));
   }
@@ -260,6 +265,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
     kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests};
     AddExtras(extras, !locks.empty(), *context_->features, &batch);
+    with_lock_.AddTo(&batch, *view);
     if (!locks.empty()) locks_.BeginWait(locks);
     txn_.reservations().BeginRequest(batch.queueing);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
@@ -268,14 +274,12 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       co_return *ended;
     if (UpgradeIfMissing(batch, &response, &extras.queueing)) continue;
     if (response.ok()) {
-      std::vector<Reply>& replies = response.response.replies();
-      if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
       const auto accepted =
           co_await AcceptReplies(view, batch, &response, extras.locks_only_absence);
       if (!accepted.has_value()) co_return keep_and_fail(accepted.error());
       if (known_guards_.until() < view->time.read_ts())
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
-      co_return skipped.PutBack(std::move(replies));
+      co_return skipped.PutBack(std::move(response.response.replies()));
     }
     if (MaySkip(*view, response, requests)) {
       // Each time there is one request less: this is no move.

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "kv/txn/read/deferred_refresh.h"
+#include "kv/txn/read/refresh_with_lock.h"
 
 namespace steno::txn {
 
@@ -109,6 +110,7 @@ class ReadSender {
   ReadViews& views_;
   TxnLocks& locks_;
   DeferredRefresh deferred_{&txn_, &views_, &locks_};
+  RefreshWithLock with_lock_{&txn_, &views_, &deferred_};
   // To go with the next read. What the transaction has done rests on `relied_`.
   std::vector<kv::Guard> guards_;
   std::vector<kv::Guard> relied_;

@@ -227,8 +227,8 @@ TEST_F(RemoteWrites, ANewerRowComesWithItsLock) {
   const int n = Follower();
   Sql(n, "BEGIN; UPDATE c SET n = 1 WHERE id = 2");
   Sql(Leaseholder(), "UPDATE c SET n = 7 WHERE id = 3");
-  // One for the row, and one to refresh the earlier read.
-  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 1 WHERE id = 3 RETURNING n", "8|UPDATE 1"), 2);
+  // The earlier read is refreshed in the same round trip.
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 1 WHERE id = 3 RETURNING n", "8|UPDATE 1"), 1);
   Sql(n, "SELECT n FROM c WHERE id = 4");
   Sql(Leaseholder(), "UPDATE c SET n = 7 WHERE id IN (4, 5)");
   EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 WHERE id = 5"), "40001");

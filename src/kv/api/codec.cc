@@ -144,6 +144,7 @@ STENO_FIELDS(ProbeRequest, m.spans)
 STENO_FIELDS(ResolveRequest, m.spans, m.commit)
 STENO_FIELDS(Queueing, m.takes_part, m.patience_us, m.reserve, m.writes, m.wants_newest)
 STENO_FIELDS(Queued, m.wait, m.has_entries, m.unreserved, m.passed)
+STENO_FIELDS(AnchorRange, m.range, m.leaseholder)
 STENO_FIELDS(RangeRefresh, m.range, m.reads)
 STENO_FIELDS(HoldRequest, m.guards)
 STENO_FIELDS(StageSpansRequest, m.owner, m.spans)
@@ -304,7 +305,7 @@ void Fields(A& a, M& m) {
   if (a.version() >= kShortCommitsVersion) {
     All(a, m.ranges, m.completes_quorum, m.value_bytes_max, m.locks_max);
   }
-  if (a.version() >= kReservingVersion) All(a, m.queueing, m.refreshes);
+  if (a.version() >= kReservingVersion) All(a, m.queueing, m.refreshes, m.companions);
   All(a, m.range, m.txn, m.guards, m.requests);
   if (m.requests.empty()) return;
   std::visit([&a](auto& last) { LateFields(a, last); }, m.requests.back());
@@ -488,8 +489,8 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
-  if (request.queueing.takes_part || !request.refreshes.empty() ||
-std::ranges::any_of(request.requests, ConcernsReservations)) {
+  if (request.queueing.takes_part || !request.refreshes.empty() || !request.companions.empty() ||
+      std::ranges::any_of(request.requests, ConcernsReservations)) {
     return Encode(request, kReservingVersion);
   }
   if (!request.ranges.empty() || request.completes_quorum.valid() || request.value_bytes_max != 0 ||

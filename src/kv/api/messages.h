@@ -311,7 +311,8 @@ using Request =
 // BatchRequest::locks_rows locks nothing if the page has more rows.
 inline constexpr int64_t kScanLockRowsMax = 64;
 
-// The range of a transaction's record, and its leaseholder, as the gateway knows them.
+// A range that a commit writes, such as that of its record, and its leaseholder, as the gateway
+// knows them.
 struct AnchorRange {
   RangeId range;
   NodeId leaseholder;
@@ -354,6 +355,8 @@ struct BatchRequest {
   // With TxnMeta::can_pass_newer: if read_ts moves, the node refreshes these to the new time. It
   // adds an EmptyReply if all have passed.
   std::vector<RangeRefresh> refreshes = {};
+  // With a StageRequest: the ranges that the commit writes, unless they are many.
+  std::vector<AnchorRange> companions = {};
 };
 
 // --- answers ---

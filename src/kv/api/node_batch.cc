@@ -64,7 +64,8 @@ Task<void> ServeNodeBatch(BatchRequest batch, ExecuteAtRange execute, Respond re
                        .txn = batch.txn,
                        .anchor = batch.anchor,
                        .completes_quorum = batch.completes_quorum,
-                       .queueing = batch.queueing});
+                       .queueing = batch.queueing,
+                       .companions = is_write ? batch.companions : std::vector<AnchorRange>()});
     }
     if (auto* commit = std::get_if<CommitRequest>(&batch.requests[i])) commit->abortable = true;
     parts.back().requests.push_back(std::move(batch.requests[i]));

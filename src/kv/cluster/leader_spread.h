@@ -8,8 +8,13 @@
 //
 // What the clients of one node alone use goes there first of all: whatever that one has to do if
 // they read, and while it has a good part of a core left if they write. Under the same limit, a
-// range goes to the leader of the range that it is written with. From then on they move as a group,
-// until their node has too much to do.
+// range goes to the leader of its partner, the anchor of most of its commits. A range and those
+// that follow it are a family, which goes to the gateway of their summed requests.
+//
+// Families that share a range, such as an index, are companions. Partners and companions at one
+// node are a group, which moves only as a whole until the node has too much to do. A group goes to
+// a companion at another node, unless clients hold it where it is. That joins two groups, and it
+// takes less evidence to stay joined than to join, so leases come to rest.
 #pragma once
 
 #include <cstdint>
@@ -35,27 +40,42 @@ struct Gateway {
   friend bool operator==(const Gateway&, const Gateway&) = default;
 };
 
-// The range that another one is mostly written with (kv/store/policies/write_partners.h).
+// A range that another one is written with (kv/store/policies/write_partners.h and companions.h).
 struct Partner {
   kv::RangeId range;
   kv::NodeId node;  // its leader; invalid if there is too little evidence to move for it
+};
+
+// How a range was used in the last minutes (kv/store/policies/usage.h).
+struct Use {
+  std::map<kv::NodeId, uint64_t> requests = {};  // by gateway
+  uint64_t commits = 0;
+  int64_t lasted_ns = 0;  // from the first commit to the last
+  // This node's clients kept writing it while another node led it.
+  bool was_used_from_here = false;
 };
 
 struct LedRange {
   kv::RangeId id;
   kv::Key index;      // what its first key is in (kv::keys::IndexPrefixOf)
   uint32_t load = 0;  // as in Share
-  // Where it could be served at once.
+  // The nodes that may take its lease now. No rule here names any other.
   std::vector<kv::NodeId> others;
   std::optional<Gateway> gateway = std::nullopt;
   std::optional<Partner> partner = std::nullopt;
+  std::vector<Partner> companions = {};
+  Use use = {};
 };
 
 struct HandOver {
   kv::RangeId range;
   kv::NodeId to;
+  std::vector<kv::RangeId> with = {};  // the rest of its group
   friend bool operator==(const HandOver&, const HandOver&) = default;
 };
+
+// Sets the gateway of the first range of each family that has one by its use, and none yet.
+void FindGatewaysOfFamilies(kv::NodeId self, std::vector<LedRange>* led);
 
 // `led`: by this node. `shares`: of the others; who is not there takes none. Of the ranges that
 // could go to even out their number, one of an index of which this node leads most does.

@@ -79,10 +79,52 @@ TEST(LeaderSpread, PartnersMoveAsAGroupUntilTheirNodeIsBusy) {
   led.push_back(Range(4, "v", 150));
   led.push_back(Range(5, "w", 150));
   led[4].partner = Partner{kv::RangeId(4), kA};
-  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(4), kB}));
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(4), kB, {kv::RangeId(5)}}));
   led = {Range(1, "s", 390), Range(2, "t", 400)};
   led[1].partner = Partner{kv::RangeId(1), kA};
   EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
+}
+
+TEST(LeaderSpread, AGroupJoinsACompanionAsAWholeOrNotAtAll) {
+  std::vector<LedRange> led = {Range(1, "s", 100), Range(2, "t", 100)};
+  led[1].partner = Partner{kv::RangeId(1), kA};
+  led[1].companions = {{kv::RangeId(9), kB}};
+  const std::map<kv::NodeId, Share> has_room = {{kB, {.ranges = 9, .load = 300}}};
+  EXPECT_EQ(NextHandOver(led, has_room), (HandOver{kv::RangeId(1), kB, {kv::RangeId(2)}}));
+  EXPECT_EQ(NextHandOver(led, {{kB, {.ranges = 9, .load = 301}}}), std::nullopt);
+  led[0].others = {kC};
+  EXPECT_EQ(NextHandOver(led, has_room), std::nullopt) << "one of them may not go there";
+  led[0].others = {kB};
+  led[0].gateway = Gateway{.node = kA, .writes = true};
+  EXPECT_EQ(NextHandOver(led, has_room), std::nullopt) << "its clients are here";
+}
+
+TEST(LeaderSpread, RangesThatShareACompanionPartOnlyIfTheirNodeIsBusy) {
+  std::vector<LedRange> led = {Range(1, "t", 350), Range(2, "t", 350), Range(3, "i", 50)};
+  led[0].companions = led[1].companions = {{kv::RangeId(3), kv::NodeId()}};
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), std::nullopt);
+  led[2].load = 51;
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
+}
+
+TEST(LeaderSpread, AFamilyFollowsTheGatewayOfItsSummedRequests) {
+  const auto gateway_of = [](const Use& first, uint64_t others_from_b) {
+    std::vector<LedRange> led = {Range(1, "s"), Range(2, "t")};
+    led[0].use = first;
+    led[1].use.requests[kB] = others_from_b;
+    led[1].partner = Partner{kv::RangeId(1), kA};
+    FindGatewaysOfFamilies(kA, &led);
+    EXPECT_EQ(led[1].gateway, std::nullopt);
+    return led[0].gateway.value_or(Gateway()).node;
+  };
+  constexpr int64_t kMinuteNs = 60'000'000'000;
+  EXPECT_EQ(gateway_of({{{kB, 20}, {kC, 10}}, 30, kMinuteNs}, 70), kB);
+  EXPECT_FALSE(gateway_of({{{kB, 20}, {kC, 10}}, 30, kMinuteNs}, 69).valid());
+  EXPECT_FALSE(gateway_of({{{kB, 30}}, 30, kMinuteNs - 1}, 70).valid()) << "a burst";
+  EXPECT_FALSE(gateway_of({{{kB, 10}}, 10, kMinuteNs}, 70).valid()) << "too few commits";
+  EXPECT_EQ(gateway_of({{{kA, 20}}, 20, kMinuteNs}, 10), kA) << "it takes less to stay";
+  EXPECT_EQ(gateway_of({.was_used_from_here = true}, 1), kA) << "it has just come";
+  EXPECT_FALSE(gateway_of({{{kB, 20}}, 20, 0, true}, 1).valid());
 }
 
 TEST(LeaderSpread, WhatOneNodeReadsGoesThereAndStays) {

@@ -52,6 +52,21 @@ kv::RangeId RangeCache::RangeOf(kv::KeyView key) {
   return map_.Find(key).range;
 }
 
+std::vector<kv::AnchorRange> RangeCache::RangesOf(const std::vector<kv::Write>& writes,
+                                                  size_t most) {
+  absl::MutexLock lock(&mu_);
+  std::vector<kv::AnchorRange> ranges;
+  std::optional<RangeMap::Piece> piece;
+  for (const kv::Write& write : writes) {
+    if (piece.has_value() && piece->Holds(write.key, {})) continue;
+    if (ranges.size() == most) return {};
+    piece = map_.Find(write.key);
+    const RangeEntry* const entry = map_.Entry(piece->range);
+    ranges.push_back({piece->range, entry == nullptr ? kv::NodeId() : entry->leaseholder});
+  }
+  return ranges;
+}
+
 RangeCache::SpansByRange RangeCache::ByRange(const std::vector<kv::Span>& spans) {
   absl::MutexLock lock(&mu_);
   SpansByRange all;

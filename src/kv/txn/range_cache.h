@@ -44,6 +44,8 @@ class RangeCache {
     const kv::RangeId range = RangeOf(key);
     return {range, Find(range).leaseholder};
   }
+  // The ranges of the writes, which are sorted by key. None if there are more than `most`.
+  std::vector<kv::AnchorRange> RangesOf(const std::vector<kv::Write>& writes, size_t most);
 
   // The range that has the key, if `node` served it last; and whether it is the only one.
   struct ServedRange {

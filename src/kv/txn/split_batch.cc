@@ -180,6 +180,7 @@ class Cutter {
       it->second.batch.txn = batch_.txn;
       it->second.batch.program = batch_.program;
       it->second.batch.anchor = batch_.anchor;
+      it->second.batch.companions = batch_.companions;
       it->second.batch.queueing = batch_.queueing;
       // Two parts would read at two times.
       it->second.batch.txn.can_forward_read_ts = false;

@@ -39,7 +39,13 @@ bool WantsLeases(const PeerStatus& peer) {
   return peer.MayLead() && peer.CanTakeWrites() && !peer.disk_slow;
 }
 
-// The nodes of the voters that are live and up to date.
+bool IsCommit(const kv::Request& request) {
+  return std::holds_alternative<kv::CommitRequest>(request) ||
+         std::holds_alternative<kv::StageRequest>(request);
+}
+
+// The nodes of the voters that are live and up to date. Every rule of kv/cluster/leader_spread.h
+// chooses among these, so this is the place to restrict where a lease may go.
 std::vector<kv::NodeId> TransferTargets(const range::RangeView& view, int64_t now_ns) {
   std::vector<kv::NodeId> nodes;
   for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
@@ -63,7 +69,8 @@ LoadBalancer::LoadBalancer(const StoreParts& parts)
            .may_split =
                [this] { return parts_.options.features->Has(kv::Feature::kSeveralRanges); },
            .has_others = [this] { return HasOtherLeaders(); },
-           .split = parts.options.split}) {}
+           .split = parts.options.split}),
+      companions_(parts.options.node) {}
 
 void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   absl::MutexLock lock(&shards_mu_);
@@ -72,15 +79,22 @@ void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   const bool writes =
       std::ranges::any_of(request.requests, [](const auto& r) { return kv::InfoOf(r).writes; });
   gateways_.Note(request.range, gateway, writes);
+  if (!writes) usage_.NoteReads(request.range, gateway, SplitQueue::kSampledOf);
 }
 
 void LoadBalancer::NoteCommit(const kv::BatchRequest& request) {
-  const bool commits =
-      request.anchor.range.valid() ||
-      (!request.requests.empty() && std::holds_alternative<kv::CommitRequest>(request.requests[0]));
-  if (!commits) return;
+  if (request.requests.empty() || !IsCommit(request.requests[0])) return;
+  const int64_t now_ns = parts_.NowNs();
   absl::MutexLock lock(&shards_mu_);
-  partners_.Note(request.range, request.anchor, request.anchor.range.valid() ? parts_.NowNs() : 0);
+  partners_.Note(request.range, request.anchor, now_ns);
+  companions_.Note(request.range, request.companions, now_ns);
+}
+
+void LoadBalancer::NoteSent(const kv::BatchRequest& request) {
+  for (size_t i = 0; i < request.requests.size(); ++i) {
+    if (!IsCommit(request.requests[i])) continue;
+    usage_.NoteSent(request.ranges.empty() ? request.range : request.ranges[i], parts_.NowNs());
+  }
 }
 
 void LoadBalancer::Spent(kv::RangeId range, int64_t ns) {
@@ -97,6 +111,9 @@ void LoadBalancer::Forget(kv::RangeId range) {
   split_queue_.Forget(range);
   gateways_.Forget(range);
   partners_.Forget(range);
+  companions_.Forget(range);
+  usage_.Forget(range);
+  family_gateways_.erase(range);
 }
 
 std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
@@ -111,6 +128,7 @@ std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
 
 kv::NodeId LoadBalancer::PreferredNodeOf(kv::RangeId range) const {
   if (const auto gateway = gateways_.Main(range, kRequestsToFollow)) return gateway->node;
+  if (const auto it = family_gateways_.find(range); it != family_gateways_.end()) return it->second;
   return partners_.Of(range, parts_.NowNs()).value_or(cluster::Partner()).node;
 }
 
@@ -142,6 +160,7 @@ void LoadBalancer::LeaveFullDisk(range::Replica* replica) {
 
 void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
   const int64_t now_ns = parts_.NowNs();
+  usage_.Expire(now_ns);
   if (parts_.replicas.all().size() < 2 || parts_.health.draining() || now_ns < next_transfer_ns_)
     return;
   std::map<kv::NodeId, cluster::Share> shares;
@@ -163,33 +182,47 @@ void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
                    .load = split_queue_.LoadOf(range),
                    .others = TransferTargets(view, now_ns),
                    .gateway = GatewayOf(range),
-                   .partner = partners_.Of(range, now_ns)});
+                   .partner = partners_.Of(range, now_ns),
+                   .companions = companions_.Of(range, now_ns),
+                   .use = usage_.Of(range)});
+  }
+  cluster::FindGatewaysOfFamilies(parts_.options.node, &led);
+  family_gateways_.clear();
+  for (const cluster::LedRange& range : led) {
+    // A few sampled requests keep a lease here, but are no reason to keep the replica.
+    const bool is_by_use = range.gateway.has_value() && !GatewayOf(range.id).has_value();
+    if (is_by_use) family_gateways_[range.id] = range.gateway->node;
   }
   const size_t transfers_max = std::clamp(led.size() / 8, kHandOversMin, kHandOversMax);
-  for (size_t i = 0; i < transfers_max; ++i) {
+  for (const size_t before = led.size(); before - led.size() < transfers_max;) {
     const auto next = cluster::NextHandOver(led, shares);
     if (!next.has_value()) {
       const int64_t pause_ns = std::ssize(parts_.replicas.all()) * kPausePerReplicaNs;
       next_transfer_ns_ = std::max(next_transfer_ns_, now_ns + pause_ns);
       return;
     }
-    parts_.replicas.Find(next->range)->GiveLeadershipAway([&](kv::NodeId node) {
-      return node == next->to;
-    });
-    PauseTransfers();
-    // The next choice must count this one.
-    const auto given = std::ranges::find(led, next->range, &cluster::LedRange::id);
-    cluster::Share& share = shares[next->to];
-    ++share.ranges;
-    share.load += given->load;
-    if (given->load > kLoadToTell) next_transfer_ns_ = now_ns + kLoadPauseNs;
-    led.erase(given);
-    for (cluster::LedRange& range : led) {
-      if (range.partner.has_value() && range.partner->range == next->range) {
-        range.partner->node = next->to;
-      }
+    Transfer(*next, &led, &shares[next->to]);
+  }
+}
+
+void LoadBalancer::Transfer(const cluster::HandOver& next, std::vector<cluster::LedRange>* led,
+                            cluster::Share* taker) {
+  std::vector<kv::RangeId> ranges = {next.range};
+  ranges.insert(ranges.end(), next.with.begin(), next.with.end());
+  uint32_t load = 0;
+  for (const kv::RangeId id : ranges) {
+    parts_.replicas.Find(id)->GiveLeadershipAway([&](kv::NodeId node) { return node == next.to; });
+    const auto given = std::ranges::find(*led, id, &cluster::LedRange::id);
+    load += given->load;
+    led->erase(given);
+    for (cluster::LedRange& range : *led) {
+      if (range.partner.has_value() && range.partner->range == id) range.partner->node = next.to;
     }
   }
+  taker->ranges += static_cast<uint32_t>(ranges.size());
+  taker->load += load;
+  PauseTransfers();
+  if (load > kLoadToTell) next_transfer_ns_ = parts_.NowNs() + kLoadPauseNs;
 }
 
 }  // namespace steno::store

@@ -1,8 +1,8 @@
 // LoadBalancer: spreads the work of ranges over the nodes. It samples requests, splits ranges
 // (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h).
 //
-// Shards may call IsSampled, Note, NoteCommit, Spent and PauseTransfers. All else is exclusive
-// work.
+// Shards may call IsSampled, Note, NoteCommit, Spent and PauseTransfers, and any thread NoteSent.
+// All else is exclusive work.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,10 @@
 #include <vector>
 
 #include "absl/synchronization/mutex.h"
+#include "kv/store/policies/companions.h"
 #include "kv/store/policies/gateways.h"
 #include "kv/store/policies/split_queue.h"
+#include "kv/store/policies/usage.h"
 #include "kv/store/policies/write_partners.h"
 #include "kv/store/store_parts.h"
 
@@ -29,8 +31,10 @@ class LoadBalancer {
   uint32_t LoadOf(kv::RangeId range) const { return split_queue_.LoadOf(range); }
   // For every request; it counts those that commit.
   void NoteCommit(const kv::BatchRequest& request);
-  // The node that sends nearly all of the range's requests, else the one that leads its partner
-  // (write_partners.h); invalid if there is neither.
+  // The same for every request that this node's gateway sends to another node.
+  void NoteSent(const kv::BatchRequest& request);
+  // The node that sends nearly all requests of the range or its family, else the one that leads its
+  // partner (write_partners.h); invalid if there is neither.
   kv::NodeId PreferredNodeOf(kv::RangeId range) const;
   // The ranges that need a Tick() every second even if they are quiescent, because they are read.
   std::vector<kv::RangeId> RangesInUse();
@@ -49,12 +53,19 @@ class LoadBalancer {
  private:
   bool HasOtherLeaders() const;
   std::optional<cluster::Gateway> GatewayOf(kv::RangeId range) const;
+  // Transfers the ranges, and counts that for the next choice.
+  void Transfer(const cluster::HandOver& next, std::vector<cluster::LedRange>* led,
+                cluster::Share* taker);
 
   const StoreParts& parts_;
   absl::Mutex shards_mu_;  // shards hold it to change what follows
   SplitQueue split_queue_;
   Gateways gateways_;
   WritePartners partners_;
+  Companions companions_;
+  Usage usage_;
+  // As found by the last SpreadLeaders.
+  std::map<kv::RangeId, kv::NodeId> family_gateways_;
   std::map<kv::RangeId, int64_t> used_ns_;
   int64_t next_transfer_ns_ = 0;
 };

@@ -51,6 +51,8 @@ class SplitQueue {
     std::function<void(kv::Key, absl::AnyInvocable<void(bool)> done)> split;
   };
 
+  static constexpr uint64_t kSampledOf = 16;
+
   explicit SplitQueue(Context context);
   ~SplitQueue();
 
@@ -73,8 +75,6 @@ class SplitQueue {
   uint32_t LoadOf(kv::RangeId range) const;
 
  private:
-  static constexpr uint64_t kSampledOf = 16;
-
   struct Range;
   struct Look;
   struct Due {

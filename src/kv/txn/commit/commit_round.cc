@@ -83,7 +83,10 @@ Task<void> CommitRound::SendNodeBatch(Group* group) {
   };
   std::ranges::for_each(group->checks, add);
   for (const size_t i : group->writes) add(writes_[i].batch);
-  if (!group->writes.empty()) batch.queueing = stage_->queueing;
+  if (!group->writes.empty()) {
+    batch.queueing = stage_->queueing;
+    batch.companions = stage_->companions;
+  }
   const std::vector<kv::RangeId> ranges = batch.ranges;
   std::optional<kv::BatchResponse> response =
       co_await context_->router->AskOnce(group->node, std::move(batch));
@@ -137,7 +140,7 @@ Task<void> CommitRound::Send(Group* group) {
   group->checks.clear();
   for (const size_t i : group->writes) {
     if (responses_[i].has_value()) continue;
-    // Of intents the record tells what has become of them.
+    // The record tells what has become of intents.
     const bool maybe_executed = is_exact() && group->maybe_executed;
     tasks.push_back(Route(context_->router, &writes_[i].batch, &responses_[i], maybe_executed));
   }

@@ -23,6 +23,8 @@ using kv::RecordState;
 using kv::Timestamp;
 
 constexpr int kMovesMax = 100;
+// A commit over more ranges is a bulk change, which says nothing about where they belong.
+constexpr size_t kCompanionsMax = 32;
 // Others have read since: it is cheaper to move first than to be refused after a part was written.
 constexpr int64_t kFreshUs = 50'000;
 
@@ -94,6 +96,9 @@ void RangedCommit::BeginStaging() {
     batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
   }
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
+  if (context_->features->Has(kv::Feature::kFewerTrips)) {
+    batch_.companions = context_->router->ranges().RangesOf(commit.writes, kCompanionsMax);
+  }
   kv::StageRequest stage{.owner = owner_, .writes = std::move(commit.writes)};
   if (ChooseRoute(facts_) == CommitRoute::kStaged) stage.record = writes_;
   batch_.requests[0] = kv::Request(std::move(stage));

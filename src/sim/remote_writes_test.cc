@@ -4,7 +4,6 @@
 
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -273,7 +272,76 @@ class RemoteWritesOfRanges : public RemoteWrites {
     Sql(0, "ALTER TABLE c SPLIT AT VALUES (10), (20), (30)");
     Wait(30 * kNsPerSecond);
   }
+
+  // The index of the node that leads each range of the table. Row i of c is in range i / 10.
+  std::vector<int> Leaders(const std::string& table = "c") {
+    // The leaseholder stands before the list of replicas.
+    const std::string ranges = Sql(0, "SHOW RANGES FROM TABLE " + table, 8);
+    std::vector<int> nodes;
+    for (size_t at = 0; (at = ranges.find("|{", at + 1)) != std::string::npos;) {
+      nodes.push_back(ranges[at - 1] - '1');
+    }
+    return nodes;
+  }
+  // Returns the node that leads the last three ranges of c; -1 if there are several.
+  int CommonLeader() {
+    const std::vector<int> nodes = Leaders();
+    return nodes.at(1) == nodes.at(2) && nodes.at(2) == nodes.at(3) ? nodes[1] : -1;
+  }
+  // A row in each of two ranges that one node leads, and another node.
+  struct RowsOfOneNode {
+    int first = 0;
+    int second = 0;
+    int gateway = 0;
+  };
+  RowsOfOneNode FindRowsOfOneNode() {
+    const std::vector<int> nodes = Leaders();
+    for (size_t a = 0; a < nodes.size(); ++a) {
+      for (size_t b = a + 1; b < nodes.size(); ++b) {
+        if (nodes[a] != nodes[b]) continue;
+        return {static_cast<int>(10 * a + 1), static_cast<int>(10 * b + 1), (nodes[a] + 1) % 3};
+      }
+    }
+    ADD_FAILURE() << "four ranges on three nodes";
+    return {};
+  }
 };
+
+TEST_F(RemoteWritesOfRanges, ACommitGoesWithTheChecksOfItsNode) {
+  const auto [read, written, n] = FindRowsOfOneNode();
+  int64_t trips = 0;
+  for (int round = 0; round < 3; ++round) {
+    Sql(n, absl::StrCat("BEGIN; SELECT n FROM c WHERE id = ", read, " FOR UPDATE"));
+    Sql(n, absl::StrCat("UPDATE c SET n = n + 1 WHERE id = ", written));
+    Wait(5 * kTripNs);  // it is too old to commit at its read timestamp
+    trips = TripsOf(n, "COMMIT", "COMMIT");
+  }
+  EXPECT_EQ(trips, 1);
+}
+
+TEST_F(RemoteWritesOfRanges, ALockRefreshesTheOtherRangesOfItsNode) {
+  const auto [read, locked, n] = FindRowsOfOneNode();
+  const std::string lock = absl::StrCat("SELECT n FROM c WHERE id = ", locked, " FOR UPDATE");
+  int64_t trips = 0;
+  for (int round = 0; round < 3; ++round) {
+    Sql(n, absl::StrCat("BEGIN; SELECT n FROM c WHERE id = ", read, " FOR UPDATE"));
+    Sql(n, absl::StrCat("UPDATE c SET n = ", round, " WHERE id = ", locked), 2);
+    trips = TripsOf(n, lock, absl::StrCat(round, "|SELECT 1"));
+    Sql(n, "COMMIT");
+  }
+  EXPECT_EQ(trips, 1);
+}
+
+TEST_F(RemoteWritesOfRanges, TheSchemaOfATableInUseTakesNoRoundTrip) {
+  const std::string update = "UPDATE c SET n = n + 1 WHERE id = 11";
+  for (int round = 0; round < 6; ++round) {
+    for (int n = 0; n < 3; ++n) {
+      const int64_t trips = TripsOf(n, update, "UPDATE 1");
+      if (round > 1) EXPECT_EQ(trips, 1) << round << " " << n;
+    }
+    Wait(1'730 * kNsPerMs);
+  }
+}
 
 TEST_F(RemoteWritesOfRanges, LocksInSeveralRangesTakeOneRoundTrip) {
   const std::string lock = "SELECT id FROM c WHERE id IN (1, 11, 21, 31) FOR UPDATE";
@@ -292,14 +360,16 @@ TEST_F(RemoteWritesOfRanges, LocksInSeveralRangesTakeOneRoundTrip) {
 }
 
 TEST_F(RemoteWritesOfRanges, OnlyAStatementThatReturnsRowsRefreshesWrittenRows) {
+  // At another node than row 13, so that its refresh cannot go with the lock.
+  const int earlier = Leaders().at(1) != Leaders().at(2) ? 22 : 32;
   // Returns the round trips of the slowest gateway, once it knows the ranges.
-  const auto trips_after_a_newer_write = [this](const char* update, const char* expected) {
+  const auto trips_after_a_newer_write = [&](const char* update, const char* expected) {
     int64_t most = 0;
     for (int n = 0; n < 3; ++n) {
       int64_t least = INT64_MAX;
-      for (int round = 0; round < 5; ++round) {
+      for (int round = 0; round < 3; ++round) {
         Sql(n, "BEGIN");
-        Sql(n, "UPDATE c SET n = n + 1 WHERE id = 12");
+        Sql(n, absl::StrCat("UPDATE c SET n = n + 1 WHERE id = ", earlier));
         Sql(n, "UPDATE c SET n = 7 WHERE id = 13", 2);
         least = std::min(least, TripsOf(n, update, expected));
         EXPECT_EQ(Sql(n, "COMMIT"), "COMMIT");
@@ -316,21 +386,47 @@ TEST_F(RemoteWritesOfRanges, OnlyAStatementThatReturnsRowsRefreshesWrittenRows) 
 }
 
 TEST_F(RemoteWritesOfRanges, RangesThatAreWrittenTogetherAreLedTogether) {
-  const auto leaders = [this] {
-    // The leaseholder stands before the list of replicas.
-    const std::string ranges = Sql(0, "SHOW RANGES FROM TABLE c");
-    std::set<char> nodes;
-    for (size_t at = ranges.find("|{"); (at = ranges.find("|{", at + 1)) != std::string::npos;) {
-      nodes.insert(ranges[at - 1]);
-    }
-    return nodes;
-  };
-  ASSERT_GT(leaders().size(), 1U);
+  ASSERT_EQ(CommonLeader(), -1);
   for (int round = 0; round < 3; ++round) {
     for (int i = 0; i < 150; ++i) {
       EXPECT_EQ(Sql(i % 3, "UPDATE c SET n = n + 1 WHERE id IN (11, 21, 31)"), "UPDATE 3");
     }
-    if (round > 0) EXPECT_EQ(leaders().size(), 1U);
+    if (round > 0) EXPECT_NE(CommonLeader(), -1);
+  }
+}
+
+TEST_F(RemoteWritesOfRanges, RangesThatShareAnotherAreLedTogether) {
+  Sql(0, "CREATE TABLE shared (id int PRIMARY KEY)");
+  Sql(0, "ALTER TABLE shared SPLIT AT VALUES (0)");
+  ASSERT_EQ(CommonLeader(), -1);
+  int commits = 0;
+  // Each range of c anchors a third of the commits, through all gateways.
+  const auto write_for = [&](int64_t seconds) {
+    const int64_t until_ns = scheduler_.now_ns() + seconds * kNsPerSecond;
+    for (; scheduler_.now_ns() < until_ns; ++commits) {
+      Sql(commits / 3 % 3, absl::StrCat("UPDATE c SET n = n + 1 WHERE id = ", 11 + commits % 3 * 10,
+                                        "; INSERT INTO shared VALUES (", commits, ")"));
+    }
+  };
+  for (int round = 0; CommonLeader() != Leaders("shared").back(); ++round) {
+    ASSERT_LT(round, 15);
+    write_for(10);
+  }
+  const int leader = CommonLeader();
+  for (int round = 0; round < 5; ++round) {
+    write_for(10);
+    EXPECT_EQ(CommonLeader(), leader);
+    EXPECT_EQ(Leaders("shared").back(), leader);
+  }
+}
+
+TEST_F(RemoteWritesOfRanges, ASmallTenantFollowsItsGatewayAndStays) {
+  const int n = (Leaders().at(1) + 1) % 3;
+  for (int commit = 0; commit < 90; ++commit) {
+    EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 WHERE id IN (11, 21, 31)"), "UPDATE 3");
+    Wait(2 * kNsPerSecond);
+    if (commit < 20) ASSERT_NE(Leaders().at(1), n) << "it follows only lasting use";
+    if (commit > 40) ASSERT_EQ(CommonLeader(), n) << commit;
   }
 }
 

@@ -35,7 +35,7 @@ absl::Status Server::Impl::StartEtcd() {
   options.advertised = advertised.http;
   options.credentials = credentials_.get();
   options.admit = &Admit;
-  options.executor = executor_.get();
+  options.executor = threads_->StartEtcd(executor_->threads());
   options.coordination = [this]() -> coord::Coordination* {
     absl::MutexLock lock(&mu_);
     return started_ && node_ != nullptr ? &node_->coordination() : nullptr;

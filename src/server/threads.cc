@@ -7,6 +7,8 @@ namespace {
 
 // A scrape reads the disk, and must not hold up probes if that is slow.
 constexpr int kProbeThreadsMax = 4;
+// A read of many keys must not hold up keep-alives either.
+constexpr int kEtcdLentThreadsMax = 8;
 // As many reads as a cloud volume needs in flight to reach its throughput.
 constexpr size_t kReaderThreads = 16;
 
@@ -21,7 +23,13 @@ ServerThreads::ServerThreads(int workers, int store_shards)
   while (readers.size() < kReaderThreads) readers.push_back(std::make_unique<BlockingThread>());
 }
 
+AsioExecutor* ServerThreads::StartEtcd(int workers) {
+  etcd = std::make_unique<AsioExecutor>(workers, workers + kEtcdLentThreadsMax);
+  return etcd.get();
+}
+
 void ServerThreads::StopExecutors() {
+  if (etcd != nullptr) etcd->Stop();
   for (AsioExecutor* const executor : {&logins, &crowd_logins, &probes, &control, &store})
     executor->Stop();
 }

@@ -13,6 +13,7 @@ struct ServerThreads {
   // `workers` is the number of threads for statements.
   ServerThreads(int workers, int store_shards);
 
+  AsioExecutor* StartEtcd(int workers);
   // Both are idempotent. Call them in this order.
   void StopExecutors();
   void JoinBlockingThreads();
@@ -22,6 +23,8 @@ struct ServerThreads {
   AsioExecutor probes;        // the HTTP port, except for the console's pages
   AsioExecutor logins;        // the SQL port, until a client has logged in
   AsioExecutor crowd_logins;  // the same for an address with several logins at once
+  // The etcd port, whose clients lose their leases if they must wait. Null if it is not served.
+  std::unique_ptr<AsioExecutor> etcd;
 
   std::unique_ptr<BlockingThread> log_writer = std::make_unique<BlockingThread>();
   std::unique_ptr<BlockingThread> background = std::make_unique<BlockingThread>();

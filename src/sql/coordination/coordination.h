@@ -79,14 +79,14 @@ class SessionCoordination final : public CommitHooks {
   FencedLocks locks_{&host_};
   SharedRows rows_;
   int64_t commit_bytes_ = 0;    // the memory that coord::Finish will need
-  coord::RevisionClaim claim_;  // of the commit that is under way
+  coord::RevisionClaim claim_;  // of the commit that is in flight
 
   std::set<std::string> channels_;
   std::vector<ListenChange> listen_changes_;  // they apply when the transaction commits
   std::shared_ptr<Inbox> inbox_;              // null: it does not listen
   uint64_t listener_ = 0;
   int64_t next_number_ = 1;   // of its notifications
-  int64_t changed_ = 0;       // the revision of the commit that is under way; 0: none
+  int64_t changed_ = 0;       // the revision of the commit that is in flight; 0: none
   int64_t placed_ = 0;        // the same, if it has notifications
   bool uses_outbox_ = false;  // instead of these two
   int64_t sent_ = 0;          // of the last one with notifications that has committed

@@ -1,12 +1,14 @@
 // RETURNING old and new: the row before and after the change.
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <utility>
 
 #include "sql/binder/change_binder.h"
 #include "sql/binder/routine/variables.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/parser/tree_walk.h"
 
 namespace steno::sql {
@@ -43,6 +45,25 @@ ExprPtr NullWithout(ExprPtr key, ExprPtr value) {
   return out;
 }
 
+// The commit sets these columns of steno.kv, so RETURNING has no values for them.
+std::map<ColumnId, ExprPtr> UnknownRevisions(const BindContext& context,
+                                             const TableDescriptor& table,
+                                             const ChangeTarget::RowVersions& rows) {
+  std::map<ColumnId, ExprPtr> unknown;
+  if (table.id != KeysTable()->id || rows.new_row.empty()) return unknown;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    const ColumnDescriptor& column = table.columns[i];
+    const ColumnId id = rows.new_row[i];
+    const bool is_creation = column.name == "create_revision";
+    if (is_creation && !rows.old_row.empty()) {
+      unknown[id] = NullWithout(context.columns.Ref(rows.old_row[0]), context.columns.Ref(id));
+    } else if (is_creation || column.name == "mod_revision" || column.name == "version") {
+      unknown[id] = MakeNull(column.type);
+    }
+  }
+  return unknown;
+}
+
 }  // namespace
 
 SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
@@ -67,6 +88,15 @@ SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
     if (is_qualified) scope->HideColumnsAfter(UINT32_MAX);
     RETURN_IF_ERROR(AddRowVersion(context, old ? rows.old_row : rows.new_row, mention.name, scope));
   }
+  // A view's columns may be computed from those that are unknown.
+  std::map<ColumnId, ExprPtr> of_view =
+      std::exchange(computed_, UnknownRevisions(*context, *instance.table, rows));
+  for (auto& [id, value] : of_view) {
+    ExprList one = {value};
+    ResolveComputed(&one);
+    value = one[0];
+  }
+  computed_.merge(of_view);
   return {};
 }
 

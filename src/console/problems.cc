@@ -250,16 +250,11 @@ void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
                     "The recent warnings name its role. Renew it with steno cert create-client",
                     "/operations"});
   }
-  constexpr double kSecondsPerHour = 3600;
-  const double locked_s = HighestOf(nodes, "steno_unconfined_lock_timestamp_seconds");
-  if (HighestOf(nodes, "steno_etcd_enabled") > 0 &&
-      static_cast<double>(now_s) - locked_s < kSecondsPerHour) {
+  if (const double lead_s = HighestOf(nodes, "steno_clock_lead_seconds"); lead_s >= 1) {
     out->push_back(
-        {Severity::kWarning,
-         "Within the last hour, a role without access to steno.kv has added an etcd key by taking "
-         "a lock",
-         "If etcd clients trust keys that do not begin with a slash, confine lock names: "
-         "ALTER ROLE ALL SET steno.lock_prefix = 'locks/'"});
+        {Severity::kWarning, fmt::format("Timestamps lead the clocks by {:.0f} s", lead_s),
+         "The lead shrinks by itself. Until it ends, schedules run that much earlier, and "
+         "you must add it to a date for AS OF SYSTEM TIME or a restore"});
   }
   if (earliest("steno_open_to_all") > 0) {
     out->push_back(

@@ -141,7 +141,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
   placement_ = std::make_unique<PlacementDriver>(
       PlacementDriver::Context{.self = options_.id,
                                .db = db_.get(),
-                               .clock = seams_.clock,
+                               .clock = &clock_.clock(),
                                .store = store_.get(),
                                .messenger = messenger_.get(),
                                .inquiries = &inquiries_,
@@ -159,7 +159,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                                       seams_.clock->MonotonicNs(),
                                                                       messenger_->Peers());
                                    }},
-      [this] { return access_->NotUpdated(); }, seams_.clock, seams_.executor,
+      [this] { return access_->NotUpdated(); }, &clock_.clock(), seams_.executor,
       options_.max_offset_us);
   absl::MutexLock lock(&mu_);
   nodes_.insert(options_.id);
@@ -437,7 +437,7 @@ void Node::Drain(Work done) {
 }
 
 absl::Status Node::CheckClock() {
-  const Clock& clock = *seams_.clock;
+  const Clock& clock = clock_.clock();
   absl::Status status = clock_monitor_.Check(clock.WallUs(), clock.MonotonicNs(), clock_.Latest());
   LogClock(status);
   return status;
@@ -460,7 +460,7 @@ void Node::LogClock(const absl::Status& status) {
 }
 
 absl::Status Node::CheckClockBound() const {
-  const int64_t behind_us = store_->ClockBehindBoundUs();
+  const int64_t behind_us = store_->clock_bound().BehindUs();
   if (behind_us <= store::ClockBound::kAheadUsMax) return absl::OkStatus();
   return absl::UnavailableError(absl::StrCat(
       "its clock is ", behind_us / 1'000'000,
@@ -508,6 +508,13 @@ absl::Status Node::CheckHealth() {
   const int64_t unserved_ns = seams_.clock->MonotonicNs() - served_ns_;
   if (knows_leader && unserved_ns <= kUnservedNsMax) return absl::OkStatus();
   RETURN_IF_ERROR(CheckClockBound());
+  const int64_t reached_us = store_->clock_bound().ReachedUs();
+  const int64_t wall_us = clock_.clock().WallUs();
+  if (store_->clock_bound().IsFarAhead(reached_us, wall_us)) {
+    return absl::UnavailableError(absl::StrCat("its clock is ", (reached_us - wall_us) / 1'000'000,
+                                               " s behind the time that the cluster has used",
+                                               cluster::kClocksWereAheadHint));
+  }
   const auto has_bad_clock = [](const auto& peer) {
     return peer.second.alive && peer.second.state.clock_bad && !peer.second.state.damaged;
   };
@@ -526,7 +533,7 @@ absl::Status Node::CheckHealth() {
 }
 
 absl::Status Node::CheckRecovered() {
-  if (store_->ClockBehindBoundUs() > 0) {
+  if (store_->clock_bound().BehindUs() > 0) {
     return absl::UnavailableError("the clock has yet to pass the time used before the restart");
   }
   if (store_->range_counts().behind > 0) {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -62,7 +63,55 @@ TEST_F(WrongClock, AtTheStartDoesNotDelayAFailover) {
 
 constexpr int64_t kDayUs = 86'400'000'000;
 
-using CorrectedClock = ThreeNodesTest;
+class CorrectedClock : public ThreeNodesTest {
+ protected:
+  CorrectedClock() = default;
+  explicit CorrectedClock(const ClusterOptions& options) : ThreeNodesTest(options) {}
+
+  void SetClocks(const std::vector<int>& nodes, int64_t skew_us) {
+    for (const int n : nodes) cluster_.clock(n).SetSkewUs(skew_us);
+    Wait(15 * kNsPerSecond);
+  }
+
+  // Returns why it was refused, if it was.
+  std::string ResumeTime(int n) {
+    std::optional<absl::Status> status;
+    cluster_.node(n).store().ResumeTime(
+        [&status](const absl::StatusOr<int64_t>& lead_us) { status = lead_us.status(); });
+    while (!status.has_value()) scheduler_.RunNext();
+    Wait(8 * kNsPerSecond);
+    return std::string(status->message());
+  }
+
+  int64_t LeadUs(int n) { return cluster_.node(n).clock().clock().LeadUs(); }
+
+  // Each node sees the last write, adds a later one, and tells the true time.
+  void ExpectAllServe() {
+    for (const int n : cluster_.members()) {
+      EXPECT_EQ(cluster_.node(n).CheckHealth(), absl::OkStatus());
+      const kv::Timestamp now = cluster_.node(n).clock().Now();
+      EXPECT_GT(now.Plus(hlc::kMaxOffsetUsDefault), last_write_);
+      Write(n);
+      const double now_s = std::stod(Sql(n, "SELECT extract(epoch FROM now())"));
+      EXPECT_NEAR(now_s, static_cast<double>(cluster_.clock(n).WallUs()) / 1e6, 1);
+    }
+  }
+
+  void Write(int n) {
+    if (writes_ == 0) Sql(n, "CREATE TABLE c AS SELECT 0 AS n");
+    EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 RETURNING n"), std::to_string(++writes_));
+    last_write_ = cluster_.node(n).clock().Latest();
+  }
+
+  void RestartAll() {
+    cluster_.CrashAll();
+    for (const int n : cluster_.members()) cluster_.Restart(n);
+    Wait(15 * kNsPerSecond);
+  }
+
+  int writes_ = 0;
+  kv::Timestamp last_write_;
+};
 
 TEST_F(CorrectedClock, LeadsAgainAfterARestart) {
   Sql(0, "CREATE TABLE t AS SELECT 7");
@@ -99,19 +148,74 @@ TEST_F(CorrectedClock, IsReportedIfAllNodesHadTrustedIt) {
 
 TEST_F(CorrectedClock, ServesOnceAllAreAheadAgain) {
   Sql(0, "CREATE TABLE t AS SELECT 7 AS n");
-  const auto set_clocks = [this](const std::vector<int>& nodes, int64_t skew_us) {
-    for (const int n : nodes) cluster_.clock(n).SetSkewUs(skew_us);
-    Wait(15 * kNsPerSecond);
-  };
-  set_clocks({0, 1}, kDayUs);
+  SetClocks({0, 1}, kDayUs);
   EXPECT_EQ(Sql(0, "UPDATE t SET n = n + 1"), "UPDATE 1");
-  set_clocks({0, 1}, 0);
+  SetClocks({0, 1}, 0);
   for (const int n : cluster_.members()) {
     const std::string reason(cluster_.node(n).CheckHealth().message());
     EXPECT_NE(reason.find("clock"), std::string::npos) << reason;
   }
-  set_clocks({0, 1, 2}, kDayUs);
+  SetClocks({0, 1, 2}, kDayUs);
   EXPECT_EQ(Sql(2, "UPDATE t SET n = n + 1 RETURNING n"), "9");
+}
+
+TEST_F(CorrectedClock, ResumesTimeAfterMostWereAhead) {
+  Write(0);
+  SetClocks({0, 1}, kDayUs);
+  Write(0);
+  SetClocks({0, 1}, 0);
+  for (const int n : cluster_.members()) {
+    const std::string reason(cluster_.node(n).CheckHealth().message());
+    EXPECT_NE(reason.find("steno debug resume-time"), std::string::npos) << reason;
+  }
+  // Through the node whose clock was always right.
+  EXPECT_EQ(ResumeTime(2), "");
+  ExpectAllServe();
+  const int64_t lead_us = LeadUs(0);
+  EXPECT_NEAR(static_cast<double>(lead_us), static_cast<double>(kDayUs), 20e6);
+  EXPECT_NE(ResumeTime(0), "");
+  RestartAll();
+  ExpectAllServe();
+  EXPECT_LT(LeadUs(0), lead_us);
+}
+
+TEST_F(CorrectedClock, ResumesTimeWhileANodeIsDown) {
+  SetClocks({0, 1, 2}, kDayUs);
+  Write(0);
+  cluster_.CrashAll();
+  for (const int n : cluster_.members()) cluster_.clock(n).SetSkewUs(0);
+  for (const int n : {0, 1}) cluster_.Restart(n);
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(ResumeTime(1), "");
+  Write(0);
+  cluster_.Restart(2);
+  Wait(5 * kNsPerSecond);
+  ExpectAllServe();
+}
+
+TEST_F(CorrectedClock, LosesItsLeadWithoutAnOutage) {
+  SetClocks({0, 1, 2}, 30'000'000);
+  Write(0);
+  SetClocks({0, 1, 2}, 0);
+  EXPECT_EQ(ResumeTime(0), "");
+  const int64_t end_us = cluster_.node(0).clock().clock().end_us();
+  SetClocks({0, 1, 2}, end_us - cluster_.clock(0).WallUs() - 18'000'000);
+  EXPECT_GT(LeadUs(0), 0);
+  for (int second = 0; second < 6; ++second) {
+    ExpectAllServe();
+    Wait(kNsPerSecond);
+  }
+  EXPECT_EQ(LeadUs(0), 0);
+}
+
+TEST_F(CorrectedClock, TakesNoLeadFromOneWrongClock) {
+  EXPECT_NE(ResumeTime(0).find("no time that is far ahead"), std::string::npos);
+  SetClocks({2}, -kDayUs);
+  EXPECT_NE(ResumeTime(2).find("not confirmed"), std::string::npos);
+  SetClocks({2}, kDayUs);
+  SetClocks({2}, 0);
+  EXPECT_NE(ResumeTime(2).find("restart it"), std::string::npos);
+  for (const int n : cluster_.members()) EXPECT_EQ(LeadUs(n), 0);
 }
 
 TEST_F(CorrectedClock, MakesTheOthersReadyAgain) {
@@ -124,10 +228,23 @@ TEST_F(CorrectedClock, MakesTheOthersReadyAgain) {
   EXPECT_TRUE(cluster_.node(0).CheckPeerClocks().ok());
 }
 
-class SingleNodeClock : public ThreeNodesTest {
+class SingleNodeClock : public CorrectedClock {
  protected:
-  SingleNodeClock() : ThreeNodesTest({.nodes = 1, .tuning = {}, .segment_bytes = 1 << 20}) {}
+  SingleNodeClock()
+      : CorrectedClock(ClusterOptions{.nodes = 1, .tuning = {}, .segment_bytes = 1 << 20}) {}
 };
+
+TEST_F(SingleNodeClock, ResumesTime) {
+  SetClocks({0}, kDayUs);
+  Write(0);
+  SetClocks({0}, 0);
+  EXPECT_EQ(ResumeTime(0), "");
+  RestartAll();
+  ExpectAllServe();
+  // Other nodes would accept its timestamps.
+  hlc::HybridClock& clock = cluster_.node(0).clock();
+  EXPECT_LT(clock.Now().wall_us(), clock.clock().WallUs() + hlc::kMaxOffsetUsDefault);
+}
 
 TEST_F(SingleNodeClock, GoesOnAfterItWasAhead) {
   Sql(0, "CREATE TABLE t AS SELECT 7 AS n");

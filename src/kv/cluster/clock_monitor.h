@@ -48,7 +48,7 @@ namespace steno::cluster {
 
 // Stored timestamps cannot move back, and consistent reads need clocks that have passed them.
 inline constexpr char kClocksWereAheadHint[] =
-    ". If most nodes say so, wait, or set all clocks ahead again (docs/troubleshooting.md)";
+    ". If most nodes say so and their clocks are correct now, run `steno debug resume-time`";
 
 struct ClockSample {
   int64_t offset_us = 0;  // peer's wall clock minus this node's

@@ -7,16 +7,16 @@
 namespace steno::hlc {
 
 Timestamp HybridClock::Now() {
-  return NextAt(clock_->WallUs());
+  return NextAt(clock_.WallUs());
 }
 
 int64_t HybridClock::TimeOfDayUs() {
-  const int64_t wall_us = clock_->WallUs();
+  const int64_t wall_us = clock_.WallUs();
   const int64_t hybrid_us = NextAt(wall_us).wall_us();
-  if (hybrid_us - wall_us <= max_offset_us_) return hybrid_us;
+  if (hybrid_us - wall_us <= max_offset_us_) return clock_.ToMachineUs(hybrid_us);
   // The thread may only have been suspended since it read the clock.
-  const int64_t later_us = clock_->WallUs();
-  return hybrid_us - later_us <= max_offset_us_ ? hybrid_us : later_us;
+  const int64_t later_us = clock_.WallUs();
+  return clock_.ToMachineUs(hybrid_us - later_us <= max_offset_us_ ? hybrid_us : later_us);
 }
 
 Timestamp HybridClock::NextAt(int64_t wall_us) {
@@ -30,7 +30,7 @@ Timestamp HybridClock::NextAt(int64_t wall_us) {
 }
 
 absl::Status HybridClock::Update(Timestamp remote) {
-  const int64_t ahead_us = remote.wall_us() - clock_->WallUs();
+  const int64_t ahead_us = remote.wall_us() - clock_.WallUs();
   if (ahead_us > max_offset_us_) {
     return absl::OutOfRangeError(absl::StrCat("a remote clock is ", ahead_us / 1000,
                                               " ms ahead of this node's; at most ",

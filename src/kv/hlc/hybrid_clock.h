@@ -13,6 +13,8 @@
 // The store persists an upper bound ahead of time (kv/store/clock_bound.h), gives out nothing above
 // it, and on start waits until the clock has passed it.
 //
+// The wall clock is the machine's plus the cluster's lead, if it has one (leading_clock.h).
+//
 // Thread-safe.
 #pragma once
 
@@ -20,6 +22,7 @@
 #include <cstdint>
 
 #include "absl/status/status.h"
+#include "kv/hlc/leading_clock.h"
 #include "kv/hlc/timestamp.h"
 #include "runtime/clock.h"
 
@@ -36,6 +39,7 @@ class HybridClock {
 
   Timestamp Now();
   // The wall time of Now(), or of the wall clock if that is more than max_offset behind it.
+  // It excludes the lead.
   int64_t TimeOfDayUs();
   // OutOfRange, and no effect, if `remote` is ahead of this node's wall clock by more than
   // max_offset.
@@ -48,12 +52,14 @@ class HybridClock {
 
   int64_t max_offset_us() const { return max_offset_us_; }
   int64_t max_offset_ns() const { return max_offset_us_ * 1000; }
-  const Clock& clock() const { return *clock_; }
+  const LeadingClock& clock() const { return clock_; }
+  // See LeadingClock::Extend. To everything else it is a step of the wall clock.
+  bool ExtendLead(int64_t end_us) { return clock_.Extend(end_us); }
 
  private:
   Timestamp NextAt(int64_t wall_us);
 
-  const Clock* const clock_;
+  LeadingClock clock_;
   const int64_t max_offset_us_;
   std::atomic<uint64_t> latest_ = 0;
 };

@@ -13,6 +13,22 @@
 namespace steno::hlc {
 namespace {
 
+TEST(HybridClock, ALeadShrinksToNothingAndLeavesTheTimeOfDayAlone) {
+  ManualClock machine(1'000'000);
+  HybridClock clock(&machine, 500'000);
+  const int64_t end_us = LeadingClock::EndOfLead(1'000'000, 3'000'000);
+  EXPECT_TRUE(clock.ExtendLead(end_us));
+  EXPECT_FALSE(clock.ExtendLead(end_us - 1));
+  EXPECT_EQ(clock.Now().wall_us(), 3'000'000);
+  EXPECT_EQ(clock.TimeOfDayUs(), 1'000'000);
+  machine.Advance(32'000'000'000);
+  EXPECT_EQ(clock.Now().wall_us(), 34'000'000);
+  EXPECT_EQ(clock.TimeOfDayUs(), 33'000'000);
+  machine.Advance(40'000'000'000);
+  EXPECT_EQ(clock.Now().wall_us(), 73'000'000);
+  EXPECT_EQ(clock.TimeOfDayUs(), 73'000'000);
+}
+
 TEST(Timestamp, PartsAndOrder) {
   const Timestamp t = Timestamp::FromWall(1000, 4095);
   EXPECT_EQ(t.wall_us(), 1000);

@@ -22,10 +22,23 @@ ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log,
   if (!state.has_value() || !state->hard_state.has_value()) return;
   ByteReader in(*state->hard_state);
   uint64_t raw;
-  CHECK(in.U64(&raw) && (in.empty() || in.U64(&previous_lease_)) && in.empty())
+  uint64_t lead_end_us = 0;
+  CHECK(in.U64(&raw) && (in.empty() || in.U64(&previous_lease_)) &&
+        (in.empty() || in.U64(&lead_end_us)) && in.empty())
       << "the clock's bound is damaged";
   previous_ = written_ = durable_ = hlc::Timestamp(raw);
   written_lease_ = durable_lease_ = previous_lease_;
+  NoteReached(std::max(written_, hlc::Timestamp(written_lease_)));
+  clock_->ExtendLead(static_cast<int64_t>(lead_end_us));
+}
+
+void ClockBound::NoteReached(hlc::Timestamp time) {
+  if (time.wall_us() > ReachedUs()) reached_us_ = time.wall_us();
+}
+
+bool ClockBound::IsFarAhead(int64_t reached_us, int64_t wall_us) const {
+  // The hybrid clock may be ahead by max_offset, and a lease ends that long after it.
+  return reached_us - wall_us > kAheadUsMax + 3 * clock_->max_offset_us();
 }
 
 absl::Status ClockBound::Check() const {
@@ -85,11 +98,14 @@ void ClockBound::CoverLease(uint64_t lease_until, LogPipeline* pipeline) {
   pipeline->After(/*must_sync=*/true, [this, lease_until] { durable_lease_ = lease_until; });
 }
 
-void ClockBound::Write(LogPipeline* pipeline) const {
+void ClockBound::Write(LogPipeline* pipeline) {
+  NoteReached(std::max(written_, hlc::Timestamp(written_lease_)));
   ByteWriter w;
   w.U64(written_.raw());
-  // Releases before cluster format 6 expect nothing here.
-  if (written_lease_ != 0) w.U64(written_lease_);
+  // Releases before cluster format 6 expect no lease, and those up to 0.4 no lead.
+  const bool leads = clock_->clock().LeadUs() > 0;
+  if (written_lease_ != 0 || leads) w.U64(written_lease_);
+  if (leads) w.U64(static_cast<uint64_t>(clock_->clock().end_us()));
   pipeline->batch().SetHardState(kPseudoRange, w.str());
 }
 

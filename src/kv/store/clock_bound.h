@@ -9,10 +9,12 @@
 // The bound does not follow a clock that cannot be trusted. The store serves nothing then, so there
 // is nothing to protect, and a restart with a corrected clock need not wait.
 //
-// The same record holds the highest lease_until of quiescent ranges (quiescer.h).
+// The same record holds the highest lease_until of quiescent ranges (quiescer.h), and the end of
+// the clock's lead while it has one.
 // Thread-compatible; shards only call the const methods.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 
@@ -40,6 +42,13 @@ class ClockBound {
   absl::Status Check() const;
   // How far the clock is behind the bound of the previous life; 0 if it is not. Thread-safe.
   int64_t BehindUs() const;
+  // The highest time that a trusted clock has reached or leased, by this record and by NoteReached.
+  // Thread-safe.
+  int64_t ReachedUs() const { return reached_us_.load(std::memory_order_relaxed); }
+  void NoteReached(hlc::Timestamp time);
+  // Whether no correct clock can have reached or leased `reached_us` when it shows `wall_us`.
+  // Thread-safe.
+  bool IsFarAhead(int64_t reached_us, int64_t wall_us) const;
   // Moves the hybrid clock past everything that the previous life has used or leased. Only for a
   // node without peers: they would refuse its timestamps.
   void SkipAhead();
@@ -56,7 +65,7 @@ class ClockBound {
   uint64_t previous_lease() const { return previous_lease_; }
 
  private:
-  void Write(LogPipeline* pipeline) const;
+  void Write(LogPipeline* pipeline);
   int64_t AheadUs() const;
 
   hlc::HybridClock* const clock_;
@@ -71,6 +80,7 @@ class ClockBound {
   uint64_t previous_lease_ = 0;
   uint64_t written_lease_ = 0;
   uint64_t durable_lease_ = 0;
+  std::atomic<int64_t> reached_us_ = 0;
 };
 
 }  // namespace steno::store

@@ -494,9 +494,16 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   format = std::min(format, static_cast<uint64_t>(kNewestFormat));
   uint64_t max_offset_us = INT64_MAX;
   if (!in.empty() && !in.Varint(&max_offset_us)) return false;
+  uint64_t lead_end_us = 0;
+  if (!in.empty() && !in.Varint(&lead_end_us)) return false;
+  if (lead_end_us > static_cast<uint64_t>(hlc::LeadingClock::kEndUsMax)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
+  if (clock_->ExtendLead(static_cast<int64_t>(lead_end_us)) && clock_->clock().LeadUs() > 0) {
+    LOG_WARN("messenger: timestamps now lead the clock, as on another node node={} lead_s={}",
+             from.value(), clock_->clock().LeadUs() / 1'000'000);
+  }
   NoteFormat(from, static_cast<int64_t>(format));
   PeerStatus& peer = peers_[from];
   peer.reads_from = kv::Timestamp(reads_from);
@@ -576,6 +583,7 @@ void Messenger::Heartbeat() {
       reads.Varint(leads.load);
       reads.Varint(static_cast<uint64_t>(kNewestFormat));
       reads.Varint(static_cast<uint64_t>(clock_->max_offset_us()));
+      reads.Varint(static_cast<uint64_t>(clock_->clock().end_us()));
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

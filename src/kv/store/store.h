@@ -85,6 +85,9 @@ class Store {
   void ForceCommit(kv::RangeId range, std::function<void(absl::Status)> done);
   void Adopt(range::RangeDescriptor descriptor, std::function<void(absl::Status)> done);
 
+  // See StoreHealth. Calls `done` on the strand.
+  void ResumeTime(std::function<void(absl::StatusOr<int64_t>)> done);
+
   // Frees the range's replica, with work in flight or not. Its data and its log stay on disk, so
   // the next start loads it again.
   void RemoveReplica(kv::RangeId range);
@@ -96,7 +99,8 @@ class Store {
   uint64_t turns() const { return survey_.published().turns(); }
   int64_t longest_delay_ns() const { return survey_.published().longest_delay_ns(); }
   size_t CountPeersWithLostEntries() const { return health_.CountPeersWithLostEntries(); }
-  int64_t ClockBehindBoundUs() const { return health_.clock_bound().BehindUs(); }
+  // Only for its thread-safe methods.
+  const ClockBound& clock_bound() const { return health_.clock_bound(); }
   int64_t ClosedAgeUs() const { return followers_.closer.ClosedAgeUs(); }
   uint64_t follower_reads() const { return followers_.closer.follower_reads(); }
   GcStats gc_stats() const { return gc_queue_.stats(); }

@@ -49,6 +49,8 @@ void StoreHealth::PollClock() {
   // A shorter wait is better than a hybrid clock that stands still.
   constexpr int64_t kWaitUsMax = 60'000'000;
   const range::Replica* const first = replicas_.Find(kFirstRange);
+  // So that a node whose own clock was always right can tell why the range is not served.
+  if (first != nullptr) clock_bound_.NoteReached(kv::Timestamp(first->raft().lease_until()));
   // After a start the descriptor may be outdated, until the log is applied.
   is_self_sufficient_ = first != nullptr && cluster::CountVoters(first->descriptor()) == 1 &&
                         first->raft().conf().IsVoter(first->id()) &&
@@ -57,10 +59,39 @@ void StoreHealth::PollClock() {
   options_.clock_monitor->AcceptBadTimeIfAlone();
   if (clock_bound_.BehindUs() <= kWaitUsMax || !options_.messenger->Peers().empty()) return;
   LOG_WARN(
-      "store: the clock is behind the time used before the restart. Add no nodes until it has "
-      "caught up behind_s={}",
+      "store: the clock is behind the time used before the restart. If it is correct, run `steno "
+      "debug resume-time` before you add nodes behind_s={}",
       clock_bound_.BehindUs() / 1'000'000);
   clock_bound_.SkipAhead();
+}
+
+absl::StatusOr<int64_t> StoreHealth::ResumeTime() {
+  const hlc::LeadingClock& clock = options_.clock->clock();
+  const int64_t machine_us = clock.MachineUs();
+  // After the clock was read, so that a jump before that has withdrawn the confirmation.
+  CheckClock().IgnoreError();
+  if (!is_self_sufficient_ && !IsClockConfirmed()) {
+    return absl::FailedPreconditionError(
+        "the other nodes have not confirmed this node's clock: correct all clocks first");
+  }
+  for (const range::Replica* replica : replicas_.all()) {
+    clock_bound_.NoteReached(kv::Timestamp(replica->raft().lease_until()));
+  }
+  // Not the hybrid clock, which also follows a wrong clock that nobody has trusted.
+  const int64_t reached_us = clock_bound_.ReachedUs();
+  if (!clock_bound_.IsFarAhead(reached_us, clock.FromMachineUs(machine_us))) {
+    return absl::FailedPreconditionError(
+        "this node has stored no time that is far ahead of its clock. If it waits for its clock "
+        "all the same, restart it");
+  }
+  for (const auto& [node, peer] : options_.messenger->Peers()) {
+    if (!peer.alive || peer.reads_newest_format) continue;
+    return absl::FailedPreconditionError(
+        absl::StrCat("node ", node.value(), " runs an earlier release: upgrade it first"));
+  }
+  options_.clock->ExtendLead(hlc::LeadingClock::EndOfLead(machine_us, reached_us));
+  LOG_WARN("store: timestamps now lead the clock lead_s={}", clock.LeadUs() / 1'000'000);
+  return clock.LeadUs();
 }
 
 bool StoreHealth::IsClockConfirmed() const {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "absl/base/thread_annotations.h"
+#include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "kv/store/clock_bound.h"
 #include "kv/store/damage_watch.h"
@@ -27,6 +28,9 @@ class StoreHealth {
   // OK if the clock is good, and the other nodes have confirmed it where they are needed.
   absl::Status CheckClock() const;
   void PollClock();
+  // Gives the clock the lead that takes it past every time that this store has used or leased, and
+  // returns its size in microseconds. The other nodes learn it from this one (ADR 31).
+  absl::StatusOr<int64_t> ResumeTime();
   void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();

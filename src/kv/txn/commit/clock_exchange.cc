@@ -82,7 +82,10 @@ Task<void> ClockExchange::AwaitPast(kv::Timestamp ts) {
     announced = ts <= announced_;
   }
   if (!announced) Announce();
-  const int64_t wait_us = ts.wall_us() + clock_->max_offset_us() + 1 - clock_->clock().WallUs();
+  // A clock with a lead runs slower than timers do.
+  const hlc::LeadingClock& wall = clock_->clock();
+  const int64_t wait_us =
+      wall.ToMachineUs(ts.wall_us() + clock_->max_offset_us()) + 1 - wall.MachineUs();
   // A lease renewal must not wait for the executor of statements.
   Executor* const executor = co_await CurrentExecutor{};
   const TimerId timer =

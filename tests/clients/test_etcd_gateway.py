@@ -126,12 +126,25 @@ class EtcdGatewayTest(unittest.TestCase):
         self.post("election/campaign", name=encoded("primary"), value=encoded("a\0b"), lease=lease)
         for call in ("leader('primary')", "campaign('primary', 'x', wait => '0')", "lock('primary/a')"):
             with self.subTest(call), self.assertRaisesRegex(c.SqlError, "permission denied"):
-                sql(f"SET ROLE visitor; SELECT steno.{call}")
+                sql(f"SET steno.lock_prefix = '*'; SET ROLE visitor; SELECT steno.{call}")
         with self.assertRaisesRegex(c.SqlError, "not valid UTF-8"):
             sql("SELECT steno.leader('primary')")
-        self.post("lock/lock", name=encoded("shared"), lease=lease)
-        self.assertIn("-1", sql("SET ROLE visitor; SELECT coalesce(steno.lock('shared', wait => '0'), -1)"))
+        self.post("lock/lock", name=encoded("locks/shared"), lease=lease)
+        taken = sql("SET ROLE visitor; SELECT coalesce(steno.lock('locks/shared', wait => '0'), -1)")
+        self.assertIn("-1", taken)
         self.post("lease/revoke", ID=lease)
+
+    def test_returning_shows_no_revision_that_the_commit_will_replace(self):
+        def unknown(change):
+            return self.cluster.sql(f"WITH r AS ({change} RETURNING *) SELECT concat("
+                                    "create_revision IS NULL, mod_revision IS NULL, version IS NULL) FROM r")
+        upsert = ("INSERT INTO steno.kv (key, value) VALUES ('/returned/{}', 'a') "
+                  "ON CONFLICT (key) DO UPDATE SET value = 'b'")
+        self.assertEqual("ttt", unknown("INSERT INTO steno.kv (key, value) VALUES ('/returned/a', 'a')"))
+        self.assertEqual("ftt", unknown("UPDATE steno.kv SET value = 'b' WHERE key = '/returned/a'"))
+        self.assertEqual("ftt", unknown(upsert.format("a")))
+        self.assertEqual("ttt", unknown(upsert.format("b")))
+        self.assertEqual("fff", unknown("DELETE FROM steno.kv WHERE key = '/returned/a'"))
 
     def test_a_lock_under_a_negative_lease_excludes_sql(self):
         self.post("lease/grant", TTL=600, ID=-26)

@@ -4,6 +4,7 @@ import pathlib
 import shutil
 import struct
 import subprocess
+import time
 import unittest
 import urllib.error
 import urllib.request
@@ -64,14 +65,9 @@ class BrokenAssumptionsTest(unittest.TestCase):
             with open(offset, "r+b") as file:
                 file.write(struct.pack("q", ahead_s * 1_000_000))
 
-        def check_outage_and_remedy() -> None:
-            for node in cluster.nodes:
-                c.wait_until(lambda node=node: "ahead again" in complaint(node), 60, "/health has the hint")
-            set_clocks(3600)
-            for node in cluster.nodes:
-                cluster.wait_serving(node)
-                self.assertEqual("1", node.sql("TABLE t"))
-            cluster.sql("UPDATE t SET i = 1")
+        def resume_time() -> subprocess.CompletedProcess:
+            return subprocess.run([c.binary(), "debug", "resume-time", "--insecure",
+                                   f"--host={cluster.nodes[0].rpc}"], capture_output=True, text=True)
 
         for node in cluster.nodes:
             node.environment = {"LD_PRELOAD": str(library), "CLOCK_OFFSET": str(offset)}
@@ -80,19 +76,39 @@ class BrokenAssumptionsTest(unittest.TestCase):
         cluster.sql("CREATE TABLE t AS SELECT 1 AS i")
         c.wait_until(cluster.whole, 120, "all replicas exist")
         set_clocks(0)
-        check_outage_and_remedy()
         for node in cluster.nodes:
-            node.kill()
-        set_clocks(0)
+            c.wait_until(lambda node=node: "resume-time" in complaint(node), 60, "/health has the hint")
+        c.wait_until(lambda: "now lead the clocks" in resume_time().stdout, 60, "time is resumed")
         for node in cluster.nodes:
-            node.start()
-        check_outage_and_remedy()
+            cluster.wait_serving(node)
+            self.assertEqual("1", node.sql("UPDATE t SET i = 1 RETURNING i").split()[0])
+        self.assertEqual(1, resume_time().returncode)
+        self.assertAlmostEqual(time.time(), float(cluster.sql("SELECT extract(epoch FROM now())")), delta=600)
+        c.wait_until(lambda: has_problem(cluster.nodes[0], "Timestamps lead"), 60, "the lead is reported")
 
-    def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
+    def test_locks_add_no_keys_where_etcd_clients_may_expect_data(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))
-        cluster.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")
-        cluster.sql("CREATE ROLE app; SELECT steno.lock('services')")
-        cluster.sql("SET steno.lock_prefix = 'locks/'; SET ROLE app; SELECT steno.lock('locks/a')")
-        self.assertEqual(0, cluster.nodes[0].metric("steno_unconfined_lock_timestamp_seconds"))
-        cluster.sql("SET ROLE app; SELECT steno.campaign('services', 'forged')")
-        c.wait_until(lambda: has_problem(cluster.nodes[0], "added an etcd key"), 60, "the lock is reported")
+        cluster.start()
+        node = cluster.nodes[0]
+
+        def can_forge() -> bool:
+            try:
+                cluster.sql("SET ROLE app; SELECT steno.campaign('services', 'forged')")
+            except c.SqlError as error:
+                self.assertIn("permission denied", str(error))
+                return False
+            return True
+
+        cluster.sql("CREATE ROLE app")
+        self.assertTrue(can_forge())
+        node.kill()
+        node.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")
+        cluster.wait_serving(node)
+        cluster.sql("SET ROLE app; SELECT steno.lock('locks/a')")
+        c.wait_until(lambda: not can_forge(), 60, "names are confined")
+        cluster.sql("SET steno.lock_prefix = '*'; SET ROLE app; SELECT steno.lock('any')")
+        # A node without the port knows of it too.
+        node.kill()
+        node.start()
+        cluster.wait_serving(node)
+        self.assertFalse(can_forge())

@@ -42,6 +42,10 @@ class TestSession final : public FunctionHost {
     settings_[std::string(name)] = value;
     return {};
   }
+  SqlStatus ResetSetting(std::string_view name, bool) override {
+    settings_.erase(std::string(name));
+    return {};
+  }
   uint64_t Random64() override { return 1; }
   int64_t NextRowId() override { return 1; }
   std::vector<Setting> AllSettings() const override { return {}; }

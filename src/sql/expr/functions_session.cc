@@ -9,7 +9,6 @@
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/expr/system/setting_resetter.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
@@ -85,7 +84,7 @@ Datum SetConfig(CallFrame& f) {
   const std::string_view name = f.arg(0).as_string();
   const bool local = !f.arg(2).is_null() && f.arg(2).as_bool();
   SqlStatus status = f.arg(1).is_null()
-                         ? ResetSettingOf(f.context.session, name, local)
+                         ? f.context.session->ResetSetting(name, local)
                          : f.context.session->SetSetting(name, f.arg(1).as_string(), local);
   if (!status.has_value()) return f.Fail(std::move(status).error());
   std::optional<std::string> now = f.context.session->setting(name);

@@ -10,6 +10,7 @@
 
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/function_host.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 
@@ -29,6 +30,9 @@ class NoSession final : public FunctionHost {
   int64_t clock_time() const override { return 0; }
   std::optional<std::string> setting(std::string_view) const override { return std::nullopt; }
   SqlStatus SetSetting(std::string_view, std::string_view, bool) override { return {}; }
+  SqlStatus ResetSetting(std::string_view, bool) override {
+    return errors::FeatureNotSupported("a setting cannot be reset here");
+  }
   uint64_t Random64() override { return 0; }
   int64_t NextRowId() override { return 0; }
   std::vector<Setting> AllSettings() const override { return {}; }

@@ -23,6 +23,7 @@ class FakeSession final : public FunctionHost {
   int64_t clock_time() const override { return 0; }
   std::optional<std::string> setting(std::string_view) const override { return std::nullopt; }
   SqlStatus SetSetting(std::string_view, std::string_view, bool) override { return {}; }
+  SqlStatus ResetSetting(std::string_view, bool) override { return {}; }
   uint64_t Random64() override { return 0; }
   int64_t NextRowId() override { return 0; }
   std::vector<Setting> AllSettings() const override {

@@ -17,12 +17,11 @@
 #include "base/status_macros.h"
 #include "sql/exec/calls/host_call_tape.h"
 #include "sql/expr/function_host.h"
-#include "sql/expr/system/setting_resetter.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 
-class SessionTape final : public FunctionHost, public SettingResetter {
+class SessionTape final : public FunctionHost {
  public:
   // Both outlive it.
   SessionTape(FunctionHost* session, const HostCallTape* calls)
@@ -84,7 +83,7 @@ class SessionTape final : public FunctionHost, public SettingResetter {
     return AssignOnce([&] { return session_.SetSetting(name, value, local); });
   }
   SqlStatus ResetSetting(std::string_view name, bool local) override {
-    return AssignOnce([&] { return ResetSettingOf(&session_, name, local); });
+    return AssignOnce([&] { return session_.ResetSetting(name, local); });
   }
   std::vector<Setting> AllSettings() const override { return session_.AllSettings(); }
   std::vector<PreparedInfo> PreparedStatements() const override {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/expr/system/setting_resetter.h"
+#include "sql/expr/function_host.h"
 #include "sql/session/plans/portals.h"
 #include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/state/session_state.h"
@@ -15,7 +15,7 @@
 
 namespace steno::sql {
 
-class SessionHost final : public FunctionHost, public SettingResetter {
+class SessionHost final : public FunctionHost {
  public:
   // All outlive it.
   SessionHost(SessionState* state, const sql::PreparedStatements* statements,

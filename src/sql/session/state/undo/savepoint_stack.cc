@@ -40,6 +40,7 @@ void SavepointStack::KeepLocks(size_t level, const SessionLocks::TransactionCoun
 
 void SavepointStack::Release(size_t level, SessionTxn* kv) {
   if (!kv->dead()) kv->Release(stack_[level - 1].token);
+  state_.Release(stack_[level - 1].state);
   Truncate(level - 1, kv);
 }
 

@@ -1,11 +1,13 @@
 #include "sql/session/state/undo/undoable_state.h"
 
+#include "base/check.h"
 #include "sql/services/sequences.h"
 
 namespace steno::sql {
 
 UndoableState::Checkpoint UndoableState::Mark() {
   return {.settings = settings_.Mark(),
+          .read_only = settings_.read_only(),
           .deferred = deferred_.mark(),
           .hooks = parts_.hooks->Mark(),
           .row_moves = writers_.moves().Mark(),
@@ -18,6 +20,12 @@ void UndoableState::RollbackTo(const Checkpoint& checkpoint) {
   deferred_.CutBack(checkpoint.deferred);
   parts_.hooks->RollbackTo(checkpoint.hooks);
   writers_.moves().CutBack(checkpoint.row_moves);
+}
+
+void UndoableState::Release(const Checkpoint& checkpoint) {
+  if (checkpoint.read_only || !settings_.read_only()) return;
+  const SqlStatus restored = settings_.Set("transaction_read_only", "off", /*local=*/true);
+  CHECK(restored.has_value());
 }
 
 UndoableState::Checkpoint UndoableState::Save() {

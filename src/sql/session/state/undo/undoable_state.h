@@ -20,6 +20,7 @@ class UndoableState {
   // change belongs here.
   struct Checkpoint {
     size_t settings = 0;
+    bool read_only = false;
     DeferredChecks::Mark deferred;
     CommitHooks::Marks hooks = {};
     uint64_t row_moves = 0;
@@ -43,6 +44,8 @@ class UndoableState {
   // For a savepoint. A rollback keeps sequence values, session locks and large object positions.
   Checkpoint Mark();
   void RollbackTo(const Checkpoint& checkpoint);
+  // Unlike other settings, READ ONLY ends with the savepoint in which it was set.
+  void Release(const Checkpoint& checkpoint);
 
   // For the retry of a statement, which undoes those too.
   Checkpoint Save();

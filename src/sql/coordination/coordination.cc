@@ -375,6 +375,8 @@ std::vector<Notification> SessionCoordination::TakeNotifications() {
   const bool more = !inbox_->waiting.empty();
   lock.Release();
   if (more) host_.wake();
+  // They may have arrived before the commit of an UNLISTEN.
+  std::erase_if(taken, [this](const auto& one) { return !channels_.contains(one.channel); });
   return taken;
 }
 

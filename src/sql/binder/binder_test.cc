@@ -46,6 +46,7 @@ class TestSession final : public FunctionHost {
     settings_.erase(std::string(name));
     return {};
   }
+  FormatSettings styles() const override { return {}; }
   uint64_t Random64() override { return 1; }
   int64_t NextRowId() override { return 1; }
   std::vector<Setting> AllSettings() const override { return {}; }

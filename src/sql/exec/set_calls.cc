@@ -88,6 +88,7 @@ Task<SqlStatus> SetCalls::Start(const Row* input, ExecContext* context, bool as_
     }
     CO_ASSIGN_OR_RETURN(running_[i].rows,
                         co_await context->routines->CallRows(expr, std::move(args), as_columns));
+    context->eval->FollowSession();
   }
   co_return SqlStatus();
 }

@@ -45,6 +45,13 @@ struct EvalContext {
   HostCalls* host_calls = nullptr;         // null: who evaluates cannot wait for them
   RoutineCalls* routines = nullptr;        // likewise, of functions that users made
 
+  // The same as `settings` if a change of TimeZone and its kin takes effect at once; else null.
+  FormatSettings* live_settings = nullptr;
+  // Called after whatever may have changed the session's settings.
+  void FollowSession() const {
+    if (live_settings != nullptr) live_settings->TakeStyles(session->styles());
+  }
+
   // What pg_sleep() has asked for so far: kernels do not wait, who runs the expressions does when
   // their rows are there.
   int64_t sleep_micros = 0;

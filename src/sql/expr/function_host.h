@@ -41,6 +41,8 @@ class FunctionHost {
   virtual SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) = 0;
   // As RESET, or as SET LOCAL .. TO DEFAULT.
   virtual SqlStatus ResetSetting(std::string_view name, bool local) = 0;
+  // Only what FormatSettings::TakeStyles takes is valid.
+  virtual FormatSettings styles() const = 0;
   virtual uint64_t Random64() = 0;
   // For random() and its kin. After SetSeed() these bits are predictable; Random64() never is.
   virtual uint64_t SeededRandom64() { return Random64(); }

@@ -87,6 +87,7 @@ Datum SetConfig(CallFrame& f) {
                          ? f.context.session->ResetSetting(name, local)
                          : f.context.session->SetSetting(name, f.arg(1).as_string(), local);
   if (!status.has_value()) return f.Fail(std::move(status).error());
+  f.context.FollowSession();
   std::optional<std::string> now = f.context.session->setting(name);
   return now.has_value() ? Datum::String(*now) : Datum::Null();
 }

@@ -22,6 +22,7 @@ Datum CallRoutine(CallFrame& frame) {
   SqlResult<Datum> value =
       frame.context.routines->Call(*frame.call, std::span(frame.args, frame.size));
   if (!value.has_value()) return frame.Fail(std::move(value).error());
+  frame.context.FollowSession();
   return *std::move(value);
 }
 

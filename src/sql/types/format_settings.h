@@ -66,7 +66,17 @@ struct FormatSettings {
     if (used_now != nullptr) *used_now = true;
     return now_micros;
   }
+  // Takes what SET can change about the conversion of values.
+  void TakeStyles(const FormatSettings& other) {
+    time_zone = other.time_zone;
+    extra_float_digits = other.extra_float_digits;
+    bytea_output = other.bytea_output;
+    interval_style = other.interval_style;
+    date_style = other.date_style;
+    date_order = other.date_order;
+  }
   static const FormatSettings& Default();
+  friend bool operator==(const FormatSettings&, const FormatSettings&) = default;
 };
 
 }  // namespace steno::sql

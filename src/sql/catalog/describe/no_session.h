@@ -33,6 +33,7 @@ class NoSession final : public FunctionHost {
   SqlStatus ResetSetting(std::string_view, bool) override {
     return errors::FeatureNotSupported("a setting cannot be reset here");
   }
+  FormatSettings styles() const override { return {}; }
   uint64_t Random64() override { return 0; }
   int64_t NextRowId() override { return 0; }
   std::vector<Setting> AllSettings() const override { return {}; }

@@ -24,6 +24,7 @@ class FakeSession final : public FunctionHost {
   std::optional<std::string> setting(std::string_view) const override { return std::nullopt; }
   SqlStatus SetSetting(std::string_view, std::string_view, bool) override { return {}; }
   SqlStatus ResetSetting(std::string_view, bool) override { return {}; }
+  FormatSettings styles() const override { return {}; }
   uint64_t Random64() override { return 0; }
   int64_t NextRowId() override { return 0; }
   std::vector<Setting> AllSettings() const override {

@@ -82,6 +82,7 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
   std::optional<SessionTape> known;
   if (session != nullptr) known.emplace(session, &tape);
   const int64_t sleep_micros = eval->sleep_micros;
+  const FormatSettings first_styles = *eval->settings;
   SqlStatus status;
   for (;;) {
     if (prepare) {
@@ -96,10 +97,13 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
     }
     eval->host_calls = source == nullptr ? nullptr : &tape;
     eval->routines = routines == nullptr ? nullptr : &calls;
+    // Each run begins with the formats of the first, whatever its calls have set since.
+    if (eval->live_settings != nullptr) eval->live_settings->TakeStyles(first_styles);
     status = random.Run(compute);
     eval->host_calls = outer;
     eval->session = session;
     eval->routines = nullptr;
+    eval->FollowSession();
     if (tape.complete() && !calls.awaits()) break;
     eval->sleep_micros = sleep_micros;
     if (session != nullptr && !tape.complete()) CO_RETURN_IF_ERROR(session->CheckCancel());

@@ -85,6 +85,7 @@ class SessionTape final : public FunctionHost {
   SqlStatus ResetSetting(std::string_view name, bool local) override {
     return AssignOnce([&] { return session_.ResetSetting(name, local); });
   }
+  FormatSettings styles() const override { return Read(&styles_, session_.styles()); }
   std::vector<Setting> AllSettings() const override { return session_.AllSettings(); }
   std::vector<PreparedInfo> PreparedStatements() const override {
     return session_.PreparedStatements();
@@ -184,6 +185,7 @@ class SessionTape final : public FunctionHost {
   mutable std::vector<Answered> answers_;
   mutable size_t at_ = 0;
   mutable std::map<std::string, Reads<std::optional<std::string>>> settings_;
+  mutable Reads<FormatSettings> styles_;
   mutable Reads<uint32_t> user_ids_;
   mutable Reads<std::string> current_users_;
   mutable Reads<std::string> session_users_;

@@ -16,7 +16,7 @@ Execution::Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings
       catalog_(std::move(catalog)),
       settings_(settings) {
   eval_.parameters = std::move(parameters);
-  eval_.settings = &settings_;
+  eval_.settings = eval_.live_settings = &settings_;
   eval_.session = session;
   context_.eval = &eval_;
   context_.session = session;
@@ -45,6 +45,7 @@ Task<SqlResult<bool>> Execution::Pull(int64_t max_rows, Batch* out) {
   if (failure_.has_value()) co_return *failure_;
   if (ended_) co_return false;
   if (view_ != nullptr) context_.txn->UseView(view_);
+  eval_.FollowSession();
   cursor_->Want(max_rows);
   SqlResult<bool> more = co_await cursor_->Next(out);
   // Policies may test current_user, and an error can show a row too.

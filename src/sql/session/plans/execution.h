@@ -79,7 +79,7 @@ class Execution {
   Identity& identity_;
   const PlanPtr plan_;
   const std::shared_ptr<const LoadedCatalog> catalog_;
-  const FormatSettings settings_;
+  FormatSettings settings_;
   EvalContext eval_;
   ExecContext context_;
   kv::ViewPtr view_;

@@ -185,7 +185,7 @@ Task<SqlStatus> Portals::Hold() {
       if (portal.execution->failed()) continue;  // it ends with the transaction
       const auto active = portal.Activate();
       PortalRun run(&state_, &portal);
-      CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
+      CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kRequest));
       SqlStatus finished = co_await portal.execution->Finish();
       CO_RETURN_IF_ERROR(finished);
     }

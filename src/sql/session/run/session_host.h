@@ -47,6 +47,7 @@ class SessionHost final : public FunctionHost {
     return state_.SetSetting(name, value, local);
   }
   SqlStatus ResetSetting(std::string_view name, bool local) override;
+  FormatSettings styles() const override { return state_.settings().format(); }
   uint64_t Random64() override { return state_.rng().Next(); }
   uint64_t SeededRandom64() override { return seeded_.has_value() ? seeded_->Next() : Random64(); }
   void SetSeed(uint64_t seed) override { seeded_.emplace(seed); }

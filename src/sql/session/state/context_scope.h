@@ -18,8 +18,8 @@ RunContext CurrentContext(const SessionState& state);
 class ContextScope {
  public:
   enum class Trigger {
-    // FETCH, or the firing of deferred triggers. If the role is still the same, the work runs with
-    // the current settings, as in PostgreSQL.
+    // FETCH, the commit of a cursor WITH HOLD, or the firing of deferred triggers. If the role is
+    // still the same, the work runs with the current settings, as in PostgreSQL.
     kRequest,
     // The server has to run the work before anybody asks for it.
     kAhead,

@@ -278,6 +278,7 @@ void SessionState::set_names(LoadedCatalogPtr names) {
 EvalContext SessionState::NewEval(const FormatSettings* format) {
   EvalContext eval;
   eval.settings = format != nullptr ? format : &format_;
+  if (format == nullptr) eval.live_settings = &format_;
   eval.session = host_;
   return eval;
 }

@@ -294,7 +294,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   const bool sees_more = compiled_.routine.volatility == 'v';
   // What lets the caller call this holds for the whole transaction: planning the statement again
   // would not mend it.
-  if (state_.txn().has_kv()) state_.txn().BeginKvIfNeeded()->RelyOnGuards();
+  if (SessionTxn* const kv = state_.txn().kv()) kv->RelyOnGuards();
   kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
   if (call.may_commit) outer = nullptr;  // its transaction may end
   const SessionEffect effect = SessionEffectOf(*statement->statement(), runner_.cursors_);

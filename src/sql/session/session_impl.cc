@@ -220,7 +220,7 @@ Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std
     prepared->made_micros = state_.Now();
     state_.activity().NoteTransaction(prepared->made_micros);
     txn.Enter(prepared->made_micros);
-    if (txn.has_kv()) txn.BeginKvIfNeeded()->ForgetError();
+    if (SessionTxn* const kv = txn.kv()) kv->ForgetError();
     const SqlStatus described = co_await driver_.Describe([this, statement = prepared.get()] {
       return DescribePrepared(statement, &planner_, &statements_, &portals_);
     });

@@ -71,7 +71,7 @@ Task<Outcome> StatementRunner::VerifyOutcome(Outcome outcome, ResultBuffer* out)
       verified = is_allowed.error();
     } else if (*is_allowed && !outcome.has_value() && txn_.has_kv()) {
       // It is retried like a statement with a stale plan.
-      txn_.BeginKvIfNeeded()->Note(
+      txn_.kv()->Note(
           {.kind = kv::ErrorKind::kGuardFailed, .message = "the roles have changed"});
     }
   }
@@ -115,7 +115,7 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
   txn_.ExpectQuery(call.is_cursor() ||
                    (row.Has(statement_rule::kMayBeQuery) && call.only_queries_follow));
   if (txn_.has_kv()) {
-    txn_.BeginKvIfNeeded()->ForgetError();
+    txn_.kv()->ForgetError();
     co_await txn_.AlignIsolation();
   }
   if (call.portal != nullptr) CO_RETURN_IF_ERROR(call.portal->CheckRunnable());

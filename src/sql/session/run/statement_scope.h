@@ -38,7 +38,7 @@ class StatementScope {
   void NoteAnswered() {
     Transaction& txn = state_.txn();
     if (txn.state() == Transaction::State::kIdle) return;
-    if (txn.has_kv()) txn.BeginKvIfNeeded()->RelyOnGuards();
+    if (SessionTxn* const kv = txn.kv()) kv->RelyOnGuards();
     txn.CountStatement();
   }
 

@@ -25,7 +25,7 @@ SqlStatus SessionExecHost::Defer(ReferenceCheck&& check) {
 
 Task<void> SessionExecHost::Pace() {
   // Others may be waiting for its locks, so the jobs without locks pay for its time.
-  if (txn_.has_kv() && txn_.BeginKvIfNeeded()->costs().may_block_others) {
+  if (txn_.has_kv() && txn_.kv()->costs().may_block_others) {
     services_.background->Charge();
   } else {
     co_await services_.background->Pace();

@@ -71,7 +71,7 @@ Task<SqlStatus> SessionTables::Claim(DescriptorId table, LockStrength mode) {
   const int64_t timeout_ms = settings_.timeouts().lock_ms;
   if (timeout_ms > 0) deadline.Start(timeout_ms);
   // Its end is the claim's.
-  if (txn_.has_kv()) uses_->Note(txn_.BeginKvIfNeeded()->shared(), table, LockStrength::kNone);
+  if (txn_.has_kv()) uses_->Note(txn_.kv()->shared(), table, LockStrength::kNone);
   bool abandoned = false;
   const auto claimed = co_await RaceInterrupt<bool>(
       interrupt_.get(), services_.scope, services_.executor, nullptr,
@@ -291,7 +291,7 @@ Task<SqlResult<bool>> SessionTables::LockWithin(kv::Txn* txn, DescriptorId table
 }
 
 Task<SqlStatus> SessionTables::LockYielding(kv::Txn* txn, DescriptorId table) {
-  const bool is_step = !txn_.has_kv() || txn != txn_.BeginKvIfNeeded();
+  const bool is_step = txn != txn_.kv();
   if (!is_step && KeepsWritersOff(table)) co_return SqlStatus();
   // Nodes of an earlier release cannot end a wait.
   if (!IsKnownToHaveFormat(services_.cluster_settings, kv::ClusterFormat::kPlacement)) {

@@ -69,6 +69,8 @@ class Transaction {
 
   // Begins the KV transaction if it has not begun. REQUIRES: not idle.
   SessionTxn* BeginKvIfNeeded();
+  // Null if it has not begun.
+  SessionTxn* kv() const { return kv_.get(); }
   bool has_kv() const { return kv_ != nullptr; }
   // Under READ COMMITTED each statement sees what has committed before it, and runs again by itself
   // where it meets rows that have changed since.

@@ -62,7 +62,7 @@ SqlStatus SessionSchemaHost::CheckCancel() {
   // The functions of indexes run in the session's transaction. Once that has failed, every attempt
   // at a step would fail too, so the error must not be one that steps retry.
   Transaction& txn = state_.txn();
-  if (!takes_steps_ || !txn.has_kv() || !txn.BeginKvIfNeeded()->error().has_value()) return {};
+  if (!takes_steps_ || !txn.has_kv() || !txn.kv()->error().has_value()) return {};
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                       "the functions of an index can no longer be called in this statement")
       .WithDetail("A function, or a table that it reads, may have been altered meanwhile.")

@@ -72,6 +72,8 @@ class Session(wire.Connection):
                 seen.append(("D", wire._row(body)))
             elif kind == b"E":
                 seen.append(("E", wire._fields(body)["C"]))
+            elif kind == b"A":
+                seen.append(("A", body[4:].split(b"\0")[0].decode()))
             elif kind == b"T":
                 seen.append(("T", [name for name, _ in wire._columns(body)]))
             else:

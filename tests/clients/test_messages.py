@@ -1,6 +1,7 @@
 """What messages leave behind for those that follow: portals, errors and implicit transactions."""
 
 import collections
+import itertools
 import unittest
 
 import clients
@@ -42,6 +43,37 @@ class MessagesTest(unittest.TestCase):
             self.a.execute("p", rows)
         self.a.sync()
         self.assertEqual({("1", "0"): 3000}, collections.Counter(tuple(row) for _, row in self.answers("DE")))
+
+    def test_a_query_sees_the_state_of_its_bind(self):
+        self.table()
+        self.a.simple("PREPARE all_of_m AS SELECT a FROM m ORDER BY a")
+        query = "SELECT a FROM m ORDER BY a"
+        cases = [(query, "p", "1"), (query, "", "1"), (f"{query} FOR UPDATE", "p", "1"),
+                 ("EXECUTE all_of_m", "p", "123")]
+        for (sql, portal, expected), flushes in itertools.product(cases, (False, True)):
+            with self.subTest(sql=sql, portal=portal, flushes=flushes):
+                self.run_sql("DELETE FROM m", "INSERT INTO m VALUES (1)")
+                self.a.simple("BEGIN ISOLATION LEVEL READ COMMITTED")
+                self.a.parse(sql)
+                self.a.bind(portal=portal)
+                (self.a.flush if flushes else self.a.sync)()
+                self.a.until("2" if flushes else "Z")
+                self.run_sql("INSERT INTO m VALUES (2)")
+                self.execute("INSERT INTO m VALUES (3)", "own")
+                self.a.execute(portal)
+                self.a.sync()
+                answers = self.answers("DE")
+                self.a.simple("ROLLBACK")
+                self.assertEqual([("D", [a]) for a in expected], answers)
+
+    def test_unlisten_drops_what_has_arrived_during_its_transaction(self):
+        self.a.simple("LISTEN m_left; LISTEN m_kept")
+        self.a.simple("BEGIN")
+        self.a.simple("UNLISTEN m_left")
+        # Its own notification tells the sender that the node has handed out both.
+        self.run_sql("LISTEN m_kept", "NOTIFY m_left; NOTIFY m_kept")
+        self.a.query("COMMIT")
+        self.assertEqual([("A", "m_kept")], self.a.until("A")[-1:])
 
     def test_a_portal_does_not_outlive_its_transaction(self):
         self.table()

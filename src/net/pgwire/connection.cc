@@ -285,7 +285,8 @@ Task<Connection::Next> Connection::Dispatch() {
   } else if (const auto* close = std::get_if<Close>(&message_)) {
     co_await OnClose(*close);
   } else if (std::holds_alternative<Flush>(message_)) {
-    serving_->Flush();
+    const sql::SqlStatus status = co_await serving_->Flush();
+    if (!status.has_value()) FailExtended(status.error());
     co_await channel_.Flush();
   } else if (const auto* call = std::get_if<FunctionCall>(&message_)) {
     co_await OnFunctionCall(*call);

@@ -56,6 +56,7 @@ class FakeSession : public sql::Session {
   Task<bool> FetchRow() override;
   void CloseStatement(const std::string& name) override { statements_.erase(name); }
   void ClosePortal(const std::string& portal) override { portals_.erase(portal); }
+  Task<sql::SqlStatus> Flush() override { co_return sql::SqlStatus(); }
   Task<sql::SqlStatus> Sync() override;
   void FailTransaction() override;
   sql::TransactionStatus status() const override { return status_; }

@@ -100,7 +100,7 @@ class Session {
   virtual void CloseStatement(const std::string& name) = 0;
   virtual void ClosePortal(const std::string& portal) = 0;
   // The client wants what it is owed now, before Sync (the Flush message).
-  virtual void Flush() {}
+  virtual Task<SqlStatus> Flush() = 0;
   // Answers what takes but a moment, such as a row by its key, before it returns, as if all of the
   // messages had been carried out. False: nothing was done, and they are still to be.
   // REQUIRES: ReadyForQuery was the last that the client was told.

@@ -421,6 +421,23 @@ Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuf
   co_return outcome;
 }
 
+Task<SqlStatus> SessionImpl::TakeViewForPortals() {
+  if (state_.txn().failed()) co_return SqlStatus();
+  state_.interrupt().Arm();
+  const SqlStatus taken = co_await portals_.TakeView();
+  if (taken.has_value()) co_return taken;
+  SqlError error = state_.ErrorForClient(taken.error());
+  co_await state_.txn().Fail();
+  co_return error;
+}
+
+Task<SqlStatus> SessionImpl::Flush() {
+  SendPendingTag();
+  if (!portals_.LackView()) co_return SqlStatus();
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory, nullptr);
+  co_return co_await TakeViewForPortals();
+}
+
 Task<SqlStatus> SessionImpl::Sync() {
   const ActiveStatement active(&state_.interrupt(), state_.services().memory,
                                pending_.has_value() ? pending_->source : nullptr);
@@ -434,7 +451,8 @@ Task<SqlStatus> SessionImpl::Sync() {
 Task<SqlStatus> SessionImpl::EndPipeline() {
   if (state_.txn().state() != TxnState::kImplicit) {
     SendPendingTag();
-    co_return SqlStatus();
+    if (!portals_.LackView()) co_return SqlStatus();
+    co_return co_await TakeViewForPortals();
   }
   const std::optional<PendingTag> pending = std::exchange(pending_, std::nullopt);
   if (!pending.has_value()) co_return co_await driver_.Commit(nullptr);

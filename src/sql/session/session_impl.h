@@ -53,7 +53,7 @@ class SessionImpl final : public Session {
   Task<bool> FetchRow() override { return point_reads_.FetchRow(); }
   void CloseStatement(const std::string& name) override;
   void ClosePortal(const std::string& portal) override;
-  void Flush() override { SendPendingTag(); }
+  Task<SqlStatus> Flush() override;
   Task<SqlStatus> Sync() override;
   void FailTransaction() override;
   TransactionStatus status() const override;
@@ -102,6 +102,8 @@ class SessionImpl final : public Session {
   std::vector<std::string> PortalsToOpenBefore(const PreparedStatement& next,
                                                const Portal* running) const;
   Task<SqlStatus> OpenPortal(std::string name, ResultBuffer* out);
+  // Once the client learns that a Bind is done, later commits of others must not show in its rows.
+  Task<SqlStatus> TakeViewForPortals();
   Task<Outcome> RunPortal(Portal* portal, int64_t max_rows, ResultBuffer* out);
   Task<SqlStatus> EndPipeline();
   // Any message but Sync: the client gets the pending tag, so its statement cannot be retried.

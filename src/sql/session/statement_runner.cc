@@ -71,8 +71,7 @@ Task<Outcome> StatementRunner::VerifyOutcome(Outcome outcome, ResultBuffer* out)
       verified = is_allowed.error();
     } else if (*is_allowed && !outcome.has_value() && txn_.has_kv()) {
       // It is retried like a statement with a stale plan.
-      txn_.kv()->Note(
-          {.kind = kv::ErrorKind::kGuardFailed, .message = "the roles have changed"});
+      txn_.kv()->Note({.kind = kv::ErrorKind::kGuardFailed, .message = "the roles have changed"});
     }
   }
   if (verified.has_value() || !outcome.has_value()) co_return outcome;
@@ -121,6 +120,7 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
   if (call.portal != nullptr) CO_RETURN_IF_ERROR(call.portal->CheckRunnable());
   if (call.is_cursor()) call.portal->current = Batch();
   txn_.BeginStatement();
+  if (call.portal != nullptr) txn_.EndInner(call.portal->view);
   call.may_commit = IsOutsideBlock(call, txn_) && txn_.answered().statements == 0;
 
   Outcome outcome = co_await Dispatch(row, &call);

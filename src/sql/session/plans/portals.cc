@@ -22,6 +22,19 @@ bool HasCallsOfOtherRole(const Portal& portal, DescriptorId role) {
   return plan.read_only ? plan.has_side_effects : plan.needs_snapshot;
 }
 
+// As in PostgreSQL, other statements, EXECUTE among them, take their snapshot when they run.
+bool IsUnopenedQuery(const Portal& portal) {
+  if (portal.execution != nullptr || portal.ended || portal.spent) return false;
+  const ast::Statement* const tree = portal.statement->statement();
+  const PlanPtr& plan = portal.statement->plan;
+  return tree != nullptr && tree->kind == ast::StatementKind::kSelect &&
+         (plan == nullptr || !HasChangesInWith(*plan));
+}
+
+bool LacksView(const Portal& portal) {
+  return portal.view == nullptr && IsUnopenedQuery(portal);
+}
+
 }  // namespace
 
 Batch Portal::WithoutKeys(Batch batch) const {
@@ -144,12 +157,32 @@ Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
 std::vector<std::string> Portals::ListUnopened(const Portal* running) const {
   std::vector<std::string> names;
   for (const auto& [name, portal] : portals_) {
-    if (&portal == running || name.empty()) continue;
-    if (portal.execution != nullptr || portal.ended || portal.spent) continue;
-    const ast::Statement* const tree = portal.statement->statement();
-    if (tree != nullptr && tree->kind == ast::StatementKind::kSelect) names.push_back(name);
+    if (&portal == running || !IsUnopenedQuery(portal)) continue;
+    // Drivers bind the unnamed portal also just to describe it, and never execute it.
+    const PlanPtr& plan = portal.statement->plan;
+    if (!name.empty() || (plan != nullptr && !plan->has_side_effects)) names.push_back(name);
   }
   return names;
+}
+
+bool Portals::LackView() const {
+  return std::ranges::any_of(portals_, [](const auto& entry) { return LacksView(entry.second); });
+}
+
+Task<SqlStatus> Portals::TakeView() {
+  if (txn_.is_historical() || state_.settings().max_staleness_ms() > 0) co_return SqlStatus();
+  co_await txn_.AlignIsolation();
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  txn_.BeginStatement();
+  // Above READ COMMITTED the first read has decided it.
+  if (txn_.looks_again() || !kv->has_read()) {
+    const kv::KvResult<kv::Timestamp> fixed = co_await kv->FixReadTime();
+    if (!fixed.has_value()) co_return FromKvError(fixed.error());
+  }
+  for (auto& [name, portal] : portals_) {
+    if (LacksView(portal)) portal.view = txn_.view();
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
@@ -209,6 +242,7 @@ void Portals::BeforeEnd(Transaction::Ends ends) {
     return !portal.held && (all || portal.is_cursor);
   });
   for (auto& [name, portal] : portals_) {
+    portal.view = nullptr;
     if (portal.held || portal.execution == nullptr) continue;
     portal.execution.reset();
     portal.spent = true;

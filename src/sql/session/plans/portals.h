@@ -31,6 +31,7 @@ struct Portal {
   bool spent = false;  // failed, or done with nothing to give: cannot be run again
   int64_t rows = 0;    // given so far
   RunContext context;  // only its savepoints are set until there is an execution
+  kv::ViewPtr view;    // to begin in; null: that of its first Execute
   bool is_cursor = false;
   // WITH HOLD: it outlives the transaction that commits it, and then needs none.
   bool hold = false;
@@ -145,6 +146,10 @@ class Portals {
 
   // Returns the names of the queries that are bound but not opened, other than `running`.
   std::vector<std::string> ListUnopened(const Portal* running) const;
+  // Whether one of them has no view yet.
+  bool LackView() const;
+  // Gives those portals the transaction's present view.
+  Task<SqlStatus> TakeView();
   // Called before a change. Reads all other open portals to their end, so that they return what was
   // there when they were opened, and not what the transaction writes afterwards.
   Task<SqlStatus> FinishOthers(const Portal* running);

@@ -117,6 +117,7 @@ SqlResult<std::vector<Datum>> ParametersFor(const StatementCall& call, int attem
 void KeepInPortal(const PlanPtr& plan, ExecuteOutcome outcome, std::unique_ptr<Execution> execution,
                   Portal* portal) {
   portal->plan = plan;
+  portal->view = nullptr;
   portal->ended = outcome == ExecuteOutcome::kComplete;
   if (!portal->ended) portal->execution = std::move(execution);
 }
@@ -147,6 +148,12 @@ bool MaySendBetweenTables(const PlannedStatement& plan) {
     return is_table && !IsTemporary(used.id);
   };
   return std::ranges::count_if(plan.dependencies, is_stored) > 1;
+}
+
+// Whether neither its transaction nor its Bind has decided what the statement sees.
+bool ChoosesView(const StatementCall& call, const Transaction& txn) {
+  if (call.portal != nullptr && call.portal->view != nullptr) return false;
+  return !txn.is_explicit() || txn.looks_again();
 }
 
 bool IsUpdateOnly(const PlannedStatement& plan) {
@@ -395,8 +402,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan,
                         co_await planner_.PlanToRun(statement, &call->parameters));
     CO_RETURN_IF_ERROR(state_.routines().CheckWithinLimits(*plan));
-    // Locks and changes wait for the client's Execute.
-    if (call->opens_only && !plan->read_only) co_return ExecuteOutcome::kSuspended;
+    // Changes wait for the client's Execute.
+    if (call->opens_only && ChangesRows(*plan)) co_return ExecuteOutcome::kSuspended;
     CO_ASSIGN_OR_RETURN(auto parameters, ParametersFor(*call, retries, state_.format()));
     if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
@@ -406,10 +413,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     } else if (!state_.routines().is_running() && (txn_.is_explicit() || !plan->read_only)) {
       kv->SetWaitRules(WaitRulesFor(txn_.is_explicit()));
     }
-    const bool has_own_view = !txn_.is_explicit() || txn_.looks_again();
-    if (has_own_view && MaySendBetweenTables(*plan) && !state_.routines().is_running()) {
+    if (ChoosesView(*call, txn_) && MaySendBetweenTables(*plan) && !state_.routines().is_running())
       txn_.BeginStatement(kv::ViewTime::kFixedIfPossible);
-    }
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are undone, also those of the functions that a SELECT calls.
     // Triggers and functions add guards, which may fail after the statement has written.

@@ -168,5 +168,7 @@ bool SendsMessages(const ExprList& exprs);
 
 // Whether the node itself calls a function on large objects.
 bool IsLargeObjectCall(const Expr& node);
+// The same for one that creates, writes or removes an object.
+bool IsLargeObjectChange(const Expr& node);
 
 }  // namespace steno::sql

@@ -90,6 +90,9 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot;
+  planned->calls_non_volatile = effects.calls_non_volatile;
+  planned->calls_routines = effects.calls_routines;
+  planned->changes_large_objects = effects.changes_large_objects;
   planned->never_waits = effects.never_waits;
   planned->acts_itself = effects.acts_itself;
   planned->owners_of_scanned = effects.owners_of_scanned;

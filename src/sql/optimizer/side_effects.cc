@@ -56,6 +56,7 @@ class EffectFinder {
       (IsVolatileRoutineCall(e) ? routines_write_ : routines_read_) = true;
     } else if (IsLargeObjectCall(e)) {
       routines_write_ = routines_read_ = true;
+      changes_large_objects_ = changes_large_objects_ || IsLargeObjectChange(e);
     } else if (e.function != nullptr && e.function->calls_host) {
       calls_services_ = true;
     }
@@ -86,6 +87,9 @@ class EffectFinder {
             .needs_snapshot = writes && reads,
             .never_waits = never_waits_,
             .acts_itself = !read_only || acts_,
+            .calls_non_volatile = routines_read_,
+            .calls_routines = routines_read_ || routines_write_,
+            .changes_large_objects = changes_large_objects_,
             .owners_of_scanned = std::move(owners)};
   }
 
@@ -117,6 +121,7 @@ class EffectFinder {
   bool routines_write_ = false;  // volatile ones, whose statements have their own snapshots
   bool routines_read_ = false;   // the others, which read in this statement's snapshot
   bool calls_services_ = false;  // sequences, advisory locks, coordination, replication slots
+  bool changes_large_objects_ = false;
   bool never_waits_ = false;
   bool acts_ = false;
 };

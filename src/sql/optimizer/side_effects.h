@@ -12,6 +12,10 @@ struct SideEffects {
   bool needs_snapshot = false;  // PlannedStatement::needs_snapshot
   bool never_waits = false;     // PlannedStatement::never_waits
   bool acts_itself = false;     // PlannedStatement::acts_itself
+  // As in PlannedStatement.
+  bool calls_non_volatile = false;
+  bool calls_routines = false;
+  bool changes_large_objects = false;
   std::vector<DescriptorId> owners_of_scanned = {};
 };
 

@@ -584,6 +584,10 @@ struct PlannedStatement {
   bool has_side_effects = false;
   // It, or a function that it calls, may read a table after it has been written by either.
   bool needs_snapshot = false;
+  // It calls a STABLE or IMMUTABLE function, which may write although it is not meant to.
+  bool calls_non_volatile = false;
+  bool calls_routines = false;  // or triggers, or functions on large objects
+  bool changes_large_objects = false;
   bool never_waits = false;  // it locks rows with NOWAIT or SKIP LOCKED
   // It changes or locks rows, or calls a built-in function that may have an effect. Unlike
   // has_side_effects, this leaves out what user-defined functions do.

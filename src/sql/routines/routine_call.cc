@@ -89,7 +89,8 @@ ExprPtr OnlyExpression(const PlannedStatement& plan) {
   const bool proven = !plan.needs_system_catalog || plan.dependencies.empty();
   const bool plain = plan.init_plans.empty() && plan.ctes.empty() && plan.exec_params == 0 &&
                      proven && plan.server_topics == 0 && plan.columns.size() == 1;
-  if (!plain) return nullptr;
+  // Open cursors must not see a change, which only a statement takes care of.
+  if (!plain || plan.changes_large_objects) return nullptr;
   const PhysicalNode* node = plan.root.get();
   if (node->kind == PhysicalKind::kProject) {
     const auto& project = As<ProjectNode>(*node);

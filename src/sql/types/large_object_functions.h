@@ -27,6 +27,13 @@ enum class LargeObjectOp : uint8_t {
   kTruncate,
 };
 
+// Not lo_open(): JDBC opens objects for writing also in read-only transactions.
+inline bool ChangesLargeObject(LargeObjectOp op) {
+  using enum LargeObjectOp;
+  return op == kCreate || op == kCreateAny || op == kUnlink || op == kPut || op == kWrite ||
+         op == kTruncate;
+}
+
 struct LargeObjectFunction {
   uint32_t oid;
   std::string_view name;

@@ -29,6 +29,11 @@ bool IsLargeObjectCall(const Expr& node) {
   return node.function != nullptr && node.function->kernel == CallOnLargeObject;
 }
 
+bool IsLargeObjectChange(const Expr& node) {
+  return IsLargeObjectCall(node) &&
+         ChangesLargeObject(FindLargeObjectFunction(node.function->oid)->op);
+}
+
 void AddLargeObjectFunctions(FunctionList* out) {
   for (const LargeObjectFunction& one : LargeObjectFunctions()) {
     FunctionDef& def = out->emplace_back(

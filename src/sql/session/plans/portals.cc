@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/exec/write/change_queue.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 
@@ -188,6 +189,22 @@ Task<SqlStatus> Portals::TakeView() {
 Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
   for (auto& [name, portal] : portals_) {
     if (&portal == running || !CanReadAhead(portal)) continue;
+    CO_RETURN_IF_ERROR(co_await ReadAhead(&portal));
+  }
+  txn_.UseView();
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> Portals::FinishBefore(const PlannedStatement* plan, const Portal* running) {
+  if (plan->tag != StatementTag::kSelect || HasChangesInWith(*plan)) {
+    co_return co_await FinishOthers(running);
+  }
+  if (!plan->changes_large_objects) co_return SqlStatus();
+  for (auto& [name, portal] : portals_) {
+    if (&portal == running || !CanReadAhead(portal)) continue;
+    // The others go on streaming, as those of a client that copies rows into large objects.
+    const PlannedStatement& other = portal.execution->plan();
+    if (!other.calls_routines && !other.needs_system_catalog) continue;
     CO_RETURN_IF_ERROR(co_await ReadAhead(&portal));
   }
   txn_.UseView();

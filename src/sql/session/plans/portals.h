@@ -153,6 +153,8 @@ class Portals {
   // Called before a change. Reads all other open portals to their end, so that they return what was
   // there when they were opened, and not what the transaction writes afterwards.
   Task<SqlStatus> FinishOthers(const Portal* running);
+  // The same for those portals that could see what `plan` writes.
+  Task<SqlStatus> FinishBefore(const PlannedStatement* plan, const Portal* running);
   // Whether a portal of another role than `role` has calls of volatile functions left to make.
   bool HasCallsLeft(DescriptorId role) const;
   // Reads those portals to their end.

@@ -405,7 +405,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     // Changes wait for the client's Execute.
     if (call->opens_only && ChangesRows(*plan)) co_return ExecuteOutcome::kSuspended;
     CO_ASSIGN_OR_RETURN(auto parameters, ParametersFor(*call, retries, state_.format()));
-    if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
+    if (ChangesRows(*plan) || plan->changes_large_objects)
+      CO_RETURN_IF_ERROR(co_await portals_.FinishBefore(plan.get(), call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     // A function's reads count as its caller's. A query by itself has no writes to protect.
     if (plan->never_waits) {

@@ -21,13 +21,6 @@ constexpr int64_t kOpenForReading = 0x40000;
 // An object may be sparse, so that its size says nothing of what a client has sent.
 constexpr int64_t kLargeObjectReadBytesMax = 64 << 20;
 
-// Not lo_open(): JDBC opens objects for writing also in read-only transactions.
-bool ChangesLargeObject(LargeObjectOp op) {
-  using enum LargeObjectOp;
-  return op == kCreate || op == kCreateAny || op == kUnlink || op == kPut || op == kWrite ||
-         op == kTruncate;
-}
-
 SqlResult<int64_t> SeekTarget(int64_t base, int64_t offset) {
   int64_t target = 0;
   if (!__builtin_add_overflow(base, offset, &target) && target >= 0 &&

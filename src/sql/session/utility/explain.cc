@@ -81,10 +81,7 @@ std::string DescribeCosts(const kv::TxnCosts& before, const kv::TxnCosts& after)
 // Runs the statement as it is, but gives its rows to nobody.
 Task<SqlStatus> RunToMeasure(PlanPtr plan, const StatementCall* call, PlanActuals* actuals,
                              SessionState* state, Portals* portals, QueryRunner* queries) {
-  if (plan->tag != StatementTag::kSelect) {
-    SqlStatus finished = co_await portals->FinishOthers(nullptr);
-    CO_RETURN_IF_ERROR(finished);
-  }
+  CO_RETURN_IF_ERROR(co_await portals->FinishBefore(plan.get(), nullptr));
   const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
   auto execution = co_await queries->Open(plan, call->parameters, actuals);
   CO_RETURN_IF_ERROR(execution);
@@ -95,7 +92,6 @@ Task<SqlStatus> RunToMeasure(PlanPtr plan, const StatementCall* call, PlanActual
     CO_RETURN_IF_ERROR(more);
     if (!*more) break;
   }
-  if (plan->tag == StatementTag::kSelect) co_return SqlStatus();
   co_return state->txn().ChargeBuffer();
 }
 

@@ -247,6 +247,7 @@ Task<Interpreter::Outcome> Interpreter::RunForRows(const Statement* s) {
   std::optional<Flow> left;
   for (size_t i = 0; i < rows.rows.size() && !left.has_value(); ++i) {
     at_ = s;
+    CO_RETURN_IF_ERROR(rows.CheckLoopGoesOn());
     SqlStatus stored = co_await StoreRow(&s->targets, &rows, i);
     CO_RETURN_IF_ERROR(stored);
     CO_ASSIGN_OR_RETURN(const Flow flow, co_await RunAll(&s->body));

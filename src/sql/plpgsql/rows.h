@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/plpgsql/frame.h"
+#include "sql/types/errors.h"
 #include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
@@ -26,6 +27,17 @@ struct Rows {
   std::shared_ptr<const PlannedStatement> plan;  // for WHERE CURRENT OF
   std::shared_ptr<const RowWatch> watch;         // likewise
   size_t savepoints = 0;  // that were open when they were read, and still are
+  // Set in a procedure if they may show its writes; true once it has rolled those back.
+  std::shared_ptr<const bool> rolled_back;
+  bool reports_changes = false;  // they tell what their own statement has written
+
+  bool are_rolled_back() const { return rolled_back != nullptr && *rolled_back; }
+  // Called before a loop takes its next row. As in PostgreSQL, a query's loop survives a ROLLBACK.
+  SqlStatus CheckLoopGoesOn() const {
+    if (!reports_changes || !are_rolled_back()) return {};
+    return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                        "cannot continue a loop over changes that were rolled back");
+  }
 
   // The procedure's parameter that a column of CALL is of.
   struct Output {

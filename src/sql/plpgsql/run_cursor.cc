@@ -155,8 +155,9 @@ Task<Interpreter::Outcome> Interpreter::RunForCursor(const Statement* s) {
   while (open.contains(name) && MoveCursor("next", 1, &open.at(name))) {
     at_ = s;
     const OpenCursor& cursor = open.at(name);
-    SqlStatus stored =
-        co_await StoreRow(&s->targets, &cursor.rows, static_cast<size_t>(cursor.at - 1));
+    SqlStatus stored = cursor.rows.CheckLoopGoesOn();
+    if (stored.has_value())
+      stored = co_await StoreRow(&s->targets, &cursor.rows, static_cast<size_t>(cursor.at - 1));
     if (stored.has_value()) {
       outcome = co_await RunAll(&s->body);
     } else {
@@ -190,6 +191,7 @@ Task<SqlStatus> Interpreter::RunFetch(const Statement* s) {
   Rows given;
   if (const auto own = host_.cursors().open.find(name); own != host_.cursors().open.end()) {
     OpenCursor& cursor = own->second;
+    CO_RETURN_IF_ERROR(cursor.rows.CheckLoopGoesOn());
     given.shape = cursor.rows.shape;
     const int64_t before = cursor.at;
     given.affected = MoveCursor(s->direction, count, &cursor) ? 1 : 0;

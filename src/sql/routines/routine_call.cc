@@ -321,9 +321,10 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   collector.rows.plan = statement->plan;
   collector.rows.changes = changes;
   collector.rows.savepoints = state_.txn().savepoints().depth();
-  if (*outcome == ExecuteOutcome::kSuspended) {
+  if (runner_.committing_ > 0 && most == 0)
+    runner_.cursors_.WatchRollback(*statement->statement(), &collector.rows);
+  if (*outcome == ExecuteOutcome::kSuspended)
     collector.rows.affected = static_cast<int64_t>(collector.rows.rows.size());
-  }
   co_return std::move(collector.rows);
 }
 
@@ -516,7 +517,9 @@ Task<SqlStatus> RoutineCall::EndTransaction(bool commit, bool chain) {
     co_return errors::Make("2D000", std::string("cannot ") + (commit ? "commit" : "roll back") +
                                         " while a subtransaction is active");
   }
-  co_return co_await runner_.committer_.EndInProcedure(commit, chain);
+  SqlStatus ended = co_await runner_.committer_.EndInProcedure(commit, chain);
+  runner_.cursors_.AfterEndInProcedure(commit && ended.has_value());
+  co_return ended;
 }
 
 Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> arguments,

@@ -42,6 +42,36 @@ bool ChangesRowsItself(const Routine& routine) {
   return false;
 }
 
+static bool HasChangeInWith(const ast::Query& query) {
+  const auto changes = [](const ast::CommonTableExpr& cte) {
+    return MayChangeRows(*cte.statement);
+  };
+  if (query.with.has_value() && std::ranges::any_of(query.with->ctes, changes)) return true;
+  return query.body->kind == ast::QueryBodyKind::kNested &&
+         HasChangeInWith(*ast::As<ast::NestedQuery>(*query.body).query);
+}
+
+bool MayChangeRows(const ast::Statement& statement) {
+  using Kind = ast::StatementKind;
+  switch (statement.kind) {
+    case Kind::kInsert:
+    case Kind::kUpdate:
+    case Kind::kDelete:
+    case Kind::kMerge:
+    case Kind::kExecute:
+      return true;
+    case Kind::kSelect:
+      return HasChangeInWith(*ast::As<ast::SelectStatement>(statement).query);
+    case Kind::kExplain: {
+      const auto& explain = ast::As<ast::ExplainStatement>(statement);
+      return std::ranges::count(explain.options, "analyze", &ast::Option::name) > 0 &&
+             MayChangeRows(*explain.statement);
+    }
+    default:
+      return false;
+  }
+}
+
 bool MayEndTransaction(const Routine& routine) {
   if (!routine.plpgsql || routine.security_definer || !routine.settings.empty()) return false;
   const SqlResult<std::vector<Token>> tokens = Tokenize(routine.source);

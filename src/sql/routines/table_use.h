@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sql/catalog/descriptor.h"
+#include "sql/parser/ast.h"
 
 namespace steno::sql {
 
@@ -10,6 +11,8 @@ namespace steno::sql {
 bool MayUseTables(const Routine& routine);
 // Whether the function's own text has a statement that changes rows.
 bool ChangesRowsItself(const Routine& routine);
+// Whether the statement, apart from the functions that it calls, may change rows.
+bool MayChangeRows(const ast::Statement& statement);
 // Returns false if the procedure surely runs no COMMIT or ROLLBACK, or is not allowed to.
 bool MayEndTransaction(const Routine& routine);
 

@@ -90,6 +90,18 @@ SqlStatus SetForRoutine(const std::string& name, const std::string& value,
   return clauses->Apply(name, value);
 }
 
+// Returns to the caller's path, unless a plain SET has replaced that too.
+SqlStatus LeaveFunctionPath(const std::optional<FunctionPath>& outer, bool may_last,
+                            SessionState* state) {
+  const std::optional<FunctionPath> own = std::exchange(state->function_path(), outer);
+  if (!may_last || !own.has_value() || !own->is_lasting) return {};
+  if (state->ShowSetting("search_path") != own->text) {
+    RETURN_IF_ERROR(state->SetSetting("search_path", own->text, /*local=*/true));
+  }
+  if (outer.has_value()) state->function_path()->is_lasting = true;
+  return {};
+}
+
 }  // namespace
 
 std::string RoutineRunner::OuterContext() const {
@@ -270,9 +282,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   // The caller's plan does not tell whether this function calls a volatile one.
   const StatementSnapshot snapshot(&state_.txn(), !is_volatile);
   const KeepView view(&state_.txn(), !is_volatile);
-  if (routine.security_definer && is_volatile && portals_.HasCallsLeft(routine.owner)) {
+  if (routine.security_definer && is_volatile && portals_.HasCallsLeft(routine.owner))
     CO_RETURN_IF_ERROR(co_await FinishCursorsBefore(compiled.get()));
-  }
   Settings::Actor owner;
   if (routine.security_definer || SetsAuditing(routine) || IsConfined(routine, state_.settings())) {
     CO_ASSIGN_OR_RETURN(owner, co_await state_.identity().FindActor(routine.owner));
@@ -285,7 +296,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   SetClauses clauses(&state_.settings());
   bool has_path = definer.has_value() && NamesUser(acting_path);
   if (has_path) state_.SetFunctionPath(acting_path->text);
-  SqlStatus set;
+  SqlStatus run;
   for (const auto& [name, value] : routine.settings) {
     if (name == "search_path") {
       state_.SetFunctionPath(value);
@@ -293,15 +304,14 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
       continue;
     }
     if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
-    set = CheckModeChangeInQuery(name, value, state_);
-    if (set.has_value()) set = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
-    if (!set.has_value()) break;
+    run = CheckModeChangeInQuery(name, value, state_);
+    if (run.has_value()) run = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
+    if (!run.has_value()) break;
   }
   if (!clauses.empty()) state_.RefreshFormat();
   ++depth_;
   committing_ += out->may_commit ? 1 : 0;
-  SqlStatus run = set;
-  if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
+  if (run.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
   // The checks may call functions, so they run with the function's role and settings.
   if (run.has_value() && ReturnsDomain(*compiled)) {
     RoutineCall host(this, compiled.get(), nullptr);
@@ -318,7 +328,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (other_path) state_.set_names(catalog);
   definer.reset();  // undoes the settings of a restricted function
   if (!clauses.empty() || other_path || owner.restricted) state_.RefreshFormat();
-  if (has_path) state_.function_path() = acting_path;
+  if (has_path || owner.restricted)
+    CO_RETURN_IF_ERROR(
+        LeaveFunctionPath(acting_path, run.has_value() && !owner.restricted, &state_));
   co_return run;
 }
 

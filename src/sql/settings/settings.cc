@@ -386,7 +386,7 @@ void Settings::Store(const std::string& name, std::string value, bool local) {
   Put(local, name, std::move(value));
   if (name == "session_authorization") {
     // With another session user goes the role that the last one has taken on.
-    Put(true, "role", std::nullopt);
+    if (!local) Put(true, "role", std::nullopt);
     Put(local, "role", "none");
   }
   Apply(name);

@@ -199,7 +199,7 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
   ClaimIfPrivileged(name, settings_, &identity_);
   if (IsHiddenBy(function_path_, name)) {
     ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));
-    SetFunctionPath(std::move(text));
+    ChangeFunctionPath(std::move(text), local);
     // Only a plain SET outlasts the function.
     if (local) return {};
   }
@@ -220,7 +220,7 @@ SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
   RETURN_IF_ERROR(settings_.Reset(name, local));
   RefreshFormat();
   if (!IsHiddenBy(function_path_, name)) return {};
-  SetFunctionPath(settings_.Show(name).value_or(""));
+  ChangeFunctionPath(settings_.Show(name).value_or(""), local);
   if (local) settings_.RollbackTo(before);
   return {};
 }
@@ -228,7 +228,8 @@ SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
 void SessionState::ResetAllSettings() {
   for (const std::string& name : settings_.ResetAll()) identity_.ClaimSuperuser(name);
   RefreshFormat();
-  if (function_path_.has_value()) SetFunctionPath(settings_.Show("search_path").value_or(""));
+  if (function_path_.has_value())
+    ChangeFunctionPath(settings_.Show("search_path").value_or(""), /*local=*/false);
 }
 
 std::optional<std::string> SessionState::ShowSetting(std::string_view name) const {
@@ -240,6 +241,12 @@ void SessionState::SetFunctionPath(std::string text) {
   std::vector<std::string> schemas = SplitNames(text).value_or(std::vector<std::string>());
   std::ranges::replace(schemas, std::string("$user"), settings_.user_name());
   function_path_ = FunctionPath{std::move(text), std::move(schemas)};
+}
+
+void SessionState::ChangeFunctionPath(std::string text, bool local) {
+  const bool is_lasting = !local || function_path_->is_lasting;
+  SetFunctionPath(std::move(text));
+  function_path_->is_lasting = is_lasting;
 }
 
 CatalogScope SessionState::Scope() const {

@@ -126,6 +126,8 @@ class SessionState {
   // When transaction_timeout ends the transaction, or one that begins now; 0: never.
   int64_t TransactionEnd() const;
 
+  // For SET or RESET while function_path_ hides the setting.
+  void ChangeFunctionPath(std::string text, bool local);
   void NoteLockWait(bool waits);
 
   const SessionServices& services_;

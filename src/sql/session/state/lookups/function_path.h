@@ -10,6 +10,7 @@ namespace steno::sql {
 struct FunctionPath {
   std::string text;                  // as SHOW prints it
   std::vector<std::string> schemas;  // with "$user" resolved
+  bool is_lasting = false;           // there was a plain SET, so it outlasts the function
 
   friend auto operator<=>(const FunctionPath&, const FunctionPath&) = default;
 };

@@ -50,7 +50,7 @@ class Execution {
   // Whether FinishAhead has anything to do.
   bool can_run_ahead() const { return cursor_ != nullptr && !running_ && !failed_; }
   // Whether it still reads, and has to do that in a StatementSnapshot.
-  bool needs_snapshot() const { return cursor_ != nullptr && plan_->needs_snapshot; }
+  bool needs_snapshot() const { return cursor_ != nullptr && TakesSnapshot(*plan_); }
   // Called before `snapshot` ends while rows are left. Finishes if they must not see what has been
   // written in it.
   Task<SqlStatus> Suspend(const StatementSnapshot* snapshot);

@@ -368,7 +368,7 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
     call->portal->TakeContextOf(state_);
     ahead.emplace(&state_, call->portal);
   }
-  StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
+  StatementSnapshot snapshot(&txn_, TakesSnapshot(*plan));
   const SqlStatus fit = CheckParametersFit(*statement, *plan, parameters, state_.types());
   auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());
   // After Open has added the guards, which tell if it is the plan that is outdated.

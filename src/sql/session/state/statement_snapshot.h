@@ -10,9 +10,16 @@
 
 #include <utility>
 
+#include "sql/plan/physical.h"
 #include "sql/session/state/transaction.h"
 
 namespace steno::sql {
+
+// Whether the client's query takes a snapshot. One that fills a new table goes by
+// PlannedStatement::needs_snapshot alone, because a snapshot rules out bulk writes.
+inline bool TakesSnapshot(const PlannedStatement& plan) {
+  return plan.needs_snapshot || plan.calls_non_volatile;
+}
 
 // Gives a statement a snapshot for its lifetime, unless it has inherited one. REQUIRES: the KV
 // transaction and the savepoints that exist now outlive it.

@@ -82,7 +82,7 @@ std::string DescribeCosts(const kv::TxnCosts& before, const kv::TxnCosts& after)
 Task<SqlStatus> RunToMeasure(PlanPtr plan, const StatementCall* call, PlanActuals* actuals,
                              SessionState* state, Portals* portals, QueryRunner* queries) {
   CO_RETURN_IF_ERROR(co_await portals->FinishBefore(plan.get(), nullptr));
-  const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
+  const StatementSnapshot snapshot(&state->txn(), TakesSnapshot(*plan));
   auto execution = co_await queries->Open(plan, call->parameters, actuals);
   CO_RETURN_IF_ERROR(execution);
   Batch batch;

@@ -15,6 +15,7 @@
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
+#include "sql/routines/table_use.h"
 #include "sql/session/plans/current_of.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/settings/settings_table.h"
@@ -206,6 +207,15 @@ RoutineCall::RoutineCall(RoutineRunner* runner, CompiledRoutine* compiled,
       compiled_(*compiled),
       tables_(tables) {
   memory_.DrawOn(state_.services().memory);
+  if (compiled_.has_changed_rows) LeaveSnapshot();
+}
+
+// PostgreSQL refuses a change in such a function, but release 0.4 accepts one in WITH or under
+// EXPLAIN ANALYZE. In its caller's snapshot it would miss the rows of its earlier calls.
+void RoutineCall::LeaveSnapshot() {
+  compiled_.has_changed_rows = true;
+  without_snapshot_.emplace(&state_.txn());
+  own_views_.emplace(&state_.txn(), /*keeps=*/false);
 }
 
 SqlStatus RoutineCall::CheckMayRun(const ast::Statement& statement) const {
@@ -291,12 +301,12 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
     call.portal = &portal;
     call.max_rows = most;
   }
-  // At READ COMMITTED a volatile function sees what has committed meanwhile.
-  const bool sees_more = compiled_.routine.volatility == 'v';
+  if (!reads_newest() && MayChangeRows(*statement->statement())) LeaveSnapshot();
   // What lets the caller call this holds for the whole transaction: planning the statement again
   // would not mend it.
   if (SessionTxn* const kv = state_.txn().kv()) kv->RelyOnGuards();
-  kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
+  // At READ COMMITTED a volatile function sees what has committed meanwhile.
+  kv::ViewPtr outer = reads_newest() ? state_.txn().BeginInner() : nullptr;
   if (call.may_commit) outer = nullptr;  // its transaction may end
   const SessionEffect effect = SessionEffectOf(*statement->statement(), runner_.cursors_);
   Outcome outcome = co_await runner_.statements_.RunNested(&call);
@@ -469,8 +479,8 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     const StatementSnapshot snapshot(&state_.txn(), plan->needs_snapshot);
     // Like a statement, it shows its STABLE functions what has committed meanwhile. The condition
     // of a trigger, whose id is negative, belongs to the statement that changes the row.
-    const bool sees_more = state_.txn().looks_again() && compiled_.routine.volatility == 'v' &&
-                           sql->id >= 0 && Awaited::By({expression}).routines;
+    const bool sees_more = state_.txn().looks_again() && reads_newest() && sql->id >= 0 &&
+                           Awaited::By({expression}).routines;
     kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
     SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
     state_.txn().EndInner(std::move(outer));

@@ -3,6 +3,7 @@
 
 #include "sql/exec/memory_account.h"
 #include "sql/routines/routine_runner.h"
+#include "sql/session/state/statement_snapshot.h"
 
 namespace steno::sql {
 
@@ -60,6 +61,11 @@ class RoutineCall final : public plpgsql::Host {
   bool MayReadNames() const;
   Task<SqlResult<plpgsql::Value>> WithNames(Task<SqlResult<plpgsql::Value>> evaluation);
   SqlStatus CheckMayRun(const ast::Statement& statement) const;
+  // Makes the rest of a call that is not VOLATILE read as a volatile one does.
+  void LeaveSnapshot();
+  bool reads_newest() const {
+    return compiled_.routine.volatility == 'v' || without_snapshot_.has_value();
+  }
   // Whether the plan is evaluated without guards, and its dependencies are still to be checked.
   bool IsUnchecked(const PlannedStatement& plan) const;
   // `catalog`: null where it asks nothing of it.
@@ -74,6 +80,8 @@ class RoutineCall final : public plpgsql::Host {
   const plpgsql::Frame* frame_ = nullptr;                 // null until it has run a piece
   MemoryAccount memory_;                                  // for notices
   std::vector<std::optional<FunctionPath>> block_paths_;  // at the start of each open block
+  std::optional<WithoutSnapshot> without_snapshot_;
+  std::optional<KeepView> own_views_;
   bool may_commit_ = false;
 };
 

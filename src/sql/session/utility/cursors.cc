@@ -194,7 +194,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   const RowStorage storage{.memory = state->services().memory, .spill = state->services().spill};
   if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{.rows = RowBuffer(storage)};
   if (!declare->scroll.has_value() && statement->plan->read_only) portal.history.emplace(storage);
-  const StatementSnapshot snapshot(&state->txn(), statement->plan->needs_snapshot);
+  const StatementSnapshot snapshot(&state->txn(), TakesSnapshot(*statement->plan));
   auto execution =
       co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));
   CO_RETURN_IF_ERROR(execution);

@@ -1,7 +1,6 @@
 #include "sql/routines/routine_call.h"
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <utility>
 
@@ -15,6 +14,7 @@
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
+#include "sql/routines/row_collector.h"
 #include "sql/routines/table_use.h"
 #include "sql/session/plans/current_of.h"
 #include "sql/session/state/statement_snapshot.h"
@@ -27,55 +27,9 @@ namespace {
 
 using plpgsql::Frame;
 using plpgsql::Rows;
-using plpgsql::RowShape;
 using plpgsql::Slot;
 using plpgsql::Sql;
 using plpgsql::Value;
-
-// Keeps what a statement gives.
-class RowCollector final : public ResultSink {
- public:
-  RowCollector(RowStorage storage, ResultSink* notices) : notices_(notices) {
-    rows.rows = RowBuffer(storage);
-  }
-
-  void OnColumns(const std::vector<ResultColumn>& columns) override {
-    std::vector<std::string> names;
-    std::vector<Type> types;
-    for (const ResultColumn& column : columns) {
-      names.push_back(column.name);
-      types.push_back(column.type);
-    }
-    rows.returns_rows = true;
-    rows.shape = RowShape::Of(std::move(names), std::move(types));
-  }
-  Task<bool> OnRows(const Batch& batch) override {
-    if (status.has_value()) status = rows.rows.Add(batch);
-    co_return status.has_value();
-  }
-  void OnComplete(std::string_view tag) override {
-    // "INSERT 0 5", "UPDATE 3": the number comes last.
-    const std::string_view number = tag.substr(tag.rfind(' ') + 1);
-    std::from_chars(number.data(), number.data() + number.size(), rows.affected);
-  }
-  void OnEmptyQuery() override {}
-  void OnNotice(std::string_view severity, const SqlError& notice) override {
-    if (notices_ != nullptr) notices_->OnNotice(severity, notice);
-  }
-  void OnCopyIn(const CopyDescription&) override {}
-  Task<CopyInput> ReadCopyInput() override {
-    co_return CopyInput{CopyInput::Kind::kFail, "COPY from the client in a function"};
-  }
-  void OnCopyOut(const CopyDescription&) override {}
-  Task<bool> OnCopyRows(CopyRows) override { co_return false; }
-  void OnCopyOutDone() override {}
-
-  Rows rows;
-  SqlStatus status;
-
- private:
-  ResultSink* const notices_;
-};
 
 // Returns NULL if there are no rows.
 SqlResult<Datum> TakeFirstValue(RowBuffer* rows) {

@@ -50,6 +50,7 @@ StoreFront::~StoreFront() {
 }
 
 void StoreFront::NoteSent(const kv::BatchRequest& request) {
+  context_.store->NoteSent(request);
   // One report begins many scans and lookups a second, and must not make its own gateway busy.
   const bool reads_one_key =
       request.requests.size() == 1 && std::holds_alternative<kv::GetRequest>(request.requests[0]);

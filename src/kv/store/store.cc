@@ -121,7 +121,7 @@ void Store::Serve(kv::BatchRequest request, range::Replica::Done done, kv::NodeI
   range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
   if (replica == nullptr) return RefuseWithoutReplica(std::move(request), std::move(done));
   quiescer_.BeforeRequest(record);
-  balancer_.NoteCommit(request);
+  balancer_.NoteCommit(request, gateway);
   if (!IsUse(request) || !balancer_.IsSampled()) {
     replica->Execute(std::move(request), std::move(done));
   } else {

@@ -69,6 +69,8 @@ class Store {
   kv::Borrowed Borrows(kv::RangeId range, kv::KeyView key, bool is_first) {
     return followers_.leases.NoteRead(range, key, is_first);
   }
+  // See LoadBalancer.
+  void NoteSent(const kv::BatchRequest& request) { balancer_.NoteSent(request); }
   // See EntryWaiters.
   void AwaitEntry(const kv::AwaitedEntry& entry, const Promise<bool>& committed) {
     scheduler_.AwaitEntry(entry, committed);

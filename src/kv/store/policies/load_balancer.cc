@@ -82,9 +82,10 @@ void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   if (!writes) usage_.NoteReads(request.range, gateway, SplitQueue::kSampledOf);
 }
 
-void LoadBalancer::NoteCommit(const kv::BatchRequest& request) {
+void LoadBalancer::NoteCommit(const kv::BatchRequest& request, kv::NodeId gateway) {
   if (request.requests.empty() || !IsCommit(request.requests[0])) return;
   const int64_t now_ns = parts_.NowNs();
+  usage_.NoteCommit(request.range, gateway, now_ns);
   absl::MutexLock lock(&shards_mu_);
   partners_.Note(request.range, request.anchor, now_ns);
   companions_.Note(request.range, request.companions, now_ns);

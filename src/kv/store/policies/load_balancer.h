@@ -30,7 +30,7 @@ class LoadBalancer {
   void Spent(kv::RangeId range, int64_t ns);
   uint32_t LoadOf(kv::RangeId range) const { return split_queue_.LoadOf(range); }
   // For every request; it counts those that commit.
-  void NoteCommit(const kv::BatchRequest& request);
+  void NoteCommit(const kv::BatchRequest& request, kv::NodeId gateway);
   // The same for every request that this node's gateway sends to another node.
   void NoteSent(const kv::BatchRequest& request);
   // The node that sends nearly all requests of the range or its family, else the one that leads its

@@ -8,6 +8,7 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/load_splitter.h"
+#include "kv/txn/commit/anchor_choice.h"
 #include "kv/txn/commit/forwarded_update.h"
 #include "kv/txn/commit/ranged_commit.h"
 #include "kv/txn/errors.h"
@@ -48,6 +49,15 @@ Task<void> SplitAhead(LoadSplitter* loads, const Overflow* writes,
     if (!write.value.has_value() || !batch.Add(write.key, write.value->size())) continue;
     co_await batch.Split(LoadSplitter::Wait::kForPlacement);
   }
+}
+
+// Intents for single keys could repeat a long anchor only if shorter keys have fewer replicas.
+bool RepeatsLongAnchor(const TxnContext* context, const WriteBuffer& writes) {
+  if (writes.longest_key_bytes() <= kShortKeyBytesMax) return false;
+  AnchorChoice anchor(context);
+  writes.VisitKeys([&anchor](kv::KeyView key) { anchor.Offer(key); });
+  return std::cmp_greater(LongBytesOf(anchor.key()) * writes.size(),
+                          context->thresholds.command_bytes);
 }
 
 }  // namespace
@@ -222,6 +232,7 @@ bool Committer::IsLarge() const {
   const Thresholds& max = context_->thresholds;
   if (txn_.writes().size() > max.command_keys || txn_.writes().bytes() > max.command_bytes)
     return true;
+  if (RepeatsLongAnchor(context_, txn_.writes())) return true;
   if (txn_.writes().size() <= max.point_intents) return false;
   const kv::Span bounds = txn_.writes().Bounds();
   return !context_->router->ranges().Apart(bounds.start, {bounds}).empty();

@@ -132,7 +132,9 @@ Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
   const int64_t expiry_us = kExpiryUs + (writes->bytes() >> 20) * kExpiryUsPerMib;
   owner_.began = kLargeBegan;
   owner_.expires_at = context_->clock->Now().Plus(expiry_us);
-  for (const kv::Span& span : writes_.spans) OfferAnchor(span.start);
+  AnchorChoice anchor(context_);
+  for (const kv::Span& span : writes_.spans) anchor.Offer(span.start);
+  SetAnchor(anchor);
   MaybeError error = co_await StageSpans();
   if (!error.has_value()) error = co_await Fill(writes, given_up);
   if (!error.has_value() && last_step != nullptr) {

@@ -66,17 +66,15 @@ RangedCommit::RangedCommit(const TxnContext* context, CommitFacts* facts, kv::Ba
   ts_ = batch_.txn.read_ts;
   if (known_.until() < ts_) HoldKnown();
   owner_ = {.anchor = {}, .began = began, .expires_at = commit.expires_at};
-  facts_.mixes_factors = false;
-  for (const kv::Write& write : commit.writes) OfferAnchor(write.key);
+  AnchorChoice anchor(context);
+  for (const kv::Write& write : commit.writes) anchor.Offer(write.key);
+  SetAnchor(anchor);
   writes_ = WriteSetOf(commit.writes, context->thresholds.record_spans);
 }
 
-void RangedCommit::OfferAnchor(const kv::Key& key) {
-  const uint32_t factor = context_->factor_of ? context_->factor_of(key) : 1;
-  if (anchor_factor_ != 0 && factor != anchor_factor_) facts_.mixes_factors = true;
-  if (factor <= anchor_factor_) return;
-  anchor_factor_ = factor;
-  owner_.anchor = key;
+void RangedCommit::SetAnchor(const AnchorChoice& anchor) {
+  owner_.anchor = anchor.key();
+  facts_.mixes_factors = anchor.mixes_factors();
 }
 
 // They are proven with the rest from now on.
@@ -150,8 +148,11 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
 bool RangedCommit::ChecksWithWrites() const {
   // Lost locks can be taken again only while nothing is written.
   if (!held_.since.empty()) return false;
-  // An abortable commit looks for the record at its first key, which then is the anchor.
-  return stages() || (!facts_.mixes_factors && context_->features->Has(kv::Feature::kFewerTrips));
+  if (stages()) return true;
+  // An abortable commit looks for the record at its first key.
+  const kv::Key& first = std::get<kv::CommitRequest>(batch_.requests[0]).writes[0].key;
+  return first == owner_.anchor && !facts_.mixes_factors &&
+         context_->features->Has(kv::Feature::kFewerTrips);
 }
 
 std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {

@@ -2,7 +2,7 @@
 //
 //   T = what the reads are proven at
 //   writes in one range ─► commit at exactly T ───────────────────────────────► told
-//   else, at once in all ranges: intents at T, and with those of the lowest key
+//   else, at once in all ranges: intents at T, and with those of the anchor
 //   the record, STAGED(T), which lists them ─► all stand ─────────────────────► told
 //                                                │ behind that, together (settle_together.h):
 //                                                ▼ record COMMITTED(T), intents become versions,
@@ -34,7 +34,7 @@
 // them, or may still; they also fail over the commit's own writes if its answer was lost. So the
 // record is aborted, which stops every such copy, and tells the outcome.
 //
-// If the written keys differ in their replication factors, the record goes with the first key of
+// If the written keys differ in their replication factors, the record goes with a key of
 // the highest one, and is staged in a second round, after all intents stand. It says so (see
 // IsDecided), and recovery then commits it without asking the other ranges, which may be lost.
 //
@@ -50,6 +50,7 @@
 #include <vector>
 
 #include "kv/api/txn.h"
+#include "kv/txn/commit/anchor_choice.h"
 #include "kv/txn/commit/commit_news.h"
 #include "kv/txn/commit/commit_route.h"
 #include "kv/txn/txn_context.h"
@@ -105,8 +106,7 @@ class RangedCommit {
   Task<std::optional<Outcome>> TryStaged(std::vector<kv::BatchRequest> checks);
   Task<Outcome> StageRecordLast(std::vector<kv::Write> anchor_write);
   Task<Outcome> OnRecordStaged(RoutedResponse routed);
-  // Considers `key` as the anchor. Call it for the written keys in their order.
-  void OfferAnchor(const kv::Key& key);
+  void SetAnchor(const AnchorChoice& anchor);
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);
   Task<Outcome> GiveUp(kv::Error why);
   bool stages() const { return ChooseRoute(facts_) != CommitRoute::kExact; }
@@ -132,7 +132,6 @@ class RangedCommit {
   kv::Timestamp ts_;  // T
   kv::StagedTxn owner_;
   kv::WriteSet writes_;
-  uint32_t anchor_factor_ = 0;              // 0: there is no anchor yet
   std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
   bool locks_lost_ = false;
   kv::Queued queued_;

@@ -78,6 +78,7 @@ CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args,
                        .gives = generic->gives,
                        .parameters = generic->parameters};
   made.uses_tables = generic->uses_tables;
+  made.declared_types = generic->declared_types;
   made.result.type = made.routine.result;
   if (made.result.out.empty()) made.gives.fields[0].type = made.routine.result;
   for (size_t i = 0; i < made.result.out.size(); ++i) {
@@ -332,7 +333,10 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
     }
     ASSIGN_OR_RETURN(out->parameters, ParametersOf(routine, view));
     ASSIGN_OR_RETURN(out->gives, ResultOf(routine, view));
-    return {};
+    out->declared_types = {};
+    for (const Slot& slot : out->parameters)
+      RETURN_IF_ERROR(out->declared_types.AddDeclared(slot.type, slot.row_of, view));
+    return out->declared_types.AddDeclared(routine.result, routine.result_row_of, view);
   };
   CO_ASSIGN_OR_RETURN(out->uses, co_await checks_.Bind(std::move(bind)));
   if (!routine.plpgsql) CO_RETURN_IF_ERROR(ReadStatements(routine, sql, name, out.get()));

@@ -5,6 +5,7 @@
 #include "kv/api/keys.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/ddl_event.h"

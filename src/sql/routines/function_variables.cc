@@ -81,6 +81,15 @@ std::vector<Type> FunctionVariables::Types() const {
   return types;
 }
 
+std::vector<plpgsql::Value> FunctionVariables::Inputs() const {
+  std::vector<plpgsql::Value> inputs;
+  const std::vector<Datum> values = Values();
+  inputs.reserve(values.size() + row_types_.size());
+  for (size_t i = 0; i < values.size(); ++i) inputs.push_back({parameters_[i].type, values[i]});
+  for (const auto& [variable, type] : row_types_) inputs.push_back(SlotOf(variable).Whole());
+  return inputs;
+}
+
 ExprPtr FunctionVariables::Use(Parameter parameter) {
   const auto known = std::ranges::find_if(parameters_, [&](const Parameter& other) {
     return other.variable == parameter.variable && other.field == parameter.field &&

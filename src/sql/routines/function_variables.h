@@ -34,6 +34,8 @@ class FunctionVariables final : public StatementVariables {
   }
   // Whether the variables have the types still that they had when the statement was bound.
   bool Holds() const;
+  // Returns the values that the statement reads, and the rows that it reads as a whole.
+  std::vector<plpgsql::Value> Inputs() const;
 
   std::vector<Datum> Values() const override;
   std::vector<Type> Types() const override;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "sql/binder/expr/collations.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/routine/routine_result.h"
@@ -159,9 +158,53 @@ RoutineCall::RoutineCall(RoutineRunner* runner, CompiledRoutine* compiled,
       state_(runner->state_),
       catalog_(runner->catalog_),
       compiled_(*compiled),
-      tables_(tables) {
+      tables_(tables),
+      held_(compiled->declared_types),
+      outer_types_(std::exchange(runner->innermost_types_, &held_)) {
   memory_.DrawOn(state_.services().memory);
   if (compiled_.has_changed_rows) LeaveSnapshot();
+  // The function may have been compiled for newer types than those of the values that it gets.
+  if (outer_types_ != nullptr && !held_.empty()) outer_types_->Compare(held_);
+}
+
+void RoutineCall::HoldArguments(const Frame& frame) {
+  for (const Slot& slot : frame.slots) {
+    if (!IsOwnType(slot.type.id)) continue;
+    held_.Add(slot.type.id, [this](DescriptorId id) { return state_.types().FindDescriptor(id); });
+  }
+}
+
+void RoutineCall::HoldResult(Type type, const PreparedStatement& statement) {
+  if (statement.types.empty()) return;
+  const auto find = [&statement](DescriptorId id) {
+    const auto planned = std::ranges::find(statement.types, id, &NamedType::id);
+    return planned == statement.types.end() ? nullptr : planned->type;
+  };
+  held_.Add(type.id, find);
+  if (type.id != TypeId::kRecord && ElementOf(type.id) != TypeId::kRecord) return;
+  // A record does not tell what is inside.
+  for (const NamedType& one : statement.types) {
+    if (one.type != nullptr) held_.Add(one.type->type_id(), find);
+  }
+}
+
+Task<SqlStatus> RoutineCall::CompareTypes(const PreparedStatement* statement) {
+  const PlanPtr plan = statement->plan;
+  if (plan == nullptr) co_return SqlStatus();
+  for (const NamedType& one : statement->types) held_.Compare(one.type);
+  const HeldTypes::Relations relations = held_.ListUncompared(plan->dependencies);
+  for (const Dependency& used : relations) {
+    CO_ASSIGN_OR_RETURN(
+        const CatalogView::Loaded loaded,
+        co_await state_.txn().catalog()->LoadRelation(state_.txn().BeginKvIfNeeded(), used.id));
+    if (loaded.relation.has_value()) held_.Compare(*loaded.relation, loaded.version);
+  }
+  co_return SqlStatus();
+}
+
+SqlStatus RoutineCall::CheckInputs(const std::vector<Value>& inputs) const {
+  for (const Value& input : inputs) RETURN_IF_ERROR(held_.Check(input));
+  return {};
 }
 
 // PostgreSQL refuses a change in such a function, but release 0.4 accepts one in WITH or under
@@ -277,6 +320,11 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
     // Also where there are none.
     if (!collector.rows.returns_rows) collector.OnColumns(statement->columns);
   }
+  if (!held_.empty()) CO_RETURN_IF_ERROR(co_await CompareTypes(statement.get()));
+  if (const plpgsql::ShapePtr& shape = collector.rows.shape; shape != nullptr) {
+    for (const Type& type : shape->types) HoldResult(type, *statement);
+    if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(*shape));
+  }
   // Rows of a loop or a cursor are converted after later statements, which may change the path.
   const bool may_give_names = collector.rows.shape != nullptr
                                   ? std::ranges::any_of(collector.rows.shape->types, MayHoldName)
@@ -309,6 +357,7 @@ Task<SqlResult<Rows>> RoutineCall::Run(const Sql* sql, Frame* frame, int64_t mos
   SqlResult<Rows> rows = co_await RunStatement(statement, {}, most);
   if (lent) runner_.cursors_.TakeBack(*cursor);
   if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, 0, false);
+  if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(variables->Inputs()));
   const bool calls = statement->statement()->kind == ast::StatementKind::kCall;
   if (calls && rows->returns_rows) {
     CO_ASSIGN_OR_RETURN(rows->outputs, co_await OutputsOf(statement->plan));
@@ -402,6 +451,7 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
       state_.txn().UseView();
       CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
     }
+    if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(slot.Whole()));
     co_return slot.Whole();
   }
   const auto shift = static_cast<int>(kSelect.size());
@@ -424,6 +474,8 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
       CheckValuesFit(variables->Values(), variables->Types(), statement->types).has_value();
   if (const ExprPtr expression = fits ? OnlyExpression(*plan) : nullptr) {
     AddUses(*plan, &compiled_.uses);
+    for (const NamedType& one : statement->types) held_.Compare(one.type);
+    HoldResult(expression->type, *statement);
     std::shared_ptr<const LoadedCatalog> catalog;
     if (plan->needs_system_catalog) {
       state_.txn().BeginKvIfNeeded();
@@ -439,11 +491,14 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
     state_.txn().EndInner(std::move(outer));
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
+    if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(*value));
+    if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(variables->Inputs()));
     co_return value;
   }
   constexpr int64_t kDecisive = 2;
   SqlResult<Rows> rows = co_await RunStatement(statement, {}, kDecisive);
   if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, shift, true);
+  if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(variables->Inputs()));
   if (rows->shape->types.size() != 1) {
     co_return errors::SyntaxError("query \"" + sql->text + "\" returned " +
                                       std::to_string(rows->shape->types.size()) + " columns",
@@ -507,6 +562,7 @@ Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> 
     }
     SqlResult<Rows> rows = co_await RunStatement(std::move(single), parameters, most);
     if (!rows.has_value()) co_return Placed(std::move(rows).error(), text, 0, false);
+    if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(arguments));
     last = *std::move(rows);
   }
   co_return last;
@@ -600,58 +656,6 @@ Task<bool> RoutineCall::UndoBlock(size_t block, SqlError* error, bool wanted) {
   }
   EndBlock(block);
   co_return undone;
-}
-
-// --- Declarations ---
-
-Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
-  const auto number = static_cast<int>(variable - compiled_.function.variables.data());
-  if (const auto known = compiled_.declared.find(number); known != compiled_.declared.end()) {
-    const Slot slot = known->second;
-    // A text that is assigned to it may be the name of a user-defined object.
-    if (HoldsSearchNames(slot.type.id))
-      CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(std::vector(1, slot.type)));
-    co_return slot;
-  }
-  Slot slot;
-  std::string text = variable->type;
-  std::string lower = text;
-  for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c | 0x20 : c);
-  const auto without = [&](std::string_view end) {
-    std::string name = text.substr(0, lower.rfind('%'));
-    while (name.ends_with(' ')) name.pop_back();
-    return lower.ends_with(end) && lower.find('%') != std::string::npos ? name : "";
-  };
-  if (lower == "record") {
-    slot.is_row = true;
-    co_return slot;
-  }
-  if (lower == "refcursor") text = "pg_catalog.refcursor";  // a user's type must not hide it
-  const std::string row = without("rowtype");
-  const std::string column = without("type");
-  if (!row.empty() || !column.empty()) text = row.empty() ? column : row;
-  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    ASSIGN_OR_RETURN(const ast::TypeName name, ParseTypeName(text));
-    ASSIGN_OR_RETURN(slot, SlotOfType(name, row.empty() && !column.empty(), !row.empty(), view));
-    if (!variable->collation.empty()) {
-      if (!IsCollatable(slot.type.id)) {
-        return errors::DatatypeMismatch("collations are not supported by type " +
-                                        FormatType(slot.type));
-      }
-      ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(variable->collation, view));
-      slot.type.id = WithCollation(slot.type.id, found.rules);
-    }
-    return {};
-  };
-  SqlResult<SchemaUses> bound = co_await runner_.checks_.Bind(std::move(bind));
-  if (!bound.has_value()) {
-    SqlError error = std::move(bound).error();
-    error.position = 0;
-    co_return error;
-  }
-  compiled_.uses.Add(bound->objects, bound->names);
-  compiled_.declared.emplace(number, slot);
-  co_return co_await Declare(variable);
 }
 
 }  // namespace steno::sql

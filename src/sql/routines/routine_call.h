@@ -11,6 +11,11 @@ class RoutineCall final : public plpgsql::Host {
  public:
   // `tables` may be null. All outlive it.
   RoutineCall(RoutineRunner* runner, CompiledRoutine* compiled, const TransitionTables* tables);
+  ~RoutineCall() override { runner_.innermost_types_ = outer_types_; }
+  RoutineCall(const RoutineCall&) = delete;
+
+  // Notes the types of polymorphic arguments.
+  void HoldArguments(const plpgsql::Frame& frame);
 
   Task<SqlResult<plpgsql::Slot>> Declare(const plpgsql::Variable* variable) override;
   Task<SqlResult<plpgsql::Value>> Evaluate(const plpgsql::Sql* expression,
@@ -60,6 +65,10 @@ class RoutineCall final : public plpgsql::Host {
   // earlier ones may be of another search path, or lack a new table.
   bool MayReadNames() const;
   Task<SqlResult<plpgsql::Value>> WithNames(Task<SqlResult<plpgsql::Value>> evaluation);
+  // These follow a statement or an expression, whose effects an error undoes: see HeldTypes.
+  void HoldResult(Type type, const PreparedStatement& statement);
+  Task<SqlStatus> CompareTypes(const PreparedStatement* statement);
+  SqlStatus CheckInputs(const std::vector<plpgsql::Value>& inputs) const;
   SqlStatus CheckMayRun(const ast::Statement& statement) const;
   // Makes the rest of a call that is not VOLATILE read as a volatile one does.
   void LeaveSnapshot();
@@ -82,6 +91,8 @@ class RoutineCall final : public plpgsql::Host {
   std::vector<std::optional<FunctionPath>> block_paths_;  // at the start of each open block
   std::optional<WithoutSnapshot> without_snapshot_;
   std::optional<KeepView> own_views_;
+  HeldTypes held_;
+  HeldTypes* const outer_types_;  // of the calling function; null: there is none
   bool may_commit_ = false;
 };
 

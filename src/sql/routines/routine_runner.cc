@@ -173,6 +173,7 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
 Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* frame,
                                           const TransitionTables* tables, Output* out) {
   RoutineCall host(this, compiled, tables);
+  host.HoldArguments(*frame);
   if (out->may_commit) host.AllowTransactionEnd();
   if (compiled->all != nullptr && !compiled->routine.plpgsql) {
     co_return co_await RunStatements(compiled, frame, &host, &out->rows, &out->has_null_rows);

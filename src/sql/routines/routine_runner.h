@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "sql/binder/routine/routine_result.h"
-#include "sql/catalog/objects/event_triggers.h"
 #include "sql/exec/calls/routines.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/routines/function_variables.h"
+#include "sql/routines/held_types.h"
 #include "sql/routines/helper_calls.h"
 #include "sql/routines/removal_limits.h"
 #include "sql/routines/routine_cursors.h"
@@ -53,6 +53,7 @@ struct CompiledRoutine {
   RoutineResult gives;
   std::vector<plpgsql::Slot> parameters;  // empty
   SchemaUses uses;                        // of its types, declarations and expressions
+  HeldTypes declared_types;               // of its parameters, its result and `declared`
   std::map<int, Piece> pieces;
   std::map<int, plpgsql::Slot> declared;               // by variable
   std::map<std::pair<TypeId, TypeId>, ExprPtr> casts;  // see BindUserAssignment
@@ -188,6 +189,7 @@ class RoutineRunner final : public SessionRoutines {
   std::map<DescriptorId, TableShape> shapes_;
   std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement
   std::vector<const plpgsql::Interpreter*> running_;
+  HeldTypes* innermost_types_ = nullptr;  // of the innermost RoutineCall
   // The tables of the running triggers. No number is reused: a cursor can outlive its trigger.
   std::map<int64_t, TransitionRows> transition_rows_;
   int64_t next_transition_table_ = 0;

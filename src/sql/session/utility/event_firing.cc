@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/sql_retries.h"
 #include "sql/routines/routine_runner.h"
 #include "sql/settings/tool_settings.h"

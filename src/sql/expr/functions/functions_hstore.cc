@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/expr/row_list.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
 #include "sql/types/io.h"
@@ -166,7 +166,7 @@ template <bool kKeys, bool kValues>
 FunctionDef HstoreSetFunction(std::string_view name) {
   FunctionDef def = Fn(name, {kHstoreType}, kKeys && kValues ? kRecord : kText, nullptr);
   def.set_kernel = [](CallFrame& f) -> std::unique_ptr<SetGenerator> {
-    return std::make_unique<RowList>(HstoreRows<kKeys, kValues>(f.arg(0)));
+    return std::make_unique<ListedRows>(HstoreRows<kKeys, kValues>(f.arg(0)));
   };
   if (kKeys && kValues) {
     def.set_columns = {"key", "value"};

@@ -2,7 +2,7 @@
 #include <memory>
 
 #include "sql/expr/function_lists.h"
-#include "sql/expr/row_list.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/expr/type_modifier.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
@@ -63,7 +63,7 @@ std::unique_ptr<SetGenerator> InputErrorInfo(CallFrame& f) {
     const std::string text = WithOwnNames(field, *f.context.catalog, MarkerContext::kMessage);
     row.push_back(text.empty() ? Datum::Null() : Datum::String(text));
   }
-  return std::make_unique<RowList>(std::vector<Row>{std::move(row)});
+  return std::make_unique<ListedRows>(std::vector<Row>{std::move(row)});
 }
 
 Datum ModifierOfTypeName(CallFrame& f) {

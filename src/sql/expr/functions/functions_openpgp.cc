@@ -3,7 +3,7 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/functions/random_tape.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/expr/row_list.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/openpgp/armor.h"
@@ -99,7 +99,7 @@ std::unique_ptr<SetGenerator> PgpArmorHeaders(CallFrame& f) {
   rows.reserve(headers->size());
   for (const auto& [key, value] : *headers)
     rows.push_back({Datum::String(key), Datum::String(value)});
-  return std::make_unique<RowList>(std::move(rows));
+  return std::make_unique<ListedRows>(std::move(rows));
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sql/expr/function_lists.h"
-#include "sql/expr/row_list.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -97,7 +97,7 @@ SqlResult<std::unique_ptr<SetGenerator>> AclExplode(const CallFrame& f) {
                       Datum::Bool((item.grantable >> i & 1) != 0)});
     }
   }
-  return std::unique_ptr<SetGenerator>(std::make_unique<RowList>(std::move(rows)));
+  return std::unique_ptr<SetGenerator>(std::make_unique<ListedRows>(std::move(rows)));
 }
 
 SqlResult<Datum> AclContains(const CallFrame& f) {

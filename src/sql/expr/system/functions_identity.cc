@@ -4,7 +4,7 @@
 #include "sql/expr/ddl_event.h"
 #include "sql/expr/extension_list.h"
 #include "sql/expr/function_lists.h"
-#include "sql/expr/row_list.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/expr/type_facts.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
@@ -43,7 +43,7 @@ Datum DescribeObject(CallFrame& f) {
 std::unique_ptr<SetGenerator> IdentifyObject(CallFrame& f) {
   const ObjectIdentity object = IdentityOfArguments(f);
   if (f.context.failed) return nullptr;
-  return std::make_unique<RowList>(
+  return std::make_unique<ListedRows>(
       std::vector<Row>{{NullIfEmpty(object.kind), NullIfEmpty(object.schema),
                         NullIfEmpty(object.name), NullIfEmpty(object.identity)}});
 }
@@ -54,7 +54,7 @@ std::unique_ptr<SetGenerator> AvailableExtensions(CallFrame&) {
     rows.push_back(
         {Datum::String(one.name), Datum::String(one.version), Datum::String(one.comment)});
   }
-  return std::make_unique<RowList>(std::move(rows));
+  return std::make_unique<ListedRows>(std::move(rows));
 }
 
 Datum BaseType(CallFrame& f) {
@@ -106,7 +106,7 @@ const DdlEvent* DdlEventOf(const CallFrame& f) {
 
 std::unique_ptr<SetGenerator> DdlCommands(CallFrame& f) {
   if (const DdlEvent* const event = DdlEventOf(f))
-    return std::make_unique<RowList>(event->commands);
+    return std::make_unique<ListedRows>(event->commands);
   f.Fail(errors::Make(
       "39P03", "pg_event_trigger_ddl_commands() can only be called in an event trigger function"));
   return nullptr;
@@ -115,7 +115,7 @@ std::unique_ptr<SetGenerator> DdlCommands(CallFrame& f) {
 std::unique_ptr<SetGenerator> DroppedObjects(CallFrame& f) {
   const DdlEvent* const event = DdlEventOf(f);
   if (event != nullptr && event->dropped.has_value())
-    return std::make_unique<RowList>(*event->dropped);
+    return std::make_unique<ListedRows>(*event->dropped);
   f.Fail(errors::Make("39P03",
                       "pg_event_trigger_dropped_objects() can only be called in a sql_drop event "
                       "trigger function"));

@@ -5,8 +5,8 @@
 #include "absl/strings/ascii.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function_lists.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/expr/relation_facts.h"
-#include "sql/expr/row_list.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
 
@@ -51,7 +51,7 @@ std::vector<Row> AncestorRows(uint32_t oid, const RelationFacts& facts) {
   return rows;
 }
 std::unique_ptr<SetGenerator> PartitionAncestors(CallFrame& f, const RelationFacts& facts) {
-  return std::make_unique<RowList>(AncestorRows(FirstOid(f), facts));
+  return std::make_unique<ListedRows>(AncestorRows(FirstOid(f), facts));
 }
 Datum PartitionRoot(CallFrame& f, const RelationFacts& facts) {
   const std::vector<Row> rows = AncestorRows(FirstOid(f), facts);
@@ -68,7 +68,7 @@ std::unique_ptr<SetGenerator> PartitionTreeRows(CallFrame& f, const RelationFact
                     Datum::Bool(place->is_leaf), Datum::Int(level)});
     for (const uint32_t child : place->children) queue.emplace_back(child, level + 1);
   }
-  return std::make_unique<RowList>(std::move(rows));
+  return std::make_unique<ListedRows>(std::move(rows));
 }
 
 Datum SatisfiesHashPartition(CallFrame& f, const RelationFacts& facts) {

@@ -8,9 +8,9 @@
 
 namespace steno::sql {
 
-class RowList final : public SetGenerator {
+class ListedRows final : public SetGenerator {
  public:
-  explicit RowList(std::vector<Row> rows) : rows_(std::move(rows)) {}
+  explicit ListedRows(std::vector<Row> rows) : rows_(std::move(rows)) {}
   SqlResult<bool> Next(Row* row) override {
     if (next_ == rows_.size()) return false;
     for (Datum& value : rows_[next_++]) row->push_back(std::move(value));

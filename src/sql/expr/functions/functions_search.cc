@@ -8,6 +8,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/listed_rows.h"
 #include "sql/expr/search_calls.h"
 #include "sql/search/documents.h"
 #include "sql/search/headline.h"
@@ -163,20 +164,6 @@ Datum Lexize(CallFrame& f) {
   if (!dictionary.has_value()) return f.Fail(std::move(dictionary).error());
   return LexemesBy(*dictionary, f.arg(1).as_string());
 }
-
-class ListedRows final : public SetGenerator {
- public:
-  explicit ListedRows(std::vector<Row> rows) : rows_(std::move(rows)) {}
-  SqlResult<bool> Next(Row* row) override {
-    if (next_ == rows_.size()) return false;
-    *row = std::move(rows_[next_++]);
-    return true;
-  }
-
- private:
-  std::vector<Row> rows_;
-  size_t next_ = 0;
-};
 
 // There is one parser, which has a name and a number.
 bool IsParser(CallFrame& f) {

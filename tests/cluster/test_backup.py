@@ -307,7 +307,8 @@ class BackupTest(unittest.TestCase):
         node = self.cluster.nodes[0]
         self.cluster.sql("""
             CREATE TABLE ticket (id int GENERATED ALWAYS AS IDENTITY (SEQUENCE NAME numbers), stub int);
-            ALTER TABLE ticket ALTER stub SET DEFAULT nextval('numbers');
+            ALTER TABLE ticket ALTER stub SET DEFAULT nextval('numbers'),
+                ADD CHECK (stub <= currval('numbers'));
             INSERT INTO ticket DEFAULT VALUES""")
         steno(node, "backup", f"--to={self.place}")
         command = ["restore", f"--from={self.place}", "--table=ticket"]

@@ -338,14 +338,26 @@ void TableDefinition::AddSequences(const std::string& schema, const std::string&
   }
 }
 
+bool TableDefinition::UsesOwnIdentity(std::string_view text) const {
+  return std::ranges::any_of(sequences_, [text](const Sequence& one) {
+    return one.owner.empty() && text.find(one.name + "::regclass") != text.npos;
+  });
+}
+
 void TableDefinition::Describe(const std::string& schema, const std::string& new_name,
                                bool renamed) {
   name_ = QuoteIdentifier(schema) + "." + QuoteIdentifier(new_name);
   AddSequences(schema, new_name, renamed);
   std::vector<std::string> parts;
+  std::vector<std::string> later;  // actions of ALTER TABLE that need an identity's sequence
   for (size_t i = 0; i < table_->columns.size(); ++i) {
-    const sql::ColumnDescriptor column = names_->Retyped(table_->columns[i]);
+    sql::ColumnDescriptor column = names_->Retyped(table_->columns[i]);
     if (column.hidden || column.state != sql::ElementState::kPublic) continue;
+    const std::string value = sql::ShownSql(column.default_expr, *names_);
+    if (column.identity == 0 && !column.computed && UsesOwnIdentity(value)) {
+      later.push_back(fmt::format("ALTER {} SET DEFAULT {}", QuoteIdentifier(column.name), value));
+      column.default_expr.clear();
+    }
     parts.push_back(ColumnText(column));
     if (!column.computed) ordinals_.push_back(static_cast<int>(i));
   }
@@ -364,7 +376,9 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     if (!text.has_value()) continue;
     // The parent's ALTER TABLE adds it, if it is NOT VALID there.
     if (has_parent_ && !constraint.validated && constraint.inherited_from != 0) continue;
-    if (constraint.validated) {
+    if (constraint.validated && UsesOwnIdentity(*text)) {
+      later.push_back("ADD " + name + *text);
+    } else if (constraint.validated) {
       parts.push_back(name + *text);
     } else {
       // The rows of the backup may violate it.
@@ -376,6 +390,17 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
                   table_->is_partitioned()
                       ? " PARTITION BY " + sql::ShownSql(sql::PartitionKeyText(*table_), *names_)
                       : ""));
+  for (const std::string& action : later) before_.push_back("ALTER TABLE " + name_ + " " + action);
+  AddIndexes(with_constraint, renamed);
+  AddOptions();
+  AddRemarks();
+  reader_ = std::make_unique<sql::RowReader>(table_.get(), &table_->primary(), ordinals_);
+  rows_ = kv::keys::IndexPrefix(table_->id, table_->primary().id);
+  end_ = kv::keys::TableSpan(table_->id).end;
+  for (const Sequence& sequence : sequences_) end_ = std::max(end_, sequence.key + '\0');
+}
+
+void TableDefinition::AddIndexes(const std::vector<uint32_t>& with_constraint, bool renamed) {
   for (const sql::IndexDescriptor& index : table_->indexes) {
     const bool own = table_->IsNamed(index) && !index.primary &&
                      index.state == sql::ElementState::kPublic &&
@@ -385,29 +410,6 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     before_.push_back(fmt::format("CREATE {}INDEX {}ON {}{}", index.unique ? "UNIQUE " : "",
                                   renamed ? "" : QuoteIdentifier(index.name) + " ", name_,
                                   FromUsingOn(*text)));
-  }
-  BindDefaultsToIdentities();
-  AddOptions();
-  AddRemarks();
-  reader_ = std::make_unique<sql::RowReader>(table_.get(), &table_->primary(), ordinals_);
-  rows_ = kv::keys::IndexPrefix(table_->id, table_->primary().id);
-  end_ = kv::keys::TableSpan(table_->id).end;
-  for (const Sequence& sequence : sequences_) end_ = std::max(end_, sequence.key + '\0');
-}
-
-// In CREATE TABLE, a default knows the sequences that the statement creates only by their names,
-// and would not follow a rename.
-void TableDefinition::BindDefaultsToIdentities() {
-  for (const int ordinal : ordinals_) {
-    const sql::ColumnDescriptor column =
-        names_->Retyped(table_->columns[static_cast<size_t>(ordinal)]);
-    const std::string expression = sql::ShownSql(column.default_expr, *names_);
-    const auto is_used = [&](const Sequence& one) {
-      return one.owner.empty() && expression.find(one.name) != std::string::npos;
-    };
-    if (column.identity != 0 || std::ranges::none_of(sequences_, is_used)) continue;
-    before_.push_back(fmt::format("ALTER TABLE {} ALTER {} SET DEFAULT {}", name_,
-                                  QuoteIdentifier(column.name), expression));
   }
 }
 

@@ -83,7 +83,8 @@ class TableDefinition {
                            const std::string& stem, bool renamed);
   void AddSequences(const std::string& schema, const std::string& new_name, bool renamed);
   std::string ColumnText(const sql::ColumnDescriptor& column) const;
-  void BindDefaultsToIdentities();
+  bool UsesOwnIdentity(std::string_view text) const;
+  void AddIndexes(const std::vector<uint32_t>& with_constraint, bool renamed);
   void AddOptions();
   void AddRemarks();
 

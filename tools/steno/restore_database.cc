@@ -145,9 +145,13 @@ int MajorVersionOfPgDump() {
   return static_cast<int>(std::strtol(product_end + 1, nullptr, 10));
 }
 
+absl::Status ReportVersion18(migrate::Database& database) {
+  return database.Run(fmt::format("SET steno.postgres_version = {}", kVirtualColumnsVersion));
+}
+
 // Returns the version that `from` has to report to pg_dump, and remarks on what that loses.
 absl::StatusOr<int> ChooseDumpVersion(migrate::Database& from, std::vector<std::string>* remarks) {
-  RETURN_IF_ERROR(from.Run(fmt::format("SET steno.postgres_version = {}", kVirtualColumnsVersion)));
+  RETURN_IF_ERROR(ReportVersion18(from));
   ASSIGN_OR_RETURN(const std::vector<std::string> columns, from.Column(kVirtualColumns));
   if (!columns.empty() && MajorVersionOfPgDump() >= kVirtualColumnsVersion) {
     return kVirtualColumnsVersion;
@@ -305,7 +309,7 @@ absl::Status CopyNamesOfNotNulls(migrate::Database& from, migrate::Database& to)
     if (row[3] != "t") wanted[{row[0], row[1]}] = row[2];
   }
   if (wanted.empty()) return absl::OkStatus();
-  RETURN_IF_ERROR(to.Run(fmt::format("SET steno.postgres_version = {}", kVirtualColumnsVersion)));
+  RETURN_IF_ERROR(ReportVersion18(to));
   ASSIGN_OR_RETURN(const migrate::Rows copied, to.Select(kNotNullConstraints));
   // In two steps, because one may need the name that another has now.
   std::vector<std::string> renames;
@@ -326,6 +330,7 @@ absl::Status CompleteDump(migrate::Database& from, const HostFlags& target,
   migrate::Database to;
   RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
   ASSIGN_OR_RETURN(const auto publications, from.Column(kPublishGeneratedColumns));
+  if (!publications.empty()) RETURN_IF_ERROR(ReportVersion18(to));
   for (const std::string& statement : publications) RETURN_IF_ERROR(to.Run(statement));
   return CopyNamesOfNotNulls(from, to);
 }

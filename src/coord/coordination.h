@@ -35,7 +35,7 @@ struct Coordination {
       : db(db_in),
         executor(executor_in),
         renewal_executor(renewals != nullptr ? renewals : executor),
-        directory(db, peers),
+        directory(peers),
         hub(db, clock, executor, &scope, peers),
         holder(clock, executor, &scope, peers),
         keys(db, &hub, &holder, executor, &scope, memory),
@@ -73,6 +73,8 @@ struct Coordination {
   Feed feed;
   Notifications notifications;
   Outbox outbox;
+  // When a role without access to the keys last took a lock whose name it could choose freely.
+  std::atomic<int64_t> unconfined_lock_at_us = 0;
 };
 
 }  // namespace steno::coord

@@ -23,7 +23,6 @@ constexpr uint8_t kVersion = 1;
 constexpr char kTag = 'k';
 constexpr char kRevisionsTag = 'r';
 constexpr char kClockTag = 'c';
-constexpr char kEtcdServedTag = 'e';
 constexpr char kSweptTag = 's';
 constexpr char kOutboxBatchTag = 'n';
 constexpr char kOutboxAnnouncementTag = 'o';
@@ -344,10 +343,6 @@ std::optional<Revisions> DecodeRevisions(std::string_view bytes) {
   const bool read = in.U8(&version) && version == kVersion && in.SignedVarint(&revisions.last) &&
                     in.SignedVarint(&revisions.compacted) && in.empty();
   return read ? std::optional(revisions) : std::nullopt;
-}
-
-kv::Key EtcdServedKey() {
-  return OwnKey(kEtcdServedTag);
 }
 
 kv::Key LeaseClockKey() {

@@ -3,7 +3,6 @@
 //
 //   \x04 k r    the last revision, and up to which the history is compacted
 //   \x04 k c    the clock of the leases: see leases.h
-//   \x04 k e    there once a node has served etcd clients: see directory.h
 //   \x04 k s    up to which revision what was compacted is removed, and up to which it will be, in
 //               the form of the first
 //   \x04 k n    notifications that wait for a revision, and \x04 k o, their announcements
@@ -131,7 +130,6 @@ kv::Key OutboxBatchPrefix();
 kv::Key OutboxAnnouncementPrefix();
 std::string EncodeRevisions(const Revisions& revisions);
 std::optional<Revisions> DecodeRevisions(std::string_view bytes);
-kv::Key EtcdServedKey();
 kv::Key LeaseClockKey();
 std::string EncodeLeaseClock(const LeaseClock& clock);
 std::optional<LeaseClock> DecodeLeaseClock(std::string_view bytes);

@@ -300,6 +300,11 @@ constexpr NodeGauge kProblemGauges[] = {
     {"steno_clock_lead_seconds",
      "By how much timestamps lead the clock after steno debug resume-time.",
      [](Node& node) { return static_cast<double>(node.clock().clock().LeadUs()) / 1e6; }},
+    {"steno_unconfined_lock_timestamp_seconds",
+     "When a role without access to steno.kv last took a lock without steno.lock_prefix.",
+     [](Node& node) {
+       return static_cast<double>(node.coordination().unconfined_lock_at_us) / 1e6;
+     }},
 };
 
 }  // namespace

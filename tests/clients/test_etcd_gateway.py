@@ -126,12 +126,11 @@ class EtcdGatewayTest(unittest.TestCase):
         self.post("election/campaign", name=encoded("primary"), value=encoded("a\0b"), lease=lease)
         for call in ("leader('primary')", "campaign('primary', 'x', wait => '0')", "lock('primary/a')"):
             with self.subTest(call), self.assertRaisesRegex(c.SqlError, "permission denied"):
-                sql(f"SET steno.lock_prefix = '*'; SET ROLE visitor; SELECT steno.{call}")
+                sql(f"SET ROLE visitor; SELECT steno.{call}")
         with self.assertRaisesRegex(c.SqlError, "not valid UTF-8"):
             sql("SELECT steno.leader('primary')")
-        self.post("lock/lock", name=encoded("locks/shared"), lease=lease)
-        taken = sql("SET ROLE visitor; SELECT coalesce(steno.lock('locks/shared', wait => '0'), -1)")
-        self.assertIn("-1", taken)
+        self.post("lock/lock", name=encoded("shared"), lease=lease)
+        self.assertIn("-1", sql("SET ROLE visitor; SELECT coalesce(steno.lock('shared', wait => '0'), -1)"))
         self.post("lease/revoke", ID=lease)
 
     def test_returning_shows_no_revision_that_the_commit_will_replace(self):

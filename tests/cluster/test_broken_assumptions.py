@@ -86,29 +86,11 @@ class BrokenAssumptionsTest(unittest.TestCase):
         self.assertAlmostEqual(time.time(), float(cluster.sql("SELECT extract(epoch FROM now())")), delta=600)
         c.wait_until(lambda: has_problem(cluster.nodes[0], "Timestamps lead"), 60, "the lead is reported")
 
-    def test_locks_add_no_keys_where_etcd_clients_may_expect_data(self) -> None:
+    def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))
-        cluster.start()
-        node = cluster.nodes[0]
-
-        def can_forge() -> bool:
-            try:
-                cluster.sql("SET ROLE app; SELECT steno.campaign('services', 'forged')")
-            except c.SqlError as error:
-                self.assertIn("permission denied", str(error))
-                return False
-            return True
-
-        cluster.sql("CREATE ROLE app")
-        self.assertTrue(can_forge())
-        node.kill()
-        node.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")
-        cluster.wait_serving(node)
-        cluster.sql("SET ROLE app; SELECT steno.lock('locks/a')")
-        c.wait_until(lambda: not can_forge(), 60, "names are confined")
-        cluster.sql("SET steno.lock_prefix = '*'; SET ROLE app; SELECT steno.lock('any')")
-        # A node without the port knows of it too.
-        node.kill()
-        node.start()
-        cluster.wait_serving(node)
-        self.assertFalse(can_forge())
+        cluster.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")
+        cluster.sql("CREATE ROLE app; SELECT steno.lock('services')")
+        cluster.sql("SET steno.lock_prefix = 'locks/'; SET ROLE app; SELECT steno.lock('locks/a')")
+        self.assertEqual(0, cluster.nodes[0].metric("steno_unconfined_lock_timestamp_seconds"))
+        cluster.sql("SET ROLE app; SELECT steno.campaign('services', 'forged')")
+        c.wait_until(lambda: has_problem(cluster.nodes[0], "added an etcd key"), 60, "the lock is reported")

@@ -18,9 +18,7 @@ Task<void> PublishUrl(const Host* host) {
   constexpr int64_t kAgainNs = 50'000'000;
   while (!host->stopped.load()) {
     if (coord::Coordination* const all = host->coordination()) {
-      all->directory.set_own_url(host->url());
-      // Not in the host's scope, which Stop waits for: it lasts as long as an outage does.
-      co_return all->scope.Spawn(all->executor, all->directory.NoteServed());
+      co_return all->directory.set_own_url(host->url());
     }
     co_await Sleep(kAgainNs);
   }

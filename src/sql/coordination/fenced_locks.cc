@@ -20,9 +20,6 @@ namespace {
 
 // ST001: a lock that the transaction relies on is lost. Trying again does not help.
 constexpr char kLockLost[] = "ST001";
-// Values of steno.lock_prefix.
-constexpr char kLockPrefixBesideEtcd[] = "locks/";
-constexpr char kAnyLockPrefix[] = "*";
 constexpr int64_t kOwnTtlMs = 10'000;
 constexpr int64_t kFreshUs = 100'000;
 constexpr int64_t kForEverMs = int64_t{100} * 366 * 86'400'000;
@@ -74,17 +71,10 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
   std::string message = "permission denied for lock \"" + name + "\"";
   SqlStatus allowed = co_await host_.check_superuser(std::move(message), role);
   if (allowed.has_value() || allowed.error().sqlstate != "42501") co_return allowed;
-  std::string prefix = host_.settings->Show("steno.lock_prefix").value_or("");
-  if (prefix.empty() && role == kWriteAllDataRole) {
-    // A lock is a key, which etcd clients cannot tell from their data below its name.
-    CO_ASSIGN_OR_RETURN(const bool has_etcd_clients,
-                        co_await AwaitKeys(&host_, host_.coordination->directory.WasServed()));
-    if (has_etcd_clients) prefix = kLockPrefixBesideEtcd;
-  }
-  if (prefix != kAnyLockPrefix && !name.starts_with(prefix)) {
-    co_return std::move(allowed).error().WithHint(
-        "The name must begin with \"" + prefix +
-        "\", unless a superuser changes steno.lock_prefix for the role.");
+  const std::string prefix = host_.settings->Show("steno.lock_prefix").value_or("");
+  if (!name.starts_with(prefix)) {
+    co_return std::move(allowed).error().WithHint("The name must begin with \"" + prefix +
+                                                  "\" (steno.lock_prefix).");
   }
   kv::Db* const db = host_.coordination->db;
   CO_ASSIGN_OR_RETURN(const bool owners_known, co_await ReadHasFormat(db, host_.cluster_settings,
@@ -93,7 +83,12 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
   const auto among_data =
       co_await AwaitKeys(&host_, coord::IsAmongData(db, std::move(name), owners_known));
   CO_RETURN_IF_ERROR(among_data);
-  if (!*among_data) co_return SqlStatus();
+  if (!*among_data) {
+    if (prefix.empty() && role == kWriteAllDataRole) {
+      host_.coordination->unconfined_lock_at_us = db->TimeOfDayUs();
+    }
+    co_return SqlStatus();
+  }
   co_return std::move(allowed).error().WithHint(
       "Without access to steno.kv, a name must not begin with a slash, or with a path segment that "
       "other keys use.");

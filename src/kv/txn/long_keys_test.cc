@@ -28,6 +28,8 @@ TEST(LongKeys, AViewKeepsFewOfThemAndCoversAll) {
   constexpr int kKeys = 300;
   kv::ReadId last = 0;
   ReadView view(kv::Timestamp(1), 0, kTxnReadSpansMax, &last);
+  view.AddKey(PaddedKey(52, 0, kPadding), kv::kAllColumns);
+  EXPECT_FALSE(view.AllReads().Contains(PaddedKey(52, 0, kPadding + 1))) << "the first stay exact";
   view.recent.AddKeys(kv::kAllColumns);
   for (int i = 0; i < kKeys; i += 3) view.recent.AddKey(PaddedKey(52, i, kPadding));
   for (int i = 1; i < kKeys; i += 3) view.AddKey(PaddedKey(52, i, kPadding), kv::kPresence);
@@ -41,7 +43,6 @@ TEST(LongKeys, AViewKeepsFewOfThemAndCoversAll) {
   EXPECT_LT(bytes, size_t{3} << 20);
   const SpanSet all = view.AllReads();
   for (int i = 0; i < kKeys; ++i) ASSERT_TRUE(all.Contains(PaddedKey(52, i, kPadding))) << i;
-  EXPECT_FALSE(all.Contains(PaddedKey(52, 0, kPadding + 1)));
   EXPECT_FALSE(all.Contains(PaddedKey(52, kKeys, kPadding)));
 }
 

@@ -8,6 +8,7 @@
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/catalog/rows/entry_size.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/exec/operators.h"
 #include "sql/exec/write/references.h"
 #include "sql/schema/index/vector_check.h"
 #include "sql/schema/statements.h"
@@ -33,15 +34,34 @@ std::string PageCheck::Describe(const IndexDescriptor& index, const Row& row) co
 
 Task<SqlStatus> PageCheck::Validate(const IndexDescriptor* index, std::vector<Entry>* entries) {
   const RowReader entry_reader(&table_, index, {});
-  std::vector<Entry*> readable;
-  std::vector<kv::Key> keys;
+  std::vector<Entry*> left;
   for (Entry& entry : *entries) {
     kv::Key row;
     if (!entry_reader.PrimaryKey(entry.key, entry.value, &row)) continue;
-    keys.push_back(entry.row = std::move(row));
-    readable.push_back(&entry);
+    entry.row = std::move(row);
+    left.push_back(&entry);
   }
-  CO_ASSIGN_OR_RETURN(const auto stored, co_await Get(std::move(keys), /*lock=*/false));
+  // The rows can be far longer than their entries.
+  while (!left.empty()) {
+    std::vector<kv::Key> keys;
+    keys.reserve(left.size());
+    for (const Entry* const entry : left) keys.push_back(entry->row);
+    const auto stored =
+        co_await context_.txn->MultiGet(std::move(keys), {.bytes_max = kComputedBytesPerBatch});
+    if (!stored.has_value()) co_return FromKvError(stored.error());
+    CO_RETURN_IF_ERROR(co_await CompareWithRows(index, left, *stored));
+    std::vector<Entry*> skipped;
+    for (size_t i = 0; i < left.size(); ++i) {
+      if ((*stored)[i].skipped) skipped.push_back(left[i]);
+    }
+    left = std::move(skipped);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> PageCheck::CompareWithRows(const IndexDescriptor* index,
+                                           std::span<Entry* const> readable,
+                                           std::span<const kv::GetResult> stored) {
   const RowReader row_reader(&table_, &table_.primary(), AllOrdinals(table_));
   std::vector<Entry*> with_row;
   std::vector<Row> rows;

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,8 @@ class PageCheck {
   Task<SqlResult<std::vector<Entry>>> StraysIn(const IndexDescriptor* index,
                                                const kv::ScanReply* page);
   Task<SqlStatus> Validate(const IndexDescriptor* index, std::vector<Entry>* entries);
+  Task<SqlStatus> CompareWithRows(const IndexDescriptor* index, std::span<Entry* const> readable,
+                                  std::span<const kv::GetResult> stored);
   Task<SqlStatus> FindOrphans(const ConstraintDescriptor* constraint, const std::vector<Row>* rows);
   Task<SqlResult<std::vector<kv::GetResult>>> Get(std::vector<kv::Key> keys, bool lock);
   std::string Describe(const IndexDescriptor& index, const Row& row) const;

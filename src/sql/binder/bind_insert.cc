@@ -567,12 +567,24 @@ class InsertBinder {
     return ComputationOf(column, table, context_.view);
   }
 
+  // Only some stored whole rows have the names of their columns: see whole_rows.h.
+  static ExprPtr WithoutFieldNames(const ExprPtr& e) {
+    return Rewrite(e, [](const ExprPtr& node) -> ExprPtr {
+      if (node->kind != ExprKind::kRow) return nullptr;
+      auto row = std::make_shared<Expr>(*node);
+      row->value = Datum::Null();
+      return row;
+    });
+  }
+
   // Whether the index is over just these columns and expressions, and has all rows for which the
   // conditions hold.
   SqlResult<bool> Arbitrates(const IndexDescriptor& index, const std::set<uint32_t>& wanted,
                              const ExprList& expressions, const ExprList& conditions) const {
     const auto in = [](const ExprList& list, const Expr& e) {
-      return std::ranges::any_of(list, [&](const ExprPtr& other) { return Equal(*other, e); });
+      const ExprPtr plain = WithoutFieldNames(std::make_shared<const Expr>(e));
+      return std::ranges::any_of(
+          list, [&](const ExprPtr& other) { return Equal(*WithoutFieldNames(other), *plain); });
     };
     std::set<uint32_t> plain;
     ExprList computed;

@@ -24,12 +24,9 @@ SqlStatus SessionExecHost::Defer(ReferenceCheck&& check) {
 }
 
 Task<void> SessionExecHost::Pace() {
-  // Others may be waiting for its locks, so the jobs without locks pay for its time.
-  if (txn_.has_kv() && txn_.kv()->costs().may_block_others) {
-    services_.background->Charge();
-  } else {
-    co_await services_.background->Pace();
-  }
+  // Others may be waiting for its locks. It is not charged either, or backups would pay for it.
+  if (txn_.has_kv() && txn_.kv()->costs().may_block_others) co_return;
+  co_await services_.background->Pace();
 }
 
 void SessionExecHost::NoteWritten(const TablePtr& table, const WrittenRowCounts& rows) {

@@ -15,6 +15,9 @@ namespace {
 // a storm in the fair queue instead of the kernel's.
 constexpr int kAcceptsInARow = 256;
 
+// Bounds the extra handshakes if a storm has an address for each client.
+constexpr int kPassingMax = 16;
+
 constexpr size_t kCancelRequestBytes = 16;
 // Its length and its code.
 constexpr std::string_view kCancelRequestHead("\x00\x00\x00\x10\x04\xd2\x16\x2e", 8);
@@ -91,7 +94,7 @@ Task<void> ConnectionGate::Serve(SharedSocket accepted) {
   SharedSocket socket = std::move(accepted);
   const std::string host = socket->peer().substr(0, socket->peer().rfind(':'));
   std::shared_ptr<void> pending = CountPending(host);
-  const Entry entry = co_await AwaitTurn(socket);
+  const Entry entry = co_await AwaitTurn(socket, host, &pending);
   if (entry != Entry::kNone) {
     Task<void> serve =
         options_.serve(socket.get(), {handshakes_.Enter(socket.get()), std::move(pending)});
@@ -123,7 +126,23 @@ bool ConnectionGate::IsCrowded(const std::string& host) {
   return pending_by_host_.at(host) > 1;
 }
 
-Task<ConnectionGate::Entry> ConnectionGate::AwaitTurn(SharedSocket socket) {
+bool ConnectionGate::TryPass(const std::string& host, std::shared_ptr<void>* pending) {
+  if (places_.waiting() == 0 || IsCrowded(host)) return false;
+  {
+    absl::MutexLock lock(&mu_);
+    if (passing_ == kPassingMax) return false;
+    ++passing_;
+  }
+  auto leave = [this, of_host = std::move(*pending)](void*) {
+    absl::MutexLock lock(&mu_);
+    --passing_;
+  };
+  *pending = std::shared_ptr<void>(nullptr, std::move(leave));
+  return true;
+}
+
+Task<ConnectionGate::Entry> ConnectionGate::AwaitTurn(SharedSocket socket, std::string host,
+                                                      std::shared_ptr<void>* pending) {
   {
     absl::MutexLock lock(&mu_);
     if (closed_) co_return Entry::kNone;
@@ -137,9 +156,11 @@ Task<ConnectionGate::Entry> ConnectionGate::AwaitTurn(SharedSocket socket) {
     size = co_await socket->Peek(first.data(), first.size());
   }
   Entry entry = Entry::kNone;
-  if (size == std::ssize(first) &&
-      std::string_view(first.data(), first.size()).starts_with(kCancelRequestHead)) {
-    entry = Entry::kWithoutPlace;  // it is complete, so serving it waits for nothing
+  // It is complete, so serving it waits for nothing.
+  const bool cancels = size == std::ssize(first) &&
+                       std::string_view(first.data(), first.size()).starts_with(kCancelRequestHead);
+  if (cancels || (size > 0 && TryPass(host, pending))) {
+    entry = Entry::kWithoutPlace;
   } else if (size > 0 && co_await places_.Acquire(socket->peer())) {
     entry = Entry::kWithPlace;
   }

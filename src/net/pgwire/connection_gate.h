@@ -6,7 +6,8 @@
 //
 // Closing handshakes to make room would let none finish in a storm of reconnecting clients. So the
 // gate queues new connections, and closes only those that stall while others wait: a handshake
-// after 3 s, and a connection that has sent nothing as soon as all sockets are taken.
+// after 3 s, and a connection that has sent nothing as soon as all sockets are taken. Places can
+// thus take seconds to come free, so a few clients that are alone at their address pass the queue.
 // Thread-safe.
 #pragma once
 
@@ -74,7 +75,9 @@ class ConnectionGate {
   // Counts a connection of `host` as not logged in, until the result is destroyed.
   std::shared_ptr<void> CountPending(const std::string& host);
   bool IsCrowded(const std::string& host);
-  Task<Entry> AwaitTurn(SharedSocket socket);
+  // Returns whether a client of `host` may pass the queue. It then counts until `*pending` ends.
+  bool TryPass(const std::string& host, std::shared_ptr<void>* pending);
+  Task<Entry> AwaitTurn(SharedSocket socket, std::string host, std::shared_ptr<void>* pending);
 
   const Options options_;
   AsioExecutor* const executor_;
@@ -87,6 +90,7 @@ class ConnectionGate {
   std::array<uint64_t, 6> handshakes_seen_ = {};
   absl::Mutex mu_;
   int64_t sockets_ ABSL_GUARDED_BY(mu_) = 0;
+  int passing_ ABSL_GUARDED_BY(mu_) = 0;  // have passed the queue, and not yet logged in
   std::set<tcp::Socket*> unserved_ ABSL_GUARDED_BY(mu_);
   std::map<std::string, int> pending_by_host_ ABSL_GUARDED_BY(mu_);
   std::optional<Promise<bool>> paused_ ABSL_GUARDED_BY(mu_);  // Run waits for a free socket

@@ -10,8 +10,8 @@ namespace steno::pgwire {
 class RawClient {
  public:
   // Connects to 127.0.0.1; fails the test where that is refused. `receive_buffer_bytes` > 0 sets
-  // the socket's buffer, for slow readers.
-  explicit RawClient(uint16_t port, int receive_buffer_bytes = 0);
+  // the socket's buffer, for slow readers. It connects from 127.0.0.`from`.
+  explicit RawClient(uint16_t port, int receive_buffer_bytes = 0, uint8_t from = 1);
   ~RawClient();
   RawClient(const RawClient&) = delete;
 

@@ -41,13 +41,17 @@ std::string PrintFields(std::string_view body) {
 
 }  // namespace
 
-RawClient::RawClient(uint16_t port, int receive_buffer_bytes) {
+RawClient::RawClient(uint16_t port, int receive_buffer_bytes, uint8_t from) {
   fd_ = socket(AF_INET, SOCK_STREAM, 0);
   if (receive_buffer_bytes > 0) {
     setsockopt(fd_, SOL_SOCKET, SO_RCVBUF, &receive_buffer_bytes, sizeof(int));
   }
   sockaddr_in address{};
   address.sin_family = AF_INET;
+  if (from != 1) {
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK - 1 + from);
+    EXPECT_EQ(bind(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+  }
   address.sin_port = htons(port);
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   EXPECT_EQ(connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address), 0)

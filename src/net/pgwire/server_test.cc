@@ -232,6 +232,26 @@ TEST(Server, ACancelRequestPassesTheQueueOfAFullServer) {
   EXPECT_TRUE(queued.Until("Z").ends_with("Z I\n"));
 }
 
+TEST(Server, AClientThatIsAloneAtItsAddressPassesTheQueue) {
+  // The one session has the only place, so that no turn comes.
+  TestServer server({.insecure = true, .connections_max = 1, .handshakes_max = 0});
+  RawClient session(server.port());
+  session.Login();
+  const std::string startup = *WireBytes("len i32:196608 \"user\" 0 \"app\" 0 0");
+  RawClient queued(server.port());
+  queued.Send(startup);
+  Eventually([&] {
+    return server.registry().PrometheusText().find("\nsteno_sql_connections_queued 1") !=
+           std::string::npos;
+  });
+  // More than may pass at a time.
+  for (uint8_t from = 2; from < 22; ++from) {
+    RawClient lone(server.port(), /*receive_buffer_bytes=*/0, from);
+    lone.Send(startup);
+    ASSERT_TRUE(lone.Next().starts_with("E FATAL 53300"));
+  }
+}
+
 TEST(Server, StalledConnectionsMakeRoomAtTheSocketLimit) {
   for (const int queued_max : {0, 1}) {
     TestServer server({.insecure = true,

@@ -40,8 +40,7 @@ struct Cost {
 };
 
 struct CostOverRanges {
-  int64_t low_round_trips = 0;  // the first quartile
-  int64_t round_trips = 0;      // the median
+  int64_t round_trips = 0;  // the median
   double reads = 0;
   double entries = 0;
 };
@@ -148,8 +147,7 @@ class TransactionCost : public testing::Test {
     const Cost before = CountAllRanges();
     const std::vector<int64_t> trips = SortedRoundTripsOf(make, kManyRounds, /*gateways=*/1);
     const Cost after = CountAllRanges();
-    return {.low_round_trips = trips[trips.size() / 4],
-            .round_trips = trips[trips.size() / 2],
+    return {.round_trips = trips[trips.size() / 2],
             .reads = static_cast<double>(after.reads - before.reads) / kManyRounds,
             .entries = static_cast<double>(after.entries - before.entries) / kManyRounds};
   }
@@ -338,11 +336,8 @@ TEST_F(TpcCCost, OfANewOrderOverRanges) {
     Execute({{"ALTER TABLE " + table + " SPLIT AT VALUES (0)", {}}});
   }
   const CostOverRanges cost = RemoteCostOf([this](int) { return NewOrder(); });
-  // A new order lasts about as long as the gateway's hold on a table's schema. So about every other
-  // one finds a hold lapsed, which costs up to two more round trips.
-  EXPECT_LE(cost.low_round_trips, 10);
-  EXPECT_LE(cost.round_trips, 12);
-  EXPECT_THAT(cost.reads, testing::DoubleNear(24, 1));
+  EXPECT_LE(cost.round_trips, 10);
+  EXPECT_THAT(cost.reads, testing::DoubleNear(15, 1));
   EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
 }
 
@@ -364,8 +359,7 @@ TEST_F(TransactionCost, OfTpcBOverRanges) {
     all[3].parameters[1] = all[4].parameters[1] = all[1].parameters[1];
     return all;
   };
-  // Three locks and the commit. A gateway that pauses lets its hold on the schema lapse, which
-  // costs up to two more.
+  // Three locks and the commit.
   const CostOverRanges cost = RemoteCostOf(make);
   EXPECT_EQ(cost.round_trips, 4);
   EXPECT_THAT(cost.reads, testing::DoubleNear(9.5, 1));

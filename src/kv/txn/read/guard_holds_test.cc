@@ -160,7 +160,7 @@ Task<void> CommitAfterRollbackAndChange(kv::Db* db, kv::Isolation level, FirstUs
     EXPECT_TRUE((co_await txn->Get(GuardedRow(1), insert)).has_value());
   }
   txn->Put(GuardedRow(1), "used");
-  co_await Sleep(3'000 * kNsPerMs);  // the hold runs out
+  co_await Sleep(5'000 * kNsPerMs);  // the hold runs out
 
   const kv::LockMarkPtr mark = txn->MarkLocks();
   txn->RelyOnGuards();

@@ -57,8 +57,8 @@ class SplitQueue {
   ~SplitQueue();
 
   // Whether the next request is one to look at: then Note(), and Spent() once it was worked on.
-  // Thread-safe.
-  bool IsSampled() { return ++requests_ % kSampledOf == 0; }
+  // Thread-safe. Multiples of the golden ratio keep step with no pattern in the requests.
+  bool IsSampled() { return ++requests_ * 0x9E3779B97F4A7C15 < UINT64_MAX / kSampledOf; }
   void Note(const kv::BatchRequest& request);
   void Spent(kv::RangeId range, int64_t ns);
 

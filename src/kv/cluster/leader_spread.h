@@ -51,7 +51,7 @@ struct Use {
   std::map<kv::NodeId, uint64_t> requests = {};  // by gateway
   uint64_t commits = 0;
   int64_t lasted_ns = 0;  // from the first commit to the last
-  // This node's clients kept writing it while another node led it.
+  // This node's clients have kept writing it, whichever node led it.
   bool was_used_from_here = false;
 };
 

@@ -86,6 +86,7 @@ void LoadBalancer::NoteCommit(const kv::BatchRequest& request, kv::NodeId gatewa
   if (request.requests.empty() || !IsCommit(request.requests[0])) return;
   const int64_t now_ns = parts_.NowNs();
   usage_.NoteCommit(request.range, gateway, now_ns);
+  if (gateway == parts_.options.node) usage_.NoteSent(request.range, now_ns);
   absl::MutexLock lock(&shards_mu_);
   partners_.Note(request.range, request.anchor, now_ns);
   companions_.Note(request.range, request.companions, now_ns);

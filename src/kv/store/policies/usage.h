@@ -18,8 +18,8 @@ class Usage {
  public:
   void NoteCommit(kv::RangeId range, kv::NodeId gateway, int64_t now_ns);
   void NoteReads(kv::RangeId range, kv::NodeId gateway, uint64_t count);
-  // This node's gateway sends a commit to another node. If the lease follows, that has to keep it
-  // here until there are new counts.
+  // This node's gateway sends a commit, to whichever node. If the lease comes here, that has to keep
+  // it until there are new counts.
   void NoteSent(kv::RangeId range, int64_t now_ns);
   // Another node leads it.
   void Forget(kv::RangeId range);

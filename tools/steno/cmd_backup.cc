@@ -332,16 +332,16 @@ static void AddRestore(CLI::App& app, int* exit_code) {
   AddFlag(restore, "as", from->as, "Restore the table or database under this name")
       ->type_name("[SCHEMA.]NAME");
   restore->callback([from, restore, at, table, database, exit_code] {
-    // A script's unset variable must not restore another time, or the whole cluster.
+    // It may be a script's unset variable, but earlier releases take it as not given.
     for (const auto& [option, value] : {std::pair(at, &from->at), std::pair(table, &from->table),
                                         std::pair(database, &from->database)}) {
       if (value->empty() && IsOnCommandLine(restore, option))
-        throw CLI::ValidationError(option->get_name(), "the value is empty");
+        fmt::print(stderr, "steno restore: warning: {} is empty and ignored\n", option->get_name());
     }
     // CLI11's excludes() would also refuse STENO_TABLE, which the flag overrides.
     if (restore->count("--database") > 0) {
       if (IsOnCommandLine(restore, table)) throw CLI::ExcludesError("--table", "--database");
-      from->table.clear();
+      if (!from->database.empty()) from->table.clear();
     }
     if (!from->as.empty() && from->table.empty() && from->database.empty()) {
       throw CLI::RequiresError("--as", "--table or --database");

@@ -24,6 +24,20 @@ bool IsPlain(const Expr& e) {
          (e.kind == ExprKind::kCast && IsPlain(*e.args[0]));
 }
 
+size_t CountOccurrences(const Expr& whole, const Expr& part) {
+  if (Equal(whole, part)) return 1;
+  size_t count = 0;
+  for (const ExprPtr& arg : whole.args) count += CountOccurrences(*arg, part);
+  return count;
+}
+
+// The binder repeats operands that the text has once, such as those of BETWEEN and IN.
+bool RepeatsVolatileArgument(const Expr& body, const ExprList& args) {
+  return std::ranges::any_of(args, [&](const ExprPtr& arg) {
+    return VolatilityOf(*arg) == Volatility::kVolatile && CountOccurrences(body, *arg) != 1;
+  });
+}
+
 class ArgumentNames final : public VariableNames {
  public:
   ArgumentNames(const Routine& routine, const ExprList& args) : args_(args), uses_(args.size()) {
@@ -134,7 +148,7 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
     if (IsNeedsLoading(value.error())) return value;
     return ExprPtr();
   }
-  if (!whole || names.copies()) return ExprPtr();
+  if (!whole || names.copies() || RepeatsVolatileArgument(**value, args)) return ExprPtr();
   // As in a call, only built-in casts convert the result.
   const TypeId given = (*value)->type.id;
   if (given != TypeId::kUnknown && !CanCoerce(given, type.id, CastContext::kAssignment))

@@ -437,23 +437,27 @@ Task<SqlResult<Value>> RoutineCall::WithNames(Task<SqlResult<Value>> evaluation)
 
 Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
   frame_ = frame;
-  if (MayReadNames()) return WithNames(EvaluateExpression(sql, frame));
-  return EvaluateExpression(sql, frame);
+  const int variable = OnlyVariable(compiled_.function, *sql);
+  Task<SqlResult<Value>> evaluation =
+      variable >= 0 ? EvaluateVariable(&frame->slots[static_cast<size_t>(variable)])
+                    : EvaluateExpression(sql, frame);
+  if (MayReadNames()) return WithNames(std::move(evaluation));
+  return evaluation;
+}
+
+Task<SqlResult<Value>> RoutineCall::EvaluateVariable(const Slot* slot) {
+  if (HoldsSearchNames(slot->type.id))
+    CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(std::vector(1, slot->type)));
+  if (HasObjectIds(*slot, &state_.types())) {
+    state_.txn().BeginKvIfNeeded();
+    state_.txn().UseView();
+    CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
+  }
+  if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(slot->Whole()));
+  co_return slot->Whole();
 }
 
 Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* frame) {
-  if (const int variable = OnlyVariable(compiled_.function, *sql); variable >= 0) {
-    const Slot& slot = frame->slots[static_cast<size_t>(variable)];
-    if (HoldsSearchNames(slot.type.id))
-      CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(std::vector(1, slot.type)));
-    if (HasObjectIds(slot, &state_.types())) {
-      state_.txn().BeginKvIfNeeded();
-      state_.txn().UseView();
-      CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
-    }
-    if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(slot.Whole()));
-    co_return slot.Whole();
-  }
   const auto shift = static_cast<int>(kSelect.size());
   SqlResult<Piece*> piece = Prepare(*sql);
   if (!piece.has_value()) co_return Placed(piece.error(), sql->text, shift, true);
@@ -468,6 +472,14 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
   }
   if (!planned.has_value()) co_return Placed(planned.error(), sql->text, shift, true);
   const PlanPtr plan = statement->plan;
+  // The caller's rows were not written for a function that only computes, but its STABLE functions
+  // have to see them. The condition of a trigger, whose id is negative, is no part of the function.
+  const bool is_volatile = compiled_.routine.volatility == 'v' && !runner_.limits_.apply();
+  if (is_volatile && !compiled_.uses_tables && plan->calls_non_volatile && sql->id >= 0) {
+    CO_RETURN_IF_ERROR(co_await state_.txn().writers().Flush());
+    // The constraints of those rows may have called this function, with other types.
+    if (statement->plan != plan) co_return co_await EvaluateExpression(sql, frame);
+  }
   // Only a statement finds out whether the plan or a value is outdated.
   const bool fits =
       statement->types.empty() ||

@@ -58,6 +58,7 @@ class RoutineCall final : public plpgsql::Host {
                                               int64_t most);
   // What the columns of a CALL are of.
   Task<SqlResult<std::vector<plpgsql::Rows::Output>>> OutputsOf(PlanPtr plan);
+  Task<SqlResult<plpgsql::Value>> EvaluateVariable(const plpgsql::Slot* slot);
   Task<SqlResult<plpgsql::Value>> EvaluateExpression(const plpgsql::Sql* sql,
                                                      plpgsql::Frame* frame);
   // Whether the interpreter may convert a text to regclass or one of its kin. The names that it

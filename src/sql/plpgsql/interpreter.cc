@@ -476,12 +476,21 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
   }
   row_count_ = static_cast<int64_t>(rows.rows.size());
   SetFound(!rows.rows.empty());
-  if (!any && rows_.empty()) {
+  // Callers rely on the row type's lengths and precisions: an INSERT does not apply them again.
+  std::vector<size_t> unfitted;
+  for (size_t i = 0; result_.row != nullptr && i < wanted.size(); ++i) {
+    if (wanted[i].typmod >= 0 && wanted[i].typmod != types[i].typmod) unfitted.push_back(i);
+  }
+  if (!any && rows_.empty() && unfitted.empty()) {
     rows_ = std::move(rows.rows);
     co_return SqlStatus();
   }
   for (size_t i = 0; i < rows.rows.size(); ++i) {
     CO_ASSIGN_OR_RETURN(Row row, rows.rows.Take(i));
+    for (const size_t column : unfitted) {
+      const Value value{types[column], std::move(row[column])};
+      CO_ASSIGN_OR_RETURN(row[column], Convert(value, wanted[column], host_.settings()));
+    }
     if (any) {
       Slot whole;
       whole.is_row = true;

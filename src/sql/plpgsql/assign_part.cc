@@ -46,7 +46,8 @@ SqlResult<Datum> WithMember(const Value& whole, const Step& step, const Value& v
     ASSIGN_OR_RETURN(path.emplace_back(), Convert(*index, Type{TypeId::kText}, settings));
   }
   ASSIGN_OR_RETURN(const Datum document, Convert(value, whole.type, settings));
-  return JsonbEdit(whole.value.is_null() ? Datum::String("{}") : whole.value,
+  const char* const empty = IsInteger(step.subscripts[0]->type.id) ? "[]" : "{}";
+  return JsonbEdit(whole.value.is_null() ? Datum::String(empty) : whole.value,
                    Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(path))),
                    JsonEdit::kAssign, document.is_null() ? Datum::String("null") : document);
 }

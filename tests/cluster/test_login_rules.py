@@ -124,6 +124,14 @@ class OneNodeTest(unittest.TestCase):
         self.assertEqual("password", self.log_in("127.0.0.4", user="root", replication="database"))
         self.assertIn("encrypted connections only", psql(self.node.url.replace("verify-full", "disable"), ""))
 
+    def test_finding_the_port_is_no_refused_login(self):
+        before = self.node.log_text().count("login refused")
+        for port in f"127.0.0.1:{self.node.sql_port}", self.node.rpc:
+            for command in ["sql", "-c", "SELECT 1"], ["node", "ls"]:
+                done = steno(*command, f"--certs-dir={self.certs}", f"--host={port}")
+                self.assertEqual(0, done.returncode, done.stderr)
+        self.assertEqual(before, self.node.log_text().count("login refused"))
+
     def test_a_console_login_follows_the_rules(self):
         self.cluster.write(self.node, "hba", "host all all 127.0.0.2/32 scram-sha-256\n")
         browser = ConsoleClient(self.node, self.certs, "127.0.0.3")

@@ -92,10 +92,10 @@ Task<void> ShowOperations(Visit* visit) {
     AddWarnings(cluster->nodes, &page);
   }
   if (!visit->has_sql()) co_return;
+  // Settings that any role can override are left out, as this session may have its own value.
   const Result settings = co_await visit->Query(
       R"(SELECT name AS "Setting", current_setting(name) AS "Value" FROM pg_settings
-         WHERE (name LIKE 'steno.%' AND context NOT IN ('user', 'backend'))
-           OR name = 'log_min_duration_statement'
+         WHERE (category = 'Cluster Settings' AND context <> 'user') OR name = 'steno.defaults'
          ORDER BY name)");
   AddSection("Cluster settings", settings, {"code"}, "No setting is visible.", &page);
   page.Code("ALTER SYSTEM SET steno.gc_ttl = '2min';");

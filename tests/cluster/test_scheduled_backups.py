@@ -34,7 +34,10 @@ class LocationTest(Fixture):
         browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
         browser.open(urllib.request.Request(f"{address}/login", b"user=root", {"Origin": address})).close()
         with browser.open(f"{address}/operations") as page:
-            self.assertRegex(page.read().decode(), "(?s)Newest restorable time.*the bucket is gone.*failed")
+            operations = page.read().decode()
+        self.assertRegex(operations, "(?s)Newest restorable time.*the bucket is gone.*failed")
+        self.assertRegex(operations, "(?s)Cluster settings.*cron.launch_active_jobs.*steno.gc_ttl")
+        self.assertNotIn("steno.calling_role", operations)
         self.assertLess(self.gateway.metric(COLLECTED), 2000)
         self.assertTrue(self.has_history(self.marks[first]))
         during = len(self.marks)

@@ -47,6 +47,8 @@ class CronTest(unittest.TestCase):
         for command, result in results.items():
             cron.await_value(node, LAST_RUN.format(command), result)
         self.assertEqual(node.sql("SELECT count(*) FROM t WHERE a = 2"), "0")
+        self.assertEqual(node.sql("""SELECT bool_or(query = 'VACUUM'), bool_or(query LIKE '%job_state%')
+                                     FROM steno.statement_history WHERE calls > 0"""), "t|f")
         c.wait_until(lambda: node.metric("steno_cron_jobs_failing") == 4, cron.WAIT_S, "the metric")
 
         node.sql("SELECT cron.unschedule(jobid) FROM cron.job")

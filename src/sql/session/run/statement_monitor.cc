@@ -15,9 +15,12 @@
 namespace steno::sql {
 namespace {
 
-// A subscription's generated statements would displace those of the clients.
+// The statements that a subscription or the launcher of jobs generates would displace those of the
+// clients. Unlike the launcher's sessions, that of a job's run begins with its tick.
 bool KeepsHistory(const SessionState& state) {
-  return state.options().subscription == SubscriptionWork::kNone;
+  const SessionOptions& options = state.options();
+  if (options.job.has_value()) return options.settings.contains("cron.scheduled_time");
+  return options.subscription == SubscriptionWork::kNone;
 }
 
 std::string_view SqlstateOf(const SqlError* error) {

@@ -196,10 +196,11 @@ Row AsRowOf(const TableDescriptor& root, DescriptorId leaf, const Row& row) {
 // Locks the rows of the child that have the values, and adds each, followed by `suffix`.
 // They are added as rows of `table`, which is the child or has it as a partition.
 Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table, Row values,
-                             Row suffix, ExecContext* context, RowBuffer* rows) {
+                             Row suffix, bool removes, ExecContext* context, RowBuffer* rows) {
   if (key->child->tree != nullptr) {
     for (const ForeignKey& leaf : key->leaves) {
-      CO_RETURN_IF_ERROR(co_await ReadChildren(&leaf, table, values, suffix, context, rows));
+      CO_RETURN_IF_ERROR(
+          co_await ReadChildren(&leaf, table, values, suffix, removes, context, rows));
     }
     co_return SqlStatus();
   }
@@ -214,8 +215,8 @@ Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table
     CO_RETURN_IF_ERROR(page);
     span = std::move(page->rest);
     RowSource::Rows& children = page->rows;
-    SqlStatus locked = co_await source.Lock(&children, {.strength = kv::LockStrength::kExclusive});
-    CO_RETURN_IF_ERROR(locked);
+    CO_RETURN_IF_ERROR(co_await LockNewestRows(key->child.get(), key->child_index, removes,
+                                               std::move(children.keys), context));
     for (Row& row : children.rows) {
       if (table->tree != nullptr) row = AsRowOf(*table, key->child->id, row);
       row.insert(row.end(), suffix.begin(), suffix.end());
@@ -499,8 +500,9 @@ Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
     }
     const size_t before = children->size();
     if (action != 'a') {
+      const bool removes = action == 'c' && left.removed;
       CO_RETURN_IF_ERROR(co_await ReadChildren(key, key->child.get(), values, std::move(now),
-                                               &context_, children));
+                                               removes, &context_, children));
     }
     // The default, or a rounded new key, may be the very key that has left.
     const bool may_stay = action == 'd' || (action == 'c' && !left.removed && MayRound(*key));

@@ -44,7 +44,8 @@ class LongKeysTest(unittest.TestCase):
     def test_parts_of_a_page_miss_no_row(self) -> None:
         # Both the generated column and the index expression take more than one part.
         node = self.node
-        node.sql("CREATE TABLE g (k int PRIMARY KEY, v text GENERATED ALWAYS AS (k || repeat('x', 250000)) STORED);"
+        node.sql("CREATE TABLE g (k int PRIMARY KEY,"
+                 " v text GENERATED ALWAYS AS (k || repeat('x', 250000)) STORED);"
                  "CREATE INDEX ON g ((k + 1))")
         node.sql("INSERT INTO g SELECT generate_series(1, 20)")
         node.sql("CREATE TABLE e AS SELECT generate_series(1, 20) AS k")

@@ -235,7 +235,16 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
 Task<SqlStatus> RowWriter::InsertUnlessConflict(std::span<const Row> rows,
                                                 std::vector<uint32_t> arbiters,
                                                 std::vector<bool>* inserted) {
-  co_return co_await TakeUnlessConflict(rows, arbiters, /*writes=*/true, inserted);
+  inserted->clear();
+  // A volatile function may read the rows before.
+  const size_t step = calls_ && HasVolatileCheck(*rules_) ? 1 : rows.size();
+  for (size_t i = 0; i < rows.size(); i += step) {
+    const std::span<const Row> part = rows.subspan(i, step);
+    std::vector<bool> taken;
+    CO_RETURN_IF_ERROR(co_await TakeUnlessConflict(part, arbiters, /*writes=*/true, &taken));
+    inserted->insert(inserted->end(), taken.begin(), taken.end());
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> RowWriter::FindUnlessConflict(std::span<const Row> rows,

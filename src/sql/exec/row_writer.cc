@@ -438,7 +438,8 @@ Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows,
   co_return co_await entries.Find(unchanged, new_rows);
 }
 
-Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row> new_rows) {
+Task<SqlStatus> RowWriter::UpdateTogether(std::span<const Row> old_rows,
+                                          std::vector<Row> new_rows) {
   SqlStatus checked = co_await CheckRows(new_rows, 'w');
   CO_RETURN_IF_ERROR(checked);
   if (!in_chunks()) own_references_.BeginWrite();

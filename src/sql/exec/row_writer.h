@@ -139,6 +139,8 @@ class RowWriter {
   std::vector<UniqueEntry> MovedEntriesOf(std::span<const Row> old_rows,
                                           std::span<const Row> new_rows) const;
   Task<SqlStatus> CheckMoved(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  Task<SqlStatus> UpdateInTurn(std::span<const Row> old_rows, std::vector<Row> new_rows);
+  Task<SqlStatus> UpdateTogether(std::span<const Row> old_rows, std::vector<Row> new_rows);
   // Exclusions and foreign keys.
   Task<SqlStatus> CheckUpdated(std::span<const Row> old_rows, std::span<const Row> new_rows);
   Task<SqlStatus> Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows);

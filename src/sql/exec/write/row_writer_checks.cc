@@ -1,5 +1,9 @@
 // What a RowWriter checks of one row by itself: policies, NOT NULL, CHECK and partition bounds.
+// And which rows of an update these checks see.
+#include <utility>
+
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/rule_calls.h"
 #include "sql/plan/told_columns.h"
 #include "sql/types/errors.h"
 
@@ -63,6 +67,33 @@ SqlStatus RowWriter::CheckRow(const Row& row, char policy, bool is_proposed) con
   const std::string message =
       "new row for relation \"" + table_->name + "\" violates partition constraint";
   return AtTable(failing(errors::Make(sqlstate::kCheckViolation, message)), *table_);
+}
+
+Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row> new_rows) {
+  if (calls_ && new_rows.size() > 1 && HasVolatileCheck(*rules_)) {
+    return UpdateInTurn(old_rows, std::move(new_rows));
+  }
+  return UpdateTogether(old_rows, std::move(new_rows));
+}
+
+// A check may read the rows before. Once a row needs a taken key, the rest go together, because
+// one of them may free it.
+Task<SqlStatus> RowWriter::UpdateInTurn(std::span<const Row> old_rows, std::vector<Row> new_rows) {
+  // As chunks, the rows can still take over each other's ranges under an exclusion constraint.
+  const bool begins_chunks = !in_chunks();
+  if (begins_chunks) BeginChunks();
+  size_t done = 0;
+  for (; done + 1 < new_rows.size(); ++done) {
+    const std::span<const Row> old_row = old_rows.subspan(done, 1);
+    std::vector<Row> one(1, new_rows[done]);
+    CO_ASSIGN_OR_RETURN(const bool waits, co_await NeedsTakenKey(old_row, one));
+    if (waits) break;
+    CO_RETURN_IF_ERROR(co_await UpdateTogether(old_row, std::move(one)));
+  }
+  new_rows.erase(new_rows.begin(), new_rows.begin() + static_cast<ptrdiff_t>(done));
+  CO_RETURN_IF_ERROR(co_await UpdateTogether(old_rows.subspan(done), std::move(new_rows)));
+  if (begins_chunks) CO_RETURN_IF_ERROR(co_await EndChunks());
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

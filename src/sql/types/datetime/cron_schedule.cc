@@ -66,8 +66,10 @@ uint64_t ParseCronRange(std::string_view text, const CronField& field) {
     if (slash != std::string_view::npos) return 0;
     first = last = ParseCronValue(range, field);
   }
+  // A longer step would not be kept, since each hour, day or month starts anew.
+  const CronField steps{1, field.high - field.low + 1};
   const std::optional<int> step =
-      slash == std::string_view::npos ? 1 : ParseCronValue(text.substr(slash + 1), {1, field.high});
+      slash == std::string_view::npos ? 1 : ParseCronValue(text.substr(slash + 1), steps);
   if (!first.has_value() || !last.has_value() || !step.has_value()) return 0;
   uint64_t bits = 0;
   for (int value = *first; value <= *last; value += *step) bits |= uint64_t{1} << value;

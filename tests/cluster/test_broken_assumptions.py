@@ -5,6 +5,7 @@ import shutil
 import struct
 import subprocess
 import time
+import typing
 import unittest
 import urllib.error
 import urllib.request
@@ -25,6 +26,26 @@ def complaint(node: c.Node) -> str:
 
 def has_problem(node: c.Node, words: str) -> bool:
     return words in node.sql("SELECT problem FROM steno.node_problems")
+
+
+def control_clocks(cluster: c.Cluster) -> typing.Callable[[int], None]:
+    """Returns a function that sets all clocks some seconds ahead. Call this before the nodes start."""
+    library, offset = cluster.directory / "clock_offset.so", cluster.directory / "offset"
+    subprocess.run([shutil.which("clang-19") or "cc", "-shared", "-fPIC", "-o", library,
+                    pathlib.Path(__file__).with_name("clock_offset.c")], check=True)
+    offset.touch()
+    for node in cluster.nodes:
+        node.environment = {"LD_PRELOAD": str(library), "CLOCK_OFFSET": str(offset)}
+
+    def set_clocks(ahead_s: int) -> None:
+        with open(offset, "r+b") as file:
+            file.write(struct.pack("q", ahead_s * 1_000_000))
+    return set_clocks
+
+
+def resume_time(cluster: c.Cluster) -> subprocess.CompletedProcess:
+    return subprocess.run([c.binary(), "debug", "resume-time", "--insecure",
+                           f"--host={cluster.nodes[0].rpc}"], capture_output=True, text=True)
 
 
 class BrokenAssumptionsTest(unittest.TestCase):
@@ -56,21 +77,7 @@ class BrokenAssumptionsTest(unittest.TestCase):
 
     def test_clocks_that_were_ahead_together(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=3))
-        library, offset = cluster.directory / "clock_offset.so", cluster.directory / "offset"
-        subprocess.run([shutil.which("clang-19") or "cc", "-shared", "-fPIC", "-o", library,
-                        pathlib.Path(__file__).with_name("clock_offset.c")], check=True)
-        offset.touch()
-
-        def set_clocks(ahead_s: int) -> None:
-            with open(offset, "r+b") as file:
-                file.write(struct.pack("q", ahead_s * 1_000_000))
-
-        def resume_time() -> subprocess.CompletedProcess:
-            return subprocess.run([c.binary(), "debug", "resume-time", "--insecure",
-                                   f"--host={cluster.nodes[0].rpc}"], capture_output=True, text=True)
-
-        for node in cluster.nodes:
-            node.environment = {"LD_PRELOAD": str(library), "CLOCK_OFFSET": str(offset)}
+        set_clocks = control_clocks(cluster)
         set_clocks(3600)
         cluster.start()
         cluster.sql("CREATE TABLE t AS SELECT 1 AS i")
@@ -78,13 +85,32 @@ class BrokenAssumptionsTest(unittest.TestCase):
         set_clocks(0)
         for node in cluster.nodes:
             c.wait_until(lambda node=node: "resume-time" in complaint(node), 60, "/health has the hint")
-        c.wait_until(lambda: "now lead the clocks" in resume_time().stdout, 60, "time is resumed")
+        c.wait_until(lambda: "now lead the clocks" in resume_time(cluster).stdout, 60, "time is resumed")
         for node in cluster.nodes:
             cluster.wait_serving(node)
             self.assertEqual("1", node.sql("UPDATE t SET i = 1 RETURNING i").split()[0])
-        self.assertEqual(1, resume_time().returncode)
+        self.assertEqual(1, resume_time(cluster).returncode)
         self.assertAlmostEqual(time.time(), float(cluster.sql("SELECT extract(epoch FROM now())")), delta=600)
         c.wait_until(lambda: has_problem(cluster.nodes[0], "Timestamps lead"), 60, "the lead is reported")
+
+    def test_a_single_node_whose_clock_was_set_back(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        node = cluster.nodes[0]
+
+        def is_reported() -> bool:
+            try:
+                return has_problem(node, "behind the time")
+            except c.SqlError:  # for two seconds after a step of the clock
+                return False
+
+        set_clocks = control_clocks(cluster)
+        set_clocks(3600)
+        cluster.start()
+        self.assertFalse(has_problem(node, "behind the time"))
+        set_clocks(0)
+        c.wait_until(is_reported, 60, "the clock is reported", interval_s=0.5)
+        self.assertIn("now lead the clocks", resume_time(cluster).stdout)
+        self.assertEqual(0, node.metric("steno_clock_behind_seconds"))
 
     def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))

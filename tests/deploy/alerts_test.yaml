@@ -164,6 +164,7 @@ tests:
       - {series: 'steno_disk_size_bytes{instance="a"}', values: 100x40}
       - {series: 'steno_clock_offset_seconds{instance="a"}', values: 0.3x40}
       - {series: 'steno_clock_offset_max_seconds{instance="a"}', values: 0.5x40}
+      - {series: 'steno_clock_behind_seconds{instance="a"}', values: 3600x40}
     alert_rule_test:
       - eval_time: 10m
         alertname: StenoDiskFills
@@ -177,6 +178,12 @@ tests:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations:
               summary: The clocks of a and another node are 0.3 s apart
+      - eval_time: 10m
+        alertname: StenoClockBehind
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: The clock of a is 1h 0m 0s behind the time that it has used
   - name: what clients and their statements meet
     interval: 30s
     input_series:

@@ -132,6 +132,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clocks of {{ $labels.instance }} and another node are {{ $value }} s apart"
+      - alert: StenoClockBehind
+        expr: steno_clock_behind_seconds > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind the time that it has used"
       - alert: StenoVersionsDiffer
         expr: count by (namespace, job) (count by (namespace, job, version) (steno_build_info)) > 1
         for: 1d

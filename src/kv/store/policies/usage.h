@@ -18,7 +18,7 @@ class Usage {
  public:
   void NoteCommit(kv::RangeId range, kv::NodeId gateway, int64_t now_ns);
   void NoteReads(kv::RangeId range, kv::NodeId gateway, uint64_t count);
-  // This node's gateway sends a commit, to whichever node. If the lease comes here, that has to keep
+  // This node's gateway sends a commit, to whichever node. If the lease comes here, that keeps
   // it until there are new counts.
   void NoteSent(kv::RangeId range, int64_t now_ns);
   // Another node leads it.

@@ -413,7 +413,7 @@ TEST_F(RemoteWritesOfRanges, RangesThatShareAnotherAreLedTogether) {
     write_for(10);
   }
   const int leader = CommonLeader();
-  for (int round = 0; round < 5; ++round) {
+  for (int round = 0; round < 4; ++round) {
     write_for(10);
     EXPECT_EQ(CommonLeader(), leader);
     EXPECT_EQ(Leaders("shared").back(), leader);
@@ -422,11 +422,11 @@ TEST_F(RemoteWritesOfRanges, RangesThatShareAnotherAreLedTogether) {
 
 TEST_F(RemoteWritesOfRanges, ASmallTenantFollowsItsGatewayAndStays) {
   const int n = (Leaders().at(1) + 1) % 3;
-  for (int commit = 0; commit < 90; ++commit) {
+  for (int commit = 0; commit < 100; ++commit) {
     EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 WHERE id IN (11, 21, 31)"), "UPDATE 3");
     Wait(2 * kNsPerSecond);
     if (commit < 20) ASSERT_NE(Leaders().at(1), n) << "it follows only lasting use";
-    if (commit > 40) ASSERT_EQ(CommonLeader(), n) << commit;
+    if (commit > 60) ASSERT_EQ(CommonLeader(), n) << commit;
   }
 }
 

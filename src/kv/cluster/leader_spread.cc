@@ -58,9 +58,12 @@ kv::NodeId GatewayOfFamily(kv::NodeId self, const Use& first,
   uint64_t all = 0;
   for (const auto& [node, count] : requests) all += count;
   for (const auto& [node, count] : requests) {
-    const bool stays = (has_lasted || first.was_used_from_here) && 3 * count >= 2 * all;
-    const bool follows = has_lasted && first.commits >= kCommitsToFollow && 10 * count >= 9 * all;
-    if (node == self ? stays : follows) return node;
+    if (node == self) {
+      if ((has_lasted || first.was_used_from_here) && 3 * count >= 2 * all) return self;
+    } else if (10 * count >= 9 * all && first.lasted_ns >= kUseToFollowNs / 2) {
+      // Until then it stays, because another leader would start counting again.
+      return has_lasted && first.commits >= kCommitsToFollow ? node : self;
+    }
   }
   return {};
 }
@@ -200,7 +203,8 @@ std::optional<HandOver> NextHandOver(const std::vector<LedRange>& led,
     for (const kv::NodeId node : group.first->others) {
       if (!group.MayGoTo(node, shares)) continue;
       const Share& other = shares.at(node);
-      if (!group.rest.empty() && other.load + load > kLoadToFollow) continue;
+      // A group without load is written too rarely for its next leader to see it as one in time.
+      if (!group.rest.empty() && (load == 0 || other.load + load > kLoadToFollow)) continue;
       const int64_t more = int64_t{own.load} - other.load;
       const bool eases = load > 0 && more >= load + ChanceOf(own.load);
       const bool evens =

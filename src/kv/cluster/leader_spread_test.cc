@@ -85,6 +85,13 @@ TEST(LeaderSpread, PartnersMoveAsAGroupUntilTheirNodeIsBusy) {
   EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
 }
 
+TEST(LeaderSpread, AGroupWithoutLoadDoesNotMoveToEvenOutNumbers) {
+  std::vector<LedRange> led = {Range(1, "s"), Range(2, "t"), Range(3, "u")};
+  led[1].partner = Partner{kv::RangeId(1), kA};
+  led[2].gateway = Gateway{kA};
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), std::nullopt);
+}
+
 TEST(LeaderSpread, AGroupJoinsACompanionAsAWholeOrNotAtAll) {
   std::vector<LedRange> led = {Range(1, "s", 100), Range(2, "t", 100)};
   led[1].partner = Partner{kv::RangeId(1), kA};
@@ -120,7 +127,8 @@ TEST(LeaderSpread, AFamilyFollowsTheGatewayOfItsSummedRequests) {
   constexpr int64_t kMinuteNs = 60'000'000'000;
   EXPECT_EQ(gateway_of({{{kB, 20}, {kC, 10}}, 30, kMinuteNs}, 70), kB);
   EXPECT_FALSE(gateway_of({{{kB, 20}, {kC, 10}}, 30, kMinuteNs}, 69).valid());
-  EXPECT_FALSE(gateway_of({{{kB, 30}}, 30, kMinuteNs - 1}, 70).valid()) << "a burst";
+  EXPECT_FALSE(gateway_of({{{kB, 30}}, 30, kMinuteNs / 3}, 70).valid()) << "a burst";
+  EXPECT_EQ(gateway_of({{{kB, 30}}, 30, kMinuteNs - 1}, 70), kA) << "it is about to follow";
   EXPECT_FALSE(gateway_of({{{kB, 10}}, 10, kMinuteNs}, 70).valid()) << "too few commits";
   EXPECT_EQ(gateway_of({{{kA, 20}}, 20, kMinuteNs}, 10), kA) << "it takes less to stay";
   EXPECT_EQ(gateway_of({.was_used_from_here = true}, 1), kA) << "it has just come";

@@ -1,5 +1,7 @@
 """Whichever node is asked: sessions, locks and statements of all of them, and a way to end them."""
 
+import concurrent.futures
+import contextlib
 import subprocess
 import time
 import unittest
@@ -64,6 +66,38 @@ class SessionsTest(unittest.TestCase):
             self.assertEqual("", advisory.communicate(timeout=30)[0].strip())
             self.wait(a, SESSIONS, "0")
             self.assertEqual("0", a.sql("SELECT n FROM t WHERE id = 1"))
+        self.check_deadlocks_with_advisory_locks()
+
+    def check_deadlocks_with_advisory_locks(self) -> None:
+        """Each pair takes two locks in opposite orders, and has one victim. All wait at once."""
+        a, b, _ = self.cluster.nodes
+        self.cluster.sql("CREATE TABLE u (n int)")
+        lock = "SELECT pg_advisory_xact_lock({})".format
+        pairs = [(a, a, lock(1), "UPDATE t SET n = 3 WHERE id = 1"),
+                 (a, b, lock(2), "UPDATE t SET n = 3 WHERE id = 2"),
+                 (b, a, lock(3), "LOCK TABLE u"),
+                 (a, b, lock(4), lock(5))]
+        with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(16) as pool:
+            def holding(node: c.Node, sql: str) -> c.Client:
+                session = stack.enter_context(c.Client(node))
+                self.assertNotIn("ERROR", session.run(f"SET lock_timeout = '60s'; BEGIN; {sql}"))
+                return session
+
+            def then(session: c.Client, sql: str) -> concurrent.futures.Future[str]:
+                return pool.submit(session.run, f"{sql}; ROLLBACK")
+
+            # These wait for longer than any victim, and for the same lock, but in no cycle.
+            idle = holding(b, lock(6))
+            patient = [then(holding(node, lock(7 + i)), lock(6)) for i, node in enumerate((a, a, b))]
+            waits = [[(holding(one, first), second), (holding(other, second), first)]
+                     for one, other, first, second in pairs]
+            for pair in [[then(*wait) for wait in pair] for pair in waits]:
+                survivor, victim = sorted(answer.result().strip() for answer in pair)
+                self.assertEqual("", survivor)
+                self.assertRegex(victim, r"40P01: deadlock detected\nDETAIL:  Process \d+ waits for "
+                                         r"ExclusiveLock on advisory lock \[\d+,0,\d,1\]; blocked by")
+            idle.run("ROLLBACK")
+            self.assertEqual([""] * 3, [answer.result().strip() for answer in patient])
 
     def test_a_cancel_request_finds_its_node(self) -> None:
         """Behind a load balancer it comes to another node than the session is at."""

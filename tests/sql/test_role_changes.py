@@ -145,6 +145,23 @@ class RoleChanges:
             self.expect(DENIED, fallen, sql)
             self.expect(["on"], fallen, "SHOW lo_compat_privileges")
 
+    def test_demoted_role_cannot_use_a_set_clause(self):
+        self.administer("""
+            CREATE USER former;
+            CREATE FUNCTION lenient() RETURNS text LANGUAGE plpgsql SET lo_compat_privileges = on
+                AS $$BEGIN RETURN current_setting('lo_compat_privileges'); END$$;
+            CREATE FUNCTION lent() RETURNS text LANGUAGE sql SECURITY DEFINER SET lo_compat_privileges = on
+                AS $$SELECT current_setting('lo_compat_privileges')$$;
+            ALTER FUNCTION lent OWNER TO former""")
+        former = self.log_in("former")
+        for sql in ("SELECT lenient()", "SELECT lent()"):
+            with self.subTest(sql):
+                self.administer("ALTER ROLE former SUPERUSER")
+                self.expect(["on"], former, "SET ROLE NONE; " + sql)
+                self.expect(["on"], former, sql)
+                self.administer("ALTER ROLE former NOSUPERUSER")
+                self.expect(DENIED, former, sql)
+
     def test_owner_of_the_database_grants_as_pg_database_owner(self):
         self.administer("""
             CREATE USER landlord; CREATE ROLE lodger; CREATE TABLE flat (n int);

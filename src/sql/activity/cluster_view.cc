@@ -13,6 +13,7 @@
 #include "monitor/monitor.h"
 #include "sql/activity/activity.h"
 #include "sql/activity/process_id.h"
+#include "sql/activity/wait_graph.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/statement_stats.h"
 #include "sql/services/statistics.h"
@@ -63,23 +64,6 @@ int32_t ProcessOf(std::string_view label) {
   label.remove_suffix(1);
   return absl::SimpleAtoi(absl::string_view(label.data(), label.size()), &process_id) ? process_id
                                                                                       : 0;
-}
-
-// Finds who holds an advisory lock against those that wait for it.
-void FindAdvisoryBlockers(std::vector<ServerLock>* locks) {
-  const auto same = [](const ServerLock& a, const ServerLock& b) {
-    return a.relation == 0 && b.relation == 0 && a.database_id == b.database_id &&
-           a.class_id == b.class_id && a.object_id == b.object_id && a.object_part == b.object_part;
-  };
-  for (ServerLock& wanted : *locks) {
-    if (wanted.granted || wanted.relation != 0) continue;
-    for (const ServerLock& held : *locks) {
-      const bool blocks = held.granted && same(held, wanted) && !(held.shared && wanted.shared);
-      if (blocks && held.process_id != wanted.process_id) {
-        wanted.blockers.push_back(held.process_id);
-      }
-    }
-  }
 }
 
 void ShowWaits(ServerView* view) {

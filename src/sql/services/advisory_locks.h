@@ -11,7 +11,7 @@
 // that hold locks.
 //
 // Who waits asks again and again, up to 20 times a second; nobody stands in line. Cycles of waiting
-// sessions end by lock_timeout alone.
+// sessions are found by sql/activity/deadlock_watch.h.
 #pragma once
 
 #include <cstdint>

@@ -5,6 +5,7 @@
 
 #include "auth/verifier.h"
 #include "base/log.h"
+#include "sql/activity/deadlock_watch.h"
 #include "sql/activity/process_id.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/exec/search/vector_indexes.h"
@@ -116,6 +117,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                      .statistics = &statistics_,
                      .statements = &statement_stats_,
                      .table_locks = &table_locks_}),
+      deadlock_watch_(std::make_unique<DeadlockWatch>(&cluster_view_, options.executor, &scope_)),
       services_{.db = db,
                 .catalog = catalog,
                 .executor = options.executor,
@@ -134,6 +136,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .table_locks = &table_locks_,
                 .notifications = &notifications_,
                 .cluster_view = &cluster_view_,
+                .deadlock_watch = deadlock_watch_.get(),
                 .vector_indexes = vector_indexes_.get(),
                 .memory = options.memory,
                 .spill = options.spill,
@@ -149,6 +152,8 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
       WatchIndexBuilds(db, catalog, options.cluster_settings,
                        [this](IndexBuild build) { return ContinueIndexBuild(std::move(build)); }));
 }
+
+SessionFactoryImpl::~SessionFactoryImpl() = default;
 
 Rng SessionFactoryImpl::ForkRng() {
   absl::MutexLock lock(&mu_);

@@ -58,6 +58,7 @@ struct SessionFactoryOptions {
 class SessionFactoryImpl final : public SessionFactory {
  public:
   SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFactoryOptions options);
+  ~SessionFactoryImpl() override;
 
   Task<SqlResult<LoginSecret>> FindSecret(std::string user) override;
   Task<SqlResult<std::unique_ptr<Session>>> Open(SessionOptions options) override;
@@ -106,6 +107,7 @@ class SessionFactoryImpl final : public SessionFactory {
   std::shared_ptr<VectorIndexes> vector_indexes_;
   const uint32_t process_id_base_;
   ClusterView cluster_view_;
+  const std::unique_ptr<DeadlockWatch> deadlock_watch_;
   const SessionServices services_;
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);

@@ -21,6 +21,7 @@ class Activities;
 class AdvisoryLocks;
 class Catalog;
 class ClusterView;
+class DeadlockWatch;
 class Sequences;
 class DroppedRows;
 class RetryWatch;
@@ -60,6 +61,7 @@ struct SessionServices {
   TableLocks* table_locks = nullptr;
   SharedNotifications* notifications = nullptr;
   ClusterView* cluster_view = nullptr;
+  DeadlockWatch* deadlock_watch = nullptr;
   VectorIndexes* vector_indexes = nullptr;
   // For statements and what transactions buffer; null: no limit.
   MemoryPool* memory = nullptr;

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "base/status_macros.h"
+#include "sql/activity/deadlock_watch.h"
 #include "sql/catalog/name_list.h"
 #include "sql/session/state/lookups/find_sequence.h"
 #include "sql/session/state/transaction_modes.h"
@@ -67,6 +69,12 @@ bool IsHiddenBy(const std::optional<FunctionPath>& path, std::string_view settin
   return path.has_value() && CanonicalSettingName(std::string(setting)) == "search_path";
 }
 
+// It follows a failed attempt, so a victim whose lock has become free gets it instead of 40P01.
+Task<SqlStatus> PauseForAdvisoryLock(SessionState* state, int64_t micros) {
+  CO_RETURN_IF_ERROR(state->services().deadlock_watch->Check(state->options().process_id));
+  co_return co_await state->Pause(micros);
+}
+
 }  // namespace
 
 SessionState::SessionState(const SessionServices* services, SessionOptions options,
@@ -93,7 +101,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
                  }),
       locks_(
           services->advisory_locks, database_.id, options_.process_id,
-          [this](int64_t micros) { return Pause(micros); },
+          [this](int64_t micros) { return PauseForAdvisoryLock(this, micros); },
           [this](bool waits) { NoteLockWait(waits); }),
       coordination_({.coordination = services->coordination,
                      .settings = &settings_,
@@ -136,6 +144,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
 }
 
 SessionState::~SessionState() {
+  services_.deadlock_watch->End(options_.process_id);
   services_.activities->Remove(options_.process_id);
 }
 
@@ -180,6 +189,7 @@ Task<SqlStatus> SessionState::Pause(int64_t micros, Promise<bool> woken) {
 
 void SessionState::NoteLockWait(bool waits) {
   if (!waits) {
+    services_.deadlock_watch->End(options_.process_id);
     lock_deadline_.Stop();
     return activity_->SetWantedLock(std::nullopt);
   }
@@ -192,6 +202,10 @@ void SessionState::NoteLockWait(bool waits) {
                                       .object_part = lock.object_part,
                                       .shared = shared,
                                       .granted = false});
+  // A transaction that has locked a row also uses its table.
+  if (!locks_.empty() || !tables_.uses()->List().empty()) {
+    services_.deadlock_watch->Begin(options_.process_id);
+  }
 }
 
 SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {

@@ -269,6 +269,18 @@ class OtherNodeTest(RoleChanges, unittest.TestCase):
             watched.simple(sql)  # it fails, or leaves the setting
             self.expect(["role"], watched, "SHOW pgaudit.log")
 
+    def test_function_of_a_demoted_role_cannot_end_the_audit(self):
+        self.administer("""
+            CREATE USER hushed SUPERUSER;
+            CREATE FUNCTION hush() RETURNS text LANGUAGE plpgsql SET pgaudit.log = 'none'
+                AS $$BEGIN RETURN current_setting('pgaudit.log'); END$$;
+            ALTER FUNCTION hush OWNER TO hushed""")
+        hushed = self.log_in("hushed")
+        self.expect([], hushed, "SET pgaudit.log = 'role'")
+        self.expect(["none"], hushed, "SELECT hush()")
+        self.administer("ALTER ROLE hushed NOSUPERUSER")
+        self.expect(["role"], hushed, "SELECT hush()")
+
 
 if __name__ == "__main__":
     unittest.main()

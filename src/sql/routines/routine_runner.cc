@@ -81,12 +81,30 @@ SqlStatus CheckMayRunGivenSql(const RoutineDescriptor& all, const Settings& sett
                                        " while steno.run_as_owner is on");
 }
 
+Task<SqlResult<Settings::Actor>> FindRoutineOwner(const Routine* routine, SessionState* state) {
+  CO_ASSIGN_OR_RETURN(Settings::Actor owner, co_await state->identity().FindActor(routine->owner));
+  // The cached roles may have yet to show that another node has demoted it.
+  if (owner.role.superuser && routine->owner != kRootRoleId && SetsAuditing(*routine)) {
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->identity().LoadRoles());
+    owner.role.superuser = roles->IsSuperuser(routine->owner);
+  }
+  owner.restricted = !owner.role.superuser && IsConfined(*routine, state->settings());
+  co_return owner;
+}
+
 // Any role can write an audit setting into a SET clause, so the function's owner must be allowed to
 // change it. The caller need not be.
 SqlStatus SetForRoutine(const std::string& name, const std::string& value,
-                        const Settings::Actor& owner, Settings* settings, SetClauses* clauses) {
+                        const Settings::Actor& owner, SessionState* state, SetClauses* clauses) {
+  RETURN_IF_ERROR(CheckModeChangeInQuery(name, value, *state));
   std::optional<ActingRole> acting;
-  if (IsAuditSetting(CanonicalSettingName(name))) acting.emplace(settings, owner);
+  if (!IsAuditSetting(CanonicalSettingName(name))) {
+    state->identity().ClaimIfPrivileged(name);
+  } else if (owner.role.superuser) {
+    acting.emplace(&state->settings(), owner);
+  } else {
+    return {};
+  }
   return clauses->Apply(name, value);
 }
 
@@ -287,8 +305,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
     CO_RETURN_IF_ERROR(co_await FinishCursorsBefore(compiled.get()));
   Settings::Actor owner;
   if (routine.security_definer || SetsAuditing(routine) || IsConfined(routine, state_.settings())) {
-    CO_ASSIGN_OR_RETURN(owner, co_await state_.identity().FindActor(routine.owner));
-    owner.restricted = !owner.role.superuser && IsConfined(routine, state_.settings());
+    CO_ASSIGN_OR_RETURN(owner, co_await FindRoutineOwner(&routine, &state_));
   }
   std::optional<ActingRole> definer;
   if (routine.security_definer || owner.restricted) definer.emplace(&state_.settings(), owner);
@@ -304,11 +321,11 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
       has_path = true;
       continue;
     }
-    if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
-    run = CheckModeChangeInQuery(name, value, state_);
-    if (run.has_value()) run = SetForRoutine(name, value, owner, &state_.settings(), &clauses);
+    run = SetForRoutine(name, value, owner, &state_, &clauses);
     if (!run.has_value()) break;
   }
+  if (run.has_value() && !state_.identity().is_verified())
+    run = co_await state_.identity().Verify();
   if (!clauses.empty()) state_.RefreshFormat();
   ++depth_;
   committing_ += out->may_commit ? 1 : 0;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/catalog/access/session_role.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -172,6 +173,14 @@ SqlResult<Settings::Role> Identity::FindRole(std::string_view setting, const std
 void Identity::ClaimSuperuser(const std::string& setting) {
   const DescriptorId user = settings_.user().id;
   if (user != kRootRoleId) claims_.insert({.user = user, .setting = setting});
+}
+
+void Identity::ClaimIfPrivileged(std::string_view name) {
+  if (!settings_.user().superuser) return;
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  if (setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser) {
+    ClaimSuperuser(setting->name);
+  }
 }
 
 SqlStatus Identity::CheckClaim(const Roles& roles, const Claim& claim) {

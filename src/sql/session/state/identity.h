@@ -42,6 +42,8 @@ class Identity {
 
   // The user has changed a setting that only superusers may change.
   void ClaimSuperuser(const std::string& setting);
+  // Precedes a change of any setting: another node may have demoted the user.
+  void ClaimIfPrivileged(std::string_view name);
 
   // Until it is, no function, statement or host call may begin, no row may be returned, and nothing
   // may commit: the statement could go back to its own role before it ends.

@@ -27,14 +27,6 @@ std::string LabelOf(const SessionOptions& options) {
       options.process_id);
 }
 
-// The session may have yet to learn that another node has demoted its role.
-void ClaimIfPrivileged(std::string_view name, const Settings& settings, Identity* identity) {
-  const SettingDefinition* const setting = FindSettingDefinition(name);
-  const bool privileged =
-      setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
-  if (privileged && settings.user().superuser) identity->ClaimSuperuser(setting->name);
-}
-
 // The session as others see it, before its first statement.
 BackendInfo DescribeSession(const SessionOptions& options, const DatabaseDescriptor& database,
                             DescriptorId login, int64_t now) {
@@ -210,7 +202,7 @@ void SessionState::NoteLockWait(bool waits) {
 
 SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {
   RETURN_IF_ERROR(CheckModeChange(name, value, this));
-  ClaimIfPrivileged(name, settings_, &identity_);
+  identity_.ClaimIfPrivileged(name);
   if (IsHiddenBy(function_path_, name)) {
     ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));
     ChangeFunctionPath(std::move(text), local);
@@ -229,7 +221,7 @@ SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
   if (const SettingDefinition* const setting = FindSettingDefinition(name)) {
     RETURN_IF_ERROR(CheckModeChange(name, setting->default_value, this));
   }
-  ClaimIfPrivileged(name, settings_, &identity_);
+  identity_.ClaimIfPrivileged(name);
   const size_t before = settings_.Mark();
   RETURN_IF_ERROR(settings_.Reset(name, local));
   RefreshFormat();

@@ -309,12 +309,16 @@ class BackupTest(unittest.TestCase):
             CREATE TABLE ticket (id int GENERATED ALWAYS AS IDENTITY (SEQUENCE NAME numbers), stub int);
             ALTER TABLE ticket ALTER stub SET DEFAULT nextval('numbers'),
                 ADD CHECK (stub::oid <> 'numbers'::regclass);
+            CREATE INDEX ON ticket (stub) WHERE stub::oid <> 'numbers'::regclass;
             INSERT INTO ticket DEFAULT VALUES""")
         steno(node, "backup", f"--to={self.place}")
         command = ["restore", f"--from={self.place}", "--table=ticket"]
         self.assertIn("temporary table", steno(node, *command, "--as=pg_temp.t", check=False).stderr)
         steno(node, *command, "--as=spare")
-        self.cluster.sql("DROP TABLE ticket CASCADE")
+        self.assertIn("'spare_id_seq'::regclass", self.cluster.sql(
+            "SELECT pg_get_constraintdef(oid) FROM pg_constraint "
+            "WHERE conrelid = 'spare'::regclass AND contype = 'c'"))
+        self.cluster.sql("DROP TABLE ticket")
         steno(node, *command)
         self.cluster.sql("ALTER SEQUENCE numbers RENAME TO others; ALTER SEQUENCE others RESTART 10")
         insert = "INSERT INTO {} DEFAULT VALUES RETURNING id + stub"

@@ -19,6 +19,7 @@
 #include "sql/catalog/snapshot/snapshot_of.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/io.h"
@@ -44,6 +45,11 @@ std::string_view FromUsingOn(std::string_view definition) {
     if (definition.front() == '"') quoted = !quoted;
   }
   return definition;
+}
+
+// The backup's catalog would print the old names of the table's sequences.
+std::string ShownDefinition(const std::string& text, const sql::RegNames& names) {
+  return sql::ShownSql(sql::WithExtensionNames(text, names), names);
 }
 
 void AppendCopyField(std::string_view text, std::string* out) {
@@ -365,7 +371,8 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   for (const sql::ConstraintDescriptor& constraint : table_->constraints) {
     if (constraint.kind == sql::ConstraintDescriptor::Kind::kForeignKey) continue;
     with_constraint.push_back(constraint.index_id);
-    const auto text = names_->catalog().ConstraintDefinition(constraint.oid, false);
+    const std::string text = ShownDefinition(
+        sql::ConstraintDefinitionOf(*catalog_, *table_, constraint, false, *names_), *names_);
     // Under a new name the indexes of constraints need new ones too, which the cluster chooses.
     // But a partition must have its parent's checks under the same names.
     const bool keeps_name =
@@ -373,16 +380,15 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
                      (has_parent_ || table_->is_partitioned()));
     const std::string name =
         keeps_name ? "CONSTRAINT " + QuoteIdentifier(constraint.name) + " " : "";
-    if (!text.has_value()) continue;
     // The parent's ALTER TABLE adds it, if it is NOT VALID there.
     if (has_parent_ && !constraint.validated && constraint.inherited_from != 0) continue;
-    if (constraint.validated && UsesOwnIdentity(*text)) {
-      later.push_back("ADD " + name + *text);
+    if (constraint.validated && UsesOwnIdentity(text)) {
+      later.push_back("ADD " + name + text);
     } else if (constraint.validated) {
-      parts.push_back(name + *text);
+      parts.push_back(name + text);
     } else {
       // The rows of the backup may violate it.
-      unvalidated_.push_back(fmt::format("ALTER TABLE {} ADD {}{}", name_, name, *text));
+      unvalidated_.push_back(fmt::format("ALTER TABLE {} ADD {}{}", name_, name, text));
     }
   }
   before_.push_back(
@@ -405,11 +411,14 @@ void TableDefinition::AddIndexes(const std::vector<uint32_t>& with_constraint, b
     const bool own = table_->IsNamed(index) && !index.primary &&
                      index.state == sql::ElementState::kPublic &&
                      std::ranges::count(with_constraint, index.id) == 0;
-    const auto text = own ? names_->catalog().IndexDefinition(index.oid, 0, false) : std::nullopt;
-    if (!text.has_value()) continue;
+    if (!own || !sql::IsShown(*table_, index)) continue;
+    const std::string text =
+        ShownDefinition(sql::IndexDefinitionOf(*catalog_, *table_, index, 0, false,
+                                               sql::ExtensionPrefix("vector", *names_)),
+                        *names_);
     before_.push_back(fmt::format("CREATE {}INDEX {}ON {}{}", index.unique ? "UNIQUE " : "",
                                   renamed ? "" : QuoteIdentifier(index.name) + " ", name_,
-                                  FromUsingOn(*text)));
+                                  FromUsingOn(text)));
   }
 }
 

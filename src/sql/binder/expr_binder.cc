@@ -144,7 +144,7 @@ SqlResult<ExprPtr> ExprBinder::BindNode(const ast::Expr& e) {
     case ExprKind::kSqlValue:
       return BindSqlValue(As<ast::SqlValue>(e));
     case ExprKind::kArray:
-      return BindArray(As<ast::ArrayExpr>(e), TypeId::kInvalid);
+      return BindArray(As<ast::ArrayExpr>(e), Type{TypeId::kInvalid});
     case ExprKind::kRow:
       return BindRow(As<ast::RowExpr>(e));
     case ExprKind::kIndirection:
@@ -334,7 +334,7 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   if (e.operand->kind == ast::ExprKind::kArray && IsTrueArray(type.id) &&
       (context_.mode.purpose != TextMode::Purpose::kRewrite ||
        ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
-    ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type.id));
+    ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
     if (context_.log != nullptr) return array;
     if (domain == nullptr)
@@ -344,7 +344,7 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
   if (e.operand->kind == ast::ExprKind::kArray && vector) {
     // Its text is that of its elements.
-    const TypeId wanted = ArrayOf(ElementOf(type.id));
+    const Type wanted{ArrayOf(ElementOf(type.id))};
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), wanted));
     ExprPtr blank = MakeConstant(Type{TypeId::kText}, Datum::String(" "));
     ASSIGN_OR_RETURN(ExprPtr text,
@@ -565,8 +565,11 @@ SqlResult<ExprPtr> ExprBinder::BindRow(const ast::RowExpr& e) {
   return ExprPtr(NewNode(ExprKind::kRow, Type{TypeId::kRecord}, std::move(fields), e.position));
 }
 
-SqlResult<ExprList> ExprBinder::BindElements(const ast::ArrayExpr& e, TypeId wanted) {
-  if (wanted == TypeId::kInvalid) return BindAll(e.elements);
+SqlResult<ExprList> ExprBinder::BindElements(const ast::ArrayExpr& e, Type wanted) {
+  if (wanted.id == TypeId::kInvalid) return BindAll(e.elements);
+  // An interval's modifier decides what a literal means. Other modifiers apply to the whole array.
+  const TypeId id = ElementOf(wanted.id);
+  const Type type = id == TypeId::kInterval ? Type{id, wanted.typmod} : Type{id};
   ExprList out;
   for (const ast::ExprPtr& element : e.elements) {
     if (element->kind == ast::ExprKind::kArray) {
@@ -576,20 +579,20 @@ SqlResult<ExprList> ExprBinder::BindElements(const ast::ArrayExpr& e, TypeId wan
     }
     ASSIGN_OR_RETURN(ExprPtr bound, Bind(*element));
     if (!IsTrueArray(bound->type.id)) {
-      ASSIGN_OR_RETURN(bound, ExplicitCast(context_, std::move(bound), Type{ElementOf(wanted)},
-                                           element->position));
+      ASSIGN_OR_RETURN(bound, ExplicitCast(context_, std::move(bound), type, element->position));
     }
     out.push_back(std::move(bound));
   }
   return out;
 }
 
-SqlResult<ExprPtr> ExprBinder::BindArray(const ast::ArrayExpr& e, TypeId wanted) {
-  if (e.elements.empty() && wanted != TypeId::kInvalid) {
+SqlResult<ExprPtr> ExprBinder::BindArray(const ast::ArrayExpr& e, Type wanted) {
+  if (e.elements.empty() && wanted.id != TypeId::kInvalid) {
     if (context_.mode.prints())
-      return ExprPtr(NewNode(ExprKind::kArray, Type{wanted}, {}, e.position));
-    return At(MakeConstant(Type{wanted}, Datum::FromArray(ArrayValue::Of(ElementOf(wanted), {}))),
-              e.position);
+      return ExprPtr(NewNode(ExprKind::kArray, Type{wanted.id}, {}, e.position));
+    return At(
+        MakeConstant(Type{wanted.id}, Datum::FromArray(ArrayValue::Of(ElementOf(wanted.id), {}))),
+        e.position);
   }
   if (e.elements.empty()) {
     return errors::Make(sqlstate::kIndeterminateDatatype, "cannot determine type of empty array")

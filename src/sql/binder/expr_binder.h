@@ -178,8 +178,8 @@ class ExprBinder {
   SqlResult<ExprPtr> BindCollate(const ast::CollateExpr& e);
   SqlResult<ExprPtr> BindRow(const ast::RowExpr& e);
   // `wanted`: the array type that it is cast to, or kInvalid.
-  SqlResult<ExprPtr> BindArray(const ast::ArrayExpr& e, TypeId wanted);
-  SqlResult<ExprList> BindElements(const ast::ArrayExpr& e, TypeId wanted);
+  SqlResult<ExprPtr> BindArray(const ast::ArrayExpr& e, Type wanted);
+  SqlResult<ExprList> BindElements(const ast::ArrayExpr& e, Type wanted);
   // The arguments of CASE, COALESCE and the like, which refuse set-returning functions.
   SqlResult<ExprPtr> BindBranch(const ast::Expr& e, std::string_view construct);
 

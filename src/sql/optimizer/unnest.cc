@@ -28,7 +28,8 @@ std::optional<Test> TestOf(const Expr& e) {
     return Test{.column = e.args[0]->index, .type = JoinType::kAnti};
   }
   const bool in = e.kind == ExprKind::kArrayOp && !e.flag && e.function->name == "=";
-  if (!in) return std::nullopt;
+  // A join would compute the operand for each pair, and cannot wait for a function.
+  if (!in || VolatilityOf(*e.args[0]) == Volatility::kVolatile) return std::nullopt;
   Test test{.operand = e.args[0], .equality = e.function};
   if (e.args[1]->kind == ExprKind::kExecParam) {
     test.exec_param = e.args[1]->index;
@@ -207,8 +208,7 @@ class Unnester {
     const bool possible = repeated_ == 0 && init != statement_.init_plans.end() &&
                           init->mode == ApplyNode::Mode::kArray && init->plan != nullptr &&
                           &init->plan != root_ && ReadsTables(*init->plan) &&
-                          IsRepeatable(*init->plan) && CountParameter(test.exec_param) == 1 &&
-                          VolatilityOf(*test.operand) != Volatility::kVolatile;
+                          IsRepeatable(*init->plan) && CountParameter(test.exec_param) == 1;
     if (!possible || ReturnsArrays(*init->plan)) return false;
     // Subqueries that the operand does not need then run only for the rows that match.
     while ((*at)->kind == LogicalKind::kApply &&

@@ -77,6 +77,14 @@ bool MayGrow(const ExprPtr& e) {
   });
 }
 
+// Indexes may have `float || text`, so it counts as immutable. But extra_float_digits decides it.
+bool PrintsFloatBySetting(const Expr& e) {
+  return e.function != nullptr && e.function->volatility != Volatility::kImmutable &&
+         std::ranges::any_of(e.args, [](const ExprPtr& arg) {
+           return arg->type.id == TypeId::kFloat4 || arg->type.id == TypeId::kFloat8;
+         });
+}
+
 ExprPtr Fold(const ExprPtr& e, int64_t* growth) {
   const auto again = [growth](const ExprPtr& n) { return Fold(n, growth); };
   if (e->kind == ExprKind::kAnd || e->kind == ExprKind::kOr) return SimplifyJunction(e);
@@ -85,7 +93,7 @@ ExprPtr Fold(const ExprPtr& e, int64_t* growth) {
   }
   if (!AllConstant(*e) || VolatilityOf(*e) != Volatility::kImmutable) return nullptr;
   const bool set = e->kind == ExprKind::kFunction && e->function->set_kernel != nullptr;
-  if (set || e->kind == ExprKind::kRow || MayGrow(e)) return nullptr;
+  if (set || e->kind == ExprKind::kRow || MayGrow(e) || PrintsFloatBySetting(*e)) return nullptr;
   EvalContext context;
   SqlResult<Datum> value = EvaluateConstant(*e, context);
   // What fails is left for the execution, which may never come to it.

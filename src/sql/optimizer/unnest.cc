@@ -8,6 +8,7 @@
 
 #include "sql/expr/function.h"
 #include "sql/optimizer/correlation.h"
+#include "sql/optimizer/implies.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {
@@ -74,6 +75,10 @@ LogicalPtr* StripTop(LogicalPtr* node, bool exists, ExprPtr* value) {
         // DISTINCT ON chooses among the values.
         const auto& distinct = As<LogicalDistinct>(**node);
         if (!exists && distinct.on != distinct.columns) return node;
+        // So does DISTINCT between 1.0 and 1.00, which an expression may tell apart.
+        if (!exists && (*value)->kind != ExprKind::kColumn && !TreatsEqualValuesAlike(**value)) {
+          return node;
+        }
         break;
       }
       case LogicalKind::kLimit:

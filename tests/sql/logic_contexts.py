@@ -267,10 +267,16 @@ class UnderPolicy(Context):
     _TABLES = """SELECT relname, oid::pg_catalog.regclass FROM pg_catalog.pg_class
         WHERE relkind IN ('r', 'p') AND relnamespace = 2200"""
 
+    def __init__(self) -> None:
+        self._sessions: set[Session] = set()
+
     def run(self, statement: Statement, send: Send) -> wire.Result:
+        self._sessions.add(statement.session)
         _require_repeatable(statement)
         _skip_if(_CATALOG.search(statement.sql), "reads the catalog")
+        _skip_if("plan_of(" in statement.sql, "shows its plan")
         _require_root(statement)
+        _skip_if(not all(one.is_idle for one in self._sessions), "ALTER TABLE would wait for another session")
         session = statement.session
         words = set(re.findall(r"\w+", statement.sql.lower()))
         tables = [table for name, table in session.require(self._TABLES).rows if name in words]

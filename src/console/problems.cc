@@ -237,6 +237,15 @@ void FindLoginRuleProblems(const std::vector<NodeReport>& nodes, std::vector<Pro
                   "Give every node the same --hba-file and --ident-file"});
 }
 
+void FindClockLead(const std::vector<NodeReport>& nodes, std::vector<Problem>* out) {
+  if (const double lead_s = HighestOf(nodes, "steno_clock_lead_seconds"); lead_s >= 1) {
+    out->push_back(
+        {Severity::kWarning, fmt::format("Timestamps lead the clocks by {:.0f} s", lead_s),
+         "The lead shrinks by itself. Until it ends, schedules run that much earlier, and "
+         "you must add it to a date for AS OF SYSTEM TIME or a restore"});
+  }
+}
+
 void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
                           std::vector<Problem>* out) {
   const auto earliest = [&nodes](std::string_view metric) {
@@ -259,11 +268,16 @@ void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
                     "The recent warnings name its role. Renew it with steno cert create-client",
                     "/operations"});
   }
-  if (const double lead_s = HighestOf(nodes, "steno_clock_lead_seconds"); lead_s >= 1) {
+  constexpr double kSecondsPerHour = 3600;
+  const double locked_s = HighestOf(nodes, "steno_unconfined_lock_timestamp_seconds");
+  if (HighestOf(nodes, "steno_etcd_enabled") > 0 &&
+      static_cast<double>(now_s) - locked_s < kSecondsPerHour) {
     out->push_back(
-        {Severity::kWarning, fmt::format("Timestamps lead the clocks by {:.0f} s", lead_s),
-         "The lead shrinks by itself. Until it ends, schedules run that much earlier, and "
-         "you must add it to a date for AS OF SYSTEM TIME or a restore"});
+        {Severity::kWarning,
+         "Within the last hour, a role without access to steno.kv has added an etcd key by taking "
+         "a lock",
+         "If etcd clients trust keys that do not begin with a slash, confine lock names: "
+         "ALTER ROLE ALL SET steno.lock_prefix = 'locks/'"});
   }
   if (earliest("steno_open_to_all") > 0) {
     out->push_back(
@@ -389,6 +403,7 @@ std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
   FindMissingReplicas(cluster.health, &problems);
   FindUnretriedFailures(cluster.nodes, &problems);
   FindSecurityProblems(cluster.nodes, now_s, &problems);
+  FindClockLead(cluster.nodes, &problems);
   FindLoginRuleProblems(cluster.nodes, &problems);
   FindMaintenanceProblems(cluster.nodes, &problems);
   FindBackupProblems(cluster.nodes, now_s, &problems);

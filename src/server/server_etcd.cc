@@ -6,6 +6,7 @@
 #include "server/cluster/advertise.h"
 #include "server/file_budget.h"
 #include "server/server_impl.h"
+#include "server/threads.h"
 
 namespace steno::server {
 namespace {

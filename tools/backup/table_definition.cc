@@ -383,7 +383,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     // The parent's ALTER TABLE adds it, if it is NOT VALID there.
     if (has_parent_ && !constraint.validated && constraint.inherited_from != 0) continue;
     if (constraint.validated && UsesOwnIdentity(text)) {
-      later.push_back("ADD " + name + text);
+      later.push_back(fmt::format("ADD {}{}", name, text));
     } else if (constraint.validated) {
       parts.push_back(name + text);
     } else {

@@ -26,7 +26,8 @@ class ComputedParts {
     const size_t first = next_;
     for (bytes_ = 0; !done() && bytes_ < kComputedBytesPerBatch; ++next_) {
       if (writer_.calls()) {
-        std::vector<Row> one(1, std::move(rows_[next_]));
+        std::vector<Row> one;
+        one.push_back(std::move(rows_[next_]));
         CO_RETURN_IF_ERROR(co_await writer_.ComputeWithCalls(&one));
         rows_[next_] = std::move(one[0]);
       } else {

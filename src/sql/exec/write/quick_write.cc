@@ -59,17 +59,19 @@ bool IsQuickInsert(const InsertFields& insert) {
          !RulesCallRoutines(rules);
 }
 
-static_assert(sizeof(ProjectNode) == sizeof(PhysicalNode) + sizeof(ProjectNode::exprs) &&
-                  sizeof(ValuesNode) == sizeof(PhysicalNode) + sizeof(ValuesNode::rows),
+static_assert(sizeof(ProjectNode) == sizeof(PhysicalNode) + sizeof(ExprList) &&
+                  sizeof(ValuesNode) == sizeof(PhysicalNode) + sizeof(std::vector<ExprList>),
               "RowProjections must handle the new field, or refuse it");
 
 // Lists of expressions, each over the row that the one before it has computed.
 class RowProjections {
  public:
   // Takes the projections from `node` downwards, and returns the first node that it has not taken.
-  const PhysicalNode& Take(const PhysicalNode& node) {
-    const bool taken = node.kind == PhysicalKind::kProject && Prepend(As<ProjectNode>(node).exprs);
-    return taken ? Take(*node.inputs[0]) : node;
+  const PhysicalNode& Take(const PhysicalNode* node) {
+    while (node->kind == PhysicalKind::kProject && Prepend(As<ProjectNode>(*node).exprs)) {
+      node = node->inputs[0].get();
+    }
+    return *node;
   }
 
   // Returns false if the expressions call user functions, which may use the table meanwhile.
@@ -246,7 +248,7 @@ class QuickInsertCursor final : public Cursor {
 
 CursorPtr MakeQuickLock(const PhysicalNode& root, ExecContext* context) {
   RowProjections projections;
-  const PhysicalNode& source = projections.Take(root);
+  const PhysicalNode& source = projections.Take(&root);
   if (source.kind != PhysicalKind::kScan) return nullptr;
   const auto& scan = As<ScanNode>(source);
   if (!LocksOneRowByKey(scan)) return nullptr;
@@ -262,7 +264,7 @@ CursorPtr MakeQuickUpdate(const UpdateNode& update, ExecContext* context) {
 CursorPtr MakeQuickInsert(const InsertNode& insert, ExecContext* context) {
   if (!IsQuickInsert(insert)) return nullptr;
   RowProjections values;
-  const PhysicalNode& source = values.Take(*insert.inputs[0]);
+  const PhysicalNode& source = values.Take(insert.inputs[0].get());
   if (source.kind != PhysicalKind::kValues) return nullptr;
   const std::vector<ExprList>& rows = As<ValuesNode>(source).rows;
   if (rows.size() != 1 || !values.Prepend(rows[0])) return nullptr;

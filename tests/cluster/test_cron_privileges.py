@@ -1,6 +1,5 @@
 """Who a scheduled job is, and what roles can do to the objects of pg_cron."""
 
-import subprocess
 import unittest
 
 import cluster as c
@@ -142,10 +141,6 @@ class CronPrivilegesTest(unittest.TestCase):
         self.node.sql("UPDATE cron.job SET active = true")
         self.await_message("role", OTHER_ROLE)
         self.await_message("database", OTHER_ROLE)
-        dump = subprocess.check_output(
-            [c.postgres_program("pg_dump"), "--data-only", "--table=cron.job", self.node.url], text=True)
-        self.assertIn("\tof ann\n", dump)
-        self.assertNotIn("\tcarl\t", dump)
         self.schedule("root", "database", "SELECT", "reused")
         self.await_message("database", "1 row")
 

@@ -14,7 +14,6 @@ CronMembers FindCronMembers(const CatalogSnapshot& catalog, DescriptorId databas
     for (const auto& one : relations) {
       if (one->schema_id != members.schema || !IsCronRelationName(one->name)) continue;
       members.relations.push_back(one->id);
-      if (one->name == kCronJobTable) members.job_table = one->id;
       if (one->name != kCronStateTable) members.dumped_relations.push_back(one->id);
     }
   };

@@ -22,11 +22,6 @@ inline constexpr char kCronPausedRemark[] =
 // Dumps have the contents of these.
 inline constexpr std::string_view kCronDumpedRelations[] = {kCronJobTable, "jobid_seq",
                                                             "job_run_details", "runid_seq"};
-// Loading a dump binds jobs by name, so it must lack those whose role's name has passed to another.
-inline constexpr char kCronDumpedJobs[] =
-    "WHERE NOT EXISTS (SELECT FROM cron.job_state s, pg_catalog.pg_roles r "
-    "WHERE s.jobid = job.jobid AND r.rolname::text = job.username "
-    "AND r.oid IS DISTINCT FROM s.role_oid)";
 inline constexpr std::string_view kCronFunctions[] = {
     "schedule", "schedule_in_database", "alter_job",  "unschedule",
     "add_job",  "check_job_owner",      "job_changed"};
@@ -40,7 +35,6 @@ inline bool IsCronFunctionName(std::string_view name) {
 
 struct CronMembers {
   DescriptorId schema = 0;  // 0 if the database lacks the extension
-  DescriptorId job_table = 0;
   std::vector<DescriptorId> relations;
   std::vector<DescriptorId> dumped_relations;
   std::vector<DescriptorId> functions;

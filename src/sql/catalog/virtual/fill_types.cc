@@ -339,15 +339,13 @@ void FillOperatorClass(const VirtualContext& context, RowMaker& row) {
   for (const OperatorClass& one : VectorClasses()) emit(one, SchemaOfExtension(context, "vector"));
 }
 
-// pg_dump includes the contents of these, as far as they meet their conditions.
+// pg_dump includes the contents of these, each with an empty condition.
 void SetDumpedRelations(const VirtualContext& context, RowMaker& row) {
   const CronMembers members = FindCronMembers(context.snapshot, context.database_id);
   std::vector<Datum> oids;
-  std::vector<Datum> conditions;
-  for (const DescriptorId id : members.dumped_relations) {
-    oids.push_back(Datum::Int(id));
-    conditions.push_back(Datum::String(id == members.job_table ? kCronDumpedJobs : ""));
-  }
+  oids.reserve(members.dumped_relations.size());
+  for (const DescriptorId id : members.dumped_relations) oids.push_back(Datum::Int(id));
+  std::vector<Datum> conditions(oids.size(), Datum::String(""));
   row.Set("extconfig", Datum::FromArray(ArrayValue::Of(TypeId::kOid, std::move(oids))))
       .Set("extcondition", Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(conditions))));
 }

@@ -5,9 +5,9 @@
 #include <memory>
 #include <utility>
 
+#include "sql/exec/computed_parts.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_writer.h"
-#include "sql/exec/write/computed_parts.h"
 #include "sql/exec/write/open_writers.h"
 #include "sql/exec/write/row_triggers.h"
 #include "sql/types/errors.h"

@@ -5,11 +5,11 @@
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/buffers/row_storage.h"
+#include "sql/exec/computed_parts.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_writer.h"
 #include "sql/exec/write/change_queue.h"
-#include "sql/exec/write/computed_parts.h"
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_set.h"
 #include "sql/exec/write/row_triggers.h"

@@ -4,8 +4,8 @@
 
 #include "sql/binder/query/as_of.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/exec/computed_parts.h"
 #include "sql/exec/row_writer.h"
-#include "sql/exec/write/computed_parts.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/errors.h"
 

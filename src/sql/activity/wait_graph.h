@@ -1,5 +1,5 @@
-// Who waits for whose locks, and which waits must fail so that none lasts for ever. Only cycles
-// with an advisory lock count: KV breaks those of row and table locks. Pure.
+// The wait-for graph of sessions, and the victims of its deadlocks. Only cycles with an advisory
+// lock count: KV breaks those of row and table locks. Pure.
 #pragma once
 
 #include <cstdint>

@@ -66,7 +66,7 @@ uint64_t ParseCronRange(std::string_view text, const CronField& field) {
     if (slash != std::string_view::npos) return 0;
     first = last = ParseCronValue(range, field);
   }
-  // A longer step would not be kept, since each hour, day or month starts anew.
+  // A step restarts with each hour, day or month, so a longer one would not give its interval.
   const CronField steps{1, field.high - field.low + 1};
   const std::optional<int> step =
       slash == std::string_view::npos ? 1 : ParseCronValue(text.substr(slash + 1), steps);

@@ -17,6 +17,9 @@ using hlc::Timestamp;
 
 using NodeId = StrongId<struct NodeIdTag, uint32_t>;
 using RangeId = StrongId<struct RangeIdTag, uint64_t>;
+// The OID of a tablespace, except that pg_default is 0, so that its keys need no migration.
+using TablespaceId = uint32_t;
+inline constexpr TablespaceId kDefaultTablespace = 0;
 
 // Keys order as bytes. kv/api/keys.h says who owns which prefix.
 using Key = std::string;

@@ -40,7 +40,7 @@ kv::Span RowsWith(const TableDescriptor& table, const Row& row, size_t columns) 
 }
 
 kv::Span AllRows(const TableDescriptor& table) {
-  return kv::keys::IndexSpan(table.id, table.primary().id);
+  return kv::keys::IndexSpan(table.key_id(), table.primary().id);
 }
 
 // Reads whole rows of one table.
@@ -232,14 +232,14 @@ std::optional<NotificationRecord> DecodeNotification(kv::KeyView key, std::strin
 }
 
 kv::Key KeyRow(std::string_view key) {
-  static const auto& prefix = *new kv::Key(kv::keys::IndexPrefix(sql::KeysTable()->id, 1));
+  static const auto& prefix = *new kv::Key(kv::keys::IndexPrefix(sql::KeysTable()->key_id(), 1));
   kv::Key row = RowOf(prefix, key.size());
   AddToKey(key, &row);
   return row;
 }
 
 std::optional<std::string> DecodeKeyRow(kv::KeyView row) {
-  const std::string prefix = kv::keys::IndexPrefix(sql::KeysTable()->id, 1);
+  const std::string prefix = kv::keys::IndexPrefix(sql::KeysTable()->key_id(), 1);
   if (!row.starts_with(prefix)) return std::nullopt;
   row.remove_prefix(prefix.size());
   Datum key;
@@ -256,7 +256,8 @@ kv::Span AllKeyRows() {
 }
 
 kv::Key EventRow(int64_t revision, std::string_view key) {
-  static const auto& prefix = *new kv::Key(kv::keys::IndexPrefix(sql::KeyHistoryTable()->id, 1));
+  static const auto& prefix =
+      *new kv::Key(kv::keys::IndexPrefix(sql::KeyHistoryTable()->key_id(), 1));
   kv::Key row = RowOf(prefix, key.size());
   AddToKey(revision, &row);
   AddToKey(key, &row);

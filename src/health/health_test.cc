@@ -12,7 +12,7 @@
 namespace steno::health {
 namespace {
 
-const kv::Key kMiddle = kv::keys::TableSpan(100).start;
+const kv::Key kMiddle = kv::keys::TableSpan(kv::keys::InDefaultTablespace(100)).start;
 const kv::Span kAll = {kv::keys::kGlobalMin, kv::keys::kGlobalMax};
 const kv::Span kLeft = {kv::keys::kGlobalMin, kMiddle};
 const kv::Span kRight = {kMiddle, kv::keys::kGlobalMax};
@@ -140,8 +140,10 @@ TEST(Assess, CallsExactlyTheKeysWithoutAMajorityUnavailable) {
       nodes.push_back(random.Chance(1, 3) ? Down(id) : Up(id, {}));
     std::vector<std::pair<kv::Key, bool>> expected;
     for (uint32_t i = 0; i < kRanges; ++i) {
-      const kv::Span span = {i == 0 ? kAll.start : kv::keys::TableSpan(100 + i).start,
-                             i + 1 == kRanges ? kAll.end : kv::keys::TableSpan(101 + i).start};
+      const kv::Span span = {
+          i == 0 ? kAll.start : kv::keys::TableSpan(kv::keys::InDefaultTablespace(100 + i)).start,
+          i + 1 == kRanges ? kAll.end
+                           : kv::keys::TableSpan(kv::keys::InDefaultTablespace(101 + i)).start};
       for (uint32_t& id : ids) std::swap(id, ids[random.Below(ids.size())]);
       std::vector<uint32_t> holders = ids;
       holders.resize(1 + random.Below(5));

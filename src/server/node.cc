@@ -191,31 +191,32 @@ std::vector<kv::NodeId> Node::PeerIds() const {
 }
 
 txn::GatewayOptions Node::MakeGatewayOptions() {
-  return {.node = options_.id,
-          .overflow = txn_overflow_.get(),
-          .local = this,
-          .features = features_.get(),
-          .thresholds = options_.thresholds,
-          .peers = [this] { return PeerIds(); },
-          .peers_are_alive = [this] { return HearsAllNodes(); },
-          .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
-          .loads = {.range_max_bytes =
-                        [this] {
-                          return registry_->enabled()
-                                     ? cluster_settings_.Get(kv::kRangeMaxSize) << 10
-                                     : 0;
-                        },
-                    .place =
-                        [this](kv::Key start, int64_t bytes) {
-                          return placement_->PlaceForLoad(std::move(start), bytes);
-                        },
-                    .first_key = kv::keys::TableSpan(sql::kFirstUserId).start},
-          .factor_of =
-              [this](kv::KeyView key) {
-                return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
-              },
-          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
-          .heartbeat_executor = seams_.control_executor};
+  return {
+      .node = options_.id,
+      .overflow = txn_overflow_.get(),
+      .local = this,
+      .features = features_.get(),
+      .thresholds = options_.thresholds,
+      .peers = [this] { return PeerIds(); },
+      .peers_are_alive = [this] { return HearsAllNodes(); },
+      .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
+      .loads = {.range_max_bytes =
+                    [this] {
+                      return registry_->enabled() ? cluster_settings_.Get(kv::kRangeMaxSize) << 10
+                                                  : 0;
+                    },
+                .place =
+                    [this](kv::Key start, int64_t bytes) {
+                      return placement_->PlaceForLoad(std::move(start), bytes);
+                    },
+                .first_key =
+                    kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start},
+      .factor_of =
+          [this](kv::KeyView key) {
+            return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
+          },
+      .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
+      .heartbeat_executor = seams_.control_executor};
 }
 
 // Dropped tables are history too, but a DROP must still free a disk that is filling up. What a

@@ -34,10 +34,12 @@ class FailedLoads : public ThreeNodesTest {
     return std::stoull(Sql(1, "SELECT '" + table + "'::regclass::oid"));
   }
   int64_t StoredRows(uint64_t table) {
-    return CountVersions(cluster_.engine(0), kv::keys::IndexSpan(table, 1));
+    return CountVersions(cluster_.engine(0),
+                         kv::keys::IndexSpan(kv::keys::InDefaultTablespace(table), 1));
   }
   static Task<void> Restore(server::BackupService* backups, bool finishes) {
-    const kv::Key key = kv::keys::IndexPrefix(kRestoredTable, 1) + "row";
+    const kv::Key key =
+        kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(kRestoredTable), 1) + "row";
     std::string versions;
     kv::AppendVersion({key, kv::Timestamp(1), "value"}, &versions);
     // The backup's catalog, as far as DecideLoad looks at it.
@@ -49,7 +51,8 @@ class FailedLoads : public ThreeNodesTest {
   // Decides as a node would whose clock is far ahead.
   static Task<void> Abandon(kv::Db* db, uint64_t table, int64_t delay_ns, bool* abandoned) {
     co_await Sleep(delay_ns);
-    const auto spans = co_await sql::DecideLoad(db, kv::keys::IndexPrefix(table, 1));
+    const auto spans = co_await sql::DecideLoad(
+        db, kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 1));
     *abandoned = spans.has_value() && !spans->empty();
   }
 };

@@ -26,7 +26,8 @@ class FullDisks : public ThreeNodesTest {
     Sql(0, "SELECT pg_create_logical_replication_slot('s', 'test_decoding')");
     for (int i = 0; i < kUpdates; ++i) ASSERT_EQ(Sql(0, kUpdate), "UPDATE 1");
     Wait(kNsPerSecond);  // until the last intents are versions
-    rows_ = kv::keys::IndexSpan(std::stoull(Sql(0, "SELECT 't'::regclass::int")), 1);
+    rows_ = kv::keys::IndexSpan(
+        kv::keys::InDefaultTablespace(std::stoull(Sql(0, "SELECT 't'::regclass::int"))), 1);
     ASSERT_GE(CountVersions(cluster_.engine(0), rows_), kUpdates);
     ASSERT_GE(CountVersions(cluster_.engine(0), sql::OperationLogs()), kUpdates);
     for (int n = 0; n < cluster_.size(); ++n) cluster_.SetDiskLevel(n, DiskLevel::kFull);

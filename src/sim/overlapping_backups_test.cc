@@ -146,7 +146,8 @@ INSTANTIATE_TEST_SUITE_P(Seeds, DrawnBackups, testing::Range(1, 5));
 
 TEST_F(OverlappingBackups, FrequentOnesLetADroppedTableGo) {
   Sql(0, "CREATE TABLE t AS SELECT generate_series(1, 50)");
-  const kv::Span rows = kv::keys::IndexSpan(std::stoull(Sql(0, "SELECT 't'::regclass::oid")), 1);
+  const kv::Span rows = kv::keys::IndexSpan(
+      kv::keys::InDefaultTablespace(std::stoull(Sql(0, "SELECT 't'::regclass::oid"))), 1);
   EXPECT_EQ(CountVersions(cluster_.engine(0), rows), 50);
   Sql(0, "DROP TABLE t");
   BackupChain chain;

@@ -30,8 +30,9 @@ class MixedFactors : public ThreeNodesTest, public testing::WithParamInterface<i
     ASSERT_EQ(std::ssize(NodesOf("strong")), strong);
   }
   std::vector<int> NodesOf(const std::string& table) {
-    const kv::Key key =
-        kv::keys::TableSpan(std::stoull(Sql(0, "SELECT '" + table + "'::regclass::int"))).start;
+    const kv::Key key = kv::keys::TableSpan(kv::keys::InDefaultTablespace(std::stoull(
+                                                Sql(0, "SELECT '" + table + "'::regclass::int"))))
+                            .start;
     std::vector<int> nodes;
     for (int n = 0; n < cluster_.size(); ++n) {
       for (const store::RangeStatus& range : cluster_.Statuses(n)) {

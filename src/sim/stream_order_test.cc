@@ -12,8 +12,11 @@ namespace {
 class StreamOrder : public ThreeNodesTest {
  protected:
   static Task<void> ExpectCommitAboveReads(kv::Db* db) {
-    const kv::Key row = kv::keys::TableSpan(kv::kOperationLogTable - 1).start + "row";
-    const kv::Key log = kv::keys::TableSpan(kv::kOperationLogTable).start;
+    const kv::Key row =
+        kv::keys::TableSpan(kv::keys::InDefaultTablespace(kv::kOperationLogTable - 1)).start +
+        "row";
+    const kv::Key log =
+        kv::keys::TableSpan(kv::keys::InDefaultTablespace(kv::kOperationLogTable)).start;
     // In one range, then with reads in another one, then with writes there too.
     for (int round = 0; round < 3; ++round) {
       if (round == 1) EXPECT_TRUE((co_await db->SplitAt(log)).has_value());

@@ -15,7 +15,7 @@ Task<void> PlanDroppedTables(kv::Db* db, sql::DescriptorId live) {
   TaskScope scope;
   sql::Statistics statistics(db, co_await CurrentExecutor{}, &scope, nullptr);
   for (sql::DescriptorId table = live; table < live + 100; ++table) {
-    statistics.Find(table);
+    statistics.Find(kv::keys::InDefaultTablespace(table));
     co_await Sleep(200 * kNsPerMs);
   }
   EXPECT_LT(statistics.Activity().size(), 40U);

@@ -59,13 +59,13 @@ Outcome Workload::Count(const kv::Error& error) {
 }
 
 kv::Key WorkloadKey(uint64_t table, int64_t row) {
-  kv::Key key = kv::keys::IndexPrefix(table, kIndex);
+  kv::Key key = kv::keys::IndexPrefix(kv::keys::TableKeyId::Unpack(table), kIndex);
   EncodeInt64(row, &key);
   return key;
 }
 
 kv::Span WorkloadSpan(uint64_t table) {
-  return kv::keys::IndexSpan(table, kIndex);
+  return kv::keys::IndexSpan(kv::keys::TableKeyId::Unpack(table), kIndex);
 }
 
 Task<bool> WriteRows(kv::Db* db, uint64_t table, int rows, std::function<std::string(int)> value) {

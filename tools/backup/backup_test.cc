@@ -31,7 +31,8 @@ kv::Timestamp At(int64_t wall_us) {
   return kv::Timestamp::FromWall(wall_us);
 }
 kv::Key Row(uint64_t table, int number) {
-  return kv::keys::IndexPrefix(table, 1) + fmt::format("{:06}", number);
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 1) +
+         fmt::format("{:06}", number);
 }
 
 class FakeCluster {
@@ -232,7 +233,7 @@ class BackupTest : public testing::Test {
 };
 
 TEST_F(BackupTest, RestoresAsManyKeysAsThereAre) {
-  const kv::Key keys = kv::keys::TableSpan(sql::KeysTable()->id).start;
+  const kv::Key keys = kv::keys::TableSpan(sql::KeysTable()->key_id()).start;
   for (const char* key : {"a", "b", "c"}) cluster_.Put(keys + key, 10, std::string(12 << 20, 'x'));
   ASSERT_TRUE(Take(50, false).ok());
   EXPECT_EQ(*Restore(std::nullopt), cluster_.StateAt(50));
@@ -393,9 +394,11 @@ TEST_F(BackupTest, SaysWhichTimesAClearedTableTakesAway) {
 
 TEST_F(BackupTest, LosesNoTimeIfAnotherIndexOfADroppedTableWasCleared) {
   ASSERT_TRUE(Take(50, false).ok());
-  cluster_.Put(kv::keys::DroppedSpan(kv::keys::IndexPrefix(20001, 1)), 70, "end");
+  cluster_.Put(
+      kv::keys::DroppedSpan(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20001), 1)), 70,
+      "end");
   cluster_.cleared = At(90);
-  cluster_.cleared_key = kv::keys::IndexPrefix(20001, 2);
+  cluster_.cleared_key = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20001), 2);
   ASSERT_TRUE(Take(100, true).ok());
   EXPECT_TRUE(Restore(60).ok());
 }
@@ -593,17 +596,17 @@ TEST_F(BackupTest, LeavesOutRowsThatWereTruncated) {
   table.indexes[0].primary = true;
   cluster_.Put(kv::keys::Descriptor(table.id), 20, EncodeDescriptor(sql::Descriptor(table)));
   cluster_.Put(Row(table.id, 1), 20, "a row");
-  cluster_.Put(kv::keys::IndexPrefix(table.id, 0), 20, "statistics");
+  cluster_.Put(kv::keys::IndexPrefix(table.key_id(), 0), 20, "statistics");
   ASSERT_TRUE(Take(50, false).ok());
   table.indexes[0].id = 7;
   cluster_.Put(kv::keys::Descriptor(table.id), 60, EncodeDescriptor(sql::Descriptor(table)));
-  cluster_.Put(kv::keys::IndexPrefix(table.id, 7) + "1", 60, "a new row");
+  cluster_.Put(kv::keys::IndexPrefix(table.key_id(), 7) + "1", 60, "a new row");
   ASSERT_TRUE(Take(70, true).ok());
   EXPECT_EQ(Restore(50)->count(Row(table.id, 1)), 1);
   const auto state = Restore(70);
   EXPECT_EQ(state->count(Row(table.id, 1)), 0);
-  EXPECT_EQ(state->count(kv::keys::IndexPrefix(table.id, 0)), 1);
-  EXPECT_EQ(state->count(kv::keys::IndexPrefix(table.id, 7) + "1"), 1);
+  EXPECT_EQ(state->count(kv::keys::IndexPrefix(table.key_id(), 0)), 1);
+  EXPECT_EQ(state->count(kv::keys::IndexPrefix(table.key_id(), 7) + "1"), 1);
 }
 
 TEST_F(BackupTest, HoldsKeysAndLogs) {

@@ -26,9 +26,9 @@ constexpr size_t kIdBytes = 8;
 using Prefixes = std::optional<std::set<kv::Key, std::less<>>>;
 
 Prefixes PrefixesOf(const sql::TableDescriptor& table) {
-  Prefixes prefixes = {{kv::keys::IndexPrefix(table.id, 0)}};  // its statistics
+  Prefixes prefixes = {{kv::keys::IndexPrefix(table.key_id(), 0)}};  // its statistics
   for (const sql::IndexDescriptor& index : table.indexes) {
-    prefixes->insert(kv::keys::IndexPrefix(table.id, index.id));
+    prefixes->insert(kv::keys::IndexPrefix(table.key_id(), index.id));
   }
   return prefixes;
 }
@@ -120,8 +120,8 @@ class Restorer {
   const int64_t format_max_;
   std::optional<sql::DescriptorId> database_id_;
   // Tables that have no descriptor in KV.
-  const kv::Span keys_ = kv::keys::TableSpan(sql::KeysTable()->id);
-  const kv::Span logs_ = kv::keys::TableSpan(sql::LogTable()->id);
+  const kv::Span keys_ = kv::keys::TableSpan(sql::KeysTable()->key_id());
+  const kv::Span logs_ = kv::keys::TableSpan(sql::LogTable()->key_id());
   std::map<kv::Key, Prefixes, std::less<>> objects_;  // by their ids, as keys have them
   kv::Key prefix_;                                    // of the row that came last
   bool lives_ = false;

@@ -401,8 +401,8 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   AddOptions();
   AddRemarks();
   reader_ = std::make_unique<sql::RowReader>(table_.get(), &table_->primary(), ordinals_);
-  rows_ = kv::keys::IndexPrefix(table_->id, table_->primary().id);
-  end_ = kv::keys::TableSpan(table_->id).end;
+  rows_ = kv::keys::IndexPrefix(table_->key_id(), table_->primary().id);
+  end_ = kv::keys::TableSpan(table_->key_id()).end;
   for (const Sequence& sequence : sequences_) end_ = std::max(end_, sequence.key + '\0');
 }
 

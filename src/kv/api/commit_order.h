@@ -12,7 +12,8 @@ namespace steno::kv {
 
 // REQUIRES: `writes` are sorted by key.
 inline bool MustCommitAboveReads(std::span<const Write> writes) {
-  static const Span& logs = *new Span(keys::TableSpan(kOperationLogTable));
+  static const Span& logs =
+      *new Span(keys::TableSpan(keys::InDefaultTablespace(kOperationLogTable)));
   const auto first = std::ranges::lower_bound(writes, logs.start, {}, &Write::key);
   return first != writes.end() && first->key < logs.end;
 }

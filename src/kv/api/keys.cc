@@ -52,12 +52,24 @@ Key RangePrefix(RangeId range) {
   return WithId(Prefix(kLocalPrefix, kRangeTag), range.value());
 }
 
-std::string PrettyIds(std::string_view rest) {
+std::string PrettyIds(std::string_view rest, int ids = 2) {
   std::string out;
   uint64_t id;
-  for (int i = 0; i < 2 && DecodeUint64(&rest, &id); ++i) absl::StrAppend(&out, "/", id);
+  for (int i = 0; i < ids && DecodeUint64(&rest, &id); ++i) absl::StrAppend(&out, "/", id);
   if (!rest.empty()) absl::StrAppend(&out, "/", Printable(rest));
   return out;
+}
+
+Key TableStart(TableKeyId table) {
+  return WithId(Key{kTablePrefix}, table.packed());
+}
+
+std::string PrettyTableKey(KeyView key) {
+  const TableKeyId table = TableKeyIdOf(key);
+  if (table.tablespace == kDefaultTablespace) return "/table" + PrettyIds(key.substr(1));
+  const KeyView rest = key.substr(1 + sizeof(uint64_t));
+  if (table.id == 0 && rest.empty()) return absl::StrCat("/tablespace/", table.tablespace);
+  return absl::StrCat("/table/", table.id, "@", table.tablespace, PrettyIds(rest, 1));
 }
 
 }  // namespace
@@ -209,14 +221,32 @@ bool DecodeComment(KeyView key, uint64_t* object, uint64_t* part) {
   return DecodeUint64(&key, object) && DecodeUint64(&key, part) && key.empty();
 }
 
-Key IndexPrefix(uint64_t table_id, uint64_t index_id) {
-  return WithId(WithId(Key{kTablePrefix}, table_id), index_id);
+Key IndexPrefix(TableKeyId table, uint64_t index_id) {
+  return WithId(TableStart(table), index_id);
 }
-Span IndexSpan(uint64_t table_id, uint64_t index_id) {
-  return PrefixSpan(IndexPrefix(table_id, index_id));
+Span IndexSpan(TableKeyId table, uint64_t index_id) {
+  return PrefixSpan(IndexPrefix(table, index_id));
 }
-Span TableSpan(uint64_t table_id) {
-  return PrefixSpan(WithId(Key{kTablePrefix}, table_id));
+Span TableSpan(TableKeyId table) {
+  return PrefixSpan(TableStart(table));
+}
+
+Span TablespaceSpan(TablespaceId tablespace) {
+  return {TableStart({tablespace, 0}),
+          tablespace == UINT32_MAX ? NamedTablespaces().end : TableStart({tablespace + 1, 0})};
+}
+Span NamedTablespaces() {
+  return {TableStart({kDefaultTablespace + 1, 0}), PrefixEnd(Key{kTablePrefix})};
+}
+
+TablespaceId TablespaceOf(KeyView key) {
+  if (!key.starts_with(kTablePrefix)) return kDefaultTablespace;
+  if (key.size() > sizeof(uint64_t)) return TableKeyIdOf(key).tablespace;
+  // A boundary can be shorter than a table's prefix, and then sorts before its padded form.
+  Key padded(key);
+  padded.resize(1 + sizeof(uint64_t));
+  const uint64_t next = TableKeyIdOf(padded).packed();
+  return next == 0 ? kDefaultTablespace : TableKeyId::Unpack(next - 1).tablespace;
 }
 
 KeyView IndexPrefixOf(KeyView key) {
@@ -225,11 +255,11 @@ KeyView IndexPrefixOf(KeyView key) {
   return key.substr(0, key.starts_with(kTablePrefix) ? kIndexBytes : kKindBytes);
 }
 
-uint64_t TableIdOf(KeyView key) {
-  if (!key.starts_with(kTablePrefix)) return 0;
+TableKeyId TableKeyIdOf(KeyView key) {
+  if (!key.starts_with(kTablePrefix)) return {};
   key.remove_prefix(1);
   uint64_t table = 0;
-  return DecodeUint64(&key, &table) ? table : 0;
+  return DecodeUint64(&key, &table) ? TableKeyId::Unpack(table) : TableKeyId();
 }
 
 std::string PrettyKey(KeyView key) {
@@ -237,7 +267,7 @@ std::string PrettyKey(KeyView key) {
   const KeyView rest = key.substr(1);
   switch (key[0]) {
     case kTablePrefix:
-      return absl::StrCat("/table", PrettyIds(rest));
+      return PrettyTableKey(key);
     case kCatalogPrefix:
       if (rest.starts_with(kDescriptorTag)) {
         return absl::StrCat("/descriptor", PrettyIds(rest.substr(1)));

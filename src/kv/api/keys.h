@@ -15,10 +15,15 @@
 //   \x06 c <object><part>   comments                                     versions
 //   \x10 <table><index><columns...>   rows and index entries             versions
 //
+// The upper half of <table> is its tablespace, so each tablespace is one span. That of pg_default
+// comes first, and ends with the operation logs. Tables are in the order of their ids only within
+// a tablespace.
+//
 // Integers in keys are order-preserving (base/encoding.h). Everything from kGlobalMin on is user
 // visible keyspace that ranges divide; what is below is addressed by range id.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <string>
 
@@ -99,17 +104,49 @@ Span Comments();
 Span CommentsOn(uint64_t object);
 bool DecodeComment(KeyView key, uint64_t* object, uint64_t* part);
 
-// --- tables: <table id><index id>, then what sql/types/row_codec.h appends ---
-Key IndexPrefix(uint64_t table_id, uint64_t index_id);
-Span IndexSpan(uint64_t table_id, uint64_t index_id);
-Span TableSpan(uint64_t table_id);
+// --- tables: <tablespace, table id><index id>, then what sql/types/row_codec.h appends ---
+// Where the keys of a table or a sequence are; descriptors have it as key_id(). It sorts as the
+// keys do. An id alone does not convert, since it would address rows in the wrong tablespace.
+struct TableKeyId {
+  constexpr TableKeyId() = default;
+  constexpr TableKeyId(TablespaceId in_tablespace, uint32_t table_id)
+      : tablespace(in_tablespace), id(table_id) {}
+
+  // As one integer, which for pg_default is the id.
+  constexpr uint64_t packed() const { return uint64_t{tablespace} << 32 | id; }
+  static constexpr TableKeyId Unpack(uint64_t packed) {
+    return {static_cast<TablespaceId>(packed >> 32), static_cast<uint32_t>(packed)};
+  }
+  friend constexpr auto operator<=>(const TableKeyId&, const TableKeyId&) = default;
+
+  TablespaceId tablespace = kDefaultTablespace;
+  uint32_t id = 0;
+};
+// For what is never anywhere else: table locks, large objects, operation logs, and system and
+// temporary tables.
+constexpr TableKeyId InDefaultTablespace(uint32_t id) {
+  return {kDefaultTablespace, id};
+}
+Key IndexPrefix(TableKeyId table, uint64_t index_id);
+Span IndexSpan(TableKeyId table, uint64_t index_id);
+Span TableSpan(TableKeyId table);
+// The keys of all its tables. The spans of consecutive ids have no gap between them.
+Span TablespaceSpan(TablespaceId tablespace);
+// Covers all tablespaces but pg_default.
+Span NamedTablespaces();
+// Returns kDefaultTablespace for every key outside NamedTablespaces(), such as the catalog's.
+TablespaceId TablespaceOf(KeyView key);
 // The start of `key` that it shares with all of its index; of keys that are not in tables: with all
 // of their kind.
 KeyView IndexPrefixOf(KeyView key);
-// Returns 0 if the key is in no table.
-uint64_t TableIdOf(KeyView key);
+// These return the id 0 if the key is in no table.
+TableKeyId TableKeyIdOf(KeyView key);
+inline uint32_t TableIdOf(KeyView key) {
+  return TableKeyIdOf(key).id;
+}
 
-// "/table/52/1/..." for every key of the keyspace, for people.
+// "/table/52/1/..." for every key of the keyspace, for people; "/table/52@16400/1/..." in the
+// tablespace 16400.
 std::string PrettyKey(KeyView key);
 
 }  // namespace steno::kv::keys

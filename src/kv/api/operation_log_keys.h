@@ -9,13 +9,14 @@
 
 namespace steno::kv {
 
-inline constexpr uint64_t kOperationLogTable = 0x8000'0000;
+inline constexpr uint32_t kOperationLogTable = 0x8000'0000;
 // Follows the index prefix in the keys that hold operations.
 inline constexpr char kLogChunkTag = 'o';
 
 // Whether it is a write to an operation log that adds no operations.
 inline bool IsLogMaintenance(const Write& write) {
-  if (!keys::TableSpan(kOperationLogTable).Contains(write.key)) return false;
+  if (!keys::TableSpan(keys::InDefaultTablespace(kOperationLogTable)).Contains(write.key))
+    return false;
   const KeyView rest = KeyView(write.key).substr(keys::IndexPrefixOf(write.key).size());
   return !write.value.has_value() || !rest.starts_with(kLogChunkTag);
 }

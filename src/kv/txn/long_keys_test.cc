@@ -19,8 +19,8 @@ namespace steno::txn {
 namespace {
 
 kv::Key PaddedKey(uint64_t table, int number, size_t padding) {
-  return kv::keys::IndexPrefix(table, 1) + std::to_string(1000 + number) +
-         std::string(padding, 'x');
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 1) +
+         std::to_string(1000 + number) + std::string(padding, 'x');
 }
 
 TEST(LongKeys, AViewKeepsFewOfThemAndCoversAll) {
@@ -93,7 +93,7 @@ Task<void> PutAndReadBack(kv::Db* db, std::vector<kv::Key> keys) {
 TEST(LongKeys, IntentsDoNotRepeatThem) {
   for (const bool is_large : {false, true}) {
     MemoryOverflowSpace space;
-    StoreGateways all(kv::keys::IndexPrefix(53, 1));
+    StoreGateways all(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(53), 1));
     all.overflow = &space;
     if (is_large) all.thresholds.memory_bytes = 1000;
     int staged = 0;
@@ -135,7 +135,7 @@ Task<void> LockUntilRefused(kv::Db* db, MemoryPool* pool) {
 
 TEST(LongKeys, LocksAndCommitsAreCharged) {
   MemoryPool pool(2 << 20);
-  StoreGateways all(kv::keys::IndexPrefix(53, 1));
+  StoreGateways all(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(53), 1));
   all.Run(LockUntilRefused(&all.db(11), &pool));
   EXPECT_EQ(pool.used_bytes(), 0);
 }

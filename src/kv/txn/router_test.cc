@@ -31,7 +31,7 @@ Task<void> GetThrough(Router* router, kv::Key key, std::optional<bool>* answered
 TEST(Router, FindsARangeWhoseReplicasWereAllReplaced) {
   VirtualTime time;
   VirtualExecutor executor(&time, 1);
-  const kv::Key key = kv::keys::IndexPrefix(52, 1);
+  const kv::Key key = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1);
   kv::RangeInfo range;
   range.id = kv::RangeId(2);
   range.span = {key, kv::keys::kGlobalMax};
@@ -81,7 +81,7 @@ Task<void> SendThrough(Router* router, kv::BatchRequest batch,
 bool IsAmbiguousAfterSplit(const kv::Refusal& refusal, bool loses_answer) {
   VirtualTime time;
   VirtualExecutor executor(&time, 1);
-  const kv::Key prefix = kv::keys::IndexPrefix(52, 1);
+  const kv::Key prefix = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1);
   NodeAfterSplit node;
   node.loses_answer = loses_answer;
   node.refusal = refusal;

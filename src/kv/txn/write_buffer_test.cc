@@ -267,13 +267,14 @@ TEST(SpanSet, NeverGrowsOverOtherTables) {
   SpanSet set(8);
   for (uint64_t table = 100; table < 300; table += 2) {
     for (const char* row : {"a", "c", "e", "g", "i"}) {
-      set.Add(kv::Span::Point(kv::keys::IndexPrefix(table, 1) + row));
+      set.Add(
+          kv::Span::Point(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 1) + row));
     }
   }
   EXPECT_LE(set.size(), 200);
   for (uint64_t table = 100; table < 300; table += 2) {
-    EXPECT_TRUE(set.Contains(kv::keys::IndexPrefix(table, 1) + "e"));
-    EXPECT_FALSE(set.Contains(kv::keys::IndexPrefix(table + 1, 1)));
+    EXPECT_TRUE(set.Contains(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 1) + "e"));
+    EXPECT_FALSE(set.Contains(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table + 1), 1)));
   }
 }
 

@@ -139,8 +139,8 @@ Task<kv::KvResult<bool>> RaiseNextIndexId(sql::DescriptorId id, uint64_t used, k
 
 // The rows of a lost CREATE INDEX, TRUNCATE or rewrite would appear in the next one.
 Task<kv::KvResult<bool>> SkipIndexIds(kv::Db* db, const sql::TableDescriptor* table) {
-  kv::Span unused{kv::keys::IndexPrefix(table->id, table->next_index_id),
-                  kv::keys::TableSpan(table->id).end};
+  kv::Span unused{kv::keys::IndexPrefix(table->key_id(), table->next_index_id),
+                  kv::keys::TableSpan(table->key_id()).end};
   CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(db, std::move(unused)));
   if (last.index < table->next_index_id) co_return true;
   co_return co_await WriteRepair(db, std::bind_front(RaiseNextIndexId, table->id, last.index));
@@ -201,7 +201,7 @@ Task<kv::KvResult<bool>> SkipIdsOfRelations(kv::Db* db) {
     if (const auto* table = std::get_if<sql::TableDescriptor>(&descriptor)) {
       CO_RETURN_IF_ERROR(co_await SkipIndexIds(db, table));
       CO_ASSIGN_OR_RETURN(const IndexOfRow row,
-                          co_await FindLastRow(db, kv::keys::TableSpan(table->id)));
+                          co_await FindLastRow(db, kv::keys::TableSpan(table->key_id())));
       if (row.table < sql::kFirstUserId) continue;  // it has no rows, or is none of a user's
       CO_RETURN_IF_ERROR(co_await WriteRepair(db, std::bind_front(SkipColumnIds, table->id)));
     } else if (const auto* sequence = std::get_if<sql::SequenceDescriptor>(&descriptor)) {
@@ -257,8 +257,8 @@ Task<kv::KvResult<bool>> SkipLostRevisions(kv::Db* db) {
 Task<kv::KvResult<bool>> SkipLostIds(kv::Db* db) {
   CO_RETURN_IF_ERROR(co_await SkipLostRevisions(db));
   CO_RETURN_IF_ERROR(co_await SkipIdsOfRelations(db));
-  kv::Span tables{kv::keys::TableSpan(sql::kFirstUserId).start,
-                  kv::keys::TableSpan(sql::kFirstTemporaryId).start};
+  kv::Span tables{kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start,
+                  kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstTemporaryId)).start};
   CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(db, std::move(tables)));
   co_return co_await WriteRepair(db, std::bind_front(SkipEachCounter, db->Now(), last.table));
 }

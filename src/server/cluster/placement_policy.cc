@@ -25,7 +25,7 @@ constexpr size_t kSplitsPerRound = 8;
 constexpr size_t kObsoletePerRound = 256;
 
 kv::Key FirstUserKey() {
-  return kv::keys::TableSpan(sql::kFirstUserId).start;
+  return kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start;
 }
 
 bool BeginsRange(const cluster::RangeTable& table, const kv::Key& key) {
@@ -41,23 +41,23 @@ void AddSplitChore(const cluster::RangeTable& table, const kv::Key& key,
 }
 
 // The table that owns each sequence.
-using SequenceOwners = std::map<sql::DescriptorId, sql::DescriptorId>;
+using SequenceOwners = std::map<sql::TableKeyId, sql::TableKeyId>;
 
 void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOwners* owners) {
   const std::optional<sql::Descriptor> descriptor = sql::DecodeDescriptor(encoded);
   if (!descriptor.has_value()) return;
   if (const auto* const sequence = std::get_if<sql::SequenceDescriptor>(&*descriptor)) {
-    (*owners)[sequence->id] = sequence->owner_table;
+    (*owners)[sequence->key_id()] = {sequence->tablespace, sequence->owner_table};
   }
   const auto* const table = std::get_if<sql::TableDescriptor>(&*descriptor);
   if (table == nullptr) return;
   for (const sql::IndexDescriptor& index : table->indexes) {
-    policy->indexes.insert(kv::keys::IndexPrefix(table->id, index.id));
+    policy->indexes.insert(kv::keys::IndexPrefix(table->key_id(), index.id));
   }
   for (const auto& [name, text] : table->options) {
     const auto factor = name == sql::kNumReplicas ? sql::ParseNumReplicas(text) : std::nullopt;
     if (!factor.has_value() || *factor == cluster::kReplicationFactor) continue;
-    const kv::Span span = kv::keys::TableSpan(table->id);
+    const kv::Span span = kv::keys::TableSpan(table->key_id());
     policy->factors[span.start] = {span.end, *factor};
     // A streamed table can be written only while its operation log can.
     if (!table->streamed || *factor < cluster::kReplicationFactor) continue;
@@ -123,8 +123,9 @@ uint32_t PlacementPolicy::FactorOf(const range::RangeDescriptor& range,
 }
 
 bool PlacementPolicy::IsInDroppedIndex(kv::KeyView key) const {
-  return key >= FirstUserKey() && key < sql::OperationLogs().start &&
-         !indexes.contains(kv::keys::IndexPrefixOf(key));
+  const bool is_among_tables = (key >= FirstUserKey() && key < sql::OperationLogs().start) ||
+                               kv::keys::TablespaceOf(key) != kv::kDefaultTablespace;
+  return is_among_tables && !indexes.contains(kv::keys::IndexPrefixOf(key));
 }
 
 PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,

@@ -138,8 +138,9 @@ Task<absl::Status> CompleteOlderCatalog(kv::Db* db, kv::Txn* txn) {
 
 // An interrupted restore has left rows, which a backup of another time may lack.
 Task<absl::Status> ClearRows(kv::Txn* txn) {
-  const kv::Span rows{kv::keys::TableSpan(sql::kFirstUserId).start, kv::keys::kGlobalMax};
-  for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->id), rows}) {
+  const kv::Span rows{kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start,
+                      kv::keys::kGlobalMax};
+  for (const kv::Span& span : {kv::keys::TableSpan(sql::LogTable()->key_id()), rows}) {
     const auto page = co_await txn->Scan(span, {.max_rows = 1});
     if (!page.has_value()) co_return ToStatus(page.error());
     if (page->rows.rows.empty() && !page->resume.has_value()) continue;
@@ -176,8 +177,8 @@ Task<absl::StatusOr<uint32_t>> ReserveTableIds(kv::Db* db, uint32_t count) {
   const auto records = co_await sql::ReadHasFormat(db, &unknown, kv::ClusterFormat::kBoundRoutines);
   if (!records.has_value()) co_return absl::UnavailableError(records.error().message);
   if (!*records) co_return *first;
-  const kv::Span tables{kv::keys::TableSpan(*first).start,
-                        kv::keys::TableSpan(*first + count).start};
+  const kv::Span tables{kv::keys::TableSpan(kv::keys::InDefaultTablespace(*first)).start,
+                        kv::keys::TableSpan(kv::keys::InDefaultTablespace(*first + count)).start};
   const auto recorded = co_await sql::RecordLoad(db, sql::kRestoreLoad, tables);
   if (!recorded.has_value()) co_return ToStatus(recorded.error());
   co_return *first;
@@ -426,7 +427,7 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   for (kv::KeyVersion version; reader.Next(&version);) {
     if (!version.value.has_value()) co_return absl::InvalidArgumentError("a key without a value");
     if (IsRow(version.key)) {
-      last_table = std::max(last_table, kv::keys::TableIdOf(version.key));
+      last_table = std::max<uint64_t>(last_table, kv::keys::TableIdOf(version.key));
       rows.Add(version.key, *version.value);
       if (IsVisibleLargeObject(version.key)) large_objects.emplace_back(version.key);
       continue;

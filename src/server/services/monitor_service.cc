@@ -31,10 +31,10 @@ using monitor::TextRow;
 void NoteAccess(monitor::Monitor* monitor, monitor::KeyAccess access, kv::KeyView start,
                 uint32_t weight) {
   static const auto* const first_user_key =
-      new kv::Key(kv::keys::TableSpan(sql::kFirstUserId).start);
+      new kv::Key(kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start);
   if (start < *first_user_key) return;
   access.index = kv::keys::IndexPrefixOf(start);
-  if (access.index == kv::keys::IndexPrefix(kv::keys::TableIdOf(start), 0))
+  if (access.index == kv::keys::IndexPrefix(kv::keys::TableKeyIdOf(start), 0))
     return;  // the table's statistics
   monitor->recorder().Note(access, weight);
 }
@@ -89,7 +89,8 @@ std::vector<TextRow> LockWaitRows(const std::string& node,
   for (const sql::ServerLock& lock : sql::LocksFrom(claims)) {
     if (lock.blockers.empty()) continue;
     const kv::Key key =
-        lock.row == 0 ? kv::keys::TableSpan(lock.relation).start : kv::Key(keys[lock.row]);
+        lock.row == 0 ? kv::keys::TableSpan(kv::keys::InDefaultTablespace(lock.relation)).start
+                      : kv::Key(keys[lock.row]);
     rows.push_back({node, std::to_string(lock.process_id), std::to_string(lock.blockers[0]), key});
   }
   return rows;

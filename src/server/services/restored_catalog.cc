@@ -63,7 +63,7 @@ Task<sql::SqlStatus> DeleteOwnInitialSettings(kv::Txn* txn) {
 }
 
 kv::Span LargeObjectRecords(sql::DescriptorId database) {
-  return kv::keys::IndexSpan(database, sql::kLargeObjectsIndex);
+  return kv::keys::IndexSpan(kv::keys::InDefaultTablespace(database), sql::kLargeObjectsIndex);
 }
 
 Task<sql::SqlStatus> CheckTemplateHasNoLargeObjects(kv::Txn* txn) {

@@ -104,7 +104,7 @@ std::vector<ServerLock> LocksFrom(const std::vector<kv::LockClaim>& claims) {
     if (claim.key != claims[first].key) first = i;
     ServerLock lock;
     lock.process_id = ProcessOf(claim.label);
-    lock.relation = static_cast<uint32_t>(kv::keys::TableIdOf(claim.key));
+    lock.relation = kv::keys::TableIdOf(claim.key);
     if (lock.process_id == 0 || lock.relation == 0) continue;
     const bool whole = claim.key == TableLockKey(lock.relation);
     const bool known = whole && kv::IsOfTable(claim.strength);
@@ -158,7 +158,8 @@ Task<ServerView> ClusterView::LookHere(Question question) {
     }
     const std::vector<uint64_t> bytes = co_await sources_.access->BytesOf(std::move(spans));
     for (size_t i = 0; i < bytes.size(); ++i) {
-      if (bytes[i] > 0) view.bytes[question.indexes[i]] = bytes[i];
+      const auto& [table, index] = question.indexes[i];
+      if (bytes[i] > 0) view.bytes[{table.id, index}] = bytes[i];
     }
   }
   co_return view;
@@ -167,7 +168,7 @@ Task<ServerView> ClusterView::LookHere(Question question) {
 Task<ServerView> ClusterView::Look(Question question, std::vector<uint32_t>* silent) {
   std::vector<int64_t> numbers = {question.topics | kWithRoleIds};
   for (const auto& [table, index] : question.indexes) {
-    numbers.push_back(table);
+    numbers.push_back(static_cast<int64_t>(table.packed()));
     numbers.push_back(index);
   }
   std::vector<ClusterAccess::Answer> answers;
@@ -259,7 +260,7 @@ Task<std::string> ClusterView::Answer(std::string question) {
     case kLook: {
       Question asked{.topics = static_cast<ServerTopics>(n[0])};
       for (size_t i = 1; i + 1 < n.size(); i += 2) {
-        asked.indexes.emplace_back(small(i), small(i + 1));
+        asked.indexes.emplace_back(TableKeyId::Unpack(static_cast<uint64_t>(n[i])), small(i + 1));
       }
       const ServerView view = co_await LookHere(std::move(asked));
       co_return EncodeServerView(view, (n[0] & kWithRoleIds) != 0);

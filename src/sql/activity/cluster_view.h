@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "kv/api/keys.h"
 #include "kv/api/lock_claim.h"
 #include "runtime/task.h"
 #include "sql/activity/cluster_access.h"
@@ -51,7 +52,7 @@ class ClusterView {
   struct Question {
     ServerTopics topics = 0;
     // Tables and their indexes, whose sizes kTablesTopic is about.
-    std::vector<std::pair<uint32_t, uint32_t>> indexes = {};
+    std::vector<std::pair<kv::keys::TableKeyId, uint32_t>> indexes = {};
   };
   // `silent`: gets the nodes that did not answer. Where they are said to hold sessions or
   // statements the view lacks these.

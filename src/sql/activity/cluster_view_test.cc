@@ -95,8 +95,8 @@ TEST(ServerViewCodec, RefusesDamage) {
 }
 
 TEST(LocksFrom, NamesWhoBlocksWhom) {
-  const kv::Key a = kv::keys::IndexPrefix(100, 1) + "a";
-  const kv::Key b = kv::keys::IndexPrefix(100, 1) + "b";
+  const kv::Key a = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(100), 1) + "a";
+  const kv::Key b = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(100), 1) + "b";
   const std::vector<ServerLock> locks = LocksFrom({{a, "psql (pid 1)", kShared, true},
                                                    {a, "x (pid 9) (pid 2)", kShared, true},
                                                    {a, "psql (pid 3)", kExclusive, false},

@@ -11,8 +11,8 @@ constexpr int64_t kRetryUs = RetryWatch::kRetryWithinUs;
 
 TxnShape ShapeThatReads(const std::string& row, uint64_t written_table) {
   TxnShape shape;
-  shape.NoteRead(kv::keys::IndexPrefix(100, 1) + row);
-  shape.NoteWrite(kv::keys::IndexPrefix(written_table, 1));
+  shape.NoteRead(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(100), 1) + row);
+  shape.NoteWrite(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(written_table), 1));
   return shape;
 }
 

@@ -528,7 +528,9 @@ SqlError Catalog::WithNames(SqlError error, const kv::Error& failure) {
   if (locked) {
     const TablePtr table = TableOfKey(kv::keys::PrettyKey(failure.key), table_by_id);
     if (table == nullptr) return error;
-    const bool whole = failure.key == kv::keys::IndexPrefix(table->id, 0);  // by LOCK TABLE
+    // The key of a table lock is the same in whichever tablespace the table is.
+    const bool whole =
+        failure.key == kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table->id), 0);
     error.message = whole ? "could not obtain lock on relation \"" + table->name + "\""
                           : errors::LockNotAvailable(table->name).message;
     return error;

@@ -203,6 +203,7 @@ SqlResult<Relation> CatalogView::Use(const Loaded& loaded) {
   const DescriptorId id = IdOf(relation);
   Dependency& used = used_[id] = {id, loaded.version};
   if (const TablePtr table = AsTable(relation)) {
+    used.tablespace = table->tablespace;
     used.kind =
         table->is_partitioned() ? Dependency::Kind::kPartitionedTable : Dependency::Kind::kTable;
   } else if (const TypePtr type = AsType(relation); type != nullptr && type->is_domain()) {

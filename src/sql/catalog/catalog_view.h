@@ -59,7 +59,9 @@ struct Dependency {
   Kind kind = Kind::kOther;
   // A partition that matters only to executions that read or write it (plan/partition_pruning.h).
   bool prunable = false;
+  kv::TablespaceId tablespace = kv::kDefaultTablespace;
 
+  TableKeyId key_id() const { return KeyIdIn(tablespace, id); }
   // Whether rows that were written under an older version may violate a newer one.
   bool constrains_rows() const { return kind != Kind::kOther && kind != Kind::kRoles; }
   friend bool operator==(const Dependency&, const Dependency&) = default;

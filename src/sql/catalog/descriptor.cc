@@ -55,6 +55,13 @@ DescriptorId IdOf(const Relation& relation) {
   return std::visit([](const auto& r) { return r->id; }, relation);
 }
 
+TableKeyId KeyIdOf(const Relation& relation) {
+  if (const auto* const table = std::get_if<TablePtr>(&relation)) return (*table)->key_id();
+  if (const auto* const sequence = std::get_if<SequencePtr>(&relation))
+    return (*sequence)->key_id();
+  return kv::keys::InDefaultTablespace(IdOf(relation));
+}
+
 const std::string& NameOf(const Relation& relation) {
   return std::visit([](const auto& r) -> const std::string& { return r->name; }, relation);
 }

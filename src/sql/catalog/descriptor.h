@@ -30,6 +30,7 @@
 #include <variant>
 #include <vector>
 
+#include "kv/api/keys.h"
 #include "kv/api/types.h"
 #include "sql/catalog/definition.h"
 #include "sql/catalog/stored_order.h"
@@ -41,6 +42,12 @@
 namespace steno::sql {
 
 using DescriptorId = uint32_t;
+using kv::keys::TableKeyId;
+
+// The rows of temporary relations stay in their session, which knows them by their keys alone.
+constexpr TableKeyId KeyIdIn(kv::TablespaceId tablespace, DescriptorId id) {
+  return {kTemporaryIds.Contains(id) ? kv::kDefaultTablespace : tablespace, id};
+}
 
 inline constexpr DescriptorId kFirstUserId = kPermanentIds.first;
 inline constexpr DescriptorId kDefaultDatabaseId = 5;
@@ -270,6 +277,8 @@ struct TableDescriptor {
   bool streamed = false;
   // False after DISABLE TRIGGER ALL: changes of its rows neither check foreign keys nor cascade.
   bool enforces_foreign_keys = true;
+  // Holds its rows, indexes and statistics, or by default its new partitions. Format 8.
+  kv::TablespaceId tablespace = kv::kDefaultTablespace;
   // Not stored: set in the copy of a partitioned table that statements use (WithPartitions).
   std::shared_ptr<const PartitionTree> tree;
   // Not stored: stands for a view that INSTEAD OF triggers write.
@@ -280,6 +289,7 @@ struct TableDescriptor {
   kv::Timestamp as_of;
   StoredOrder stored_order;
 
+  TableKeyId key_id() const { return KeyIdIn(tablespace, id); }
   bool is_materialized_view() const { return !query.text.empty(); }
   // As pg_class.reloftype; see TypeDescriptor::type_id.
   DescriptorId of_type_oid() const { return of_type == 0 ? 0 : of_type + 2; }
@@ -300,7 +310,7 @@ struct TableDescriptor {
   friend bool operator==(const TableDescriptor&, const TableDescriptor&) = default;
 };
 
-// The value itself is in KV under keys::IndexPrefix(id, value_id), see sequence_value.h.
+// The value itself is in KV under keys::IndexPrefix(key_id(), value_id), see sequence_value.h.
 struct SequenceDescriptor {
   DescriptorId id = 0;
   DescriptorId schema_id = 0;
@@ -322,7 +332,10 @@ struct SequenceDescriptor {
   // OWNED BY: the sequence goes with the column. 0: nobody's.
   DescriptorId owner_table = 0;
   uint32_t owner_column = 0;
-  bool identity = false;  // of the owner column
+  bool identity = false;                                 // of the owner column
+  kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of its value. Format 8
+
+  TableKeyId key_id() const { return KeyIdIn(tablespace, id); }
 
   friend bool operator==(const SequenceDescriptor&, const SequenceDescriptor&) = default;
 };
@@ -562,6 +575,8 @@ using Relation =
 
 DescriptorId IdOf(const Descriptor& descriptor);
 DescriptorId IdOf(const Relation& relation);
+// Only tables and sequences have keys. Other relations count as in pg_default.
+TableKeyId KeyIdOf(const Relation& relation);
 const std::string& NameOf(const Relation& relation);
 DescriptorId SchemaOf(const Relation& relation);
 // The name of a column by its number; "" where there is none.

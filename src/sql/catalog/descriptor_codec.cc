@@ -203,7 +203,7 @@ void WriteTable(RecordWriter& w, uint8_t version, const TableDescriptor& t) {
   if (version >= 7) WriteTableAdditions(w, t);
 }
 
-void WriteSequence(RecordWriter& w, const SequenceDescriptor& s) {
+void WriteSequence(RecordWriter& w, uint8_t version, const SequenceDescriptor& s) {
   WriteHead(w, s);
   w.Varint(static_cast<uint32_t>(s.type));
   for (const int64_t v : {s.start, s.increment, s.min, s.max, s.cache}) w.SignedVarint(v);
@@ -213,6 +213,7 @@ void WriteSequence(RecordWriter& w, const SequenceDescriptor& s) {
   w.Varint(s.owner_table);
   w.Varint(s.owner_column);
   w.Bool(s.identity);
+  if (version >= 7 && s.tablespace != kv::kDefaultTablespace) w.Varint(s.tablespace);
 }
 
 void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
@@ -571,6 +572,7 @@ class Reader : public RecordReader {
     s.owner_table = Id();
     s.owner_column = Id();
     s.identity = Bool();
+    if (version_ >= 7 && !AtEnd()) s.tablespace = Id();
     Require(s.increment != 0 && s.min <= s.max && s.cache > 0);
     return s;
   }
@@ -597,7 +599,7 @@ std::string Encode(uint8_t version, const Descriptor& descriptor) {
   } else if (const auto* table = std::get_if<TableDescriptor>(&descriptor)) {
     WriteTable(w, version, *table);
   } else if (const auto* sequence = std::get_if<SequenceDescriptor>(&descriptor)) {
-    WriteSequence(w, *sequence);
+    WriteSequence(w, version, *sequence);
   } else if (const auto* view = std::get_if<ViewDescriptor>(&descriptor)) {
     WriteView(w, version, *view);
   } else if (const auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {

@@ -102,10 +102,14 @@ void WriteTableAdditions(RecordWriter& w, const TableDescriptor& table) {
   WritePartitioning(w, table);
   WriteReplication(w, table);
   const auto is_named = [](const ColumnDescriptor& c) { return !c.not_null_name.empty(); };
+  const bool has_tablespace = table.tablespace != kv::kDefaultTablespace;
   // Release 0.3 expects the end here.
-  if (table.of_type == 0 && std::ranges::none_of(table.columns, is_named)) return;
+  if (!has_tablespace && table.of_type == 0 && std::ranges::none_of(table.columns, is_named))
+    return;
   w.Varint(table.of_type);
   for (const ColumnDescriptor& column : table.columns) w.String(column.not_null_name);
+  // Release 0.4 expects it here, and so refuses a table whose rows it would not find.
+  if (has_tablespace) w.Varint(table.tablespace);
 }
 
 void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
@@ -114,6 +118,7 @@ void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
   if (r.AtEnd()) return;
   table->of_type = r.Id();
   for (ColumnDescriptor& column : table->columns) column.not_null_name = r.String();
+  if (!r.AtEnd()) table->tablespace = r.Id();
 }
 
 void WriteOptions(RecordWriter& w,

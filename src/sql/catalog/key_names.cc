@@ -44,7 +44,8 @@ std::vector<std::string> PartsOf(std::string_view key) {
 
 TablePtr TableOf(const std::vector<std::string>& parts, const TableById& tables) {
   DescriptorId table_id = 0;
-  return absl::SimpleAtoi(parts[0], &table_id) ? tables(table_id) : nullptr;
+  const std::string without_tablespace = parts[0].substr(0, parts[0].find('@'));
+  return absl::SimpleAtoi(without_tablespace, &table_id) ? tables(table_id) : nullptr;
 }
 
 // Empty: nothing is known of it.

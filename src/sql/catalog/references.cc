@@ -163,7 +163,9 @@ void VisitReferences(TableDescriptor* table, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, columns, indexes, constraints,
          next_column_id, next_index_id, options, referencing_tables, query, populated, triggers,
          partitioning, partition_of, of_type, replica_identity, identity_index, truncations,
-         streamed, enforces_foreign_keys, tree, is_view, is_virtual, as_of, stored_order] = *table;
+         streamed, enforces_foreign_keys, tablespace, tree, is_view, is_virtual, as_of,
+         stored_order] = *table;
+  // A tablespace belongs to no database, so it keeps its id in a copy and is no dependency.
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   for (ColumnDescriptor& column : columns) VisitColumn(*table, &column, visitor);
   for (IndexDescriptor& index : indexes) VisitIndex(&index, visitor);
@@ -179,7 +181,7 @@ void VisitReferences(TableDescriptor* table, ReferenceVisitor* visitor) {
 
 void VisitReferences(SequenceDescriptor* sequence, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, type, start, increment, min, max, cache,
-         cycle, value_id, first, owner_table, owner_column, identity] = *sequence;
+         cycle, value_id, first, owner_table, owner_column, identity, tablespace] = *sequence;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   const auto kind = identity ? DependencyKind::kIdentitySequence : DependencyKind::kOwnedSequence;
   visitor->VisitObject(PartOwner(kind, 0), &owner_table, &owner_column);

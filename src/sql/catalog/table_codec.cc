@@ -47,7 +47,7 @@ bool IsKeyColumn(const IndexDescriptor& index, uint32_t column_id) {
 kv::Key PrimaryKeyOf(const TableDescriptor& table, std::span<const Datum> row) {
   const PartitionTree::Leaf* leaf = table.tree == nullptr ? nullptr : table.tree->LeafNamedBy(row);
   if (leaf != nullptr) return PrimaryKeyOf(*leaf->table, leaf->FromRoot(row));
-  kv::Key key = kv::keys::IndexPrefix(table.id, table.primary().id);
+  kv::Key key = kv::keys::IndexPrefix(table.key_id(), table.primary().id);
   AppendKeyColumns(table, table.primary(), row, &key);
   return key;
 }
@@ -109,7 +109,7 @@ bool HasEntry(const TableDescriptor& table, const IndexDescriptor& index,
 
 kv::Span EntriesWith(const TableDescriptor& table, const IndexDescriptor& index,
                      std::span<const Datum> row, size_t columns) {
-  kv::Key prefix = kv::keys::IndexPrefix(table.id, index.id);
+  kv::Key prefix = kv::keys::IndexPrefix(table.key_id(), index.id);
   AppendKeyColumns(table, index, row, &prefix, columns);
   kv::Key end = PrefixEnd(prefix);
   return {std::move(prefix), std::move(end)};
@@ -119,7 +119,7 @@ RowReader::RowReader(const TableDescriptor* table, const IndexDescriptor* index,
                      std::vector<int> wanted_ordinals)
     : table_(table),
       index_(index),
-      prefix_size_(kv::keys::IndexPrefix(table->id, index->id).size()),
+      prefix_size_(kv::keys::IndexPrefix(table->key_id(), index->id).size()),
       width_(wanted_ordinals.size()) {
   std::map<uint32_t, int> targets;  // column id -> position
   for (size_t i = 0; i < wanted_ordinals.size(); ++i) {
@@ -262,7 +262,7 @@ bool RowReader::PrimaryKey(std::string_view key, std::string_view value, kv::Key
   for (const KeyPart& part : key_parts_) {
     if (!SkipKeyColumn(part.type, part.descending, &key)) return false;
   }
-  *primary = kv::keys::IndexPrefix(table_->id, table_->primary().id);
+  *primary = kv::keys::IndexPrefix(table_->key_id(), table_->primary().id);
   if (!key.empty()) {
     // The primary key's columns end the key as they begin the primary's.
     primary->append(key);

@@ -14,7 +14,7 @@ namespace steno::sql {
 namespace {
 
 kv::Key LogKey(DescriptorId database, char tag) {
-  return kv::keys::IndexPrefix(kOperationLogId, database) + tag;
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(kOperationLogId), database) + tag;
 }
 
 kv::Key TimedLogKey(DescriptorId database, char tag, kv::Timestamp time) {

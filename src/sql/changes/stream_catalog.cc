@@ -192,7 +192,7 @@ class StreamNames final : public RegNames {
 }  // namespace
 
 kv::Span StreamTable::span() const {
-  return kv::keys::IndexSpan(stored->id, stored->primary().id);
+  return kv::keys::IndexSpan(stored->key_id(), stored->primary().id);
 }
 
 SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(

@@ -57,7 +57,7 @@ class LargeObjectScanCursor : public Cursor {
       return LargeObjects(context_.txn, context_.database_id)
           .SpanOf(index_, static_cast<uint32_t>(oid->as_int()));
     }
-    return kv::keys::IndexSpan(context_.database_id, index_);
+    return kv::keys::IndexSpan(kv::keys::InDefaultTablespace(context_.database_id), index_);
   }
 
   SqlResult<Row> RowOf(kv::KeyView key, std::string_view value) const {

@@ -110,7 +110,7 @@ QuickPoint::QuickPoint(const ScanNode& scan, std::vector<int> ordinals,
                        const PlannedStatement& plan)
     : table_(scan.table),
       reader_(table_.get(), &table_->primary(), std::move(ordinals)),
-      prefix_(kv::keys::IndexPrefix(table_->id, table_->primary().id)) {
+      prefix_(kv::keys::IndexPrefix(table_->key_id(), table_->primary().id)) {
   for (const Dependency& dependency : plan.dependencies) {
     if (dependency.version.empty()) continue;
     guards_.push_back({GuardedKey(dependency), dependency.version, /*for_statement=*/true});

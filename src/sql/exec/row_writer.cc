@@ -193,7 +193,7 @@ bool RowWriter::WritesInBulk() const {
   for (const IndexDescriptor& index : table_->indexes) {
     if (!context_->host->IsPrivate(table_->id, index.id)) return false;
   }
-  return !context_->txn->HasBufferedWriteIn(kv::keys::TableSpan(table_->id));
+  return !context_->txn->HasBufferedWriteIn(kv::keys::TableSpan(table_->key_id()));
 }
 
 Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {

@@ -13,7 +13,7 @@ const TableStats* PhysicalBuilder::StatsOf(const TableDescriptor& table) {
   if (!stats_) return nullptr;
   const auto [it, is_new] = known_stats_.try_emplace(table.id);
   // An empty table has told nothing, and may have rows by now.
-  if (is_new) it->second = stats_(table.id);
+  if (is_new) it->second = stats_(table.key_id());
   if (it->second != nullptr && it->second->rows <= 0) it->second.reset();
   return it->second.get();
 }

@@ -89,7 +89,7 @@ class OptimizerRunner final : public datadriven::Runner {
       if (setting == nullptr) return "no planner setting is named " + name;
       options.methods.Set(setting->method, /*is_discouraged=*/true);
     }
-    options.stats = [this](DescriptorId table) { return stats_[table]; };
+    options.stats = [this](TableKeyId table) { return stats_[table.id]; };
     EvalContext values;
     for (const std::string& value : command.ListArg("values")) {
       values.parameters.push_back(Datum::Int(std::stoll(value)));

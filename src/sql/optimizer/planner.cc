@@ -142,8 +142,10 @@ PlanPtr PlanTableScan(TablePtr table, std::vector<int> ordinals) {
     scan->index_id = table->primary().id;
     planned->root = std::move(scan);
     // For the table lock. The caller knows the descriptor's version, and guards it.
-    planned->dependencies.push_back(
-        {.id = table->id, .version = {}, .kind = Dependency::Kind::kTable});
+    planned->dependencies.push_back({.id = table->id,
+                                     .version = {},
+                                     .kind = Dependency::Kind::kTable,
+                                     .tablespace = table->tablespace});
   }
   planned->returns_rows = true;
   return planned;

@@ -75,7 +75,7 @@ class RangeEvaluator {
 
   SqlResult<std::optional<kv::Span>> SpanOf(const KeyRange& range, bool point, int array_column,
                                             const Datum* element) {
-    kv::Key key = kv::keys::IndexPrefix(table_.id, index_.id);
+    kv::Key key = kv::keys::IndexPrefix(table_.key_id(), index_.id);
     for (size_t i = 0; i < range.equal.size(); ++i) {
       Datum value;
       if (static_cast<int>(i) == array_column) {
@@ -139,7 +139,7 @@ SqlResult<std::vector<kv::Span>> SpansOf(const ScanNode& scan, EvalContext& cont
   const IndexDescriptor& index = *scan.table->FindIndex(scan.index_id);
   std::vector<kv::Span> spans;
   if (scan.ranges.empty()) {
-    spans.push_back(kv::keys::IndexSpan(scan.table->id, index.id));
+    spans.push_back(kv::keys::IndexSpan(scan.table->key_id(), index.id));
     return spans;
   }
   RangeEvaluator evaluator(*scan.table, index, {}, context);

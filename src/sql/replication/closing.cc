@@ -52,21 +52,28 @@ Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
   const SqlStatus closed = co_await ClosePast(env.db, std::move(log));
   CO_RETURN_IF_ERROR(closed);
   CO_ASSIGN_OR_RETURN(const auto snapshot, co_await CloseCatalog(env));
-  std::set<DescriptorId> ids;
+  std::set<TableKeyId> ids;
   for (const TablePtr& table : snapshot->tables) {
-    if (table->database_id == database && IsPublishable(*table)) ids.insert(table->id);
+    if (table->database_id == database && IsPublishable(*table)) ids.insert(table->key_id());
   }
   if (ids.empty()) co_return closed;
-  // One span takes a request for each range instead of one for each table.
-  std::vector<kv::Span> tables(
-      1, {kv::keys::TableSpan(*ids.begin()).start, kv::keys::TableSpan(*ids.rbegin()).end});
+  // One span in a tablespace takes a request for each range instead of one for each table.
+  std::vector<kv::Span> tables;
+  for (const TableKeyId id : ids) {
+    kv::Span span = kv::keys::TableSpan(id);
+    if (tables.empty() || kv::keys::TablespaceOf(tables.back().start) != id.tablespace) {
+      tables.push_back(std::move(span));
+    } else {
+      tables.back().end = std::move(span.end);
+    }
+  }
   const SqlStatus at_once = co_await ClosePast(env.db, tables);
   if (at_once.has_value() || at_once.error().sqlstate != sqlstate::kCannotConnectNow) {
     co_return at_once;
   }
   // The unavailable range may be that of a dropped table, or of another database.
   tables.clear();
-  for (const DescriptorId id : ids) tables.push_back(kv::keys::TableSpan(id));
+  for (const TableKeyId id : ids) tables.push_back(kv::keys::TableSpan(id));
   co_return co_await ClosePast(env.db, std::move(tables));
 }
 
@@ -82,7 +89,10 @@ Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env) {
   for (const auto& [database, capture] : captures) {
     spans.push_back(LogChunks(database));
     const Mismarked tables = MismarkedTables(*snapshot, database, capture);
-    for (const DescriptorId id : tables.unmarked) spans.push_back(kv::keys::TableSpan(id));
+    for (const TablePtr& table : snapshot->tables) {
+      if (std::ranges::binary_search(tables.unmarked, table->id))
+        spans.push_back(kv::keys::TableSpan(table->key_id()));
+    }
   }
   co_return co_await ClosePast(env.db, std::move(spans));
 }

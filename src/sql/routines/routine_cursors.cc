@@ -16,7 +16,7 @@ bool MayShowOwnWrites(const PlannedStatement& plan, Transaction* txn) {
   if (plan.calls_routines || (plan.needs_system_catalog && txn->changes().changed)) return true;
   return std::ranges::any_of(plan.dependencies, [txn](const Dependency& used) {
     return used.version.empty() || IsTemporary(used.id) ||
-           txn->kv()->HasBufferedWriteIn(kv::keys::TableSpan(used.id));
+           txn->kv()->HasBufferedWriteIn(kv::keys::TableSpan(used.key_id()));
   });
 }
 

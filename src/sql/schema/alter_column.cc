@@ -307,7 +307,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   for (const IndexDescriptor& index : table->indexes) {
     if (!concerned(index)) continue;
     dropped.push_back(index.id);
-    context->changes->DropIndex(table->id, index.id);
+    context->changes->DropIndex(table->key_id(), index.id);
     if (table->IsNamed(index)) DeleteNamespaceEntry(context->txn, table->schema_id, index.name);
   }
   std::erase_if(table->indexes,

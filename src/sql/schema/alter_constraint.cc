@@ -148,7 +148,7 @@ ast::Names TakeIndex(const IndexDescriptor& index, TableDescriptor* table, Schem
   }
   const uint32_t id = index.id;
   DeleteNamespaceEntry(context->txn, table->schema_id, index.name);
-  context->changes->DropIndex(table->id, id);
+  context->changes->DropIndex(table->key_id(), id);
   std::erase_if(table->indexes, [&](const IndexDescriptor& other) { return other.id == id; });
   return columns;
 }
@@ -168,12 +168,13 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
   // Change streams decode the old rows with the committed descriptor. If that is not the one that
   // this transaction wrote them with, the streams have to send the whole table again.
   if (context->format >= ClusterFormat::kPlacement &&
-      context->txn->HasBufferedWriteIn(kv::keys::IndexSpan(before->id, before->primary().id)) &&
+      context->txn->HasBufferedWriteIn(
+          kv::keys::IndexSpan(before->key_id(), before->primary().id)) &&
       context->txn->HasBufferedWriteIn(descriptor)) {
     table->truncations += kTruncationsOfRewrite;
   }
   for (const IndexDescriptor& index : before->indexes) {
-    context->changes->DropIndex(before->id, index.id);
+    context->changes->DropIndex(before->key_id(), index.id);
   }
   for (IndexDescriptor& index : table->indexes) {
     for (ConstraintDescriptor& constraint : table->constraints) {
@@ -181,7 +182,7 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
     }
     index.id = next++;
     ids.push_back(index.id);
-    context->changes->AddIndex(table->id, index.id);
+    context->changes->AddIndex(table->key_id(), index.id);
     // Rows that later statements wrote in bulk would look like rewritten ones to change streams.
     if (!was_private) context->changes->private_indexes.erase({table->id, index.id});
   }
@@ -241,7 +242,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
     co_return co_await AddPrimaryKey(std::move(index), std::move(made), &before, table, context);
   }
   std::vector<uint32_t> ids = {index.id};
-  context->changes->AddIndex(table->id, index.id);
+  context->changes->AddIndex(table->key_id(), index.id);
   table->indexes.push_back(std::move(index));
   table->constraints.push_back(std::move(made));
   std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
@@ -392,7 +393,7 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
   }
   const TableDescriptor before = *table;
   if (constraint.index_id != 0) {
-    context->changes->DropIndex(table->id, constraint.index_id);
+    context->changes->DropIndex(table->key_id(), constraint.index_id);
     DeleteNamespaceEntry(context->txn, table->schema_id, constraint.name);
     std::erase_if(table->indexes,
                   [&](const IndexDescriptor& index) { return index.id == constraint.index_id; });

@@ -340,7 +340,7 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
     PutTable(*std::move(table), context);
     co_return made;
   }
-  context->changes->AddIndex(table->id, made.index);
+  context->changes->AddIndex(table->key_id(), made.index);
   std::vector<uint32_t> ids = {made.index};
   std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
   SqlStatus filled =

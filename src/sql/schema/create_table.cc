@@ -212,7 +212,7 @@ void PutNewTable(TableDescriptor table, SchemaContext* context) {
   PutNamespaceEntry(context->txn, table.schema_id, table.name,
                     {NamespaceEntry::Kind::kTable, table.id, 0});
   for (const IndexDescriptor& index : table.indexes) {
-    context->changes->AddIndex(table.id, index.id);
+    context->changes->AddIndex(table.key_id(), index.id);
     if (!table.IsNamed(index)) continue;
     PutNamespaceEntry(context->txn, table.schema_id, index.name,
                       {NamespaceEntry::Kind::kIndex, table.id, index.oid});

@@ -363,7 +363,7 @@ class Dropping {
     if (index == table->indexes.end()) return;
     PutComment(context_.txn, {table->id, CommentedObject::Part::kIndex, oid}, std::nullopt);
     DeleteNamespaceEntry(context_.txn, table->schema_id, index->name);
-    context_.changes->DropIndex(table->id, index->id);
+    context_.changes->DropIndex(table->key_id(), index->id);
     const auto constraint =
         std::ranges::find(table->constraints, index->id, &ConstraintDescriptor::index_id);
     if (constraint != table->constraints.end()) {
@@ -387,7 +387,7 @@ class Dropping {
       CO_RETURN_IF_ERROR(left);
       DeleteNamespaceEntry(txn, table->schema_id, table->name);
       for (const IndexDescriptor& index : table->indexes) {
-        context_.changes->DropIndex(table->id, index.id);
+        context_.changes->DropIndex(table->key_id(), index.id);
         if (!table->IsNamed(index)) continue;
         DeleteNamespaceEntry(txn, table->schema_id, index.name);
       }
@@ -395,7 +395,7 @@ class Dropping {
       DeleteNamespaceEntry(txn, SchemaOf(relation), NameOf(relation));
     }
     if (const SequencePtr sequence = AsSequence(relation)) {
-      context_.changes->DropIndex(sequence->id, sequence->value_id);
+      context_.changes->DropIndex(sequence->key_id(), sequence->value_id);
     }
     context_.changes->changed = true;
     SqlStatus silent = co_await DeleteComments(txn, IdOf(relation));

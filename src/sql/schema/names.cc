@@ -310,10 +310,16 @@ void Put(Relation relation, SchemaContext* context) {
 }  // namespace
 
 SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context) {
-  if (context.format >= ClusterFormat::kPlacement || IsTemporary(IdOf(descriptor))) return {};
-  if (!NeedsFormat6(descriptor) && !UsesNewTypes(descriptor)) return {};
+  if (context.format >= ClusterFormat::kEighth || IsTemporary(IdOf(descriptor))) return {};
+  const std::optional<Relation> relation = RelationOf(descriptor);
+  const bool needs_8 =
+      relation.has_value() && KeyIdOf(*relation).tablespace != kv::kDefaultTablespace;
+  const bool needs_6 = context.format < ClusterFormat::kPlacement &&
+                       (NeedsFormat6(descriptor) || UsesNewTypes(descriptor));
+  if (!needs_8 && !needs_6) return {};
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                      "this definition needs cluster format 6")
+                      needs_8 ? "this definition needs cluster format 8"
+                              : "this definition needs cluster format 6")
       .WithDetail("Nodes of an older release could not read it.")
       .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
 }

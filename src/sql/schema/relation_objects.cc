@@ -287,7 +287,7 @@ Task<SqlStatus> DropIndex(std::string name, ast::DropBehavior behavior, TableDes
   std::erase_if(table->indexes, is_it);
   SqlStatus kept = co_await KeepReferenceIndexes(&before, table, context);
   CO_RETURN_IF_ERROR(kept);
-  context->changes->DropIndex(table->id, index.id);
+  context->changes->DropIndex(table->key_id(), index.id);
   DropUnusedComputed(table);
   DeleteNamespaceEntry(context->txn, table->schema_id, name);
   co_return SqlStatus();

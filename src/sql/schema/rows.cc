@@ -81,7 +81,7 @@ std::vector<int> AllOrdinals(const TableDescriptor& table) {
 Task<SqlStatus> ForEachPage(const TableDescriptor* table, SchemaContext* context,
                             std::function<Task<SqlStatus>(std::vector<Row>)> visit) {
   const RowReader reader(table, &table->primary(), AllOrdinals(*table));
-  std::optional<kv::Span> span = kv::keys::IndexSpan(table->id, table->primary().id);
+  std::optional<kv::Span> span = kv::keys::IndexSpan(table->key_id(), table->primary().id);
   while (span.has_value()) {
     auto page = co_await ReadPage(&span, context);
     CO_RETURN_IF_ERROR(page);
@@ -129,7 +129,7 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
   // Where functions are called, no more than a row is done again.
   const size_t step = calls ? 1 : kRowsTogether;
   std::vector<Row> mapped;
-  std::optional<kv::Span> span = kv::keys::IndexSpan(from->id, from->primary().id);
+  std::optional<kv::Span> span = kv::keys::IndexSpan(from->key_id(), from->primary().id);
   while (span.has_value()) {
     auto page = co_await ReadPage(&span, context);
     CO_RETURN_IF_ERROR(page);

@@ -14,17 +14,17 @@
 namespace steno::sql {
 
 // Rows of temporary tables are cleared by who keeps them.
-void SchemaChanges::AddIndex(DescriptorId table, uint32_t index) {
-  if (IsTemporary(table)) return;
+void SchemaChanges::AddIndex(TableKeyId table, uint32_t index) {
+  if (IsTemporary(table.id)) return;
   changed = true;
-  private_indexes.insert({table, index});
+  private_indexes.insert({table.id, index});
   created.push_back(kv::keys::IndexSpan(table, index));
 }
 
-void SchemaChanges::DropIndex(DescriptorId table, uint32_t index) {
-  if (IsTemporary(table)) return;
+void SchemaChanges::DropIndex(TableKeyId table, uint32_t index) {
+  if (IsTemporary(table.id)) return;
   changed = true;
-  private_indexes.erase({table, index});
+  private_indexes.erase({table.id, index});
   dropped.push_back(kv::keys::IndexSpan(table, index));
 }
 
@@ -97,7 +97,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
-  if (context->format >= ClusterFormat::kPlacement) co_return tag;
+  if (context->format >= ClusterFormat::kEighth) co_return tag;
   for (const auto& [id, relation] : context->relations) {
     const Descriptor descriptor =
         std::visit([](const auto& one) { return Descriptor(*one); }, relation);

@@ -50,8 +50,8 @@ struct SchemaChanges {
   // commit.
   std::set<std::pair<DescriptorId, std::string>> new_labels;
 
-  void AddIndex(DescriptorId table, uint32_t index);
-  void DropIndex(DescriptorId table, uint32_t index);
+  void AddIndex(TableKeyId table, uint32_t index);
+  void DropIndex(TableKeyId table, uint32_t index);
 };
 
 struct DdlEffects;  // event/ddl_effects.h

@@ -39,7 +39,7 @@ class SchemaHost {
 
   // --- Rows ---
   // From the table's statistics; 0 if there are none.
-  virtual int64_t EstimateRows(DescriptorId table) = 0;
+  virtual int64_t EstimateRows(TableKeyId table) = 0;
   // Makes sure that the session has so many hidden keys to give.
   virtual Task<SqlStatus> ReserveRowIds(int64_t count) = 0;
   // The columns of a SELECT or EXECUTE.

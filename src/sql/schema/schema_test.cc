@@ -55,7 +55,7 @@ class HostWithoutSession final : public SchemaHost {
     co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());
   }
   void BeginCleanUp() override {}
-  int64_t EstimateRows(DescriptorId) override { return 0; }
+  int64_t EstimateRows(TableKeyId) override { return 0; }
   Task<SqlStatus> ReserveRowIds(int64_t) override { co_return Unsupported("a hidden key"); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(
       const ast::Statement*) override {

@@ -68,7 +68,7 @@ void NoteChangedTable(const Relation& before, const Relation& now, SchemaContext
 Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context) {
   const DescriptorId id = IdOf(relation);
   if (context->table_locks.when != TableLocking::kOnline) {
-    context->txn->ValidateReadsIn(kv::keys::TableSpan(id));
+    context->txn->ValidateReadsIn(kv::keys::TableSpan(KeyIdOf(relation)));
   }
   if (!MayHaveWriters(relation, *context)) co_return SqlStatus();
   DdlTableLocks& locks = context->table_locks;

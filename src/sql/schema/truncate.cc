@@ -117,9 +117,9 @@ Task<SqlStatus> ClearRows(TableDescriptor* table, SchemaContext* context) {
     for (ConstraintDescriptor& constraint : table->constraints) {
       if (constraint.index_id == index.id) constraint.index_id = next;
     }
-    context->changes->DropIndex(table->id, index.id);
+    context->changes->DropIndex(table->key_id(), index.id);
     index.id = next++;
-    context->changes->AddIndex(table->id, index.id);
+    context->changes->AddIndex(table->key_id(), index.id);
   }
   co_return co_await KeepSplitPoints(&before, table, context);
 }

@@ -44,8 +44,9 @@ Task<kv::KvResult<bool>> RecordAndWrite(std::vector<Task<kv::KvResult<bool>>> re
 }  // namespace
 
 bool OpenLoads::IsCreated(const kv::Key& index) const {
-  const kv::Span temporary{kv::keys::TableSpan(kFirstTemporaryId).start,
-                           kv::keys::TableSpan(kTemporaryIdsEnd).start};
+  const kv::Span temporary{
+      kv::keys::TableSpan(kv::keys::InDefaultTablespace(kFirstTemporaryId)).start,
+      kv::keys::TableSpan(kv::keys::InDefaultTablespace(kTemporaryIdsEnd)).start};
   return !temporary.Contains(index) && std::ranges::count(*created_, index, &kv::Span::start) > 0;
 }
 

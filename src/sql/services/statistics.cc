@@ -30,18 +30,18 @@ constexpr int64_t kNanosPerMicro = 1'000;
 constexpr int64_t kRestFactor = 9;
 
 // Beside what LOCK TABLE locks and deletes (table_locks.h).
-kv::Key StatsKey(DescriptorId table) {
+kv::Key StatsKey(TableKeyId table) {
   return kv::keys::IndexPrefix(table, 0) + "s";
 }
 // What EncodeValueStats gives.
-kv::Key ValuesKey(DescriptorId table) {
+kv::Key ValuesKey(TableKeyId table) {
   return kv::keys::IndexPrefix(table, 0) + "v";
 }
 
-std::vector<kv::Key> KeysOf(std::span<const DescriptorId> tables) {
+std::vector<kv::Key> KeysOf(std::span<const TableKeyId> tables) {
   std::vector<kv::Key> keys;
   keys.reserve(tables.size() * 2);
-  for (const DescriptorId table : tables) {
+  for (const TableKeyId table : tables) {
     keys.push_back(StatsKey(table));
     keys.push_back(ValuesKey(table));
   }
@@ -110,10 +110,10 @@ Task<void> Statistics::ForgetDropped() {
   }
 }
 
-StatsPtr Statistics::Find(DescriptorId table, std::set<DescriptorId>* unseen) {
+StatsPtr Statistics::Find(TableKeyId table, std::set<TableKeyId>* unseen) {
   const int64_t now = db_.Now().wall_us();
   absl::MutexLock lock(&mu_);
-  Known& known = EntryOf(table);
+  Known& known = EntryOf(table.id);
   if (unseen != nullptr && !known.seen) {
     unseen->insert(table);
     return nullptr;
@@ -139,24 +139,24 @@ void Statistics::Keep(DescriptorId table, TableStats stats) {
   known.stats = std::make_shared<const TableStats>(std::move(stats));
 }
 
-Task<void> Statistics::Load(DescriptorId table) {
+Task<void> Statistics::Load(TableKeyId table) {
   const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "statistics", .read_only = true});
   std::vector<kv::Key> keys = KeysOf({&table, 1});
   const auto got = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
   co_await txn->Rollback();
   if (!got.has_value()) co_return;
   std::optional<TableStats> stats = Decode((*got)[0].value, (*got)[1].value);
-  if (stats.has_value()) Keep(table, *std::move(stats));
+  if (stats.has_value()) Keep(table.id, *std::move(stats));
   absl::MutexLock lock(&mu_);
-  known_[table].seen = true;
+  known_[table.id].seen = true;
 }
 
-Task<void> Statistics::LearnAndTell(std::vector<DescriptorId> tables, Promise<bool> learned) {
+Task<void> Statistics::LearnAndTell(std::vector<TableKeyId> tables, Promise<bool> learned) {
   co_await Learn(std::move(tables));
   learned.Set(true);
 }
 
-Task<bool> Statistics::LookFirst(std::set<DescriptorId> unseen) {
+Task<bool> Statistics::LookFirst(std::set<TableKeyId> unseen) {
   const Promise<bool> learned;
   scope_->Start(executor_, LearnAndTell({unseen.begin(), unseen.end()}, learned));
   const TimerId timer = executor_->PostAfter(kFirstLookNs, [learned] { learned.Set(false); });
@@ -166,8 +166,8 @@ Task<bool> Statistics::LookFirst(std::set<DescriptorId> unseen) {
   const int64_t now = db_.Now().wall_us();
   bool any = false;
   absl::MutexLock lock(&mu_);
-  for (const DescriptorId table : unseen) {
-    Known& known = known_[table];
+  for (const TableKeyId table : unseen) {
+    Known& known = known_[table.id];
     known.seen = true;
     known.asked_us = now;
     any = any || known.stats != nullptr;
@@ -181,7 +181,7 @@ Task<SqlStatus> Statistics::ReadIndex(TablePtr table, const IndexDescriptor* ind
   std::vector<int> ordinals(index->primary ? table->columns.size() : 0);
   std::iota(ordinals.begin(), ordinals.end(), 0);
   const RowReader reader(table.get(), index, ordinals);
-  std::optional<kv::Span> rest = kv::keys::IndexSpan(table->id, index->id);
+  std::optional<kv::Span> rest = kv::keys::IndexSpan(table->key_id(), index->id);
   Row row;
   while (rest.has_value()) {
     CO_RETURN_IF_ERROR(go_on());
@@ -231,8 +231,8 @@ Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_o
   }
   TableStats stats = builder.Finish();
   const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "statistics"});
-  txn->Put(StatsKey(table->id), EncodeTableStats(stats));
-  txn->Put(ValuesKey(table->id), EncodeValueStats(stats));
+  txn->Put(StatsKey(table->key_id()), EncodeTableStats(stats));
+  txn->Put(ValuesKey(table->key_id()), EncodeValueStats(stats));
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return FromKvError(committed.error());
   Keep(table->id, std::move(stats));
@@ -254,12 +254,12 @@ std::map<uint32_t, TableActivity> Statistics::Activity() const {
   return all;
 }
 
-Task<void> Statistics::Learn(std::vector<DescriptorId> tables) {
+Task<void> Statistics::Learn(std::vector<TableKeyId> tables) {
   {
     absl::MutexLock lock(&mu_);
-    std::vector<DescriptorId> unknown;
-    for (const DescriptorId table : tables) {
-      const auto known = known_.find(table);
+    std::vector<TableKeyId> unknown;
+    for (const TableKeyId table : tables) {
+      const auto known = known_.find(table.id);
       if (known == known_.end() || known->second.stats == nullptr) unknown.push_back(table);
     }
     tables = std::move(unknown);
@@ -272,7 +272,7 @@ Task<void> Statistics::Learn(std::vector<DescriptorId> tables) {
   if (!got.has_value()) co_return;
   for (size_t i = 0; i < tables.size(); ++i) {
     std::optional<TableStats> stats = Decode((*got)[2 * i].value, (*got)[2 * i + 1].value);
-    if (stats.has_value()) Keep(tables[i], *std::move(stats));
+    if (stats.has_value()) Keep(tables[i].id, *std::move(stats));
   }
 }
 

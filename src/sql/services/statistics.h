@@ -35,11 +35,10 @@ class Statistics {
   // What is known now; null: nothing. Looks from time to time whether another node knows more.
   // Where this one has not looked yet, the table is added to `unseen`, if there is that, and it is
   // left to the caller to look.
-  StatsPtr Find(DescriptorId table, std::set<DescriptorId>* unseen = nullptr)
-      ABSL_LOCKS_EXCLUDED(mu_);
+  StatsPtr Find(TableKeyId table, std::set<TableKeyId>* unseen = nullptr) ABSL_LOCKS_EXCLUDED(mu_);
   // Looks for what others have gathered of `unseen`, and waits for it for a moment. Whether
   // anything is known of them now.
-  Task<bool> LookFirst(std::set<DescriptorId> unseen) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<bool> LookFirst(std::set<TableKeyId> unseen) ABSL_LOCKS_EXCLUDED(mu_);
   // Reads the whole table. `go_on` is asked between pages, and ends it where it fails. 53200 where
   // the node has no memory for a sample.
   Task<SqlStatus> Gather(TablePtr table, std::function<SqlStatus()> go_on);
@@ -50,7 +49,7 @@ class Statistics {
   // What was noted since the node's start, with what is known of the tables' rows.
   std::map<uint32_t, TableActivity> Activity() const ABSL_LOCKS_EXCLUDED(mu_);
   // Learns what others have gathered of the tables that nothing is known of.
-  Task<void> Learn(std::vector<DescriptorId> tables) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<void> Learn(std::vector<TableKeyId> tables) ABSL_LOCKS_EXCLUDED(mu_);
   // Changes when tables have become much larger or smaller: plans should be made anew.
   uint64_t epoch() const ABSL_LOCKS_EXCLUDED(mu_);
 
@@ -67,8 +66,8 @@ class Statistics {
     // Whether it has changed so much that the table should be read anew.
     bool due() const;
   };
-  Task<void> Load(DescriptorId table);
-  Task<void> LearnAndTell(std::vector<DescriptorId> tables, Promise<bool> learned);
+  Task<void> Load(TableKeyId table);
+  Task<void> LearnAndTell(std::vector<TableKeyId> tables, Promise<bool> learned);
   Task<void> GatherDue();
   // Returns the table's entry. Starts ForgetDropped whenever the entries have doubled.
   Known& EntryOf(DescriptorId table) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);

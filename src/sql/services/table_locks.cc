@@ -99,7 +99,7 @@ bool IsRelation(DescriptorId id) {
 }  // namespace
 
 kv::Key TableLockKey(DescriptorId table) {
-  return kv::keys::IndexPrefix(table, 0);
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 0);
 }
 
 // A row type is never locked, so its id is free.
@@ -188,7 +188,7 @@ void TableUses::Rewind(Mark mark, kv::Txn* txn, const kv::LockMark* locks) {
   if (locks != nullptr) {
     txn->ReleaseLocksSince(*locks, [this](kv::KeyView key) {
       const absl::MutexLock lock(&mu_);
-      return ModesOn(static_cast<DescriptorId>(kv::keys::TableIdOf(key)));
+      return ModesOn(kv::keys::TableIdOf(key));
     });
   }
   if (ends_claims) locks_.EndClaims(process_, mark.modes);

@@ -16,7 +16,7 @@ using Model = std::map<kv::Key, std::string>;
 using Pairs = std::vector<std::pair<kv::Key, std::string>>;
 
 kv::Key KeyOf(uint64_t n) {
-  return kv::keys::IndexPrefix(100, 1 + (n % 2)) + std::to_string(n);
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(100), 1 + (n % 2)) + std::to_string(n);
 }
 
 void ExpectScan(const TemporaryRows& rows, size_t depth, const Model& model, kv::Span span,

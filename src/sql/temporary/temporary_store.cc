@@ -23,8 +23,8 @@ struct Spans {
   kv::Span descriptors = {keys::Descriptor(kFirstTemporaryId), keys::Descriptor(kTemporaryIdsEnd)};
   kv::Span comments = {keys::CommentsOn(kFirstTemporaryId).start,
                        keys::CommentsOn(kTemporaryIdsEnd).start};
-  kv::Span rows = {keys::TableSpan(kFirstTemporaryId).start,
-                   keys::TableSpan(kTemporaryIdsEnd).start};
+  kv::Span rows = {keys::TableSpan(keys::InDefaultTablespace(kFirstTemporaryId)).start,
+                   keys::TableSpan(keys::InDefaultTablespace(kTemporaryIdsEnd)).start};
 };
 
 const Spans& AllSpans() {
@@ -287,7 +287,7 @@ void TemporaryStore::Rollback() {
 }
 
 void TemporaryStore::DropRows(DescriptorId table) {
-  const kv::Span span = keys::TableSpan(table);
+  const kv::Span span = keys::TableSpan(keys::InDefaultTablespace(table));
   rows_->DropIndexes([&](const kv::Key& prefix) { return span.Contains(prefix); });
 }
 
@@ -378,7 +378,7 @@ void TemporaryStore::CollectGarbage() {
     const auto* const table = std::get_if<TableDescriptor>(&*descriptor);
     if (table == nullptr) continue;
     for (const IndexDescriptor& index : table->indexes) {
-      live.insert(keys::IndexPrefix(table->id, index.id));
+      live.insert(keys::IndexPrefix(table->key_id(), index.id));
     }
   }
   rows_->DropIndexes([&](const kv::Key& prefix) { return !live.contains(prefix); });

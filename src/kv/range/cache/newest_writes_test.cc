@@ -12,8 +12,8 @@ using kv::Timestamp;
 
 TEST(NewestWrites, AreToldByIndex) {
   NewestWrites writes;
-  const kv::Span first = kv::keys::IndexSpan(50, 1);
-  const kv::Span second = kv::keys::IndexSpan(50, 2);
+  const kv::Span first = kv::keys::IndexSpan(kv::keys::InDefaultTablespace(50), 1);
+  const kv::Span second = kv::keys::IndexSpan(kv::keys::InDefaultTablespace(50), 2);
   EXPECT_EQ(writes.NewestIn(first), Timestamp::Max()) << "nothing is known yet";
   writes.Begin(Timestamp(10));
   EXPECT_EQ(writes.NewestIn(first), Timestamp(10));
@@ -27,9 +27,10 @@ TEST(NewestWrites, AreToldByIndex) {
   EXPECT_EQ(writes.NewestIn(second), Timestamp(30));
   EXPECT_EQ(writes.NewestIn(kv::Span::Point(second.start + "third")), Timestamp(30));
   EXPECT_EQ(writes.NewestIn({second.start + "z", second.end}), Timestamp(30));
-  EXPECT_EQ(writes.NewestIn(kv::keys::TableSpan(50)), Timestamp(30));
-  EXPECT_EQ(writes.NewestIn(kv::keys::IndexSpan(51, 1)), Timestamp(10));
-  changes.cleared.push_back(kv::keys::TableSpan(50));
+  EXPECT_EQ(writes.NewestIn(kv::keys::TableSpan(kv::keys::InDefaultTablespace(50))), Timestamp(30));
+  EXPECT_EQ(writes.NewestIn(kv::keys::IndexSpan(kv::keys::InDefaultTablespace(51), 1)),
+            Timestamp(10));
+  changes.cleared.push_back(kv::keys::TableSpan(kv::keys::InDefaultTablespace(50)));
   writes.OnApplied(changes);
   EXPECT_EQ(writes.NewestIn(second), Timestamp(30));
 }

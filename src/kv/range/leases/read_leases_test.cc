@@ -60,8 +60,8 @@ TEST_F(ReadLeaseGranted, NoSuccessorIsToldToTakeOverWithoutARecall) {
 
 TEST_F(ReadLeaseGranted, AnIndexIsNotLentBetweenTwoAttemptsOfACommit) {
   TestMember& member = group_.member(1);
-  const kv::Key written = kv::keys::IndexPrefix(20'000, 1);
-  const kv::Key other = kv::keys::IndexPrefix(20'001, 1);
+  const kv::Key written = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20'000), 1);
+  const kv::Key other = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20'001), 1);
   kv::BatchRequest batch;
   batch.range = kTestRange;
   batch.txn.id = kv::TxnId{1, 1};

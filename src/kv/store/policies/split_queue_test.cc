@@ -55,7 +55,9 @@ TEST(SplitQueue, FindsTheRowInTheMiddle) {
 TEST(SplitQueue, FindsTheRowInTheMiddleOfManyTables) {
   StoreGroup group({.nodes = 1});
   const auto name = [](int i) {
-    return kv::keys::IndexPrefix(16384 + static_cast<uint64_t>(i) / 50, 1) + LoadKey(i);
+    return kv::keys::IndexPrefix(
+               kv::keys::InDefaultTablespace(16384 + static_cast<uint64_t>(i) / 50), 1) +
+           LoadKey(i);
   };
   for (int i = 0; i < kRows; ++i) ASSERT_TRUE(group.Put(name(i), std::string(kRowBytes, 'x')));
   ASSERT_TRUE(group.FlushEngine(1).ok());

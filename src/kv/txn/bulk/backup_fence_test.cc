@@ -17,7 +17,7 @@ Task<void> LoadBesideBackup(kv::Db* db, uint64_t table, bool fence_is_later, boo
   const kv::Timestamp before = db->Now();
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "load"});
   kv::RowSorter rows;
-  rows.Add(kv::keys::IndexPrefix(table, 1) + "row", "value");
+  rows.Add(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(table), 1) + "row", "value");
   std::optional<kv::Key> duplicate;
   EXPECT_TRUE((co_await txn->BulkWrite(rows.Sort(&duplicate), false)).has_value());
   txn->Put(kv::keys::Descriptor(table), "table");
@@ -30,7 +30,7 @@ Task<void> LoadBesideBackup(kv::Db* db, uint64_t table, bool fence_is_later, boo
 }
 
 TEST(BackupFence, FailsOnlyLoadsThatBeganBehindIt) {
-  StoreGateways cluster(kv::keys::IndexPrefix(52, 1));
+  StoreGateways cluster(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1));
   uint64_t table = 60;
   for (const bool fence_is_later : {false, true, false}) {
     bool committed = false;
@@ -44,7 +44,7 @@ Task<void> LoadInEarlierStatement(GatewayDb* db) {
   const std::unique_ptr<kv::Txn> txn =
       db->Begin({.label = "load", .isolation = kv::Isolation::kReadCommitted});
   kv::RowSorter rows;
-  rows.Add(kv::keys::IndexPrefix(60, 1) + "row", "value");
+  rows.Add(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(60), 1) + "row", "value");
   std::optional<kv::Key> duplicate;
   EXPECT_TRUE((co_await txn->BulkWrite(rows.Sort(&duplicate), false)).has_value());
   txn->Put(kv::keys::Descriptor(60), "table");
@@ -54,7 +54,7 @@ Task<void> LoadInEarlierStatement(GatewayDb* db) {
 }
 
 TEST(BackupFence, StaysBelowTheLoadOfAnEarlierStatement) {
-  StoreGateways cluster(kv::keys::IndexPrefix(52, 1));
+  StoreGateways cluster(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1));
   cluster.Run(LoadInEarlierStatement(&cluster.db(11)));
 }
 

@@ -152,7 +152,7 @@ Task<kv::KvResult<bool>> LoadSplitter::TrySplit(kv::Key first, kv::Key key, int6
       co_return false;
     }
     // The rows of later indexes and tables must not move with the new range.
-    const size_t table_bytes = kv::keys::TableSpan(0).start.size();
+    const size_t table_bytes = kv::keys::TableSpan({}).start.size();
     if (!key.starts_with(next.substr(0, table_bytes))) next = next.substr(0, table_bytes);
     CO_RETURN_IF_ERROR(co_await kv::SplitForNow(db_, std::move(next)));
   }

@@ -22,7 +22,7 @@ namespace {
 constexpr int kRows = 3'000;
 
 kv::Key Row(int i) {
-  return kv::keys::IndexPrefix(52, 1) + std::to_string(100'000 + i);
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1) + std::to_string(100'000 + i);
 }
 
 // The second half of the rows is in another range.
@@ -87,7 +87,7 @@ TEST(LockLimit, ValidatesEveryKeyOfTheReadThatReachesIt) {
 // How many rows there are, and whether all say the same.
 Task<std::string> ReadAll(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "reader"});
-  kv::Span span = kv::keys::TableSpan(52);
+  kv::Span span = kv::keys::TableSpan(kv::keys::InDefaultTablespace(52));
   int rows = 0;
   std::string kinds;
   for (bool more = true; more;) {

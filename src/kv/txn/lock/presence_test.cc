@@ -14,7 +14,7 @@ namespace {
 constexpr int kParents = 10;
 
 kv::Key Parent(int i) {
-  return kv::keys::IndexPrefix(52, 1) + std::to_string(i);
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1) + std::to_string(i);
 }
 
 // Checks every parent, lets another transaction delete one, and commits a child.
@@ -28,7 +28,7 @@ Task<void> InsertBesideDelete(kv::Db* db, kv::Isolation level, int deleted, bool
     std::vector<kv::Key> keys = {Parent(i), Parent(i + 1)};
     EXPECT_TRUE((co_await child->MultiGet(std::move(keys), {.only_presence = true})).has_value());
   }
-  const kv::Key child_key = kv::keys::IndexPrefix(53, 1) + "child";
+  const kv::Key child_key = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(53), 1) + "child";
   child->Put(child_key, "child");
 
   const std::unique_ptr<kv::Txn> other = db->Begin({});

@@ -24,7 +24,7 @@ kv::Key Schema() {
   return kv::keys::Descriptor(52);
 }
 kv::Key GuardedRow(int i) {
-  return kv::keys::IndexPrefix(52, 1) + std::to_string(i);
+  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1) + std::to_string(i);
 }
 
 Task<kv::KvResult<kv::Timestamp>> WriteKey(kv::Db* db, kv::Key key, std::string value) {
@@ -61,7 +61,7 @@ Task<void> UseOften(StoreGateways* all, kv::Db* db, int times, int* asked) {
 }
 
 TEST(GuardHolds, KeepTransactionsAwayFromTheRangeOfTheCatalog) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   int asked = 0;
   all.Run(UseOften(&all, &all.db(11), 300, &asked));
   EXPECT_GT(asked, 0);
@@ -87,7 +87,7 @@ Task<void> UseRarely(StoreGateways* all, kv::Db* db, const int* checks) {
 }
 
 TEST(GuardHolds, AreRenewedWhileInUse) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   int checks = 0;
   all.delay_ns = [&checks](const kv::BatchRequest& batch) {
     checks += static_cast<int>(batch.guards.size());
@@ -126,7 +126,7 @@ Task<void> CommitAfterLosingLocks(kv::Db* db, int rows, int64_t pause_ms) {
 TEST(GuardHolds, MayEndWhileLocksAreTakenAgain) {
   constexpr int kRows = 3;
   for (int64_t pause_ms = 0; pause_ms < 2'000; pause_ms += 200) {
-    StoreGateways all(kv::keys::TableSpan(52).start);
+    StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
     int locks_again = 0;
     all.delay_ns = [&locks_again](const kv::BatchRequest& batch) {
       for (const kv::Request& request : batch.requests) {
@@ -178,7 +178,7 @@ TEST(GuardHolds, RollbackToSavepointDropsOnlyLaterGuards) {
   for (const auto level : {kv::Isolation::kReadCommitted, kv::Isolation::kRepeatableRead}) {
     for (const FirstUse first :
          {FirstUse::kCoveredByHold, FirstUse::kPending, FirstUse::kAfterSavepoint}) {
-      StoreGateways all(kv::keys::TableSpan(52).start);
+      StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
       bool committed = false;
       all.Run(CommitAfterRollbackAndChange(&all.db(11), level, first, &committed));
       EXPECT_EQ(committed, first == FirstUse::kAfterSavepoint)
@@ -215,7 +215,7 @@ Task<void> UseBesideAFreshOne(StoreGateways* all, kv::Db* db, int times, int* as
 }
 
 TEST(GuardHolds, AreGivenBesideWhatHasJustChanged) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   int asked = 0;
   all.Run(UseBesideAFreshOne(&all, &all.db(11), 300, &asked));
   EXPECT_LE(asked, 40);
@@ -285,7 +285,7 @@ Task<void> ReadFromBeforeAChange(kv::Db* db) {
 
 // Rows of before are not read by what the schema is now.
 TEST(GuardHolds, AreNotForThoseWhoReadFromBeforeTheVersion) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   all.Run(ReadFromBeforeAChange(&all.db(11)));
 }
 
@@ -320,7 +320,7 @@ Task<void> MakeSettledSchema(kv::Db* db, kv::Timestamp* version) {
 
 // A change over several ranges is told while its intent stands, ahead of the clock of who asks.
 TEST(GuardHolds, AreNotGivenWhereAChangeIsStaged) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   kv::Db& user = all.db(11, -240'000);
   kv::Timestamp version;
   all.Run(MakeSettledSchema(&user, &version));
@@ -335,7 +335,7 @@ TEST(GuardHolds, AreNotGivenWhereAChangeIsStaged) {
 // Whatever the clocks of the gateways say, within their bound.
 TEST(GuardHolds, EndBeforeAChangeIsAcknowledged) {
   for (const int64_t skew_us : {-240'000, 0, 240'000}) {
-    StoreGateways all(kv::keys::TableSpan(52).start);
+    StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
     kv::Db& user = all.db(11, skew_us);
     kv::Db& changer = all.db(12, -skew_us);
     kv::Timestamp version;
@@ -353,7 +353,7 @@ TEST(GuardHolds, EndBeforeAChangeIsAcknowledged) {
 
 // Plans rely on the absence of names that come earlier in the search path.
 TEST(GuardHolds, LetANameBeTakenThatOthersRelyOnBeingAbsent) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   Change change;
   int used = 0;
   all.Run(Learn(&all.db(11)));
@@ -367,7 +367,7 @@ TEST(GuardHolds, LetANameBeTakenThatOthersRelyOnBeingAbsent) {
 
 // Migrations change a schema again and again, and use it in between.
 TEST(GuardHolds, LetANewSchemaChangeAtOnce) {
-  StoreGateways all(kv::keys::TableSpan(52).start);
+  StoreGateways all(kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start);
   kv::Db& user = all.db(11);
   kv::Timestamp version;
   all.Run(MakeSchema(&user, &version));

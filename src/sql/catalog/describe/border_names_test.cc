@@ -41,8 +41,8 @@ TEST(BorderName, SaysWhatTheKeyHolds) {
     return Name(
         IndexEntryOf(*table, table->indexes[1], {{Datum::Int(12), Datum::String(who)}}).key);
   };
-  EXPECT_EQ(Name(kv::keys::TableSpan(20000).start), "/app.t");
-  EXPECT_EQ(Name(kv::keys::IndexPrefix(20000, 1)), "/app.t/primary");
+  EXPECT_EQ(Name(kv::keys::TableSpan(kv::keys::InDefaultTablespace(20000)).start), "/app.t");
+  EXPECT_EQ(Name(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20000), 1)), "/app.t/primary");
   EXPECT_EQ(Name(PrimaryKeyOf(*table, {{Datum::Int(12), Datum::Null()}})), "/app.t/primary/12");
   EXPECT_EQ(entry("ann"), "/app.t/by_who/ann/12");
   EXPECT_EQ(entry("a/b'c"), "/app.t/by_who/'a/b''c'/12");
@@ -54,9 +54,10 @@ TEST(BorderName, SaysWhatTheKeyHolds) {
 }
 
 TEST(BorderName, TakesAnyKey) {
-  EXPECT_EQ(Name(kv::keys::IndexPrefix(20000, 7)), "/app.t/7");
-  EXPECT_EQ(Name(kv::keys::IndexPrefix(20000, 1) + "\x01\x80"), "/app.t/primary/...");
-  EXPECT_EQ(Name(kv::keys::IndexPrefix(20001, 1)), "/table/20001/1");
+  EXPECT_EQ(Name(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20000), 7)), "/app.t/7");
+  EXPECT_EQ(Name(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20000), 1) + "\x01\x80"),
+            "/app.t/primary/...");
+  EXPECT_EQ(Name(kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20001), 1)), "/table/20001/1");
   EXPECT_EQ(Name(kv::keys::Setting("x")),
             "/system/" + kv::Printable(kv::keys::Setting("x").substr(1)));
 }

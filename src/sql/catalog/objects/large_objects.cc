@@ -65,7 +65,7 @@ void LargeObjects::Put(const LargeObject& object) const {
 }
 
 kv::Span LargeObjects::SpanOf(uint32_t index, uint32_t oid) const {
-  const kv::Key prefix = kv::keys::IndexPrefix(database_, index);
+  const kv::Key prefix = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(database_), index);
   kv::Span span{prefix, prefix};
   EncodeUint64(oid, &span.start);
   EncodeUint64(uint64_t{oid} + 1, &span.end);
@@ -102,8 +102,9 @@ Task<SqlResult<std::vector<LargeObject>>> LargeObjects::List() const {
     ASSIGN_OR_RETURN(all.emplace_back(), DecodeLargeObject(key, value));
     return {};
   };
-  CO_RETURN_IF_ERROR(co_await VisitRecords(txn_, kv::keys::IndexSpan(database_, kLargeObjectsIndex),
-                                           std::move(add)));
+  CO_RETURN_IF_ERROR(co_await VisitRecords(
+      txn_, kv::keys::IndexSpan(kv::keys::InDefaultTablespace(database_), kLargeObjectsIndex),
+      std::move(add)));
   co_return all;
 }
 

@@ -28,7 +28,7 @@ int64_t ValuesLeft(const SequenceDescriptor& sequence, int64_t from, int64_t mos
 }  // namespace
 
 kv::Key SequenceKey(const SequenceDescriptor& sequence) {
-  return kv::keys::IndexPrefix(sequence.id, sequence.value_id);
+  return kv::keys::IndexPrefix(sequence.key_id(), sequence.value_id);
 }
 
 std::string EncodeSequenceValue(const SequenceValue& value) {

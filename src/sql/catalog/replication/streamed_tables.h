@@ -11,12 +11,12 @@
 
 namespace steno::sql {
 
-// The operation logs follow all tables, with the database in the place of the index.
+// The operation logs follow the tables of pg_default, with the database in the place of the index.
 inline constexpr DescriptorId kOperationLogId = kComputedIds.first;
 static_assert(kOperationLogId == kv::kOperationLogTable);
 
 inline kv::Span OperationLogs() {
-  return kv::keys::TableSpan(kOperationLogId);
+  return kv::keys::TableSpan(kv::keys::InDefaultTablespace(kOperationLogId));
 }
 
 }  // namespace steno::sql

@@ -10,7 +10,7 @@
 namespace steno::sql {
 
 EntryEncoder::EntryEncoder(const TableDescriptor& table, const IndexDescriptor& index)
-    : prefix_(kv::keys::IndexPrefix(table.id, index.id)),
+    : prefix_(kv::keys::IndexPrefix(table.key_id(), index.id)),
       unique_(index.unique),
       nulls_not_distinct_(index.nulls_not_distinct),
       parts_(PartsOf(table, index)) {

@@ -260,7 +260,7 @@ bool CanSearch(Tokenizer tokenizer, std::string_view op, TypeId column, TypeId v
 
 std::vector<kv::Key> InvertedKeysOf(const TableDescriptor& table, const IndexDescriptor& index,
                                     std::span<const Datum> row) {
-  const kv::Key prefix = kv::keys::IndexPrefix(table.id, index.id);
+  const kv::Key prefix = kv::keys::IndexPrefix(table.key_id(), index.id);
   const kv::Key primary = PrimaryKeyOf(table, row);
   const std::string_view suffix =
       std::string_view(primary).substr(kv::keys::IndexPrefixOf(primary).size());
@@ -289,7 +289,7 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
                                    size_t column, std::string_view op, const Datum& value,
                                    const FunctionHost* session) {
   const EvaluationScope scope;  // the tokens of a long value take many times its size
-  const TokenQueryMaker maker(kv::keys::IndexPrefix(table.id, index.id), column);
+  const TokenQueryMaker maker(kv::keys::IndexPrefix(table.key_id(), index.id), column);
   if (value.is_null()) return maker.Any({});
   const Type type = TypeOfPart(table, index.columns[column]);
   switch (TokenizerOf(table, index, index.columns[column])) {

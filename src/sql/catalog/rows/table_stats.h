@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "kv/api/keys.h"
+
 namespace steno::sql {
 
 struct TableStats {
@@ -51,8 +53,8 @@ struct TableStats {
   friend bool operator==(const TableStats&, const TableStats&) = default;
 };
 using StatsPtr = std::shared_ptr<const TableStats>;
-// By the table's id; null: nothing is known.
-using StatsSource = std::function<StatsPtr(uint32_t table)>;
+// Null: nothing is known.
+using StatsSource = std::function<StatsPtr(kv::keys::TableKeyId table)>;
 
 // Longer keys are cut off, and none of `frequent`.
 inline constexpr size_t kStatsKeyBytes = 64;

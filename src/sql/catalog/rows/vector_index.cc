@@ -58,8 +58,8 @@ VectorIndex::VectorIndex(const TableDescriptor& table, const IndexDescriptor& in
       index_(&index),
       metric_(metric),
       ordinal_(static_cast<size_t>(table.OrdinalOf(index.columns[0].column_id))),
-      prefix_(kv::keys::IndexPrefix(table.id, index.id)),
-      primary_prefix_(kv::keys::IndexPrefix(table.id, table.primary().id)) {}
+      prefix_(kv::keys::IndexPrefix(table.key_id(), index.id)),
+      primary_prefix_(kv::keys::IndexPrefix(table.key_id(), table.primary().id)) {}
 
 int64_t VectorIndex::Option(std::string_view name, int64_t otherwise) const {
   for (const auto& [key, text] : index_->options) {

@@ -3,6 +3,18 @@
 #include <algorithm>
 
 namespace steno::sql {
+namespace {
+
+// No table has this id. In its place it announces a tablespace and the id, so the programs for
+// tables of pg_default are those that release 0.4 reads.
+constexpr uint32_t kTablespaceFollows = UINT32_MAX;
+
+bool DecodeTableKeyId(ByteReader* in, TableDescriptor* table) {
+  if (!in->U32(&table->id)) return false;
+  return table->id != kTablespaceFollows || (in->U32(&table->tablespace) && in->U32(&table->id));
+}
+
+}  // namespace
 
 bool HasPortableKey(const TableDescriptor& table, const IndexDescriptor& index) {
   return std::ranges::all_of(index.columns, [&table](const IndexColumn& part) {
@@ -18,6 +30,10 @@ bool DecodeFlag(ByteReader* in, bool* flag) {
 }
 
 void EncodeLayout(const TableDescriptor& table, const IndexDescriptor& read, ByteWriter* out) {
+  if (table.tablespace != kv::kDefaultTablespace) {
+    out->U32(kTablespaceFollows);
+    out->U32(table.tablespace);
+  }
   out->U32(table.id);
   EncodeList(table.columns, out, [out](const ColumnDescriptor& column) {
     out->U32(column.id);
@@ -46,7 +62,7 @@ std::shared_ptr<TableDescriptor> DecodeLayout(ByteReader* in) {
   const auto index = [&](IndexDescriptor* i) {
     return in->U32(&i->id) && DecodeList(in, &i->columns, part);
   };
-  if (!in->U32(&table->id) || !DecodeList(in, &table->columns, column) ||
+  if (!DecodeTableKeyId(in, table.get()) || !DecodeList(in, &table->columns, column) ||
       !DecodeList(in, &table->indexes, index) || table->indexes.empty()) {
     return nullptr;
   }

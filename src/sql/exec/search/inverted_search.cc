@@ -254,7 +254,7 @@ Task<SqlResult<std::optional<std::vector<kv::Span>>>> FindCandidates(const ScanN
       static_cast<int64_t>(rows->size()) * kFetchPerScan > scan->search_entries_max) {
     co_return Points();
   }
-  const kv::Key prefix = kv::keys::IndexPrefix(scan->table->id, scan->index_id);
+  const kv::Key prefix = kv::keys::IndexPrefix(scan->table->key_id(), scan->index_id);
   std::vector<kv::Span> points;
   points.reserve(rows->size());
   for (const std::string_view row : *rows)

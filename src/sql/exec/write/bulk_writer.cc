@@ -149,7 +149,7 @@ Task<SqlStatus> BulkWriter::Finish() {
 SqlError BulkWriter::ErrorOf(const kv::Error& error) const {
   if (error.kind == kv::ErrorKind::kDuplicateKey) {
     for (const Index& index : indexes_) {
-      const kv::Key prefix = kv::keys::IndexPrefix(table_->id, index.descriptor->id);
+      const kv::Key prefix = kv::keys::IndexPrefix(table_->key_id(), index.descriptor->id);
       if (error.key.starts_with(prefix)) return DuplicateOf(index, index.sent, error.key);
     }
   }

@@ -310,7 +310,7 @@ Task<SqlStatus> Exclusions::CheckAll(uint32_t index_id) {
   const auto found = std::ranges::find_if(
       constraints_, [&](const Exclusion& one) { return one.index->id == index_id; });
   const Exclusion& exclusion = *found;
-  kv::Span span = kv::keys::IndexSpan(table_->id, index_id);
+  kv::Span span = kv::keys::IndexSpan(table_->key_id(), index_id);
   std::optional<Entry> last;
   for (;;) {
     CO_RETURN_IF_ERROR(CheckCancel(*context_));

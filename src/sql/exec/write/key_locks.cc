@@ -54,8 +54,7 @@ class UniqueKeyColumns {
 // Returns `table`, or the partition of it that has the key.
 const TableDescriptor& TableStoring(const TableDescriptor* table, kv::KeyView key) {
   if (table->tree == nullptr) return *table;
-  const uint64_t id = kv::keys::TableIdOf(key);
-  const PartitionTree::Leaf* const leaf = table->tree->FindLeaf(static_cast<DescriptorId>(id));
+  const PartitionTree::Leaf* const leaf = table->tree->FindLeaf(kv::keys::TableIdOf(key));
   return leaf == nullptr ? *table : *leaf->table;
 }
 
@@ -124,7 +123,8 @@ constexpr kv::GetOptions kForReference = {.lock = kv::LockStrength::kKeyShare,
 std::optional<kv::Key> RowKeyOfEntry(const TableDescriptor& table, kv::KeyView key,
                                      std::string_view value) {
   for (const IndexDescriptor& index : table.indexes) {
-    if (index.primary || !key.starts_with(kv::keys::IndexPrefix(table.id, index.id))) continue;
+    if (index.primary || !key.starts_with(kv::keys::IndexPrefix(table.key_id(), index.id)))
+      continue;
     kv::Key primary;
     if (RowReader(&table, &index, {}).PrimaryKey(key, value, &primary)) return primary;
   }

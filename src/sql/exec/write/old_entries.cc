@@ -93,7 +93,7 @@ class EntrySearch {
     if (!locked.has_value()) co_return FromKvError(locked.error());
     CO_RETURN_IF_ERROR(co_await Read(std::move(likely_)));
     if (!std::ranges::all_of(wanted_, [](const auto& one) { return one.second.is_only_place; })) {
-      std::vector<kv::Span> all(1, kv::keys::IndexSpan(table_.id, index_.id));
+      std::vector<kv::Span> all(1, kv::keys::IndexSpan(table_.key_id(), index_.id));
       CO_RETURN_IF_ERROR(co_await Read(std::move(all)));
     }
     // These have no entry, and the computed key may be another row's.

@@ -176,14 +176,16 @@ class DatabaseCopy {
             sqlstate::kObjectInUse,
             fmt::format("index \"{}\" of the template is being built", index.name));
       }
-      context_.changes->AddIndex(IdOf(after), index.id);
-      PageVisitor copy = std::bind_front(&DatabaseCopy::CopyEntries, this, table.get(), index.id);
-      CO_RETURN_IF_ERROR(co_await Scan(kv::keys::IndexSpan(table->id, index.id), std::move(copy)));
+      context_.changes->AddIndex(KeyIdOf(after), index.id);
+      PageVisitor copy =
+          std::bind_front(&DatabaseCopy::CopyEntries, this, table.get(), KeyIdOf(after), index.id);
+      CO_RETURN_IF_ERROR(
+          co_await Scan(kv::keys::IndexSpan(table->key_id(), index.id), std::move(copy)));
     }
     co_return SqlStatus();
   }
 
-  Task<SqlStatus> CopyEntries(const TableDescriptor* table, uint32_t index,
+  Task<SqlStatus> CopyEntries(const TableDescriptor* table, TableKeyId to, uint32_t index,
                               const kv::ScanReply* page) {
     if (page->rows.empty()) co_return SqlStatus();
     const auto names_object = [this](const ColumnDescriptor& column) {
@@ -197,8 +199,8 @@ class DatabaseCopy {
     const bool has_types = std::ranges::any_of(table->columns, [](const ColumnDescriptor& column) {
       return IsOwnType(column.type.id) && !IsEnum(column.type.id);
     });
-    const size_t skipped = kv::keys::IndexPrefix(table->id, index).size();
-    const kv::Key prefix = kv::keys::IndexPrefix(ids_.Id(table->id), index);
+    const size_t skipped = kv::keys::IndexPrefix(table->key_id(), index).size();
+    const kv::Key prefix = kv::keys::IndexPrefix(to, index);
     kv::SortedRows rows;
     for (size_t i = 0; i < page->rows.size(); ++i) {
       const kv::Key key = prefix + std::string(page->key(i).substr(skipped));
@@ -220,11 +222,13 @@ class DatabaseCopy {
   // They keep their OIDs, which rows refer to.
   Task<SqlStatus> CopyLargeObjects() {
     const DescriptorId copy = ids_.PlaceId(source_);
+    const TableKeyId from = kv::keys::InDefaultTablespace(source_);
+    const TableKeyId to = kv::keys::InDefaultTablespace(copy);
     for (const uint32_t index : {kLargeObjectsIndex, kLargeObjectPagesIndex}) {
-      context_.changes->AddIndex(copy, index);
+      context_.changes->AddIndex(to, index);
       PageVisitor visit =
-          std::bind_front(&DatabaseCopy::CopyRecords, this, kv::keys::IndexPrefix(copy, index));
-      CO_RETURN_IF_ERROR(co_await Scan(kv::keys::IndexSpan(source_, index), std::move(visit)));
+          std::bind_front(&DatabaseCopy::CopyRecords, this, kv::keys::IndexPrefix(to, index));
+      CO_RETURN_IF_ERROR(co_await Scan(kv::keys::IndexSpan(from, index), std::move(visit)));
     }
     for (const auto& [about, text] : catalog_.comments) {
       if (about.object == source_ && about.part == CommentedObject::Part::kLargeObject)

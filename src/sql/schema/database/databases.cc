@@ -340,7 +340,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
     PutComment(context->txn, SchemaMarkOf(extension, id), std::nullopt);
   }
   for (const uint32_t index : {kLargeObjectsIndex, kLargeObjectPagesIndex})
-    context->changes->DropIndex(id, index);
+    context->changes->DropIndex(kv::keys::InDefaultTablespace(id), index);
   DeleteNamespaceEntry(context->txn, 0, name);
   DeleteDescriptor(context->txn, id);
   DeletePlace(context->txn, id);

@@ -45,7 +45,7 @@ Task<SqlResult<bool>> IsNewAndFilled(const TableDescriptor* table, SchemaContext
     if (!index.primary || !is_new) continue;
     kv::ScanOptions options;
     options.max_rows = 1;
-    for (kv::Span span = kv::keys::IndexSpan(table->id, index.id);;) {
+    for (kv::Span span = kv::keys::IndexSpan(table->key_id(), index.id);;) {
       const auto page = co_await context->txn->Scan(span, options);
       if (!page.has_value()) co_return FromKvError(page.error());
       if (!page->rows.rows.empty()) co_return true;

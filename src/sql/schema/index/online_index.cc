@@ -251,7 +251,7 @@ class Filler {
   Task<SqlResult<int64_t>> Count(const TableDescriptor* table, const IndexDescriptor* index,
                                  const IndexDescriptor* partial) {
     int64_t count = 0;
-    for (kv::Span span = kv::keys::IndexSpan(table->id, index->id);;) {
+    for (kv::Span span = kv::keys::IndexSpan(table->key_id(), index->id);;) {
       CO_RETURN_IF_ERROR(context_.host->CheckCancel());
       CO_RETURN_IF_ERROR(co_await NoteIfDue());
       auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
@@ -311,7 +311,7 @@ class Filler {
     // By another one, while this one was waiting.
     if (index->state == ElementState::kPublic) co_return SqlStatus();
     if (unverified_ && !unique_in_bulk_) co_return SqlStatus();
-    kv::Span span = kv::keys::IndexSpan(table->id, table->primary().id);
+    kv::Span span = kv::keys::IndexSpan(table->key_id(), table->primary().id);
     if (!build_.next.empty() && span.Contains(build_.next)) span.start = build_.next;
     const std::optional<VectorIndex> vectors = VectorIndex::Of(*table, *index);
     if (vectors.has_value()) {
@@ -500,7 +500,7 @@ Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build->table, context));
     const IndexDescriptor* const index = Find(table, build->index);
     if (index == nullptr) co_return SqlStatus();
-    span = kv::keys::IndexSpan(table.id, index->id);
+    span = kv::keys::IndexSpan(table.key_id(), index->id);
     // The index was in the catalog, so a restore to that time needs its entries.
     context->host->RecordDropped(*span, context->txn);
     DeleteNamespaceEntry(context->txn, table.schema_id, index->name);
@@ -582,7 +582,7 @@ Task<SqlResult<bool>> IsLarge(const ast::QualifiedName* name, SchemaContext* con
   Step count = [&]() -> Task<SqlStatus> {
     CO_ASSIGN_OR_RETURN(const auto table, co_await LockTable(*name, context));
     if (!table.has_value() || IsTemporary(table->id)) co_return SqlStatus();
-    std::optional<kv::Span> span = kv::keys::IndexSpan(table->id, table->primary().id);
+    std::optional<kv::Span> span = kv::keys::IndexSpan(table->key_id(), table->primary().id);
     int64_t rows = 0;
     while (span.has_value() && rows <= kLargeRows) {
       kv::Span from = *span;
@@ -610,7 +610,7 @@ Task<SqlStatus> BuildOnline(std::function<Task<SqlResult<IndexBuild>>()> add,
     build.user = context->scope.user;
     build.process_id = context->eval->session->process_id();
     build.seen_us = context->db->Now().wall_us();
-    build.rows_total = context->host->EstimateRows(build.table);
+    build.rows_total = context->host->EstimateRows(KeyIdOf(context->relations.at(build.table)));
     context->txn->Put(KeyOf(build), Encode(build));
     co_return SqlStatus();
   };

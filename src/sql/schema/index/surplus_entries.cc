@@ -113,9 +113,10 @@ class SurplusSweep {
     CO_ASSIGN_OR_RETURN(std::optional<Descriptor> descriptor, co_await ReadTable());
     const IndexDescriptor* const index = IndexIn(&descriptor);
     if (index == nullptr) co_return SqlStatus();
-    PageCheck check(&std::get<TableDescriptor>(*descriptor), /*repairs=*/false, &context_);
+    const TableDescriptor& table = std::get<TableDescriptor>(*descriptor);
+    PageCheck check(&table, /*repairs=*/false, &context_);
     std::set<kv::Key> doubtful;
-    std::optional<kv::Span> rest = kv::keys::IndexSpan(table_id_, index->id);
+    std::optional<kv::Span> rest = kv::keys::IndexSpan(table.key_id(), index->id);
     while (rest.has_value()) {
       CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await NextPage(&rest));
       CO_RETURN_IF_ERROR(co_await check.FindRowsOfStrays(index, &page.rows, &doubtful));
@@ -150,7 +151,7 @@ class SurplusSweep {
     PageCheck check(&table, /*repairs=*/true, &context_);
     CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await check.LockRows(*keys));
     const RowReader reader(&table, index, {});
-    std::optional<kv::Span> rest = kv::keys::IndexSpan(table_id_, index->id);
+    std::optional<kv::Span> rest = kv::keys::IndexSpan(table.key_id(), index->id);
     while (rest.has_value()) {
       CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await NextPage(&rest));
       for (size_t i = 0; i < page.rows.rows.size(); ++i) {

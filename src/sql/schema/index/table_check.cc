@@ -66,7 +66,7 @@ void TableCheck::Record(std::vector<Damage> damage) {
 
 Task<SqlStatus> TableCheck::Walk(const IndexDescriptor* index) {
   constexpr int64_t kPageRowsMax = 1000;
-  std::optional<kv::Span> rest = kv::keys::IndexSpan(table_.id, index->id);
+  std::optional<kv::Span> rest = kv::keys::IndexSpan(table_.key_id(), index->id);
   int64_t page_rows = kPageRowsMax;
   while (rest.has_value() && !dropped_ && !altered_.has_value()) {
     std::vector<Damage> damage;

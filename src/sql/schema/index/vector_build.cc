@@ -148,7 +148,7 @@ Task<SqlStatus> FillVectorIndex(const TableDescriptor* from, const VectorIndex* 
 Task<SqlResult<bool>> OnlineVectorBuild::Train(const VectorIndex* index) {
   if (std::exchange(index_id_, index->descriptor().id) != index->descriptor().id) {
     trainer_.emplace(context_.memory);
-    unsampled_ = kv::keys::IndexSpan(index->table().id, index->table().primary().id);
+    unsampled_ = kv::keys::IndexSpan(index->table().key_id(), index->table().primary().id);
   }
   CO_ASSIGN_OR_RETURN(cells_,
                       co_await VectorCells::Load(index, cells_, context_.txn, context_.memory));

@@ -151,7 +151,7 @@ Task<SqlStatus> AddExclusionConstraint(const ast::Constraint* constraint, TableD
   made.oid = oid + 1;
   PutNamespaceEntry(context->txn, table->schema_id, index.name,
                     {NamespaceEntry::Kind::kIndex, table->id, index.oid});
-  context->changes->AddIndex(table->id, oid);
+  context->changes->AddIndex(table->key_id(), oid);
   std::vector<uint32_t> ids = {oid};
   std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
   SqlStatus filled = co_await FillIndexes(&before, table, std::move(ids), std::move(same), context);

@@ -295,10 +295,11 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
     index.id = index.oid;
     for (const uint32_t id : column_ids) index.columns.push_back({id, false});
     added.push_back(index.id);
-    context->changes->AddIndex(table->id, index.id);
+    context->changes->AddIndex(table->key_id(), index.id);
     table->indexes.push_back(std::move(index));
   }
-  for (const IndexDescriptor& index : hidden) context->changes->DropIndex(table->id, index.id);
+  for (const IndexDescriptor& index : hidden)
+    context->changes->DropIndex(table->key_id(), index.id);
   // Only a table that the catalog does not have yet is certain to have no rows.
   const bool is_new = before == nullptr && !context->relations.contains(table->id);
   if (is_new || added.empty()) co_return SqlStatus();

@@ -188,7 +188,7 @@ class Heir {
     index.id = index.oid;
     PutNamespaceEntry(context_.txn, table_.schema_id, index.name,
                       {NamespaceEntry::Kind::kIndex, table_.id, index.oid});
-    context_.changes->AddIndex(table_.id, index.id);
+    context_.changes->AddIndex(table_.key_id(), index.id);
     std::vector<uint32_t> ids = {index.id};
     table_.indexes.push_back(std::move(index));
     std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };

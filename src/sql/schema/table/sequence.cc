@@ -170,9 +170,9 @@ SqlStatus SetSequenceOptions(const Options& options, bool is_new, SequenceDescri
 }
 
 Task<SqlStatus> RestartSequence(SequenceDescriptor* sequence, SchemaContext* context) {
-  context->changes->DropIndex(sequence->id, sequence->value_id);
+  context->changes->DropIndex(sequence->key_id(), sequence->value_id);
   CO_ASSIGN_OR_RETURN(sequence->value_id, co_await AllocateDescriptorIds(context->db, 1));
-  context->changes->AddIndex(sequence->id, sequence->value_id);
+  context->changes->AddIndex(sequence->key_id(), sequence->value_id);
   co_return SqlStatus();
 }
 
@@ -196,7 +196,7 @@ Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* seque
 Task<SqlStatus> AddSequence(SequenceDescriptor sequence, SchemaContext* context) {
   PutNamespaceEntry(context->txn, sequence.schema_id, sequence.name,
                     {NamespaceEntry::Kind::kSequence, sequence.id, 0});
-  context->changes->AddIndex(sequence.id, sequence.value_id);
+  context->changes->AddIndex(sequence.key_id(), sequence.value_id);
   PutSequence(sequence, context);
   co_return co_await PutNewAccess(std::make_shared<const SequenceDescriptor>(std::move(sequence)),
                                   context);

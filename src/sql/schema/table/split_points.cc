@@ -32,8 +32,8 @@ Task<SqlStatus> KeepSplitPoints(const TableDescriptor* before, const TableDescri
     const auto old_index = std::ranges::find(before->indexes, index.oid, &IndexDescriptor::oid);
     if (old_index == before->indexes.end()) continue;
     if (!KeepsKeyEncoding(*before, *old_index, *after, index)) continue;
-    prefixes.emplace_back(kv::keys::IndexPrefix(before->id, old_index->id),
-                          kv::keys::IndexPrefix(after->id, index.id));
+    prefixes.emplace_back(kv::keys::IndexPrefix(before->key_id(), old_index->id),
+                          kv::keys::IndexPrefix(after->key_id(), index.id));
   }
   const auto copied =
       co_await kv::CopyKeptBoundaries(context->db, context->txn, std::move(prefixes));

@@ -213,9 +213,9 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   options.methods = settings_.planning().methods;
   options.variables = statement->variables;
   options.checks_access = checks_access;
-  std::set<DescriptorId> unseen;
+  std::set<TableKeyId> unseen;
   bool waits = true;
-  options.stats = [&](DescriptorId table) {
+  options.stats = [&](TableKeyId table) {
     return services_.statistics->Find(table, waits ? &unseen : nullptr);
   };
   EvalContext known = state_.NewEval(&settings);
@@ -251,7 +251,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   // A node that has just started knows no statistics yet, and a plan without may take a hundred
   // times as long.
   if (!RestsOnStatistics(*plan)) {
-    for (const DescriptorId table : unseen) (void)services_.statistics->Find(table);
+    for (const TableKeyId table : unseen) (void)services_.statistics->Find(table);
     co_return plan;
   }
   waits = false;

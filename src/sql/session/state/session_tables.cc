@@ -192,7 +192,7 @@ Task<SqlStatus> SessionTables::LockForNames(const TableDescriptor* table, LockSt
   if (!shared) txn->Delete(std::move(key));
   // Nobody keeps writers off. So the commit has to prove at each level that the rows have stayed.
   kv::Span kept;
-  if (KeepsRowsOff(mode)) kept = kv::keys::IndexSpan(table->id, table->primary().id);
+  if (KeepsRowsOff(mode)) kept = kv::keys::IndexSpan(table->key_id(), table->primary().id);
   co_return co_await SeeWhatIsNew(std::move(kept), /*writes=*/false);
 }
 
@@ -235,7 +235,7 @@ Task<SqlStatus> SessionTables::Lock(const TableDescriptor* table, LockStrength m
   // Should the lock get lost with its range's leader, two who had it cannot both commit.
   if (kv::LocksConflict(mode, mode)) txn->Delete(TableLockKey(table->id));
   kv::Span kept;
-  if (KeepsRowsOff(mode)) kept = kv::keys::IndexSpan(table->id, table->primary().id);
+  if (KeepsRowsOff(mode)) kept = kv::keys::IndexSpan(table->key_id(), table->primary().id);
   co_return co_await SeeWhatIsNew(std::move(kept), /*writes=*/false);
 }
 
@@ -347,7 +347,8 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
     for (const PartitionTree::Leaf& leaf : table->tree->leaves())
       stored.push_back(leaf.table.get());
   }
-  for (const TableDescriptor* one : stored) locks.tables.push_back(kv::keys::TableSpan(one->id));
+  for (const TableDescriptor* one : stored)
+    locks.tables.push_back(kv::keys::TableSpan(one->key_id()));
   const Attempts& attempts = tables_.attempts_;
   const int64_t large = tables_.services_.large_change_rows;
   const bool starves =

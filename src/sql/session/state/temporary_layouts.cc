@@ -39,7 +39,7 @@ SqlStatus TemporaryLayouts::CheckType(const TableDescriptor& table, TypeId id,
   // An older version follows a rollback, which has undone the rows too.
   if (last != nullptr && last->version <= type->version && !HasSameFields(*last, *type)) {
     const auto page =
-        store.Scan(kv::keys::IndexSpan(table.id, table.primary().id), {.max_rows = 1});
+        store.Scan(kv::keys::IndexSpan(table.key_id(), table.primary().id), {.max_rows = 1});
     if (!page.has_value()) return FromKvError(page.error());
     if (!page->rows.rows.empty()) {
       return errors::Make(

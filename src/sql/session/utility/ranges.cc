@@ -36,7 +36,8 @@ struct Place {
   bool whole_table = false;
 
   kv::Span span() const {
-    return whole_table ? kv::keys::TableSpan(table->id) : kv::keys::IndexSpan(table->id, index->id);
+    return whole_table ? kv::keys::TableSpan(table->key_id())
+                       : kv::keys::IndexSpan(table->key_id(), index->id);
   }
 };
 
@@ -182,7 +183,7 @@ Datum Number(uint64_t value) {
 Task<SqlResult<kv::Key>> SplitKey(const ast::ExprList* point, Place place, SessionState* state,
                                   SessionCatalog* catalog) {
   EvalContext eval = state->NewEval();
-  kv::Key key = kv::keys::IndexPrefix(place.table->id, place.index->id);
+  kv::Key key = kv::keys::IndexPrefix(place.table->key_id(), place.index->id);
   for (size_t i = 0; i < point->size(); ++i) {
     const ColumnDescriptor& column = ColumnAt(place, i);
     ExprPtr expr;

@@ -76,7 +76,7 @@ Task<SqlStatus> SessionSchemaHost::CommitBeside(kv::Txn* txn) {
   co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());
 }
 
-int64_t SessionSchemaHost::EstimateRows(DescriptorId table) {
+int64_t SessionSchemaHost::EstimateRows(TableKeyId table) {
   const StatsPtr stats = state_.services().statistics->Find(table);
   return stats == nullptr ? 0 : static_cast<int64_t>(stats->rows);
 }

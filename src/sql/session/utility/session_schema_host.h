@@ -38,7 +38,7 @@ class SessionSchemaHost final : public SchemaHost {
   SqlStatus CheckCancel() override;
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
   void BeginCleanUp() override { cleans_up_ = true; }
-  int64_t EstimateRows(DescriptorId table) override;
+  int64_t EstimateRows(TableKeyId table) override;
   Task<SqlStatus> ReserveRowIds(int64_t count) override { return state_.row_ids().Reserve(count); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(
       const ast::Statement* query) override;

@@ -74,11 +74,11 @@ Task<void> ServerInspector::AskNodes(ServerTopics topics) {
   const LoadedCatalogPtr catalog = state_.names();
   const bool sizes = (topics & kTablesTopic) != 0 && catalog != nullptr;
   if (sizes) {
-    std::vector<DescriptorId> tables;
+    std::vector<TableKeyId> tables;
     for (const TablePtr& table : catalog->snapshot->tables) {
-      tables.push_back(table->id);
+      tables.push_back(table->key_id());
       for (const IndexDescriptor& index : table->indexes) {
-        question.indexes.emplace_back(table->id, index.id);
+        question.indexes.emplace_back(table->key_id(), index.id);
       }
     }
     co_await services_.statistics->Learn(std::move(tables));

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "kv/api/placement_goal.h"
 #include "kv/api/types.h"
 
 namespace steno::kv {
@@ -94,12 +95,18 @@ struct ScanReply {
 struct RangeInfo {
   RangeId id;
   Span span;
-  std::vector<NodeId> replicas;
-  NodeId leaseholder;  // none: not known
-  int64_t bytes = 0;   // on the leaseholder's disk, about
+  std::vector<NodeId> replicas;  // the voters
+  NodeId leaseholder;            // none: not known
+  int64_t bytes = 0;             // on the leaseholder's disk, about
   // Grows with each change of `span` or `replicas`. Of two that speak of the same keys the higher
   // one is newer.
   uint64_t generation = 0;
+  // The rest is sent only for a range that has a goal or non-voters.
+  PlacementGoal goal = {};
+  uint32_t replication_factor = 0;  // 0: the default
+  std::vector<NodeId> non_voters = {};
+  // Replicas that a move is adding or removing.
+  std::vector<NodeId> learners = {};
 };
 
 }  // namespace steno::kv

@@ -26,6 +26,7 @@ enum class Feature : uint8_t {
   kReservingReads,  // BatchRequest::queueing, and inquiries about reservations
   kVoterPairs,      // two voters join or leave a range in one change
   kFewerTrips,      // commits in node batches; BatchRequest::refreshes and companions
+  kPlacementGoals,  // tablespace records; goals and non-voters in range descriptors
 };
 
 // Thread-safe.

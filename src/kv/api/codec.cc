@@ -21,6 +21,8 @@ constexpr uint8_t kShortCommitsVersion = 4;
 constexpr uint8_t kReservingVersion = 5;
 // Also has Unavailable::overloaded, which nodes before cluster format 8 cannot read.
 constexpr uint8_t kOverloadVersion = 6;
+// Also has the fields of RangeInfo that came with Feature::kPlacementGoals.
+constexpr uint8_t kGoalVersion = 7;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
@@ -36,6 +38,7 @@ class Encoder {
   void Value(const Timestamp& v) { w_.U64(v.raw()); }
   void Value(const std::string& v) { w_.String(v); }
   void Value(const SortedRows& v) { w_.String(v.bytes()); }
+  void Value(const PlacementGoal& v) { w_.String(v.Encode()); }
   void Count(uint64_t n) { w_.Varint(n); }
   void Tag(uint8_t tag) { w_.U8(tag); }
   // Whether the last field is there; the decoder tells it by what is left.
@@ -50,7 +53,7 @@ class Encoder {
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    version_ = Tag(kOverloadVersion + 1);
+    version_ = Tag(kGoalVersion + 1);
     ok_ = version_ >= kVersion;
   }
 
@@ -83,6 +86,13 @@ class Decoder {
     std::optional<SortedRows> rows = SortedRows::FromBytes(std::move(bytes));
     ok_ = ok_ && rows.has_value();
     if (ok_) v = *std::move(rows);
+  }
+  void Value(PlacementGoal& v) {
+    std::string bytes;
+    Value(bytes);
+    std::optional<PlacementGoal> goal = PlacementGoal::Decode(bytes);
+    ok_ = ok_ && goal.has_value();
+    if (goal.has_value()) v = *std::move(goal);
   }
   // The number of elements that follow; each takes at least one byte.
   uint64_t Count() {
@@ -187,7 +197,6 @@ void LateFields(A& a, M& m) {
 STENO_FIELDS(GetReply, m.value, m.version, m.skipped)
 STENO_FIELDS(ScanReply::Row, m.key_offset, m.key_size, m.value_offset, m.value_size, m.version)
 STENO_FIELDS(CommitReply, m.commit_ts)
-STENO_FIELDS(RangeInfo, m.id, m.span, m.replicas, m.leaseholder, m.bytes, m.generation)
 STENO_FIELDS(DescribeReply, m.range)
 STENO_FIELDS(RecordReply, m.state, m.ts, m.writes, m.resolved)
 STENO_FIELDS(CountReply, m.count)
@@ -212,6 +221,13 @@ STENO_FIELDS(NoPlace, m.key, m.floor)
 STENO_FIELDS(IntentInWay, m.key, m.txn, m.ts, m.owner, m.yield)
 STENO_FIELDS(AwaitedEntry, m.range, m.replica, m.term, m.index)
 #undef STENO_FIELDS
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, RangeInfo>
+void Fields(A& a, M& m) {
+  All(a, m.id, m.span, m.replicas, m.leaseholder, m.bytes, m.generation);
+  if (a.version() >= kGoalVersion) All(a, m.goal, m.replication_factor, m.non_voters, m.learners);
+}
 
 template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, Unavailable>
@@ -471,6 +487,22 @@ bool TellsOfReservations(const BatchResponse& response) {
          });
 }
 
+bool HasGoalFields(const RangeInfo& range) {
+  return !range.goal.empty() || !range.non_voters.empty();
+}
+
+bool TellsOfGoals(const BatchResponse& response) {
+  const auto names_goal = [](const Refusal* refusal) {
+    const auto* wrong = std::get_if<WrongRange>(refusal);
+    return wrong != nullptr && std::ranges::any_of(wrong->ranges, HasGoalFields);
+  };
+  const auto* replies = std::get_if<std::vector<Reply>>(&response.result);
+  if (replies == nullptr) return names_goal(std::get_if<Refusal>(&response.result));
+  // A DescribeRequest travels alone. The refusals of a node batch only help to route.
+  const auto* described = replies->empty() ? nullptr : std::get_if<DescribeReply>(replies->data());
+  return described != nullptr && HasGoalFields(described->range);
+}
+
 template <typename M>
 std::string Encode(const M& message, uint8_t version = kVersion) {
   Encoder a(version);
@@ -508,6 +540,7 @@ bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
 std::string EncodeResponse(const BatchResponse& response) {
   const auto* unavailable = std::get_if<Unavailable>(std::get_if<Refusal>(&response.result));
   if (unavailable != nullptr && unavailable->overloaded) return Encode(response, kOverloadVersion);
+  if (TellsOfGoals(response)) return Encode(response, kGoalVersion);
   if (TellsOfReservations(response)) return Encode(response, kReservingVersion);
   if (!response.awaited.empty() || !response.refusals.empty()) {
     return Encode(response, kShortCommitsVersion);
@@ -521,7 +554,7 @@ std::string EncodeResponse(const BatchResponse& response) {
   return Encode(response, extended ? kExtendedVersion : kVersion);
 }
 std::string EncodeRange(const RangeInfo& range) {
-  return Encode(range);
+  return Encode(range, HasGoalFields(range) ? kGoalVersion : kVersion);
 }
 bool DecodeRange(std::string_view bytes, RangeInfo* range) {
   return Decode(bytes, range);

@@ -1,6 +1,7 @@
 #include "kv/range/descriptor.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
@@ -11,6 +12,10 @@ namespace {
 constexpr uint8_t kVersion = 1;
 // Version 1 followed by the fields of cluster format 6. It is written only if one of them is set.
 constexpr uint8_t kVersionOfPlacement = 2;
+// Version 2 followed by the fields of Feature::kPlacementGoals, likewise.
+constexpr uint8_t kVersionOfGoals = 3;
+constexpr uint8_t kNonVoterBit = 1;
+constexpr uint8_t kOutsideBit = 2;
 // In the byte that is 1 for an outgoing replica.
 constexpr uint8_t kIncomingReplica = 2;
 
@@ -67,6 +72,42 @@ bool DecodePlacementFields(ByteReader* in, RangeDescriptor* range) {
   return true;
 }
 
+bool HasGoalFields(const RangeDescriptor& range) {
+  return !range.goal.empty() || !range.goal_as_of.empty() || range.unplaced ||
+         std::ranges::any_of(range.replicas, [](const ReplicaDescriptor& replica) {
+           return replica.non_voter || replica.outside;
+         });
+}
+
+void EncodeGoalFields(const RangeDescriptor& range, ByteWriter* w) {
+  for (const ReplicaDescriptor& replica : range.replicas) {
+    w->U8(static_cast<uint8_t>((replica.non_voter ? kNonVoterBit : 0) |
+                               (replica.outside ? kOutsideBit : 0)));
+  }
+  w->String(range.goal.Encode());
+  w->U64(range.goal_as_of.raw());
+  w->U8(range.unplaced ? 1 : 0);
+}
+
+bool DecodeGoalFields(ByteReader* in, RangeDescriptor* range) {
+  uint8_t flags = 0;
+  for (ReplicaDescriptor& replica : range->replicas) {
+    if (!in->U8(&flags)) return false;
+    replica.non_voter = (flags & kNonVoterBit) != 0;
+    replica.outside = (flags & kOutsideBit) != 0;
+    if (replica.non_voter && !replica.learner) return false;
+  }
+  std::string_view encoded;
+  uint64_t as_of = 0;
+  if (!in->String(&encoded) || !in->U64(&as_of) || !in->U8(&flags)) return false;
+  std::optional<kv::PlacementGoal> goal = kv::PlacementGoal::Decode(encoded);
+  if (!goal.has_value()) return false;
+  range->goal = *std::move(goal);
+  range->goal_as_of = kv::Timestamp(as_of);
+  range->unplaced = flags == 1;
+  return true;
+}
+
 }  // namespace
 
 const ReplicaDescriptor* RangeDescriptor::Find(raft::ReplicaId replica) const {
@@ -80,22 +121,29 @@ const ReplicaDescriptor* RangeDescriptor::FindNode(kv::NodeId node) const {
 }
 
 const ReplicaDescriptor* RangeDescriptor::FindLearner() const {
-  const auto it = std::ranges::find_if(replicas, &ReplicaDescriptor::learner);
+  const auto it = std::ranges::find_if(replicas, &ReplicaDescriptor::is_arriving);
   return it == replicas.end() ? nullptr : &*it;
 }
 
 kv::RangeInfo RangeDescriptor::Info(kv::NodeId leaseholder) const {
   kv::RangeInfo info{.id = id, .span = span, .leaseholder = leaseholder, .generation = generation};
+  info.goal = goal;
+  info.replication_factor = replication_factor;
   for (const ReplicaDescriptor& replica : replicas) {
-    if (replica.is_voter()) info.replicas.push_back(replica.node);
+    if (replica.is_voter()) {
+      info.replicas.push_back(replica.node);
+    } else {
+      (replica.non_voter ? info.non_voters : info.learners).push_back(replica.node);
+    }
   }
   return info;
 }
 
 std::string RangeDescriptor::Encode() const {
   ByteWriter w;
-  const bool extended = HasPlacementFields(*this);
-  w.U8(extended ? kVersionOfPlacement : kVersion);
+  uint8_t version = HasPlacementFields(*this) ? kVersionOfPlacement : kVersion;
+  if (HasGoalFields(*this)) version = kVersionOfGoals;
+  w.U8(version);
   w.Varint(id.value());
   w.String(span.start);
   w.String(span.end);
@@ -107,7 +155,8 @@ std::string RangeDescriptor::Encode() const {
     w.Varint(replica.id.value());
     w.U8(replica.learner);
   }
-  if (extended) EncodePlacementFields(*this, &w);
+  if (version >= kVersionOfPlacement) EncodePlacementFields(*this, &w);
+  if (version >= kVersionOfGoals) EncodeGoalFields(*this, &w);
   return w.Take();
 }
 
@@ -119,7 +168,7 @@ std::optional<RangeDescriptor> RangeDescriptor::Decode(std::string_view bytes) {
   std::string_view start;
   std::string_view end;
   RangeDescriptor out;
-  if (!in.U8(&version) || version < kVersion || version > kVersionOfPlacement || !in.Varint(&id) ||
+  if (!in.U8(&version) || version < kVersion || version > kVersionOfGoals || !in.Varint(&id) ||
       !in.String(&start) || !in.String(&end) || !in.Varint(&out.next_replica_id) ||
       !in.Varint(&out.generation) || !in.Varint(&count)) {
     return std::nullopt;
@@ -131,7 +180,8 @@ std::optional<RangeDescriptor> RangeDescriptor::Decode(std::string_view bytes) {
     if (!DecodeReplica(&in, &replica)) return std::nullopt;
     out.replicas.push_back(replica);
   }
-  if (version == kVersionOfPlacement && !DecodePlacementFields(&in, &out)) return std::nullopt;
+  if (version >= kVersionOfPlacement && !DecodePlacementFields(&in, &out)) return std::nullopt;
+  if (version >= kVersionOfGoals && !DecodeGoalFields(&in, &out)) return std::nullopt;
   if (!in.empty()) return std::nullopt;
   return out;
 }
@@ -143,7 +193,8 @@ std::string RangeDescriptor::ToString() const {
   std::string out = absl::StrCat("r", id.value(), " ", shown.ToString());
   for (const ReplicaDescriptor& replica : replicas) {
     absl::StrAppend(&out, " n", replica.node.value(), ":", replica.id.value(),
-                    replica.learner ? "(learner)" : "", replica.outgoing ? "(outgoing)" : "");
+                    replica.is_arriving() ? "(learner)" : "",
+                    replica.non_voter ? "(non-voter)" : "", replica.outgoing ? "(outgoing)" : "");
   }
   absl::StrAppend(&out, " gen=", generation, frozen.has_value() ? " frozen" : "");
   return out;

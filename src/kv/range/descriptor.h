@@ -22,6 +22,7 @@ struct ReplicaDescriptor {
   kv::NodeId node;
   // Never reused: a replica that was removed and added again is another one.
   raft::ReplicaId id;
+  // A learner in Raft: a non-voter, or a replica that a move is about to make a voter.
   bool learner = false;
   // It votes only in the old half of a joint configuration, and goes when that ends.
   bool outgoing = false;
@@ -29,7 +30,13 @@ struct ReplicaDescriptor {
   raft::ReplicaId replaces = {};
   // It is one of a pair of new voters, which vote only in the new half of a joint configuration.
   bool incoming = false;
+  // It stays a learner, and is there to serve reads nearby.
+  bool non_voter = false;
+  // Its node was outside the goal's regions when the goal was set. Only such a replica may run
+  // there, until the planner has moved it.
+  bool outside = false;
 
+  bool is_arriving() const { return learner && !non_voter; }
   bool is_voter() const { return !learner && !outgoing; }
   friend bool operator==(const ReplicaDescriptor&, const ReplicaDescriptor&) = default;
 };
@@ -58,9 +65,15 @@ struct RangeDescriptor {
   // range thaws only if its left neighbor names it, since it may have been merged and split again.
   kv::RangeId right_neighbor = {};
   std::optional<Freeze> frozen = std::nullopt;
+  // Its tablespace's goal, after Or(), and when the planner read that. No older goal replaces it.
+  kv::PlacementGoal goal = {};
+  kv::Timestamp goal_as_of = {};
+  // A recovery has made it anew without knowing its goal, so it takes no rows until it is placed.
+  bool unplaced = false;
 
   const ReplicaDescriptor* Find(raft::ReplicaId id) const;
   const ReplicaDescriptor* FindNode(kv::NodeId node) const;
+  // The first arriving replica, so null unless a move is under way. It skips non-voters.
   const ReplicaDescriptor* FindLearner() const;
   // Whether this descriptor proves that `other` was merged away. A range keeps its first key for
   // life, so a later descriptor of another range can hold that key only after a merge.

@@ -28,6 +28,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kReservingReads:
     case kv::Feature::kVoterPairs:
     case kv::Feature::kFewerTrips:
+    case kv::Feature::kPlacementGoals:
       return kv::ClusterFormat::kEighth;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -68,6 +69,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kReservingReads:
     case kv::Feature::kVoterPairs:
     case kv::Feature::kFewerTrips:
+    case kv::Feature::kPlacementGoals:
       break;  // they rule out a downgrade
   }
   return false;

@@ -1,0 +1,29 @@
+// One record in range 1 for each tablespace that has a span or options, pg_default included. SQL
+// writes it in the transaction of its DDL, and the planner reads it. Feature::kPlacementGoals.
+#pragma once
+
+#include <map>
+
+#include "kv/api/placement_goal.h"
+#include "kv/api/txn.h"
+
+namespace steno::kv {
+
+struct TablespaceRecord {
+  // Its own options, before Or().
+  PlacementGoal goal = {};
+  // The planner deletes the record once the tablespace's span is cleared.
+  bool dropped = false;
+  friend bool operator==(const TablespaceRecord&, const TablespaceRecord&) = default;
+};
+using TablespaceRecords = std::map<TablespaceId, TablespaceRecord>;
+
+Key TablespaceRecordKey(TablespaceId id);
+void PutTablespaceRecord(Txn* txn, TablespaceId id, const TablespaceRecord& record);
+// Fails if one is corrupt, since its rows could otherwise be placed anywhere.
+Task<KvResult<TablespaceRecords>> ReadTablespaceRecords(Txn* txn);
+
+// The tablespace's goal after Or(). One without a record has that of pg_default.
+PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id);
+
+}  // namespace steno::kv

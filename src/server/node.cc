@@ -75,6 +75,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
       relay_(MakeRelay()),
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
+      goals_(std::string(kv::RegionOf(options_.locality)),
+             kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start),
       statement_memory_(options_.statement_memory_bytes),
       ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}) {
   messenger_ = std::make_unique<store::Messenger>(options_.id, &inquiries_, seams_.store_executor,
@@ -215,6 +217,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
           [this](kv::KeyView key) {
             return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
           },
+      .goals = &goals_,
       .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
       .heartbeat_executor = seams_.control_executor};
 }
@@ -398,7 +401,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
       RepublishOnChange(kv::HistoryEpochKey(), store_.get()),
       {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
   txn::WatchSettings(
-      db_.get(), &cluster_settings_, &factors_, seams_.control_executor, &watches_,
+      db_.get(), {&cluster_settings_, &factors_, &goals_}, seams_.control_executor, &watches_,
       std::move(watched), [this, noted = int64_t{0}, read_at = kv::Timestamp()]() mutable {
         if (std::exchange(read_at, cluster_settings_.read_at()) != cluster_settings_.read_at())
           served_ns_ = seams_.clock->MonotonicNs();

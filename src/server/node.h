@@ -41,6 +41,7 @@
 #include "kv/storage/engine.h"
 #include "kv/storage/raft_log.h"
 #include "kv/store/store.h"
+#include "kv/txn/commit/published_goals.h"
 #include "kv/txn/commit/replication_factors.h"
 #include "kv/txn/db.h"
 #include "kv/txn/range_cache.h"
@@ -228,6 +229,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   Inquiries inquiries_;
   kv::ClusterSettings cluster_settings_;
   txn::ReplicationFactors factors_{cluster::kReplicationFactor};
+  txn::PublishedGoals goals_;
   std::unique_ptr<store::Messenger> messenger_;
   std::unique_ptr<kv::ClusterFeatures> features_;
   std::unique_ptr<store::Store> store_;

@@ -69,6 +69,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .node = options.node,
                .local = options.local,
                .factor_of = options.factor_of,
+               .goals = options.goals,
                .round_trip_us = options.round_trip_us,
                .executor = executor,
                .background = &background_},

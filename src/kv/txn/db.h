@@ -49,6 +49,8 @@ struct GatewayOptions {
   LoadSplitOptions loads = {};
   // Returns the replication factor of a key. If empty, all keys have the same.
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
+  // If null, no tablespace has a goal.
+  const PublishedGoals* goals = nullptr;
   // Returns the round trip to the farthest node.
   std::function<int64_t()> round_trip_us = [] { return int64_t{0}; };
   // Sends heartbeats, which must not wait behind statements. If null, the gateway's executor does.

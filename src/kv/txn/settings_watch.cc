@@ -31,20 +31,35 @@ Task<kv::KvResult<uint64_t>> ReadProtectedTime(kv::Txn* txn) {
   }
 }
 
-Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                        const std::vector<WatchedKey>* others) {
+// If they cannot be read, the version still differs the next time.
+Task<void> ReadGoalsIfChanged(kv::Txn* txn, std::string version, PublishedGoals* goals) {
+  if (version == goals->version()) co_return;
+  const kv::KvResult<kv::GetResult> read = co_await txn->Get(GoalsKey(), {});
+  if (read.has_value() && !goals->Update(std::move(version), read->value.value_or(""))) {
+    LOG_ERROR("settings: the placement goals are corrupt");
+  }
+}
+
+Task<void> ReadSettings(kv::Db* db, WatchedCopies copies, const std::vector<WatchedKey>* others) {
+  kv::ClusterSettings* const settings = copies.settings;
   std::vector<kv::Key> keys;
-  keys.reserve(std::size(kv::kClusterSettings) + others->size() + 1);
+  keys.reserve(std::size(kv::kClusterSettings) + others->size() + 2);
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
     keys.push_back(kv::keys::Setting(setting->name));
   }
   for (const WatchedKey& other : *others) keys.push_back(other.key);
+  const size_t goals_version_at = keys.size();
+  keys.push_back(GoalsVersionKey());
   keys.push_back(ReplicationFactorsKey());
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "settings", .read_only = true});
   const auto read = co_await txn->MultiGet(std::move(keys), {});
   kv::KvResult<uint64_t> protected_time = 0;
   if (read.has_value()) protected_time = co_await ReadProtectedTime(txn.get());
   const kv::Timestamp read_at = txn->read_timestamp();
+  if (read.has_value() && protected_time.has_value()) {
+    std::string version = (*read)[goals_version_at].value.value_or("");
+    co_await ReadGoalsIfChanged(txn.get(), std::move(version), copies.goals);
+  }
   co_await txn->Rollback();
   if (!read.has_value() || !protected_time.has_value()) co_return;
   settings->SetProtectedTime(*protected_time);
@@ -61,7 +76,7 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFa
     }
     settings->Set(*setting, value);
   }
-  if (!factors->Update(read->back().value.value_or(""))) {
+  if (!copies.factors->Update(read->back().value.value_or(""))) {
     LOG_ERROR("settings: the replication factors are corrupt");
   }
   size_t index = std::size(kv::kClusterSettings);
@@ -73,10 +88,10 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFa
   settings->SetKnown();
 }
 
-Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                 std::vector<WatchedKey> others, std::function<void()> then) {
+Task<void> Watch(kv::Db* db, WatchedCopies copies, std::vector<WatchedKey> others,
+                 std::function<void()> then) {
   for (;;) {
-    co_await ReadSettings(db, settings, factors, &others);
+    co_await ReadSettings(db, copies, &others);
     then();
     co_await Sleep(kSettingsWatchNs);
   }
@@ -84,10 +99,9 @@ Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* 
 
 }  // namespace
 
-void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
-                   Executor* executor, TaskScope* scope, std::vector<WatchedKey> others,
-                   std::function<void()> then) {
-  scope->Spawn(executor, Watch(db, settings, factors, std::move(others), std::move(then)));
+void WatchSettings(kv::Db* db, WatchedCopies copies, Executor* executor, TaskScope* scope,
+                   std::vector<WatchedKey> others, std::function<void()> then) {
+  scope->Spawn(executor, Watch(db, copies, std::move(others), std::move(then)));
 }
 
 }  // namespace steno::txn

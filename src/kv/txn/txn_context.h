@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "kv/api/txn.h"
+#include "kv/txn/commit/published_goals.h"
 #include "kv/txn/heartbeater.h"
 #include "kv/txn/lock/contention.h"
 #include "kv/txn/read/guard_holds.h"
@@ -54,9 +55,15 @@ struct TxnContext {
   kv::LocalReads* local = nullptr;
   // See GatewayOptions.
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
+  const PublishedGoals* goals = nullptr;
   std::function<int64_t()> round_trip_us = nullptr;
   Executor* executor = nullptr;  // for what goes on in the background
   TaskScope* background = nullptr;
+
+  // May be seconds old; see PublishedGoals.
+  kv::PlacementGoal GoalOf(kv::KeyView key) const {
+    return goals == nullptr ? kv::PlacementGoal() : goals->GoalOf(key);
+  }
 };
 
 }  // namespace steno::txn

@@ -127,6 +127,7 @@ class VersionTest(unittest.TestCase):
         self.as_role("placer", "DROP EXTENSION pgcrypto; CREATE EXTENSION pgcrypto SCHEMA own")
         self.assertEqual("own", node().sql(where))
 
+    @unittest.skipIf(VERSION != 15, "every grant in a cluster of version 18 has explicit options")
     def test_a_creator_does_not_become_a_superuser_with_its_role(self) -> None:
         # At 15, this is the grant that a creator gets before format 8.
         node().sql("SET steno.postgres_version = 15; CREATE ROLE maker LOGIN CREATEROLE;"

@@ -433,9 +433,11 @@ class Run {
 
   void Judge() {
     Convergence convergence(&scheduler_, &cluster_);
+    // Reading a stream to its end and dropping its log takes hundreds of sequential round trips.
+    const int64_t read_ns = kRecoveryNs + 600 * std::ranges::max(drawn_.round_trips_us) * 1000;
     for (const auto& workload : workloads_) {
       auto read = [w = workload.get()](Gateway gateway) { return w->ReadFinal(gateway); };
-      if (!convergence.RunUntilTrue(convergence.first(), read, scheduler_.now_ns() + kRecoveryNs)) {
+      if (!convergence.RunUntilTrue(convergence.first(), read, scheduler_.now_ns() + read_ns)) {
         Violation(fmt::format("{}: the last state cannot be read", workload->name()));
         return;  // the read may still be running in the session that the other checks use
       }

@@ -173,14 +173,14 @@ void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int6
         fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
         "Fix time synchronization before the node stops serving");
   }
-  // Only a single node serves with such a clock. Its timestamps stand still meanwhile.
+  // Only a single node serves with such a clock. Its timestamps stay ahead meanwhile.
   constexpr double kBehindSeconds = 60;
   if (const double behind_s = node.Get("steno_clock_behind_seconds");
       behind_s > kBehindSeconds && node.serves()) {
     add(Severity::kCritical,
         fmt::format("has a clock that is {:.0f} s behind the time that it has used", behind_s),
-        "Scheduled jobs, scheduled backups and garbage collection wait for that time. Correct the "
-        "clock, or if it is correct, run steno debug resume-time");
+        "Schedules follow that time, and no node can join. Correct the clock, "
+        "or if it is correct, run steno debug resume-time");
   }
   if (node.Get("steno_peers_relayed") > 0) {
     add(Severity::kWarning, "reaches another node only through a third one",

@@ -246,6 +246,26 @@ TEST_F(SingleNodeClock, ResumesTime) {
   EXPECT_LT(clock.Now().wall_us(), clock.clock().WallUs() + hlc::kMaxOffsetUsDefault);
 }
 
+TEST_F(SingleNodeClock, LetsTimePassWhileItIsBehind) {
+  Write(0);
+  const auto now_us = [this] { return cluster_.node(0).clock().Now().wall_us(); };
+  SetClocks({0}, -kDayUs);
+  for (const bool restarts : {false, true}) {
+    if (restarts) RestartAll();
+    const int64_t before_us = now_us();
+    const auto watched = Start(0, "SELECT count(*) FROM steno.watch('/', 1, wait => '3 s')");
+    Wait(10 * kNsPerSecond);
+    EXPECT_EQ(*watched, "0");
+    EXPECT_NEAR(static_cast<double>(now_us() - before_us), 9.7e6, 0.25e6);
+    Write(0);
+  }
+  // The clock was wrong, and its correction leaves nothing behind.
+  Wait(120 * kNsPerSecond);
+  SetClocks({0}, 0);
+  EXPECT_LE(now_us(), cluster_.clock(0).WallUs() + hlc::kMaxOffsetUsDefault);
+  ExpectAllServe();
+}
+
 TEST_F(SingleNodeClock, GoesOnAfterItWasAhead) {
   Sql(0, "CREATE TABLE t AS SELECT 7 AS n");
   cluster_.clock(0).SetSkewUs(kDayUs);

@@ -1,6 +1,7 @@
 #include "kv/store/store_health.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
@@ -15,7 +16,8 @@ StoreHealth::StoreHealth(const StoreOptions* options, Strand* strand, const Repl
       replicas_(*replicas),
       clock_bound_(options_.clock, options_.log, [this] { return CheckClock().ok(); }),
       disk_space_(options_.free_bytes, options_.reserve_bytes),
-      damage_watch_(options_.engine, options_.background, strand, options_.lost_replica.valid()) {}
+      damage_watch_(options_.engine, options_.background, strand, options_.lost_replica.valid()),
+      clock_polled_ns_(options_.clock->clock().MonotonicNs()) {}
 
 void StoreHealth::PollDamage(int64_t now_ns) {
   damage_watch_.Poll(now_ns);
@@ -46,8 +48,10 @@ absl::Status StoreHealth::CheckClock() const {
 }
 
 void StoreHealth::PollClock() {
-  // A shorter wait is better than a hybrid clock that stands still.
+  // A shorter wait is better than timestamps that are ahead for many times as long.
   constexpr int64_t kWaitUsMax = 60'000'000;
+  const int64_t now_ns = options_.clock->clock().MonotonicNs();
+  const int64_t passed_us = (now_ns - std::exchange(clock_polled_ns_, now_ns)) / 1000;
   const range::Replica* const first = replicas_.Find(kFirstRange);
   // So that a node whose own clock was always right can tell why the range is not served.
   if (first != nullptr) clock_bound_.NoteReached(kv::Timestamp(first->raft().lease_until()));
@@ -57,12 +61,27 @@ void StoreHealth::PollClock() {
                         (is_self_sufficient_ || first->raft().applied() >= first->raft().commit());
   if (!is_self_sufficient_ || first->descriptor().replicas.size() > 1) return;
   options_.clock_monitor->AcceptBadTimeIfAlone();
+  KeepTimePassing(passed_us);
   if (clock_bound_.BehindUs() <= kWaitUsMax || !options_.messenger->Peers().empty()) return;
   LOG_WARN(
       "store: the clock is behind the time used before the restart. If it is correct, run `steno "
       "debug resume-time` before you add nodes behind_s={}",
       clock_bound_.BehindUs() / 1'000'000);
   clock_bound_.SkipAhead();
+}
+
+// Unlike a lead, this never gains on real time. So if it is the wall clock that is wrong, its
+// correction finds no timestamp of the future.
+void StoreHealth::KeepTimePassing(int64_t passed_us) {
+  constexpr int64_t kStandstillUsMax = 2'000'000;
+  hlc::HybridClock& clock = *options_.clock;
+  const int64_t used_us = clock.Latest().wall_us();
+  const int64_t ahead_us = used_us - clock.clock().WallUs();
+  if (ahead_us <= clock.max_offset_us() + kStandstillUsMax) return;
+  if (!options_.messenger->Peers().empty()) return;
+  // Slower than the wall clock, so that this catches up.
+  const int64_t step_us = passed_us - passed_us / hlc::LeadingClock::kDurationFactor;
+  clock.Forward(kv::Timestamp::FromWall(used_us + step_us));
 }
 
 absl::StatusOr<int64_t> StoreHealth::ResumeTime() {

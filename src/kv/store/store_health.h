@@ -49,6 +49,9 @@ class StoreHealth {
   bool draining() const { return draining_; }
 
  private:
+  // Moves on a hybrid clock that is far ahead of the wall clock, and would stand still.
+  void KeepTimePassing(int64_t passed_us);
+
   const StoreOptions& options_;
   const ReplicaSet& replicas_;
   ClockBound clock_bound_;
@@ -58,6 +61,7 @@ class StoreHealth {
   bool has_only_copy_ = false;
   // Whether this node is the only voter of the first range, so that it may have no peer to ask.
   bool is_self_sufficient_ = false;
+  int64_t clock_polled_ns_;
   bool draining_ = false;
   mutable absl::Mutex mu_;
   std::set<kv::NodeId> peers_with_lost_entries_ ABSL_GUARDED_BY(mu_);

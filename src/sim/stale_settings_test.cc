@@ -38,6 +38,18 @@ TEST_F(StaleSettings, StopGarbageCollectionUntilTheyAreReadAgain) {
   EXPECT_GT(node.store().CollectableUpTo(), reconnected);
 }
 
+TEST_F(StaleSettings, AreNotShownAsTheirDefaults) {
+  const std::string current = "SELECT current_setting('steno.gc_ttl')";
+  Sql(0, "ALTER SYSTEM SET steno.gc_ttl = '2min'");
+  cluster_.CrashAll();
+  cluster_.Restart(0);
+  EXPECT_EQ(Sql(0, current), "this node has not read the cluster's settings yet");
+  EXPECT_EQ(Sql(0, "SELECT current_setting('TimeZone')"), "UTC");
+  for (const int n : {1, 2}) cluster_.Restart(n);
+  Wait(15 * kNsPerSecond);
+  EXPECT_EQ(Sql(0, current), "2min");
+}
+
 // Read-only transactions fail until Repair is called, because they read below the GC threshold.
 class FailingReadsDb final : public kv::Db {
  public:

@@ -38,6 +38,7 @@ class TestSession final : public FunctionHost {
     if (it == settings_.end()) return std::nullopt;
     return it->second;
   }
+  SqlStatus CheckSettingIsRead(std::string_view) const override { return {}; }
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool) override {
     settings_[std::string(name)] = value;
     return {};

@@ -37,6 +37,8 @@ class FunctionHost {
   virtual int64_t server_start_time() const { return clock_time(); }
   // The text of a setting; none: 42704.
   virtual std::optional<std::string> setting(std::string_view name) const = 0;
+  // 57P03 if that text is only a default, because the node has not read the cluster's value yet.
+  virtual SqlStatus CheckSettingIsRead(std::string_view name) const = 0;
   // set_config().
   virtual SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) = 0;
   // As RESET, or as SET LOCAL .. TO DEFAULT.
@@ -54,6 +56,7 @@ class FunctionHost {
 
   struct Setting {
     std::string name, value, unit, category, description, context, vartype, boot_value;
+    bool is_read = true;  // see CheckSettingIsRead
   };
   // For pg_settings, ordered by name.
   virtual std::vector<Setting> AllSettings() const = 0;

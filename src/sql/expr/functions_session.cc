@@ -74,6 +74,8 @@ Datum BackendPid(CallFrame& f) {
 
 Datum CurrentSetting(CallFrame& f) {
   const std::string_view name = f.arg(0).as_string();
+  SqlStatus is_read = f.context.session->CheckSettingIsRead(name);
+  if (!is_read.has_value()) return f.Fail(std::move(is_read).error());
   std::optional<std::string> value = f.context.session->setting(name);
   if (value.has_value()) return Datum::String(*value);
   const bool missing_ok = f.size > 1 && f.arg(1).as_bool();

@@ -29,6 +29,7 @@ class NoSession final : public FunctionHost {
   int64_t statement_time() const override { return 0; }
   int64_t clock_time() const override { return 0; }
   std::optional<std::string> setting(std::string_view) const override { return std::nullopt; }
+  SqlStatus CheckSettingIsRead(std::string_view) const override { return {}; }
   SqlStatus SetSetting(std::string_view, std::string_view, bool) override { return {}; }
   SqlStatus ResetSetting(std::string_view, bool) override {
     return errors::FeatureNotSupported("a setting cannot be reset here");

@@ -37,7 +37,7 @@ void FillDatabase(const VirtualContext& context, RowMaker& row) {
 void FillSettings(const VirtualContext& context, RowMaker& row) {
   for (const FunctionHost::Setting& s : context.session.AllSettings()) {
     row.Text("name", s.name)
-        .Text("setting", s.value)
+        .Set("setting", s.is_read ? Datum::String(s.value) : Datum::Null())
         .Text("category", s.category)
         .Text("short_desc", s.description)
         .Text("context", s.context)

@@ -79,6 +79,9 @@ class SessionTape final : public FunctionHost {
   std::optional<std::string> setting(std::string_view name) const override {
     return Read(&settings_[std::string(name)], session_.setting(name));
   }
+  SqlStatus CheckSettingIsRead(std::string_view name) const override {
+    return session_.CheckSettingIsRead(name);
+  }
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
     return AssignOnce([&] { return session_.SetSetting(name, value, local); });
   }

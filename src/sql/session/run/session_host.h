@@ -42,6 +42,7 @@ class SessionHost final : public FunctionHost {
   std::optional<std::string> setting(std::string_view name) const override {
     return state_.ShowSetting(name);
   }
+  SqlStatus CheckSettingIsRead(std::string_view name) const override;
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
     RETURN_IF_ERROR(CheckModeChangeInQuery(name, value, state_));
     return state_.SetSetting(name, value, local);

@@ -101,12 +101,9 @@ Task<SqlStatus> SetModes(const ast::SetStatement* set, const StatementCall* call
 }
 
 Task<SqlStatus> AwaitClusterSetting(const SettingDefinition* setting, SessionState* state) {
-  using Context = SettingDefinition::Context;
   const kv::ClusterSettings* const cluster = state->services().cluster_settings;
-  // A setting that sessions can change shows the value that holds for this one.
-  const bool is_own = setting->context == Context::kUser || setting->context == Context::kSuperuser;
-  if (setting->cluster == nullptr || cluster == nullptr || is_own) co_return SqlStatus();
-  for (int64_t waited = 0; !cluster->known(); waited += kClusterSettingsPollNs) {
+  for (int64_t waited = 0; !IsSettingRead(setting->name, cluster);
+       waited += kClusterSettingsPollNs) {
     if (waited >= kClusterSettingsWaitNs) co_return ClusterSettingsUnread();
     CO_RETURN_IF_ERROR(co_await state->Pause(kClusterSettingsPollNs / 1000));
   }

@@ -98,6 +98,7 @@ KeysError FromKvError(const kv::Error& error) {
     case kv::ErrorKind::kAmbiguous:
       return {Problem::kUnknown, error.message};
     case kv::ErrorKind::kDiskFull:
+    case kv::ErrorKind::kTooManyLongKeys:
       return {Problem::kNoSpace, error.message};
     case kv::ErrorKind::kTooLarge:
       return {Problem::kTooLarge, error.message};

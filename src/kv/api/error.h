@@ -42,6 +42,9 @@ enum class ErrorKind {
   // No space for writes on the leaseholder's disk. Nothing of the operation took effect. SQL:
   // 53100.
   kDiskFull,
+  // The leaseholder stores as many long keys as its memory allows. Nothing of the operation took
+  // effect. SQL: 53200.
+  kTooManyLongKeys,
   // A limit of kv/api/limits.h. SQL: 54000.
   kTooLarge,
   // TxnOptions::memory is used up. Nothing of the operation took effect. SQL: 53200.
@@ -51,6 +54,10 @@ enum class ErrorKind {
   // Damage or a bug that was contained. SQL: XX000.
   kInternal,
 };
+
+// The reason of the DiskFull refusal that stands for kTooManyLongKeys. Gateways of all releases
+// know that refusal.
+inline constexpr char kNoMemoryForStoredKeys[] = "the node has no memory left to store long keys";
 
 struct Error {
   ErrorKind kind = ErrorKind::kInternal;

@@ -9,6 +9,7 @@
 // Thread-safe: readers and writers may run concurrently. An Iterator belongs to one thread.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -24,6 +25,10 @@
 #include "kv/storage/write_batch.h"
 
 namespace steno::storage {
+
+// An engine keeps the first and the last key of each file in memory, several times. For longer keys
+// than this, that memory is limited: see Engine::TakesLongKeys.
+inline constexpr size_t kPlainKeyBytesMax = 8 << 10;
 
 struct IterOptions {
   // Bounds of what the iterator sees, in the keys of the column family: [lower, upper). Empty:
@@ -130,6 +135,9 @@ class Engine : public Reader {
   // Whether Write() may block, for a backlog or an ingestion. A thread that must not wait for the
   // disk asks this first.
   virtual bool MayStall() const = 0;
+  // False while the long keys that its files keep in memory have used up their share. Write() takes
+  // more all the same, as a replica must apply what is committed.
+  virtual bool TakesLongKeys() const = 0;
   // Whether recent reads of files have taken longer than handing them to another thread would.
   virtual bool ReadsAreSlow() const { return false; }
   // Flushes and compactions slow down while `is_busy` returns true, unless they are falling behind.

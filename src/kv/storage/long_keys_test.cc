@@ -51,6 +51,47 @@ TEST(LongKeys, TheLastOneOfAFileIsStoredOnce) {
   EXPECT_EQ((*engine)->Get(Cf::kData, key).value(), "v");
 }
 
+constexpr int64_t kBoundKeyBytes = 64 << 10;
+
+// Writes or deletes one long key, and flushes it. Every ninth flush compacts all files.
+void FlushLongKey(RocksEngine* engine, Cf cf, int number, bool deletes = false) {
+  const std::string key = EncodeMvccKey(
+      absl::StrCat(100 + number, std::string(kBoundKeyBytes, 'x')), hlc::Timestamp(1));
+  WriteBatch batch;
+  if (deletes) {
+    batch.Delete(cf, key);
+  } else {
+    batch.Put(cf, key, "v");
+  }
+  ASSERT_TRUE(engine->Write(std::move(batch)).ok());
+  ASSERT_TRUE(engine->Flush().ok());
+}
+
+TEST(LongKeys, BoundOneFileHoweverOftenTheyAreFlushed) {
+  for (const Cf cf : {Cf::kData, Cf::kLocal}) {
+    MemoryDisk disk;
+    auto engine = RocksEngine::Open(
+        {.dir = "/s", .memory_disk = &disk, .long_keys_bytes = 9 * kBoundKeyBytes});
+    ASSERT_TRUE(engine.ok()) << engine.status();
+    for (int i = 0; i < 20; ++i) {
+      FlushLongKey(engine->get(), cf, i);
+      ASSERT_TRUE((*engine)->TakesLongKeys()) << i;
+    }
+  }
+}
+
+TEST(LongKeys, UseUpTheirMemoryUntilTheyAreDeleted) {
+  MemoryDisk disk;
+  auto engine =
+      RocksEngine::Open({.dir = "/s", .memory_disk = &disk, .long_keys_bytes = kBoundKeyBytes});
+  ASSERT_TRUE(engine.ok()) << engine.status();
+  EXPECT_TRUE((*engine)->TakesLongKeys());
+  for (const bool deletes : {false, true}) {
+    for (int i = 0; i < 9; ++i) FlushLongKey(engine->get(), Cf::kData, i, deletes);
+    EXPECT_EQ((*engine)->TakesLongKeys(), deletes);
+  }
+}
+
 TEST(LongKeys, StayOutOfTheMemoryThatFilesPin) {
   constexpr int kKeys = 400;
   const std::string filler(32 << 10, 'x');

@@ -66,6 +66,7 @@ struct RocksEngine::Rep {
   std::shared_ptr<rocksdb::Statistics> statistics;
   std::shared_ptr<RocksBacklog> backlog = std::make_shared<RocksBacklog>();
   const std::shared_ptr<RocksReadLatency> read_latency = std::make_shared<RocksReadLatency>();
+  const std::shared_ptr<LongFileBounds> long_bounds = std::make_shared<LongFileBounds>();
   const std::shared_ptr<RocksThrottle> throttle = std::make_shared<RocksThrottle>();
   std::atomic<bool> simulates_backlog = false;
   ReadErrors read_errors;
@@ -305,6 +306,7 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
   db_options.listeners.push_back(NewCompactionListener(&rep->read_errors));
   db_options.listeners.push_back(rep->backlog);
   db_options.listeners.push_back(rep->read_latency);
+  db_options.listeners.push_back(rep->long_bounds);
   db_options.listeners.push_back(rep->spare_iterators.NewListener());
   const std::vector<rocksdb::ColumnFamilyDescriptor> families = {
       {rocksdb::kDefaultColumnFamilyName, MakeCfOptions(Cf::kLocal, rep->options, rep->cache)},
@@ -355,6 +357,7 @@ std::unique_ptr<Reader> RocksEngine::NewSnapshot() const {
 absl::Status RocksEngine::Write(WriteBatch batch) {
   if (batch.empty()) return absl::OkStatus();
   CountNoComparisons();
+  EncloseLongKeys(&batch);
   rocksdb::WriteOptions write;
   write.disableWAL = true;
   std::optional<RocksBacklog::Ingestion> holds_up_others;
@@ -367,6 +370,14 @@ absl::Status RocksEngine::Write(WriteBatch batch) {
 
 bool RocksEngine::MayStall() const {
   return rep_->backlog->IsIngesting() || HasBacklog();
+}
+
+bool RocksEngine::TakesLongKeys() const {
+  // Keys that share a long prefix need long separators, which the cache pins beyond its capacity.
+  const int64_t excess_bytes =
+      static_cast<int64_t>(rep_->cache->GetPinnedUsage()) - rep_->options.cache_bytes;
+  return rep_->long_bounds->MemoryBytes(rep_->db.get()) + std::max<int64_t>(excess_bytes, 0) <=
+         rep_->options.long_keys_bytes;
 }
 
 bool RocksEngine::HasBacklog() const {

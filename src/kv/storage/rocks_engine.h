@@ -62,7 +62,8 @@ class RocksEngine : public Engine {
     // Set: a simulation; `dir` is a path on this disk, which must outlive the engine.
     MemoryDisk* memory_disk = nullptr;
     int64_t cache_bytes = 128 << 20;
-    int64_t memtable_bytes = 64 << 20;  // of both column families together
+    int64_t memtable_bytes = 64 << 20;    // of both column families together
+    int64_t long_keys_bytes = 256 << 20;  // see TakesLongKeys
     int background_threads = 2;
     int files_max = kFilesMax;  // tables that it keeps open
   };
@@ -78,6 +79,7 @@ class RocksEngine : public Engine {
   absl::Status Write(WriteBatch batch) override;
   bool HasBacklog() const override;
   bool MayStall() const override;
+  bool TakesLongKeys() const override;
   bool ReadsAreSlow() const override;
   void YieldWhile(std::function<bool()> is_busy) override;
   absl::Status Flush() override;

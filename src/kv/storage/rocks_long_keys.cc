@@ -4,7 +4,10 @@
 #include <rocksdb/table.h>
 
 #include <algorithm>
+#include <array>
+#include <vector>
 
+#include "kv/storage/engine.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::storage {
@@ -96,6 +99,39 @@ void ShortenLongSuccessor(std::string* key) {
 
 std::shared_ptr<rocksdb::FlushBlockPolicyFactory> NewLongKeyBlockPolicy() {
   return std::make_shared<LongKeyBlockPolicyFactory>();
+}
+
+void EncloseLongKeys(WriteBatch* batch) {
+  if (batch->bytes() <= kPlainKeyBytesMax) return;
+  std::array<bool, kCfCount> has_long = {};
+  batch->ForEach([&has_long](const WriteBatch::Op& op) {
+    const size_t end_bytes = op.kind == WriteBatch::OpKind::kDeleteRange ? op.value.size() : 0;
+    if (std::max(op.key.size(), end_bytes) > kPlainKeyBytesMax) {
+      has_long[static_cast<size_t>(op.cf)] = true;
+    }
+  });
+  // All keys of kv/api/keys.h lie strictly between these.
+  for (const std::string_view end : {"\x01", "\xff"}) {
+    if (has_long[static_cast<size_t>(Cf::kLocal)]) batch->Delete(Cf::kLocal, end);
+    if (has_long[static_cast<size_t>(Cf::kData)]) batch->Delete(Cf::kData, MvccBound(end));
+  }
+}
+
+int64_t LongFileBounds::MemoryBytes(rocksdb::DB* db) {
+  // In the file's metadata, the old and the new version of the tree, and a compaction's inputs.
+  constexpr int64_t kCopies = 4;
+  if (stale_.exchange(false)) {
+    std::vector<rocksdb::LiveFileMetaData> files;
+    db->GetLiveFilesMetaData(&files);
+    int64_t sum = 0;
+    for (const rocksdb::LiveFileMetaData& file : files) {
+      for (const size_t size : {file.smallestkey.size(), file.largestkey.size()}) {
+        if (size > kPlainKeyBytesMax) sum += static_cast<int64_t>(size);
+      }
+    }
+    bytes_ = sum;
+  }
+  return kCopies * bytes_;
 }
 
 }  // namespace steno::storage

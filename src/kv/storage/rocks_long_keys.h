@@ -1,14 +1,21 @@
-// Keeps long keys out of the indexes of SST files.
+// Keeps long keys out of the memory that SST files take.
 //
 // The index and the filter of a file each have a separator key for every data block, and their top
 // levels stay in memory. A long key fills a block by itself, so they would hold all such keys.
+// The first and the last key of each file stay in memory too, and cannot be shortened.
 #pragma once
 
+#include <rocksdb/db.h>
 #include <rocksdb/flush_block_policy.h>
+#include <rocksdb/listener.h>
 
+#include <atomic>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
+
+#include "kv/storage/write_batch.h"
 
 namespace steno::storage {
 
@@ -20,5 +27,29 @@ void ShortenLongSuccessor(std::string* key);
 
 // Ends blocks by size, but lets one grow while its end would need a long separator.
 std::shared_ptr<rocksdb::FlushBlockPolicyFactory> NewLongKeyBlockPolicy();
+
+// If the batch has long keys, deletes two short keys that nobody stores, one at each end of their
+// column family. The flushed file then has short bounds. It also overlaps all others, so
+// compactions merge it into files of full size, instead of moving it down as it is.
+void EncloseLongKeys(WriteBatch* batch);
+
+// Counts the long keys that are the first or last of a file. Thread-safe.
+class LongFileBounds final : public rocksdb::EventListener {
+ public:
+  // Returns what RocksDB's copies of them take during a compaction.
+  int64_t MemoryBytes(rocksdb::DB* db);
+
+  void OnFlushCompleted(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { stale_ = true; }
+  void OnCompactionCompleted(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
+    stale_ = true;
+  }
+  void OnExternalFileIngested(rocksdb::DB*, const rocksdb::ExternalFileIngestionInfo&) override {
+    stale_ = true;
+  }
+
+ private:
+  std::atomic<bool> stale_ = true;
+  std::atomic<int64_t> bytes_ = 0;
+};
 
 }  // namespace steno::storage

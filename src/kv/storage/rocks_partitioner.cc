@@ -2,6 +2,7 @@
 
 #include <cstdint>
 
+#include "kv/storage/engine.h"
 #include "kv/storage/rocks_util.h"
 
 namespace steno::storage {
@@ -18,6 +19,10 @@ class IndexPartitioner final : public rocksdb::SstPartitioner {
   rocksdb::PartitionerResult ShouldPartition(const rocksdb::PartitionerRequest& request) override {
     if (request.current_output_file_size < kPartitionBytesMin) return rocksdb::kNotRequired;
     const rocksdb::Slice& last = *request.prev_user_key;
+    // The keys on both sides of a cut stay in memory.
+    if (last.size() > kPlainKeyBytesMax || request.current_user_key->size() > kPlainKeyBytesMax) {
+      return rocksdb::kNotRequired;
+    }
     const bool ends = indexes_->InDomain(last) &&
                       !request.current_user_key->starts_with(indexes_->Transform(last));
     return ends ? rocksdb::kRequired : rocksdb::kNotRequired;

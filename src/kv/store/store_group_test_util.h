@@ -248,8 +248,10 @@ inline void StoreGroup::Start(int n) {
   life->transport = std::make_unique<End>(this, n);
   const std::string dir =
       absl::StrCat("/", node.lost || !node.next_replicas.empty() ? ++node.stores : node.stores);
-  auto engine = storage::RocksEngine::Open(
-      {.dir = dir + "/state", .memory_disk = &node.disk, .cache_bytes = 1 << 20});
+  auto engine = storage::RocksEngine::Open({.dir = dir + "/state",
+                                            .memory_disk = &node.disk,
+                                            .cache_bytes = 1 << 20,
+                                            .long_keys_bytes = 1 << 20});
   ASSERT_TRUE(engine.ok()) << engine.status();
   life->engine = *std::move(engine);
   auto log = storage::RaftLog::Open(

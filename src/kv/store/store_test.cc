@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "kv/api/error.h"
 #include "kv/raft/codec.h"
 #include "kv/store/store_rows_test_util.h"
 
@@ -306,6 +307,27 @@ TEST(Store, WhereAllDisksAreFullTheLeaderStaysAndRefusesCommands) {
   group.SetFreeBytes(2, StoreGroup::kReserveBytes);
   EXPECT_TRUE(group.time().RunUntil(5'000, [&] { return group.Status(2)->serves; }));
   ASSERT_TRUE(PutMany(&group, 5, 10));
+}
+
+TEST(Store, RefusesLongKeysBeyondTheirMemoryButDeletesThem) {
+  StoreGroup group({.nodes = 1});
+  ASSERT_TRUE(group.Put("a", "1"));
+  const std::string long_key(300 << 10, 'z');
+  ASSERT_TRUE(group.Put(long_key, "1"));
+  // Until a compaction has made it the last key of a file.
+  for (int i = 0; i < 9; ++i) {
+    ASSERT_TRUE(group.Put("a", "2"));
+    ASSERT_TRUE(group.FlushEngine(1).ok());
+  }
+  kv::CommitRequest commit{.writes = {{long_key + "2", "2"}}};
+  commit.expires_at = kv::Timestamp::FromWall(group.time().clock().WallUs()).Plus(60'000'000);
+  const auto refused = group.Execute(1, {9, 9}, commit);
+  ASSERT_TRUE(refused.has_value() && !refused->ok());
+  EXPECT_THAT(kv::ToString(refused->refusal()), HasSubstr(kv::kNoMemoryForStoredKeys));
+  EXPECT_TRUE(group.Put("a", "3"));
+  commit.writes = {{long_key, std::nullopt}};
+  const auto deleted = group.Execute(1, {9, 10}, commit);
+  EXPECT_TRUE(deleted.has_value() && deleted->ok());
 }
 
 TEST(Store, AFollowerWithoutSpaceLetsAppendsFallAndCatchesUpLater) {

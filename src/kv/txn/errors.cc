@@ -45,7 +45,9 @@ struct RefusalToError {
             .message = absl::StrCat("the outcome is not known: ", r.reason)};
   }
   Error operator()(const kv::DiskFull& r) const {
-    return {.kind = ErrorKind::kDiskFull, .message = r.reason};
+    const bool is_memory = r.reason == kv::kNoMemoryForStoredKeys;
+    return {.kind = is_memory ? ErrorKind::kTooManyLongKeys : ErrorKind::kDiskFull,
+            .message = r.reason};
   }
   Error operator()(const kv::SnapshotTooOld&) const {
     return {.kind = ErrorKind::kSnapshotTooOld,
@@ -122,6 +124,7 @@ bool EndsTxn(ErrorKind kind) {
     case ErrorKind::kAmbiguous:
     case ErrorKind::kUnavailable:
     case ErrorKind::kDiskFull:
+    case ErrorKind::kTooManyLongKeys:
     case ErrorKind::kTooLarge:
     case ErrorKind::kInternal:
       return true;

@@ -68,6 +68,7 @@ std::string Name(kv::ErrorKind kind) {
       return "disk full";
     case kv::ErrorKind::kTooLarge:
       return "too large";
+    case kv::ErrorKind::kTooManyLongKeys:
     case kv::ErrorKind::kOutOfMemory:
       return "out of memory";
     case kv::ErrorKind::kLockTimeout:

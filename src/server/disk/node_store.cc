@@ -36,6 +36,7 @@ absl::Status OpenEngine(const NodeStoreOptions& options, NodeStore* store) {
                                       {.dir = options.dir + "/state",
                                        .cache_bytes = options.memory.block_cache,
                                        .memtable_bytes = options.memory.memtables,
+                                       .long_keys_bytes = options.memory.total / 4,
                                        .background_threads = BackgroundJobsOf(CpusOfMachine()),
                                        .files_max = options.files_max}));
   return CheckLocalState(*store->engine);

@@ -56,6 +56,7 @@ absl::Status ToStatus(const kv::Error& error) {
     case kv::ErrorKind::kAmbiguous:
       return absl::UnavailableError(error.message);
     case kv::ErrorKind::kDiskFull:
+    case kv::ErrorKind::kTooManyLongKeys:
       return absl::ResourceExhaustedError(error.message);
     default:
       return absl::InternalError(error.message);
@@ -322,7 +323,7 @@ Task<void> BackupService::Hold(kv::Timestamp upto) {
     if (!held_ns_.emplace(upto, now_ns).second) co_return;
   }
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup"});
-  RenewBackupHold(txn.get(), upto, clock_->WallUs() + kHoldUs);
+  RenewBackupHold(txn.get(), upto, db_->Now().wall_us() + kHoldUs);
   // Without it the backup may have to begin anew.
   (void)co_await txn->Commit();
 }
@@ -333,7 +334,7 @@ Task<void> BackupService::Release(kv::Timestamp upto) {
     held_ns_.erase(upto);
   }
   std::function<Task<kv::KvResult<bool>>(kv::Txn*)> release =
-      std::bind_front(ReleaseBackupHold, upto, clock_->WallUs());
+      std::bind_front(ReleaseBackupHold, upto, db_->Now().wall_us());
   const kv::TxnOptions options{.label = "backup"};
   // If it fails, the hold expires.
   (void)co_await kv::RunInTxn<bool>(db_, options, {}, std::move(release));

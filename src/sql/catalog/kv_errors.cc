@@ -50,6 +50,11 @@ SqlError FromKvError(const kv::Error& error) {
       return errors::Make(sqlstate::kDiskFull, error.message)
           .WithHint(
               "Free space on the node's disk, or make it larger; writes go on by themselves.");
+    case kv::ErrorKind::kTooManyLongKeys:
+      return errors::OutOfMemory(error.message)
+          .WithHint(
+              "Index a hash of values above 8 KiB, delete such rows, or start the nodes with a "
+              "larger --memory.");
     case kv::ErrorKind::kTooLarge:
       return errors::ProgramLimitExceeded(error.message)
           .WithHint(

@@ -127,6 +127,8 @@ class BulkRowsEvaluation : public Evaluation {
 absl::StatusOr<bool> FitsSst(const kv::SortedRows& rows, const storage::Reader& reader,
                              uint64_t bytes_min) {
   if (rows.bytes().size() < bytes_min) return false;
+  // The file would stay small, and keep both keys in memory.
+  if (std::max(rows.first().size(), rows.last().size()) > storage::kPlainKeyBytesMax) return false;
   if (kv::keys::IndexPrefixOf(rows.first()) != kv::keys::IndexPrefixOf(rows.last())) return false;
   ASSIGN_OR_RETURN(const bool versions, HasVersions(reader, BoundsOfRows(rows)));
   return !versions;

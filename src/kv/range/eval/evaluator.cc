@@ -9,10 +9,12 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
+#include "kv/api/error.h"
 #include "kv/api/keys.h"
 #include "kv/api/load_keys.h"
 #include "kv/api/operation_log_keys.h"
 #include "kv/api/request_info.h"
+#include "kv/range/eval/adds_long_keys.h"
 #include "kv/range/key_bounds.h"
 
 namespace steno::range {
@@ -165,6 +167,9 @@ bool Evaluator::ContinueReads(const PendingRequest& pending, ReadBatch* reads) {
 
 std::optional<kv::Refusal> Evaluator::CheckSpace(const PendingRequest& pending) const {
   if (!pending.has_writes()) return std::nullopt;
+  if (AddsLongKeys(pending.first()) && !parts_.options.engine->TakesLongKeys()) {
+    return kv::DiskFull{kv::kNoMemoryForStoredKeys};
+  }
   absl::Status status = parts_.host().CheckWriting(Footprint::kTakesSpace);
   if (!status.ok() && FreesSpace(pending.first())) {
     status = parts_.host().CheckWriting(Footprint::kFreesSpace);

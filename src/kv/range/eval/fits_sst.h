@@ -9,7 +9,8 @@
 
 namespace steno::range {
 
-// True for at least `bytes_min` of one index, with no versions between the first and the last row.
+// True for at least `bytes_min` of one index, with no versions between the first and the last row,
+// whose keys are not long.
 // REQUIRES: there are rows.
 absl::StatusOr<bool> FitsSst(const kv::SortedRows& rows, const storage::Reader& reader,
                              uint64_t bytes_min);

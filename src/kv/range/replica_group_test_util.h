@@ -119,6 +119,7 @@ class TestMember : public ReplicaHost {
   void SendReadLease(kv::NodeId, const ReadLeaseMessage& message) override {
     read_lease_messages.push_back(message);
   }
+  int64_t RoundTripNs() override { return round_trip_ns; }
   bool Leaves() override { return leaves; }
   bool MayLead(kv::NodeId node) override { return !not_leading.contains(node); }
 
@@ -140,6 +141,7 @@ class TestMember : public ReplicaHost {
   std::vector<Split> splits;  // that it has applied since it began
   std::vector<kv::Span> cleared;
   std::vector<ReadLeaseMessage> read_lease_messages;  // that it has sent
+  int64_t round_trip_ns = 0;
   bool leaves = false;
   std::set<kv::NodeId> not_leading;
   bool holds_log = false;

@@ -1,8 +1,10 @@
 #include "kv/store/read_lease_broker.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 
+#include "kv/cluster/clock_monitor.h"
 #include "kv/cluster/field_codec.h"
 
 namespace steno::cluster {
@@ -26,8 +28,59 @@ constexpr int64_t kAskPauseNsMax = 800'000'000;
 constexpr int64_t kRenewAheadNs = 250'000'000;
 constexpr size_t kCountedIndexesMax = 256;
 constexpr int64_t kForgetDemandNs = 60'000'000'000;
+// Each costs a store about five asks and grants a second.
+constexpr size_t kIdleRenewalsMax = 32;
+
+// A grant lasts for at least 430 ms less the leader's round trip, counted from its ask. The next
+// one has to arrive by then.
+int64_t RenewalIntervalNs(int64_t round_trip_ns) {
+  return std::clamp<int64_t>(350'000'000 - 2 * round_trip_ns, 50'000'000, 200'000'000);
+}
 
 }  // namespace
+
+std::vector<kv::RangeId> ChooseRenewals(std::vector<std::pair<int64_t, kv::RangeId>> read_ns,
+                                        int64_t now_ns) {
+  std::ranges::sort(read_ns, std::greater<>());
+  std::vector<kv::RangeId> chosen;
+  size_t idle = 0;
+  for (const auto& [at_ns, range] : read_ns) {
+    if (at_ns < now_ns - kForgetDemandNs && ++idle > kIdleRenewalsMax) break;
+    chosen.push_back(range);
+  }
+  return chosen;
+}
+
+void ReadLeaseBroker::Review(range::Replica* replica) {
+  if (replica->read_leases().AreStanding()) standing_.try_emplace(replica->range(), INT64_MIN);
+}
+
+void ReadLeaseBroker::Tick() {
+  if (standing_.empty()) return;
+  const int64_t now_ns = parts_.NowNs();
+  if (now_ns < next_renewal_ns_) return;
+  const int64_t round_trip_ns = parts_.options.clock_monitor->FarthestRoundTripUs() * 1000;
+  next_renewal_ns_ = now_ns + RenewalIntervalNs(round_trip_ns) - parts_.options.tick_ns / 2;
+  std::erase_if(standing_, [this](const auto& entry) {
+    range::Replica* const replica = parts_.replicas.Find(entry.first);
+    return replica == nullptr || !replica->read_leases().AreStanding();
+  });
+  // Such a node may not answer the recall.
+  if (!parts_.health.CheckServing().ok() || parts_.health.draining()) return;
+  std::vector<std::pair<int64_t, kv::RangeId>> read_ns;
+  {
+    absl::MutexLock lock(&mu_);
+    for (auto& [range, at_ns] : standing_) {
+      const auto demand = demands_.find(range);
+      if (demand != demands_.end() && demand->second.rate.reads > 0) {
+        at_ns = demand->second.rate.window_ns;
+      }
+      if (parts_.replicas.Find(range)->raft().role() != raft::Role::kLeader)
+        read_ns.emplace_back(at_ns, range);
+    }
+  }
+  for (const kv::RangeId range : ChooseRenewals(std::move(read_ns), now_ns)) Ask(range, {});
+}
 
 void ReadLeaseBroker::Rate::Count(int64_t now_ns, int64_t reads_min) {
   if (now_ns - window_ns > kDemandWindowNs) {
@@ -48,7 +101,8 @@ kv::Borrowed ReadLeaseBroker::NoteRead(kv::RangeId range, kv::KeyView key, bool 
     absl::MutexLock lock(&mu_);
     if (now_ns - pruned_ns_ > kForgetDemandNs) {
       absl::erase_if(demands_, [this](const auto& entry) ABSL_NO_THREAD_SAFETY_ANALYSIS {
-        return entry.second.rate.window_ns < pruned_ns_;
+        return entry.second.rate.window_ns < pruned_ns_ &&
+               entry.second.borrowed_until_ns < pruned_ns_;
       });
       pruned_ns_ = now_ns;
     }
@@ -123,6 +177,8 @@ void ReadLeaseBroker::Deliver(kv::NodeId from, const range::ReadLeaseMessage& me
                 .until = parts_.options.clock->Now().raw()});
   }
   absl::MutexLock lock(&mu_);
+  // A standing lease comes before the first read.
+  if (borrowed_until_ns != INT64_MIN) demands_.try_emplace(message.range);
   const auto demand = demands_.find(message.range);
   if (demand == demands_.end()) return;
   if (borrowed_until_ns > demand->second.borrowed_until_ns && message.kind == Kind::kGrant) {

@@ -1,10 +1,12 @@
 // ReadLeaseBroker: asks for read leases (kv/range/leases/read_leases.h) on the ranges that this
-// node's gateway reads often, and carries their messages.
+// node's gateway reads often, and carries their messages. It renews standing leases in the
+// background, whether or not they are read.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -16,6 +18,11 @@
 
 namespace steno::store {
 
+// Returns the ranges whose standing leases are renewed: all that were read in the last minute, and
+// a bounded number of the others. `read_ns`: when each range was last read.
+std::vector<kv::RangeId> ChooseRenewals(std::vector<std::pair<int64_t, kv::RangeId>> read_ns,
+                                        int64_t now_ns);
+
 class ReadLeaseBroker {
  public:
   ReadLeaseBroker(const StoreParts& parts, Quiescer* quiescer)
@@ -23,6 +30,10 @@ class ReadLeaseBroker {
 
   // See kv::LocalReads::Borrows. Thread-safe, and does not wait for the strand.
   kv::Borrowed NoteRead(kv::RangeId range, kv::KeyView key, bool is_first);
+
+  // Exclusive work. Call Review for each replica some time after its descriptor has changed.
+  void Review(range::Replica* replica);
+  void Tick();
 
   // Thread-safe.
   void OnMessage(kv::NodeId from, std::string_view bytes);
@@ -49,6 +60,9 @@ class ReadLeaseBroker {
 
   const StoreParts& parts_;
   Quiescer* const quiescer_;
+  // The ranges with standing leases, and when this node's gateway last read each.
+  std::map<kv::RangeId, int64_t> standing_;
+  int64_t next_renewal_ns_ = 0;
   absl::Mutex mu_;
   absl::flat_hash_map<kv::RangeId, Demand> demands_ ABSL_GUARDED_BY(mu_);
   int64_t pruned_ns_ ABSL_GUARDED_BY(mu_) = 0;

@@ -270,6 +270,7 @@ void Store::Tick(int64_t due_ns) {
   // Before the replicas' ticks, which leave them with messages to send.
   quiescer_.Tick();
   followers_.closer.Tick();
+  followers_.leases.Tick();
   scheduler_.TickAwake();
   const bool maintenance_is_due =
       turns() % static_cast<uint64_t>(kMaintenanceNs / options_.tick_ns) == 0;
@@ -310,6 +311,7 @@ void Store::Visit(kv::RangeId range, bool measures) {
   lifecycle_.Review(range);
   range::Replica* const replica = replicas_.Find(range);
   if (replica == nullptr) return balancer_.Forget(range);
+  followers_.leases.Review(replica);
   RangeRecord& record = replicas_.RecordOf(range);
   quiescer_.Sync(&record);
   if (record.quiescence.state != Quiescence::State::kAwake) {

@@ -21,8 +21,9 @@ class QuietTime {
     recalled_ns_ = now_ns;
   }
   bool IsOver(int64_t now_ns, int64_t base_ns) const {
-    return now_ns - written_ns_ >= base_ns << doublings_;
+    return QuietForNs(now_ns) >= base_ns << doublings_;
   }
+  int64_t QuietForNs(int64_t now_ns) const { return now_ns - written_ns_; }
 
  private:
   static constexpr int kDoublingsMax = 6;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
+#include "kv/api/distance.h"
 #include "kv/api/request_info.h"
 #include "kv/range/declare.h"
 #include "kv/range/leases/check_read.h"
@@ -14,6 +15,9 @@ namespace {
 using LeaseKind = ReadLeaseMessage::Kind;
 
 constexpr int64_t kRecallAgainNs = 40'000'000;
+// Longer than a tick, at which a write that waits for a silent holder looks again.
+constexpr int64_t kStandingQuietNsMin = 90'000'000;
+constexpr size_t kOpenAsksMax = 8;
 
 kv::Span SpanOfIndex(const kv::Key& prefix) {
   return {prefix, PrefixEnd(prefix)};
@@ -32,7 +36,9 @@ void ReadLeases::OnMessage(kv::NodeId from, const ReadLeaseMessage& message, boo
       if (!is_writing) Grant(from, message);
       return;
     case LeaseKind::kGrant: {
-      if (ask_id_ != message.id) return;
+      const auto ask = std::ranges::find(ask_ids_, message.id);
+      if (ask == ask_ids_.end()) return;
+      ask_ids_.erase(ask_ids_.begin(), ask + 1);
       // This clock may be slow, and the leaseholder's fast.
       const int64_t drift = parts_.options.raft.clock_drift_percent_max;
       grant_ = message;
@@ -41,10 +47,11 @@ void ReadLeases::OnMessage(kv::NodeId from, const ReadLeaseMessage& message, boo
     }
     case LeaseKind::kRecall:
       // A grant that the recall has overtaken must not count either.
-      ask_id_.reset();
+      ask_ids_.clear();
       borrowed_until_ns_ = INT64_MIN;
       return;
     case LeaseKind::kRelease: {
+      silent_.erase(from);
       const auto holder = holders_.find(from);
       if (!is_recalling_ || message.id != recall_id_ || holder == holders_.end()) return;
       return DropHolder(from, std::min(kv::Timestamp(message.until), holder->second.until));
@@ -66,8 +73,31 @@ void ReadLeases::DropHolder(kv::NodeId node, kv::Timestamp until) {
 
 void ReadLeases::DropExpired() {
   for (const auto& [node, holder] : std::map(holders_)) {
-    if (parts_.NowNs() >= holder.expires_ns) DropHolder(node, holder.until);
+    if (parts_.NowNs() < holder.expires_ns) continue;
+    if (is_recalling_ && AreStanding()) silent_.insert(node);
+    DropHolder(node, holder.until);
   }
+}
+
+bool ReadLeases::AreStanding() const {
+  return parts_.state.descriptor().goal.local_reads == kv::LocalReadMode::kFresh;
+}
+
+bool ReadLeases::IsRangeQuiet(int64_t now_ns) const {
+  const int64_t base_ns = parts_.options.read_lease_quiet_ns;
+  if (!AreStanding()) return quiet_.IsOver(now_ns, base_ns);
+  const int64_t quiet_ns =
+      kv::AtDistance(std::min(base_ns, kStandingQuietNsMin), parts_.host().RoundTripNs());
+  return quiet_.QuietForNs(now_ns) >= quiet_ns && unchanged_.IsOver(now_ns, base_ns);
+}
+
+// In a larger group, the promise that each voter keeps after its start delays the election instead.
+bool ReadLeases::MayHaveForgottenHolders(int64_t now_ns) const {
+  const raft::Config& config = parts_.options.raft;
+  if (now_ns - config.now_ns >= config.lease_duration_ns) return false;
+  const bool was_split_off = parts_.options.inherited != nullptr;
+  return !was_split_off && parts_.raft.conf().voters.size() == 1 &&
+         std::ranges::any_of(parts_.state.descriptor().replicas, &ReplicaDescriptor::non_voter);
 }
 
 void ReadLeases::LendIndex(const kv::Key& prefix, ReadLeaseMessage* grant) {
@@ -93,12 +123,17 @@ void ReadLeases::LendIndex(const kv::Key& prefix, ReadLeaseMessage* grant) {
 void ReadLeases::Grant(kv::NodeId to, const ReadLeaseMessage& ask) {
   DropExpired();
   if (is_recalling_ && has_holders()) return;
+  // A replica that was removed could not use the grant, but writes would wait for it.
+  if (parts_.state.descriptor().FindNode(to) == nullptr) return;
   const int64_t now_ns = parts_.NowNs();
   const kv::Timestamp now = parts_.clock().Now();
   const raft::Core& raft = parts_.raft;
   if (CheckRead(parts_, now).has_value() || raft.transferee().valid()) return;
-  const int64_t duration_ns = std::min(raft.LeaseExpiresAt().value_or(now_ns) - now_ns,
-                                       parts_.options.raft.lease_duration_ns);
+  // If only its asks get through, it would delay every write.
+  if (silent_.contains(to)) return Send(to, {.kind = LeaseKind::kRecall, .id = recall_id_});
+  // A write notices the end of a grant only at the next tick.
+  const int64_t longest_ns = parts_.options.raft.lease_duration_ns - parts_.options.raft.tick_ns;
+  const int64_t duration_ns = std::min(raft.LeaseExpiresAt().value_or(now_ns) - now_ns, longest_ns);
   if (duration_ns <= 0) return;
   const kv::Timestamp until = std::min(now.Plus(duration_ns / 1000), parts_.lease.Until());
   ReadLeaseMessage grant{.kind = LeaseKind::kGrant,
@@ -106,8 +141,8 @@ void ReadLeases::Grant(kv::NodeId to, const ReadLeaseMessage& ask) {
                          .until = until.raw(),
                          .generation = parts_.state.descriptor().generation,
                          .duration_ns = duration_ns};
-  if (quiet_.IsOver(now_ns, parts_.options.read_lease_quiet_ns) &&
-      raft.applied() == raft.last_index() && parts_.state.intents().empty()) {
+  if (IsRangeQuiet(now_ns) && raft.applied() == raft.last_index() &&
+      parts_.state.intents().empty()) {
     lent_range_ = true;
     grant.floor = parts_.state.cache().index_writes().newest().raw();
     grant.index = raft.applied();
@@ -126,8 +161,12 @@ void ReadLeases::Grant(kv::NodeId to, const ReadLeaseMessage& ask) {
 bool ReadLeases::Recall() {
   const int64_t now_ns = parts_.NowNs();
   quiet_.NoteWrite(now_ns);
+  unchanged_.NoteWrite(now_ns);
   for (auto& [prefix, index] : indexes_.all()) index.NoteWrite(now_ns);
-  return RecallHolders({});
+  if (has_holders() && !is_recalling_) {
+    unchanged_.NoteRecall(now_ns, parts_.options.read_lease_quiet_ns);
+  }
+  return RecallHolders({}) && !MayHaveForgottenHolders(now_ns);
 }
 
 bool ReadLeases::RecallFor(const kv::BatchRequest& batch) {
@@ -147,7 +186,8 @@ bool ReadLeases::RecallFor(const kv::BatchRequest& batch) {
       indexes_.VisitIn(latch.span.start, latch.span.end, note);
     }
   }
-  return (!lent_range_ && lent.empty()) || RecallHolders(lent);
+  const bool is_free = (!lent_range_ && lent.empty()) || RecallHolders(lent);
+  return is_free && !MayHaveForgottenHolders(now_ns);
 }
 
 bool ReadLeases::RecallHolders(const std::vector<QuietTime*>& written) {
@@ -156,7 +196,7 @@ bool ReadLeases::RecallHolders(const std::vector<QuietTime*>& written) {
   if (holders_.empty()) return true;
   if (!is_recalling_) {
     const int64_t base_ns = parts_.options.read_lease_quiet_ns;
-    if (lent_range_) quiet_.NoteRecall(now_ns, base_ns);
+    if (lent_range_ && !AreStanding()) quiet_.NoteRecall(now_ns, base_ns);
     for (QuietTime* const index : written) index->NoteRecall(now_ns, base_ns);
     recall_id_ = now_ns;
     is_recalling_ = true;
@@ -174,8 +214,9 @@ bool ReadLeases::RecallHolders(const std::vector<QuietTime*>& written) {
 void ReadLeases::Ask(std::vector<kv::Key> indexes) {
   const kv::NodeId leader = LeaderNode(parts_);
   if (!leader.valid()) return;
-  ask_id_ = parts_.NowNs();
-  Send(leader, {.kind = LeaseKind::kAsk, .id = *ask_id_, .indexes = std::move(indexes)});
+  if (ask_ids_.size() == kOpenAsksMax) ask_ids_.erase(ask_ids_.begin());
+  ask_ids_.push_back(parts_.NowNs());
+  Send(leader, {.kind = LeaseKind::kAsk, .id = ask_ids_.back(), .indexes = std::move(indexes)});
 }
 
 bool ReadLeases::Covers(kv::Timestamp ts) const {

@@ -19,12 +19,18 @@
 // they are marked as read.
 //
 // A recall costs the write one round trip, or the rest of the grant if a holder is silent. Each one
-// doubles the quiet time that the next grant needs. Thread-compatible.
+// doubles the quiet time that the next grant needs.
+//
+// A range with `local_reads = fresh` has standing leases: all replicas ask all the time, also those
+// that do not vote. It is lent again three round trips after a write, however often that happens.
+// No rule above depends on the option, so replicas may disagree about it.
+//
+// Thread-compatible.
 #pragma once
 
 #include <cstdint>
 #include <map>
-#include <optional>
+#include <set>
 #include <vector>
 
 #include "kv/api/messages.h"
@@ -64,6 +70,7 @@ class ReadLeases {
   // The same for the keys that the batch writes or locks.
   bool RecallFor(const kv::BatchRequest& batch);
   bool has_holders() const { return !holders_.empty(); }
+  bool AreStanding() const;
 
   // --- As a follower ---
   void Ask(std::vector<kv::Key> indexes);
@@ -88,6 +95,9 @@ class ReadLeases {
     kv::Timestamp until;
   };
   void Grant(kv::NodeId to, const ReadLeaseMessage& ask);
+  bool IsRangeQuiet(int64_t now_ns) const;
+  // Whether grants from before a restart may still be in use.
+  bool MayHaveForgottenHolders(int64_t now_ns) const;
   // Adds the index to the grant, if it is quiet.
   void LendIndex(const kv::Key& prefix, ReadLeaseMessage* grant);
   // `written`: the lent indexes that cause it.
@@ -100,13 +110,18 @@ class ReadLeases {
   const ReplicaParts& parts_;
   std::map<kv::NodeId, Holder> holders_;
   QuietTime quiet_;
+  // Counts only merges and transfers, which find their moment by trying again later.
+  QuietTime unchanged_;
+  // Standing holders that have let a recall run out. They get no grant until they answer one.
+  std::set<kv::NodeId> silent_;
   bool lent_range_ = false;  // to one of holders_
   QuietIndexes indexes_;
   int64_t recall_id_ = INT64_MIN / 2;  // of the latest recall
   int64_t recall_sent_ns_ = 0;
   bool is_recalling_ = false;
 
-  std::optional<int64_t> ask_id_;  // of the ask whose grant is still welcome
+  // The asks whose grants are still welcome, oldest first. At a distance several are in flight.
+  std::vector<int64_t> ask_ids_;
   ReadLeaseMessage grant_;
   int64_t borrowed_until_ns_ = INT64_MIN;
 };

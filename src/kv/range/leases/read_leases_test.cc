@@ -3,28 +3,56 @@
 #include <gtest/gtest.h>
 
 #include <utility>
+#include <vector>
 
 #include "kv/range/replica_group_test_util.h"
 
 namespace steno::range {
 namespace {
 
+void RestartWithDescriptor(TestMember* member, const RangeDescriptor& descriptor) {
+  storage::WriteBatch batch;
+  batch.Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(kTestRange), descriptor.Encode());
+  EXPECT_TRUE(member->engine().Write(std::move(batch)).ok());
+  member->Start();
+}
+
 // Replica 1 leads, and has granted replica 2 a read lease.
 class ReadLeaseGranted : public testing::Test {
  protected:
-  ReadLeaseGranted() {
+  explicit ReadLeaseGranted(kv::LocalReadMode mode = kv::LocalReadMode::kUnset) {
+    RangeDescriptor descriptor = leader().descriptor();
+    descriptor.goal.local_reads = mode;
+    for (int n = 1; n <= group_.size(); ++n) RestartWithDescriptor(&group_.member(n), descriptor);
     group_.Advance(1'600);
     leader().raft().Campaign(group_.member(1).clock().MonotonicNs());
     group_.Pump();
-    for (int tick = 0; tick < 20; ++tick) {
+    Elapse(20);
+    EXPECT_TRUE(leader().ServesNow());
+    EXPECT_TRUE(Grants(2));
+  }
+
+  void Elapse(int ticks) {
+    for (int tick = 0; tick < ticks; ++tick) {
       group_.Advance(kTestTickMs);
       for (int n = 1; n <= group_.size(); ++n) group_.member(n).replica().Tick();
       group_.Pump();
     }
-    EXPECT_TRUE(leader().ServesNow());
-    leader().OnReadLease(kv::NodeId(2), {.kind = ReadLeaseMessage::Kind::kAsk});
   }
-
+  std::vector<ReadLeaseMessage>& SentBy(int n) { return group_.member(n).read_lease_messages; }
+  bool Grants(uint32_t node) {
+    SentBy(1).clear();
+    leader().OnReadLease(kv::NodeId(node), {.kind = ReadLeaseMessage::Kind::kAsk});
+    return !SentBy(1).empty() && SentBy(1).back().kind == ReadLeaseMessage::Kind::kGrant;
+  }
+  bool MayWrite() { return leader().read_leases().RecallFor({}); }
+  // Answers the last recall.
+  void Release(uint32_t node) {
+    ASSERT_FALSE(SentBy(1).empty());
+    ASSERT_EQ(SentBy(1).back().kind, ReadLeaseMessage::Kind::kRecall);
+    leader().OnReadLease(kv::NodeId(node),
+                         {.kind = ReadLeaseMessage::Kind::kRelease, .id = SentBy(1).back().id});
+  }
   Replica& leader() { return group_.member(1).replica(); }
   void StepFromThird(raft::MessageType type, uint64_t term) {
     raft::Message message;
@@ -84,6 +112,75 @@ TEST_F(ReadLeaseGranted, AnIndexIsNotLentBetweenTwoAttemptsOfACommit) {
   leader().OnReadLease(kv::NodeId(2),
                        {.kind = ReadLeaseMessage::Kind::kAsk, .indexes = {written, other}});
   EXPECT_EQ(member.read_lease_messages.back().indexes, std::vector<kv::Key>{other});
+}
+
+TEST_F(ReadLeaseGranted, ANodeWithoutAReplicaGetsNone) {
+  EXPECT_FALSE(Grants(4));
+}
+
+TEST_F(ReadLeaseGranted, AGrantCountsAfterALaterAskButNotAfterARecall) {
+  Replica& follower = group_.member(2).replica();
+  const auto ask_twice = [&] {
+    follower.read_leases().Ask({});
+    leader().OnReadLease(kv::NodeId(2), SentBy(2).back());
+    group_.Advance(1);
+    follower.read_leases().Ask({});
+    return SentBy(1).back();
+  };
+  const auto holds = [&] {
+    return follower.read_leases().borrowed_until_ns() > group_.member(2).clock().MonotonicNs();
+  };
+  follower.OnReadLease(kv::NodeId(1), ask_twice());
+  EXPECT_TRUE(holds());
+  const ReadLeaseMessage overtaken = ask_twice();
+  follower.OnReadLease(kv::NodeId(1), {.kind = ReadLeaseMessage::Kind::kRecall});
+  follower.OnReadLease(kv::NodeId(1), overtaken);
+  EXPECT_FALSE(holds());
+}
+
+class StandingLeaseGranted : public ReadLeaseGranted {
+ protected:
+  StandingLeaseGranted() : ReadLeaseGranted(kv::LocalReadMode::kFresh) {
+    group_.member(1).round_trip_ns = kTestTickMs * 1'000'000;
+  }
+};
+
+TEST_F(StandingLeaseGranted, ItReturnsThreeRoundTripsAfterEveryWrite) {
+  for (int write = 0; write < 4; ++write) {
+    ASSERT_FALSE(MayWrite());
+    Release(2);
+    ASSERT_TRUE(MayWrite());
+    Elapse(2);
+    EXPECT_FALSE(Grants(2));
+    Elapse(1);
+    ASSERT_TRUE(Grants(2));
+  }
+}
+
+TEST_F(StandingLeaseGranted, AHolderThatHearsNothingDelaysOnlyOneWrite) {
+  EXPECT_FALSE(MayWrite());
+  Elapse(7);
+  EXPECT_TRUE(MayWrite());
+  Elapse(3);
+  EXPECT_FALSE(Grants(2));
+  EXPECT_TRUE(MayWrite());
+  Elapse(3);
+  EXPECT_FALSE(Grants(2));
+  Release(2);
+  EXPECT_TRUE(Grants(2));
+}
+
+TEST(ReadLeases, ASingleVoterWaitsAfterARestartForWhatItsNonVotersMayHold) {
+  TestGroup group(1);
+  TestMember& member = group.member(1);
+  EXPECT_TRUE(member.replica().read_leases().RecallFor({}));
+  RangeDescriptor descriptor = member.replica().descriptor();
+  descriptor.replicas.push_back(
+      {.node = kv::NodeId(2), .id = raft::ReplicaId(2), .learner = true, .non_voter = true});
+  RestartWithDescriptor(&member, descriptor);
+  EXPECT_FALSE(member.replica().read_leases().RecallFor({}));
+  group.Advance(raft::Config().lease_duration_ns / 1'000'000);
+  EXPECT_TRUE(member.replica().read_leases().RecallFor({}));
 }
 
 }  // namespace

@@ -58,7 +58,8 @@ struct GetOptions {
   // The caller relies on it that the key has a value, not on which: others may change the value
   // until the commit, and only who deletes it fails the transaction. Without effect on what is
   // locked, and where there is no value. With kKeyShare it checks a foreign key: the weaker
-  // levels lock the key, so that a deletion waits, and SERIALIZABLE leaves that to the commit.
+  // levels lock the key, so that a deletion waits, and SERIALIZABLE leaves that to the commit. All
+  // levels do if the key's tablespace has `local_reads = fresh`.
   bool only_presence = false;
   // For a constraint, which concerns what is there now, whatever the view shows. Under SERIALIZABLE
   // these are the same. REQUIRES: it locks.

@@ -130,8 +130,10 @@ static kv::ColumnMask ColumnsRead(const TxnState& txn, const kv::GetOptions& opt
 
 Task<KvResult<ReadViewPtr>> Coordinator::ViewFor(kv::GetOptions options) {
   if (locks_.held().full()) co_return views_.current();
-  if (options.lock == LockStrength::kNone) co_return co_await views_.ViewForChecks();
-  // The lock is what has to last.
+  if (options.lock == LockStrength::kNone && !options.only_presence) {
+    co_return co_await views_.ViewForChecks();
+  }
+  // The lock, or the presence, is what has to last.
   co_return views_.NewView();
 }
 
@@ -139,7 +141,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   if (views_.fix_is_due_for_key()) co_await views_.TryFixTime();
-  options = locks_.WithRoomForPresence(locks_.Limited(options, 1), 1);
+  options = locks_.WithRoomForPresence(locks_.Limited(options, {&key, 1}), 1);
   locks_.LogLock(key, options);
   CO_RETURN_IF_ERROR(locks_.Charge(options));
   const kv::ColumnMask columns = ColumnsRead(txn_, options);
@@ -202,7 +204,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && locks_.AssumeAbsent(keys)) co_return results;
   if (locks_.MayOmitRowLocks(keys, options)) options.lock = LockStrength::kNone;
-  options = locks_.WithRoomForPresence(locks_.Limited(options, keys.size()), keys.size());
+  options = locks_.WithRoomForPresence(locks_.Limited(options, keys), keys.size());
   if (options.columns == kv::kLockOnly && options.lock == LockStrength::kNone) co_return results;
   const bool at_once = locks_.MayLockAtOnce(keys, options);
   std::vector<size_t> asked;

@@ -35,6 +35,7 @@ class StoreGateways {
   // For gateways that are made from now on.
   OverflowSpace* overflow = nullptr;
   Thresholds thresholds;
+  const PublishedGoals* goals = nullptr;
   // The node's gateway has ended, and another one takes its place.
   void Crash(uint32_t node) {
     std::unique_ptr<Gateway>& gateway = gateways_[kv::NodeId(node)];
@@ -91,7 +92,8 @@ class StoreGateways {
              {.node = node,
               .overflow = of->overflow,
               .features = &of->features,
-              .thresholds = of->thresholds}) {}
+              .thresholds = of->thresholds,
+              .goals = of->goals}) {}
     Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node,
                                                   kv::BatchRequest request) override {
       co_await Sleep(kNsPerMs + (all->delay_ns ? all->delay_ns(request) : 0));

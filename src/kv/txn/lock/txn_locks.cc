@@ -10,6 +10,7 @@
 #include "kv/txn/errors.h"
 #include "kv/txn/lock/deadlock_watch.h"
 #include "kv/txn/long_keys.h"
+#include "kv/txn/read/local_read.h"
 
 namespace steno::txn {
 namespace {
@@ -53,7 +54,7 @@ void TxnLocks::BeginWait(const std::vector<kv::Key>& keys) {
 }
 
 void TxnLocks::NotePresent(const kv::Key& key, kv::Timestamp read_ts) {
-  if (present_.empty()) present_at_ = read_ts;
+  if (present_.empty() || read_ts < present_at_) present_at_ = read_ts;
   if (present_.insert(key).second && !txn_.is_weak()) present_charge_ += ChargeForHeldKey(key);
 }
 
@@ -100,24 +101,33 @@ void TxnLocks::KeepLockedRows(const std::vector<kv::Request>& requests,
 }
 
 // What it has read without a lock its commit proves like everything else.
-kv::GetOptions TxnLocks::Limited(kv::GetOptions options, size_t keys) {
+kv::GetOptions TxnLocks::Limited(kv::GetOptions options, std::span<const Key> keys) {
   if (options.lock == LockStrength::kNone) return options;
   const auto has_key_modes = [this] { return context_->features->Has(kv::Feature::kPlacement); };
   if (options.lock == LockStrength::kKeyShare) {
-    const bool has_room = present_.size() + keys <= static_cast<size_t>(context_->thresholds.locks);
+    const bool has_room =
+        present_.size() + keys.size() <= static_cast<size_t>(context_->thresholds.locks);
     const bool locks = has_key_modes() && (!txn_.is_weak() || (has_room && !held_.full()));
     if (options.only_presence && (!locks || !txn_.is_weak())) {
       options.lock = LockStrength::kNone;
       return options;
     }
     if (!locks) options.lock = LockStrength::kShared;
-    if (options.only_presence)
+    if (options.only_presence) {
       options.newest = txn_.options().isolation == kv::Isolation::kReadCommitted;
+      // Only the leaseholder has locks. This one would just make a deletion wait. Without it, the
+      // commit still validates the key's presence, and the deletion that no row refers to it.
+      const auto is_fresh = [this](const Key& key) { return HasStandingLeases(*context_, key); };
+      if (std::ranges::all_of(keys, is_fresh)) {
+        options.lock = LockStrength::kNone;
+        return options;
+      }
+    }
   } else if (options.lock == LockStrength::kKeyExclusive && !has_key_modes()) {
     options.lock = LockStrength::kExclusive;
   }
   if (options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) return options;
-  txn_.CountLocks(keys);
+  txn_.CountLocks(keys.size());
   if (options.always_locks) return options;
   if (txn_.is_weak() ? held_.full() : txn_.locks_asked() > context_->thresholds.locks) {
     options.lock = LockStrength::kNone;

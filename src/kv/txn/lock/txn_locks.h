@@ -29,8 +29,8 @@ class TxnLocks {
 
   // --- Choosing ---
   // Returns the options with the lock that is to be taken: one that all nodes know, and none where
-  // the transaction has very many already.
-  kv::GetOptions Limited(kv::GetOptions options, size_t keys);
+  // the transaction has very many already, or for a foreign key to a table with read leases.
+  kv::GetOptions Limited(kv::GetOptions options, std::span<const kv::Key> keys);
   // See GetOptions::table_is_locked.
   bool MayOmitRowLocks(const std::vector<kv::Key>& keys, const kv::GetOptions& options);
   // Returns the options for reading `keys` more keys. If present_ has no room for them, their read
@@ -83,7 +83,7 @@ class TxnLocks {
   // Whether a read that finds the key absent contradicts one that found it present. The commit
   // would not notice if the transaction went on to write the key.
   bool ReliesOnPresence(kv::KeyView key) const { return !txn_.is_weak() && present_.contains(key); }
-  // When the first of these was read; empty if there is none.
+  // The lowest time at which one of these was read; empty if there is none.
   kv::Timestamp present_at() const { return present_.empty() ? kv::Timestamp() : present_at_; }
   // The keys that must be present and are not written by the transaction itself.
   std::vector<kv::Key> TakePresent();

@@ -8,6 +8,7 @@
 #include "base/checksum.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/txn/read/local_read.h"
 
 namespace steno::txn {
 namespace {
@@ -105,6 +106,10 @@ TxnReservations::Site* TxnReservations::SiteOf(const Read& read) {
 kv::Queueing TxnReservations::ForRead(const Read& read) {
   if (!may_reserve_ || !read.key.starts_with(kv::keys::kTablePrefix)) return {};
   const bool has_site = rules_.takes_part && rules_.reserves != kv::WaitRules::Reserves::kNever;
+  // Such a table is seldom written, so its read does not keep the commit from waiting either.
+  if (has_site && HasStandingLeases(context_, read.key)) {
+    return read.will_lock ? ForLocks() : kv::Queueing();
+  }
   const Site* const site = has_site ? SiteOf(read) : nullptr;
   kv::Queueing queueing = ForLocks();
   if (site == nullptr || site->advice.mode == kv::ReserveMode::kOff || !read.may_reserve ||

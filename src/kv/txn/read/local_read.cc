@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "kv/api/local_reads.h"
+#include "kv/api/request_info.h"
 #include "kv/txn/db.h"
 #include "kv/txn/txn_ids.h"
 
@@ -23,6 +24,14 @@ std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::
   if (context.local->Borrows(there->first.range, key, /*is_first=*/true) < needed)
     return std::nullopt;
   return there->first;
+}
+
+bool HasLocalReads(const PublishedGoals* goals, const kv::BatchRequest& batch) {
+  if (goals == nullptr || goals->empty() || batch.requests.empty()) return false;
+  kv::LocalReadMode mode = kv::LocalReadMode::kUnset;
+  kv::VisitSpans(batch.requests[0],
+                 [&](kv::KeyView start, kv::KeyView) { mode = goals->LocalReadsOf(start); });
+  return mode == kv::LocalReadMode::kStale || mode == kv::LocalReadMode::kFresh;
 }
 
 std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard> guards,

@@ -18,6 +18,7 @@
 #include "kv/store/node_features.h"
 #include "kv/store/policies/gc_horizon.h"
 #include "kv/txn/range_directory.h"
+#include "kv/txn/read/local_read.h"
 #include "kv/txn/settings_watch.h"
 #include "server/cluster/pending_recovery.h"
 #include "server/cluster/relay.h"
@@ -107,6 +108,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
                 if (std::ranges::count(replicas, options_.id) > 0) return options_.id;
                 return clock_monitor_.Nearest(replicas, seams_.clock->MonotonicNs());
               },
+          .has_local_reads =
+              [this](const kv::BatchRequest& batch) { return txn::HasLocalReads(&goals_, batch); },
           .self = options_.id,
           .local = this},
       seams_.rng.Fork());

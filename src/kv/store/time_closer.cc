@@ -46,7 +46,10 @@ void TimeCloser::Tick() {
   closed_ = std::max(closed_, NextClosedTime(now_ns));
   closed_wall_us_ = closed_.wall_us();
   to_check_.merge(quiescer_->TakeRangesToCheck(closed_));
-  for (const range::Replica* replica : parts_.replicas.awake()) to_check_.insert(replica->range());
+  for (const range::Replica* replica : parts_.replicas.awake()) {
+    to_check_.insert(replica->range());
+    if (!replica->descriptor().goal.empty()) has_seen_goal_ = true;
+  }
   std::erase_if(to_check_, [this](kv::RangeId range) { return !Announce(range); });
   SendUpdates();
   everywhere_ = receiver_.Everywhere(closed_.empty() ? closed_ : closed_.Plus(-kStalledUs)).raw();
@@ -128,8 +131,11 @@ kv::Timestamp TimeCloser::StaleReadTime(int64_t max_staleness_us) {
   stale_readers_until_ns_ = parts_.NowNs() + kStaleReadersNs;
   const kv::Timestamp now = parts_.options.clock->Now();
   kv::Timestamp closed(everywhere_.load());
-  // Without replicas of its own, a node guesses what those of other nodes have.
-  if (closed == kv::Timestamp::Max()) closed = now.Plus(-LagUs() - 2 * IntervalUs());
+  // Without replicas of its own, a node guesses what those of other nodes have. So it does where
+  // ranges are placed: its own may all be led nearby, and those of its neighbors far away.
+  if (closed == kv::Timestamp::Max() || has_seen_goal_) {
+    closed = std::min(closed, now.Plus(-LagUs() - 2 * IntervalUs()));
+  }
   return std::clamp(closed, now.Plus(-max_staleness_us), now);
 }
 

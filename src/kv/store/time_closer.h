@@ -73,6 +73,7 @@ class TimeCloser {
   std::atomic<uint64_t> everywhere_ = UINT64_MAX;  // raw
   std::atomic<int64_t> closed_wall_us_ = 0;
   std::atomic<uint64_t> follower_reads_ = 0;
+  std::atomic<bool> has_seen_goal_ = false;  // in the descriptor of a replica
   std::atomic<int64_t> stale_readers_until_ns_ = INT64_MIN;
 };
 

@@ -91,7 +91,7 @@ bool RangeMap::Learn(const kv::RangeInfo& info) {
   RangeEntry& entry = entries_[info.id];
   if (!entry.range.valid() || info.generation > entry.generation) {
     const kv::NodeId leaseholder = info.leaseholder.valid() ? info.leaseholder : entry.leaseholder;
-    entry = {info.id, info.replicas, leaseholder, info.generation};
+    entry = {info.id, info.replicas, leaseholder, info.generation, info.non_voters};
   }
   return told;
 }

@@ -27,6 +27,7 @@ struct RangeEntry {
   std::vector<kv::NodeId> replicas;  // preferred first
   kv::NodeId leaseholder;            // none: not known
   uint64_t generation = 0;
+  std::vector<kv::NodeId> non_voters = {};  // only historical reads go to them
 };
 
 class RangeMap {

@@ -29,6 +29,7 @@ constexpr int kHintsMax = 3;
 // again at this interval.
 constexpr int64_t kRefreshAfterMs = 50;
 constexpr int64_t kRefreshNs = 500 * kNsPerMs;
+constexpr int64_t kLookForNearerNs = 5'000 * kNsPerMs;
 // Looking anew for a range that nobody has heard of.
 constexpr int64_t kLostPauseUs = 20'000;
 
@@ -201,7 +202,9 @@ NodeId Router::FollowerFor(const RangeEntry& entry, const BatchRequest& batch,
   if (batch.queueing.reserves() && batch.queueing.reserve == kv::ReserveMode::kExclusive) return {};
   const bool reads = kv::IsPlainRead(batch);
   if (reads && batch.txn.is_historical() && options_.nearest) {
-    const NodeId nearest = options_.nearest(entry.replicas);
+    std::vector<NodeId> replicas = entry.replicas;
+    replicas.insert(replicas.end(), entry.non_voters.begin(), entry.non_voters.end());
+    const NodeId nearest = options_.nearest(replicas);
     return nearest == entry.leaseholder ? NodeId() : nearest;
   }
   const auto* const refresh = std::get_if<kv::RefreshRequest>(batch.requests.data());
@@ -236,6 +239,7 @@ Task<std::optional<RoutedResponse>> Router::TryFollower(NodeId node, kv::RangeId
 
 Task<RoutedResponse> Router::SendTo(kv::RangeId range, const BatchRequest& batch,
                                     const ReadTime* time, bool* maybe_executed) {
+  if (batch.txn.is_historical()) LookForNearerReplicas(range, batch);
   RangeEntry entry = options_.ranges->Find(range);
   if (const NodeId follower = FollowerFor(entry, batch, time); follower.valid()) {
     // The replica may have become the leaseholder, which needs the limit.
@@ -302,6 +306,20 @@ void Router::Refresh(kv::RangeId range, const BatchRequest& batch) {
     if (!first.has_value()) first.emplace(start);
   });
   if (first.has_value()) options_.refresh(*std::move(first));
+}
+
+void Router::LookForNearerReplicas(kv::RangeId range, const BatchRequest& batch) {
+  if (!options_.has_local_reads || !options_.has_local_reads(batch)) return;
+  {
+    const int64_t now_ns = options_.clock->MonotonicNs();
+    const auto is_old = [now_ns](const auto& at) { return now_ns - at.second >= kLookForNearerNs; };
+    absl::MutexLock lock(&mu_);
+    const auto last = looked_ns_.find(range);
+    if (last != looked_ns_.end() && !is_old(*last)) return;
+    std::erase_if(looked_ns_, is_old);
+    looked_ns_[range] = now_ns;
+  }
+  Refresh(range, batch);
 }
 
 // Whether there was anything new about the range of the first key that is in none of the `known`.

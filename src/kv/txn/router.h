@@ -96,6 +96,8 @@ struct RouterOptions {
   std::function<void(kv::Key key)> refresh = nullptr;
   // Picks the replica that historical reads try before the leaseholder. May be empty.
   std::function<kv::NodeId(const std::vector<kv::NodeId>& replicas)> nearest = nullptr;
+  // Whether the batch's range should have a replica in each region. May be empty.
+  std::function<bool(const kv::BatchRequest& batch)> has_local_reads = nullptr;
   // This node, whose replicas may hold read leases. `local` may be null.
   kv::NodeId self = {};
   kv::LocalReads* local = nullptr;
@@ -185,6 +187,8 @@ class Router {
                       RoutedResponse* response, Promise<bool> done);
   Task<bool> LookUp(const kv::BatchRequest& batch, const std::vector<kv::RangeInfo>& known);
   void Refresh(kv::RangeId range, const kv::BatchRequest& batch);
+  // A distant replica answers too, so no failure would tell of a nearer one that has been added.
+  void LookForNearerReplicas(kv::RangeId range, const kv::BatchRequest& batch);
   int64_t PauseNs(int64_t pause_us);
 
   // recovery.cc
@@ -199,6 +203,8 @@ class Router {
   Rng rng_ ABSL_GUARDED_BY(mu_);
   // When each range was last refreshed, if that was recently.
   std::map<kv::RangeId, int64_t> refreshed_ns_ ABSL_GUARDED_BY(mu_);
+  // The same for LookForNearerReplicas.
+  std::map<kv::RangeId, int64_t> looked_ns_ ABSL_GUARDED_BY(mu_);
   // Being settled; whoever meets another intent of them waits.
   absl::flat_hash_set<kv::TxnId> settling_ ABSL_GUARDED_BY(mu_);
 };

@@ -28,6 +28,51 @@ Task<void> GetThrough(Router* router, kv::Key key, std::optional<bool>* answered
   *answered = response.ok();
 }
 
+Task<void> GetPastThrough(Router* router, kv::Key key, std::optional<bool>* answered) {
+  kv::BatchRequest batch;
+  batch.txn.uncertainty_limit = kv::kHistorical;
+  batch.requests.emplace_back(kv::GetRequest{.key = std::move(key)});
+  const RoutedResponse response = co_await router->Send(batch);
+  *answered = response.ok();
+}
+
+TEST(Router, AHistoricalReadFindsANonVoterThatWasAdded) {
+  VirtualTime time;
+  VirtualExecutor executor(&time, 1);
+  const kv::Key key = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(52), 1);
+  kv::RangeInfo range;
+  range.id = kv::RangeId(2);
+  range.span = {key, kv::keys::kGlobalMax};
+  range.replicas = {kv::NodeId(4)};
+  RangeCache cache({.range = kv::RangeId(1), .replicas = {kv::NodeId(4)}, .leaseholder = {}});
+  cache.Learn({range});
+  range.generation = 1;
+  range.non_voters = {kv::NodeId(5)};
+  OneSurvivor nodes;
+  int look_ups = 0;
+  std::vector<kv::NodeId> offered;
+  const auto refresh = [&](const kv::Key&) {
+    ++look_ups;
+    cache.Learn({range});
+  };
+  Router router({.nodes = &nodes,
+                 .ranges = &cache,
+                 .clock = &time.clock(),
+                 .refresh = refresh,
+                 .nearest = [&](const std::vector<kv::NodeId>& all) { return (offered = all)[0]; },
+                 .has_local_reads = [](const kv::BatchRequest&) { return true; }},
+                Rng(1));
+  TaskScope scope;
+  for (int read = 0; read < 3; ++read) {
+    std::optional<bool> answered;
+    scope.Spawn(&executor, GetPastThrough(&router, key, &answered));
+    ASSERT_TRUE(time.RunUntil(100, [&] { return answered.has_value(); }));
+    time.Run(600);
+  }
+  EXPECT_EQ(offered, std::vector({kv::NodeId(4), kv::NodeId(5)}));
+  EXPECT_EQ(look_ups, 1);
+}
+
 TEST(Router, FindsARangeWhoseReplicasWereAllReplaced) {
   VirtualTime time;
   VirtualExecutor executor(&time, 1);

@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/read/local_read.h"
 #include "kv/txn/read/scan_requests.h"
 
 namespace steno::txn {
@@ -66,10 +67,25 @@ std::optional<kv::Error> HistoricalTxn::CheckGuards(std::span<const kv::Reply> r
     guards_.resize(relied_);
     return ToError(kv::GuardFailed{std::move(key)});
   }
+  NoteGuardsProven();
+  return std::nullopt;
+}
+
+void HistoricalTxn::NoteGuardsProven() {
   proven_.insert(proven_.end(), guards_.begin(), guards_.end());
   guards_.clear();
   relied_ = 0;
-  return std::nullopt;
+}
+
+void HistoricalTxn::TakeHeldGuards() {
+  // An absent key is promised only if it has been absent for so long (kv/range/eval/cmd_hold.cc).
+  constexpr int64_t kAbsentForUs = 10'000'000;
+  hlc::HybridClock& clock = *context_->clock;
+  if (meta_.read_ts < clock.Now().Plus(clock.max_offset_us() - kAbsentForUs)) return;
+  std::vector<kv::Guard> left = guards_;
+  KnownGuards known;
+  context_->guard_holds->Take(meta_.read_ts, &left, &known);
+  if (left.empty()) NoteGuardsProven();
 }
 
 Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::Request> requests,
@@ -86,6 +102,8 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
                          .requests = std::move(requests),
                          .program = std::move(program),
                          .value_bytes_max = value_bytes_max};
+  // The catalog may have no replica in this region.
+  if (!guards_.empty() && HasLocalReads(context_->goals, batch)) TakeHeldGuards();
   for (const kv::Guard& guard : guards_) {
     batch.requests.emplace_back(kv::GetRequest{.key = guard.key});
   }

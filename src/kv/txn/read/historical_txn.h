@@ -87,6 +87,9 @@ class HistoricalTxn final : public kv::Txn {
   Task<kv::KvResult<std::vector<kv::Reply>>> Send(std::vector<kv::Request> requests,
                                                   std::string program = {},
                                                   int64_t value_bytes_max = 0);
+  // Proves the guards without a request, if the gateway has promises about all of them.
+  void TakeHeldGuards();
+  void NoteGuardsProven();
   std::optional<kv::Error> CheckGuards(std::span<const kv::Reply> replies);
 
   const TxnContext* const context_;

@@ -106,6 +106,11 @@ void SimCluster::CrashAll() {
   }
 }
 
+std::string SimCluster::LocalityOf(int n) const {
+  if (options_.regions) return fmt::format("region=r{},zone={}", id(n).value() % 3, n / 3);
+  return options_.zones == 0 ? "" : fmt::format("zone={}", zone(n));
+}
+
 absl::Status SimCluster::OpenStore(int n, Life* life) {
   Machine& machine = *machines_[n];
   storage::RocksEngine::Options engine;
@@ -264,7 +269,7 @@ void SimCluster::Restart(int n) {
       .reserve_bytes = options_.disks_fill ? kDiskReserveBytes : 0,
       .dropped_rows = options_.dropped_rows,
       .replace_after_ns = options_.replace_after_ns,
-      .locality = options_.zones == 0 ? "" : fmt::format("zone={}", zone(n)),
+      .locality = LocalityOf(n),
       .statement_memory_bytes = options_.statement_memory_bytes,
       .factor_of = options_.mixes_factors ? FactorByChecksum : nullptr};
   life->node = std::make_unique<server::Node>(options, SeamsOf(n, life.get()));

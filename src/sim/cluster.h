@@ -56,6 +56,9 @@ struct ClusterOptions {
   bool mixes_factors = false;
   // Nodes are spread over so many zones in turn; 0: they have no locality.
   int zones = 0;
+  // In place of `zones`: node ids are in the regions r1, r2 and r0 in turn, as for
+  // SimNetwork::SetDistances, and each node of a region is in a zone of its own.
+  bool regions = false;
   // Cluster settings, in their units.
   int64_t format = kv::kFormat.highest;
   int64_t merge_after_ms = kv::kMergeAfter.default_value;
@@ -211,6 +214,7 @@ class SimCluster {
   };
 
   void MakeMachine();
+  std::string LocalityOf(int n) const;
   absl::Status OpenStore(int n, Life* life);
   server::NodeSeams SeamsOf(int n, Life* life);
   // As server::Membership does: a node knows only the peers that it has heard of in this life,

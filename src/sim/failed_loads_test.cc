@@ -106,6 +106,28 @@ TEST_F(FailedLoads, IncludeARestoreOnceTheClusterIsUsed) {
   EXPECT_EQ(Sql(0, "TABLE t"), "7");
 }
 
+TEST_F(FailedLoads, IncludeTheRowsOfARestoreInOtherTablespaces) {
+  // The ids begin anew in each tablespace.
+  static constexpr sql::TableKeyId kTables[] = {{16400, kRestoredTable},
+                                                {16401, kRestoredTable - 1}};
+  const auto interrupted = [](server::BackupService* backups) -> Task<void> {
+    absl::Status status = co_await backups->Restore("", /*last=*/false);
+    for (const sql::TableKeyId table : kTables) {
+      const kv::Key key = kv::keys::IndexPrefix(table, 1) + "row";
+      std::string versions;
+      kv::AppendVersion({key, kv::Timestamp(1), "value"}, &versions);
+      if (status.ok()) status = co_await backups->Restore(std::move(versions), /*last=*/false);
+    }
+    EXPECT_TRUE(status.ok()) << status;
+  };
+  Run(1, interrupted(&cluster_.node(1).backups()));
+  Wait(kFreedNs);
+  EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 2);
+  Sql(0, "CREATE TABLE t AS SELECT 7");
+  Wait(kFreedNs);
+  EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 0);
+}
+
 TEST_F(FailedLoads, TheNextRestoreRemovesTheLargeObjectsOfAnInterruptedOne) {
   const auto interrupted = [](server::BackupService* backups) -> Task<void> {
     const sql::LargeObjects objects(nullptr, sql::kDefaultDatabaseId);

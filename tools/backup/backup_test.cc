@@ -587,6 +587,21 @@ TEST_F(BackupTest, LeavesOutRowsWithoutATable) {
   EXPECT_EQ(Restore(50)->count(Row(20001, 1)), 0);
 }
 
+TEST_F(BackupTest, RestoresRowsOnlyFromTheirTablespace) {
+  sql::SequenceDescriptor sequence;
+  sequence.id = 20001;
+  const kv::Key left_behind = kv::keys::IndexPrefix(sequence.key_id(), 1);
+  sequence.tablespace = 16400;
+  const kv::Key moved = kv::keys::IndexPrefix(sequence.key_id(), 1);
+  cluster_.Put(kv::keys::Descriptor(sequence.id), 20, EncodeDescriptor(sql::Descriptor(sequence)));
+  cluster_.Put(left_behind, 10, "old");
+  cluster_.Put(moved, 20, "new");
+  ASSERT_TRUE(Take(50, false).ok());
+  const auto state = Restore(50);
+  EXPECT_EQ(state->count(left_behind), 0);
+  EXPECT_EQ(state->count(moved), 1);
+}
+
 TEST_F(BackupTest, LeavesOutRowsThatWereTruncated) {
   sql::TableDescriptor table;
   table.id = 20001;

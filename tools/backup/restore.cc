@@ -8,6 +8,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
@@ -20,7 +21,6 @@ namespace {
 constexpr size_t kChunkBytes = 1 << 20;
 // What is seen at once goes in one message, as nodes of earlier releases take it, unless it is big.
 constexpr size_t kCatalogBytesMax = 16 << 20;
-constexpr size_t kIdBytes = 8;
 
 // What a relation's keys begin with; none: whatever is below its id.
 using Prefixes = std::optional<std::set<kv::Key, std::less<>>>;
@@ -31,6 +31,12 @@ Prefixes PrefixesOf(const sql::TableDescriptor& table) {
     prefixes->insert(kv::keys::IndexPrefix(table.key_id(), index.id));
   }
   return prefixes;
+}
+
+sql::TableKeyId IdInDescriptorKey(kv::KeyView key) {
+  key.remove_prefix(kv::keys::Descriptors().start.size());
+  uint64_t id = 0;
+  return DecodeUint64(&key, &id) ? sql::TableKeyId::Unpack(id) : sql::TableKeyId();
 }
 
 class Restorer {
@@ -91,15 +97,18 @@ class Restorer {
     if (database != nullptr && !database_.empty() && database->name != database_) return;
     const auto* const table = std::get_if<sql::TableDescriptor>(descriptor);
     if (table != nullptr && !database_.empty() && database_id_ != table->database_id) return;
-    objects_.emplace(version.key.substr(version.key.size() - kIdBytes),
+    const auto* const sequence = std::get_if<sql::SequenceDescriptor>(descriptor);
+    objects_.emplace(table != nullptr      ? table->key_id()
+                     : sequence != nullptr ? sequence->key_id()
+                                           : IdInDescriptorKey(version.key),
                      table == nullptr ? Prefixes() : PrefixesOf(*table));
   }
 
-  // Rows that DROP and TRUNCATE have taken away are there until they are cleared, and in later
-  // backups of a chain as long as it lasts.
+  // Rows that DROP, TRUNCATE or a move have left behind are there until they are cleared, and in
+  // later backups of a chain as long as it lasts.
   bool Lives(kv::KeyView key, kv::KeyView prefix) const {
     if (logs_.Contains(key)) return true;
-    const auto object = objects_.find(key.substr(1, kIdBytes));
+    const auto object = objects_.find(kv::keys::TableKeyIdOf(key));
     return object != objects_.end() &&
            (!object->second.has_value() || object->second->contains(prefix));
   }
@@ -122,8 +131,8 @@ class Restorer {
   // Tables that have no descriptor in KV.
   const kv::Span keys_ = kv::keys::TableSpan(sql::KeysTable()->key_id());
   const kv::Span logs_ = kv::keys::TableSpan(sql::LogTable()->key_id());
-  std::map<kv::Key, Prefixes, std::less<>> objects_;  // by their ids, as keys have them
-  kv::Key prefix_;                                    // of the row that came last
+  std::map<sql::TableKeyId, Prefixes> objects_;
+  kv::Key prefix_;  // of the row that came last
   bool lives_ = false;
   std::string catalog_;
   std::string rows_;

@@ -89,7 +89,7 @@ Task<kv::KvResult<bool>> SkipEachCounter(kv::Timestamp now, uint64_t last_table,
 }
 
 struct IndexOfRow {
-  uint64_t table = 0;
+  uint64_t table = 0;  // TableKeyId::packed()
   uint64_t index = 0;
 };
 
@@ -112,6 +112,22 @@ Task<kv::KvResult<IndexOfRow>> ScanLastRow(kv::Span span, kv::Txn* txn) {
 
 Task<kv::KvResult<IndexOfRow>> FindLastRow(kv::Db* db, kv::Span span) {
   return ReadForRepair<IndexOfRow>(db, std::bind_front(ScanLastRow, std::move(span)));
+}
+
+// Returns the highest id of a table or tablespace that has rows, or 0.
+Task<kv::KvResult<uint64_t>> FindLastUsedId(kv::Db* db) {
+  kv::Span tables{kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start,
+                  kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstTemporaryId)).start};
+  CO_ASSIGN_OR_RETURN(const IndexOfRow in_default, co_await FindLastRow(db, std::move(tables)));
+  uint64_t last = in_default.table;
+  for (kv::Span rest = kv::keys::NamedTablespaces(); rest.start < rest.end;) {
+    CO_ASSIGN_OR_RETURN(const IndexOfRow row, co_await FindLastRow(db, rest));
+    if (row.table == 0) break;
+    const sql::TableKeyId table = sql::TableKeyId::Unpack(row.table);
+    last = std::max<uint64_t>({last, table.id, table.tablespace});
+    rest.end = kv::keys::TablespaceSpan(table.tablespace).start;
+  }
+  co_return last;
 }
 
 // Returns nothing if the relation has been dropped.
@@ -257,10 +273,8 @@ Task<kv::KvResult<bool>> SkipLostRevisions(kv::Db* db) {
 Task<kv::KvResult<bool>> SkipLostIds(kv::Db* db) {
   CO_RETURN_IF_ERROR(co_await SkipLostRevisions(db));
   CO_RETURN_IF_ERROR(co_await SkipIdsOfRelations(db));
-  kv::Span tables{kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start,
-                  kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstTemporaryId)).start};
-  CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(db, std::move(tables)));
-  co_return co_await WriteRepair(db, std::bind_front(SkipEachCounter, db->Now(), last.table));
+  CO_ASSIGN_OR_RETURN(const uint64_t last, co_await FindLastUsedId(db));
+  co_return co_await WriteRepair(db, std::bind_front(SkipEachCounter, db->Now(), last));
 }
 
 }  // namespace steno::server

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -71,6 +72,19 @@ absl::Status ToStatus(const sql::SqlError& error) {
 // at once; so would entries of logs, which may be too many for one transaction.
 bool IsRow(kv::KeyView key) {
   return key.starts_with(kv::keys::kTablePrefix) && !coord::AllKeyRows().Contains(key);
+}
+
+// The operation logs serve slots, which are not restored. Cuts *span to its first part without
+// them, and returns where the second part begins, if it has two.
+std::optional<kv::Key> LeaveOutLogs(kv::Span* span) {
+  const kv::Span logs{sql::OperationLogs().start, kv::keys::NamedTablespaces().start};
+  if (span->start >= logs.start) {
+    span->start = std::max(span->start, logs.end);
+    return std::nullopt;
+  }
+  const bool goes_on = span->end > logs.end;
+  span->end = std::min(span->end, logs.start);
+  return goes_on ? std::optional(logs.end) : std::nullopt;
 }
 
 // The time that the newest finished backup holds, in seconds since 1970, as text.
@@ -290,8 +304,7 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   }
   Touch(answer.upto);
   co_await Hold(answer.upto);
-  // The operation logs follow all tables. They serve slots, which are not restored.
-  query.span.end = std::min(query.span.end, sql::OperationLogs().start);
+  const std::optional<kv::Key> behind_logs = LeaveOutLogs(&query.span);
   if (query.span.start >= query.span.end) co_return answer;
   kv::KvResult<kv::ExportPage> page =
       co_await exporter_->Export(std::move(query.span), query.after, answer.upto);
@@ -302,6 +315,7 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   const kv::KvResult<bool> same_epoch = co_await CheckHistoryEpoch(db_, since);
   if (!same_epoch.has_value()) co_return ToStatus(same_epoch.error());
   answer.page = *std::move(page);
+  if (!answer.page.resume.has_value()) answer.page.resume = behind_logs;
   co_return answer;
 }
 
@@ -423,12 +437,15 @@ Task<absl::Status> BackupService::BeginRestore(uint64_t client) {
 Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* restoring) {
   kv::RowSorter rows;
   uint64_t last_table = 0;
+  std::set<kv::TablespaceId> tablespaces;
   std::vector<kv::Key> large_objects;
   kv::VersionReader reader(versions);
   for (kv::KeyVersion version; reader.Next(&version);) {
     if (!version.value.has_value()) co_return absl::InvalidArgumentError("a key without a value");
     if (IsRow(version.key)) {
-      last_table = std::max<uint64_t>(last_table, kv::keys::TableIdOf(version.key));
+      const sql::TableKeyId table = kv::keys::TableKeyIdOf(version.key);
+      last_table = std::max<uint64_t>(last_table, table.id);
+      if (table.tablespace != kv::kDefaultTablespace) tablespaces.insert(table.tablespace);
       rows.Add(version.key, *version.value);
       if (IsVisibleLargeObject(version.key)) large_objects.emplace_back(version.key);
       continue;
@@ -446,6 +463,10 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   if (reader.damaged()) co_return absl::InvalidArgumentError("the versions are damaged");
   if (rows.empty()) co_return absl::OkStatus();
   CO_RETURN_IF_ERROR(co_await KeepIdsFree(last_table));
+  for (const kv::TablespaceId tablespace : tablespaces) {
+    const auto recorded = co_await sql::RecordRestoreIn(db_, tablespace);
+    if (!recorded.has_value()) co_return ToStatus(recorded.error());
+  }
   CO_RETURN_IF_ERROR(
       co_await AdmitLargeObjects(db_, &large_objects, &restoring->own_large_objects));
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});

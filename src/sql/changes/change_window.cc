@@ -26,7 +26,7 @@ void ChangeWindow::Add(const StreamTable* table, std::vector<kv::Change> changes
 
 void ChangeWindow::Sort() {
   std::ranges::sort(changes_, {}, [](const StreamChange& one) {
-    return std::tie(one.change.ts, one.change.key);
+    return std::tuple(one.change.ts, one.table == nullptr, kv::KeyView(one.change.key));
   });
 }
 

@@ -34,7 +34,7 @@ class ChangeWindow {
   // Lowers upto() so that at most half of bytes() remain, or only the first of several commits.
   // REQUIRES: bytes() > 0.
   void Halve();
-  // Returns the changes ordered by timestamp, and then by key.
+  // Returns the changes ordered by timestamp. Within one, rows precede the log, each by key.
   std::vector<StreamChange> Take();
 
  private:

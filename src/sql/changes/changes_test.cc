@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "base/rng.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/catalog_commit.h"
 #include "sql/changes/confirmations.h"
 #include "sql/changes/pgoutput_reader.h"
@@ -115,6 +116,14 @@ TEST_F(ChangesTest, AWindowShrinksByWholeCommits) {
   window.Halve();
   EXPECT_TRUE(window.collapsed());
   EXPECT_THAT(window.Take(), testing::IsEmpty());
+}
+
+TEST_F(ChangesTest, RowsOfANamedTablespacePrecedeTheLog) {
+  descriptor_.tablespace = 16400;
+  ChangeWindow window(kv::Timestamp(1), kv::Timestamp(20));
+  window.Add(nullptr, {kv::Change{.key = OperationLogs().start, .ts = kv::Timestamp(10)}});
+  window.Add(table(), {Update(1, 1, 2)});
+  EXPECT_EQ(window.Take().front().table, table());
 }
 
 TEST_F(ChangesTest, TellsARewriteFromTruncate) {

@@ -289,7 +289,7 @@ LogDecoder ChangeFeed::NewDecoder(kv::Timestamp commit) {
           &writer_};
 }
 
-// The changes are in key order, in which the log follows all tables.
+// The changes are in the order of ChangeWindow::Take.
 Task<SqlStatus> ChangeFeed::SendCommit(std::span<const StreamChange> changes) {
   const kv::Timestamp commit = changes[0].change.ts;
   const auto log = std::ranges::find(changes, nullptr, &StreamChange::table);

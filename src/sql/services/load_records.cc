@@ -83,6 +83,25 @@ Task<kv::KvResult<bool>> WriteLoadRecord(std::string load, std::optional<kv::Spa
   co_return true;
 }
 
+Task<kv::KvResult<bool>> WriteRestoreIn(kv::TablespaceId tablespace, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(LoadRecord record, co_await LockLoadRecord(txn, kRestoreLoad));
+  const auto moved = [tablespace](const kv::Key& start_of_table) {
+    return kv::keys::TableSpan({tablespace, kv::keys::TableIdOf(start_of_table)}).start;
+  };
+  std::vector<kv::Span> spans;
+  std::vector<kv::Span> added;
+  for (const kv::Span& span : record.spans) {
+    const kv::TablespaceId in = kv::keys::TablespaceOf(span.start);
+    if (in == kv::kDefaultTablespace) added.push_back({moved(span.start), moved(span.end)});
+    if (in != tablespace) spans.push_back(span);
+  }
+  spans.insert(spans.end(), added.begin(), added.end());
+  if (spans == record.spans) co_return true;
+  record.spans = std::move(spans);
+  txn->Put(LoadRecordKey(kRestoreLoad), EncodeLoadRecord(record));
+  co_return true;
+}
+
 Task<kv::KvResult<std::vector<std::string>>> ScanIdleLoads(kv::Timestamp before, kv::Txn* txn) {
   const kv::Span records = LoadRecords();
   CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(records, {}));
@@ -155,6 +174,10 @@ Task<kv::KvResult<bool>> HasUserObjects(kv::Txn* txn) {
 
 Task<kv::KvResult<bool>> RecordLoad(kv::Db* db, std::string load, kv::Span span) {
   return InLoadTxn<bool>(db, std::bind_front(WriteLoadRecord, std::move(load), std::move(span)));
+}
+
+Task<kv::KvResult<bool>> RecordRestoreIn(kv::Db* db, kv::TablespaceId tablespace) {
+  return InLoadTxn<bool>(db, std::bind_front(WriteRestoreIn, tablespace));
 }
 
 Task<kv::KvResult<bool>> RenewLoad(kv::Db* db, std::string load) {

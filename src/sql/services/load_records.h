@@ -42,6 +42,9 @@ Task<kv::KvResult<bool>> HasUserObjects(kv::Txn* txn);
 
 // Adds `span` to the load's record, which it creates if needed.
 Task<kv::KvResult<bool>> RecordLoad(kv::Db* db, std::string load, kv::Span span);
+// Extends the record of kRestoreLoad, if there is one: the table ids that it lists for pg_default
+// may have rows in `tablespace` too.
+Task<kv::KvResult<bool>> RecordRestoreIn(kv::Db* db, kv::TablespaceId tablespace);
 Task<kv::KvResult<bool>> RenewLoad(kv::Db* db, std::string load);
 // Makes the load commit with `txn`. Fails with kRetry if it was abandoned.
 Task<kv::KvResult<bool>> ClaimLoad(kv::Txn* txn, std::string load);

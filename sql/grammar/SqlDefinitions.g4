@@ -11,6 +11,7 @@ createStatement
     | eventTrigger=createEventTrigger
     | publication=createPublication
     | subscription=createSubscription
+    | tablespace=createTablespace
     | (K_OR replace=K_REPLACE)?
       (routine=createRoutine | aggregate=createAggregate | trigger=createTrigger)
     )
@@ -339,6 +340,7 @@ alterStatement
     | eventTrigger=alterEventTrigger
     | routine=alterRoutine
     | policy=alterPolicy
+    | tablespace=alterTablespace
     )
   ;
 
@@ -464,6 +466,30 @@ alterDomain
     )
   ;
 
+createTablespace
+  : K_TABLESPACE name=colId (K_OWNER role=roleName)? (K_LOCATION location=SCONST)?
+    (K_WITH storage=storageList)?
+  ;
+
+alterTablespace
+  : K_TABLESPACE name=colId
+    ( K_RENAME K_TO newName=colId
+    | K_OWNER K_TO role=roleName
+    | change=(K_SET | K_RESET) storage=storageList
+    )
+  | K_DATABASE database=colId K_SET K_TABLESPACE name=colId
+  | allIn=allInTablespace
+  ;
+
+allInTablespace
+  : (object=(K_TABLE | K_INDEX) | K_MATERIALIZED K_VIEW) K_ALL K_IN K_TABLESPACE source=colId
+    (K_OWNED K_BY roles=roleNames)? K_SET K_TABLESPACE target=colId nowait=K_NOWAIT?
+  ;
+
+dropTablespace
+  : K_TABLESPACE exists=ifExists? name=colId
+  ;
+
 createCollation
   : K_COLLATION exists=ifNotExists? name=objectName
     (K_FROM from=dottedName | options=definitionList)
@@ -518,6 +544,7 @@ dropStatement
     | eventTrigger=dropEventTrigger
     | routine=dropRoutine
     | policy=dropPolicy
+    | tablespace=dropTablespace
     )
   ;
 

@@ -137,6 +137,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                  .cluster_settings = &cluster_settings_,
                                  .sources = seams_.sources,
                                  .system_id = options_.system_id,
+                                 .region = std::string(kv::RegionOf(options_.locality)),
                                  .large_change_rows = options_.large_change_rows});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));

@@ -6,6 +6,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/objects/event_triggers.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/types/errors.h"
@@ -86,6 +87,13 @@ SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
     if (!triggers.has_value()) return Damaged("event triggers of database", id);
     snapshot->event_triggers[static_cast<DescriptorId>(id)] =
         std::make_shared<const EventTriggers>(*std::move(triggers));
+    return {};
+  }
+  if (kind == kTablespaceKind) {
+    std::optional<Tablespace> tablespace = DecodeTablespace(bytes);
+    if (!tablespace.has_value()) return Damaged("tablespace", id);
+    snapshot->tablespaces[static_cast<kv::TablespaceId>(id)] =
+        std::make_shared<const Tablespace>(*std::move(tablespace));
     return {};
   }
   if (kind != kRelation) return AddRoleRecord(kind, id, bytes, roles);

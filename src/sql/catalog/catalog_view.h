@@ -100,6 +100,7 @@ struct EventTrigger;     // event_triggers.h
 struct InitialSettings;  // initial_settings.h
 struct Publication;      // publications.h
 class SnapshotMemo;      // snapshot_memo.h
+struct Tablespace;       // tablespaces.h
 
 // Every descriptor of the cluster, as of one read: what virtual tables and catalog functions see.
 // Each list is ordered by id.
@@ -121,6 +122,7 @@ struct CatalogSnapshot {
       publications;  // by database
   // By database.
   std::map<DescriptorId, std::shared_ptr<const std::vector<EventTrigger>>> event_triggers;
+  std::map<kv::TablespaceId, std::shared_ptr<const Tablespace>> tablespaces;  // the stored ones
   // By database; empty unless sessions share the snapshot. A copy that is changed must drop them.
   std::map<DescriptorId, std::shared_ptr<SnapshotMemo>> memos;
 

@@ -554,6 +554,7 @@ struct DatabaseDescriptor {
   DescriptorId owner = kRootRoleId;
   bool is_template = false;  // whoever may create databases may copy it
   bool allows_connections = true;
+  kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of what is created without another
   friend bool operator==(const DatabaseDescriptor&, const DatabaseDescriptor&) = default;
 };
 

@@ -590,7 +590,9 @@ std::string Encode(uint8_t version, const Descriptor& descriptor) {
     w.Varint(database->id);
     w.String(database->name);
     w.Varint(database->owner);
-    if (const uint8_t flags = PackFlags(*database); flags != 0) w.U8(flags);
+    const bool has_tablespace = database->tablespace != kv::kDefaultTablespace;
+    if (const uint8_t flags = PackFlags(*database); flags != 0 || has_tablespace) w.U8(flags);
+    if (has_tablespace) w.Varint(database->tablespace);
   } else if (const auto* schema = std::get_if<SchemaDescriptor>(&descriptor)) {
     w.Varint(schema->id);
     w.Varint(schema->database_id);
@@ -631,6 +633,7 @@ std::optional<Descriptor> Decode(std::string_view bytes, bool exact) {
       d.name = r.String();
       d.owner = r.Id();
       if (!r.AtEnd()) UnpackFlags(r.U8(), &d);
+      if (!r.AtEnd()) d.tablespace = r.Id();
       out = std::move(d);
       break;
     }

@@ -21,6 +21,7 @@
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/objects/not_null_constraints.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -369,8 +370,7 @@ class SnapshotCatalog final : public SystemCatalog {
                             "language \"" + question.object + "\" does not exist");
       }
       default:
-        // Tablespaces are everybody's.
-        return std::optional(true);
+        return HasOnTablespace(snapshot_, role, question.object, question.oid, asked);
     }
   }
 

@@ -146,6 +146,11 @@ struct ServerView {
   std::map<uint32_t, uint64_t> relation_bytes;
   std::map<uint32_t, uint64_t> index_bytes;
   std::map<uint32_t, uint64_t> database_bytes;
+  struct TablespaceSize {
+    std::string name;
+    uint64_t bytes = 0;
+  };
+  std::map<uint32_t, TablespaceSize> tablespaces;  // by OID
   // A monitor::Tables.
   std::map<std::string, std::vector<std::vector<std::string>>> monitor;
   std::shared_ptr<const ReplicationRecords> replication;

@@ -236,9 +236,28 @@ struct CreateCollationStatement final : StatementNode<StatementKind::kCreateColl
 };
 
 struct CreateDatabaseStatement final : StatementNode<StatementKind::kCreateDatabase> {
-  bool alters = false;  // ALTER DATABASE name WITH options
+  bool alters = false;  // ALTER DATABASE name WITH options, or SET TABLESPACE
   std::string name;
   std::vector<Option> options;
+};
+
+// CREATE TABLESPACE, and ALTER TABLESPACE .. SET and RESET.
+struct TablespaceStatement final : StatementNode<StatementKind::kTablespace> {
+  enum class Op { kCreate, kSet, kReset };
+  Op op = Op::kCreate;
+  std::string name;
+  std::string owner;  // empty: the current user
+  std::optional<std::string> location;
+  std::vector<Option> options;
+};
+
+// ALTER TABLE, INDEX or MATERIALIZED VIEW ALL IN TABLESPACE source SET TABLESPACE target.
+struct AllInTablespaceStatement final : StatementNode<StatementKind::kAllInTablespace> {
+  ObjectType object = ObjectType::kTable;
+  std::string source;
+  Names owners;  // empty: all
+  std::string target;
+  bool nowait = false;
 };
 
 struct CreateEnumStatement final : StatementNode<StatementKind::kCreateEnum> {

@@ -57,6 +57,8 @@ enum class StatementKind {
   kEventTrigger,
   kPublication,
   kSubscription,
+  kTablespace,
+  kAllInTablespace,
   kComment,
   kReindex,
   kCheck,

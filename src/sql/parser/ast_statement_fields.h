@@ -208,6 +208,16 @@ void Fields(const CreateDatabaseStatement& n, V&& v) {
   v("alters", n.alters), v("name", n.name), v("option", n.options);
 }
 template <typename V>
+void Fields(const TablespaceStatement& n, V&& v) {
+  v("op", n.op), v("name", n.name), v("owner", n.owner), v("location", n.location);
+  v("option", n.options);
+}
+template <typename V>
+void Fields(const AllInTablespaceStatement& n, V&& v) {
+  v("object", n.object), v("source", n.source), v("owners", n.owners), v("target", n.target);
+  v("nowait", n.nowait);
+}
+template <typename V>
 void Fields(const CreateCompositeStatement& n, V&& v) {
   v("name", n.name), v("field", n.fields);
 }

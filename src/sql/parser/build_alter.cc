@@ -83,12 +83,11 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
   if (c->eventTrigger != nullptr) return AlterEventTrigger(c->eventTrigger, Pos(c));
   if (c->definition != nullptr) return AlterDefinition(c->definition, Pos(c));
   if (c->extension != nullptr) return AlterExtension(c->extension, Pos(c));
+  if (c->tablespace != nullptr) return AlterTablespace(c->tablespace, Pos(c));
   ast::StatementPtr statement;
   if (c->alter != nullptr) {
-    ast::ObjectType object = ObjectOf(c->object);
-    if (tokens_[c->start->getTokenIndex() + 1].type == P::K_MATERIALIZED) {
-      object = ast::ObjectType::kMaterializedView;
-    }
+    const bool materialized = tokens_[c->start->getTokenIndex() + 1].type == P::K_MATERIALIZED;
+    const auto object = materialized ? ast::ObjectType::kMaterializedView : ObjectOf(c->object);
     statement = AlterRelation(c->alter, object);
   } else if (c->sequence != nullptr) {
     statement = AlterSequence(c->sequence);
@@ -526,6 +525,7 @@ ast::StatementPtr TreeBuilder::Drop(P::DropStatementContext* c) {
     return node;
   }
   if (c->policy != nullptr) return DropPolicy(c->policy);
+  if (c->tablespace != nullptr) return DropTablespace(c->tablespace, Pos(c));
   if (c->extension != nullptr) return DropExtension(c->extension, Pos(c));
   if (c->collation != nullptr) return DropCollation(c->collation, Pos(c));
   if (c->publication != nullptr) return DropPublication(c->publication, Pos(c));

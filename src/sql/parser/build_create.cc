@@ -20,6 +20,8 @@ ast::StatementPtr TreeBuilder::Create(P::CreateStatementContext* c) {
     statement = CreatePublication(c->publication);
   } else if (c->subscription != nullptr) {
     statement = CreateSubscription(c->subscription);
+  } else if (c->tablespace != nullptr) {
+    statement = CreateTablespace(c->tablespace);
   } else if (c->trigger != nullptr) {
     statement = CreateTrigger(c->trigger, or_replace);
   } else if (c->routine != nullptr) {

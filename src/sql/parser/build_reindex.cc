@@ -10,7 +10,8 @@ void TreeBuilder::BooleanOptions(P::BooleanOptionsContext* c, std::string_view v
   for (auto* item : c->items) {
     const std::string& name = Word(item->name);
     if (name == "tablespace") {
-      return Fail(errors::FeatureNotSupported("tablespaces are not supported").At(Pos(item)));
+      return Fail(errors::FeatureNotSupported("an index cannot be moved apart from its table")
+                      .At(Pos(item)));
     }
     const auto flag = known.find(name);
     if (flag == known.end()) {

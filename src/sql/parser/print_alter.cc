@@ -222,6 +222,34 @@ void SqlPrinter::Node(const ast::DropStatement& n) {
   Behavior(n.behavior);
 }
 
+void SqlPrinter::Node(const ast::TablespaceStatement& n) {
+  using Op = ast::TablespaceStatement::Op;
+  out_ += n.op == Op::kCreate ? "CREATE TABLESPACE " : "ALTER TABLESPACE ";
+  Identifier(n.name);
+  if (n.op != Op::kCreate) return Options(n.op == Op::kSet ? " SET " : " RESET ", n.options, " = ");
+  if (!n.owner.empty()) {
+    out_ += " OWNER ";
+    Identifier(n.owner);
+  }
+  if (n.location.has_value()) {
+    out_ += " LOCATION ";
+    String(*n.location);
+  }
+  Options(" WITH ", n.options, " = ");
+}
+
+void SqlPrinter::Node(const ast::AllInTablespaceStatement& n) {
+  Add("ALTER ", WordOf(n.object), " ALL IN TABLESPACE ");
+  Identifier(n.source);
+  if (!n.owners.empty()) {
+    out_ += " OWNED BY ";
+    Identifiers(n.owners);
+  }
+  out_ += " SET TABLESPACE ";
+  Identifier(n.target);
+  AddIf(n.nowait, " NOWAIT");
+}
+
 void SqlPrinter::Node(const ast::ReindexStatement& n) {
   out_ += n.verbose ? "REINDEX (VERBOSE) " : "REINDEX ";
   Add(n.object.has_value() ? WordOf(*n.object) : "SYSTEM");

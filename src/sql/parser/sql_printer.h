@@ -148,6 +148,8 @@ class SqlPrinter {
   void Node(const ast::CreateExtensionStatement& n);
   void Node(const ast::CreateCollationStatement& n);
   void Node(const ast::CreateDatabaseStatement& n);
+  void Node(const ast::TablespaceStatement& n);
+  void Node(const ast::AllInTablespaceStatement& n);
   void Node(const ast::CreateEnumStatement& n);
   void Node(const ast::CreateRangeStatement& n);
   void Node(const ast::CreateCompositeStatement& n);

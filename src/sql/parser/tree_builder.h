@@ -266,6 +266,12 @@ class TreeBuilder {
   static ast::StatementPtr WithTable(ast::StatementPtr statement);
   ast::StatementPtr Comment(P::CommentStatementContext* c);
 
+  // --- Tablespaces (build_tablespace.cc) ---
+  ast::StatementPtr CreateTablespace(P::CreateTablespaceContext* c);
+  ast::StatementPtr AlterTablespace(P::AlterTablespaceContext* c, int position);
+  ast::StatementPtr AllInTablespace(P::AllInTablespaceContext* c, int position);
+  static ast::StatementPtr DropTablespace(P::DropTablespaceContext* c, int position);
+
   // --- Who may do what (build_access.cc) ---
   // Fails unless the word is this one.
   void Expect(const antlr4::Token* word, std::string_view text);

@@ -16,7 +16,7 @@ using P = grammar::SqlParser;
 constexpr std::string_view kObjects[] = {
     "language",      "operator class", "operator family",
     "transform",     "rule",        "extension",   "foreign table", "foreign data",
-    "server",        "user mapping", "tablespace",  "collation",    "conversion",
+    "server",        "user mapping", "collation",  "conversion",
     "statistics",    "text search", "publication", "subscription", "access method",
     "assertion"};
 // clang-format on
@@ -25,7 +25,7 @@ constexpr std::string_view kObjects[] = {
 constexpr std::string_view kDefinable[] = {"collation", "publication", "subscription"};
 
 // Objects among them that the grammar has COMMENT ON for.
-constexpr std::string_view kCommentable[] = {"extension", "tablespace", "collation", "publication"};
+constexpr std::string_view kCommentable[] = {"extension", "collation", "publication"};
 
 // Objects among them that nobody has any of.
 constexpr std::string_view kAbsent[] = {"operator class", "operator family", "foreign table",
@@ -196,8 +196,9 @@ class Finder {
       return Word(at + 1) != "enum" && Word(at + 1) != "range" && tokens_[at + 1].type != P::LPAREN;
     }
     if (verb != "alter" || object != "database") return false;
-    constexpr std::string_view kKnown[] = {"",      "rename", "owner",       "set",
-                                           "reset", "with",   "is_template", "allow_connections"};
+    constexpr std::string_view kKnown[] = {
+        "",          "rename", "owner", "set", "reset", "with", "is_template", "allow_connections",
+        "tablespace"};
     return !Contains(kKnown, Word(at + 2));
   }
 

@@ -179,6 +179,10 @@ auto Visit(const Statement& node, F&& f) {
       return f(As<RoutineStatement>(node));
     case StatementKind::kTrigger:
       return f(As<TriggerStatement>(node));
+    case StatementKind::kTablespace:
+      return f(As<TablespaceStatement>(node));
+    case StatementKind::kAllInTablespace:
+      return f(As<AllInTablespaceStatement>(node));
     case StatementKind::kEventTrigger:
       return f(As<EventTriggerStatement>(node));
     case StatementKind::kPublication:

@@ -11,6 +11,7 @@
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/split_points.h"
 #include "sql/schema/table/table_options.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -210,6 +211,8 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
         fmt::format("multiple primary keys for table \"{}\" are not allowed", table->name));
   }
   WarnOfIndexOptions(constraint->storage, context);
+  CO_RETURN_IF_ERROR(
+      co_await CheckTablespaceOfIndex(constraint->tablespace, table->tablespace, context));
   std::string name = constraint->name;
   bool nulls_not_distinct = constraint->nulls_not_distinct;
   std::vector<uint32_t> included;

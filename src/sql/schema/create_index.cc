@@ -28,6 +28,7 @@
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/table_options.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/network/network.h"
@@ -324,6 +325,8 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
     context->notice("NOTICE", exists);
     co_return IndexBuild();
   }
+  CO_RETURN_IF_ERROR(
+      co_await CheckTablespaceOfIndex(create->tablespace, table->tablespace, context));
   ReportIndexLimits(*builder, context);
   CO_ASSIGN_OR_RETURN(index.oid, co_await AllocateDescriptorIds(context->db, 1));
   index.id = index.oid;

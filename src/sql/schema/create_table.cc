@@ -11,6 +11,7 @@
 #include "sql/schema/table/table_like.h"
 #include "sql/schema/table/table_options.h"
 #include "sql/schema/table/typed_tables.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -196,6 +197,8 @@ Task<SqlStatus> AddKeys(const TableBuilder* builder, TableDescriptor* table,
                         std::vector<std::string>* names, SchemaContext* context) {
   for (const Key& key : builder->keys) {
     WarnOfIndexOptions(key.constraint->storage, context);
+    CO_RETURN_IF_ERROR(
+        co_await CheckTablespaceOfIndex(key.constraint->tablespace, table->tablespace, context));
     SqlStatus added = co_await AddKey(&key, table, names, context);
     CO_RETURN_IF_ERROR(added);
   }
@@ -291,6 +294,9 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   CO_ASSIGN_OR_RETURN(const bool there, co_await IsThere(create, table.schema_id, context));
   if (there) co_return DescriptorId{0};
   CO_ASSIGN_OR_RETURN(std::vector<Pattern> patterns, co_await PatternsOf(create, context));
+  const TableDescriptor* parent = create->partition_of.has_value() ? &patterns[0].table : nullptr;
+  CO_ASSIGN_OR_RETURN(table.tablespace,
+                      co_await TablespaceOfNewTable(create->tablespace, parent, context));
   if (create->of_type.has_value()) {
     CO_ASSIGN_OR_RETURN(const TypePtr type,
                         co_await LockTypeOfTable(*create->of_type, table.schema_id, context));

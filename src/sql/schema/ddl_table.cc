@@ -15,6 +15,7 @@
 #include "sql/schema/routine/definitions.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/sequence.h"
+#include "sql/schema/tablespace/statements.h"
 
 namespace steno::sql {
 namespace {
@@ -527,6 +528,24 @@ DdlRow Row(const ast::CreateDatabaseStatement& s) {
 
 DdlRow Row(const ast::DropDatabaseStatement& s) {
   return OnObjectsOf("DROP", ast::ObjectType::kDatabase, Global(s.name));
+}
+
+DdlRow Row(const ast::TablespaceStatement& s) {
+  const bool creates = s.op == ast::TablespaceStatement::Op::kCreate;
+  const std::string tag = creates ? "CREATE TABLESPACE" : "ALTER TABLESPACE";
+  // The check of the owner locks the tablespace, which only the step that changes it may do.
+  const Needs needs =
+      creates ? Needs(need::Superuser{"permission denied to create tablespace \"" + s.name + "\""})
+              : CheckedIn("CheckOwnsTablespace");
+  return {tag, Run<RunTablespace>, needs, kLast, kDdl, kKeeps, Global(s.name), Silent()};
+}
+
+DdlRow Row(const ast::AllInTablespaceStatement& s) {
+  const std::string tag = "ALTER " + ObjectKeywords(s.object);
+  const Needs needs = CheckedIn("TablesToMove");
+  Targets targets = Global(s.source);
+  targets[0].type = "TABLESPACE";
+  return {tag, Run<MoveAllInTablespace>, needs, kFirst, kDdl, kKeeps, targets, Fires()};
 }
 
 // --- Roles and privileges ---

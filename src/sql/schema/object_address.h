@@ -29,6 +29,7 @@ enum class ObjectKind : uint8_t {
   kLargeObject,  // a part of its database
   kSchema,
   kDatabase,
+  kTablespace,
   kSubscription,
   kIndex,
   kColumn,
@@ -114,6 +115,7 @@ ObjectOperations EventTriggerOperations();
 ObjectOperations PolicyOperations();
 ObjectOperations SchemaOperations();
 ObjectOperations DatabaseOperations();
+ObjectOperations TablespaceOperations();
 ObjectOperations RoleOperations();
 ObjectOperations ExtensionOperations();
 // For a schema that is dropped: its extensions go with it under CASCADE, and else move to public.

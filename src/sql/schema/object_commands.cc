@@ -24,6 +24,7 @@ std::optional<ObjectKind> ObjectKindOf(ast::ObjectType type) {
       {Written::kSequence, ObjectKind::kSequence},
       {Written::kSchema, ObjectKind::kSchema},
       {Written::kDatabase, ObjectKind::kDatabase},
+      {Written::kTablespace, ObjectKind::kTablespace},
       {Written::kType, ObjectKind::kType},
       {Written::kDomain, ObjectKind::kDomain},
       {Written::kColumn, ObjectKind::kColumn},
@@ -205,6 +206,8 @@ ObjectOperations OperationsOf(ObjectKind kind) {
       return SchemaOperations();
     case ObjectKind::kDatabase:
       return DatabaseOperations();
+    case ObjectKind::kTablespace:
+      return TablespaceOperations();
     case ObjectKind::kSubscription:
       return SubscriptionOperations();
     case ObjectKind::kIndex:

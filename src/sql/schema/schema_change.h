@@ -91,6 +91,8 @@ struct SchemaContext {
   ClusterFormat format = kNewestFormat;  // of the cluster; it limits what may be stored
   int64_t postgres_version = 0;          // see RoleRules::Caller
   SubscriptionWork subscription = SubscriptionWork::kNone;
+  std::string default_tablespace;    // the setting
+  int64_t placement_timeout_ms = 0;  // steno.placement_timeout
   EvalContext* eval = nullptr;
   HostCallSource* sequences = nullptr;  // for defaults of rows that are there
   RoutineHost* routines = nullptr;      // likewise, and for all else that is computed of rows

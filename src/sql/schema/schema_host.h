@@ -32,6 +32,8 @@ class SchemaHost {
   // A row of CHECK: one text for each of kCheckColumns.
   virtual void AddResultRow(std::vector<std::string> row) = 0;
   virtual SqlStatus CheckCancel() = 0;
+  // Waits, and fails as soon as the statement is cancelled.
+  virtual Task<SqlStatus> Pause(int64_t micros) = 0;
   // Commits a transaction beside the session's, if the session still holds its locks. ST001.
   virtual Task<SqlStatus> CommitBeside(kv::Txn* txn) = 0;
   // From now on neither a cancel nor a lost lock stops the statement, which has failed.

@@ -50,6 +50,7 @@ class HostWithoutSession final : public SchemaHost {
   void ClearDropped(const kv::Span&) override {}
   void AddResultRow(std::vector<std::string> row) override { out_ += Join(row) + "\n"; }
   SqlStatus CheckCancel() override { return {}; }
+  Task<SqlStatus> Pause(int64_t) override { co_return Unsupported("a pause"); }
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override {
     const auto committed = co_await txn->Commit();
     co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());

@@ -144,6 +144,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .cluster_settings = options.cluster_settings,
                 .sources = options.sources,
                 .system_id = options.system_id,
+                .region = options.region,
                 .large_change_rows = options.large_change_rows},
       rng_(options.rng) {
   activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);

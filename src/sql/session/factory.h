@@ -50,7 +50,8 @@ struct SessionFactoryOptions {
   kv::ClusterSettings* cluster_settings = nullptr;
   // Outlives the factory; null: the node cannot subscribe.
   SourceConnector* sources = nullptr;
-  uint64_t system_id = 0;  // identifies the cluster to consumers of changes
+  uint64_t system_id = 0;   // identifies the cluster to consumers of changes
+  std::string region = {};  // what steno.region shows
   int64_t large_change_rows = kLargeChangeRows;
 };
 

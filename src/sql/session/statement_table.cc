@@ -230,6 +230,8 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kEventTrigger:
     case Kind::kPublication:
     case Kind::kSubscription:
+    case Kind::kTablespace:
+    case Kind::kAllInTablespace:
     case Kind::kComment:
     case Kind::kReindex:
     case Kind::kRefresh:

@@ -19,6 +19,7 @@ constexpr std::string_view kEffectiveSettings[] = {"application_name",
                                                    "client_min_messages",
                                                    "createrole_self_grant",
                                                    "DateStyle",
+                                                   "default_tablespace",
                                                    "default_text_search_config",
                                                    "default_transaction_isolation",
                                                    "default_transaction_read_only",
@@ -78,7 +79,7 @@ bool DescribesSteno(const SettingDefinition& setting, const std::string& value) 
   if (name.ends_with(".iterative_scan")) return true;
   // A commit always waits for a majority, and is visible on every node.
   if (name == "synchronous_commit") return value != "off";
-  if (name == "default_tablespace" || name == "temp_tablespaces") return value == "pg_default";
+  if (name == "temp_tablespaces") return value == "pg_default";
   if (name == "timezone_abbreviations") return absl::AsciiStrToLower(value) == "default";
   // pg_dump sets it, so that a table that is replaced by a view meanwhile does not run code.
   return name == "restrict_nonsystem_relation_kind";

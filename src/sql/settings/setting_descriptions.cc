@@ -19,6 +19,9 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
      "What the lock names of roles without access to steno.kv must begin with."},
     {"steno.max_staleness",
      "How old a snapshot queries may read from the nearest replica; 0: always read fresh data."},
+    {"steno.placement_timeout",
+     "How long CREATE and ALTER TABLESPACE wait while placing the ranges makes no progress. 0 "
+     "waits forever."},
     {"steno.priority",
      "low: statements yield to other transactions while a node is busy. If a session begins with "
      "low, only a superuser can raise it."},
@@ -28,6 +31,7 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
     {"steno.quick_writes",
      "Whether statements that lock, update or insert one row take a fast path. It changes no "
      "result."},
+    {"steno.region", "The region= in the --locality of the session's node; empty if it has none."},
     {"steno.run_as_owner",
      "Whether a superuser runs other roles' functions, and COPY FROM into their tables, as the "
      "owner. Only a connection's options can set it."},

@@ -373,10 +373,12 @@ steno.keep_locks|bool||user|off|||
 steno.listen_from|string||user||||
 steno.lock_prefix|string||superuser||||
 steno.max_staleness|integer|ms|user|0|0|86400000|
+steno.placement_timeout|integer|ms|user|300000|0|86400000|
 steno.postgres_version|integer||user|15|15|18|
 steno.priority|enum||user|normal|||low,normal
 steno.pushdown|enum||user|auto|||off,auto,on
 steno.quick_writes|bool||user|on|||
+steno.region|string||internal||||
 steno.reservation_timeout|integer|ms|user|5000|0|600000|
 steno.run_as_owner|bool||backend|off|||
 steno.strict|bool||user|off|||

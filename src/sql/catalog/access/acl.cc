@@ -41,6 +41,8 @@ Privileges AllPrivileges(ObjectClass object) {
       return kUsage;
     case ObjectClass::kLargeObject:
       return kSelect | kUpdate;
+    case ObjectClass::kTablespace:
+      return kCreate;
     case ObjectClass::kColumn:
       return kInsert | kSelect | kUpdate | kReferences;
   }

@@ -41,6 +41,7 @@ enum class ObjectClass : uint8_t {
   kType = 5,
   kColumn = 6,
   kLargeObject = 7,
+  kTablespace = 8,
 };
 
 // In place of a role: everybody.

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/vector_classes.h"
@@ -346,6 +347,9 @@ SqlResult<Identity> IdentifyObjectAt(const ObjectAddressInCatalog& address,
       return ObjectIdentifier::Global("schema", SchemaName(snapshot, oid));
     case kDatabaseClass:
       return ObjectIdentifier::Global("database", DatabaseName(snapshot, oid));
+    case kTablespaceClass:
+      return ObjectIdentifier::Global(
+          "tablespace", oid == 0 ? "" : TablespaceName(snapshot, TablespaceWithOid(oid)));
     case kRoleClass:
       return ObjectIdentifier::Global("role", names.RoleName(oid).value_or(""));
     case kExtensionClass: {

@@ -125,8 +125,10 @@ class BuiltinRoutineList {
                {"cache_size", kInt8},
                {"data_type", kOid}},
               kSequenceParametersSource);
-    AddLookup(2556, "pg_tablespace_databases", {{"", kOid}}, {{"", kOid}},
-              "SELECT oid FROM pg_database WHERE dattablespace = $1")
+    AddLookup(
+        2556, "pg_tablespace_databases", {{"", kOid}}, {{"", kOid}},
+        "SELECT oid FROM pg_database WHERE dattablespace = $1 OR datname = current_database() "
+        "AND $1 <> 0 AND EXISTS (SELECT FROM pg_class WHERE reltablespace = $1)")
         .returns_set = true;
     AddLookup(9001, "_pg_index_position", {{"", kOid}, {"", kInt2}}, {{"", kInt4}},
               "SELECT k.n::int4 FROM pg_index, unnest(indkey) WITH ORDINALITY AS k (attnum, n) "

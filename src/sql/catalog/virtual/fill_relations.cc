@@ -7,6 +7,7 @@
 #include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/not_null_constraints.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
@@ -82,7 +83,7 @@ Datum OptionsOf(const ViewDescriptor& view, const RelationAccess& access) {
   return Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(options)));
 }
 
-void FillIndexClasses(const TableDescriptor& table, RowMaker& row) {
+void FillIndexClasses(const TableDescriptor& table, DescriptorId tablespace, RowMaker& row) {
   for (const IndexDescriptor& index : table.indexes) {
     if (!IsShown(table, index)) continue;
     row.Int("oid", index.oid)
@@ -91,6 +92,7 @@ void FillIndexClasses(const TableDescriptor& table, RowMaker& row) {
         .Int("relowner", table.owner)
         .Int("relam", MethodOf(index).oid)
         .Int("relfilenode", index.oid)
+        .Int("reltablespace", tablespace)
         .Set("reloptions", OptionsOf(index.options))
         .Char("relpersistence", IsTemporary(table.id) ? 't' : 'p')
         .Char("relkind", table.is_partitioned() ? 'I' : 'i')
@@ -125,6 +127,8 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
     if (table.partition_of != 0) row.Text("relpartbound", bounds.at(table.id));
     const auto shown = std::count_if(table.indexes.begin(), table.indexes.end(),
                                      [&](const auto& i) { return IsShown(table, i); });
+    const DescriptorId tablespace =
+        ShownTablespaceOid(context.snapshot, context.database_id, table.key_id());
     row.Int("oid", table.id)
         .Text("relname", table.name)
         .Int("relnamespace", table.schema_id)
@@ -133,6 +137,7 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
         .Int("reloftype", table.of_type_oid())
         .Int("relam", table.is_partitioned() ? 0 : kHeapAm)
         .Int("relfilenode", table.is_partitioned() ? 0 : table.id)
+        .Int("reltablespace", tablespace)
         .Bool("relispartition", table.partition_of != 0)
         .Bool("relhassubclass", !table.partitioning.partitions.empty())
         .Set("reltuples", Datum::Double(-1))
@@ -156,7 +161,7 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
                                     std::ranges::any_of(table.constraints, IsForeign))
         .Set("reloptions", OptionsOf(table))
         .Emit();
-    FillIndexClasses(table, row);
+    FillIndexClasses(table, tablespace, row);
   });
 }
 
@@ -187,6 +192,8 @@ void FillClass(const VirtualContext& context, RowMaker& row) {
         .Int("relowner", sequence.owner)
         .Set("relacl", AclDatum(context.snapshot, context.snapshot.AccessOf(sequence.id).acl))
         .Int("relfilenode", sequence.id)
+        .Int("reltablespace",
+             ShownTablespaceOid(context.snapshot, context.database_id, sequence.key_id()))
         .Int("relpages", 1)
         .Set("reltuples", Datum::Double(1))
         .Char("relpersistence", 'p')
@@ -589,6 +596,7 @@ void FillTables(const VirtualContext& context, RowMaker& row) {
     row.Text("schemaname", SchemaName(context.snapshot, table.schema_id))
         .Text("tablename", table.name)
         .Text("tableowner", context.snapshot.roles->NameOf(table.owner))
+        .Set("tablespace", TablespaceDatum(context, table))
         .Bool("hasindexes", !table.is_virtual)
         .Bool("hasrules", false)
         .Bool("hastriggers", false)
@@ -605,6 +613,7 @@ void FillIndexes(const VirtualContext& context, RowMaker& row) {
       row.Text("schemaname", SchemaName(context.snapshot, table.schema_id))
           .Text("tablename", table.name)
           .Text("indexname", index.name)
+          .Set("tablespace", TablespaceDatum(context, table))
           .Text("indexdef", *names->IndexDefinition(index.oid, 0, false))
           .Emit();
     }

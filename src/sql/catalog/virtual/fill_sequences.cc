@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
@@ -349,9 +350,20 @@ std::set<DescriptorId> CommentedInOtherDatabases(const CatalogSnapshot& snapshot
   return ids;
 }
 
+// The catalog of the schema, database, role or tablespace with the OID.
+std::optional<int64_t> ClassOutsideSchemas(const CatalogSnapshot& snapshot, DescriptorId oid) {
+  const auto is_it = [oid](const auto& one) { return one.id == oid; };
+  if (snapshot.roles->Find(oid) != nullptr) return kRoleClass;
+  if (std::ranges::any_of(snapshot.databases, is_it)) return kDatabaseClass;
+  if (std::ranges::any_of(snapshot.schemas, is_it)) return kSchemaClass;
+  if (TablespaceIn(snapshot, TablespaceWithOid(oid)) != nullptr) return kTablespaceClass;
+  return std::nullopt;
+}
+
 // Whether it is on an object that all databases have.
 bool IsShared(const Comment& comment) {
-  return comment.object_class == kDatabaseClass || comment.object_class == kRoleClass;
+  return comment.object_class == kDatabaseClass || comment.object_class == kRoleClass ||
+         comment.object_class == kTablespaceClass;
 }
 
 void FillDescription(const VirtualContext& context, RowMaker& row) {
@@ -408,7 +420,6 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
                              : elsewhere.contains(about.object))
       continue;
     Comment comment = {about.object, kRelationClass, 0, text};
-    const auto is_it = [object = about.object](const auto& one) { return one.id == object; };
     switch (about.part) {
       case Part::kColumn:
         comment.column = about.part_id;
@@ -439,9 +450,7 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
         comment = {about.part_id, kTriggerClass, 0, text};
         break;
       case Part::kWhole:
-        if (std::ranges::any_of(snapshot.schemas, is_it)) comment.object_class = kSchemaClass;
-        if (std::ranges::any_of(snapshot.databases, is_it)) comment.object_class = kDatabaseClass;
-        if (snapshot.roles->Find(about.object) != nullptr) comment.object_class = kRoleClass;
+        comment.object_class = ClassOutsideSchemas(snapshot, about.object).value_or(kRelationClass);
         if (extension != nullptr) {
           comment.oid = extension->shown_oid();
           comment.object_class = kExtensionClass;

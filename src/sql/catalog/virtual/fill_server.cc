@@ -4,6 +4,7 @@
 #include "base/time_zones.h"
 #include "kv/api/lock_modes.h"
 #include "sql/catalog/access/session_role.h"
+#include "sql/catalog/objects/tablespace_options.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
@@ -13,8 +14,6 @@
 
 namespace steno::sql {
 namespace {
-
-constexpr int64_t kDefaultTablespaceId = 1663;
 
 void FillDatabase(const VirtualContext& context, RowMaker& row) {
   for (const DatabaseDescriptor& database : context.snapshot.databases) {
@@ -27,7 +26,7 @@ void FillDatabase(const VirtualContext& context, RowMaker& row) {
         .Bool("datistemplate", IsTemplate(database))
         .Bool("datallowconn", database.allows_connections)
         .Int("datconnlimit", -1)
-        .Int("dattablespace", kDefaultTablespaceId)
+        .Int("dattablespace", TablespaceOid(database.tablespace))
         .Text("datcollate", "C.UTF-8")
         .Text("datctype", "C.UTF-8")
         .Emit();
@@ -223,11 +222,20 @@ void FillLocks(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-void FillTablespace(const VirtualContext&, RowMaker& row) {
-  row.Int("oid", kDefaultTablespaceId)
-      .Text("spcname", "pg_default")
-      .Int("spcowner", kRootRoleId)
-      .Emit();
+void FillTablespace(const VirtualContext& context, RowMaker& row) {
+  for (const auto& [id, tablespace] : TablespacesOf(context.snapshot)) {
+    std::vector<Datum> options;
+    for (const std::string& text : TablespaceOptionTexts(tablespace))
+      options.push_back(Datum::String(text));
+    if (!options.empty()) {
+      row.Set("spcoptions", Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(options))));
+    }
+    row.Int("oid", tablespace.oid())
+        .Text("spcname", tablespace.name)
+        .Int("spcowner", tablespace.owner)
+        .Set("spcacl", AclDatum(context.snapshot, tablespace.acl))
+        .Emit();
+  }
 }
 
 void FillZoneNames(const VirtualContext& context, RowMaker& row) {
@@ -261,6 +269,12 @@ constexpr NamedFiller kServerFillers[] = {
 
 std::span<const NamedFiller> ServerFillers() {
   return kServerFillers;
+}
+
+Datum TablespaceDatum(const VirtualContext& context, const TableDescriptor& table) {
+  if (ShownTablespaceOid(context.snapshot, context.database_id, table.key_id()) == 0)
+    return Datum::Null();
+  return Datum::String(TablespaceName(context.snapshot, table.tablespace));
 }
 
 }  // namespace steno::sql

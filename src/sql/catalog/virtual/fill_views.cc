@@ -41,6 +41,7 @@ void FillMatviews(const VirtualContext& context, RowMaker& row) {
     row.Text("schemaname", SchemaName(context.snapshot, table.schema_id))
         .Text("matviewname", table.name)
         .Text("matviewowner", context.snapshot.roles->NameOf(table.owner))
+        .Set("tablespace", TablespaceDatum(context, table))
         .Bool("hasindexes", indexed)
         .Bool("ispopulated", table.populated)
         .Text("definition", *names->ViewDefinition(table.id, false))

@@ -103,6 +103,7 @@ std::optional<std::pair<std::string, std::string>> CollationNameOf(const Catalog
                                                                    DescriptorId oid);
 
 // OIDs of the catalogs that objects are in.
+inline constexpr int64_t kTablespaceClass = 1213;
 inline constexpr int64_t kTypeClass = 1247;
 inline constexpr int64_t kRoutineClass = 1255;
 inline constexpr int64_t kRelationClass = 1259;
@@ -128,6 +129,9 @@ struct Comment {
 };
 // The comments on the objects of that database, and on roles and databases.
 std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId database_id);
+
+// The column `tablespace` of pg_tables and its kin; NULL: the database's.
+Datum TablespaceDatum(const VirtualContext& context, const TableDescriptor& table);
 
 // As aclitem[]; NULL: the default.
 Datum AclDatum(const CatalogSnapshot& snapshot, const std::optional<Acl>& acl);

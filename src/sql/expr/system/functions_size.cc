@@ -63,20 +63,18 @@ Datum DatabaseSize(CallFrame& f) {
   return Datum::Null();
 }
 
-// Every database is in pg_default, and nothing is in pg_global.
+// Nothing is in pg_global.
 Datum TablespaceSize(CallFrame& f) {
   const bool by_name = f.call->function->params[0] == kName;
   const auto is = [&](std::string_view name, int64_t oid) {
     return by_name ? f.arg(0).as_string() == name : f.arg(0).as_int() == oid;
   };
   if (is("pg_global", 1664)) return Datum::Int(0);
-  if (!is("pg_default", 1663)) {
-    return by_name ? f.Fail(errors::UndefinedObject("tablespace", f.arg(0).as_string()))
-                   : Datum::Null();
+  for (const auto& [oid, tablespace] : f.context.session->server().tablespaces) {
+    if (is(tablespace.name, oid)) return Datum::Int(static_cast<int64_t>(tablespace.bytes));
   }
-  uint64_t total = 0;
-  for (const auto& [oid, bytes] : f.context.session->server().database_bytes) total += bytes;
-  return Datum::Int(static_cast<int64_t>(total));
+  return by_name ? f.Fail(errors::UndefinedObject("tablespace", f.arg(0).as_string()))
+                 : Datum::Null();
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/tablespace/statements.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -20,8 +21,9 @@ namespace {
 constexpr char kInvalidGrant[] = "0LP01";
 
 std::string_view NameOfClass(ObjectClass object) {
-  constexpr std::string_view kNames[] = {"relation", "sequence", "database", "schema",
-                                         "function", "type",     "column",   "large object"};
+  constexpr std::string_view kNames[] = {"relation", "sequence",     "database",
+                                         "schema",   "function",     "type",
+                                         "column",   "large object", "tablespace"};
   return kNames[static_cast<int>(object)];
 }
 
@@ -39,6 +41,8 @@ SqlResult<ObjectClass> ClassOf(ast::ObjectType object) {
       return ObjectClass::kFunction;
     case ast::ObjectType::kLargeObject:
       return ObjectClass::kLargeObject;
+    case ast::ObjectType::kTablespace:
+      return ObjectClass::kTablespace;
     case ast::ObjectType::kType:
     case ast::ObjectType::kDomain:
     case ast::ObjectType::kLanguage:  // which have the rights of types
@@ -318,6 +322,25 @@ Task<SqlStatus> GrantOnLargeObjects(const Change* change, const Roles* roles,
   co_return SqlStatus();
 }
 
+Task<SqlStatus> GrantOnTablespaces(const Change* change, const Roles* roles,
+                                   SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  for (const ast::QualifiedName& name : change->statement->names) {
+    CO_ASSIGN_OR_RETURN(Tablespace tablespace, co_await LockTablespace(Dotted(name), context));
+    Acl acl = tablespace.privileges();
+    const Roles::Grantor grantor = roles->BestGrantor(user, tablespace.owner, acl, change->whole);
+    const Privileges held = roles->HeldBy(user, tablespace.owner, acl).granted;
+    CO_RETURN_IF_ERROR(
+        TellOfOthers(*change, change->whole, grantor.may, held, "tablespace", name.name, context));
+    if (grantor.may == 0) continue;
+    CO_RETURN_IF_ERROR(Apply(*change, grantor.may, grantor.role, tablespace.owner, *roles, &acl));
+    if (acl == tablespace.privileges()) continue;
+    tablespace.acl = std::move(acl);
+    PutTablespace(context->txn, tablespace);
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlResult<DescriptorId>> FindSchemaOf(std::string name, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto schema,
                       co_await Catalog::FindSchema(context->txn, context->scope.database_id, name));
@@ -382,6 +405,10 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
   SqlStatus done;
   if (object == ObjectClass::kLargeObject) {
     CO_RETURN_IF_ERROR(co_await GrantOnLargeObjects(&change, roles.get(), context));
+    co_return tag;
+  }
+  if (object == ObjectClass::kTablespace) {
+    CO_RETURN_IF_ERROR(co_await GrantOnTablespaces(&change, roles.get(), context));
     co_return tag;
   }
   if (grant->object == ast::ObjectType::kLanguage) {

@@ -5,6 +5,7 @@
 
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/schema/access/memberships.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
@@ -66,7 +67,9 @@ Task<SqlResult<DescriptorId>> FindNewOwner(CatalogObject object, std::string nam
   CO_ASSIGN_OR_RETURN(const DescriptorId owner, FindRole(*roles, name, *context));
   if (owner == object.owner || roles->IsSuperuser(context->scope.user)) co_return owner;
   CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
-  if (object.address.kind == ObjectKind::kLargeObject) co_return owner;
+  if (object.address.kind == ObjectKind::kLargeObject ||
+      object.address.kind == ObjectKind::kTablespace)
+    co_return owner;
   // For a database or a schema the user must be able to create one; for all else, the new owner.
   if (object.address.kind == ObjectKind::kDatabase) {
     CO_RETURN_IF_ERROR(co_await CheckAttribute(&RoleDescriptor::creates_databases,
@@ -246,8 +249,19 @@ Task<SqlStatus> TakeRightsOnLargeObjects(GrantRemover* remover, SchemaContext* c
   co_return SqlStatus();
 }
 
-// Takes away what the roles were granted in this database and on databases, and what they grant to
-// come in this one.
+SqlStatus TakeRightsOnTablespaces(const CatalogSnapshot& catalog, GrantRemover* remover,
+                                  kv::Txn* txn) {
+  for (auto& [id, tablespace] : TablespacesOf(catalog)) {
+    const std::optional<Acl> before = tablespace.acl;
+    if (!before.has_value()) continue;
+    ASSIGN_OR_RETURN(tablespace.acl, remover->Without(tablespace.owner, *before));
+    if (tablespace.acl != before) PutTablespace(txn, tablespace);
+  }
+  return {};
+}
+
+// Takes away what the roles were granted in this database and on shared objects, and what they
+// grant to come in this one.
 Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const CatalogSnapshot* catalog,
                            SchemaContext* context) {
   // As they are by now: of what was just dropped nothing is written again.
@@ -256,6 +270,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
   CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
   GrantRemover remover(*roles, all, rules, *context);
   CO_RETURN_IF_ERROR(co_await TakeRightsOnLargeObjects(&remover, context));
+  CO_RETURN_IF_ERROR(TakeRightsOnTablespaces(*catalog, &remover, context->txn));
   const DescriptorId here = context->scope.database_id;
   for (const auto& [id, outdated] : catalog->access) {
     CO_ASSIGN_OR_RETURN(const auto found,

@@ -10,6 +10,7 @@
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/objects/event_triggers.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/schema/access/memberships.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
@@ -301,6 +302,13 @@ class Leftovers {
       Add(database.id, "database " + database.name);
       for (const EventTrigger& trigger : EventTriggersOf(catalog_, database.id)) {
         if (trigger.owner == role_) Line("owner of event trigger " + trigger.name);
+      }
+    }
+    for (const auto& [id, tablespace] : catalog_.tablespaces) {
+      if (tablespace->owner == role_) {
+        Line("owner of tablespace " + tablespace->name);
+      } else if (Mentions(tablespace->privileges(), role_)) {
+        Line("privileges for tablespace " + tablespace->name);
       }
     }
     for (const Language& language : kLanguages) {

@@ -16,6 +16,7 @@
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/objects/sequence_value.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/renumbering.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/temporary.h"
@@ -59,9 +60,11 @@ bool NamesAnObject(const ColumnDescriptor& column, const std::vector<Relation>& 
 
 class DatabaseCopy {
  public:
-  DatabaseCopy(const CatalogSnapshot* catalog, DescriptorId source, SchemaContext* context)
+  DatabaseCopy(const CatalogSnapshot* catalog, DescriptorId source, kv::TablespaceId tablespace,
+               SchemaContext* context)
       : catalog_(*catalog),
         source_(source),
+        tablespace_(tablespace),
         context_(*context),
         txn_(context->txn),
         schemas_(SchemasOfDatabase(*catalog, source)),
@@ -157,8 +160,19 @@ class DatabaseCopy {
     co_return SequenceValue{last, is_called != 0};
   }
 
+  Relation InNewTablespace(const Relation& relation) const {
+    if (KeyIdOf(relation).tablespace != TablespaceOfDatabase(catalog_, source_)) return relation;
+    const auto moved = [this]<typename Stored>(Stored stored) {
+      stored.tablespace = tablespace_;
+      return Relation(std::make_shared<const Stored>(std::move(stored)));
+    };
+    if (const TablePtr table = AsTable(relation)) return moved(*table);
+    const SequencePtr sequence = AsSequence(relation);
+    return sequence != nullptr ? moved(*sequence) : relation;
+  }
+
   Task<SqlStatus> CopyRelation(Relation before) {
-    const Relation after = ids_.Of(before);
+    const Relation after = InNewTablespace(ids_.Of(before));
     PutRelation(txn_, std::nullopt, after, context_.format);
     const RelationAccess access = ids_.Of(catalog_.AccessOf(IdOf(before)), before);
     if (access != RelationAccess()) PutRelationAccess(txn_, IdOf(after), access);
@@ -313,6 +327,7 @@ class DatabaseCopy {
 
   const CatalogSnapshot& catalog_;
   const DescriptorId source_;
+  const kv::TablespaceId tablespace_;
   SchemaContext& context_;
   kv::Txn* const txn_;
   const std::vector<SchemaDescriptor> schemas_;
@@ -328,8 +343,8 @@ bool HasObjects(const CatalogSnapshot& catalog, DescriptorId database) {
 }
 
 Task<SqlResult<DescriptorId>> CopyDatabase(const CatalogSnapshot* catalog, DescriptorId source,
-                                           SchemaContext* context) {
-  DatabaseCopy copy(catalog, source, context);
+                                           kv::TablespaceId tablespace, SchemaContext* context) {
+  DatabaseCopy copy(catalog, source, tablespace, context);
   co_return co_await copy.Run();
 }
 

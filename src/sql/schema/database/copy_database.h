@@ -12,7 +12,8 @@ bool HasObjects(const CatalogSnapshot& catalog, DescriptorId database);
 
 // Writes all that the new database contains, and returns its id. The caller writes the database
 // itself. 0A000 if the source has publications, or rows that refer to objects by their OIDs.
+// What is in the source's tablespace goes to `tablespace`, and the rest stays in its own.
 Task<SqlResult<DescriptorId>> CopyDatabase(const CatalogSnapshot* catalog, DescriptorId source,
-                                           SchemaContext* context);
+                                           kv::TablespaceId tablespace, SchemaContext* context);
 
 }  // namespace steno::sql

@@ -20,6 +20,8 @@
 #include "sql/schema/database/publications.h"
 #include "sql/schema/database/template_database.h"
 #include "sql/schema/object_address.h"
+#include "sql/schema/tablespace/resolve.h"
+#include "sql/schema/tablespace/statements.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -33,6 +35,7 @@ bool IsTemplateName(std::string_view name) {
 struct DatabaseOptions {
   std::string owner;  // empty: who makes it
   std::string source = kTemplateDatabase;
+  std::string tablespace;  // empty: the template's
   std::optional<bool> is_template;
   std::optional<bool> allows_connections;
   std::vector<SqlError> warnings;
@@ -79,6 +82,10 @@ SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
     if (!usual) options->source = option.text;
     return {};
   }
+  if (name == "tablespace") {
+    if (!usual) options->tablespace = value == kDefaultTablespaceName ? value : option.text;
+    return {};
+  }
   if (IsOneOf(name, {"is_template", "allow_connections"})) {
     if (!usual && !yes && !no) return errors::SyntaxError(name + " requires a Boolean value", 0);
     const bool marks = name == "is_template";
@@ -90,8 +97,6 @@ SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
     usual = usual || IsOneOf(value, {"utf8", "utf-8", "unicode", "6", "-1"});
   } else if (name == "connection_limit") {
     usual = usual || value == "-1";
-  } else if (name == "tablespace") {
-    usual = usual || value == "pg_default";
   } else if (IsOneOf(name, {"strategy", "collation_version", "location"})) {
     // How files are copied, and what their order was made by: there are none.
     usual = true;
@@ -109,8 +114,8 @@ SqlResult<DatabaseOptions> ReadOptions(const ast::CreateDatabaseStatement& creat
     if (!seen.insert(option.name).second) {
       return errors::SyntaxError("conflicting or redundant options", option.position);
     }
-    if (create.alters &&
-        !IsOneOf(option.name, {"is_template", "allow_connections", "connection_limit"})) {
+    if (create.alters && !IsOneOf(option.name, {"is_template", "allow_connections",
+                                                "connection_limit", "tablespace"})) {
       return errors::SyntaxError("option \"" + option.name + "\" not recognized", option.position);
     }
     RETURN_IF_ERROR(TakeOption(option, &options));
@@ -179,9 +184,15 @@ Task<SqlResult<DescriptorId>> PutEmptyContents(kv::Db* db, kv::Txn* txn) {
   co_return id;
 }
 
-// The same with a copy of the template.
-Task<SqlResult<DescriptorId>> PutContents(std::string name, SchemaContext* context) {
+// The same with a copy of the template. Also decides the new database's tablespace.
+Task<SqlResult<DescriptorId>> PutContents(const DatabaseOptions* options,
+                                          kv::TablespaceId* tablespace, SchemaContext* context) {
+  const std::string& name = options->source;
   CO_ASSIGN_OR_RETURN(const auto source, co_await Catalog::FindDatabase(context->txn, name));
+  const kv::TablespaceId inherited =
+      source.has_value() ? source->tablespace : kv::kDefaultTablespace;
+  CO_ASSIGN_OR_RETURN(
+      *tablespace, co_await ResolveTablespaceOfDatabase(options->tablespace, inherited, context));
   if (!source.has_value()) {
     if (IsTemplateName(name)) co_return co_await PutEmptyContents(context->db, context->txn);
     co_return errors::Make(sqlstate::kInvalidCatalogName,
@@ -193,12 +204,39 @@ Task<SqlResult<DescriptorId>> PutContents(std::string name, SchemaContext* conte
   CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(source->id, 0, context));
   if (!owns && !IsTemplate(*source)) {
     // Release 0.1 lets anybody name an empty database.
-    if (!filled) co_return co_await PutEmptyContents(context->db, context->txn);
+    if (!filled && inherited == kv::kDefaultTablespace)
+      co_return co_await PutEmptyContents(context->db, context->txn);
     co_return errors::InsufficientPrivilege(
         fmt::format("permission denied to copy database \"{}\"", name));
   }
   // The copy is a snapshot, so other sessions of the template may stay.
-  co_return co_await CopyDatabase(catalog.get(), source->id, context);
+  co_return co_await CopyDatabase(catalog.get(), source->id, *tablespace, context);
+}
+
+// It moves no rows, which would have to be done in the other database.
+Task<SqlStatus> SetTablespaceOfDatabase(std::string name, DatabaseDescriptor* database,
+                                        SchemaContext* context) {
+  const kv::TablespaceId before = database->tablespace;
+  CO_ASSIGN_OR_RETURN(database->tablespace,
+                      co_await ResolveTablespaceOfDatabase(std::move(name), before, context));
+  if (database->tablespace == before) co_return SqlStatus();
+  if (!context->alone) co_return errors::ActiveTransaction("ALTER DATABASE SET TABLESPACE");
+  if (database->id == context->scope.database_id) {
+    co_return errors::Make(sqlstate::kObjectInUse,
+                           "cannot change the tablespace of the currently open database");
+  }
+  CO_RETURN_IF_ERROR(
+      co_await CheckNobodyThere(database->id, database->name, /*end=*/false, context));
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
+  const auto is_inside = [id = database->id](const Relation& relation) {
+    return std::visit([id](const auto& one) { return one->database_id == id; }, relation);
+  };
+  if (std::ranges::none_of(RelationsInTablespace(*catalog, before), is_inside))
+    co_return SqlStatus();
+  co_return Unsupported("moving a database that has tables or sequences in its tablespace")
+      .WithHint(
+          "Move its tables with ALTER TABLE ALL IN TABLESPACE first, or copy it with CREATE "
+          "DATABASE ... TEMPLATE ... TABLESPACE.");
 }
 
 Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaContext* context) {
@@ -213,6 +251,7 @@ Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaC
     co_return Unsupported("this change of the database " + name);
   }
   CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  CO_RETURN_IF_ERROR(co_await SetTablespaceOfDatabase(options.tablespace, &database, context));
   PutDescriptor(context->txn, database);
   context->changes->changed = true;
   co_return SqlStatus();
@@ -267,7 +306,7 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
   if (there.has_value() || IsTemplateName(create->name)) {
     co_return errors::DuplicateDatabase(create->name);
   }
-  CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(options.source, context));
+  CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(&options, &database.tablespace, context));
   PutDatabase(context->txn, database);
   if (context->format >= ClusterFormat::kBoundRoutines)
     PutPrivilegeVersion(context->txn, database.id);

@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/index_method.h"
 #include "sql/exec/write/exclusions.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/range/multirange.h"
@@ -62,6 +63,8 @@ Task<SqlStatus> AddExclusion(const ast::Constraint* constraint, TableDescriptor*
                                           "\" does not support exclusion constraints");
   }
   CO_RETURN_IF_ERROR(CheckMethod(create));
+  CO_RETURN_IF_ERROR(
+      co_await CheckTablespaceOfIndex(constraint->tablespace, table->tablespace, context));
   for (const ast::IndexElement& element : create.elements) {
     if (element.expr->kind != ast::ExprKind::kColumnRef) continue;
     const std::string& name = ast::As<ast::ColumnRef>(*element.expr).names.back();

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/sequence_value.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 
@@ -209,6 +210,7 @@ Task<SqlResult<std::string>> CreateSequence(const ast::CreateSequenceStatement* 
   sequence.database_id = context->scope.database_id;
   sequence.owner = context->scope.user;
   CO_ASSIGN_OR_RETURN(sequence.schema_id, co_await SchemaToCreateIn(create->name, context));
+  CO_ASSIGN_OR_RETURN(sequence.tablespace, co_await TablespaceOfCurrentDatabase(context));
   auto taken =
       co_await Catalog::FindEntry(context->txn, sequence.schema_id, sequence.name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);

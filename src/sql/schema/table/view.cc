@@ -17,6 +17,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
 #include "sql/schema/table/table_options.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -387,6 +388,8 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
     CO_RETURN_IF_ERROR(SkipOrFail(free.error(), create->if_not_exists, context));
     co_return TagOf(*create, std::nullopt);
   }
+  CO_ASSIGN_OR_RETURN(table.tablespace,
+                      co_await TablespaceOfNewTable(create->tablespace, nullptr, context));
   const ast::Statement* const source = create->source.get();
   std::vector<ViewColumn> columns;
   if (create->materialized_view) {

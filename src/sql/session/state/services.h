@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "base/memory_pool.h"
 #include "kv/api/cluster_settings.h"
@@ -74,6 +75,7 @@ struct SessionServices {
   // See ReplicationEnv.
   SourceConnector* sources = nullptr;
   uint64_t system_id = 0;
+  std::string region = {};  // of this node
   int64_t large_change_rows = kLargeChangeRows;
 };
 

@@ -127,6 +127,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
   settings_.SetLogin(login, [this](std::string_view setting, const std::string& name) {
     return identity_.FindRole(setting, name);
   });
+  if (!services->region.empty()) settings_.SetInitial("steno.region", services->region);
   types_.set_new_labels(&txn_.changes().new_labels);
   settings_.set_own_types(&types_);
   format_.own_types = &types_;

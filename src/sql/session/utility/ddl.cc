@@ -13,6 +13,7 @@
 #include "sql/session/utility/event_firing.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/session_schema_host.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -35,6 +36,11 @@ SchemaContext NewSchemaContext(SessionState* state, EvalContext* eval, SchemaHos
   return context;
 }
 
+int64_t MillisecondsOf(std::string_view name, const Settings& settings) {
+  const std::string shown = settings.Show(name).value_or("0");
+  return std::stoll(*CanonicalSetting(*FindSettingDefinition(name), shown));
+}
+
 void JoinTransaction(const StatementCall* call, SessionState* state, SchemaContext* context) {
   Transaction* const txn = &state->txn();
   context->txn = txn->BeginKvIfNeeded();
@@ -50,6 +56,8 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   context->in_routine = state->routines().is_running();
   context->has_pending_triggers = txn->deferred().has_triggers();
   if (!context->in_routine) context->subscription = state->options().subscription;
+  context->default_tablespace = state->settings().Show("default_tablespace").value_or("");
+  context->placement_timeout_ms = MillisecondsOf("steno.placement_timeout", state->settings());
 }
 
 // Runs work that consists of transactions of its own, in a session without a client.
@@ -112,7 +120,10 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
   state->notices().SendWarnings(call->out);
   // A retry would meet that index or add a second one. A transaction without reads needs none.
-  if (host.HasLeftIndex(tag.has_value()) && context.txn->has_read()) {
+  // Likewise for a tablespace.
+  const bool has_left_tablespace =
+      ddl->statement->kind == ast::StatementKind::kTablespace && host.has_taken_steps();
+  if ((host.HasLeftIndex(tag.has_value()) || has_left_tablespace) && context.txn->has_read()) {
     state->txn().effects().NoteIrreversible();
   }
   CO_RETURN_IF_ERROR(tag);

@@ -36,6 +36,7 @@ class SessionSchemaHost final : public SchemaHost {
   void ClearDropped(const kv::Span& span) override;
   void AddResultRow(std::vector<std::string> row) override;
   SqlStatus CheckCancel() override;
+  Task<SqlStatus> Pause(int64_t micros) override { return state_.Pause(micros); }
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
   void BeginCleanUp() override { cleans_up_ = true; }
   int64_t EstimateRows(TableKeyId table) override;
@@ -55,6 +56,8 @@ class SessionSchemaHost final : public SchemaHost {
   bool HasLeftIndex(bool succeeded) const {
     return progress_.has_value() && (succeeded || builds_concurrently_);
   }
+  // Whether it has committed a transaction beside the session's, or tried to.
+  bool has_taken_steps() const { return takes_steps_; }
   std::vector<std::vector<std::string>> TakeResultRows() { return std::move(result_rows_); }
 
  private:

@@ -37,7 +37,6 @@ bool IsForSuperusers(std::string_view feature) {
                                             "CREATE LANGUAGE",
                                             "CREATE OPERATOR CLASS",
                                             "CREATE OPERATOR FAMILY",
-                                            "CREATE TABLESPACE",
                                             "CREATE TEXT SEARCH PARSER",
                                             "CREATE TEXT SEARCH TEMPLATE",
                                             "CREATE TYPE",

@@ -71,7 +71,7 @@ REINDEX () TABLE t
 parse
 REINDEX (TABLESPACE s) TABLE t
 ----
-0A000: tablespaces are not supported
+0A000: an index cannot be moved apart from its table
 REINDEX (TABLESPACE s) TABLE t
          ^
 

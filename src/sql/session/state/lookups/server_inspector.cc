@@ -12,6 +12,7 @@
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/process_id.h"
 #include "sql/catalog/access/session_role.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/virtual/login_views.h"
 #include "sql/services/statistics.h"
@@ -24,11 +25,14 @@ namespace {
 // Sums the sizes of indexes up, by the OIDs that functions are given.
 void SumSizes(const CatalogSnapshot& catalog, ServerView* view) {
   for (const DatabaseDescriptor& database : catalog.databases) view->database_bytes[database.id];
+  for (const auto& [id, tablespace] : TablespacesOf(catalog))
+    view->tablespaces[tablespace.oid()].name = tablespace.name;
   for (const TablePtr& table : catalog.tables) {
     for (const IndexDescriptor& index : table->indexes) {
       const auto found = view->bytes.find({table->id, index.id});
       if (found == view->bytes.end()) continue;
       view->database_bytes[table->database_id] += found->second;
+      view->tablespaces[TablespaceOid(table->tablespace)].bytes += found->second;
       view->relation_bytes[index.oid] += found->second;
       (index.primary ? view->relation_bytes : view->index_bytes)[table->id] += found->second;
     }

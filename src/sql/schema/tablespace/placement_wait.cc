@@ -1,0 +1,177 @@
+#include "sql/schema/tablespace/placement_wait.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
+#include "kv/api/tablespace_records.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+using LocalitiesByNode = std::map<kv::NodeId, std::string>;
+
+Task<kv::KvResult<LocalitiesByNode>> ReadActiveLocalities(kv::Db* db) {
+  CO_ASSIGN_OR_RETURN(const kv::NodeRecords records, co_await kv::ReadNodeRecords(db));
+  LocalitiesByNode localities;
+  for (const auto& [node, record] : records) {
+    if (record.status == kv::NodeStatus::kActive) localities[node] = record.locality;
+  }
+  co_return localities;
+}
+
+struct PlacementSurvey {
+  bool is_dropped = false;
+  size_t ranges = 0;
+  // One text for each range that is not placed, which changes with each step of the planner.
+  std::vector<std::string> pending;
+  // The most serious violation, as a sentence; none if all ranges are placed.
+  std::optional<std::string> reason;
+};
+
+Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceRecords records,
+                      co_await kv::ReadTablespaceRecords(txn.get()));
+  co_await txn->Rollback();
+  const auto is_dropped = [&records](kv::TablespaceId of) {
+    return records.contains(of) && records.at(of).dropped;
+  };
+  const bool of_all = id == kv::kDefaultTablespace;
+  PlacementSurvey survey;
+  survey.is_dropped = !of_all && (!records.contains(id) || is_dropped(id));
+  if (survey.is_dropped) co_return survey;
+  CO_ASSIGN_OR_RETURN(const LocalitiesByNode localities, co_await ReadActiveLocalities(db));
+  kv::Span span = {kv::keys::kGlobalMin, kv::keys::kGlobalMax};
+  if (!of_all) span = kv::keys::TablespaceSpan(id);
+  CO_ASSIGN_OR_RETURN(const std::vector<kv::RangeInfo> ranges, co_await db->Ranges(span));
+  auto worst = kv::PlacementViolation::Kind::kOutsideRegions;
+  for (const kv::RangeInfo& range : ranges) {
+    const kv::TablespaceId of = of_all ? kv::keys::TablespaceOf(range.span.start) : id;
+    if (is_dropped(of)) continue;
+    ++survey.ranges;
+    const auto violation = kv::FindViolation(kv::EffectiveGoal(records, of), range, localities);
+    if (!violation.has_value()) continue;
+    std::string state = fmt::format("{} {} {} {}", range.id.value(), violation->text,
+                                    range.non_voters.size(), range.learners.size());
+    for (const kv::NodeId node : range.replicas) state += fmt::format(" {}", node.value());
+    survey.pending.push_back(std::move(state));
+    if (survey.reason.has_value() && violation->kind >= worst) continue;
+    worst = violation->kind;
+    survey.reason = fmt::format("Range {}: {}.", range.id.value(), violation->text);
+  }
+  co_return survey;
+}
+
+// Ranges that do not answer may come back, so that is only a reason to wait.
+Task<SqlResult<PlacementSurvey>> SurveyPlacement(kv::Db* db, kv::TablespaceId id) {
+  kv::KvResult<PlacementSurvey> survey = co_await SurveyRanges(db, id);
+  if (!survey.has_value()) {
+    const kv::Error& error = survey.error();
+    if (error.kind != kv::ErrorKind::kUnavailable && error.kind != kv::ErrorKind::kRetry) {
+      co_return FromKvError(error);
+    }
+    PlacementSurvey unknown;
+    unknown.reason = "The ranges cannot be inspected: " + error.message + ".";
+    co_return unknown;
+  }
+  if (!survey->is_dropped) co_return *std::move(survey);
+  co_return errors::Make(sqlstate::kUndefinedObject, "the tablespace was concurrently dropped");
+}
+
+// A move that fails and starts over comes back to earlier states, and is no progress.
+class PlacementProgress {
+ public:
+  bool IsMadeIn(const PlacementSurvey& survey) {
+    if (survey.pending.empty()) return false;
+    const size_t known = seen_.size();
+    seen_.insert(survey.pending.begin(), survey.pending.end());
+    const bool has_fewer = survey.pending.size() < fewest_;
+    fewest_ = std::min(fewest_, survey.pending.size());
+    return has_fewer || seen_.size() > known;
+  }
+
+ private:
+  std::set<std::string> seen_;
+  size_t fewest_ = SIZE_MAX;
+};
+
+constexpr char kPlannerGoesOn[] =
+    "The options have been stored, and the cluster keeps working toward them. To wait again, set "
+    "one of them again with ALTER TABLESPACE.";
+
+}  // namespace
+
+Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context) {
+  constexpr int kLooksMax = 50;
+  constexpr int64_t kPauseUs = 100'000;
+  const kv::Span first_key = {kv::keys::kGlobalMin, kv::keys::kGlobalMin + '\0'};
+  const auto first = co_await context->db->Ranges(first_key);
+  if (!first.has_value()) co_return FromKvError(first.error());
+  for (int look = 1;; ++look) {
+    const auto records = co_await kv::ReadNodeRecords(context->db);
+    if (!records.has_value()) co_return FromKvError(records.error());
+    const auto is_recorded = [&records](kv::NodeId node) { return records->contains(node); };
+    if (look < kLooksMax && !std::ranges::all_of(first->front().replicas, is_recorded)) {
+      CO_RETURN_IF_ERROR(co_await context->host->Pause(kPauseUs));
+      continue;
+    }
+    std::vector<std::string> localities;
+    for (const auto& [node, record] : *records) {
+      if (record.status == kv::NodeStatus::kActive) localities.push_back(record.locality);
+    }
+    co_return localities;
+  }
+}
+
+Task<SqlResult<std::optional<std::string>>> WhyNotPlaced(kv::Db* db, kv::TablespaceId id) {
+  CO_ASSIGN_OR_RETURN(const PlacementSurvey survey, co_await SurveyPlacement(db, id));
+  co_return survey.reason;
+}
+
+Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name, SchemaContext* context) {
+  constexpr int64_t kFirstPauseUs = 20'000;
+  constexpr int64_t kPauseMaxUs = 1'000'000;
+  constexpr int64_t kReportEveryUs = 5'000'000;
+  const int64_t timeout_us = context->placement_timeout_ms * 1000;
+  const int64_t began_us = context->db->Now().wall_us();
+  int64_t progressed_us = began_us;
+  int64_t reported_us = began_us;
+  for (PlacementProgress progress;;) {
+    CO_ASSIGN_OR_RETURN(const PlacementSurvey survey, co_await SurveyPlacement(context->db, id));
+    if (!survey.reason.has_value()) co_return SqlStatus();
+    const std::string reason = *survey.reason;
+    const int64_t now_us = context->db->Now().wall_us();
+    if (progress.IsMadeIn(survey)) progressed_us = now_us;
+    if (timeout_us > 0 && now_us - progressed_us >= timeout_us) {
+      co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                             fmt::format("placing tablespace \"{}\" makes no progress", name))
+          .WithDetail(reason)
+          .WithHint(kPlannerGoesOn);
+    }
+    if (now_us - reported_us >= kReportEveryUs) {
+      reported_us = now_us;
+      std::string line = fmt::format("tablespace \"{}\": {} of {} ranges are placed. {}", name,
+                                     survey.ranges - survey.pending.size(), survey.ranges, reason);
+      if (survey.ranges == 0) line = reason;
+      CO_RETURN_IF_ERROR(co_await context->host->Report(std::move(line)));
+    }
+    const int64_t pause_us = std::clamp((now_us - began_us) / 10, kFirstPauseUs, kPauseMaxUs);
+    const SqlStatus paused = co_await context->host->Pause(pause_us);
+    if (paused.has_value()) continue;
+    context->notice("WARNING",
+                    errors::Make("01000", fmt::format("tablespace \"{}\" is not placed yet", name))
+                        .WithDetail(reason)
+                        .WithHint(kPlannerGoesOn));
+    co_return paused;
+  }
+}
+
+}  // namespace steno::sql

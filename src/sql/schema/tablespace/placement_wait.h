@@ -1,0 +1,24 @@
+// Watches the planner place the ranges of a tablespace. Internal to the module.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sql/schema/schema_change.h"
+
+namespace steno::sql {
+
+// The localities of the nodes that may hold replicas. Right after the cluster's start, it briefly
+// waits for the planner to record them.
+Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context);
+
+// Returns how a range of the tablespace differs from its present goal, or nullopt if none does.
+// The answer for pg_default covers all tablespaces, since they inherit its options.
+Task<SqlResult<std::optional<std::string>>> WhyNotPlaced(kv::Db* db, kv::TablespaceId id);
+
+// Waits until that is nullopt, and reports progress to the client. 57014; 55000 after
+// steno.placement_timeout without progress. The planner goes on after either.
+Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name, SchemaContext* context);
+
+}  // namespace steno::sql

@@ -81,6 +81,8 @@ bool DescribesSteno(const SettingDefinition& setting, const std::string& value) 
   if (name == "synchronous_commit") return value != "off";
   if (name == "temp_tablespaces") return value == "pg_default";
   if (name == "timezone_abbreviations") return absl::AsciiStrToLower(value) == "default";
+  // No tablespace has a directory, so pg_dumpall sets it.
+  if (name == "allow_in_place_tablespaces") return true;
   // pg_dump sets it, so that a table that is replaced by a view meanwhile does not run code.
   return name == "restrict_nonsystem_relation_kind";
 }

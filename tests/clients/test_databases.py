@@ -70,6 +70,32 @@ class DatabasesTest(unittest.TestCase):
         for name in "shop", "copied":
             self.addCleanup(run, "dropdb", "--if-exists", "--force", name)
 
+    @steno_only
+    def test_tablespaces_survive_a_dump(self) -> None:
+        def dumps() -> str:
+            text = run("pg_dumpall", "--tablespaces-only") + "\n" + run("pg_dump", "--create", "shop")
+            return re.sub(r"^\\(un)?restrict .*$", "", text, flags=re.MULTILINE)
+
+        drop = "DROP DATABASE IF EXISTS shop; DROP TABLESPACE IF EXISTS near; DROP TABLESPACE IF EXISTS far;"
+        self.addCleanup(psql, "postgres", drop)
+        self.assertEqual("", psql("postgres", r"""
+            CREATE TABLESPACE near;
+            CREATE TABLESPACE far WITH (local_reads = 'none');
+            GRANT CREATE ON TABLESPACE far TO pg_monitor;
+            COMMENT ON TABLESPACE far IS 'away';
+            CREATE DATABASE shop TABLESPACE near;
+            \connect shop
+            CREATE TABLE item (id serial PRIMARY KEY) PARTITION BY LIST (id);
+            CREATE TABLE item_far PARTITION OF item FOR VALUES IN (1) TABLESPACE far;
+            CREATE TABLE item_rest PARTITION OF item DEFAULT TABLESPACE pg_default;
+            INSERT INTO item VALUES (DEFAULT), (DEFAULT);"""))
+        before = dumps()
+        for part in "SET (local_reads='none')", "TABLESPACE = near", "SET default_tablespace = far":
+            self.assertIn(part, before)
+        self.assertEqual("", psql("postgres", drop))
+        self.assertNotIn("ERROR", psql("postgres", before))
+        self.assertEqual(before, dumps())
+
     def test_made_and_dropped(self) -> None:
         self.assertEqual("", run("createdb", "shop", "where things are sold"))
         self.assertIn('database "shop" already exists', run("createdb", "shop"))

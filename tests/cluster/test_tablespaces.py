@@ -1,0 +1,104 @@
+"""The statements about tablespaces, on three nodes in three regions."""
+
+import contextlib
+import threading
+import unittest
+
+import cluster as c
+
+
+class TablespacesTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(c.Cluster(nodes=3))
+        for node, region in zip(cls.cluster.nodes, "abc"):
+            node.start(f"--locality=region={region}")
+        c.wait_until(cls.cluster.init, c.START_TIMEOUT_S, "init")
+        for node in cls.cluster.nodes:
+            cls.cluster.wait_serving(node)
+        c.wait_until(cls.cluster.whole, c.START_TIMEOUT_S, "three replicas")
+
+    def setUp(self):
+        self.client = self.enterContext(c.Client(self.cluster.nodes[0]))
+
+    def succeeds(self, *statements):
+        for sql in statements:
+            self.assertNotIn("ERROR", self.client.run(sql), sql)
+
+    def test_region_of_the_gateway(self):
+        self.assertEqual(list("abc"), [node.sql("SHOW steno.region") for node in self.cluster.nodes])
+        self.assertIn("55P02", self.client.run("SET steno.region = 'b'"))
+
+    def test_a_statement_returns_when_the_lease_is_at_home(self):
+        def leaseholder():
+            return int(self.cluster.sql("SHOW RANGES FROM TABLE homed").split("|")[4])
+
+        self.succeeds("CREATE TABLESPACE homes WITH (home = 'b', survive = 'region')",
+                      "CREATE TABLE homed (id int) TABLESPACE homes")
+        self.assertEqual(self.cluster.nodes[1].number(), leaseholder())
+        self.succeeds("ALTER TABLESPACE homes SET (home = 'a')")
+        self.assertEqual(self.cluster.nodes[0].number(), leaseholder())
+        self.assertIn("need 3 nodes in a", self.client.run("ALTER TABLESPACE homes SET (regions = 'a')"))
+        self.assertIn("has no effect on an index",
+                      self.client.run("CREATE INDEX ON homed (id) TABLESPACE pg_default"))
+
+    def test_an_unknown_name_fails_only_near_regions(self):
+        typo = "CREATE TABLE IF NOT EXISTS {} (id int) TABLESPACE bonud"
+        self.succeeds("CREATE ROLE app", "GRANT CREATE ON SCHEMA public TO app")
+        self.assertIn("WARNING:  01000", self.client.run(typo.format("first")))
+        self.succeeds("CREATE TABLESPACE bound WITH (regions = 'a, b, c')")
+        self.assertIn("42704", self.client.run(typo.format("second")))
+        self.succeeds("SET ROLE app")
+        self.assertIn("WARNING:  01000", self.client.run(typo.format("second")))
+        self.succeeds("RESET ROLE", "CREATE TABLE inside (id int) TABLESPACE bound", "SET ROLE app")
+        self.assertIn("42704", self.client.run(typo.format("third")))
+        self.succeeds("SET default_tablespace = bonud")
+        self.assertIn("42704", self.client.run("CREATE TABLE third (id int)"))
+        self.succeeds("RESET ROLE", "ALTER TABLESPACE bound OWNER TO app", "SET ROLE app")
+        self.assertIn("42501", self.client.run("ALTER TABLESPACE bound RESET (regions)"))
+        self.succeeds("RESET ROLE", "DROP TABLE inside", "DROP TABLESPACE bound")
+
+    def test_drop_waits_for_a_new_table(self):
+        states = []
+
+        def drop():
+            try:
+                self.cluster.sql("DROP TABLESPACE raced")
+            except c.SqlError as error:
+                states.append(error.state)
+
+        self.succeeds("CREATE TABLESPACE raced", "BEGIN", "CREATE TABLE racer (id int) TABLESPACE raced")
+        with c.Client(self.cluster.nodes[1]) as other:
+            other.run("SET lock_timeout = 100")
+            self.assertIn("55P03", other.run("DROP TABLESPACE raced"))
+        dropping = threading.Thread(target=drop)
+        dropping.start()
+        self.succeeds("COMMIT")
+        dropping.join()
+        self.assertEqual(["55000"], states)
+
+    def test_an_interrupted_create_heals(self):
+        def takes_table():
+            with contextlib.suppress(c.SqlError):
+                return self.cluster.sql("CREATE TABLE late (id int) TABLESPACE hasty") == ""
+
+        self.client.run("SET steno.placement_timeout = 1")
+        self.client.run("CREATE TABLESPACE hasty WITH (home = 'b')")
+        self.assertEqual("1", self.client.run("SELECT count(*) FROM pg_tablespace WHERE spcname = 'hasty'"))
+        c.wait_until(takes_table, 90, "a table in the tablespace")
+
+    # The last one, because it leaves a node down.
+    def test_without_its_home_a_tablespace_takes_no_table(self):
+        self.cluster.nodes[2].stop()
+        self.succeeds("SET steno.placement_timeout = 500")
+        self.assertIn("makes no progress", self.client.run("CREATE TABLESPACE stuck WITH (home = 'c')"))
+        self.assertIn("has not been placed yet",
+                      self.client.run("CREATE TABLE early (id int) TABLESPACE stuck"))
+        self.succeeds("RESET steno.placement_timeout", "SET statement_timeout = 500")
+        self.assertIn("57014", self.client.run("ALTER TABLESPACE stuck SET (home = 'c')"))
+        self.succeeds("RESET statement_timeout", "ALTER TABLESPACE stuck SET (home = 'a')",
+                      "CREATE TABLE early (id int) TABLESPACE stuck")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -184,6 +184,8 @@ void LateFields(A& a, M& m) {
     if (a.version() < kShortCommitsVersion && a.Continues(!m.held.keys.empty())) Put(a, m.held);
   } else if constexpr (std::is_same_v<Message, ExportRequest>) {
     if (a.Continues(m.with_previous)) Put(a, m.with_previous);
+  } else if constexpr (std::is_same_v<Message, HoldRequest>) {
+    if (a.Continues(m.from_afar)) Put(a, m.from_afar);
   } else if constexpr (std::is_same_v<Message, BulkWriteRequest>) {
     if (!a.Continues(m.staged || !m.rows.empty())) return;
     Put(a, m.staged);
@@ -201,7 +203,6 @@ STENO_FIELDS(DescribeReply, m.range)
 STENO_FIELDS(RecordReply, m.state, m.ts, m.writes, m.resolved)
 STENO_FIELDS(CountReply, m.count)
 STENO_FIELDS(WaitsReply, m.waits)
-STENO_FIELDS(HoldReply, m.until)
 STENO_FIELDS(SettleReply, m.parts)
 STENO_FIELDS(NotLeaseholder, m.leaseholder)
 STENO_FIELDS(ReadUncertain, m.key, m.version)
@@ -275,6 +276,13 @@ template <typename A, typename M>
 void Fields(A& a, M& m) {
   All(a, m.keys, m.commits);
   if (a.version() >= kReservingVersion) Put(a, m.status);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, HoldReply>
+void Fields(A& a, M& m) {
+  Put(a, m.until);
+  if (a.version() >= kOverloadVersion) Put(a, m.refused);
 }
 
 template <typename A, typename M>
@@ -503,6 +511,13 @@ bool TellsOfGoals(const BatchResponse& response) {
   return described != nullptr && HasGoalFields(described->range);
 }
 
+bool RefusesSomeHolds(const BatchResponse& response) {
+  const auto* replies = std::get_if<std::vector<Reply>>(&response.result);
+  if (replies == nullptr || replies->empty()) return false;
+  const auto* hold = std::get_if<HoldReply>(replies->data());
+  return hold != nullptr && !hold->refused.empty();
+}
+
 template <typename M>
 std::string Encode(const M& message, uint8_t version = kVersion) {
   Encoder a(version);
@@ -541,6 +556,7 @@ std::string EncodeResponse(const BatchResponse& response) {
   const auto* unavailable = std::get_if<Unavailable>(std::get_if<Refusal>(&response.result));
   if (unavailable != nullptr && unavailable->overloaded) return Encode(response, kOverloadVersion);
   if (TellsOfGoals(response)) return Encode(response, kGoalVersion);
+  if (RefusesSomeHolds(response)) return Encode(response, kOverloadVersion);
   if (TellsOfReservations(response)) return Encode(response, kReservingVersion);
   if (!response.awaited.empty() || !response.refusals.empty()) {
     return Encode(response, kShortCommitsVersion);

@@ -83,6 +83,21 @@ BatchResponse SampleResponse() {
   return response;
 }
 
+TEST(Codec, HoldsFromAfarRoundTrip) {
+  BatchRequest request;
+  request.requests.emplace_back(HoldRequest{.guards = {{"d", Timestamp(5)}}, .from_afar = true});
+  BatchRequest asked;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &asked));
+  EXPECT_TRUE(std::get<HoldRequest>(asked.requests.at(0)).from_afar);
+
+  const std::vector<uint32_t> refused = {0, 300};
+  BatchResponse response;
+  response.result = std::vector<Reply>{HoldReply{Timestamp(6), refused}};
+  BatchResponse answered;
+  ASSERT_TRUE(DecodeResponse(EncodeResponse(response), &answered));
+  EXPECT_EQ(std::get<HoldReply>(answered.replies().at(0)).refused, refused);
+}
+
 // Encoding is a function of the value, so equal bytes mean that nothing was lost.
 TEST(Codec, RequestsRoundTrip) {
   const std::string bytes = EncodeRequest(SampleRequest());

@@ -133,6 +133,9 @@ bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind) {
 Key Setting(std::string_view name) {
   return WithName(Prefix(kSystemPrefix, kSettingTag), name);
 }
+Key InitialSettings() {
+  return Setting("steno.initial_settings");
+}
 Key ProtectedTime(std::string_view owner) {
   return Setting("protected/" + std::string(owner));
 }

@@ -66,6 +66,7 @@ bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind);
 
 // --- system ---
 Key Setting(std::string_view name);
+Key InitialSettings();  // of roles and databases
 // The value is a Timestamp::raw() in decimal. Until the key is deleted, and for a day at most, the
 // garbage collector keeps what is needed to read at that time or later. The time must not be more
 // than steno.gc_ttl before the commit that first writes the key.
@@ -103,6 +104,12 @@ Key Comment(uint64_t object, uint64_t part);
 Span Comments();
 Span CommentsOn(uint64_t object);
 bool DecodeComment(KeyView key, uint64_t* object, uint64_t* part);
+// Whether there are schema leases on the key (HoldRequest). Before cluster format 8, ranges may
+// respect only those on the catalog.
+inline bool MayBeLeased(KeyView key) {
+  return key.starts_with(kCatalogPrefix) ||
+         (key.starts_with(kSystemPrefix) && key == InitialSettings());
+}
 
 // --- tables: <tablespace, table id><index id>, then what sql/types/row_codec.h appends ---
 // Where the keys of a table or a sequence are; descriptors have it as key_id(). It sorts as the

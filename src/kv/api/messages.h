@@ -279,10 +279,13 @@ struct CommittedRequest {
 
 // --- what gateways ask, rather than transactions ---
 
-// The guards hold, and nobody changes their keys up to the time in the answer. Only for keys of the
-// catalog, which change seldom. Alone in its batch.
+// The guards hold, and nobody changes their keys up to the time in the answer. Only for keys that
+// change seldom (keys::MayBeLeased). Alone in its batch.
 struct HoldRequest {
   std::vector<Guard> guards;
+  // From a distant gateway: the range answers for each guard, and keeps its lease further ahead.
+  // Otherwise it grants all or none. Feature::kPlacementGoals.
+  bool from_afar = false;
 };
 
 // The waits for locks that lead from the transaction to others which do not wait in the range of
@@ -416,7 +419,9 @@ struct WantsReply {
   TxnStatus status = TxnStatus::kEnded;  // unless Inquiry::kLocks
 };
 struct HoldReply {
-  Timestamp until;  // empty: it is to change now
+  Timestamp until;  // empty: nothing is promised
+  // Positions of the guards that are excepted, ascending. Only with HoldRequest::from_afar.
+  std::vector<uint32_t> refused = {};
 };
 
 using SettledPart = std::variant<RecordReply, CountReply>;

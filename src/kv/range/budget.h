@@ -33,6 +33,8 @@ struct RequestSizes {
   uint64_t resolve_keys = 1024;
   // Keys that one command looks at for the versions of an aborted large commit.
   int remove_keys = 1 << 12;
+  // Keys with schema leases. Beyond these, the range refuses new ones.
+  uint64_t promised_keys = 1 << 16;
 };
 
 }  // namespace steno::range

@@ -45,6 +45,7 @@ struct EvalContext {
   // any key; null: nothing was ever promised.
   QuietKeys* quiet = nullptr;
   kv::Timestamp quiet_before;
+  bool may_promise = false;  // REQUIRES: `quiet`
   // The range's HLC time, not below any timestamp in `txn` or in the data.
   kv::Timestamp now;
   // Nothing above may be read or written.
@@ -126,7 +127,8 @@ EvalResult EvalProbe(const kv::ProbeRequest& request, const EvalContext& context
 absl::StatusOr<kv::Timestamp> FloorOf(const kv::Write& write, const EvalContext& context);
 // What is written to the key has to stand above that time; and why it has to wait, if it has.
 kv::Timestamp QuietUntil(kv::KeyView key, const EvalContext& context);
-std::optional<kv::Refusal> WhyQuiet(kv::KeyView key, const EvalContext& context);
+kv::Timestamp QuietUntil(const kv::Span& span, const EvalContext& context);
+std::optional<kv::Refusal> WhyQuiet(const std::vector<kv::Span>& spans, const EvalContext& context);
 std::optional<kv::Refusal> WhyQuiet(const std::vector<kv::Write>& writes,
                                     const EvalContext& context);
 // txn.read_ts is below the key's `floor`: nothing is written there at it any more. Reads from the

@@ -47,16 +47,28 @@ kv::Timestamp Lease::ServedUntil() const {
   return std::max(clock_->Latest(), concurrency_->timestamps().highest());
 }
 
-uint64_t Lease::Extended(uint64_t current, const hlc::HybridClock& clock) {
+uint64_t Lease::Extended(uint64_t current, const hlc::HybridClock& clock, int64_t spare_us) {
   const int64_t wall_us = std::max(clock.Latest().wall_us(), clock.clock().WallUs());
-  const int64_t needed_us = wall_us + clock.max_offset_us() + kSpareUs;
+  const int64_t needed_us = wall_us + clock.max_offset_us() + spare_us;
   if (kv::Timestamp(current).wall_us() >= needed_us) return current;
   // All ranges at the same time, so that one write of the log does for them.
   return kv::Timestamp::FromWall((needed_us + kStepUs) / kStepUs * kStepUs).raw();
 }
 
 void Lease::Extend() {
-  raft_->ExtendLeaseUntil(Extended(raft_->lease_until(), *clock_), clock_->clock().MonotonicNs());
+  const int64_t spare_us = ReachesFar() ? far_spare_us_ : kSpareUs;
+  raft_->ExtendLeaseUntil(Extended(raft_->lease_until(), *clock_, spare_us),
+                          clock_->clock().MonotonicNs());
+}
+
+// An extension takes a round trip to reach a quorum. A renewal that has just missed it takes half a
+// round trip back, and the next one a whole. The rest is for syncs and for clocks that differ.
+void Lease::ReachFar(int64_t round_trip_ns) {
+  constexpr int64_t kRoundTrips = 3;
+  constexpr int64_t kMarginUs = 100'000;
+  constexpr int64_t kLastsNs = 2'000'000'000;
+  far_spare_us_ = kSpareUs + kMarginUs + kRoundTrips * round_trip_ns / 1000;
+  far_until_ns_ = clock_->clock().MonotonicNs() + kLastsNs;
 }
 
 void Lease::RaiseFloor(kv::Timestamp ts) {

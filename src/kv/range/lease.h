@@ -29,7 +29,8 @@
 //
 // The leader extends lease_until ahead of its clock in coarse steps (an extension costs every
 // replica an fsync), but not so far that a successor would have to wait for much longer than the
-// real lease lasts anyway. Thread-compatible.
+// real lease lasts anyway. Schema leases end with lease_until, so while distant gateways ask for
+// them it is kept further ahead (ADR 8). Thread-compatible.
 #pragma once
 
 #include <algorithm>
@@ -71,7 +72,15 @@ class Lease {
   // Extends lease_until where due. Called by each tick of a leader that may serve.
   void Extend();
   // Returns the value that lease_until should have now, given that it is `current`.
-  static uint64_t Extended(uint64_t current, const hlc::HybridClock& clock);
+  static uint64_t Extended(uint64_t current, const hlc::HybridClock& clock,
+                           int64_t spare_us = kSpareUs);
+  // For the next seconds, extends lease_until so early that a gateway at this distance learns of it
+  // before the previous value is of no more use.
+  void ReachFar(int64_t round_trip_ns);
+  // The range must stay awake meanwhile: the store extends quiescent ones all alike.
+  bool ReachesFar() const {
+    return far_until_ns_ != INT64_MIN && clock_->clock().MonotonicNs() < far_until_ns_;
+  }
   // Serves nobody until the entry at `index` is applied, or the term ends.
   void SuspendUntilApplied(uint64_t index) { suspended_ = {raft_->term(), index}; }
   // Acts as if an earlier leader had served up to `ts`: for keys that a merge adds.
@@ -101,6 +110,8 @@ class Lease {
   std::pair<uint64_t, kv::Timestamp> transferred_;  // term, and uncertain_until_ for it
   std::pair<uint64_t, uint64_t> suspended_;         // term and index
   kv::Timestamp answered_early_;
+  int64_t far_spare_us_ = kSpareUs;
+  int64_t far_until_ns_ = INT64_MIN;
   ReadLeases read_leases_;
   std::pair<raft::ReplicaId, int64_t> transfer_;  // the arguments of TransferTo
 };

@@ -40,7 +40,7 @@ std::optional<uint64_t> Replica::IndexThatCloses(kv::Timestamp closed) const {
 
 bool Replica::IsIdle() const {
   return requests_.size() == 0 && concurrency_.locks() == 0 && parts_.state.intents().empty() &&
-         !defers_writes();
+         !defers_writes() && !lease_.ReachesFar();
 }
 
 void Replica::CollectRecords() {

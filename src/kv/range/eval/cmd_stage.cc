@@ -131,8 +131,11 @@ EvalResult EvalStageSpans(const kv::StageSpansRequest& request, const EvalContex
   if (context.now > request.owner.expires_at) {
     return kv::Refusal(kv::Ambiguous{"commit expired; an earlier attempt may have committed"});
   }
+  if (std::ranges::any_of(request.spans, &kv::Span::point)) {
+    return kv::Refusal(kv::Unavailable{"an intent for a span without an end"});
+  }
+  if (auto refusal = WhyQuiet(request.spans, context)) return *std::move(refusal);
   for (const kv::Span& span : request.spans) {
-    if (span.point()) return kv::Refusal(kv::Unavailable{"an intent for a span without an end"});
     bool stands = false;
     context.state->intents().VisitSpansOf(context.txn->id, kv::Span::Point(span.start),
                                           [&](const kv::Key&, const IntentTable::Held& held) {
@@ -140,10 +143,9 @@ EvalResult EvalStageSpans(const kv::StageSpansRequest& request, const EvalContex
                                             return false;
                                           });
     if (stands) continue;
-    if (auto refusal = WhyQuiet(span.start, context)) return *std::move(refusal);
     const kv::Timestamp read =
         context.timestamps->GetMaxRead(concurrency::SpanView::Of(span), context.txn->id);
-    const kv::Timestamp served = std::max({context.now, read, QuietUntil(span.start, context)});
+    const kv::Timestamp served = std::max({context.now, read, QuietUntil(span, context)});
     if (ts <= served) return kv::Refusal(kv::NoPlace{span.start, served.Plus(kAheadUs)});
     const Intent intent{.txn = context.txn->id,
                         .ts = ts,

@@ -114,6 +114,8 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
   const ReplicaOptions& options = parts_.options;
   // Only a range that lacks some keys is asked to keep keys unchanged.
   const bool promises = !HoldsAllKeys(parts_.state.descriptor().span);
+  // Promises outlast a merge that gives it all keys.
+  const bool is_bound = promises || quiet_.has_promised();
   const Clock& clock = parts_.clock().clock();
   const int64_t now_ns = clock.MonotonicNs();
   return EvalContext{
@@ -128,8 +130,9 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .lease_began = parts_.lease.BeganAbove(),
       .lost_locks = parts_.concurrency.IsAborted(pending.request.txn.id),
       .locks = &parts_.concurrency,
-      .quiet = promises ? &quiet_ : nullptr,
+      .quiet = is_bound ? &quiet_ : nullptr,
       .quiet_before = kv::Timestamp(promises ? parts_.raft.InheritedLeaseUntil() : 0),
+      .may_promise = promises,
       .now = parts_.clock().Now(),
       .until = parts_.lease.Until(),
       .max_offset_us = parts_.clock().max_offset_us(),
@@ -162,6 +165,8 @@ std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {
 }
 
 bool Evaluator::ContinueReads(const PendingRequest& pending, ReadBatch* reads) {
+  const auto* const hold = std::get_if<kv::HoldRequest>(&pending.first());
+  if (hold != nullptr && hold->from_afar) parts_.lease.ReachFar(parts_.host().RoundTripNs());
   return reads->Continue(parts_, pending.request, pending.skipped_locks, Context(pending));
 }
 

@@ -19,8 +19,8 @@
 // takes that for promised (EvalContext::quiet_before). Pure. Thread-compatible.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
-#include <vector>
 
 #include "absl/container/flat_hash_map.h"
 #include "kv/api/keys.h"
@@ -30,20 +30,26 @@ namespace steno::range {
 
 class QuietKeys {
  public:
-  static bool MayKeep(kv::KeyView key) { return key.starts_with(kv::keys::kCatalogPrefix); }
+  // Whether any key of the span may be promised.
+  static bool Concerns(const kv::Span& span);
 
-  // The guarded keys stay as they are up to `until`. False, and nothing is promised, where one is
-  // not of the catalog, or about to change.
-  bool Keep(const std::vector<kv::Guard>& guards, kv::Timestamp until, int64_t now_ns);
-  // No version of the key may come to stand at that time or below; zero: it was never promised.
+  // Forgets what has ended, if there are `keys_max` keys or more.
+  void MakeRoom(size_t keys_max, int64_t wall_us, int64_t now_ns);
+  // False if the key is about to change, or there is no room for it.
+  bool MayKeep(kv::KeyView key, size_t keys_max, int64_t now_ns) const;
+  // The key stays as it is up to `until`. REQUIRES: MayKeep.
+  void Keep(kv::KeyView key, kv::Timestamp until);
+  // No version of the keys may come to stand at that time or below; zero: none was ever promised.
   kv::Timestamp Until(kv::KeyView key) const;
-  // Somebody wants to change the key.
-  void Change(kv::KeyView key, int64_t now_ns);
+  kv::Timestamp Until(const kv::Span& span) const;
+  // Somebody wants to change the keys, so they get no promise before `until_ns`.
+  void Change(kv::KeyView key, int64_t until_ns);
+  void Change(const kv::Span& span, int64_t now_ns, int64_t until_ns);
+
+  bool has_promised() const { return has_promised_; }
 
  private:
-  // How long nothing is promised for whoever wants to change a key: he comes again in between.
-  static constexpr int64_t kChangeNs = 1'000'000'000;
-  static constexpr size_t kKeysMax = 1 << 16;
+  static constexpr int64_t kSweepEveryNs = 1'000'000'000;
 
   struct Promise {
     kv::Timestamp until;
@@ -51,6 +57,10 @@ class QuietKeys {
   };
   absl::flat_hash_map<kv::Key, Promise> promises_;
   kv::Timestamp forgotten_;  // the highest of those that are not kept any more
+  int64_t next_sweep_ns_ = INT64_MIN;
+  kv::Span changing_;  // includes all spans that are about to change
+  int64_t changing_until_ns_ = INT64_MIN;
+  bool has_promised_ = false;
 };
 
 }  // namespace steno::range

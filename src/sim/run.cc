@@ -99,6 +99,19 @@ void ShrinkThresholds(Rng* rng, ClusterOptions* cluster) {
   shrink(&cluster->statement_memory_bytes, 1 << 20, 2 << 20);
 }
 
+// Draws from a generator of its own, so that the rest of the seed's run is drawn as without it.
+void ShrinkSchemaLeases(uint64_t seed, ClusterOptions* cluster) {
+  Rng rng(~seed);
+  txn::Thresholds& txn = cluster->thresholds;
+  if (rng.Chance(1, 3)) txn.leased_keys = static_cast<size_t>(rng.Between(2, 12));
+  if (rng.Chance(1, 2)) txn.lease_batch_keys = static_cast<size_t>(rng.Between(1, 4));
+  if (rng.Chance(1, 3)) txn.leased_value_bytes = static_cast<size_t>(rng.Between(0, 400));
+  if (rng.Chance(1, 3)) txn.lease_in_use_ns = rng.Between(200, 8'000) * kNsPerMs;
+  if (rng.Chance(1, 4)) {
+    cluster->tuning.sizes.promised_keys = static_cast<uint64_t>(rng.Between(2, 12));
+  }
+}
+
 // The faults behind kLose, and the shape of the cluster.
 void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
   ClusterOptions& cluster = drawn->cluster;
@@ -238,6 +251,7 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   draw_fault(static_cast<size_t>(Fault::kLose));
   drawn.cluster.replace_after_ns = rng.Between(4, 10) * kNsPerSecond;
   ShrinkThresholds(&rng, &drawn.cluster);
+  ShrinkSchemaLeases(seed, &drawn.cluster);
   DrawPlacement(options, &rng, &drawn);
   drawn.cluster.mixes_factors = seed % 5 == 4;
   if (rng.Chance(1, 6)) drawn.cluster.tuning.prefetch = range::PrefetchMode::kAlways;

@@ -87,6 +87,9 @@ struct GetOptions {
   // stop early. It has no results for the keys that it has not tried.
   // REQUIRES: `wait` is kSkip, and there is no byte limit.
   uint32_t locks_max = 0;
+  // Other transactions will read these keys of the catalog again. A gateway that is far from their
+  // range keeps them under schema leases, and answers by itself. Without effect on locking reads.
+  bool recurs = false;
 };
 
 struct GetResult {

@@ -167,6 +167,12 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
   farthest_us_.store(std::min(farthest_us, kRoundTripMaxUs), std::memory_order_relaxed);
 }
 
+int64_t ClockMonitor::RoundTripToUs(kv::NodeId peer) const {
+  absl::MutexLock lock(&mu_);
+  const auto it = samples_.find(peer);
+  return it == samples_.end() ? 0 : it->second.precise.rtt_us;
+}
+
 std::map<kv::NodeId, ClockSample> ClockMonitor::Samples() const {
   absl::MutexLock lock(&mu_);
   std::map<kv::NodeId, ClockSample> latest;

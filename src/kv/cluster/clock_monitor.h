@@ -87,6 +87,8 @@ class ClockMonitor {
   // The round trip to the farthest peer that answers, for timeouts that grow with the distance.
   int64_t FarthestRoundTripUs() const { return farthest_us_.load(std::memory_order_relaxed); }
   int64_t NearestRoundTripUs() const { return nearest_us_.load(std::memory_order_relaxed); }
+  // The last that is known of one peer; 0 for any other node.
+  int64_t RoundTripToUs(kv::NodeId peer) const;
 
   // A longer round trip means overload, not distance.
   static constexpr int64_t kRoundTripMaxUs = 250'000;

@@ -45,6 +45,13 @@ kv::Queueing QueueingOfGets(TxnState* txn, bool may_reserve, kv::KeyView first, 
       {.key = first, .count = keys, .columns = columns, .may_reserve = may_reserve});
 }
 
+// A transaction that changes the catalog would wait for the leases that its reads ask for.
+bool ReadsUnderLease(const TxnContext& context, const ReadView& view,
+                     const kv::GetOptions& options) {
+  return options.recurs && options.lock == LockStrength::kNone && !options.only_presence &&
+         options.columns == kv::kAllColumns && !view.defines && context.guard_holds->IsFar();
+}
+
 GetResult FromBuffer(const std::optional<std::string>& write) {
   return GetResult{.value = write};
 }
@@ -151,10 +158,11 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   }
   const bool may_reserve = MayReserveIn(*views_.current(), LongBytesOf(key), &reserved_keys_);
   const kv::Queueing queueing = QueueingOfGets(&txn_, may_reserve, key, 1, options, columns);
+  const bool recurs = ReadsUnderLease(*context_, *views_.current(), options);
   if (options.lock == LockStrength::kNone) {
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
-    if (!options.only_presence && !options.newest &&
+    if (!options.only_presence && !options.newest && !recurs &&
         sender_.TryRead(key, columns, {}, queueing, &read)) {
       if (!read.found) co_return GetResult{};
       co_return GetResult{.value = std::move(bytes), .version = read.version};
@@ -173,7 +181,8 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
   }
-  const ReadExtras extras{.queueing = queueing, .locks_only_absence = options.locks_only_absence};
+  const ReadExtras extras{
+      .queueing = queueing, .locks_only_absence = options.locks_only_absence, .recurs = recurs};
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
                       co_await sender_.SendReads(view, std::move(requests), extras));
   bool counts = false;
@@ -273,7 +282,8 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
                                     {.value_bytes_max = is_limited ? bytes_left : 0,
                                      .locks_max = options.locks_max,
                                      .queueing = queueing,
-                                     .locks_only_absence = options.locks_only_absence});
+                                     .locks_only_absence = options.locks_only_absence,
+                                     .recurs = ReadsUnderLease(*context_, *view, options)});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     if (options.locks_max > 0) results->resize(replies.size());
     for (size_t i = begin; i < begin + replies.size(); ++i) {

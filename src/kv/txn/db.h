@@ -53,6 +53,8 @@ struct GatewayOptions {
   const PublishedGoals* goals = nullptr;
   // Returns the round trip to the farthest node.
   std::function<int64_t()> round_trip_us = [] { return int64_t{0}; };
+  // Returns the round trip to one node.
+  std::function<int64_t(kv::NodeId)> round_trip_to_us = [](kv::NodeId) { return int64_t{0}; };
   // Sends heartbeats, which must not wait behind statements. If null, the gateway's executor does.
   Executor* heartbeat_executor = nullptr;
 };
@@ -93,6 +95,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   void Drain() { settle_together_.HurryOnly(); }
   // The answer to what other gateways ask this one; nothing: the request is for a range.
   std::optional<kv::BatchResponse> Answer(const kv::BatchRequest& request);
+  // Whether reads with GetOptions::recurs are kept under schema leases.
+  bool IsFarFromCatalog() { return guard_holds_.IsFar(); }
   // No transaction reads below it, now or later.
   kv::Timestamp ReadsFrom() { return open_reads_.From(); }
   const CommitRouteCounts& commit_routes() const { return commit_routes_; }

@@ -36,6 +36,7 @@ class StoreGateways {
   OverflowSpace* overflow = nullptr;
   Thresholds thresholds;
   const PublishedGoals* goals = nullptr;
+  int64_t round_trip_us = 0;  // what they believe; see delay_ns
   // The node's gateway has ended, and another one takes its place.
   void Crash(uint32_t node) {
     std::unique_ptr<Gateway>& gateway = gateways_[kv::NodeId(node)];
@@ -93,7 +94,9 @@ class StoreGateways {
               .overflow = of->overflow,
               .features = &of->features,
               .thresholds = of->thresholds,
-              .goals = of->goals}) {}
+              .goals = of->goals,
+              .round_trip_us = [of] { return of->round_trip_us; },
+              .round_trip_to_us = [of](kv::NodeId) { return of->round_trip_us; }}) {}
     Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node,
                                                   kv::BatchRequest request) override {
       co_await Sleep(kNsPerMs + (all->delay_ns ? all->delay_ns(request) : 0));

@@ -34,6 +34,12 @@ struct Thresholds {
   int64_t load_commit_bytes = 16 << 10;
   // A load starts a new range after this much, even if steno.range_max_size allows more.
   int64_t load_range_bytes = INT64_MAX;
+  // Far from the catalog (guard_holds.h): the keys whose schema leases are renewed, those of one
+  // request, the size of the values that are kept, and for how long after its use a key is renewed.
+  size_t leased_keys = 4096;
+  size_t lease_batch_keys = 512;
+  size_t leased_value_bytes = 16 << 20;
+  int64_t lease_in_use_ns = 60'000'000'000;
 };
 
 }  // namespace steno::txn

@@ -170,6 +170,7 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
       co_return done.error();
     }
   }
+  context_->guard_holds->Prolong(&sender_.known_guards());
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
   RoutedResponse response = co_await context_->router->Send(batch);
   // A commit waits for reservations once.

@@ -162,8 +162,10 @@ std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
   header.txn.can_forward_read_ts = false;
   std::vector<kv::BatchRequest> checks;
   if ((to > ts_ && (!reads_.empty() || !column_reads_.empty())) || !held_.keys.empty()) {
-    checks.emplace_back(header).requests.emplace_back(
-        kv::RefreshRequest{reads_, ts_, held_, column_reads_});
+    kv::RefreshRequest refresh{reads_, ts_, held_, column_reads_};
+    if (!context_->guard_holds->DropHeld(&refresh, to)) {
+      checks.emplace_back(header).requests.emplace_back(std::move(refresh));
+    }
   }
   if (present_.empty() || present_at_ == to) return checks;
   const kv::ColumnMask columns = context_->features->Has(kv::Feature::kColumnReads)

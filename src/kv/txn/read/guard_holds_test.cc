@@ -3,8 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -379,6 +381,114 @@ TEST(GuardHolds, LetANewSchemaChangeAtOnce) {
   EXPECT_TRUE(change.acknowledged);
   EXPECT_GT(used, 100);
   EXPECT_LE(change.took_ms, 100);
+}
+
+// A gateway that believes the catalog to be far away.
+class DistantHolds : public testing::Test {
+ protected:
+  DistantHolds() {
+    all_.round_trip_us = 50'000;
+    all_.thresholds.leased_keys = 8;
+    all_.thresholds.lease_batch_keys = 3;
+    all_.delay_ns = [this](const kv::BatchRequest& batch) {
+      if (const auto* hold = std::get_if<kv::HoldRequest>(batch.requests.data())) {
+        largest_ = std::max(largest_, hold->guards.size());
+        for (const kv::Guard& guard : hold->guards) asked_.insert(guard.key);
+      }
+      gets_ += std::holds_alternative<kv::GetRequest>(batch.requests[0]) ? 1 : 0;
+      return 0;
+    };
+    all_.Run(Learn(&all_.db(11)));
+  }
+
+  static Task<void> ReadRecurring(kv::Txn* txn, kv::Key key, std::string* value) {
+    const auto got = co_await txn->Get(std::move(key), {.recurs = true});
+    *value = got.has_value() ? got->value.value_or("absent") : got.error().message;
+  }
+  std::string ReadIn(kv::Txn* txn, const kv::Key& key) {
+    std::string value;
+    all_.Run(ReadRecurring(txn, key, &value));
+    return value;
+  }
+  // The value, and "held" before it if no range was asked.
+  std::string Read(const kv::Key& key) {
+    const int before = gets_;
+    const std::unique_ptr<kv::Txn> txn = all_.db(11).Begin({.label = "reader"});
+    const std::string value = ReadIn(txn.get(), key);
+    return gets_ == before ? "held " + value : value;
+  }
+  static Task<void> Change(kv::Db* db, kv::Key key, std::optional<std::string> value) {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "writer"});
+    if (value.has_value()) {
+      txn->Put(std::move(key), *std::move(value));
+    } else {
+      txn->Delete(std::move(key));
+    }
+    const auto committed = co_await txn->Commit();
+    EXPECT_TRUE(committed.has_value());
+  }
+  void Write(const kv::Key& key, std::optional<std::string> value) {
+    all_.Run(Change(&all_.db(12), key, std::move(value)));
+  }
+  void Wait(int64_t ms) { all_.time().Run(ms); }
+
+  size_t largest_ = 0;
+  std::set<kv::Key> asked_;
+  int gets_ = 0;
+  StoreGateways all_{kv::keys::TableSpan(kv::keys::InDefaultTablespace(52)).start};
+};
+
+TEST_F(DistantHolds, LastAMinuteAndOutliveTheChangeOfAnotherKey) {
+  const kv::Key settings = kv::keys::InitialSettings();
+  Write(Schema(), "a");
+  Write(settings, "b");
+  EXPECT_EQ(Read(Schema()), "a");
+  EXPECT_EQ(Read(settings), "b");
+  Wait(30'000);
+  EXPECT_EQ(Read(settings), "held b");
+  Write(settings, "c");
+  EXPECT_EQ(Read(settings), "c");
+  Wait(2'000);
+  EXPECT_EQ(Read(Schema()), "held a");
+  Wait(62'000);
+  asked_.clear();
+  Wait(2'000);
+  EXPECT_TRUE(asked_.empty());
+}
+
+TEST_F(DistantHolds, AreBounded) {
+  for (int i = 0; i < 20; ++i) Read(kv::keys::Namespace(0, std::to_string(i)));
+  Wait(1'000);
+  EXPECT_TRUE(asked_.empty()) << "unknown databases";
+  for (int i = 0; i < 20; ++i) Read(kv::keys::Namespace(1, std::to_string(i)));
+  Wait(1'000);
+  EXPECT_EQ(asked_.size(), 4U);
+  for (uint64_t id = 100; id < 120; ++id) Read(kv::keys::Descriptor(id));
+  Wait(1'000);
+  EXPECT_EQ(asked_.size(), 10U);
+  EXPECT_EQ(largest_, 3U);
+  EXPECT_EQ(Read(kv::keys::Descriptor(105)), "held absent");
+}
+
+TEST_F(DistantHolds, DoNotHideAKeyFromAReaderOfBeforeItsDeletion) {
+  Write(Schema(), "a");
+  const std::unique_ptr<kv::Txn> old = all_.db(11).Begin({.label = "reader"});
+  EXPECT_EQ(ReadIn(old.get(), Schema()), "a");
+  Wait(1'000);
+  Write(Schema(), std::nullopt);
+  Wait(11'000);
+  EXPECT_EQ(Read(Schema()), "absent");
+  Wait(1'000);
+  EXPECT_EQ(Read(Schema()), "held absent");
+  EXPECT_EQ(ReadIn(old.get(), Schema()), "a");
+}
+
+TEST_F(DistantHolds, WaitForTheClusterFormat) {
+  all_.features.missing = {kv::Feature::kPlacementGoals};
+  EXPECT_EQ(Read(kv::keys::InitialSettings()), "absent");
+  Wait(1'000);
+  EXPECT_EQ(Read(kv::keys::InitialSettings()), "absent");
+  EXPECT_TRUE(asked_.empty());
 }
 
 }  // namespace

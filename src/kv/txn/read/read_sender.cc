@@ -239,6 +239,23 @@ std::optional<Error> ReadSender::NoteResponse(const kv::BatchRequest& batch,
   return std::nullopt;
 }
 
+std::optional<std::vector<Reply>> ReadSender::AnswerHere(const ReadView& view,
+                                                         const std::vector<kv::Request>& requests,
+                                                         const ReadExtras& extras) {
+  const Timestamp read_ts = view.time.read_ts();
+  auto known = locks_.rows().Answer(requests, read_ts, !txn_.is_weak());
+  if (known.has_value() || !extras.recurs) return known;
+  known = context_->guard_holds->Answer(requests, read_ts);
+  if (!known.has_value()) return std::nullopt;
+  // A read proves the guards too.
+  context_->guard_holds->Prolong(&known_guards_);
+  if (!GuardsToSend(read_ts).empty() || known_guards_.until() < read_ts) return std::nullopt;
+  guards_.clear();
+  relied_.clear();
+  views_.NoteReadAt(read_ts);
+  return known;
+}
+
 Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
                                                          std::vector<kv::Request> requests,
                                                          ReadExtras extras) {
@@ -249,9 +266,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   if (auto at = EarliestCommit()) CO_RETURN_IF_ERROR(co_await views_.MoveTo(views_.current(), *at));
   if (MustReserveApart(extras.queueing)) co_await ReserveApart(&requests);
   // Pending guards go with the next request, as after a read of the write buffer.
-  if (auto known = locks_.rows().Answer(requests, view->time.read_ts(), !txn_.is_weak())) {
-    co_return *std::move(known);
-  }
+  if (auto known = AnswerHere(*view, requests, extras)) co_return *std::move(known);
   std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
@@ -277,6 +292,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       const auto accepted =
           co_await AcceptReplies(view, batch, &response, extras.locks_only_absence);
       if (!accepted.has_value()) co_return keep_and_fail(accepted.error());
+      if (extras.recurs) context_->guard_holds->Remember(requests, response.response.replies());
       if (known_guards_.until() < view->time.read_ts())
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
       co_return skipped.PutBack(std::move(response.response.replies()));

@@ -36,6 +36,7 @@ struct ReadExtras {
   uint32_t locks_max = 0;
   kv::Queueing queueing = {};
   bool locks_only_absence = false;  // see kv::GetOptions; it is not sent
+  bool recurs = false;              // likewise, and the catalog is far
 };
 
 class ReadSender {
@@ -82,6 +83,10 @@ class ReadSender {
   Task<void> ReserveApart(const std::vector<kv::Request>* requests);
   // Moves the current view if its reads are unchanged. A failure leaves the transaction as it was.
   Task<bool> TryMove(kv::Timestamp to);
+  // Returns the replies if the transaction's locks or the gateway's schema leases tell them.
+  std::optional<std::vector<kv::Reply>> AnswerHere(const ReadView& view,
+                                                   const std::vector<kv::Request>& requests,
+                                                   const ReadExtras& extras);
   // Accounts for a response. Returns an error if the transaction has ended meanwhile.
   std::optional<kv::Error> NoteResponse(const kv::BatchRequest& batch,
                                         const std::vector<kv::Key>& locks, int64_t sent_ns,

@@ -75,6 +75,7 @@ Task<KvResult<bool>> ReadViews::MoveTo(ReadViewPtr view, Timestamp ts) {
 }
 
 Task<KvResult<bool>> ReadViews::Refresh(kv::RefreshRequest reads, Timestamp to, ReadTime* time) {
+  if (context_->guard_holds->DropHeld(&reads, to)) co_return true;
   if (txn_.bulk().has_own()) {
     reads.spans = txn_.bulk().WithoutOwn(std::move(reads.spans));
     if (reads.spans.empty() && reads.column_reads.empty() && reads.held.keys.empty())

@@ -124,21 +124,23 @@ Node::Node(NodeOptions options, NodeSeams seams)
       &statement_memory_, seams_.control_executor);
   sessions_ = std::make_unique<sql::SessionFactoryImpl>(
       db_.get(), &catalog_,
-      sql::SessionFactoryOptions{.rng = seams_.rng.Fork(),
-                                 .executor = seams_.executor,
-                                 .control_executor = seams_.control_executor,
-                                 .connections_max = options_.connections_max,
-                                 .dropped_rows = MakeDroppedRowsOptions(),
-                                 .memory = &statement_memory_,
-                                 .spill = seams_.spill,
-                                 .background = &front_->pacer(),
-                                 .coordination = coordination_.get(),
-                                 .cluster = access_.get(),
-                                 .cluster_settings = &cluster_settings_,
-                                 .sources = seams_.sources,
-                                 .system_id = options_.system_id,
-                                 .region = std::string(kv::RegionOf(options_.locality)),
-                                 .large_change_rows = options_.large_change_rows});
+      sql::SessionFactoryOptions{
+          .rng = seams_.rng.Fork(),
+          .executor = seams_.executor,
+          .control_executor = seams_.control_executor,
+          .connections_max = options_.connections_max,
+          .dropped_rows = MakeDroppedRowsOptions(),
+          .memory = &statement_memory_,
+          .spill = seams_.spill,
+          .background = &front_->pacer(),
+          .coordination = coordination_.get(),
+          .cluster = access_.get(),
+          .cluster_settings = &cluster_settings_,
+          .sources = seams_.sources,
+          .system_id = options_.system_id,
+          .region = std::string(kv::RegionOf(options_.locality)),
+          .large_change_rows = options_.large_change_rows,
+          .is_far_from_catalog = [this] { return db_->IsFarFromCatalog(); }});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));
   });
@@ -223,6 +225,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
           },
       .goals = &goals_,
       .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
+      .round_trip_to_us = [this](kv::NodeId to) { return clock_monitor_.RoundTripToUs(to); },
       .heartbeat_executor = seams_.control_executor};
 }
 

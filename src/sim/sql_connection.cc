@@ -96,7 +96,7 @@ int64_t SqlRows::Int(size_t row, size_t column) const {
 Task<sql::SqlStatus> SqlConnection::Open() {
   if (session_ != nullptr) co_return sql::SqlStatus();
   sql::SessionOptions options;
-  options.user = sql::kRootRole;
+  options.user = user_.value_or(sql::kRootRole);
   options.database = sql::kDefaultDatabase;
   options.process_id = client_ + 2;
   // Some clients are less patient than others.

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -40,6 +41,8 @@ class SqlConnection {
                 std::function<void(std::string_view)> observe)
       : sessions_(sessions), client_(client), observe_(std::move(observe)) {}
 
+  // Instead of root. REQUIRES: no statement has run.
+  void LogInAs(std::string user) { user_ = std::move(user); }
   // From now on statements go under the extended protocol, or not (the default).
   void UsePrepared(bool prepared) { use_prepared_ = prepared; }
   // `text`: one statement, with $1, $2, ... for the parameters, at most nine; without any and not
@@ -75,6 +78,7 @@ class SqlConnection {
   sql::SessionFactory* const sessions_;
   const int client_;
   const std::function<void(std::string_view)> observe_;
+  std::optional<std::string> user_;
   std::unique_ptr<sql::Session> session_;
   bool use_prepared_ = false;
   std::map<std::string, std::string> prepared_;  // text -> name

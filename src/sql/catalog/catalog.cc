@@ -27,6 +27,36 @@ using catalog_records::kRelation;
 using catalog_records::kRole;
 using catalog_records::kRolesVersion;
 
+// For what logins and the planner read again and again.
+constexpr kv::GetOptions kRecurringRead = {.recurs = true};
+
+kv::GetOptions LockingIf(bool lock) {
+  return {.lock = lock ? kv::LockStrength::kExclusive : kv::LockStrength::kNone};
+}
+
+Task<SqlResult<std::optional<NamespaceEntry>>> GetNamespaceEntry(kv::Txn* txn, DescriptorId parent,
+                                                                 std::string name,
+                                                                 kv::GetOptions options) {
+  kv::Key key = kv::keys::Namespace(parent, name);
+  auto got = co_await txn->Get(std::move(key), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  if (!got->value.has_value()) co_return std::optional<NamespaceEntry>();
+  std::optional<NamespaceEntry> entry = DecodeNamespaceEntry(*got->value);
+  if (!entry.has_value()) co_return Damaged("namespace", parent);
+  co_return entry;
+}
+
+Task<SqlResult<std::optional<Descriptor>>> GetStoredDescriptor(kv::Txn* txn, DescriptorId id,
+                                                               kv::GetOptions options) {
+  kv::Key key = kv::keys::Descriptor(id);
+  auto got = co_await txn->Get(std::move(key), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  if (!got->value.has_value()) co_return std::optional<Descriptor>();
+  std::optional<Descriptor> descriptor = DecodeDescriptor(*got->value);
+  if (!descriptor.has_value()) co_return Damaged("descriptor", id);
+  co_return descriptor;
+}
+
 // The keys that Catalog::LoadRoles reads.
 kv::Span RolesSpan() {
   return {kv::keys::AllAccess().start, kv::keys::Access(kRelation, 0)};
@@ -214,7 +244,7 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const Cat
     schema_id = scope->database_id;
   } else if (!default_public) {
     kv::Key key = kv::keys::Namespace(scope->database_id, name.first);
-    const auto got = co_await txn->Get(key, kv::GetOptions());
+    const auto got = co_await txn->Get(key, kRecurringRead);
     if (!got.has_value()) co_return FromKvError(got.error());
     missing.schema_missing = !got->value.has_value();
     // Another schema may take this one's name, and bring the relation with it.
@@ -226,7 +256,7 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const Cat
     schema_id = schema->id;
   }
   CO_ASSIGN_OR_RETURN(std::optional<NamespaceEntry> entry,
-                      co_await FindEntry(txn, schema_id, name.second, false));
+                      co_await GetNamespaceEntry(txn, schema_id, name.second, kRecurringRead));
   if (!entry.has_value()) {
     missing.name_guards.push_back({kv::keys::Namespace(schema_id, name.second), kv::Timestamp()});
     co_return missing;
@@ -322,7 +352,7 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
   if (present != nullptr) txn = present.get();
   std::vector<kv::Key> keys = {kv::keys::Access(kRolesVersion, 0),
                                kv::keys::Access(kRolesVersion, 1)};
-  auto versions = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
+  auto versions = co_await txn->MultiGet(std::move(keys), kRecurringRead);
   if (!versions.has_value()) co_return FromKvError(versions.error());
   const kv::Timestamp versions_at = txn->read_timestamp();
   std::vector<kv::ReadId> scans;
@@ -425,15 +455,7 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(
 
 Task<SqlResult<std::optional<NamespaceEntry>>> Catalog::FindEntry(kv::Txn* txn, DescriptorId parent,
                                                                   std::string name, bool lock) {
-  kv::Key key = kv::keys::Namespace(parent, name);
-  kv::GetOptions options;
-  if (lock) options.lock = kv::LockStrength::kExclusive;
-  auto got = co_await txn->Get(std::move(key), options);
-  if (!got.has_value()) co_return FromKvError(got.error());
-  if (!got->value.has_value()) co_return std::optional<NamespaceEntry>();
-  std::optional<NamespaceEntry> entry = DecodeNamespaceEntry(*got->value);
-  if (!entry.has_value()) co_return Damaged("namespace", parent);
-  co_return entry;
+  return GetNamespaceEntry(txn, parent, std::move(name), LockingIf(lock));
 }
 
 Task<SqlResult<std::vector<NamespaceEntry>>> Catalog::ReadEntries(kv::Txn* txn,
@@ -456,24 +478,16 @@ Task<SqlResult<std::vector<NamespaceEntry>>> Catalog::ReadEntries(kv::Txn* txn,
 
 Task<SqlResult<std::optional<Descriptor>>> Catalog::ReadDescriptor(kv::Txn* txn, DescriptorId id,
                                                                    bool lock) {
-  kv::Key key = kv::keys::Descriptor(id);
-  kv::GetOptions options;
-  if (lock) options.lock = kv::LockStrength::kExclusive;
-  auto got = co_await txn->Get(std::move(key), options);
-  if (!got.has_value()) co_return FromKvError(got.error());
-  if (!got->value.has_value()) co_return std::optional<Descriptor>();
-  std::optional<Descriptor> descriptor = DecodeDescriptor(*got->value);
-  if (!descriptor.has_value()) co_return Damaged("descriptor", id);
-  co_return descriptor;
+  return GetStoredDescriptor(txn, id, LockingIf(lock));
 }
 
 Task<SqlResult<std::optional<DatabaseDescriptor>>> Catalog::FindDatabase(kv::Txn* txn,
                                                                          std::string name) {
   CO_ASSIGN_OR_RETURN(std::optional<NamespaceEntry> entry,
-                      co_await FindEntry(txn, 0, std::move(name), false));
+                      co_await GetNamespaceEntry(txn, 0, std::move(name), kRecurringRead));
   if (!entry.has_value()) co_return std::optional<DatabaseDescriptor>();
   CO_ASSIGN_OR_RETURN(std::optional<Descriptor> descriptor,
-                      co_await ReadDescriptor(txn, entry->id, false));
+                      co_await GetStoredDescriptor(txn, entry->id, kRecurringRead));
   if (!descriptor.has_value() || !std::holds_alternative<DatabaseDescriptor>(*descriptor)) {
     co_return Damaged("database", entry->id);
   }

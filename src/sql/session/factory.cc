@@ -80,6 +80,21 @@ Task<SqlStatus> RunInOwnSession(const SessionServices* services, OwnSession own,
   co_return done;
 }
 
+// Keeps in use what every login reads, so that a login asks only for its database, and that the
+// time of its password check does not depend on earlier logins.
+Task<void> KeepLoginRecordsInUse(const SessionServices* services, std::function<bool()> is_far) {
+  constexpr int64_t kEveryNs = 5'000'000'000;
+  for (;;) {
+    co_await Sleep(kEveryNs);
+    if (!is_far()) continue;
+    const std::unique_ptr<kv::Txn> txn = BeginStartup(services->db);
+    // After a failure the next login reads them itself, and reports it.
+    const SqlResult<RolesPtr> roles = co_await services->catalog->LoadRoles(txn.get());
+    if (roles.has_value()) (void)co_await LoadInitialSettings(txn.get(), /*to_change=*/false);
+    co_await txn->Rollback();
+  }
+}
+
 Executor* ControlExecutorOf(const SessionFactoryOptions& options) {
   return options.control_executor != nullptr ? options.control_executor : options.executor;
 }
@@ -152,6 +167,10 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
       options.executor,
       WatchIndexBuilds(db, catalog, options.cluster_settings,
                        [this](IndexBuild build) { return ContinueIndexBuild(std::move(build)); }));
+  if (options.is_far_from_catalog != nullptr) {
+    own_sessions_.Spawn(options.executor,
+                        KeepLoginRecordsInUse(&services_, options.is_far_from_catalog));
+  }
 }
 
 SessionFactoryImpl::~SessionFactoryImpl() = default;

@@ -53,6 +53,8 @@ struct SessionFactoryOptions {
   uint64_t system_id = 0;   // identifies the cluster to consumers of changes
   std::string region = {};  // what steno.region shows
   int64_t large_change_rows = kLargeChangeRows;
+  // See kv::GetOptions::recurs. If empty, it never is.
+  std::function<bool()> is_far_from_catalog = nullptr;
 };
 
 // Sessions must be closed and destroyed before it. It is to be destroyed the way a TaskScope is.

@@ -78,11 +78,11 @@ std::optional<InitialSettings> InitialSettings::Decode(std::string_view bytes) {
 }
 
 kv::Key InitialSettingsKey() {
-  return kv::keys::Setting("steno.initial_settings");
+  return kv::keys::InitialSettings();
 }
 
 Task<SqlResult<InitialSettings>> LoadInitialSettings(kv::Txn* txn, bool to_change) {
-  kv::GetOptions options;
+  kv::GetOptions options = {.recurs = true};
   if (to_change) options.lock = kv::LockStrength::kExclusive;
   // MultiGet, so that the caller can take the read back with Txn::Use.
   std::vector<kv::Key> keys = {InitialSettingsKey()};

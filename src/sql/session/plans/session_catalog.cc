@@ -75,7 +75,7 @@ Task<SqlResult<bool>> SessionCatalog::AreCurrent(std::vector<Dependency> depende
   std::vector<kv::Key> keys;
   keys.reserve(expected.size());
   for (const kv::Guard& guard : expected) keys.push_back(guard.key);
-  auto got = co_await txn_.BeginKvIfNeeded()->MultiGet(std::move(keys), kv::GetOptions());
+  auto got = co_await txn_.BeginKvIfNeeded()->MultiGet(std::move(keys), {.recurs = true});
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < expected.size(); ++i) {
     const kv::GetResult& read = (*got)[i];

@@ -110,6 +110,10 @@ Node::Node(NodeOptions options, NodeSeams seams)
               },
           .has_local_reads =
               [this](const kv::BatchRequest& batch) { return txn::HasLocalReads(&goals_, batch); },
+          .is_near =
+              [this](kv::NodeId node) {
+                return clock_monitor_.IsInRegion(node, seams_.clock->MonotonicNs());
+              },
           .self = options_.id,
           .local = this},
       seams_.rng.Fork());

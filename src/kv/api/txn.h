@@ -123,6 +123,20 @@ struct ScanPage {
   std::optional<Key> resume;
 };
 
+// The arguments of a Get or MultiGet without locks if it has `keys`, else of a Scan or MultiScan.
+struct ExpectedRead {
+  std::vector<Key> keys = {};
+  GetOptions get = {};
+  std::vector<Span> spans = {};
+  ScanOptions scan = {};
+};
+// Holds what was read for Txn::Expect.
+class Expectation {
+ public:
+  virtual ~Expectation() = default;
+};
+using ExpectationPtr = std::shared_ptr<Expectation>;
+
 // Names a read of a transaction; 0: none.
 using ReadId = uint64_t;
 
@@ -219,6 +233,11 @@ class Txn {
   // Announces a Scan or MultiScan with exactly these arguments. It does not wait or fail, and
   // changes no result: the spans count as read only once that call has come.
   virtual void PrefetchScan(std::vector<Span> spans, ScanOptions options) = 0;
+  // The same for reads that are to share the round trip of the next read, as far as the node has
+  // memory to spare. They are forgotten with the result, which may be null.
+  virtual ExpectationPtr Expect(std::vector<ExpectedRead> reads) = 0;
+  // Whether the key's leaseholder is believed to be up, and in this node's region. No I/O.
+  virtual bool IsNear(KeyView key) const = 0;
 
   // Whether another node serves the key, and the transaction has done nothing that rules out
   // ForwardUpdate. No I/O.

@@ -180,6 +180,14 @@ std::map<kv::NodeId, ClockSample> ClockMonitor::Samples() const {
   return latest;
 }
 
+bool ClockMonitor::IsInRegion(kv::NodeId peer, int64_t now_ns) const {
+  constexpr int64_t kRegionRoundTripUs = 5'000;
+  absl::MutexLock lock(&mu_);
+  const auto it = samples_.find(peer);
+  return it != samples_.end() && now_ns - it->second.latest.at_ns <= kSampleLifeNs &&
+         it->second.precise.rtt_us <= kRegionRoundTripUs;
+}
+
 kv::NodeId ClockMonitor::Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const {
   constexpr int64_t kLatelyNs = 2'000'000'000;
   absl::MutexLock lock(&mu_);

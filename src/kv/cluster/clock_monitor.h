@@ -84,6 +84,8 @@ class ClockMonitor {
   std::map<kv::NodeId, ClockSample> Samples() const;
   // Returns the one of `nodes` with the shortest round trip, or none if none has answered lately.
   kv::NodeId Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const;
+  // Whether the peer has answered lately, and as quickly as one of the same region.
+  bool IsInRegion(kv::NodeId peer, int64_t now_ns) const;
   // The round trip to the farthest peer that answers, for timeouts that grow with the distance.
   int64_t FarthestRoundTripUs() const { return farthest_us_.load(std::memory_order_relaxed); }
   int64_t NearestRoundTripUs() const { return nearest_us_.load(std::memory_order_relaxed); }

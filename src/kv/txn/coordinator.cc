@@ -135,13 +135,15 @@ static kv::ColumnMask ColumnsRead(const TxnState& txn, const kv::GetOptions& opt
   return narrows ? columns : kv::kAllColumns;
 }
 
-Task<KvResult<ReadViewPtr>> Coordinator::ViewFor(kv::GetOptions options) {
-  if (locks_.held().full()) co_return views_.current();
+// Where keys are read for a constraint, at the weaker levels: as they are now.
+static Task<KvResult<ReadViewPtr>> ViewFor(ReadViews* views, TxnLocks* locks,
+                                           kv::GetOptions options) {
+  if (locks->held().full()) co_return views->current();
   if (options.lock == LockStrength::kNone && !options.only_presence) {
-    co_return co_await views_.ViewForChecks();
+    co_return co_await views->ViewForChecks();
   }
   // The lock, or the presence, is what has to last.
-  co_return views_.NewView();
+  co_return views->NewView();
 }
 
 Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
@@ -179,7 +181,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
     co_return GetResult{};  // the key of a table lock never has a value
   }
   if (options.newest && txn_.is_weak()) {
-    CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
+    CO_ASSIGN_OR_RETURN(view, co_await ViewFor(&views_, &locks_, options));
   }
   const ReadExtras extras{
       .queueing = queueing, .locks_only_absence = options.locks_only_absence, .recurs = recurs};
@@ -253,7 +255,7 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
                                            std::vector<GetResult>* results) {
   ReadViewPtr view = views_.current();
   if (options.newest && txn_.is_weak()) {
-    CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
+    CO_ASSIGN_OR_RETURN(view, co_await ViewFor(&views_, &locks_, options));
   }
   // One read, however many batches it takes.
   const kv::ColumnMask columns = ColumnsRead(txn_, options);
@@ -302,12 +304,13 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
   co_return true;
 }
 
-std::string Coordinator::ProgramFor(const std::vector<Span>& spans,
-                                    const kv::ScanOptions& options) const {
+// Returns the program to send with a scan of the spans; empty if there is none.
+static std::string ProgramFor(const TxnState& txn, const std::vector<Span>& spans,
+                              const kv::ScanOptions& options) {
   // The other node does not know this transaction's writes.
-  const auto is_written = [this](const Span& span) { return txn_.writes().HasIn(span); };
+  const auto is_written = [&txn](const Span& span) { return txn.writes().HasIn(span); };
   if (options.program == nullptr || std::ranges::any_of(spans, is_written)) return {};
-  return ProgramToSend(*context_, spans, options);
+  return ProgramToSend(*txn.context(), spans, options);
 }
 
 void Coordinator::PrefetchScan(std::vector<Span> spans, kv::ScanOptions options) {
@@ -316,7 +319,27 @@ void Coordinator::PrefetchScan(std::vector<Span> spans, kv::ScanOptions options)
   if (txn_.bulk().IsSendingTo(requests)) return;
   views_.prefetched().Start(
       context_->router, context_->executor, context_->background, *views_.current(),
-      {{}, views_.Meta(), {}, std::move(requests), ProgramFor(spans, options)});
+      {{}, views_.Meta(), {}, std::move(requests), ProgramFor(txn_, spans, options)});
+}
+
+kv::ExpectationPtr Coordinator::Expect(std::vector<kv::ExpectedRead> reads) {
+  if (txn_.CheckUsable().has_value() || txn_.bulk().is_sending()) return nullptr;
+  std::vector<kv::BatchRequest> batches;
+  for (kv::ExpectedRead& read : reads) {
+    if (read.keys.empty()) {
+      kv::BatchRequest& batch = batches.emplace_back();
+      batch.requests = ScanRequests(&read.spans, &read.scan);
+      batch.program = ProgramFor(txn_, read.spans, read.scan);
+      continue;
+    }
+    std::erase_if(read.keys, [&](const Key& key) {
+      return txn_.writes().Find(key, read.get.snapshot) != nullptr;
+    });
+    batches.push_back(BatchOfGets(*context_, std::move(read.keys), ColumnsRead(txn_, read.get),
+                                  read.get.bytes_max));
+  }
+  return views_.prefetched().expected().Add(context_, &views_.current()->time,
+                                            txn_.options().memory, std::move(batches));
 }
 
 Task<KvResult<ScanPage>> Coordinator::Scan(Span span, kv::ScanOptions options) {
@@ -334,7 +357,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   const auto count = static_cast<int64_t>(spans.size());
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
-  ReadExtras extras{.program = ProgramFor(spans, options)};
+  ReadExtras extras{.program = ProgramFor(txn_, spans, options)};
   const bool will_lock = options.will_lock != LockStrength::kNone;
   if (txn_.is_weak()) {
     if (will_lock) extras.queueing = txn_.reservations().ForLocks();

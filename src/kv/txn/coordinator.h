@@ -32,6 +32,8 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override;
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override;
+  kv::ExpectationPtr Expect(std::vector<kv::ExpectedRead> reads) override;
+  bool IsNear(kv::KeyView key) const override { return context_->router->IsNear(key); }
   bool MayForwardUpdate(kv::KeyView key) const override { return committer_.MayForwardUpdate(key); }
   Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key,
                                                                std::string program) override {
@@ -94,8 +96,6 @@ class Coordinator final : public kv::Txn {
   bool has_read() const override { return txn_.has_read(); }
 
  private:
-  // Where keys are read for a constraint, at the weaker levels: as they are now.
-  Task<kv::KvResult<ReadViewPtr>> ViewFor(kv::GetOptions options);
   // `*counts`: whether the value itself has to stand for as long as the view does.
   kv::KvResult<kv::GetResult> TakeGet(const ReadView& view, const kv::Key& key,
                                       const kv::GetOptions& options, kv::Reply* reply,
@@ -104,8 +104,6 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<bool>> SendGets(std::vector<kv::Key> keys, std::vector<size_t> asked,
                                     kv::GetOptions options, bool at_once,
                                     std::vector<kv::GetResult>* results);
-  // Returns the program to send with a scan of the spans; empty if there is none.
-  std::string ProgramFor(const std::vector<kv::Span>& spans, const kv::ScanOptions& options) const;
 
   const TxnContext* const context_;
   LongKeyAllowance reserved_keys_;

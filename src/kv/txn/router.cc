@@ -217,6 +217,15 @@ NodeId Router::FollowerFor(const RangeEntry& entry, const BatchRequest& batch,
   return BorrowedOf(options_.local, entry.range, batch) >= needed ? options_.self : NodeId();
 }
 
+bool Router::IsNear(kv::KeyView key) const {
+  const auto is_near = [this](NodeId node) {
+    return node == options_.self || (options_.is_near && options_.is_near(node));
+  };
+  const RangeEntry entry = options_.ranges->Find(options_.ranges->RangeOf(key));
+  if (entry.leaseholder.valid()) return is_near(entry.leaseholder);
+  return std::ranges::any_of(entry.replicas, is_near);
+}
+
 NodeId Router::NodeBatchTarget(BatchRequest* part) const {
   if (!options_.nodes->SendsNodeBatches()) return {};
   const std::optional<kv::RangeId> range = options_.ranges->WholeRange(*part);

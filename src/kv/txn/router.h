@@ -98,6 +98,8 @@ struct RouterOptions {
   std::function<kv::NodeId(const std::vector<kv::NodeId>& replicas)> nearest = nullptr;
   // Whether the batch's range should have a replica in each region. May be empty.
   std::function<bool(const kv::BatchRequest& batch)> has_local_reads = nullptr;
+  // Whether another node answers, and is as near as one of the same region. May be empty: none is.
+  std::function<bool(kv::NodeId node)> is_near = nullptr;
   // This node, whose replicas may hold read leases. `local` may be null.
   kv::NodeId self = {};
   kv::LocalReads* local = nullptr;
@@ -144,6 +146,9 @@ class Router {
 
   // Returns the other node to which `part` may go in a node batch, if any, and sets its range.
   kv::NodeId NodeBatchTarget(kv::BatchRequest* part) const;
+
+  // See kv::Txn::IsNear.
+  bool IsNear(kv::KeyView key) const;
 
   // One attempt, as NodeSender makes it.
   Task<std::optional<kv::BatchResponse>> AskOnce(kv::NodeId node, kv::BatchRequest request) {

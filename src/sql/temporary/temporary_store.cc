@@ -478,7 +478,7 @@ class TemporaryTxn final : public kv::Txn {
   }
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override {
-    // All are of one index.
+    // All are of one table, or of its partitions.
     reads_here_ = !spans.empty() && store_.Owns(spans[0].start);
     if (!reads_here_) return txn_->MultiScan(std::move(spans), options);
     std::vector<kv::ScanPage> pages;
@@ -494,6 +494,13 @@ class TemporaryTxn final : public kv::Txn {
     if (spans.empty() || store_.Owns(spans[0].start)) return;
     txn_->PrefetchScan(std::move(spans), std::move(options));
   }
+  kv::ExpectationPtr Expect(std::vector<kv::ExpectedRead> reads) override {
+    std::erase_if(reads, [this](const kv::ExpectedRead& read) {
+      return store_.Owns(read.keys.empty() ? read.spans[0].start : read.keys[0]);
+    });
+    return txn_->Expect(std::move(reads));
+  }
+  bool IsNear(kv::KeyView key) const override { return store_.Owns(key) || txn_->IsNear(key); }
   bool MayForwardUpdate(kv::KeyView key) const override {
     return !store_.Owns(key) && store_.pending_bytes() == 0 && txn_->MayForwardUpdate(key);
   }
@@ -534,7 +541,7 @@ class TemporaryTxn final : public kv::Txn {
     return txn_->BufferedWritesIn(span);
   }
   Task<kv::KvResult<bool>> BulkWrite(kv::SortedRows rows, bool must_be_absent) override {
-    // All are of one index.
+    // All are of one table, or of its partitions.
     if (rows.empty() || !store_.Owns(rows.first())) {
       return txn_->BulkWrite(std::move(rows), must_be_absent);
     }

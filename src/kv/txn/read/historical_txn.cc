@@ -36,6 +36,7 @@ bool IsSkippedGet(const kv::Reply& reply) {
 
 HistoricalTxn::HistoricalTxn(const TxnContext* context, kv::TxnId id, kv::TxnOptions options)
     : context_(context),
+      memory_(options.memory),
       meta_{.id = id,
             .read_ts = options.as_of,
             .uncertainty_limit = kv::kHistorical,
@@ -108,7 +109,7 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
     batch.requests.emplace_back(kv::GetRequest{.key = guard.key});
   }
   const int64_t sent_ns = context_->clock->clock().MonotonicNs();
-  RoutedResponse routed = co_await context_->router->Send(batch);
+  RoutedResponse routed = co_await expected_.Send(context_->router, batch, nullptr);
   costs_.requests += std::max<int64_t>(1, static_cast<int64_t>(routed.clocks.size()));
   costs_.waited_ns += context_->clock->clock().MonotonicNs() - sent_ns;
   if (!routed.ok()) co_return HistoricalError(routed.refusal());
@@ -184,6 +185,21 @@ Task<kv::KvResult<std::vector<kv::ScanPage>>> HistoricalTxn::MultiScan(std::vect
     pages.push_back({std::move(*rows), std::move(resume)});
   }
   co_return pages;
+}
+
+kv::ExpectationPtr HistoricalTxn::Expect(std::vector<kv::ExpectedRead> reads) {
+  std::vector<kv::BatchRequest> batches;
+  for (kv::ExpectedRead& read : reads) {
+    if (read.keys.empty()) {
+      kv::BatchRequest& batch = batches.emplace_back();
+      batch.requests = ScanRequests(&read.spans, &read.scan);
+      batch.program = ProgramToSend(*context_, read.spans, read.scan);
+    } else {
+      batches.push_back(
+          BatchOfGets(*context_, std::move(read.keys), kv::kAllColumns, read.get.bytes_max));
+    }
+  }
+  return expected_.Add(context_, nullptr, memory_, std::move(batches));
 }
 
 Task<void> HistoricalTxn::Rollback() {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "kv/txn/read/expected_reads.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {
@@ -26,6 +27,8 @@ class HistoricalTxn final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return context_->router->ranges().Cut(std::move(span), parts);
   }
+  kv::ExpectationPtr Expect(std::vector<kv::ExpectedRead> reads) override;
+  bool IsNear(kv::KeyView key) const override { return context_->router->IsNear(key); }
   void AddGuard(kv::Guard guard) override;
   void RelyOnGuards() override { relied_ = guards_.size(); }
 
@@ -93,6 +96,7 @@ class HistoricalTxn final : public kv::Txn {
   std::optional<kv::Error> CheckGuards(std::span<const kv::Reply> replies);
 
   const TxnContext* const context_;
+  MemoryPool* const memory_;
   kv::TxnMeta meta_;
   OpenReads::Owner pins_;
   OpenReads::Pin pin_;
@@ -100,6 +104,7 @@ class HistoricalTxn final : public kv::Txn {
   size_t relied_ = 0;              // how many of the first of them were relied on
   std::vector<kv::Guard> proven_;
   kv::TxnCosts costs_;
+  ExpectedReads expected_;
   std::optional<kv::Error> failure_;
 };
 

@@ -8,19 +8,6 @@
 namespace steno::txn {
 namespace {
 
-Task<void> SendPrefetch(Router* router, kv::BatchRequest batch, ReadTime time,
-                        Promise<RoutedResponse> response) {
-  response.Set(co_await router->Send(batch, &time));
-}
-
-Task<RoutedResponse> AwaitPrefetch(Future<RoutedResponse> prefetched, Router* router,
-                                   const kv::BatchRequest* batch, const ReadTime* time) {
-  RoutedResponse response = co_await std::move(prefetched);
-  if (response.ok()) co_return response;
-  // The reason for the refusal may be gone by now.
-  co_return co_await router->Send(*batch, time);
-}
-
 bool IsSameScan(const kv::Request& sent, const kv::Request& wanted) {
   const auto& a = std::get<kv::ScanRequest>(sent);
   const auto* b = std::get_if<kv::ScanRequest>(&wanted);
@@ -46,13 +33,14 @@ Task<RoutedResponse> PrefetchedScans::Send(Router* router, const ReadView& view,
            batch.guards.empty() && sent.batch.program == batch.program &&
            std::ranges::equal(sent.batch.requests, batch.requests, IsSameScan);
   });
-  if (scan == scans_.end()) return router->Send(batch, &view.time);
+  if (scan == scans_.end()) return expected_.Send(router, batch, &view.time);
   Future<RoutedResponse> response = std::move(scan->response);
   scans_.erase(scan);
   return AwaitPrefetch(std::move(response), router, &batch, &view.time);
 }
 
 void PrefetchedScans::Drop(const kv::Span& span) {
+  expected_.Clear();
   std::erase_if(scans_, [&span](const Scan& scan) {
     return std::ranges::any_of(scan.batch.requests, [&span](const kv::Request& request) {
       return std::get<kv::ScanRequest>(request).span.Overlaps(span);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "kv/api/messages.h"
+#include "kv/txn/read/expected_reads.h"
 #include "kv/txn/read/read_view.h"
 #include "kv/txn/router.h"
 #include "runtime/executor.h"
@@ -29,7 +30,11 @@ class PrefetchedScans {
   Task<RoutedResponse> Send(Router* router, const ReadView& view, const kv::BatchRequest& batch);
   // Drops those that read in `span`, where rows change without a new timestamp.
   void Drop(const kv::Span& span);
-  void Clear() { scans_.clear(); }
+  void Clear() {
+    scans_.clear();
+    expected_.Clear();
+  }
+  ExpectedReads& expected() { return expected_; }
 
  private:
   struct Scan {
@@ -39,6 +44,7 @@ class PrefetchedScans {
   };
 
   std::vector<Scan> scans_;
+  ExpectedReads expected_;
 };
 
 }  // namespace steno::txn

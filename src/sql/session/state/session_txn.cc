@@ -137,9 +137,9 @@ bool SessionTxn::RowLocks::Count(const kv::Key& first, size_t keys, kv::GetOptio
   return asked <= max;
 }
 
-Task<kv::KvResult<std::vector<kv::GetResult>>> SessionTxn::TooManyRowLocks() {
-  error_ = {.kind = kv::ErrorKind::kOldView, .message = "the statement locks too many rows"};
-  co_return *error_;
+Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks(std::optional<kv::Error>* error) {
+  *error = {.kind = kv::ErrorKind::kOldView, .message = "the statement locks too many rows"};
+  co_return **error;
 }
 
 void SessionTxn::Note(const kv::Error& error) {

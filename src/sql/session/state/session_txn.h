@@ -46,6 +46,9 @@ Task<T> SignalingEnd(Task<T> operation, Promise<bool> ended) {
   co_return result;
 }
 
+// Fails a MultiGet, and keeps its error in *error.
+Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks(std::optional<kv::Error>* error);
+
 class SessionTxn final : public kv::Txn {
  public:
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
@@ -75,7 +78,7 @@ class SessionTxn final : public kv::Txn {
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
                                                           kv::GetOptions options) override {
     if (!keys.empty() && !row_locks_.Count(keys.front(), keys.size(), &options)) {
-      return TooManyRowLocks();
+      return TooManyRowLocks(&error_);
     }
     if (!keys.empty() && options.lock == kv::LockStrength::kNone) shape_.NoteRead(keys.front());
     return RunLocking(options, txn_->MultiGet(std::move(keys), options));
@@ -93,6 +96,10 @@ class SessionTxn final : public kv::Txn {
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) noexcept override {
     if (!abandoned_) txn_->PrefetchScan(std::move(spans), std::move(options));
   }
+  kv::ExpectationPtr Expect(std::vector<kv::ExpectedRead> reads) noexcept override {
+    return abandoned_ ? nullptr : txn_->Expect(std::move(reads));
+  }
+  bool IsNear(kv::KeyView key) const noexcept override { return txn_->IsNear(key); }
   bool MayForwardUpdate(kv::KeyView key) const noexcept override {
     return !abandoned_ && interrupt_->reason() == Interrupt::Reason::kNone &&
            txn_->MayForwardUpdate(key);
@@ -213,14 +220,19 @@ class SessionTxn final : public kv::Txn {
   bool dead() const { return abandoned_ || dead_; }
 
  private:
-  Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks();
   // Returns whether the interrupted operation has ended soon enough.
   Task<bool> Stop(Promise<bool> ended);
 
+  // `lock_timeout_ms`: 0 for none.
   template <typename T>
-  Task<kv::KvResult<T>> Run(Task<kv::KvResult<T>> operation) {
+  Task<kv::KvResult<T>> Run(Task<kv::KvResult<T>> operation, int64_t lock_timeout_ms = 0) {
     // An operation that was given up may still use the transaction.
     if (abandoned_) co_return kv::Error{.kind = kv::ErrorKind::kCancelled};
+    std::optional<Deadline> deadline;
+    if (lock_timeout_ms != 0) {
+      deadline.emplace(interrupt_, executor_, Interrupt::Reason::kLockTimeout);
+      deadline->Start(lock_timeout_ms);
+    }
     std::optional<Promise<bool>> ended;
     if (has_savepoint_) operation = SignalingEnd(std::move(operation), ended.emplace());
     kv::KvResult<T> result = co_await RaceInterrupt<T>(interrupt_.get(), scope_, executor_, txn_,
@@ -234,6 +246,8 @@ class SessionTxn final : public kv::Txn {
     // Nothing else is possible now, and others may wait for its locks.
     if (abandoned_) co_await txn_->Rollback();
     if (!result.has_value()) Note(result.error());
+    // Why it was given up is asked for later.
+    if (deadline.has_value() && !abandoned_) deadline->Stop();
     co_return result;
   }
 
@@ -242,18 +256,7 @@ class SessionTxn final : public kv::Txn {
     const int64_t timeout_ms = settings_.timeouts().lock_ms;
     const bool waits =
         options.lock != kv::LockStrength::kNone && options.wait == kv::WaitPolicy::kBlock;
-    if (!waits || timeout_ms == 0) return Run(std::move(operation));
-    return RunWithin(timeout_ms, std::move(operation));
-  }
-
-  template <typename T>
-  Task<kv::KvResult<T>> RunWithin(int64_t timeout_ms, Task<kv::KvResult<T>> operation) {
-    Deadline deadline(interrupt_, executor_, Interrupt::Reason::kLockTimeout);
-    deadline.Start(timeout_ms);
-    kv::KvResult<T> result = co_await Run(std::move(operation));
-    // Why it was given up is asked for later.
-    if (!abandoned_) deadline.Stop();
-    co_return result;
+    return Run(std::move(operation), waits ? timeout_ms : 0);
   }
 
   const std::shared_ptr<kv::Txn> txn_;

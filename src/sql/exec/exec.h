@@ -150,6 +150,9 @@ class Cursor {
   virtual void Sift(const RowSieve* /*sieve*/) {}
   // Before the first Next: the reader wants only these rows. Others may come all the same.
   virtual void WantTop(const TopRows& /*top*/) {}
+  // Before the first Next: adds the read that it will begin with, if it knows one that takes no
+  // lock. No I/O, and no error: Next reports these.
+  virtual void ListFirstRead(std::vector<kv::ExpectedRead>* /*reads*/) {}
   // The reader has enough: Next is not called again. A scan tells the transaction how far its rows
   // were looked at, so that what lies behind them may change until the commit. No I/O; who forgets
   // to call it risks a conflict without need.

@@ -28,6 +28,9 @@ class MeasuredCursor : public Cursor {
   }
   void Want(int64_t rows) override { inner_->Want(rows); }
   void WantTop(const TopRows& top) override { inner_->WantTop(top); }
+  void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override {
+    inner_->ListFirstRead(reads);
+  }
   void Close() override { inner_->Close(); }
   int64_t affected_rows() const override { return inner_->affected_rows(); }
 

@@ -55,6 +55,14 @@ class PointReadCursor : public Cursor {
     co_return true;
   }
 
+  void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override {
+    const SqlResult<std::vector<kv::Span>> spans = SpansOf(scan_, *context_->eval);
+    if (!spans.has_value() || spans->empty()) return;
+    reads->push_back(
+        {.keys = {spans->front().start},
+         .get = {.snapshot = context_->ReadSnapshot(), .columns = scan_.reader->ColumnsRead()}});
+  }
+
  private:
   const ProjectNode& node_;
   const ScanNode& scan_;

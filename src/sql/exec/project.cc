@@ -60,6 +60,7 @@ class ProjectCursor : public Cursor {
     input_.WantTop(below);
   }
 
+  void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override { input_.ListFirstRead(reads); }
   void Close() override { input_.Close(); }
 
   Task<SqlResult<bool>> Next(Batch* out) override {

@@ -104,6 +104,58 @@ SqlError RowSource::Damaged() const {
   return errors::DataCorrupted("a damaged row of table \"" + table_->name + "\"");
 }
 
+kv::GetOptions RowSource::OptionsOfFetch() const {
+  return {.lock = will_lock_,
+          .newest = newest_,
+          .snapshot = snapshot(),
+          .columns = primary_->ColumnsRead(),
+          .bytes_max = 2 * kFetchBytesMax};
+}
+
+kv::ScanOptions RowSource::OptionsOfScan(size_t spans, bool reverse, int64_t max_rows) const {
+  kv::ScanOptions options;
+  options.reverse = reverse;
+  options.max_rows = max_rows;
+  if (spans == 1 && shortens_pages()) {
+    options.max_rows = max_rows == 0 ? FetchRows() : std::min(max_rows, FetchRows());
+  }
+  options.newest = newest_;
+  options.snapshot = snapshot();
+  if (is_primary()) options.will_lock = will_lock_;
+  return options;
+}
+
+std::vector<kv::Key> RowSource::KeysToFetch(const std::vector<Page>& pages, size_t first) const {
+  const int64_t keys_max = FetchRows();
+  std::vector<kv::Key> keys;
+  for (size_t i = first; i < pages.size(); ++i) {
+    const Rows& page = pages[i].rows;
+    for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < keys_max; ++k) {
+      keys.push_back(page.keys[k]);
+    }
+  }
+  return keys;
+}
+
+kv::ExpectedRead RowSource::ReadOfGet(std::vector<kv::Key> keys) const {
+  return {.keys = std::move(keys),
+          .get = {.snapshot = snapshot(),
+                  .columns = reader_->ColumnsRead(),
+                  .bytes_max = 2 * kFetchBytesMax}};
+}
+
+kv::ExpectedRead RowSource::ReadOfScan(std::vector<kv::Span> spans, bool reverse,
+                                       int64_t max_rows) const {
+  kv::ScanOptions options = OptionsOfScan(spans.size(), reverse, max_rows);
+  return {.spans = std::move(spans), .scan = std::move(options)};
+}
+
+void RowSource::ListFetch(const std::vector<Page>& pages,
+                          std::vector<kv::ExpectedRead>* reads) const {
+  std::vector<kv::Key> keys = KeysToFetch(pages, 0);
+  if (!keys.empty()) reads->push_back({.keys = std::move(keys), .get = OptionsOfFetch()});
+}
+
 Task<SqlResult<RowSource::Found>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
   const bool skips_locked = lock.wait == kv::WaitPolicy::kSkip;
   keys.resize(std::min(keys.size(), keys_per_get()));
@@ -152,12 +204,7 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
   Rows out;
   if (primary_keys.empty()) co_return out;
   if (context_->low_priority) co_await context_->host->Pace();
-  const kv::GetOptions options{.lock = will_lock_,
-                               .newest = newest_,
-                               .snapshot = snapshot(),
-                               .columns = primary_->ColumnsRead(),
-                               .bytes_max = 2 * kFetchBytesMax};
-  auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, OptionsOfFetch());
   if (!got.has_value()) co_return FromKvError(got.error());
   out.rows_read = context_->TxnFor(*table_)->last_read();
   if (!newest_ && will_lock_ == kv::LockStrength::kNone &&
@@ -200,15 +247,7 @@ Task<SqlResult<RowSource::Page>> RowSource::Scan(kv::Span span, bool reverse, in
 Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Span> spans,
                                                               bool reverse, int64_t max_rows) {
   if (context_->low_priority) co_await context_->host->Pace();
-  kv::ScanOptions options;
-  options.reverse = reverse;
-  options.max_rows = max_rows;
-  if (spans.size() == 1 && shortens_pages()) {
-    options.max_rows = max_rows == 0 ? FetchRows() : std::min(max_rows, FetchRows());
-  }
-  options.newest = newest_;
-  options.snapshot = snapshot();
-  if (is_primary()) options.will_lock = will_lock_;
+  const kv::ScanOptions options = OptionsOfScan(spans.size(), reverse, max_rows);
   auto read = co_await context_->TxnFor(*table_)->MultiScan(spans, options);
   if (!read.has_value()) co_return FromKvError(read.error());
   const kv::ReadId last = context_->TxnFor(*table_)->last_read();
@@ -224,7 +263,7 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
     if (!leaves_encoded_) CO_RETURN_IF_ERROR(Decode(page.rows.entries, &page.rows));
   }
   if (!direct()) {
-    SqlStatus fetched = co_await Fetch(&pages, &spans, reverse);
+    SqlStatus fetched = co_await Fetch(&pages, &spans, reverse, kFetchBytesMax);
     CO_RETURN_IF_ERROR(fetched);
   }
   co_return pages;
@@ -264,18 +303,11 @@ SqlStatus RowSource::DecodeSome(const kv::ScanReply& entries, size_t begin, size
 }
 
 Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans,
-                                 bool reverse) {
-  const int64_t bytes_end = fetched_bytes_ + kFetchBytesMax;
+                                 bool reverse, int64_t bytes_max) {
+  const int64_t bytes_end = fetched_bytes_ + bytes_max;
   // The first page that lacks rows.
   for (size_t next = 0; next < pages->size() && fetched_bytes_ < bytes_end;) {
-    const int64_t keys_max = FetchRows();
-    std::vector<kv::Key> keys;
-    for (size_t i = next; i < pages->size(); ++i) {
-      const Rows& page = (*pages)[i].rows;
-      for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < keys_max; ++k) {
-        keys.push_back(page.keys[k]);
-      }
-    }
+    std::vector<kv::Key> keys = KeysToFetch(*pages, next);
     if (keys.empty()) break;
     CO_ASSIGN_OR_RETURN(Rows fetched, co_await FromEntries(std::move(keys)));
     // How much of a read was used is told once, for the whole of it.

@@ -62,8 +62,19 @@ class RowSource {
   Task<SqlResult<std::vector<Page>>> Scan(std::vector<kv::Span> spans, bool reverse,
                                           int64_t max_rows);
   Task<SqlResult<Page>> Scan(kv::Span span, bool reverse, int64_t max_rows);
-  // The rows of entries that the caller has read itself. REQUIRES: direct().
+  // The rows of entries that the caller has read itself. Unless direct(), only their keys.
   SqlResult<Rows> Adopt(kv::ScanReply entries, kv::ReadId read) const;
+  // Gets the rows that the keys of the pages lead to, until they take `bytes_max`. The pages are
+  // cut after the last of them. REQUIRES: !direct().
+  Task<SqlStatus> Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans, bool reverse,
+                        int64_t bytes_max);
+  int64_t fetched_bytes() const { return fetched_bytes_; }
+
+  // For kv::Txn::Expect: what Get without a lock, Scan and Fetch read first.
+  kv::ExpectedRead ReadOfGet(std::vector<kv::Key> keys) const;
+  kv::ExpectedRead ReadOfScan(std::vector<kv::Span> spans, bool reverse, int64_t max_rows) const;
+  void ListFetch(const std::vector<Page>& pages, std::vector<kv::ExpectedRead>* reads) const;
+
   // Locks rows that were read; drops those that are to be skipped, and adds their keys to *skipped
   // (null: nobody asks).
   Task<SqlStatus> Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped = nullptr);
@@ -94,9 +105,10 @@ class RowSource {
   int64_t FetchRows() const;
   // Returns only some first rows, or none, if they are larger than expected.
   Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys);
-  // Gets the rows that the keys of the pages lead to, until they fill the memory for one read. The
-  // pages are cut after the last of them.
-  Task<SqlStatus> Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans, bool reverse);
+  // Returns the next keys that lack their rows, in the pages from `first` on.
+  std::vector<kv::Key> KeysToFetch(const std::vector<Page>& pages, size_t first) const;
+  kv::GetOptions OptionsOfFetch() const;
+  kv::ScanOptions OptionsOfScan(size_t spans, bool reverse, int64_t max_rows) const;
   SqlStatus Decode(const kv::ScanReply& entries, Rows* rows) const;
 
   const TablePtr table_;

@@ -96,6 +96,27 @@ class ScanCursor : public Cursor {
     first_.reset();
   }
   void WantTop(const TopRows& top) override { top_ = top; }
+  // Mirrors ReadPage.
+  void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override {
+    if (opened_ || node_.search.has_value() || node_.lock.strength != kv::LockStrength::kNone)
+      return;
+    SqlResult<std::vector<kv::Span>> spans = SpansOf(node_, *context_->eval);
+    if (!spans.has_value() || spans->empty()) return;
+    opened_ = true;
+    spans_ = *std::move(spans);
+    if (!points_ && may_push_down_ && IsLongByNow()) PushDown();
+    if (points_) {
+      reads->push_back(source_.ReadOfGet(NextKeys()));
+    } else if (pushed_ != nullptr) {
+      reads->push_back(pushed_->FirstRead());
+    } else if (ReadsAhead()) {
+      const auto count = static_cast<std::ptrdiff_t>(std::min(spans_.size(), spans_per_scan_));
+      reads->push_back(
+          source_.ReadOfScan({spans_.begin(), spans_.begin() + count}, node_.reverse, 0));
+    } else {
+      reads->push_back(source_.ReadOfScan({spans_[0]}, node_.reverse, PageRows()));
+    }
+  }
   void Close() override { LeavePage(/*to_end=*/false); }
 
  private:
@@ -161,6 +182,16 @@ class ScanCursor : public Cursor {
     co_return SqlStatus();
   }
 
+  std::vector<kv::Key> NextKeys() {
+    const auto page_rows = node_.points ? size_t{0} : static_cast<size_t>(PageRows());
+    const size_t most = std::min(page_rows == 0 ? SIZE_MAX : page_rows, source_.keys_per_get());
+    std::vector<kv::Key> keys;
+    for (size_t i = next_span_; i < spans_.size() && keys.size() < most; ++i) {
+      keys.push_back(spans_[i].start);
+    }
+    return keys;
+  }
+
   Task<SqlStatus> ReadPoints() {
     // FOR KEY SHARE has to check the row's other unique keys; see LockStoredRows.
     const bool shares_keys =
@@ -168,12 +199,7 @@ class ScanCursor : public Cursor {
     // Not where some of many may not be wanted.
     const bool lock_in_get = node_.points && !shares_keys && source_.is_primary() &&
                              (wanted_ == 0 || spans_.size() == 1);
-    const auto page_rows = node_.points ? size_t{0} : static_cast<size_t>(PageRows());
-    const size_t most = std::min(page_rows == 0 ? SIZE_MAX : page_rows, source_.keys_per_get());
-    std::vector<kv::Key> keys;
-    for (size_t i = next_span_; i < spans_.size() && keys.size() < most; ++i) {
-      keys.push_back(spans_[i].start);
-    }
+    std::vector<kv::Key> keys = NextKeys();
     AnnounceLocks(std::ssize(keys));
     const LockMode lock = lock_in_get ? node_.lock : LockMode();
     CO_ASSIGN_OR_RETURN(RowSource::Found found, co_await source_.Get(std::move(keys), lock));
@@ -203,10 +229,12 @@ class ScanCursor : public Cursor {
       ahead_.pop_front();
       co_return SqlStatus();
     }
+    // The first page keeps the size that ListFirstRead has chosen, even if fewer rows are wanted.
+    const bool is_listed = next_span_ == 0 && page_rows_ > 0;
     kv::Span span = rest_.has_value() ? *std::move(rest_) : std::move(spans_[next_span_++]);
     rest_.reset();
     if (!LeaveOutKey(&span)) co_return SqlStatus();
-    const int64_t page_rows = PageRows();
+    const int64_t page_rows = is_listed ? page_rows_ : PageRows();
     AnnounceLocks(page_rows);
     SqlResult<RowSource::Page> page =
         co_await source_.Scan(std::move(span), node_.reverse, page_rows);

@@ -41,13 +41,10 @@ void DropLateSelectors(PartitionChoice* choice) {
 SqlStatus AddScannedLeaves(const PartitionChoice& choice, EvalContext& eval,
                            std::set<DescriptorId>* leaves) {
   if (!choice.table->is_partitioned()) leaves->insert(choice.table->id);
-  std::vector<bool> selected;
-  if (choice.selector != nullptr) {
-    ASSIGN_OR_RETURN(const std::vector<kv::Span> spans, SpansOf(*choice.selector, eval));
-    selected = PartitionsIn(*choice.table, spans);
-  }
+  ASSIGN_OR_RETURN(const std::vector<bool> selected,
+                   SelectPartitions(*choice.table, choice.selector.get(), eval));
   for (const PartitionChoice& child : choice.children) {
-    if (choice.selector != nullptr && !selected[child.place]) continue;
+    if (!selected[child.place]) continue;
     RETURN_IF_ERROR(AddScannedLeaves(child, eval, leaves));
   }
   return {};
@@ -96,6 +93,18 @@ void AddAllLeaves(const TableDescriptor& table, std::set<DescriptorId>* leaves) 
 }
 
 }  // namespace
+
+SqlResult<std::vector<bool>> SelectPartitions(const TableDescriptor& table,
+                                              const ScanNode* selector, EvalContext& eval) {
+  if (selector == nullptr) return std::vector<bool>(table.partitioning.partitions.size(), true);
+  ASSIGN_OR_RETURN(const std::vector<kv::Span> spans, SpansOf(*selector, eval));
+  return PartitionsIn(table, spans);
+}
+
+bool SelectsOnePartition(const ScanNode* selector) {
+  return selector != nullptr && selector->ranges.size() == 1 && selector->array_column < 0 &&
+         selector->ranges[0].equal.size() == selector->table->primary().columns.size();
+}
 
 std::shared_ptr<const PartitionPruning> PartitionPruning::Of(const PlannedStatement& plan,
                                                              std::vector<PartitionChoice> scans) {

@@ -23,6 +23,12 @@ struct PartitionChoice {
   std::vector<PartitionChoice> children = {};          // those that constants have not pruned
 };
 
+// Returns for each partition of `table` whether `selector` leaves it. Null leaves all.
+SqlResult<std::vector<bool>> SelectPartitions(const TableDescriptor& table,
+                                              const ScanNode* selector, EvalContext& eval);
+// Whether the selector, which may be null, gives the whole partition key one value.
+bool SelectsOnePartition(const ScanNode* selector);
+
 class PartitionPruning {
  public:
   // `scans`: one for each scan of a partitioned table in the plan. Returns null if no dependency of

@@ -35,6 +35,8 @@ class PushedScan {
   bool done() const { return pieces_.empty(); }
   // REQUIRES: !done().
   Task<SqlResult<Page>> Next();
+  // Returns the read of the first Next.
+  kv::ExpectedRead FirstRead() { return {.spans = RestsOf(PiecesToRead()), .scan = options_}; }
 
  private:
   struct Piece {

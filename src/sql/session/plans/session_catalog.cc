@@ -118,14 +118,21 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
 
 void SessionCatalog::AddGuards(const PlannedStatement& plan, const std::vector<Datum>& parameters) {
   if (plan.pruning == nullptr) return AddGuards(plan.dependencies, &plan);
+  AddGuards(DependenciesOf(plan, parameters), &plan);
+}
+
+std::vector<Dependency> SessionCatalog::DependenciesOf(const PlannedStatement& plan,
+                                                       const std::vector<Datum>& parameters) {
+  if (plan.pruning == nullptr) return plan.dependencies;
   EvalContext eval = state_.NewEval();
   eval.parameters = parameters;
-  const SqlResult<std::vector<Dependency>> pruned = [&] {
+  SqlResult<std::vector<Dependency>> pruned = [&] {
     const EvaluationScope evaluation;
     return plan.pruning->DependenciesOf(eval);
   }();
   // The execution reports the error, if it gets to that expression.
-  AddGuards(pruned.has_value() ? *pruned : plan.dependencies, &plan);
+  if (!pruned.has_value()) return plan.dependencies;
+  return *std::move(pruned);
 }
 
 Task<bool> SessionCatalog::IsOutdated(const PlannedStatement* plan) {

@@ -29,6 +29,9 @@ class SessionCatalog {
   // `plan`: the one that has these dependencies; null if any of the tables may be written.
   void AddGuards(const std::vector<Dependency>& dependencies,
                  const PlannedStatement* plan = nullptr);
+  // Returns the dependencies without the partitions that an execution does not touch.
+  std::vector<Dependency> DependenciesOf(const PlannedStatement& plan,
+                                         const std::vector<Datum>& parameters);
   // Adds the guards of one execution, which leave out the partitions that it does not touch.
   void AddGuards(const PlannedStatement& plan, const std::vector<Datum>& parameters);
   // Checks the plan's guards if no read has yet. If they fail, the KV transaction has the error.

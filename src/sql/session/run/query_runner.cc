@@ -139,15 +139,16 @@ bool InsertsValuesOnly(const PlannedStatement& plan) {
 
 // Whether a query may have sent rows of one table, so that it cannot be retried, before it reads
 // another. A smaller one is not worth the round trip that fixes its read time.
-bool MaySendBetweenTables(const PlannedStatement& plan) {
+bool MaySendBetweenTables(const PlannedStatement& plan, const std::vector<Datum>& parameters,
+                          SessionCatalog* catalog) {
   constexpr double kRowsMin = 64;
   if (!plan.read_only || plan.root->rows < kRowsMin) return false;
   const auto is_stored = [](const Dependency& used) {
-    const bool is_table =
-        used.kind == Dependency::Kind::kTable || used.kind == Dependency::Kind::kPartitionedTable;
-    return is_table && !IsTemporary(used.id);
+    return used.kind == Dependency::Kind::kTable && !IsTemporary(used.id);
   };
-  return std::ranges::count_if(plan.dependencies, is_stored) > 1;
+  if (std::ranges::count_if(plan.dependencies, is_stored) <= 1) return false;
+  return plan.pruning == nullptr ||
+         std::ranges::count_if(catalog->DependenciesOf(plan, parameters), is_stored) > 1;
 }
 
 // Whether neither its transaction nor its Bind has decided what the statement sees.
@@ -414,7 +415,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     } else if (!state_.routines().is_running() && (txn_.is_explicit() || !plan->read_only)) {
       kv->SetWaitRules(WaitRulesFor(txn_.is_explicit()));
     }
-    if (ChoosesView(*call, txn_) && MaySendBetweenTables(*plan) && !state_.routines().is_running())
+    if (ChoosesView(*call, txn_) && !state_.routines().is_running() &&
+        MaySendBetweenTables(*plan, parameters, &catalog_))
       txn_.BeginStatement(kv::ViewTime::kFixedIfPossible);
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are undone, also those of the functions that a SELECT calls.

@@ -54,8 +54,12 @@ CursorPtr MakeInsert(const InsertNode& node, ExecContext* context);
 bool CanRerunAtCommit(const InsertNode& node, const std::vector<Row>& rows,
                       const ExecContext& context);
 CursorPtr MakeUpdate(const UpdateNode& node, ExecContext* context);
-// Returns the key of the update's row if the transaction may ask another node to change it.
-std::optional<kv::Key> KeyToForward(const UpdateNode& node, const ExecContext& context);
+struct ForwardedRow {
+  const ScanNode* scan = nullptr;  // of the table or partition that stores it
+  kv::Key key;
+};
+// Returns the update's row if the transaction may ask another node to change it.
+std::optional<ForwardedRow> RowToForward(const UpdateNode& node, const ExecContext& context);
 CursorPtr MakeDelete(const DeleteNode& node, ExecContext* context);
 CursorPtr MakeMerge(const MergeNode& node, ExecContext* context);
 

@@ -209,7 +209,7 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
   SqlStatus checked = co_await CheckRows(rows, 'a');
   CO_RETURN_IF_ERROR(checked);
   written_.inserted += static_cast<int64_t>(rows.size());
-  if (partitions_ != nullptr) co_return co_await partitions_->Insert(rows);
+  if (partitions_ != nullptr) co_return co_await partitions_->Insert(rows, assumes_unique_);
   if (WritesInBulk()) {
     SqlStatus added = co_await AddBulk(rows);
     CO_RETURN_IF_ERROR(added);

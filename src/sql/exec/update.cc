@@ -7,6 +7,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/pushdown/partition_update.h"
 #include "sql/exec/pushdown/update_program.h"
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_writer.h"
@@ -166,11 +167,11 @@ class UpdateCursor final : public ChangeCursor {
 
  private:
   std::optional<Task<SqlStatus>> Forward() override {
-    std::optional<kv::Key> key = KeyToForward(node_, *context_);
-    if (!key.has_value()) return std::nullopt;
-    std::optional<std::string> program = EncodeUpdateProgram(node_, context_->eval);
+    std::optional<ForwardedRow> row = RowToForward(node_, *context_);
+    if (!row.has_value()) return std::nullopt;
+    std::optional<std::string> program = EncodeUpdateProgram(node_, *row->scan, context_->eval);
     if (!program.has_value()) return std::nullopt;
-    return Send(PointScanOf(node_), *std::move(key), *std::move(program));
+    return Send(row->scan, std::move(row->key), *std::move(program));
   }
 
   Task<SqlStatus> Send(const ScanNode* scan, kv::Key key, std::string program) {
@@ -180,12 +181,20 @@ class UpdateCursor final : public ChangeCursor {
     context_->early_commit.has_committed = true;
     context_->check_cancel = nullptr;  // it is too late to cancel
     affected_ = 1;
-    context_->host->NoteWritten(node_.table, {.updated = 1});
+    context_->host->NoteWritten(scan->table, {.updated = 1});
     if (!returning_.wanted()) co_return SqlStatus();
-    Row row;
-    if (!RowReader(&table_, &table_.primary(), scan->ordinals).Decode(key, **value, &row)) {
-      co_return errors::DataCorrupted("a damaged row of table \"" + table_.name + "\"");
+    const TableDescriptor& stored = *scan->table;
+    std::vector<int> ordinals = scan->ordinals;
+    if (table_.tree != nullptr) {
+      const PartitionTree::Leaf& leaf = *table_.tree->FindLeaf(stored.id);
+      ordinals.clear();
+      for (int i = 0; i < std::ssize(table_.columns); ++i) ordinals.push_back(leaf.OrdinalOf(i));
     }
+    Row row;
+    if (!RowReader(&stored, &stored.primary(), std::move(ordinals)).Decode(key, **value, &row)) {
+      co_return errors::DataCorrupted("a damaged row of table \"" + stored.name + "\"");
+    }
+    if (table_.tree != nullptr) row[table_.tree->tableoid()] = Datum::Int(stored.id);
     co_return returning_.Add(std::move(row));
   }
 
@@ -276,16 +285,17 @@ Task<SqlStatus> WriteOrQueue(ChangeQueue::Step write, ChangeQueue::Step finish,
   co_return co_await finish();
 }
 
-std::optional<kv::Key> KeyToForward(const UpdateNode& node, const ExecContext& context) {
+std::optional<ForwardedRow> RowToForward(const UpdateNode& node, const ExecContext& context) {
+  if (!context.early_commit.may_forward_update || context.actuals != nullptr) return std::nullopt;
   const ScanNode* const scan =
-      context.early_commit.may_forward_update ? PointScanOf(node) : nullptr;
-  if (scan == nullptr || context.actuals != nullptr) return std::nullopt;
+      node.table->tree == nullptr ? PointScanOf(node) : PartitionScanOf(node, *context.eval);
+  if (scan == nullptr) return std::nullopt;
   // If this fails, the scan reports it.
   SqlResult<std::vector<kv::Span>> spans = SpansOf(*scan, *context.eval);
   if (!spans.has_value() || spans->size() != 1) return std::nullopt;
   kv::Key& key = spans->front().start;
   if (!context.txn->MayForwardUpdate(key)) return std::nullopt;
-  return std::move(key);
+  return ForwardedRow{scan, std::move(key)};
 }
 
 CursorPtr MakeUpdate(const UpdateNode& node, ExecContext* context) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/optimizer/physical_builder.h"
 
 namespace steno::sql {
@@ -24,15 +25,28 @@ std::vector<ColumnId> WithRow(const std::vector<ColumnId>& row,
   return out;
 }
 
+// Returns whether the node gives the rows of one scan of the table, and lists those that it may be.
+// Several partitions are better read together, and their rows locked together afterwards.
+bool FindOnlyScan(PhysicalNode* node, const TableDescriptor& table, std::vector<ScanNode*>* scans) {
+  if (node->kind == PhysicalKind::kScan) {
+    scans->push_back(static_cast<ScanNode*>(node));
+    return StoresRowsOf(scans->back()->table->id, table) && scans->back()->table->as_of.empty();
+  }
+  const bool passes = node->kind == PhysicalKind::kProject ||
+                      (node->kind == PhysicalKind::kAppend &&
+                       SelectsOnePartition(As<AppendNode>(*node).selector.get()));
+  return passes && std::ranges::all_of(node->inputs, [&](const PhysicalPtr& input) {
+           return FindOnlyScan(input.get(), table, scans);
+         });
+}
+
 }  // namespace
 
 bool PhysicalBuilder::LockScan(PhysicalNode* node, const TableDescriptor& table,
                                kv::LockStrength mode) {
-  while (node->kind == PhysicalKind::kProject) node = node->inputs[0].get();
-  if (node->kind != PhysicalKind::kScan) return false;
-  auto& scan = static_cast<ScanNode&>(*node);
-  if (scan.table->id != table.id || !scan.table->as_of.empty()) return false;
-  scan.lock.strength = mode;
+  std::vector<ScanNode*> scans;
+  if (!FindOnlyScan(node, table, &scans)) return false;
+  for (ScanNode* const scan : scans) scan->lock.strength = mode;
   return true;
 }
 

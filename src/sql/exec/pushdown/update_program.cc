@@ -8,6 +8,7 @@
 
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/pushdown/partition_update.h"
 #include "sql/exec/pushdown/program_codec.h"
 #include "sql/exec/pushdown/program_context.h"
 #include "sql/plan/told_columns.h"
@@ -57,9 +58,12 @@ bool OnlyReplacesValue(const UpdateNode& update) {
   const auto is_plain = [](const ExprPtr& e) {
     return e->kind == ExprKind::kColumn || IsConstant(*e);
   };
+  const auto may_leave = [&update](const PartitionCheck& bound) {
+    return UsesAssigned(bound.key, update);
+  };
   // The commit of a change to one of the steno schema's tables writes more (coord/finish.h).
-  return table.id >= kFirstUserId && !table.is_view && table.tree == nullptr && !table.streamed &&
-         table.triggers.empty() && update.rules.computed.empty() && update.rules.bounds.empty() &&
+  return table.id >= kFirstUserId && !table.is_view && !table.streamed && table.triggers.empty() &&
+         update.rules.computed.empty() && std::ranges::none_of(update.rules.bounds, may_leave) &&
          std::ranges::all_of(table.columns, is_public) && HasPortableKey(table, table.primary()) &&
          std::ranges::none_of(update.assignments, is_keyed) &&
          std::ranges::all_of(update.returning, is_plain);
@@ -131,21 +135,32 @@ std::optional<std::string> NewValueOf(const UpdateProgram& program, kv::KeyView 
 
 }  // namespace
 
+bool WaitsForOneRow(const ScanNode& scan) {
+  return scan.points && scan.ranges.size() == 1 && scan.array_column < 0 &&
+         scan.index_id == scan.table->primary().id && scan.lock.wait == kv::WaitPolicy::kBlock;
+}
+
 const ScanNode* PointScanOf(const UpdateNode& update) {
   if (!update.rows_locked || update.inputs[0]->kind != PhysicalKind::kScan) return nullptr;
   const auto& scan = As<ScanNode>(*update.inputs[0]);
-  const bool is_point = scan.points && scan.ranges.size() == 1 && scan.array_column < 0 &&
-                        scan.index_id == update.table->primary().id &&
-                        scan.lock.wait == kv::WaitPolicy::kBlock &&
+  const bool is_point = update.table->tree == nullptr && WaitsForOneRow(scan) &&
                         scan.ordinals.size() == update.table->columns.size();
   return is_point && std::ranges::is_sorted(scan.ordinals) ? &scan : nullptr;
 }
 
-std::optional<std::string> EncodeUpdateProgram(const UpdateNode& update, EvalContext* eval) {
+std::optional<std::string> EncodeUpdateProgram(const UpdateNode& update, const ScanNode& scan,
+                                               EvalContext* eval) {
   if (!OnlyReplacesValue(update)) return std::nullopt;
+  if (const PartitionTree* const tree = update.table->tree.get()) {
+    const auto of_leaf = UpdateOfPartition(update, *tree->FindLeaf(scan.table->id));
+    return of_leaf == nullptr ? std::nullopt : EncodeUpdateProgram(*of_leaf, scan, eval);
+  }
   const TableDescriptor& table = *update.table;
   ExprList filters;
-  if (const ExprPtr& filter = PointScanOf(update)->filter) filters.push_back(filter);
+  if (scan.filter != nullptr) {
+    filters.push_back(RemapColumns(
+        scan.filter, [&scan](int slot) { return scan.ordinals[static_cast<size_t>(slot)]; }));
+  }
   ExprList conditions;
   for (const CheckConstraint& check : update.rules.checks) {
     const bool applies = check.policy == 0 || check.policy == 'w';

@@ -16,12 +16,16 @@
 
 namespace steno::sql {
 
-// Returns the scan of an update that locks and reads one row by its primary key; otherwise null.
+// Whether the scan reads one row by its primary key, and waits if that is locked.
+bool WaitsForOneRow(const ScanNode& scan);
+// Returns the scan of an update that locks and reads one row by its primary key; otherwise null,
+// and also if the table is partitioned (partition_update.h).
 const ScanNode* PointScanOf(const UpdateNode& update);
 
 // Returns nothing if the update may do more than replace the row's value, or if another node cannot
-// evaluate it. REQUIRES: PointScanOf(update).
-std::optional<std::string> EncodeUpdateProgram(const UpdateNode& update, EvalContext* eval);
+// evaluate it. `scan`: that of PointScanOf or PartitionScanOf.
+std::optional<std::string> EncodeUpdateProgram(const UpdateNode& update, const ScanNode& scan,
+                                               EvalContext* eval);
 
 // Returns the row's new value. Returns nothing after any failure, also if `memory` is used up or
 // `is_late` returns true.

@@ -149,8 +149,12 @@ void PartitionWriter::LogInserts(const Shares& shares, const std::vector<bool>* 
   log.Flush();
 }
 
-Task<SqlStatus> PartitionWriter::Insert(std::span<const Row> rows) {
+Task<SqlStatus> PartitionWriter::Insert(std::span<const Row> rows, bool may_assume_unique) {
   CO_ASSIGN_OR_RETURN(Shares shares, co_await SharesOf(rows));
+  // With several partitions, an error of a later one could come before 23505 of the first.
+  if (may_assume_unique && shares.size() == 1 && !tree_.leaves_have_triggers()) {
+    WriterOf(shares.begin()->first).AssumeUnique();
+  }
   for (auto& [leaf, share] : shares) {
     std::vector<Row> own =
         WriterOf(leaf).table().streamed ? share.rows : std::exchange(share.rows, {});

@@ -37,7 +37,8 @@ class PartitionWriter {
   SqlStatus Compute(Row* row);
   SqlStatus CheckHasPartition(const Row& row) const;
 
-  Task<SqlStatus> Insert(std::span<const Row> rows);
+  // `may_assume_unique`: see RowWriter::AssumeUnique.
+  Task<SqlStatus> Insert(std::span<const Row> rows, bool may_assume_unique = false);
   Task<SqlStatus> TakeUnlessConflict(std::span<const Row> rows, std::span<const uint32_t> arbiters,
                                      bool writes, std::vector<bool>* free);
   Task<SqlStatus> Announce(std::span<const Row> rows, bool taken);

@@ -166,7 +166,7 @@ class QuickUpdateCursor final : public Cursor {
   Task<SqlResult<bool>> Next(Batch* out) override {
     const bool is_first = !std::exchange(begun_, true);
     // The session allows forwarding only after it has opened the plan.
-    if (is_first && KeyToForward(node_, *context_).has_value()) {
+    if (is_first && RowToForward(node_, *context_).has_value()) {
       forwarding_ = MakeUpdate(node_, context_);
     }
     if (forwarding_ != nullptr) return forwarding_->Next(out);

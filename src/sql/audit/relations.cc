@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/catalog/rows/partition_tree.h"
+#include "sql/plan/partition_lookups.h"
 #include "sql/plan/read_ordinals.h"
 
 namespace steno::sql {
@@ -68,7 +69,7 @@ class RelationCollector {
       case PhysicalKind::kVirtualScan:
         return Read(As<VirtualScanNode>(node).table, As<VirtualScanNode>(node).ordinals);
       case PhysicalKind::kLookupJoin:
-        return Read(As<LookupJoinNode>(node).table, As<LookupJoinNode>(node).ordinals);
+        return NoteLookups(As<LookupJoinNode>(node));
       case PhysicalKind::kInsert:
         return NoteInsert(As<InsertNode>(node));
       case PhysicalKind::kUpdate:
@@ -80,6 +81,13 @@ class RelationCollector {
         return NoteMerge(As<MergeNode>(node));
       default:
         return;
+    }
+  }
+
+  void NoteLookups(const LookupJoinNode& join) {
+    if (join.partitions == nullptr) return Read(join.table, join.ordinals);
+    for (const PartitionLookups::Leaf& leaf : join.partitions->leaves) {
+      Read(leaf.table, leaf.ordinals);
     }
   }
 

@@ -13,6 +13,7 @@
 #include "sql/exec/buffers/join_table.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/paced.h"
+#include "sql/exec/partition_probes.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/optimizer/cost.h"
@@ -39,7 +40,9 @@ class LookupJoinCursor : public Cursor {
         queue_(&node.types),
         table_(node.right_keys, node.ordinals.size(), context, &node),
         probe_(node.type, node.left_keys, node.residual.get(), node, node.ordinals.size(), &table_,
-               context) {}
+               context) {
+    if (node.partitions != nullptr) partitions_.emplace(node, context);
+  }
 
   void Want(int64_t rows) override {
     wanted_ = rows;
@@ -78,11 +81,11 @@ class LookupJoinCursor : public Cursor {
   }
 
  private:
-  // Whether the next input row can be joined without another read. Small batches would cost the
+  // Whether the next rows can probably be joined without another read. Small batches would cost the
   // operators above a round trip each.
   bool CanFillBatch() const {
-    return node_.gathers_input && wanted_ == 0 && !queue_.full() && !scanning_ && !whole_ready_ &&
-           next_ < ahead_end_;
+    if (!node_.gathers_input || wanted_ != 0 || queue_.full() || whole_ready_) return false;
+    return scanning_ ? partitions_.has_value() : next_ < ahead_end_;
   }
 
   // A selective filter leaves small batches, and the lookups of each cost a round trip.
@@ -115,6 +118,7 @@ class LookupJoinCursor : public Cursor {
   }
 
   Task<SqlStatus> JoinSome() {
+    if (partitions_.has_value()) co_return co_await JoinPartitions();
     if (node_.point) co_return co_await JoinPoints();
     if (!scanning_) {
       if (next_ >= ahead_end_) {
@@ -133,6 +137,29 @@ class LookupJoinCursor : public Cursor {
       }
     }
     co_return co_await JoinRest();
+  }
+
+  // Joins one page of what the left row at hand, or the next one, leads to.
+  Task<SqlStatus> JoinPartitions() {
+    if (!scanning_) {
+      if (next_ >= ahead_end_) {
+        CO_ASSIGN_OR_RETURN(ahead_end_, partitions_->List(batch_, next_));
+      }
+      left_ = batch_.GetRow(next_++);
+      matched_ = false;
+      scanning_ = true;
+    }
+    CO_ASSIGN_OR_RETURN(const auto page, co_await partitions_->NextPage(next_ - 1));
+    NoteLookups(partitions_->TakeLookups());
+    const auto is_decided = [this] { return matched_ && FirstMatchDecides(); };
+    for (size_t i = 0; page.has_value() && i < page->rows->size() && !is_decided(); ++i) {
+      if (context_->actuals != nullptr) ++context_->actuals->parts[&page->leaf->range].rows;
+      CO_RETURN_IF_ERROR(Match((*page->rows)[i], page->leaf->filter.get()));
+    }
+    if (page.has_value() && !is_decided() && partitions_->HasMore(next_ - 1)) co_return SqlStatus();
+    EndRow();
+    scanning_ = false;
+    co_return SqlStatus();
   }
 
   // The first page of what each of the next input rows leads to; equal ranges are read once.
@@ -241,11 +268,12 @@ class LookupJoinCursor : public Cursor {
     if (context_->actuals != nullptr) context_->actuals->parts[&node_.range].loops += count;
   }
 
-  SqlStatus Match(const Row& right) {
+  SqlStatus Match(const Row& right, const Expr* filter = nullptr) {
     if (context_->actuals != nullptr) ++context_->actuals->parts[&node_.range].rows;
     Row joined = Concat(left_, right);
-    if (node_.residual != nullptr) {
-      ASSIGN_OR_RETURN(const Datum passes, EvaluateOn(*node_.residual, joined, *context_->eval));
+    for (const Expr* const condition : {filter, node_.residual.get()}) {
+      if (condition == nullptr) continue;
+      ASSIGN_OR_RETURN(const Datum passes, EvaluateOn(*condition, joined, *context_->eval));
       if (passes.is_null() || !passes.as_bool()) return {};
     }
     matched_ = true;
@@ -299,6 +327,7 @@ class LookupJoinCursor : public Cursor {
   ExecContext* const context_;
   SlicedInput input_;
   RowSource source_;
+  std::optional<PartitionProbes> partitions_;  // if set, it reads instead of source_
   RowQueue queue_;
   int64_t wanted_ = 0;
   size_t rows_at_a_time_ = 0;

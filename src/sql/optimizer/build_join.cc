@@ -88,34 +88,41 @@ bool PhysicalBuilder::IsLookup(const IndexChoice& choice, const ExprList& condit
              });
 }
 
-BuiltNode PhysicalBuilder::LookupJoin(const JoinParts& parts, const LogicalScan& scan,
-                                      BuiltNode left, BuiltNode whole) {
-  ExprList conditions = parts.equalities;
-  conditions.insert(conditions.end(), parts.rest.begin(), parts.rest.end());
-  const IndexRequest request = LookupRequest(scan, conditions);
-  IndexChoice choice = ChooseIndex(request);
-  const auto consumed = [&](const ExprPtr& e) {
-    return std::find(choice.consumed.begin(), choice.consumed.end(), e) != choice.consumed.end();
-  };
+ExprList PhysicalBuilder::JoinParts::Conditions() const {
+  ExprList conditions = equalities;
+  conditions.insert(conditions.end(), rest.begin(), rest.end());
+  return conditions;
+}
 
-  auto out = std::make_unique<LookupJoinNode>();
-  out->type = parts.type;
-  out->table = scan.table;
+ExprList PhysicalBuilder::AddLookup(const JoinParts& parts, const LogicalScan& scan,
+                                    const std::vector<ColumnId>& left, LookupJoinNode* out) {
+  const IndexRequest request = LookupRequest(scan, parts.Conditions());
+  IndexChoice choice = ChooseIndex(request);
   out->index_id = choice.index->id;
-  out->alias = scan.alias;
-  out->ordinals = scan.ordinals;
   out->point = choice.points;
-  out->range = std::move(choice.ranges[0]);
-  out->range.equal = ResolveAll(out->range.equal, left.layout);
-  out->range.low.value = Resolve(out->range.low.value, left.layout);
-  out->range.high.value = Resolve(out->range.high.value, left.layout);
-  const std::vector<ColumnId> both = Concat(left.layout, scan.columns);
+  out->range = ResolveRange(std::move(choice.ranges[0]), left);
+  const std::vector<ColumnId> both = Concat(left, scan.columns);
   ExprList rest;
   for (const ExprPtr& e : request.conditions) {
-    if (!consumed(e)) rest.push_back(e);
+    if (std::ranges::count(choice.consumed, e) == 0) rest.push_back(e);
   }
   out->residual = ResolveConjuncts(rest, both);
   out->index_condition = ResolveConjuncts(choice.consumed, both);
+  return std::move(choice.consumed);
+}
+
+BuiltNode PhysicalBuilder::LookupJoin(const JoinParts& parts, const LogicalScan& scan,
+                                      BuiltNode left, BuiltNode whole) {
+  auto out = std::make_unique<LookupJoinNode>();
+  out->type = parts.type;
+  out->table = scan.table;
+  out->alias = scan.alias;
+  out->ordinals = scan.ordinals;
+  const ExprList in_ranges = scan.table->tree == nullptr
+                                 ? AddLookup(parts, scan, left.layout, out.get())
+                                 : AddPartitionLookups(parts, scan, left.layout, out.get());
+  const auto consumed = [&](const ExprPtr& e) { return std::ranges::count(in_ranges, e) > 0; };
+  const std::vector<ColumnId> both = Concat(left.layout, scan.columns);
   // The whole table's rows are found by the equalities alone. Where the statement writes, reading
   // more than it needs would fail it too often.
   const bool by_equality = !parts.equalities.empty() && std::ranges::none_of(parts.rest, consumed);
@@ -168,9 +175,7 @@ BuiltNode PhysicalBuilder::NestedLoop(const JoinParts& parts, BuiltNode left, Bu
   auto out = std::make_unique<NestedLoopJoinNode>();
   out->type = parts.type;
   const std::vector<ColumnId> both = Concat(left.layout, right.layout);
-  ExprList all = parts.equalities;
-  all.insert(all.end(), parts.rest.begin(), parts.rest.end());
-  out->condition = ResolveConjuncts(all, both);
+  out->condition = ResolveConjuncts(parts.Conditions(), both);
   std::vector<ColumnId> layout = OneSided(parts.type) ? left.layout : both;
   out->types = TypesOf(layout);
   out->inputs.push_back(std::move(left.node));

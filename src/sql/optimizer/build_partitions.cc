@@ -2,10 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/optimizer/physical_builder.h"
-#include "sql/plan/scan_spans.h"
 
 namespace steno::sql {
 namespace {
@@ -19,9 +17,9 @@ bool HasOnlyConstants(const KeyRange& range) {
 }  // namespace
 
 // The ranges are those of an index over the partition key, which an imaginary table has.
-std::unique_ptr<ScanNode> PhysicalBuilder::SelectorFor(const LogicalScan& node, size_t place) {
+std::unique_ptr<ScanNode> PhysicalBuilder::SelectorFor(const LogicalScan& node, size_t place,
+                                                       IndexRequest request) {
   const PartitionTree::Node& level = node.table->tree->nodes()[place];
-  IndexRequest request = RequestFor(node);
   auto table = std::make_shared<TableDescriptor>();
   table->columns = node.table->columns;
   table->next_column_id = node.table->next_column_id;
@@ -50,8 +48,23 @@ std::unique_ptr<ScanNode> PhysicalBuilder::SelectorFor(const LogicalScan& node, 
   selector->table = std::move(table);
   selector->array_column = choice.array_column;
   selector->ranges = std::move(choice.ranges);
-  ResolveRanges(&selector->ranges);
   return selector;
+}
+
+std::vector<bool> PhysicalBuilder::PrunePartitions(const LogicalScan& node, size_t place,
+                                                   std::shared_ptr<const ScanNode>* selector) {
+  const PartitionTree::Node& level = node.table->tree->nodes()[place];
+  std::vector<bool> all(level.children.size(), true);
+  std::unique_ptr<ScanNode> made = SelectorFor(node, place, RequestFor(node));
+  if (made == nullptr) return all;
+  ResolveRanges(&made->ranges);
+  if (std::ranges::all_of(made->ranges, HasOnlyConstants)) {
+    EvalContext constants;
+    SqlResult<std::vector<bool>> wanted = SelectPartitions(*level.table, made.get(), constants);
+    if (wanted.has_value()) return *std::move(wanted);
+  }
+  *selector = std::move(made);
+  return all;
 }
 
 BuiltNode PhysicalBuilder::BuildLeaf(const LogicalScan& node, size_t leaf_number,
@@ -101,15 +114,7 @@ BuiltNode PhysicalBuilder::BuildPartitions(const LogicalScan& node, size_t place
   choice->table = level.table;
   if (!level.table->is_partitioned()) return BuildLeaf(node, level.leaf, demand);
   auto out = std::make_unique<AppendNode>();
-  out->selector = SelectorFor(node, place);
-  std::vector<bool> wanted(level.children.size(), true);
-  if (out->selector != nullptr && std::ranges::all_of(out->selector->ranges, HasOnlyConstants)) {
-    EvalContext constants;
-    if (const auto spans = SpansOf(*out->selector, constants); spans.has_value()) {
-      wanted = PartitionsIn(*level.table, *spans);
-      out->selector.reset();
-    }
-  }
+  const std::vector<bool> wanted = PrunePartitions(node, place, &out->selector);
   choice->selector = out->selector;
   const bool is_single = out->selector == nullptr && std::ranges::count(wanted, true) == 1;
   // Groups that stand together in each partition would not in all of them.

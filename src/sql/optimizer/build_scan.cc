@@ -156,12 +156,15 @@ std::optional<BuiltNode> PhysicalBuilder::TryUnion(const LogicalScan& node, cons
   return all;
 }
 
+KeyRange PhysicalBuilder::ResolveRange(KeyRange range, const std::vector<ColumnId>& layout) const {
+  range.equal = ResolveAll(range.equal, layout);
+  range.low.value = Resolve(range.low.value, layout);
+  range.high.value = Resolve(range.high.value, layout);
+  return range;
+}
+
 void PhysicalBuilder::ResolveRanges(std::vector<KeyRange>* ranges) const {
-  for (KeyRange& range : *ranges) {
-    range.equal = ResolveAll(range.equal, {});
-    range.low.value = Resolve(range.low.value, {});
-    range.high.value = Resolve(range.high.value, {});
-  }
+  for (KeyRange& range : *ranges) range = ResolveRange(std::move(range), {});
 }
 
 BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& demand) {

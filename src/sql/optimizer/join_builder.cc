@@ -93,13 +93,18 @@ JoinTreePtr JoinBuilder::TryDistinct(JoinGraph* graph, Rank* rank) {
   return best;
 }
 
-const LogicalScan* JoinBuilder::ScanOf(size_t relation) const {
+const LogicalScan* JoinBuilder::LookupScanOf(size_t relation) const {
   const JoinGraph::Relation& r = graph_.relations[relation];
   const bool plain =
       r.node->kind == LogicalKind::kScan && r.filters.empty() && r.distinct_by.empty();
   if (!plain) return nullptr;
   const auto& scan = As<LogicalScan>(*r.node);
-  return scan.table->is_virtual || scan.table->is_partitioned() ? nullptr : &scan;
+  return scan.table->is_virtual ? nullptr : &scan;
+}
+
+const LogicalScan* JoinBuilder::ScanOf(size_t relation) const {
+  const LogicalScan* const scan = LookupScanOf(relation);
+  return scan != nullptr && scan->table->is_partitioned() ? nullptr : scan;
 }
 
 ExprList JoinBuilder::ConditionsOf(Set left, Set right) const {
@@ -136,7 +141,7 @@ double JoinBuilder::MatchesOf(size_t relation) const {
 }
 
 std::optional<JoinProblem::Lookup> JoinBuilder::FindLookup(size_t relation, Set from) const {
-  const LogicalScan* scan = ScanOf(relation);
+  const LogicalScan* scan = LookupScanOf(relation);
   const JoinType type = graph_.relations[relation].type;
   const bool possible = scan != nullptr && type != JoinType::kFull && from != 0 &&
                         owner_.Enabled("LookupJoin") && owner_.Enabled("SelectIndex") &&
@@ -150,6 +155,14 @@ std::optional<JoinProblem::Lookup> JoinBuilder::FindLookup(size_t relation, Set 
                          return TellsNothing(*e, request.is_value);
                        });
   if (telling) return std::nullopt;
+  if (scan->table->tree != nullptr) {
+    const auto found = owner_.EstimatePartitionLookups(*scan, conditions);
+    if (!found.has_value()) return std::nullopt;
+    return JoinProblem::Lookup{.rows = found->rows,
+                               .cost = found->cost,
+                               .unique = found->unique,
+                               .discouraged = found->discouraged};
+  }
   const IndexChoice choice = ChooseIndex(request);
   if (!PhysicalBuilder::IsLookup(choice, conditions)) return std::nullopt;
   const bool unique = choice.points && choice.rows_read == 1;
@@ -388,7 +401,7 @@ BuiltNode JoinBuilder::BuildTree(const JoinTree& tree) {
     const PhysicalBuilder::JoinParts parts =
         PhysicalBuilder::SplitKeys(type, conditions, left.layout, right.layout);
     if (tree.method == JoinMethod::kLookup) {
-      out = owner_.LookupJoin(parts, *ScanOf(static_cast<size_t>(relation)), std::move(left),
+      out = owner_.LookupJoin(parts, *LookupScanOf(static_cast<size_t>(relation)), std::move(left),
                               std::move(right));
     } else if (tree.method != JoinMethod::kLoop && !parts.left_keys.empty()) {
       out = owner_.HashJoin(parts, std::move(left), std::move(right), tree.in_order);

@@ -45,6 +45,8 @@ class JoinBuilder {
   const std::optional<JoinProblem::Lookup>& KnownLookup(size_t relation, JoinGraph::Set from);
   // The table of a relation that has indexes; null: it has none.
   const LogicalScan* ScanOf(size_t relation) const;
+  // The same, but the table may be partitioned.
+  const LogicalScan* LookupScanOf(size_t relation) const;
   // What decides which rows of the relation `right` match those of `left`.
   ExprList ConditionsOf(JoinGraph::Set left, JoinGraph::Set right) const;
 

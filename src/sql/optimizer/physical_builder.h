@@ -19,6 +19,7 @@
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/index_selection.h"
 #include "sql/plan/logical.h"
+#include "sql/plan/partition_lookups.h"
 #include "sql/plan/partition_pruning.h"
 #include "sql/plan/physical.h"
 
@@ -112,8 +113,25 @@ class PhysicalBuilder {
   BuiltNode BuildPartitions(const LogicalScan& node, size_t place, const Demand& demand,
                             PartitionChoice* choice);
   BuiltNode BuildLeaf(const LogicalScan& node, size_t leaf, const Demand& demand);
-  // AppendNode::selector; null if the conditions say nothing of the key.
-  std::unique_ptr<ScanNode> SelectorFor(const LogicalScan& node, size_t place);
+  // AppendNode::selector, over column ids; null if the request's conditions say nothing of the key.
+  static std::unique_ptr<ScanNode> SelectorFor(const LogicalScan& node, size_t place,
+                                               IndexRequest request);
+  // Returns which children the scan's constants leave. Sets *selector if other values may prune.
+  std::vector<bool> PrunePartitions(const LogicalScan& node, size_t place,
+                                    std::shared_ptr<const ScanNode>* selector);
+
+  // build_partition_lookups.cc
+  // What one row of a left side reads of a table, estimated.
+  struct LookupEstimate {
+    double rows = 0;
+    double cost = 0;
+    bool unique = true;
+    int discouraged = 0;
+  };
+  class PartitionLookupMaker;
+  // None unless each partition that may have rows has an index for the conditions.
+  std::optional<LookupEstimate> EstimatePartitionLookups(const LogicalScan& scan,
+                                                         const ExprList& conditions);
 
   // build_join.cc
   BuiltNode BuildJoin(const LogicalJoin& node, const Demand& demand);
@@ -129,6 +147,8 @@ class PhysicalBuilder {
     ExprList right_keys;
     ExprList equalities;  // the conditions behind the pairs
     ExprList rest;
+
+    ExprList Conditions() const;
   };
   static JoinParts SplitKeys(JoinType type, const ExprList& conditions,
                              const std::vector<ColumnId>& left, const std::vector<ColumnId>& right);
@@ -139,6 +159,12 @@ class PhysicalBuilder {
   // `whole`: the scan itself.
   BuiltNode LookupJoin(const JoinParts& parts, const LogicalScan& scan, BuiltNode left,
                        BuiltNode whole);
+  // These two fill in what `out` reads, and return the conditions that its ranges express.
+  ExprList AddLookup(const JoinParts& parts, const LogicalScan& scan,
+                     const std::vector<ColumnId>& left, LookupJoinNode* out);
+  ExprList AddPartitionLookups(const JoinParts& parts, const LogicalScan& scan,
+                               const std::vector<ColumnId>& left, LookupJoinNode* out);
+  KeyRange ResolveRange(KeyRange range, const std::vector<ColumnId>& layout) const;
   // `in_order`: in that of the left side, too.
   BuiltNode HashJoin(const JoinParts& parts, BuiltNode left, BuiltNode right, bool in_order);
   // The rows of a table in the order of so many keys; none: not without a sort.

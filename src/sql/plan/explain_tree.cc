@@ -1,12 +1,14 @@
 #include "sql/plan/explain_tree.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 
 #include "fmt/format.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
 #include "sql/plan/nearest_search.h"
+#include "sql/plan/partition_lookups.h"
 
 namespace steno::sql {
 namespace {
@@ -189,8 +191,7 @@ class TreeMaker {
     }
     if (node.kind == PhysicalKind::kFilter) return MakeFilter(As<FilterNode>(node));
     if (node.kind == PhysicalKind::kUpdate || node.kind == PhysicalKind::kDelete) {
-      changed_ = node.inputs[0].get();
-      while (changed_->kind == PhysicalKind::kProject) changed_ = changed_->inputs[0].get();
+      NoteChanged(*node.inputs[0]);
     }
     ExplainNode out = Begin(node);
     Describe(node, &out);
@@ -209,6 +210,12 @@ class TreeMaker {
       out.inputs.push_back(MakeLookup(As<LookupJoinNode>(node)));
     }
     return LocksByItself(node) ? WrapLock(node, std::move(out)) : std::move(out);
+  }
+
+  void NoteChanged(const PhysicalNode& node) {
+    changed_.insert(&node);
+    if (node.kind != PhysicalKind::kProject && node.kind != PhysicalKind::kAppend) return;
+    for (const PhysicalPtr& input : node.inputs) NoteChanged(*input);
   }
 
   static const PhysicalNode* WholeOf(const PhysicalNode& node) {
@@ -268,7 +275,7 @@ class TreeMaker {
 
   // A scan that stands for FOR UPDATE, too. What UPDATE and DELETE lock is no step of its own.
   bool LocksByItself(const PhysicalNode& node) const {
-    return node.kind == PhysicalKind::kScan && &node != changed_ &&
+    return node.kind == PhysicalKind::kScan && !changed_.contains(&node) &&
            As<ScanNode>(node).lock.strength != kv::LockStrength::kNone;
   }
   ExplainNode WrapLock(const PhysicalNode& node, ExplainNode scan) const {
@@ -305,9 +312,27 @@ class TreeMaker {
       out.width += WidthOf(join.table->columns[static_cast<size_t>(ordinal)].type.id);
     }
     out.actual = PartOf(&join.range);
+    if (join.partitions != nullptr) return WithPartitionLookups(*join.partitions, std::move(out));
     NameScan(*join.table, join.index_id, join.alias, /*whole=*/false, /*reverse=*/false, &out);
     AddCondition("Index Cond", join.index_condition, &out);
     return out;
+  }
+
+  ExplainNode WithPartitionLookups(const PartitionLookups& lookups, ExplainNode all) const {
+    const auto count = static_cast<double>(lookups.leaves.size());
+    for (const PartitionLookups::Leaf& leaf : lookups.leaves) {
+      ExplainNode& one = all.inputs.emplace_back();
+      one.cost = all.cost / count;
+      one.rows = all.rows / count;
+      one.width = all.width;
+      one.actual = PartOf(&leaf.range);
+      NameScan(*leaf.table, leaf.index_id, leaf.alias, /*whole=*/false, /*reverse=*/false, &one);
+      AddCondition("Index Cond", leaf.index_condition, &one);
+      AddCondition(kFilter, leaf.filter, &one);
+    }
+    if (all.inputs.size() == 1) return std::move(all.inputs[0]);
+    Name("Append", "Append", &all);
+    return all;
   }
 
   // --- Names ---
@@ -570,7 +595,7 @@ class TreeMaker {
   const PlannedStatement& statement_;
   const ColumnNames names_;
   const PlanActuals* const actuals_;
-  const PhysicalNode* changed_ = nullptr;  // what the change that comes last reads its rows from
+  std::set<const PhysicalNode*> changed_;  // what changes read their rows from
 };
 
 }  // namespace

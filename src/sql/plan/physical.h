@@ -31,10 +31,11 @@
 
 namespace steno::sql {
 
-struct ForeignKeys;      // foreign_keys.h
-struct NearestSearch;    // nearest_search.h
-class PartitionPruning;  // partition_pruning.h
-class RowReader;         // sql/catalog/table_codec.h
+struct ForeignKeys;       // foreign_keys.h
+struct NearestSearch;     // nearest_search.h
+struct PartitionLookups;  // partition_lookups.h
+class PartitionPruning;   // partition_pruning.h
+class RowReader;          // sql/catalog/table_codec.h
 
 enum class PhysicalKind {
   kValues,
@@ -355,6 +356,8 @@ struct LookupJoinNode final : PhysicalNodeOf<PhysicalKind::kLookupJoin> {
   ExprList right_keys;      // over `ordinals`
   // Collects small input batches before it looks them up, to save round trips.
   bool gathers_input = true;
+  // Set if the table is partitioned. It then replaces `range`, `point` and `index_condition`.
+  std::shared_ptr<const PartitionLookups> partitions;
 };
 
 // For each row of the left input: puts the values of `bindings` into exec_params, runs the right

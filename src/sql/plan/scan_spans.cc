@@ -174,4 +174,11 @@ SqlResult<std::optional<kv::Span>> SpanOf(const LookupJoinNode& join, std::span<
       .SpanOf(join.range, join.point, -1, nullptr);
 }
 
+SqlResult<std::optional<kv::Span>> SpanOfRange(const TableDescriptor& table, uint32_t index_id,
+                                               const KeyRange& range, std::span<const Datum> row,
+                                               EvalContext& context) {
+  return RangeEvaluator(table, *table.FindIndex(index_id), row, context)
+      .SpanOf(range, /*point=*/false, -1, nullptr);
+}
+
 }  // namespace steno::sql

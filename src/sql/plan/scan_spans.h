@@ -18,5 +18,9 @@ SqlResult<std::vector<kv::Span>> SpansOf(const ScanNode& scan, EvalContext& cont
 // The span of one lookup; nullopt: a NULL key, nothing matches. `row`: the input row.
 SqlResult<std::optional<kv::Span>> SpanOf(const LookupJoinNode& join, std::span<const Datum> row,
                                           EvalContext& context);
+// The same for any range of an index. It is never a point.
+SqlResult<std::optional<kv::Span>> SpanOfRange(const TableDescriptor& table, uint32_t index_id,
+                                               const KeyRange& range, std::span<const Datum> row,
+                                               EvalContext& context);
 
 }  // namespace steno::sql

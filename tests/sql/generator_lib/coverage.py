@@ -35,6 +35,8 @@ def _features(node: dict[str, Any]) -> Iterator[str]:
         yield f"{index[1] or 'primary'} index"
     variants = {
         "lookup join": kind == "Nested Loop" and bool(re.search(r"= \w+\.\w", last.get("Index Cond", ""))),
+        "lookup in partitions": kind == "Nested Loop" and last.get("Node Type") == "Append" and all(
+            "Index Cond" in child for child in last.get("Plans", [{}])),
         "top-N sort": kind == "Limit" and last.get("Node Type") == "Sort",
         "backward scan": node.get("Scan Direction") == "Backward",
         "first row of each key": "First Row For Each Key" in node,

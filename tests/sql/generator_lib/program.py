@@ -12,7 +12,7 @@ PRODUCTIONS: dict[Production, float] = {
     statements.query: 20, statements.page: 8, statements.composite: 9, statements.shape: 8,
     statements.scalars: 4, statements.call: 8, statements.mistyped: 1, statements.long_query: 10,
     statements.spill: 0.2, statements.change: 12, statements.insert: 5, statements.conversion: 1,
-    statements.long_change: 1, statements.again: 2, statements.index_query: 6,
+    statements.long_change: 1, statements.again: 2, statements.index_query: 6, statements.partition_lookup: 3,
     tables.create_index: 2, tables.foreign_key: 0.5, tables.alter_table: 3, tables.maintain: 1,
     tables.analyze: 1, tables.split: 0.5, views.create_view: 2, views.refresh: 1,
     routines.create_function: 1, routines.replace_function: 0.5, routines.call_writer: 1,

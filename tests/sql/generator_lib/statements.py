@@ -9,7 +9,7 @@ from .composites import Composites
 from .context import Context
 from .datatypes import TYPES
 from .expressions import VOLATILE, Scope
-from .nodes import QUERY, Node, clause, listed
+from .nodes import QUERY, Node, clause, joined, listed
 from .queries import Queries
 from .schema import JOURNAL, Relation
 from .shapes import Shapes, foreign
@@ -73,6 +73,28 @@ def page(c: Context) -> Iterator[Step]:
 def index_query(c: Context) -> Iterator[Step]:
     for table, index in c.some([(t, index) for t in c.schema.tables for index in t.indexes], 1, 2):
         yield from send_query(c, Composites(c).by_index(table, index))
+
+
+def partition_lookup(c: Context) -> Iterator[Step]:
+    """Joins a few rows with a partitioned table, by the first columns of one of its indexes."""
+    keyed = [(table, key) for table in c.schema.short_tables if table.kind == "p"
+             for index in table.indexes if (key := table.key_columns(index))]
+    if not keyed:
+        return
+    table, key = c.pick(keyed)
+    key = key[:c.pick([1, len(key), len(key)])]
+    # COALESCE gives each constant the type of its column.
+    rows = listed([clause("(", joined([
+        clause("COALESCE(", Changes(c).value(column), f", (NULL::{table.name}).{column.name})")
+        for column in key]), ")") for _ in range(c.pick([2, 3, 5]))])
+    source = clause(" FROM (VALUES ", rows, f") AS w ({', '.join(column.name for column in key)})")
+    on = " AND ".join(f"x.{column.name} = w.{column.name}" for column in key)
+    if c.chance(0.3):
+        exists = f" WHERE {c.pick(['', 'NOT '])}EXISTS (SELECT FROM {table.name} AS x WHERE {on})"
+        yield from send_query(c, clause("SELECT count(*)", source, exists))
+    else:
+        join = f" {c.pick(['JOIN', 'LEFT JOIN'])} {table.name} AS x ON {on}"
+        yield from send_query(c, clause("SELECT x.*, x.tableoid::regclass::text", source, join))
 
 
 def composite(c: Context) -> Iterator[Step]:

@@ -38,8 +38,9 @@ TablePtr FindScan(const PhysicalNode& node, const std::string& name) {
   if (node.kind == PhysicalKind::kScan && As<ScanNode>(node).table->name == name) {
     return As<ScanNode>(node).table;
   }
-  if (node.kind == PhysicalKind::kLookupJoin && As<LookupJoinNode>(node).table->name == name) {
-    return As<LookupJoinNode>(node).table;
+  if (node.kind == PhysicalKind::kLookupJoin) {
+    const TablePtr& table = As<LookupJoinNode>(node).table;
+    if (table->name == name && table->tree == nullptr) return table;
   }
   for (const PhysicalPtr& input : node.inputs) {
     if (TablePtr found = FindScan(*input, name)) return found;

@@ -146,6 +146,18 @@ void Messenger::SetReplicaNodes(std::vector<kv::NodeId> nodes) {
   replica_nodes_ = std::move(nodes);
 }
 
+void Messenger::SetRegion(std::string region) {
+  absl::MutexLock lock(&mu_);
+  region_ = std::move(region);
+}
+
+std::string Messenger::RegionOf(kv::NodeId node) const {
+  absl::MutexLock lock(&mu_);
+  if (node == self_) return region_;
+  const auto peer = peers_.find(node);
+  return peer == peers_.end() ? "" : peer->second.region;
+}
+
 bool Messenger::IsBanned(kv::NodeId peer) const {
   return std::ranges::find(banned_, peer) != banned_.end();
 }
@@ -497,6 +509,8 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   uint64_t lead_end_us = 0;
   if (!in.empty() && !in.Varint(&lead_end_us)) return false;
   if (lead_end_us > static_cast<uint64_t>(hlc::LeadingClock::kEndUsMax)) return false;
+  std::string_view region;
+  if (!in.empty() && !in.String(&region)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
@@ -506,6 +520,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   }
   NoteFormat(from, static_cast<int64_t>(format));
   PeerStatus& peer = peers_[from];
+  peer.region = region;
   peer.reads_from = kv::Timestamp(reads_from);
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
@@ -584,6 +599,7 @@ void Messenger::Heartbeat() {
       reads.Varint(static_cast<uint64_t>(kNewestFormat));
       reads.Varint(static_cast<uint64_t>(clock_->max_offset_us()));
       reads.Varint(static_cast<uint64_t>(clock_->clock().end_us()));
+      if (!region_.empty()) reads.String(region_);
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

@@ -128,6 +128,7 @@ struct PeerStatus {
   int64_t pinged_ns = 0;
   int64_t missed_ping_ns = 0;  // when one was last found unanswered; 0: never
   int64_t flaps_until_ns = 0;  // it has fallen silent repeatedly, and is likely to again
+  std::string region;          // empty: it has none, or has not told yet
   // Whether to give it data.
   bool CanTakeWrites() const {
     return alive && !state.disk_full && !state.draining && !state.damaged;
@@ -168,6 +169,9 @@ class Messenger {
   // after a restart of all nodes, nothing else remembers one that stays down.
   void SetReplicaNodes(std::vector<kv::NodeId> nodes);
 
+  // This node's region, which it tells its peers.
+  void SetRegion(std::string region);
+
   // nullopt: no answer; it may be executed still. Unavailable also where it could not be sent.
   // Ambiguous: an answer by a clock out of bounds came.
   Task<std::optional<kv::BatchResponse>> Call(kv::NodeId to, kv::BatchRequest request);
@@ -183,6 +187,8 @@ class Messenger {
   void SendReadLease(kv::NodeId to, std::string_view message);
 
   std::map<kv::NodeId, PeerStatus> Peers() const;
+  // Of a peer or of this node. Empty if it has none, or has not told yet.
+  std::string RegionOf(kv::NodeId node) const;
   uint64_t malformed_frames() const;
 
  private:
@@ -246,6 +252,7 @@ class Messenger {
   std::atomic<int64_t> cluster_format_ = 0;
   std::vector<kv::NodeId> outdated_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_outdated_ = false;  // saves each frame the lock
+  std::string region_ ABSL_GUARDED_BY(mu_);
   uint64_t malformed_frames_ ABSL_GUARDED_BY(mu_) = 0;
 };
 

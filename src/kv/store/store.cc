@@ -71,6 +71,7 @@ Store::Store(StoreOptions options)
 Store::~Store() = default;
 
 void Store::Start() {
+  options_.messenger->SetRegion(std::string(kv::RegionOf(options_.locality)));
   strand_.Dispatch([this] {
     if (!lifecycle_.Load()) return;
     quiescer_.Start();

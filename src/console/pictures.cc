@@ -13,7 +13,7 @@ namespace {
 std::string_view RoleOf(const health::RangeHealth& range, const range::ReplicaDescriptor& replica) {
   if (range.is_unavailable()) return "stuck";
   if (range.state == health::RangeState::kUnknown) return "unknown";
-  if (replica.learner) return "learner";
+  if (replica.is_arriving()) return "learner";
   return replica.node == range.leaseholder ? "leaseholder" : "voter";
 }
 
@@ -25,7 +25,7 @@ std::string DrawNode(const NodeReport& node, const health::ClusterHealth& health
   for (const health::RangeHealth& range : health.ranges) {
     const auto* const replica = range.descriptor.FindNode(kv::NodeId(node.node));
     if (replica == nullptr) continue;
-    if (++count > kDrawnMax && !replica->learner && !range.is_unavailable()) continue;
+    if (++count > kDrawnMax && !replica->is_arriving() && !range.is_unavailable()) continue;
     const std::string id = std::to_string(range.descriptor.id.value());
     const auto name = names.find(id);
     ranges += fmt::format(

@@ -293,6 +293,21 @@ TEST(Codec, OnlyOverloadNeedsTheSixthVersion) {
   }
 }
 
+TEST(Codec, OnlyRangesWithGoalsNeedANewerVersion) {
+  RangeInfo range{.id = RangeId(2), .span = {"a", "b"}, .replicas = {NodeId(1)}};
+  range.replication_factor = 5;
+  EXPECT_EQ(EncodeRange(range)[0], 1);
+  range.goal = {.home = "x", .survive = Survive::kRegion, .regions = {"x", "y"}};
+  range.non_voters = {NodeId(2)};
+  BatchResponse decoded;
+  const BatchResponse response{.result = std::vector<Reply>{DescribeReply{range}}};
+  ASSERT_TRUE(DecodeResponse(EncodeResponse(response), &decoded));
+  const RangeInfo& described = std::get<DescribeReply>(decoded.replies()[0]).range;
+  EXPECT_EQ(described.goal, range.goal);
+  EXPECT_EQ(described.non_voters, range.non_voters);
+  EXPECT_EQ(described.replication_factor, 5U);
+}
+
 TEST(Codec, OnlyColumnMasksNeedTheThirdVersion) {
   const ColumnMask mask = kPresence | MaskOfColumn(62);
   BatchRequest request;

@@ -68,6 +68,12 @@ Task<KvResult<TablespaceRecords>> ReadTablespaceRecords(Txn* txn) {
                   .key = *std::move(corrupt)};
 }
 
+Task<KvResult<bool>> IsTablespaceDropped(Txn* txn, TablespaceId id) {
+  CO_ASSIGN_OR_RETURN(const GetResult row, co_await txn->Get(TablespaceRecordKey(id), {}));
+  const std::optional<TablespaceRecord> record = DecodeTablespaceRecord(row.value.value_or(""));
+  co_return record.has_value() && record->dropped;
+}
+
 PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id) {
   const auto own_goal = [&records](TablespaceId of) {
     const auto found = records.find(of);

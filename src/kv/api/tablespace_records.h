@@ -22,6 +22,8 @@ Key TablespaceRecordKey(TablespaceId id);
 void PutTablespaceRecord(Txn* txn, TablespaceId id, const TablespaceRecord& record);
 // Fails if one is corrupt, since its rows could otherwise be placed anywhere.
 Task<KvResult<TablespaceRecords>> ReadTablespaceRecords(Txn* txn);
+// Whether it has a record that says so.
+Task<KvResult<bool>> IsTablespaceDropped(Txn* txn, TablespaceId id);
 
 // The tablespace's goal after Or(). One without a record has that of pg_default.
 PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id);

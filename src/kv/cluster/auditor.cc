@@ -20,7 +20,7 @@ void Auditor::OnReport(kv::NodeId node, const StoreReport& report) {
 std::optional<PlannedOrder> Auditor::Begin(const RangeFacts& range, int64_t wall_us,
                                            bool confirms) {
   const range::RangeDescriptor& descriptor = range.descriptor();
-  const bool changes = descriptor.frozen || CountVoters(descriptor) != descriptor.replicas.size();
+  const bool changes = descriptor.frozen || IsMoving(descriptor);
   if (changes || descriptor.replicas.size() < 2 || !range.report.lagging.empty()) {
     return std::nullopt;
   }
@@ -39,9 +39,13 @@ std::optional<PlannedOrder> Auditor::Begin(const RangeFacts& range, int64_t wall
 
 void Auditor::Blame(const Audit& audit, RangeFacts* range) {
   std::map<uint64_t, size_t> votes;
-  for (const auto& [node, checksum] : audit.checksums) ++votes[checksum];
+  for (const auto& [node, checksum] : audit.checksums) {
+    // Non-voters may all be copies of one corrupt leader.
+    const range::ReplicaDescriptor* const replica = range->descriptor().FindNode(node);
+    votes[checksum] += replica != nullptr && replica->is_voter() ? 1 : 0;
+  }
   const auto most = std::ranges::max_element(votes, {}, [](const auto& v) { return v.second; });
-  if (2 * most->second <= audit.checksums.size()) {
+  if (2 * most->second <= CountVoters(range->descriptor())) {
     LOG_ERROR("audit: the replicas differ and none has a majority; run steno check range={}",
               audit.range.value());
     return;

@@ -36,7 +36,7 @@ class Balancer {
   void FollowClients() {
     for (Layout::Range& range : layout_->ranges()) {
       Layout::Node* const to = layout_->Find(range.facts->report.gateway);
-      if (to == nullptr || range.Has(to) || !to->HasRoom() || !range.IsStable()) continue;
+      if (to == nullptr || !range.MayAdd(to) || !to->HasRoom() || !range.IsStable()) continue;
       Layout::Node* best = nullptr;
       for (Layout::Node* from : range.voters) {
         if (Differ(kCount, *to, *from) || Harms(kCount, range, *from, *to)) continue;
@@ -101,7 +101,7 @@ class Balancer {
       if (layout_->SpreadGain(*range, from, to) < 0) continue;
       keeps_spread = true;
       const int64_t weight = range->weights[measure];
-      if (weight == 0 || 2 * weight > gap || range->Has(to) || !range->IsStable()) continue;
+      if (weight == 0 || 2 * weight > gap || !range->MayAdd(to) || !range->IsStable()) continue;
       if (Harms(measure, *range, *from, *to)) continue;
       if (measure == kCount && range->facts->report.gateway == from->facts.id) continue;
       // Moving a follower needs no lease transfer.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_split.h"
@@ -18,7 +19,43 @@ int64_t DistanceBetween(const std::string& a, const std::string& b) {
   return int64_t{1} << (6 * std::max<int64_t>(0, 6 - shared));
 }
 
+// Each outweighs all that follow it, and the distances between the most voters that a range has.
+constexpr int64_t kOutsidePenalty = int64_t{1} << 52;
+constexpr int64_t kCrowdingPenalty = int64_t{1} << 48;
+constexpr int64_t kHomeWorth = int64_t{1} << 44;
+static_assert((int64_t{kReplicationFactorMax} << 37) < kHomeWorth);
+
+// The most voters that may be lost at once.
+int64_t MinorityOf(const Layout::Range& range) {
+  return std::max<int64_t>(1, (int64_t{range.facts->factor} - 1) / 2);
+}
+
+// With as many voters at home as it may lose, a commit needs only the nearest other region.
+bool HomeLacks(const Layout::Range& range, const Layout::Node* node, const Layout::Node* without) {
+  const kv::PlacementGoal& goal = range.goal();
+  if (goal.home.empty() || node->region != goal.home) return false;
+  if (goal.survive == kv::Survive::kZone) return true;
+  const auto at_home = std::ranges::count_if(range.voters, [&](const Layout::Node* other) {
+    return other != without && other != node && other->region_domain == node->region_domain;
+  });
+  return at_home < (goal.survive == kv::Survive::kRegion ? MinorityOf(range) : 1);
+}
+
 }  // namespace
+
+bool Layout::Range::HasNonVoter(const Node* node) const {
+  return std::ranges::find(non_voters, node) != non_voters.end();
+}
+
+bool Layout::Range::SurvivesWith(const Node* node, const Node* without) const {
+  if (goal().survive == kv::Survive::kUnset) return true;
+  const auto domain =
+      goal().survive == kv::Survive::kZone ? &Node::zone_domain : &Node::region_domain;
+  const auto beside = std::ranges::count_if(voters, [&](const Node* other) {
+    return other != without && other != node && other->*domain == node->*domain;
+  });
+  return beside < MinorityOf(*this);
+}
 
 bool Layout::Range::Has(const Node* node) const {
   return std::ranges::find(voters, node) != voters.end();
@@ -34,8 +71,11 @@ raft::ReplicaId Layout::Range::ReplicaOn(const Node* node) const {
 }
 
 bool Layout::Range::IsStable() const {
-  return !busy && facts->report.lagging.empty() && !facts->corrupt.valid() &&
-         voters.size() <= facts->factor && std::ranges::all_of(voters, &Node::IsHealthy);
+  const auto is_sound = [this](const Node* node) {
+    return node->IsHealthy() && !Lags(node) && MayHold(node);
+  };
+  return !busy && !facts->corrupt.valid() && voters.size() <= facts->factor &&
+         std::ranges::all_of(voters, is_sound);
 }
 
 Layout::Layout(const PlannerInput& input) {
@@ -59,6 +99,16 @@ void Layout::AddNodes(const PlannerInput& input) {
     node.zone = static_cast<size_t>(std::ranges::find(zones, node.facts.locality) - zones.begin());
     if (node.zone == zones.size()) zones.push_back(node.facts.locality);
   }
+  // A domain has the number of its first node.
+  std::map<std::string_view, size_t> zone_domains;
+  std::map<std::string_view, size_t> region_domains;
+  for (size_t i = 0; i < nodes_.size(); ++i) {
+    Node& node = nodes_[i];
+    node.region = kv::RegionOf(node.facts.locality);
+    node.region_domain = region_domains.try_emplace(node.region, i).first->second;
+    const std::string_view zone = kv::FailureDomainOf(node.facts.locality, kv::Survive::kZone);
+    node.zone_domain = zone.empty() ? i : zone_domains.try_emplace(zone, i).first->second;
+  }
   for (const std::string& from : zones) {
     std::vector<int64_t>& row = zone_distance_.emplace_back();
     for (const std::string& to : zones) row.push_back(DistanceBetween(from, to));
@@ -80,7 +130,12 @@ void Layout::AddRange(const RangeFacts& facts, const ExpectedLoads& loads) {
   bool changes = arriving != nullptr || range.descriptor().frozen.has_value();
   for (const range::ReplicaDescriptor& replica : range.descriptor().replicas) {
     changes = changes || replica.outgoing || replica.incoming;
-    if (replica.learner && &replica != learner) {
+    if (replica.non_voter) {
+      Node* const node = range.non_voters.emplace_back(Find(replica.node));
+      ++node->non_voters;
+      // It may be receiving its snapshot.
+      node->learners += range.Lags(node) ? 1 : 0;
+    } else if (replica.learner && &replica != learner) {
       ++Find(replica.node)->learners;
       Count(range, Find(replica.node), 1);
     }
@@ -117,23 +172,25 @@ int64_t Layout::Spread(const Range& range, const Node* node, const Node* without
   for (const Node* other : range.voters) {
     if (other != without) sum += zone_distance_[node->zone][other->zone];
   }
+  if (!range.MayHold(node)) sum -= kOutsidePenalty;
+  if (!range.SurvivesWith(node, without)) sum -= kCrowdingPenalty;
+  if (HomeLacks(range, node, without)) sum += kHomeWorth;
   return sum;
 }
 
-// Picks nodes greedily, each as far as possible from the earlier ones.
-int64_t Layout::BestSpread(size_t voters) const {
-  std::vector<const Node*> chosen;
+// Picks nodes greedily, each the best beside the earlier ones.
+int64_t Layout::BestSpread(const Range& range) {
+  Range ideal{.facts = range.facts};
   int64_t total = 0;
-  while (chosen.size() < voters) {
-    std::pair<int64_t, const Node*> best(-1, nullptr);
-    for (const Node& node : nodes_) {
-      if (!node.IsEligible() || std::ranges::find(chosen, &node) != chosen.end()) continue;
-      int64_t sum = 0;
-      for (const Node* other : chosen) sum += zone_distance_[node.zone][other->zone];
-      if (sum > best.first) best = {sum, &node};
+  while (ideal.voters.size() < range.voters.size()) {
+    std::pair<int64_t, Node*> best(INT64_MIN, nullptr);
+    for (Node& node : nodes_) {
+      if (!node.IsEligible() || !ideal.MayAdd(&node)) continue;
+      const int64_t worth = Spread(ideal, &node, nullptr);
+      if (worth > best.first) best = {worth, &node};
     }
     if (best.second == nullptr) break;
-    chosen.push_back(best.second);
+    ideal.voters.push_back(best.second);
     total += best.first;
   }
   return total;
@@ -141,11 +198,17 @@ int64_t Layout::BestSpread(size_t voters) const {
 
 bool Layout::IsBestSpread(const Range& range) {
   if (zone_distance_.size() == 1) return true;
-  const auto [best, added] = best_spread_.try_emplace(range.voters.size());
-  if (added) best->second = BestSpread(range.voters.size());
-  int64_t twice = 0;
-  for (const Node* node : range.voters) twice += Spread(range, node, node);
-  return twice >= 2 * best->second;
+  const auto [best, added] =
+      best_spread_.try_emplace({range.goal().empty() ? "" : range.goal().Encode(),
+                                range.facts->factor, range.voters.size()});
+  if (added) best->second = BestSpread(range);
+  Range earlier{.facts = range.facts};
+  int64_t total = 0;
+  for (Node* node : range.voters) {
+    total += Spread(earlier, node, nullptr);
+    earlier.voters.push_back(node);
+  }
+  return total >= best->second;
 }
 
 void Layout::Move(Range* range, Node* from, Node* to, const char* reason) {
@@ -162,6 +225,14 @@ void Layout::Move(Range* range, Node* from, Node* to, const char* reason) {
 void Layout::Remove(Range* range, raft::ReplicaId replica, const char* reason) {
   Count(*range, Find(range->descriptor().Find(replica)->node), -1);
   Give(range, {.kind = Order::Kind::kRemove, .replica = replica}, reason);
+}
+
+void Layout::AddNonVoter(Range* range, Node* from, Node* to, const char* reason) {
+  Order order{.kind = Order::Kind::kAddNonVoter, .node = to->facts.id};
+  if (from != nullptr) order.replica = range->ReplicaOn(from);
+  ++to->learners;
+  ++to->non_voters;
+  Give(range, std::move(order), reason);
 }
 
 void Layout::AddPartner(const Range& range, Node* node) {

@@ -30,7 +30,7 @@ bool MoveForLoad(Layout* layout, Layout::Range* range, int64_t load_bytes) {
   Layout::Node* best_from = nullptr;
   Layout::Node* best_to = nullptr;
   for (Layout::Node& to : layout->nodes()) {
-    if (!to.HasRoom() || range->Has(&to)) continue;
+    if (!to.HasRoom() || !range->MayAdd(&to)) continue;
     for (Layout::Node* from : range->voters) {
       if (use(&to) >= use(from) || to.total[kLoad] > from->total[kLoad] + kBusierBy) continue;
       if (layout->SpreadGain(*range, from, &to) < 0) continue;

@@ -13,9 +13,22 @@ constexpr int kFrozenRangesMax = 64;
 // Thousandths of a core. Far below the load at which a range splits.
 constexpr uint32_t kMergedLoadMax = 50;
 
-bool OnSameNodes(const Layout::Range& a, const Layout::Range& b) {
+bool HaveSameVoters(const Layout::Range& a, const Layout::Range& b) {
   return a.voters.size() == b.voters.size() &&
          std::ranges::all_of(a.voters, [&](const Layout::Node* node) { return b.Has(node); });
+}
+
+bool OnSameNodes(const Layout::Range& a, const Layout::Range& b) {
+  const auto is_in_b = [&b](const Layout::Node* node) { return b.HasNonVoter(node); };
+  return HaveSameVoters(a, b) && a.non_voters.size() == b.non_voters.size() &&
+         std::ranges::all_of(a.non_voters, is_in_b);
+}
+
+// Every replica has to flush the freeze, and the range serves nobody until then.
+bool CanFreeze(const Layout::Range& range) {
+  return range.facts->report.lagging.empty() &&
+         std::ranges::all_of(range.voters, &Layout::Node::IsEligible) &&
+         std::ranges::all_of(range.non_voters, &Layout::Node::IsEligible);
 }
 
 void FinishMerge(Layout* layout, Layout::Range* left, Layout::Range* right, kv::Timestamp now) {
@@ -30,9 +43,10 @@ void FinishMerge(Layout* layout, Layout::Range* left, Layout::Range* right, kv::
     return;
   }
   if (descriptor.id != freeze.left || descriptor.generation < freeze.left_generation) return;
-  if (now > freeze.served_until.Plus(kFrozenUsMax) || !OnSameNodes(*left, *right)) {
+  if (now > freeze.served_until.Plus(kFrozenUsMax) || !OnSameNodes(*left, *right) ||
+      !range::HaveSameGoal(descriptor, right->descriptor())) {
     layout->Give(left, {.kind = Order::Kind::kBump}, "abort merge");
-  } else if (right->facts->frozen_on.size() == right->voters.size()) {
+  } else if (right->facts->frozen_on.size() == right->voters.size() + right->non_voters.size()) {
     layout->Give(left, {.kind = Order::Kind::kMerge, .other = right->descriptor()}, "merge");
   }
 }
@@ -42,13 +56,24 @@ bool ShouldMerge(const Layout::Range& left, const Layout::Range& right, uint64_t
   const RangeReport& b = right.facts->report;
   return right.facts->mergeable && a.descriptor.span.end == b.descriptor.span.start &&
          left.facts->factor == right.facts->factor && a.bytes + b.bytes < bytes_max &&
-         a.load + b.load <= kMergedLoadMax;
+         a.load + b.load <= kMergedLoadMax && range::HaveSameGoal(a.descriptor, b.descriptor);
+}
+
+void ColocateNonVoter(Layout* layout, Layout::Range* range, const Layout::Range& anchor) {
+  for (Layout::Node* to : anchor.non_voters) {
+    if (!range->MayAdd(to) || range->HasNonVoter(to) || !to->HasRoom()) continue;
+    for (Layout::Node* from : range->non_voters) {
+      if (anchor.HasNonVoter(from) || from->region != to->region) continue;
+      return layout->AddNonVoter(range, from, to, "merge");
+    }
+  }
 }
 
 // Moves one replica of `range` to a node of `anchor`.
 void Colocate(Layout* layout, Layout::Range* range, const Layout::Range& anchor) {
+  if (HaveSameVoters(*range, anchor)) return ColocateNonVoter(layout, range, anchor);
   for (Layout::Node* to : anchor.voters) {
-    if (range->Has(to) || !to->HasRoom()) continue;
+    if (!range->MayAdd(to) || !to->HasRoom()) continue;
     for (Layout::Node* from : range->voters) {
       if (anchor.Has(from) || layout->SpreadGain(*range, from, to) < 0) continue;
       return layout->Move(range, from, to, "merge");
@@ -78,8 +103,7 @@ void StartMerges(Layout* layout, uint64_t merged_bytes_max) {
     Layout::Range& right = ranges[i];
     if (!ShouldMerge(left, right, merged_bytes_max) || !OnSameNodes(left, right)) continue;
     if (!left.IsStable() || !right.IsStable() || right.facts->merges_later) continue;
-    // Every replica has to flush the freeze, and the range serves nobody until then.
-    if (!std::ranges::all_of(right.voters, &Layout::Node::IsEligible)) continue;
+    if (!CanFreeze(right) || !left.facts->report.lagging.empty()) continue;
     layout->Give(&right, {.kind = Order::Kind::kFreeze, .other = left.descriptor()}, "merge");
     left.busy = true;
     ++frozen;

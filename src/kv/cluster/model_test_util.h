@@ -99,8 +99,10 @@ class ClusterModel {
     std::erase_if(range->report.lagging,
                   [&](kv::NodeId node) { return !descriptor.FindNode(node); });
     if (descriptor.Find(range->corrupt) == nullptr) range->corrupt = {};
-    if (descriptor.FindNode(range->leader) == nullptr)
-      range->leader = descriptor.replicas.back().node;
+    if (descriptor.FindNode(range->leader) != nullptr) return;
+    for (const auto& replica : descriptor.replicas) {
+      if (replica.is_voter()) range->leader = replica.node;
+    }
   }
 
   void EndMove(RangeFacts* range, bool fails) {
@@ -118,6 +120,9 @@ class ClusterModel {
       return Change(WithLearner(descriptor, order.node, order.replica, order.partner()), range);
     if (order.kind == Order::Kind::kRemove)
       return Change(WithoutReplica(descriptor, order.replica, order.partner()), range);
+    if (order.kind == Order::Kind::kAddNonVoter)
+      return Change(WithNonVoter(descriptor, order.node, order.replica), range);
+    if (order.kind == Order::Kind::kSetGoal && !SetGoal(order.other, &descriptor)) return;
     descriptor.generation = std::max(descriptor.generation, order.other.generation) + 1;
     descriptor.frozen.reset();
     range->frozen_on.clear();

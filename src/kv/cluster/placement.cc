@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/check.h"
+
 namespace steno::cluster {
 
 std::vector<std::string_view> LocationsOf(std::string_view locality) {
@@ -42,9 +44,14 @@ uint32_t CountVoters(const range::RangeDescriptor& descriptor) {
                     [](const range::ReplicaDescriptor& replica) { return replica.is_voter(); }));
 }
 
+bool IsMoving(const range::RangeDescriptor& descriptor) {
+  return std::ranges::any_of(descriptor.replicas, [](const range::ReplicaDescriptor& replica) {
+    return replica.is_arriving() || replica.outgoing;
+  });
+}
+
 bool IsFullyReplicated(const range::RangeDescriptor& descriptor) {
-  return CountVoters(descriptor) == descriptor.replicas.size() &&
-         descriptor.replicas.size() >= static_cast<size_t>(kReplicationFactor);
+  return !IsMoving(descriptor) && CountVoters(descriptor) >= uint32_t{kReplicationFactor};
 }
 
 VoterCount CountCurrentVoters(const range::RangeDescriptor& descriptor,
@@ -99,10 +106,19 @@ bool CanDoWithout(const range::ReplicaDescriptor& voter, const range::RangeDescr
   return whole;
 }
 
-void AddLearner(kv::NodeId node, ReplicaChange* change) {
-  const raft::ReplicaId id(change->after.next_replica_id++);
-  change->after.replicas.push_back({.node = node, .id = id, .learner = true});
-  change->steps.push_back({raft::ConfChangeStepType::kAddLearner, id});
+// A non-voter is a learner already, so its step changes nothing in Raft.
+// REQUIRES: the node has no other kind of replica.
+range::ReplicaDescriptor* AddLearner(kv::NodeId node, ReplicaChange* change) {
+  std::vector<range::ReplicaDescriptor>& replicas = change->after.replicas;
+  auto learner = std::ranges::find(replicas, node, &range::ReplicaDescriptor::node);
+  if (learner == replicas.end()) {
+    const raft::ReplicaId id(change->after.next_replica_id++);
+    learner = replicas.insert(learner, {.node = node, .id = id, .learner = true});
+  }
+  CHECK(learner->learner);
+  learner->non_voter = false;
+  change->steps.push_back({raft::ConfChangeStepType::kAddLearner, learner->id});
+  return &*learner;
 }
 
 void Remove(raft::ReplicaId id, ReplicaChange* change) {
@@ -166,18 +182,38 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
 ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
                           raft::ReplicaId replaces, kv::NodeId partner) {
   ReplicaChange change = NextGeneration(descriptor);
-  AddLearner(node, &change);
-  change.after.replicas.back().replaces = replaces;
-  if (partner.valid() && change.after.FindNode(partner) == nullptr) AddLearner(partner, &change);
+  AddLearner(node, &change)->replaces = replaces;
+  const range::ReplicaDescriptor* const second = change.after.FindNode(partner);
+  if (partner.valid() && (second == nullptr || second->non_voter)) AddLearner(partner, &change);
   return change;
+}
+
+ReplicaChange WithNonVoter(const range::RangeDescriptor& descriptor, kv::NodeId node,
+                           raft::ReplicaId replaces) {
+  ReplicaChange change = NextGeneration(descriptor);
+  AddLearner(node, &change)->non_voter = true;
+  const range::ReplicaDescriptor* const old = descriptor.Find(replaces);
+  if (old != nullptr && old->non_voter) Remove(replaces, &change);
+  return change;
+}
+
+bool SetGoal(const range::RangeDescriptor& fields, range::RangeDescriptor* descriptor) {
+  if (fields.goal_as_of < descriptor->goal_as_of) return false;
+  descriptor->goal = fields.goal;
+  descriptor->goal_as_of = fields.goal_as_of;
+  descriptor->unplaced = fields.unplaced;
+  for (range::ReplicaDescriptor& replica : descriptor->replicas) {
+    replica.outside = fields.Find(replica.id) != nullptr;
+  }
+  return true;
 }
 
 ReplicaChange WithLearnersPromoted(const range::RangeDescriptor& descriptor) {
   ReplicaChange change = NextGeneration(descriptor);
   const bool is_pair =
-      std::ranges::count_if(descriptor.replicas, &range::ReplicaDescriptor::learner) > 1;
+      std::ranges::count_if(descriptor.replicas, &range::ReplicaDescriptor::is_arriving) > 1;
   for (range::ReplicaDescriptor& replica : change.after.replicas) {
-    if (!replica.learner) continue;
+    if (!replica.is_arriving()) continue;
     Promote(replica.id, &change);
     replica.incoming = is_pair;
     RemoveJointly(std::exchange(replica.replaces, {}), &change);

@@ -27,7 +27,9 @@ bool AreFiveLessSafeThanThree(const std::vector<std::string>& localities);
 std::vector<std::string_view> LocationsOf(std::string_view locality);
 // Replicas that vote.
 uint32_t CountVoters(const range::RangeDescriptor& descriptor);
-// As many replicas as there should be, all of them voters.
+// Whether a move is adding or removing a voter.
+bool IsMoving(const range::RangeDescriptor& descriptor);
+// As many voters as there should be, and no move.
 bool IsFullyReplicated(const range::RangeDescriptor& descriptor);
 
 // Voters of a range: one should be there for each that the descriptor has, and for each of the
@@ -65,10 +67,17 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
 
 // The steps of a move: add a learner, then promote it as the voter that it replaces leaves.
 // `partner`, if valid, is a second node whose replica joins or leaves in the same change.
+// A non-voter on either node becomes the learner, and keeps its data.
 ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
                           raft::ReplicaId replaces, kv::NodeId partner = {});
 ReplicaChange WithLearnersPromoted(const range::RangeDescriptor& descriptor);
 ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id,
                              kv::NodeId partner = {});
+// If `replaces` is a non-voter, it leaves at once. REQUIRES: `node` has no replica.
+ReplicaChange WithNonVoter(const range::RangeDescriptor& descriptor, kv::NodeId node,
+                           raft::ReplicaId replaces);
+// Takes the goal from `fields`, which is Order::other of kSetGoal. Returns false if that is older
+// than the descriptor's: a planner that has been replaced may not know it yet.
+bool SetGoal(const range::RangeDescriptor& fields, range::RangeDescriptor* descriptor);
 
 }  // namespace steno::cluster

@@ -25,10 +25,13 @@ void PlanFactors(Layout* layout) {
 Plan MakePlan(const PlannerInput& input) {
   Layout layout(input);
   FinishMerges(&layout, input.now);
+  PlanGoals(&layout);
   PlanRepairs(&layout);
+  DropNonVoters(&layout);
   PlanFactors(&layout);
   if (input.has_all_ranges) PlanSpread(&layout);
   RelieveDisks(&layout);
+  AddNonVoters(&layout);
   if (!input.has_all_ranges) return layout.TakePlan();
   PlanLoads(&layout, input);
   StartMerges(&layout, input.merged_bytes_max);

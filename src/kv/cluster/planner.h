@@ -6,11 +6,14 @@
 // where the last one stopped. In order of priority:
 //
 //   1. finish or abort merges, since a frozen range is unavailable
-//   2. repair: ranges close to losing their quorum, missing replicas, decommissioned nodes
-//   3. spread replicas over localities, and leave disks that are filling up
-//   4. move the empty ranges that a bulk load is about to fill to the least used nodes
-//   5. start merges
-//   6. balance load, then bytes, then follow clients, then balance the number of replicas
+//   2. copy the goals of tablespaces into descriptors; all later steps obey the descriptor's
+//   3. repair: ranges close to losing their quorum, missing replicas, decommissioned nodes, and
+//      replicas outside their regions
+//   4. meet `survive` and `home`, spread replicas over localities, leave disks that are filling
+//      up, and add non-voters
+//   5. move the empty ranges that a bulk load is about to fill to the least used nodes
+//   6. start merges
+//   7. balance load, then bytes, then follow clients, then balance the number of replicas
 //
 // A balancing move must narrow the gap between two nodes and widen none of higher priority, so a
 // cluster whose load is steady reaches a state in which there are no orders.
@@ -55,6 +58,10 @@ struct RangeFacts {
   // Earlier attempts have failed, so the next one has to wait.
   bool moves_later = false;
   bool merges_later = false;
+  // The goal that the descriptor should have, and when it was read. Without that time, the
+  // descriptor keeps its goal.
+  kv::PlacementGoal goal = {};
+  kv::Timestamp goal_as_of = {};
 
   const range::RangeDescriptor& descriptor() const { return report.descriptor; }
 };

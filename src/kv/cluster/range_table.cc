@@ -118,7 +118,7 @@ std::vector<Notice> RangeTable::OnReport(kv::NodeId node, const StoreReport& rep
 
 void RangeTable::OnOrdered(const Order& order, int64_t now_ns) {
   const auto start = starts_.find(order.range);
-  if (order.kind != Order::Kind::kAdd || start == starts_.end()) return;
+  if (!order.adds_replica() || start == starts_.end()) return;
   Entry& entry = ranges_.at(start->second);
   entry.facts.adding = order.node;
   entry.facts.adding_for = order.replica;

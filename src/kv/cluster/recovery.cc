@@ -50,6 +50,9 @@ std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& re
   std::ranges::stable_sort(best_first, std::greater<>(), [](const SurvivingReplica* replica) {
     return std::tuple(replica->descriptor.generation, replica->commit, replica->last_index);
   });
+  const bool has_goals = std::ranges::any_of(replicas, [](const SurvivingReplica& replica) {
+    return !replica.descriptor.goal_as_of.empty();
+  });
   std::vector<RecoveredRange> plan;
   const auto add = [&](range::RangeDescriptor descriptor, const kv::Span& span, kv::NodeId node,
                        const SurvivingReplica* source) {
@@ -57,7 +60,11 @@ std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& re
     if (descriptor.span.start != span.start) descriptor.id = kv::RangeId(++range_id);
     const raft::ReplicaId id(descriptor.next_replica_id + kUnseenChanges);
     descriptor.span = span;
-    descriptor.replicas = {{.node = node, .id = id}};
+    // The survivor's goal may be old, and a range without a survivor has none.
+    descriptor.unplaced = has_goals && span.start != kv::keys::kGlobalMin;
+    const range::ReplicaDescriptor* const before = descriptor.FindNode(node);
+    const bool outside = before != nullptr && before->outside;
+    descriptor.replicas = {{.node = node, .id = id, .outside = outside}};
     descriptor.next_replica_id = id.value() + 1;
     descriptor.generation = generation;
     descriptor.right_neighbor = {};

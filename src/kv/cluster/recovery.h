@@ -3,7 +3,8 @@
 // For each key it takes the replica with the highest generation, and then the longest log. If that
 // range has no quorum left, the replica's node becomes its only voter, under a replica id and a
 // generation that the lost nodes cannot have reached. Keys that no survivor holds get an empty
-// range. Writes that only the lost nodes had are gone.
+// range. Writes that only the lost nodes had are gone. No row is copied to another node, and in a
+// cluster with tablespaces a recovered range takes no new ones until it is within its regions.
 #pragma once
 
 #include <cstdint>

@@ -30,6 +30,20 @@ SurvivingReplica Survivor(uint32_t node, uint64_t range, kv::Span span, uint64_t
       .node = kv::NodeId(node), .descriptor = descriptor, .commit = 10, .last_index = last_index};
 }
 
+TEST(Recovery, RecoveredRangesOfAClusterWithTablespacesWaitToBePlaced) {
+  std::vector<SurvivingReplica> replicas = {Survivor(1, 1, {"", "m"}, 1, {1, 3, 4})};
+  const auto unplaced = [&replicas] {
+    std::vector<bool> flags;
+    for (const RecoveredRange& range : PlanRecovery(replicas, {kv::NodeId(1)}, kRecoveredAtUs)) {
+      flags.push_back(range.descriptor.unplaced);
+    }
+    return flags;
+  };
+  EXPECT_THAT(unplaced(), ElementsAre(false, false));
+  replicas[0].descriptor.goal_as_of = kv::Timestamp(1);
+  EXPECT_THAT(unplaced(), ElementsAre(false, true));
+}
+
 // Nodes 1 and 2 survive.
 std::vector<std::string> Recovered(const std::vector<SurvivingReplica>& replicas) {
   std::vector<std::string> lines;

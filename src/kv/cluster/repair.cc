@@ -1,4 +1,4 @@
-// The planner's steps that protect data: repair, decommissioning, localities and full disks.
+// The planner's steps that protect data: repair, decommissioning, goals, localities and full disks.
 #include <algorithm>
 #include <cstdlib>
 #include <tuple>
@@ -10,7 +10,7 @@ namespace steno::cluster {
 namespace {
 
 // Why a voter should go, the most urgent reason last.
-enum class Defect : uint8_t { kNone, kLeaving, kDamaged, kCorrupt, kLost };
+enum class Defect : uint8_t { kNone, kOutside, kLeaving, kDamaged, kCorrupt, kLost };
 
 // The leader may reach a node that the planner does not, and then nothing is lost.
 Defect DefectOf(const Layout::Range& range, const Layout::Node* node) {
@@ -20,13 +20,16 @@ Defect DefectOf(const Layout::Range& range, const Layout::Node* node) {
     return Defect::kCorrupt;
   }
   if (facts.damaged) return Defect::kDamaged;
-  return facts.leaving ? Defect::kLeaving : Defect::kNone;
+  if (facts.leaving) return Defect::kLeaving;
+  return range.MayHold(node) ? Defect::kNone : Defect::kOutside;
 }
 
 const char* ReasonFor(Defect defect) {
   switch (defect) {
     case Defect::kNone:
       return "too many replicas";
+    case Defect::kOutside:
+      return "outside its regions";
     case Defect::kLeaving:
       return "decommission";
     case Defect::kDamaged:
@@ -58,13 +61,13 @@ Layout::Node* WorstVoter(const Layout& layout, const Layout::Range& range) {
 // cause another move. `from` is the voter that it replaces, or null.
 Layout::Node* BestTarget(Layout* layout, const Layout::Range& range, const Layout::Node* from) {
   const auto rank = [&](const Layout::Node& node) {
-    return std::tuple(layout->Spread(range, &node, from),
-                      node.facts.disk_percent < Layout::kDiskPercentToFill,
-                      node.learners < Layout::kRepairSlots, -node.total[kCount]);
+    return std::tuple(
+        layout->Spread(range, &node, from), node.facts.disk_percent < Layout::kDiskPercentToFill,
+        node.learners < Layout::kRepairSlots, range.HasNonVoter(&node), -node.total[kCount]);
   };
   Layout::Node* best = nullptr;
   for (Layout::Node& node : layout->nodes()) {
-    if (!node.IsEligible() || range.Has(&node)) continue;
+    if (!node.IsEligible() || !range.MayAdd(&node)) continue;
     if (best == nullptr || rank(node) > rank(*best)) best = &node;
   }
   return best;
@@ -93,7 +96,8 @@ void AddMissingReplica(Layout* layout, Layout::Range* range, Layout::Node* targe
   // A damaged node empties its store once all its replicas have successors.
   Layout::Node* next = nullptr;
   for (Layout::Node& node : layout->nodes()) {
-    const bool can_start_over = node.facts.damaged && node.facts.reachable && !node.facts.leaving;
+    const bool can_start_over =
+        node.facts.damaged && node.facts.reachable && !node.facts.leaving && range->MayHold(&node);
     if (can_start_over && (next == nullptr || RebuildPriority(&node) > RebuildPriority(next))) {
       next = &node;
     }
@@ -151,6 +155,33 @@ void RemoveSurplus(Layout* layout, Layout::Range* range, Layout::Node* worst) {
   if (KeepsQuorumWithout(rest, second)) layout->AddPartner(*range, second);
 }
 
+// Whether the allowed nodes all have a voter already, so that nothing can replace one outside.
+bool FillsItsRegions(Layout* layout, const Layout::Range& range) {
+  const auto is_inside = [&](const Layout::Node* node) { return range.MayHold(node); };
+  return std::ranges::any_of(range.voters, is_inside) &&
+         std::ranges::none_of(layout->nodes(), [&](const Layout::Node& node) {
+           return range.MayAdd(&node) && !node.facts.lost && !node.facts.leaving;
+         });
+}
+
+// Whether the voter can go without a replacement.
+bool MayGoUnreplaced(Layout* layout, const Layout::Range& range, const Layout::Node* voter) {
+  if (!OthersSuffice(range, voter)) return false;
+  return voter->facts.damaged || (voter->facts.leaving && IsOneOfTwoNodes(layout, range)) ||
+         (!range.MayHold(voter) && FillsItsRegions(layout, range));
+}
+
+// A voter outside the regions still protects the data. So it waits for a node that is down for now,
+// rather than crowd the zone or region of `target`.
+bool AwaitsSaferTarget(Layout* layout, const Layout::Range& range, const Layout::Node* from,
+                       const Layout::Node* target) {
+  if (range.SurvivesWith(target, from)) return false;
+  return std::ranges::any_of(layout->nodes(), [&](const Layout::Node& node) {
+    const bool is_awaited = !node.facts.reachable && !node.facts.lost && !node.facts.leaving;
+    return is_awaited && range.MayAdd(&node) && range.SurvivesWith(&node, from);
+  });
+}
+
 void RepairRange(Layout* layout, Layout::Range* range) {
   Layout::Node* const worst = WorstVoter(*layout, *range);
   const Defect defect = DefectOf(*range, worst);
@@ -166,13 +197,14 @@ void RepairRange(Layout* layout, Layout::Range* range) {
       BestTarget(layout, *range, defect == Defect::kNone ? nullptr : worst);
   const bool may_pair = target != nullptr && defect == Defect::kNone && ChangesInPairs(*range);
   if (may_pair && AddPair(layout, range, target)) return;
-  if (is_short) AddMissingReplica(layout, range, target);
+  const bool relocates = target != nullptr && defect == Defect::kOutside;
+  // The pair follows once all voters are inside.
+  if (is_short && !(relocates && ChangesInPairs(*range))) AddMissingReplica(layout, range, target);
   if (range->busy || defect == Defect::kNone) return;
   if (target == nullptr) {
-    const bool may_go =
-        worst->facts.damaged || (worst->facts.leaving && IsOneOfTwoNodes(layout, *range));
-    if (may_go && OthersSuffice(*range, worst)) remove();
-  } else if (target->learners < Layout::kRepairSlots) {
+    if (MayGoUnreplaced(layout, *range, worst)) remove();
+  } else if (target->learners < Layout::kRepairSlots &&
+             !(relocates && AwaitsSaferTarget(layout, *range, worst, target))) {
     layout->Move(range, worst, target, ReasonFor(defect));
   }
 }
@@ -194,7 +226,7 @@ void ImproveSpread(Layout* layout, Layout::Range* range) {
   std::tuple<int64_t, int64_t> best;
   std::pair<Layout::Node*, Layout::Node*> move;
   for (Layout::Node& to : layout->nodes()) {
-    if (!to.HasRoom() || range->Has(&to)) continue;
+    if (!to.HasRoom() || !range->MayAdd(&to)) continue;
     for (Layout::Node* from : range->voters) {
       const int64_t gain = layout->SpreadGain(*range, from, &to);
       const std::tuple rank(gain, from->total[kCount] - to.total[kCount]);
@@ -237,6 +269,8 @@ void PlanRepairs(Layout* layout) {
     const range::ReplicaDescriptor* const learner = range.descriptor().FindLearner();
     if (learner != nullptr && layout->Find(learner->node)->facts.leaving) {
       layout->Remove(&range, learner->id, "decommission");
+    } else if (learner != nullptr && !range.MayHold(layout->Find(learner->node))) {
+      layout->Remove(&range, learner->id, ReasonFor(Defect::kOutside));
     }
     if (range.busy) continue;
     if (const auto margin = RepairMargin(range)) due.emplace_back(*margin, &range);

@@ -19,12 +19,15 @@ namespace steno::cluster {
 
 struct Order {
   enum class Kind : uint8_t {
-    kAdd,     // a learner on `node`, which replaces `replica` if that is valid
+    kAdd,     // a learner on `node`, or its non-voter, to replace `replica` if that is valid
     kRemove,  // `replica`; if that is the leader, it transfers its lease instead
     kBump,    // only raises the generation: stores the factor, aborts a merge, or thaws
     kFreeze,  // for a merge into `other`
     kMerge,   // the frozen `other` into this range
     kAudit,   // every replica reports its checksum under `audit`
+    // These need Feature::kPlacementGoals.
+    kSetGoal,      // `other` has the goal's fields, and the replicas that are outside its regions
+    kAddNonVoter,  // on `node`, in place of the non-voter `replica` if that is valid
   };
 
   Kind kind = Kind::kBump;
@@ -36,6 +39,7 @@ struct Order {
   range::RangeDescriptor other = {};
   uint64_t audit = 0;
 
+  bool adds_replica() const { return kind == Kind::kAdd || kind == Kind::kAddNonVoter; }
   // With kAdd and kRemove: a second node whose replica joins or leaves in the same change. It
   // travels in `other`, where earlier releases ignore it.
   kv::NodeId partner() const {

@@ -125,6 +125,12 @@ const ReplicaDescriptor* RangeDescriptor::FindLearner() const {
   return it == replicas.end() ? nullptr : &*it;
 }
 
+bool RangeDescriptor::MaySendRowsTo(raft::ReplicaId replica_id, std::string_view region) const {
+  const ReplicaDescriptor* const replica = Find(replica_id);
+  if (replica == nullptr || replica->learner) return goal.Allows(region);
+  return MayRunIn(*replica, region);
+}
+
 kv::RangeInfo RangeDescriptor::Info(kv::NodeId leaseholder) const {
   kv::RangeInfo info{.id = id, .span = span, .leaseholder = leaseholder, .generation = generation};
   info.goal = goal;

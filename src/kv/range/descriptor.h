@@ -75,6 +75,12 @@ struct RangeDescriptor {
   const ReplicaDescriptor* FindNode(kv::NodeId node) const;
   // The first arriving replica, so null unless a move is under way. It skips non-voters.
   const ReplicaDescriptor* FindLearner() const;
+  bool MayRunIn(const ReplicaDescriptor& replica, std::string_view region) const {
+    return replica.outside || goal.Allows(region);
+  }
+  // Whether a replica in `region` gets log entries and snapshots. Outside the goal's regions, only
+  // the voters that were there before do, because the quorum needs them.
+  bool MaySendRowsTo(raft::ReplicaId replica_id, std::string_view region) const;
   // Whether this descriptor proves that `other` was merged away. A range keeps its first key for
   // life, so a later descriptor of another range can hold that key only after a merge.
   bool Supersedes(const RangeDescriptor& other) const {
@@ -88,5 +94,10 @@ struct RangeDescriptor {
   std::string ToString() const;
   friend bool operator==(const RangeDescriptor&, const RangeDescriptor&) = default;
 };
+
+// Only such ranges may merge.
+inline bool HaveSameGoal(const RangeDescriptor& a, const RangeDescriptor& b) {
+  return a.goal == b.goal && !a.unplaced && !b.unplaced;
+}
 
 }  // namespace steno::range

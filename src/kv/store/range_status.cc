@@ -19,7 +19,7 @@ bool HasUnreachableReplica(const range::RangeDescriptor& descriptor,
                            const std::map<kv::NodeId, PeerStatus>& peers) {
   return std::ranges::any_of(descriptor.replicas, [&peers](const auto& replica) {
     const auto peer = peers.find(replica.node);
-    return peer != peers.end() && !peer->second.alive;
+    return !replica.non_voter && peer != peers.end() && !peer->second.alive;
   });
 }
 
@@ -40,6 +40,14 @@ cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cl
 cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cluster) {
   const size_t needed = cluster::WasRecovered(*view.descriptor) ? cluster::kReplicationFactor : 1;
   return VotersOf(view, cluster, std::max(cluster.peers.size() + 1, needed));
+}
+
+// REQUIRES: view.leads.
+size_t AllowedNodes(const range::RangeView& view, const ClusterView& cluster) {
+  const auto is_allowed = [&view](const auto& peer) {
+    return view.descriptor->goal.Allows(peer.second.region);
+  };
+  return 1 + static_cast<size_t>(std::ranges::count_if(cluster.peers, is_allowed));
 }
 
 bool LagsBehind(const range::RangeView& view, const ClusterView& cluster, bool led_elsewhere) {
@@ -89,7 +97,7 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
       const uint32_t missing = VotersOf(view, cluster).missing();
       counts.voters_missing += missing;
       // Readiness must not wait for nodes that have yet to join.
-      if (missing > 0 && VotersOf(view, cluster, cluster.peers.size() + 1).missing() > 0) {
+      if (missing > 0 && VotersOf(view, cluster, AllowedNodes(view, cluster)).missing() > 0) {
         state->recovering = true;
       }
     }

@@ -43,7 +43,10 @@ std::string ReplicaList(const range::RangeDescriptor& descriptor) {
   std::vector<std::string> names;
   names.reserve(descriptor.replicas.size());
   for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
-    names.push_back(fmt::format("n{}{}", replica.node.value(), replica.learner ? "(learner)" : ""));
+    names.push_back(fmt::format("n{}{}", replica.node.value(),
+                                replica.non_voter ? "(non-voter)"
+                                : replica.learner ? "(learner)"
+                                                  : ""));
   }
   return fmt::format("{}", fmt::join(names, " "));
 }
@@ -63,6 +66,7 @@ void AddRangeRows(const std::string& name, const std::string& node, const store:
   for (const range::ReplicaDescriptor& replica : range.descriptor.replicas) {
     const std::string on = to_string(replica.node.value());
     const char* const role = range.leader && on == node ? "leaseholder"
+                             : replica.non_voter        ? "non-voter"
                              : replica.learner          ? "learner"
                                                         : "voter";
     rows->push_back({id, on, role, fmt::to_string(range.leader), range.descriptor.span.start});

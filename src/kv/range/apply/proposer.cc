@@ -63,6 +63,13 @@ bool Proposer::ProposeNextGeneration(uint32_t replication_factor) {
   return ProposeAdmin(command);
 }
 
+bool Proposer::ProposeGoal(RangeDescriptor after) {
+  // A merge needs the frozen descriptor as it is.
+  if (!MayChangeDescriptor() || after.frozen.has_value()) return false;
+  ++after.generation;
+  return ProposeAdmin({.after = std::move(after)});
+}
+
 bool Proposer::ProposeFreeze(kv::RangeId left, uint64_t left_generation) {
   AdminCommand command{.after = parts_.state.descriptor()};
   if (!MayChangeDescriptor() || command.after.frozen.has_value()) return false;
@@ -89,11 +96,12 @@ bool Proposer::ProposeMerge(const RangeDescriptor& right) {
   if (!MayChangeDescriptor() || left.frozen.has_value() || !right.frozen.has_value()) return false;
   const Freeze& freeze = *right.frozen;
   if (freeze.left != left.id || freeze.left_generation != left.generation) return false;
-  if (left.span.end != right.span.start) return false;
+  if (left.span.end != right.span.start || !HaveSameGoal(left, right)) return false;
   // Later leaders then start above everything that the right range served, by either way.
   if (freeze.served_until > std::min(parts_.clock().Now(), parts_.lease.Until())) return false;
   left.span.end = right.span.end;
   left.has_merged = true;
+  left.goal_as_of = std::max(left.goal_as_of, right.goal_as_of);
   left.right_neighbor = right.right_neighbor;
   left.generation = std::max(left.generation, right.generation) + 1;
   if (!ProposeAdmin(command)) return false;

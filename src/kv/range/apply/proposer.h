@@ -26,6 +26,8 @@ class Proposer {
   bool ProposeReplicaChange(std::vector<raft::ConfChangeStep> steps, const RangeDescriptor& after);
   // Raises the generation, sets the replication factor, and thaws a frozen range.
   bool ProposeNextGeneration(uint32_t replication_factor);
+  // `after` has the generation, keys and replicas of the present descriptor, and another goal.
+  bool ProposeGoal(RangeDescriptor after);
   // REQUIRES: the replica is idle.
   bool ProposeFreeze(kv::RangeId left, uint64_t left_generation);
   // REQUIRES: every replica of `right` has flushed that descriptor.

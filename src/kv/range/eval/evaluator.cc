@@ -102,6 +102,12 @@ struct EvaluationTable {
   }
 };
 
+bool AddsRows(const kv::Request& request) {
+  return std::holds_alternative<kv::CommitRequest>(request) ||
+         std::holds_alternative<kv::StageRequest>(request) ||
+         std::holds_alternative<kv::BulkWriteRequest>(request);
+}
+
 }  // namespace
 
 void Evaluator::Begin(PendingRequest* pending) {
@@ -175,6 +181,10 @@ std::optional<kv::Refusal> Evaluator::CheckSpace(const PendingRequest& pending) 
   if (AddsLongKeys(pending.first()) && !parts_.options.engine->TakesLongKeys()) {
     return kv::DiskFull{kv::kNoMemoryForStoredKeys};
   }
+  const RangeDescriptor& descriptor = parts_.state.descriptor();
+  if (descriptor.unplaced && AddsRows(pending.first())) {
+    return kv::Unavailable{"the range was recovered, and is not within its regions yet"};
+  }
   absl::Status status = parts_.host().CheckWriting(Footprint::kTakesSpace);
   if (!status.ok() && FreesSpace(pending.first())) {
     status = parts_.host().CheckWriting(Footprint::kFreesSpace);
@@ -185,9 +195,9 @@ std::optional<kv::Refusal> Evaluator::CheckSpace(const PendingRequest& pending) 
     return other.is_voter() && parts_.host().TakesWrites(other.node) &&
            parts_.host().MayLead(other.node);
   };
-  const std::vector<ReplicaDescriptor>& replicas = parts_.state.descriptor().replicas;
   // Without a majority that has space, waiting would only hide the reason.
-  if (2 * std::ranges::count_if(replicas, takes_over) > std::ssize(replicas)) {
+  if (2 * std::ranges::count_if(descriptor.replicas, takes_over) >
+      std::ranges::count(descriptor.replicas, false, &ReplicaDescriptor::non_voter)) {
     return kv::Unavailable{std::string(status.message())};
   }
   return kv::DiskFull{std::string(status.message())};

@@ -22,7 +22,7 @@ class Evaluator {
   std::optional<EvalResult> Continue(PendingRequest* pending);
   // Runs one slice of a batch of reads. Returns true if it is finished.
   bool ContinueReads(const PendingRequest& pending, ReadBatch* reads);
-  // Returns DiskFull if the node may not take what the request writes.
+  // Returns why the node may not take what the request writes: its disk, or its region.
   std::optional<kv::Refusal> CheckSpace(const PendingRequest& pending) const;
   EvalContext Context(const PendingRequest& pending);
 

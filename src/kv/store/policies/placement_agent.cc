@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/log.h"
 #include "kv/api/keys.h"
 #include "kv/storage/mvcc_key.h"
 
@@ -151,9 +152,11 @@ void PlacementAgent::Execute(const cluster::Order& order) {
   range::Proposer& proposer = replica->proposer();
   switch (order.kind) {
     case Kind::kAdd:
-      if (descriptor.FindNode(order.node) != nullptr) return;
-      return Propose(replica, cluster::WithLearner(descriptor, order.node, order.replica,
-                                                   PartnerOf(order, parts_.options)));
+    case Kind::kAddNonVoter:
+      return AddReplica(replica, descriptor, order);
+    case Kind::kSetGoal:
+      if (cluster::SetGoal(order.other, &descriptor)) proposer.ProposeGoal(std::move(descriptor));
+      return;
     case Kind::kRemove:
       if (order.replica == replica->id()) return replica->GiveLeadershipAway();
       removals_.try_emplace(order.range, WaitingOrder{order, parts_.NowNs()});
@@ -171,6 +174,25 @@ void PlacementAgent::Execute(const cluster::Order& order) {
       proposer.ProposeChecksum(order.audit);
       return;
   }
+}
+
+// The planner may be wrong about the goal or about a node's region, so both are checked again.
+void PlacementAgent::AddReplica(range::Replica* replica, const range::RangeDescriptor& descriptor,
+                                const cluster::Order& order) {
+  const kv::NodeId partner = PartnerOf(order, parts_.options);
+  for (const kv::NodeId node : {order.node, partner}) {
+    if (!node.valid() || descriptor.goal.Allows(parts_.options.messenger->RegionOf(node))) continue;
+    LOG_WARN("store: no replica is added outside its regions range={} node={}", order.range.value(),
+             node.value());
+    return;
+  }
+  const range::ReplicaDescriptor* const present = descriptor.FindNode(order.node);
+  if (order.kind == cluster::Order::Kind::kAddNonVoter) {
+    if (present != nullptr) return;
+    return Propose(replica, cluster::WithNonVoter(descriptor, order.node, order.replica));
+  }
+  if (present != nullptr && !present->non_voter) return;
+  Propose(replica, cluster::WithLearner(descriptor, order.node, order.replica, partner));
 }
 
 // A range with a trickle of writes is idle only between them.

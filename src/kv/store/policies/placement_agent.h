@@ -48,6 +48,8 @@ class PlacementAgent {
   void ContinueRemoval(range::Replica* replica);
   void ContinueFreeze(range::Replica* replica);
   void Execute(const cluster::Order& order);
+  void AddReplica(range::Replica* replica, const range::RangeDescriptor& descriptor,
+                  const cluster::Order& order);
   void AddReplicas(cluster::StoreReport* report);
 
   const StoreParts& parts_;

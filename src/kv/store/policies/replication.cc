@@ -93,12 +93,14 @@ MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
   const range::ReplicaDescriptor* const learner = view.descriptor->FindLearner();
   bool may_promote = learner != nullptr;
   for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
-    if (!other.learner) continue;
+    if (!other.is_arriving()) continue;
     const range::FollowerView* const follower = view.Follower(other.id);
     if (follower == nullptr) return {};
+    // The goal has changed since the move began.
+    if (other.outside) return {.change = cluster::WithoutReplica(*view.descriptor, other.id)};
     const auto peer = cluster.peers.find(other.node);
     if (peer == cluster.peers.end() || !peer->second.CanTakeWrites() ||
-        !follower->IsLive(cluster.now_ns)) {
+        !view.descriptor->goal.Allows(peer->second.region) || !follower->IsLive(cluster.now_ns)) {
       const int64_t since_ns = stuck_learners->try_emplace(other.id, cluster.now_ns).first->second;
       if (cluster.now_ns - since_ns < kEmptiesStoreNs) return {};
       return {.change = cluster::WithoutReplica(*view.descriptor, other.id)};

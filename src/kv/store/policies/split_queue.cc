@@ -148,9 +148,7 @@ bool SplitQueue::CanSplit(const range::Replica& replica) const {
   if (!context_.may_split() || (context_.max_bytes && context_.max_bytes() == 0)) return false;
   const range::RangeView view = replica.View();
   if (view.joint) return false;
-  if (std::ranges::any_of(replica.descriptor().replicas, &range::ReplicaDescriptor::learner)) {
-    return false;
-  }
+  if (replica.descriptor().FindLearner() != nullptr) return false;
   return std::ranges::none_of(view.followers, &range::FollowerView::gets_snapshot);
 }
 

@@ -29,6 +29,13 @@ void ReportLostEntries(const range::Replica& leader, const raft::Ready& ready,
   }
 }
 
+// The node may have been restarted in another region, with a store that it has emptied.
+bool StaysInRegions(const StoreParts& parts, const range::RangeDescriptor& descriptor,
+                    const raft::Message& message, kv::NodeId to) {
+  return descriptor.goal.regions.empty() || message.entries.empty() ||
+         descriptor.MaySendRowsTo(message.to, parts.options.messenger->RegionOf(to));
+}
+
 }  // namespace
 
 RaftShard::RaftShard(const StoreParts& parts, size_t shard, SnapshotExchange* snapshots,
@@ -247,7 +254,7 @@ void RaftShard::SendMessages(range::Replica* replica, std::vector<raft::Message>
     const kv::NodeId to = NodeOf(*replica, message.to);
     if (message.type == raft::MessageType::kSnapshot) {
       SendSnapshot(parts_.replicas.HandleOf(replica->range()), std::move(message), to);
-    } else if (to.valid()) {
+    } else if (to.valid() && StaysInRegions(parts_, replica->descriptor(), message, to)) {
       outbox_.Add(to, replica->range(), std::move(message));
     }
   }

@@ -45,7 +45,8 @@ void SnapshotExchange::Send(range::Replica* replica, const raft::Message& reques
   replica->TryWriteDeferred();
   // While the engine lacks deferred writes, it holds no state to send. Raft asks again.
   if (!to.valid() || replica->defers_writes() || senders_.StreamsTo(to) >= kStreamsMax ||
-      WillSplitItself(*replica, request.to)) {
+      WillSplitItself(*replica, request.to) ||
+      !replica->descriptor().MaySendRowsTo(request.to, parts_.options.messenger->RegionOf(to))) {
     return replica->Step(SnapshotSenders::StatusOf(request, /*reject=*/true));
   }
   senders_.Start(*replica, request, to, parts_.NowNs(), Window());
@@ -68,7 +69,7 @@ bool SnapshotExchange::WillSplitItself(const range::Replica& leader, raft::Repli
   if (parts_.options.log->FirstIndex(range.value()) != range::kBeginIndex + 1) return false;
   // A learner may have had no state when the range split. If it had, it refuses the snapshot.
   const range::ReplicaDescriptor* const replica = leader.descriptor().Find(follower);
-  if (replica != nullptr && replica->learner) return false;
+  if (replica != nullptr && replica->is_arriving()) return false;
   if (follower >= range::Beginning::Read(*parts_.options.engine, range).next_replica) return false;
   const int64_t now_ns = parts_.NowNs();
   const auto since = parts_.replicas.RecordOf(range).asked_for_state.try_emplace(follower, now_ns);
@@ -108,6 +109,11 @@ bool SnapshotExchange::MayAccept(const range::Replica& replica, const SnapshotCh
   if (needs_slot && receivers_.OpenStreamsBeside(chunk.range) >= kStreamsMax) return false;
   // A quiescent follower is up to date, unless the message that wakes it was lost.
   if (!std::ranges::binary_search(replicas.awake(), chunk.range, {}, &range::Replica::range)) {
+    return false;
+  }
+  const range::ReplicaDescriptor* const own =
+      descriptor.has_value() ? descriptor->FindNode(parts_.options.node) : nullptr;
+  if (own != nullptr && !descriptor->MayRunIn(*own, kv::RegionOf(parts_.options.locality))) {
     return false;
   }
   // The other replica has yet to apply the split that gave those keys away, and would overwrite

@@ -29,6 +29,7 @@
 #include "server/cluster/advertise.h"
 #include "server/cluster/node_operations.h"
 #include "server/cluster/pending_recovery.h"
+#include "server/disk/changed_region.h"
 #include "server/disk/copied_store.h"
 #include "server/disk/disk_failure.h"
 #include "server/disk/node_store.h"
@@ -363,6 +364,7 @@ NodeSeams Server::Impl::MakeSeams() {
 
 absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
+  RETURN_IF_ERROR(CheckRegionOfStore(*store_.engine, identity.node, options_.locality));
   identity_ = identity;
   transport_.SetIdentity(identity);
   NodeOptions node{.id = identity.node,

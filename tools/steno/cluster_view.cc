@@ -93,6 +93,22 @@ void AddCriticalLocations(const health::ClusterHealth& health, std::vector<std::
   }
 }
 
+// Empty unless the range has `regions` in which too few nodes would remain.
+std::string WhyRegionsLackNodes(const ClusterView& cluster, const health::RangeHealth& range,
+                                const std::set<kv::NodeId>& leaving) {
+  const kv::PlacementGoal& goal = range.descriptor.goal;
+  if (goal.regions.empty()) return "";
+  const auto staying = std::ranges::count_if(cluster.nodes, [&](const NodeView& node) {
+    return node.report.ok() && !leaving.contains(node.node) &&
+           goal.Allows(kv::RegionOf(node.report->locality));
+  });
+  if (staying >= int64_t{range.NodesNeeded()}) return "";
+  return absl::StrCat("range ", range.descriptor.id.value(), " needs ", range.NodesNeeded(),
+                      " replicas in ", absl::StrJoin(goal.regions, ", "), ", but only ", staying,
+                      " running nodes would remain there. Add a node there first, or change the "
+                      "regions of its tablespace");
+}
+
 }  // namespace
 
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,
@@ -186,8 +202,11 @@ std::string ClusterView::WhyNotDecommission(std::set<kv::NodeId> leaving) const 
       return absl::StrCat("no node serves range ", id, ", so its replicas are not known");
     }
     const auto& replicas = range.descriptor.replicas;
-    const auto replica =
-        std::ranges::find_if(replicas, [&](const auto& one) { return leaving.contains(one.node); });
+    const auto replica = std::ranges::find_if(
+        replicas, [&](const auto& one) { return !one.non_voter && leaving.contains(one.node); });
+    if (replica != replicas.end()) {
+      if (std::string why = WhyRegionsLackNodes(*this, range, leaving); !why.empty()) return why;
+    }
     if (replica == replicas.end() || (has_planner && staying >= range.NodesNeeded())) continue;
     // The failure of either of two nodes is an outage, so one alone is no less available.
     const bool is_one_of_two = nodes.size() == 2 && staying == 1 && replicas.size() <= 2 &&

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "server/cluster/dropped_tablespaces.h"
 
 namespace steno::server {
 namespace {
@@ -11,6 +12,7 @@ namespace {
 constexpr int kSplittingRangesMax = 8;
 constexpr int64_t kSplitPauseNs = 500'000'000;
 constexpr int kSplitDoublingsMax = 6;
+constexpr int64_t kForgetPauseNs = 5'000'000'000;
 
 // If this fails, the next read of the policy finds the records again.
 Task<void> DeleteObsoleteBoundaries(kv::Db* db, kv::BoundaryRecords obsolete) {
@@ -25,6 +27,10 @@ bool PlacementChores::Start(Executor* executor, PlacementPolicy::Chores chores) 
   }
   const int64_t now_ns = clock_->MonotonicNs();
   absl::MutexLock lock(&mu_);
+  if (!chores.dropped.empty() && now_ns >= forget_at_ns_) {
+    forget_at_ns_ = INT64_MAX;
+    tasks_.Spawn(executor, Forget(std::move(chores.dropped)));
+  }
   std::erase_if(ranges_, [&chores](const auto& entry) {
     return !entry.second.running && !chores.splits.contains(entry.first);
   });
@@ -36,6 +42,12 @@ bool PlacementChores::Start(Executor* executor, PlacementPolicy::Chores chores) 
     tasks_.Spawn(executor, Split(range, std::move(keys)));
   }
   return running_ > 0;
+}
+
+Task<void> PlacementChores::Forget(std::vector<kv::TablespaceId> dropped) {
+  co_await ForgetClearedTablespaces(db_, std::move(dropped));
+  absl::MutexLock lock(&mu_);
+  forget_at_ns_ = clock_->MonotonicNs() + kForgetPauseNs;
 }
 
 Task<void> PlacementChores::Split(kv::RangeId range, std::vector<kv::Key> keys) {

@@ -31,12 +31,15 @@ class PlacementChores {
   };
 
   Task<void> Split(kv::RangeId range, std::vector<kv::Key> keys);
+  Task<void> Forget(std::vector<kv::TablespaceId> dropped);
 
   kv::Db* const db_;
   const Clock* const clock_;
   absl::Mutex mu_;
   std::map<kv::RangeId, Splitting> ranges_ ABSL_GUARDED_BY(mu_);
   int running_ ABSL_GUARDED_BY(mu_) = 0;
+  // INT64_MAX while dropped tablespaces are being looked at.
+  int64_t forget_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
   TaskScope tasks_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/log.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/cluster/auditor.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "server/cluster/placement_policy.h"
@@ -25,6 +26,8 @@ constexpr int64_t kRangeLostNs = 15'000'000'000;
 // Reading the policy costs a few microseconds for each record, and so does a plan for each range.
 constexpr int64_t kPolicyPeriodNsMin = 2'000'000'000;
 constexpr int64_t kPolicyPeriodPerRecordNs = 2'000'000;
+constexpr int64_t kTablespacesPeriodNsMin = 200'000'000;
+constexpr int64_t kTablespacesPeriodPerRecordNs = 200'000;
 constexpr int64_t kRoundPerRangeNs = 20'000;
 
 }  // namespace
@@ -60,6 +63,8 @@ struct PlacementDriver::Term {
   int64_t began_ns;
   std::map<kv::NodeId, StoreLink> stores;
   std::optional<PlacementPolicy> policy;
+  // Until they are read, ranges keep the goals in their descriptors, and none merges.
+  TablespacePolicy tablespaces;
   std::vector<cluster::NodeFacts> nodes;
   std::set<kv::NodeId> nodes_in_use;
   uint64_t table_version = 0;  // that nodes_in_use is of
@@ -136,6 +141,7 @@ Task<void> PlacementDriver::Run() {
 Task<int64_t> PlacementDriver::Round(Term* term) {
   co_await Exchange(term);
   co_await RefreshPolicy(term);
+  co_await RefreshTablespaces(term);
   const std::optional<kv::NodeRecords> records = context_.registry->records();
   if (!records.has_value() || !term->policy.has_value()) co_return kBusyRoundNs;
   term->table.Expire(context_.clock->MonotonicNs());
@@ -199,6 +205,29 @@ Task<void> PlacementDriver::RefreshPolicy(Term* term) {
   term->needs_plan = true;
 }
 
+Task<void> PlacementDriver::RefreshTablespaces(Term* term) {
+  const int64_t now_ns = context_.clock->MonotonicNs();
+  TablespacePolicy& known = term->tablespaces;
+  if (!kv::HasFormat(*context_.settings, kv::ClusterFormat::kEighth)) {
+    known.read_ns = now_ns;  // there are none
+    co_return;
+  }
+  const int64_t period_ns = std::max(
+      kTablespacesPeriodNsMin, std::ssize(known.goals.records) * kTablespacesPeriodPerRecordNs);
+  if (!known.goals.read_at.empty() && now_ns - known.read_ns < period_ns) co_return;
+  kv::KvResult<TablespacePolicy> read = co_await TablespacePolicy::Read(context_.db, now_ns);
+  if (!read.has_value()) {
+    if (!std::exchange(known.goals.read_at, {}).empty()) {
+      LOG_WARN("planner: tablespaces cannot be read reason={}", read.error().message);
+    }
+    co_return;
+  }
+  if (known.goals.read_at.empty() || read->goals.records != known.goals.records) {
+    term->needs_plan = true;
+  }
+  known = *std::move(read);
+}
+
 std::vector<cluster::NodeFacts> PlacementDriver::FactsOfNodes(
     Term* term, const kv::NodeRecords& records) const {
   const int64_t now_ns = context_.clock->MonotonicNs();
@@ -242,7 +271,7 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
     if (!node.lost && !node.leaving) context.localities.push_back(node.locality);
     context.reachable_nodes += node.reachable && !node.leaving ? 1 : 0;
   }
-  PlacementPolicy::Chores chores = term->policy->Apply(context, &term->table);
+  PlacementPolicy::Chores chores = term->policy->Apply(context, term->tablespaces, &term->table);
   const auto range_bytes_max = static_cast<uint64_t>(context_.settings->Get(kv::kRangeMaxSize))
                                << 10;
   cluster::Plan plan = cluster::MakePlan({.nodes = term->nodes,
@@ -258,7 +287,7 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
   stats_.in_flight = static_cast<uint64_t>(plan.in_flight);
   for (cluster::PlannedOrder& planned : plan.orders) {
     const cluster::Order& order = planned.order;
-    if (order.kind == cluster::Order::Kind::kAdd) {
+    if (order.adds_replica()) {
       LOG_INFO("planner: adding a replica range={} node={} replaces={} reason={}",
                order.range.value(), order.node.value(), order.replica.value(), planned.reason);
       term->nodes_in_use.insert(order.node);

@@ -77,6 +77,7 @@ class PlacementDriver {
   Task<int64_t> Round(Term* term);
   Task<void> Exchange(Term* term);
   Task<void> RefreshPolicy(Term* term);
+  Task<void> RefreshTablespaces(Term* term);
   std::vector<cluster::NodeFacts> FactsOfNodes(Term* term, const kv::NodeRecords& records) const;
   Task<void> Plan(Term* term, cluster::ExpectedLoads loads);
   void Audit(Term* term);

@@ -1,5 +1,6 @@
 #include "server/cluster/placement_policy.h"
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <utility>
@@ -56,8 +57,12 @@ void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOw
   }
   for (const auto& [name, text] : table->options) {
     const auto factor = name == sql::kNumReplicas ? sql::ParseNumReplicas(text) : std::nullopt;
-    if (!factor.has_value() || *factor == cluster::kReplicationFactor) continue;
+    if (!factor.has_value()) continue;
     const kv::Span span = kv::keys::TableSpan(table->key_id());
+    if (*factor == cluster::kReplicationFactor) {
+      policy->three_replicas[span.start] = {span.end, *factor};
+      continue;
+    }
     policy->factors[span.start] = {span.end, *factor};
     // A streamed table can be written only while its operation log can.
     if (!table->streamed || *factor < cluster::kReplicationFactor) continue;
@@ -109,17 +114,45 @@ Task<kv::KvResult<PlacementPolicy>> PlacementPolicy::Read(kv::Db* db, int64_t no
   co_return policy;
 }
 
-uint32_t PlacementPolicy::FactorOf(const range::RangeDescriptor& range,
-                                   const Context& context) const {
-  if (range.span.start == kv::keys::kGlobalMin) {
-    const bool has_more = context.nodes >= kCatalogFactor && range.span.end <= FirstUserKey() &&
-                          !cluster::AreFiveLessSafeThanThree(context.localities);
+Task<kv::KvResult<TablespacePolicy>> TablespacePolicy::Read(kv::Db* db, int64_t now_ns) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
+  TablespacePolicy policy;
+  CO_ASSIGN_OR_RETURN(policy.goals.records, co_await kv::ReadTablespaceRecords(txn.get()));
+  policy.goals.read_at = txn->read_timestamp();
+  policy.goals.first_user_key = FirstUserKey();
+  policy.read_ns = now_ns;
+  co_await txn->Rollback();
+  co_return policy;
+}
+
+uint32_t PlacementPolicy::FactorOf(const cluster::RangeFacts& range, const Context& context) const {
+  const kv::Span& span = range.descriptor().span;
+  if (span.start == kv::keys::kGlobalMin) {
+    const std::vector<std::string> allowed =
+        cluster::AllowedLocalities(range.goal, context.localities);
+    const bool has_more = allowed.size() >= kCatalogFactor && span.end <= FirstUserKey() &&
+                          !cluster::AreFiveLessSafeThanThree(allowed);
     return has_more ? kCatalogFactor : cluster::kReplicationFactor;
   }
-  const auto after = factors.upper_bound(range.span.start);
-  if (after == factors.begin()) return cluster::kReplicationFactor;
-  const auto& [end, factor] = std::prev(after)->second;
-  return range.span.end <= end ? factor : cluster::kReplicationFactor;
+  for (const txn::FactorSpans* tables : {&factors, &three_replicas}) {
+    const auto after = tables->upper_bound(span.start);
+    if (after == tables->begin()) continue;
+    const auto& [end, factor] = std::prev(after)->second;
+    if (span.end <= end) return factor;
+  }
+  return cluster::DefaultFactorFor(range.goal, context.localities);
+}
+
+std::set<kv::Key, std::less<>> PlacementPolicy::RequiredBoundaries(
+    const cluster::GoalPolicy& goals) const {
+  std::set<kv::Key, std::less<>> required;
+  for (kv::Key& key : goals.Boundaries()) required.insert(std::move(key));
+  for (const auto& [start, rest] : factors) required.insert({start, rest.first});
+  for (const auto& [start, rest] : three_replicas) {
+    const kv::PlacementGoal goal = kv::EffectiveGoal(goals.records, kv::keys::TablespaceOf(start));
+    if (goal.survive == kv::Survive::kRegion) required.insert({start, rest.first});
+  }
+  return required;
 }
 
 bool PlacementPolicy::IsInDroppedIndex(kv::KeyView key) const {
@@ -129,9 +162,9 @@ bool PlacementPolicy::IsInDroppedIndex(kv::KeyView key) const {
 }
 
 PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,
+                                               const TablespacePolicy& tablespaces,
                                                cluster::RangeTable* table) const {
-  std::set<kv::Key, std::less<>> required;
-  for (const auto& [start, rest] : factors) required.insert({start, rest.first});
+  std::set<kv::Key, std::less<>> required = RequiredBoundaries(tablespaces.goals);
   if (context.reachable_nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
   Chores chores;
   for (const kv::Key& key : required) {
@@ -140,16 +173,21 @@ PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,
   if (context.nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
   table->ForEach([&](cluster::RangeFacts* range, int64_t known_since_ns) {
     const kv::Key& start = range->descriptor().span.start;
-    range->factor = FactorOf(range->descriptor(), context);
+    tablespaces.goals.Assign(range);
+    range->factor = FactorOf(*range, context);
     const auto record = boundaries.find(start);
     const bool is_kept = record == boundaries.end() || record->second.kept;
     const bool has_expired = is_kept
                                  ? IsInDroppedIndex(start)
                                  : record->second.since.Plus(context.merge_after_us) <= context.now;
     // This policy says nothing about a boundary that may be newer.
-    range->mergeable = has_expired && known_since_ns < read_ns && !required.contains(start);
+    range->mergeable = has_expired && known_since_ns < std::min(read_ns, tablespaces.read_ns) &&
+                       !required.contains(start);
   });
   AddRecordChores(context, *table, &chores);
+  for (const auto& [id, record] : tablespaces.goals.records) {
+    if (record.dropped) chores.dropped.push_back(id);
+  }
   return chores;
 }
 

@@ -13,8 +13,7 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
     return is_new(table) ? 0 : table.stored->truncations - earlier[table.stored->id]->truncations;
   };
   const auto is_logged = [&](const StreamTable& table) {
-    const StreamTable* const then = before.FindStored(table.stored->id);
-    return (then == nullptr ? table : *then).stored->streamed;
+    return ComesFromLog(*table.stored, before, &after);
   };
   CatalogCommit plan;
   std::map<DescriptorId, uint32_t> primary_indexes;

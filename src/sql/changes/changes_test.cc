@@ -126,6 +126,13 @@ TEST_F(ChangesTest, RowsOfANamedTablespacePrecedeTheLog) {
   EXPECT_EQ(window.Take().front().table, table());
 }
 
+TEST_F(ChangesTest, ReadsVersionsInTheCommitThatRemovesAMark) {
+  descriptor_.streamed = true;
+  const auto marked = CatalogOf(descriptor_);
+  EXPECT_THAT(PlanCatalogCommit(*marked, *marked).kept, testing::IsEmpty());
+  EXPECT_EQ(PlanCatalogCommit(*marked, *catalog_).kept.size(), 1);
+}
+
 TEST_F(ChangesTest, TellsARewriteFromTruncate) {
   ++descriptor_.indexes[0].id;
   const auto rewritten = CatalogOf(descriptor_);

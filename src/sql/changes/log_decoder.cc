@@ -64,8 +64,7 @@ SqlResult<const StreamCatalog*> LogDecoder::CurrentCatalog() {
 }
 
 bool LogDecoder::ComesFromVersions(const TableDescriptor& table) const {
-  const StreamTable* const earlier = before_.tables->FindStored(table.id);
-  return !(earlier == nullptr ? table : *earlier->stored).streamed;
+  return !ComesFromLog(table, *before_.tables, after_);
 }
 
 SqlStatus LogDecoder::Decode(const LogEntry& entry) {

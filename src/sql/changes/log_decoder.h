@@ -47,11 +47,12 @@ class LogDecoder {
   using MakeCatalog =
       std::function<SqlResult<std::shared_ptr<const StreamCatalog>>(const CatalogEntries&)>;
 
-  // `before` and `writer` outlive it.
-  LogDecoder(kv::Timestamp commit, const DecodingCatalog* before, MakeCatalog make_catalog,
-             CommitWriter* writer)
+  // `before`, `after` and `writer` outlive it. `after` is as for ComesFromLog.
+  LogDecoder(kv::Timestamp commit, const DecodingCatalog* before, const StreamCatalog* after,
+             MakeCatalog make_catalog, CommitWriter* writer)
       : commit_(commit),
         before_(*before),
+        after_(after),
         make_catalog_(std::move(make_catalog)),
         writer_(*writer) {}
 
@@ -62,12 +63,11 @@ class LogDecoder {
  private:
   SqlStatus Decode(const LogEntry& entry);
   SqlResult<const StreamCatalog*> CurrentCatalog();
-  // A table that was not streamed before the commit may lack entries, so its changes come from its
-  // rows' versions.
   bool ComesFromVersions(const TableDescriptor& table) const;
 
   const kv::Timestamp commit_;
   const DecodingCatalog& before_;
+  const StreamCatalog* const after_;
   const MakeCatalog make_catalog_;
   CommitWriter& writer_;
   LogParser parser_;

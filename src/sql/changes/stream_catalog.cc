@@ -272,6 +272,14 @@ void SetCatalogEntry(kv::KeyView key, std::string_view value, CatalogEntries* en
   }
 }
 
+bool ComesFromLog(const TableDescriptor& table, const StreamCatalog& before,
+                  const StreamCatalog* after) {
+  const StreamTable* const earlier = before.FindStored(table.id);
+  const StreamTable* const later = after == nullptr ? nullptr : after->FindStored(table.id);
+  return (earlier == nullptr ? table : *earlier->stored).streamed &&
+         (later == nullptr || later->stored->streamed);
+}
+
 bool IsInAnyOf(const Publications& publications, const TableDescriptor& table) {
   return std::ranges::any_of(publications, [&table](const Publication& one) {
     return one.all_tables || std::ranges::count(one.tables, table.id, &Publication::Table::table) ||
@@ -284,12 +292,17 @@ Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database
   for (const TablePtr& table : snapshot.tables) {
     if (table->database_id == database && IsPublishable(*table)) tables[table->id] = table.get();
   }
+  const Tablespaces tablespaces = TablespacesOf(snapshot);
   Mismarked mismarked;
   for (const auto& [id, table] : tables) {
     bool captured = capture == Capture::kAllTables;
     for (auto at = tables.find(id); capture == Capture::kPublishedTables && at != tables.end();
          at = tables.find(at->second->partition_of)) {
       captured = captured || IsInAnyOf(PublicationsOf(snapshot, database), *at->second);
+    }
+    if (captured && IsKeptOutOfLog(*table, tablespaces)) {
+      mismarked.kept_out.push_back(id);
+      captured = false;
     }
     if (captured == table->streamed) continue;
     (captured ? mismarked.unmarked : mismarked.needless).push_back(id);

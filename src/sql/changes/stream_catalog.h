@@ -86,12 +86,19 @@ using CatalogEntries = std::map<kv::Key, std::string>;
 // An empty value erases the entry.
 void SetCatalogEntry(kv::KeyView key, std::string_view value, CatalogEntries* entries);
 
+// Whether a commit's changes of the table come from the operation log. If it gains or loses its
+// mark in the commit, the log may lack some, so they come from its rows' versions. `after` is null
+// unless the commit changes the catalog.
+bool ComesFromLog(const TableDescriptor& table, const StreamCatalog& before,
+                  const StreamCatalog* after);
+
 // Whether a publication names the table itself, its schema or all tables.
 bool IsInAnyOf(const Publications& publications, const TableDescriptor& table);
 
 struct Mismarked {
   std::vector<DescriptorId> unmarked;  // a slot can stream them, but they are not streamed tables
-  std::vector<DescriptorId> needless;  // the opposite
+  std::vector<DescriptorId> needless;  // the opposite, or they must not be streamed tables
+  std::vector<DescriptorId> kept_out;  // a slot can stream them, but only from their rows' versions
 };
 Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database, Capture capture);
 

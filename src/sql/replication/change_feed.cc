@@ -266,7 +266,7 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   if (status.has_value()) status = co_await GatherLog(&window);
   CO_RETURN_IF_ERROR(status);
   if (window.collapsed()) {
-    status = co_await SendLogInPages();
+    status = co_await SendLogInPages(/*after=*/nullptr);
     if (status.has_value()) status = co_await SendChangesOf(tables);
     if (status.has_value()) EndCommit(resolved_.Next());
     co_return status;
@@ -284,8 +284,8 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   co_return status;
 }
 
-LogDecoder ChangeFeed::NewDecoder(kv::Timestamp commit) {
-  return {commit, &catalog_, [this](const CatalogEntries& own) { return MakeCatalog(own); },
+LogDecoder ChangeFeed::NewDecoder(kv::Timestamp commit, const StreamCatalog* after) {
+  return {commit, &catalog_, after, [this](const CatalogEntries& own) { return MakeCatalog(own); },
           &writer_};
 }
 
@@ -293,7 +293,7 @@ LogDecoder ChangeFeed::NewDecoder(kv::Timestamp commit) {
 Task<SqlStatus> ChangeFeed::SendCommit(std::span<const StreamChange> changes) {
   const kv::Timestamp commit = changes[0].change.ts;
   const auto log = std::ranges::find(changes, nullptr, &StreamChange::table);
-  LogDecoder decoder = NewDecoder(commit);
+  LogDecoder decoder = NewDecoder(commit, /*after=*/nullptr);
   for (auto chunk = log; chunk != changes.end(); ++chunk) {
     CO_RETURN_IF_ERROR(decoder.Add(chunk->change.value.value_or("")));
     CO_RETURN_IF_ERROR(co_await SendIfFull());
@@ -303,9 +303,9 @@ Task<SqlStatus> ChangeFeed::SendCommit(std::span<const StreamChange> changes) {
   co_return co_await SendRows(commit, std::move(rows));
 }
 
-Task<SqlStatus> ChangeFeed::SendLogInPages() {
+Task<SqlStatus> ChangeFeed::SendLogInPages(const StreamCatalog* after) {
   const kv::Timestamp commit = resolved_.Next();
-  LogDecoder decoder = NewDecoder(commit);
+  LogDecoder decoder = NewDecoder(commit, after);
   for (std::optional<kv::Key> from = ""; from.has_value();) {
     CO_ASSIGN_OR_RETURN(kv::ChangePage page, co_await ReadLog(*from, commit));
     for (const kv::Change& chunk : page.changes) {
@@ -324,11 +324,11 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   const kv::Span leading = LeadingEntriesOf(options_.database);
   for (const auto& [key, entries] : next.entries) {
     if (!leading.Contains(key) || catalog_.entries.contains(key)) continue;
-    LogDecoder decoder = NewDecoder(commit);
+    LogDecoder decoder = NewDecoder(commit, next.tables.get());
     CO_RETURN_IF_ERROR(decoder.Add(entries));
     CO_RETURN_IF_ERROR(decoder.Finish());
   }
-  SqlStatus status = co_await SendLogInPages();
+  SqlStatus status = co_await SendLogInPages(next.tables.get());
   if (status.has_value()) status = co_await SendChangesOf(plan.replaced);
   CO_RETURN_IF_ERROR(status);
   for (const StreamTable* table : plan.deleted) {

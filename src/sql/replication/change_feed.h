@@ -4,7 +4,7 @@
 //   row versions  ─►    by time    └─► OrderTransaction ─┘
 //
 // Row versions are read only for tables that were not streamed tables at the time, as before the
-// cluster was finalized. They yield a commit's net effect.
+// cluster was finalized, or if they are bound to regions. They yield a commit's net effect.
 //
 // Each Advance reads one window. A window ends before the next commit that changes the catalog;
 // that commit is a window of its own, in which tables may also be truncated, created or rewritten.
@@ -81,12 +81,12 @@ class ChangeFeed {
   Task<SqlStatus> SendCatalogCommit();
   Task<SqlStatus> SendCommit(std::span<const StreamChange> changes);
   // These four send parts of the commit at resolved_.Next().
-  Task<SqlStatus> SendLogInPages();
+  Task<SqlStatus> SendLogInPages(const StreamCatalog* after);
   Task<SqlStatus> SendChangesOf(Tables tables);
   Task<SqlStatus> SendInPasses(Tables tables);
   Task<SqlStatus> SendAllRows(const StreamTable* table, RowOp op);
   Task<SqlStatus> SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows);
-  LogDecoder NewDecoder(kv::Timestamp commit);
+  LogDecoder NewDecoder(kv::Timestamp commit, const StreamCatalog* after);
   Task<SqlStatus> SendIfFull();
   void EndCommit(kv::Timestamp commit);
 

@@ -90,7 +90,8 @@ Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env) {
     spans.push_back(LogChunks(database));
     const Mismarked tables = MismarkedTables(*snapshot, database, capture);
     for (const TablePtr& table : snapshot->tables) {
-      if (std::ranges::binary_search(tables.unmarked, table->id))
+      if (std::ranges::binary_search(tables.unmarked, table->id) ||
+          std::ranges::binary_search(tables.kept_out, table->id))
         spans.push_back(kv::keys::TableSpan(table->key_id()));
     }
   }

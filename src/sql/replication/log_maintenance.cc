@@ -15,6 +15,7 @@
 #include "sql/replication/log_reader.h"
 #include "sql/replication/slots.h"
 #include "sql/schema/database/publications.h"
+#include "sql/schema/database/streaming.h"
 #include "sql/services/table_locks.h"
 
 namespace steno::sql {
@@ -71,6 +72,11 @@ Task<SqlResult<bool>> ChangeMark(const MarkChange* change, std::shared_ptr<kv::T
   CO_ASSIGN_OR_RETURN(auto stored, co_await Catalog::ReadDescriptor(txn.get(), id, /*lock=*/false));
   auto* const table = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr;
   if (table == nullptr || table->streamed == change->streamed) co_return true;
+  if (change->streamed) {
+    // It may have moved since it was found. The next round sees that.
+    CO_ASSIGN_OR_RETURN(const bool is_kept_out, co_await ReadIsKeptOutOfLog(table, txn.get()));
+    if (is_kept_out) co_return false;
+  }
   table->streamed = change->streamed;
   ++table->version;
   PutDescriptor(txn.get(), *stored);
@@ -285,10 +291,11 @@ Task<SqlResult<bool>> MaintainCatalog(const LogRound* round) {
   CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
   CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
   // A slot needs row versions up to the last mark. The next round extends this if it has to.
-  const kv::Timestamp marked = env.db->Now().Plus(all_marked ? 1 : 3 * MaintenanceEveryUs(env));
+  const bool logs_all = all_marked && tables.kept_out.empty();
+  const kv::Timestamp marked = env.db->Now().Plus(logs_all ? 1 : 3 * MaintenanceEveryUs(env));
   for (const Slot& slot : round->slots) {
     const bool lacked_marks = !tables.unmarked.empty() && slot.capture() == change.capture;
-    if (slot.logged_from != 0 && !lacked_marks) continue;
+    if (slot.logged_from != 0 && !lacked_marks && tables.kept_out.empty()) continue;
     CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(env.db, slot, marked.raw()));
   }
   change.streamed = false;
@@ -327,10 +334,13 @@ Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture) {
   co_return SqlStatus();
 }
 
-Task<SqlResult<bool>> MarkTables(ReplicationEnv env, DescriptorId database, int32_t process) {
+Task<SqlResult<MarkOutcome>> MarkTables(ReplicationEnv env, DescriptorId database,
+                                        int32_t process) {
   MarkChange change{env, database, process, /*streamed=*/true, Capture::kNone, ""};
   CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
-  co_return co_await ChangeMarks(&change, tables.unmarked);
+  CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
+  if (!all_marked) co_return MarkOutcome::kSomeAreBusy;
+  co_return tables.kept_out.empty() ? MarkOutcome::kAll : MarkOutcome::kAllThatMayBeLogged;
 }
 
 Task<SqlStatus> MaintainLogs(ReplicationEnv env) {

@@ -2,7 +2,7 @@
 //
 // Every few seconds one node
 // - marks the tables that a slot can stream, where DDL or the slot's creation has not, and removes
-//   the marks that no slot needs;
+//   the marks that no slot needs, or that a tablespace forbids;
 // - copies the catalog's replaced values beside the log (log_reader.h);
 // - deletes what all slots have passed.
 #pragma once
@@ -18,9 +18,14 @@ bool HasOperationLogs(const ReplicationEnv& env);
 // For the transaction that stores a new slot: from its commit on, the log is kept for that slot.
 Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture);
 
+enum class MarkOutcome : uint8_t {
+  kAll,
+  kAllThatMayBeLogged,  // see IsKeptOutOfLog
+  kSomeAreBusy,
+};
 // Marks the tables that the slots can stream. It briefly waits for each table's writers, with table
-// locks in the name of `process`, which must be no session's. Returns whether it has marked all.
-Task<SqlResult<bool>> MarkTables(ReplicationEnv env, DescriptorId database, int32_t process);
+// locks in the name of `process`, which must be no session's.
+Task<SqlResult<MarkOutcome>> MarkTables(ReplicationEnv env, DescriptorId database, int32_t process);
 
 // One round for all databases whose turn it is.
 Task<SqlStatus> MaintainLogs(ReplicationEnv env);

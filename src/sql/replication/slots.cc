@@ -213,8 +213,10 @@ Task<SqlStatus> SlotUse::Begin(bool temporary, int32_t process_id, PauseFunction
   const ReplicationEnv& env = state_->env;
   bool logged = false;
   while (HasOperationLogs(env)) {
-    CO_ASSIGN_OR_RETURN(logged, co_await MarkTables(env, slot().database, -1 - process_id));
-    if (logged || !pause) break;
+    CO_ASSIGN_OR_RETURN(const MarkOutcome marked,
+                        co_await MarkTables(env, slot().database, -1 - process_id));
+    logged = marked == MarkOutcome::kAll;
+    if (marked != MarkOutcome::kSomeAreBusy || !pause) break;
     CO_RETURN_IF_ERROR(co_await pause(kRetryUs));
   }
   const uint64_t start = env.db->Now().Next().raw();

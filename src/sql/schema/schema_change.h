@@ -49,6 +49,8 @@ struct SchemaChanges {
   // Labels that the transaction has added to enums, by their places: they cannot be used before the
   // commit.
   std::set<std::pair<DescriptorId, std::string>> new_labels;
+  // Tables that it has made unstreamed ones. They may have unlogged writes, so they stay so.
+  std::set<DescriptorId> unmarked;
 
   void AddIndex(TableKeyId table, uint32_t index);
   void DropIndex(TableKeyId table, uint32_t index);

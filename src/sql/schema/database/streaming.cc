@@ -76,8 +76,10 @@ Task<SqlStatus> MarkEach(std::vector<DescriptorId> ids, Capture capture, const P
   while (!ids.empty()) {
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(ids.back(), context));
     ids.pop_back();
-    if (table.streamed) continue;
+    if (table.streamed || context->changes->unmarked.contains(table.id)) continue;
     for (const Partition& partition : table.partitioning.partitions) ids.push_back(partition.id);
+    CO_ASSIGN_OR_RETURN(const bool is_kept_out, co_await ReadIsKeptOutOfLog(&table, context->txn));
+    if (is_kept_out) continue;
     CO_ASSIGN_OR_RETURN(const bool owes, co_await OwesRows(&table, capture, before, context));
     if (owes) continue;
     table.streamed = true;
@@ -192,6 +194,42 @@ Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* c
                               PublishedObjects(*before, database), std::back_inserter(added));
   CO_ASSIGN_OR_RETURN(auto tables, co_await FindUnmarked(std::move(added), context->txn));
   co_return co_await MarkWithPartitions(std::move(tables), capture, before, context);
+}
+
+Task<SqlResult<bool>> ReadIsKeptOutOfLog(const TableDescriptor* table, kv::Txn* txn) {
+  if (table->tablespace == kv::kDefaultTablespace) co_return false;
+  Tablespaces both;
+  for (const kv::TablespaceId id : {kv::kDefaultTablespace, table->tablespace}) {
+    CO_ASSIGN_OR_RETURN(both[id], co_await ReadTablespace(txn, id));
+  }
+  co_return IsKeptOutOfLog(*table, both);
+}
+
+Task<SqlStatus> UnmarkIfKeptOutOfLog(TableDescriptor* table, SchemaContext* context) {
+  if (!table->streamed) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const bool is_kept_out, co_await ReadIsKeptOutOfLog(table, context->txn));
+  if (!is_kept_out) co_return SqlStatus();
+  table->streamed = false;
+  context->changes->unmarked.insert(table->id);
+  co_return SqlStatus();
+}
+
+// It takes no table locks, so a writer that is under way fails its commit, as after any new mark.
+Task<SqlStatus> UnmarkAllKeptOutOfLog(SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await context->catalog->LoadSnapshot(context->txn));
+  CO_ASSIGN_OR_RETURN(const Tablespaces tablespaces, co_await ReadTablespaces(context->txn));
+  for (const TablePtr& table : snapshot->tables) {
+    if (!table->streamed || !IsKeptOutOfLog(*table, tablespaces)) continue;
+    CO_ASSIGN_OR_RETURN(auto stored,
+                        co_await Catalog::ReadDescriptor(context->txn, table->id, /*lock=*/true));
+    if (!stored.has_value()) continue;
+    auto& locked = std::get<TableDescriptor>(*stored);
+    locked.streamed = false;
+    ++locked.version;
+    PutDescriptor(context->txn, *stored);
+    context->changes->changed = true;
+  }
+  co_return SqlStatus();
 }
 
 void LogTruncate(const ast::TruncateStatement& statement,

@@ -9,10 +9,17 @@
 namespace steno::sql {
 
 // Called after a statement has written descriptors, and before it writes rows: marks the tables
-// among them that a slot can stream now. Marks are removed only in replication/log_maintenance.h.
+// among them that a slot can stream now. replication/log_maintenance.h removes needless marks.
 Task<SqlStatus> MarkStreamedTables(SchemaContext* context);
 // The same for the tables that a statement has added to the publications, which were `before`.
 Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* context);
+
+// IsKeptOutOfLog, as the transaction sees the tablespaces.
+Task<SqlResult<bool>> ReadIsKeptOutOfLog(const TableDescriptor* table, kv::Txn* txn);
+// For a table that has moved. The caller writes *table.
+Task<SqlStatus> UnmarkIfKeptOutOfLog(TableDescriptor* table, SchemaContext* context);
+// For the tables of all databases, in the transaction that has changed a tablespace's regions.
+Task<SqlStatus> UnmarkAllKeptOutOfLog(SchemaContext* context);
 
 void LogTruncate(const ast::TruncateStatement& statement,
                  const std::vector<TableDescriptor>& tables, SchemaContext* context);

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "sql/catalog/objects/tablespace_options.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/database/streaming.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/tablespace/placement_wait.h"
@@ -153,7 +154,8 @@ class TablespaceChange {
     }
     if (places_) CO_RETURN_IF_ERROR(co_await (is_default ? CheckAllGoals() : CheckOwnGoal()));
     PutTablespace(context_.txn, stored_);
-    co_return SqlStatus();
+    if (stored_.goal.regions == before.goal.regions) co_return SqlStatus();
+    co_return co_await UnmarkAllKeptOutOfLog(&context_);
   }
 
   Task<SqlStatus> CheckOwnGoal() {

@@ -13,11 +13,13 @@
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/field_users.h"
 #include "sql/schema/table/foreign_key.h"
+#include "sql/schema/table/move_table.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table/table_options.h"
 #include "sql/schema/table/typed_tables.h"
+#include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -135,6 +137,8 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
       return SetTableOptions(&action->options, table, context);
     case Type::kSetOfType:
       return SetOfType(action, table, context);
+    case Type::kSetTablespace:
+      return SetTablespaceOfTable(action->text, table, context);
     case Type::kRowSecurity:
       return SetRowSecurity(action->text, table->id, context);
     default:
@@ -149,9 +153,6 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
             co_return AlterConstraint(*what, target);
           case Type::kDropExpression:
             co_return DropExpression(*what, target, in);
-          case Type::kSetTablespace:
-            NoteNoEffect("SET TABLESPACE", in);
-            co_return SqlStatus();
           case Type::kReplicaIdentity:
             co_return SetReplicaIdentity(*what, target, *in);
           case Type::kStorageHint:
@@ -404,6 +405,8 @@ Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry fou
     CO_RETURN_IF_ERROR(done);
     if (action.type == Type::kAttachPartition) {
       done = co_await AttachIndex(&action, found, context);
+    } else if (action.type == Type::kSetTablespace) {
+      done = co_await CheckTablespaceOfIndex(action.text, KeyIdOf(table).tablespace, context);
     } else if (action.type == Type::kSetOptions || action.type == Type::kResetOptions ||
                action.type == Type::kOwnerTo) {
       NoteNoEffect("this form of ALTER INDEX", context);

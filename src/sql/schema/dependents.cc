@@ -10,6 +10,7 @@
 #include "sql/binder/stored/define_view.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
@@ -386,6 +387,9 @@ class Dropping {
       }
       CO_RETURN_IF_ERROR(left);
       DeleteNamespaceEntry(txn, table->schema_id, table->name);
+      // A tablespace must become empty before it is forgotten.
+      if (table->key_id().tablespace != kv::kDefaultTablespace)
+        context_.changes->dropped.push_back(TableStatsSpan(table->key_id()));
       for (const IndexDescriptor& index : table->indexes) {
         context_.changes->DropIndex(table->key_id(), index.id);
         if (!table->IsNamed(index)) continue;

@@ -21,6 +21,8 @@ class TableLocker {
   virtual ~TableLocker() = default;
   // Locks the table for the session's transaction, which then reads the present.
   virtual Task<SqlStatus> LockNow(DescriptorId table) = 0;
+  // Like LockNow, but fails with 55P03 instead of waiting.
+  virtual Task<SqlStatus> LockIfFree(const TableDescriptor* table) = 0;
   // Like LockNow, but lets those writers go on that follow new partitions.
   virtual Task<SqlStatus> LockPartitionList(DescriptorId table) = 0;
   // For changes that PostgreSQL makes without blocking writers: while a long transaction is in the

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "base/log.h"
@@ -29,21 +30,12 @@ constexpr int64_t kNanosPerMicro = 1'000;
 // Rests between pages, as a multiple of the time that a page took.
 constexpr int64_t kRestFactor = 9;
 
-// Beside what LOCK TABLE locks and deletes (table_locks.h).
-kv::Key StatsKey(TableKeyId table) {
-  return kv::keys::IndexPrefix(table, 0) + "s";
-}
-// What EncodeValueStats gives.
-kv::Key ValuesKey(TableKeyId table) {
-  return kv::keys::IndexPrefix(table, 0) + "v";
-}
-
 std::vector<kv::Key> KeysOf(std::span<const TableKeyId> tables) {
   std::vector<kv::Key> keys;
   keys.reserve(tables.size() * 2);
   for (const TableKeyId table : tables) {
-    keys.push_back(StatsKey(table));
-    keys.push_back(ValuesKey(table));
+    keys.push_back(TableStatsKey(table));
+    keys.push_back(ValueStatsKey(table));
   }
   return keys;
 }
@@ -65,6 +57,16 @@ bool IsMuchElse(const TableStats* before, const TableStats& now) {
   const double a = std::max(before->rows, kFewRows);
   const double b = std::max(now.rows, kFewRows);
   return a > b * kTimes || b > a * kTimes;
+}
+
+// Whether the table is no longer in the tablespace that this descriptor names.
+Task<bool> HasLeftTablespace(kv::Db* db, TablePtr table) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "statistics", .read_only = true});
+  const auto stored = co_await Catalog::ReadDescriptor(txn.get(), table->id, /*lock=*/false);
+  co_await txn->Rollback();
+  if (!stored.has_value() || !stored->has_value()) co_return false;
+  const auto* const now = std::get_if<TableDescriptor>(&**stored);
+  co_return now != nullptr && now->tablespace != table->tablespace;
 }
 
 }  // namespace
@@ -229,10 +231,12 @@ Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_o
     SqlStatus read = co_await ReadIndex(table, &index, &builder, check, rest_factor);
     CO_RETURN_IF_ERROR(read);
   }
+  // In the background nothing locks the table, and its values must not stay behind after a move.
+  if (rest_factor > 0 && co_await HasLeftTablespace(&db_, table)) co_return SqlStatus();
   TableStats stats = builder.Finish();
   const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "statistics"});
-  txn->Put(StatsKey(table->key_id()), EncodeTableStats(stats));
-  txn->Put(ValuesKey(table->key_id()), EncodeValueStats(stats));
+  txn->Put(TableStatsKey(table->key_id()), EncodeTableStats(stats));
+  txn->Put(ValueStatsKey(table->key_id()), EncodeValueStats(stats));
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return FromKvError(committed.error());
   Keep(table->id, std::move(stats));

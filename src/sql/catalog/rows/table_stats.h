@@ -53,6 +53,18 @@ struct TableStats {
   friend bool operator==(const TableStats&, const TableStats&) = default;
 };
 using StatsPtr = std::shared_ptr<const TableStats>;
+// Where EncodeTableStats and EncodeValueStats are stored: under index 0, which no index has. They
+// hold values of rows, so they are in the table's tablespace.
+inline kv::Key TableStatsKey(kv::keys::TableKeyId table) {
+  return kv::keys::IndexPrefix(table, 0) + "s";
+}
+inline kv::Key ValueStatsKey(kv::keys::TableKeyId table) {
+  return kv::keys::IndexPrefix(table, 0) + "v";
+}
+// Covers both, but not the key of the table's lock.
+inline kv::Span TableStatsSpan(kv::keys::TableKeyId table) {
+  return {TableStatsKey(table), ValueStatsKey(table) + '\0'};
+}
 // Null: nothing is known.
 using StatsSource = std::function<StatsPtr(kv::keys::TableKeyId table)>;
 

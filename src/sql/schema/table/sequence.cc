@@ -4,10 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
+#include "kv/api/txn_retries.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/objects/sequence_value.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
@@ -107,9 +110,10 @@ Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, SchemaC
   co_return std::move(answers[0]);
 }
 
-// OWNED BY table.column, or NONE.
-Task<SqlStatus> SetOwner(ast::Names owner, SequenceDescriptor* sequence, SchemaContext* context) {
-  if (owner.empty()) co_return SqlStatus();
+// OWNED BY table.column, or NONE. Returns the tablespace in which the sequence belongs.
+Task<SqlResult<kv::TablespaceId>> SetOwner(ast::Names owner, SequenceDescriptor* sequence,
+                                           SchemaContext* context) {
+  if (owner.empty()) co_return sequence->tablespace;
   if (sequence->identity) {
     CO_ASSIGN_OR_RETURN(const TableDescriptor linked,
                         co_await LockTable(sequence->owner_table, context));
@@ -124,7 +128,7 @@ Task<SqlStatus> SetOwner(ast::Names owner, SequenceDescriptor* sequence, SchemaC
     }
     sequence->owner_table = 0;
     sequence->owner_column = 0;
-    co_return SqlStatus();
+    co_return sequence->tablespace;
   }
   ast::QualifiedName name;
   name.name = owner[owner.size() - 2];
@@ -144,7 +148,12 @@ Task<SqlStatus> SetOwner(ast::Names owner, SequenceDescriptor* sequence, SchemaC
   }
   sequence->owner_table = table->id;
   sequence->owner_column = column->id;
-  co_return SqlStatus();
+  co_return table->tablespace;
+}
+
+Task<kv::KvResult<bool>> PutMovedValue(kv::Key key, std::string value, kv::Txn* txn) {
+  txn->Put(std::move(key), std::move(value));
+  co_return true;
 }
 
 }  // namespace
@@ -177,19 +186,44 @@ Task<SqlStatus> RestartSequence(SequenceDescriptor* sequence, SchemaContext* con
   co_return SqlStatus();
 }
 
+Task<SqlStatus> MoveSequence(kv::TablespaceId to, SequenceDescriptor* sequence,
+                             SchemaContext* context) {
+  if (to == sequence->tablespace || IsTemporary(sequence->id)) co_return SqlStatus();
+  // The stored value is beyond all numbers that any node may still hand out.
+  kv::Key old_key = SequenceKey(*sequence);
+  constexpr kv::GetOptions kLockNewest{.lock = kv::LockStrength::kExclusive, .newest = true};
+  const auto stored = co_await context->txn->Get(old_key, kLockNewest);
+  if (!stored.has_value()) co_return FromKvError(stored.error());
+  // Should the lock get lost, this write fails the commit if the value has advanced.
+  context->txn->Delete(std::move(old_key));
+  context->changes->DropIndex(sequence->key_id(), sequence->value_id);
+  sequence->tablespace = to;
+  CO_ASSIGN_OR_RETURN(sequence->value_id, co_await AllocateDescriptorIds(context->db, 1));
+  context->changes->AddIndex(sequence->key_id(), sequence->value_id);
+  if (!stored->value.has_value()) co_return SqlStatus();
+  // This transaction's own nextval() runs in another one, which would not see a buffered write.
+  std::function<Task<kv::KvResult<bool>>(kv::Txn*)> put =
+      std::bind_front(PutMovedValue, SequenceKey(*sequence), *stored->value);
+  Task<kv::KvResult<bool>> putting = kv::RunInTxn<bool>(
+      context->db, {.label = "sequence"}, {.repeats_ambiguous = true}, std::move(put));
+  const kv::KvResult<bool> written = co_await std::move(putting);
+  co_return written.has_value() ? SqlStatus() : FromKvError(written.error());
+}
+
 Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* sequence,
                                SchemaContext* context) {
   const SequenceDescriptor before = *sequence;
   CO_RETURN_IF_ERROR(SetSequenceOptions(*options, /*is_new=*/false, sequence));
-  SqlStatus owned = co_await SetOwner(options->owned_by, sequence, context);
-  CO_RETURN_IF_ERROR(owned);
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceId tablespace,
+                      co_await SetOwner(options->owned_by, sequence, context));
   if (options->restart) {
-    owned = co_await RestartSequence(sequence, context);
-    CO_RETURN_IF_ERROR(owned);
+    CO_RETURN_IF_ERROR(co_await RestartSequence(sequence, context));
   } else if (before.min != sequence->min || before.max != sequence->max) {
     CO_ASSIGN_OR_RETURN(const int64_t last, co_await LastValueOf(&before, context));
     CO_RETURN_IF_ERROR(CheckWithin("RESTART", last, *sequence));
   }
+  // After the read of its value, which would wait for the move's lock.
+  CO_RETURN_IF_ERROR(co_await MoveSequence(tablespace, sequence, context));
   PutSequence(*sequence, context);
   co_return SqlStatus();
 }
@@ -220,8 +254,8 @@ Task<SqlResult<std::string>> CreateSequence(const ast::CreateSequenceStatement* 
     co_return std::string("CREATE SEQUENCE");
   }
   CO_RETURN_IF_ERROR(SetSequenceOptions(create->options, /*is_new=*/true, &sequence));
-  SqlStatus owned = co_await SetOwner(create->options.owned_by, &sequence, context);
-  CO_RETURN_IF_ERROR(owned);
+  CO_ASSIGN_OR_RETURN(sequence.tablespace,
+                      co_await SetOwner(create->options.owned_by, &sequence, context));
   CO_ASSIGN_OR_RETURN(sequence.id, co_await AllocateDescriptorIds(context->db, 1));
   SqlStatus added = co_await AddSequence(std::move(sequence), context);
   CO_RETURN_IF_ERROR(added);
@@ -301,6 +335,7 @@ SqlStatus CheckSequenceType(TypeId type) {
 
 void OwnSequence(SequenceDescriptor* sequence, TableDescriptor* table) {
   sequence->owner_table = table->id;
+  sequence->tablespace = table->tablespace;
   const auto ordinal = static_cast<size_t>(table->OrdinalOf(sequence->owner_column));
   ColumnDescriptor& column = table->columns[ordinal];
   if (sequence->identity) {

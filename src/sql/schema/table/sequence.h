@@ -2,8 +2,8 @@
 //
 // A sequence is a descriptor and, under a key of its own, a value (catalog/sequence_value.h). Only
 // nextval() and setval() write the value, outside of all transactions. What belongs to one (CREATE,
-// RESTART) gives the sequence another key for its value, which nobody else can reach before the
-// commit.
+// RESTART, a move) gives the sequence another key for its value, which nobody else can reach
+// before the commit.
 #pragma once
 
 #include <optional>
@@ -19,6 +19,11 @@ SqlStatus SetSequenceOptions(const ast::SequenceOptions& options, bool is_new,
                              SequenceDescriptor* sequence);
 // Gives the value a new place: from the commit on it begins with sequence->first.
 Task<SqlStatus> RestartSequence(SequenceDescriptor* sequence, SchemaContext* context);
+// Gives the value a new place in the tablespace. Other sessions' nextval() waits until the
+// transaction ends, and the numbers that nodes have taken ahead are lost. The caller writes
+// *sequence.
+Task<SqlStatus> MoveSequence(kv::TablespaceId to, SequenceDescriptor* sequence,
+                             SchemaContext* context);
 // ALTER SEQUENCE; writes the descriptor.
 Task<SqlStatus> ChangeSequence(const ast::SequenceOptions* options, SequenceDescriptor* sequence,
                                SchemaContext* context);

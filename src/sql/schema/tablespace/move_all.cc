@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/changes/stream_catalog.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/table_locking.h"
 #include "sql/schema/tablespace/resolve.h"
 #include "sql/schema/tablespace/statements.h"
 #include "sql/types/errors.h"
@@ -13,6 +15,19 @@
 namespace steno::sql {
 namespace {
 
+Task<SqlStatus> LockWithoutWaiting(TablePtr table, std::string schema, SchemaContext* context) {
+  TableLocker* const locker = context->table_locks.locker;
+  if (locker == nullptr) co_return SqlStatus();
+  const SqlStatus locked = co_await locker->LockIfFree(table.get());
+  if (locked.has_value() || locked.error().sqlstate != sqlstate::kLockNotAvailable)
+    co_return locked;
+  co_return errors::Make(sqlstate::kObjectInUse,
+                         fmt::format("aborting because lock on relation \"{}.{}\" is not available",
+                                     schema, table->name));
+}
+
+// Locks them all before any is moved: a writer of a later one may be waiting in nextval() for the
+// sequence of an earlier one, and no deadlock detector sees that.
 Task<SqlResult<std::vector<TablePtr>>> TablesToMove(const ast::AllInTablespaceStatement* statement,
                                                     kv::TablespaceId source,
                                                     SchemaContext* context) {
@@ -29,6 +44,15 @@ Task<SqlResult<std::vector<TablePtr>>> TablesToMove(const ast::AllInTablespaceSt
       continue;
     }
     CO_RETURN_IF_ERROR(co_await CheckMayChange(relation, 0, context));
+    if (statement->nowait) {
+      std::string schema = SchemaNameIn(*catalog, table->schema_id);
+      CO_RETURN_IF_ERROR(co_await LockWithoutWaiting(table, std::move(schema), context));
+    }
+    // Whoever held its lock may have dropped it.
+    CO_ASSIGN_OR_RETURN(const auto stored,
+                        co_await Catalog::ReadDescriptor(context->txn, table->id, /*lock=*/true));
+    if (!stored.has_value()) continue;
+    CO_RETURN_IF_ERROR(co_await LockRelation(table->id, context));
     tables.push_back(table);
   }
   co_return tables;
@@ -40,7 +64,6 @@ Task<SqlResult<std::string>> MoveAllInTablespace(const ast::AllInTablespaceState
                                                  SchemaContext* context) {
   const std::string tag = SchemaStatementTag(*statement);
   CO_RETURN_IF_ERROR(CheckFormatHasTablespaces(*context));
-  if (statement->nowait) co_return Unsupported("NOWAIT in ALL IN TABLESPACE");
   constexpr auto kNoLock = kv::LockStrength::kNone;
   CO_ASSIGN_OR_RETURN(const auto source,
                       co_await FindTablespaceId(context->txn, statement->source, kNoLock));

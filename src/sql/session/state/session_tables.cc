@@ -258,6 +258,10 @@ Task<SqlStatus> SessionTables::LockNow(DescriptorId table) {
   co_return SqlStatus();
 }
 
+Task<SqlStatus> SessionTables::LockIfFree(const TableDescriptor* table) {
+  return Lock(table, kAgainstWriters, kv::WaitPolicy::kError);
+}
+
 Task<SqlStatus> SessionTables::LockPartitionList(DescriptorId table) {
   if (KeepsWritersOff(table) || KeepsWritersOff(PartitionListOf(table))) co_return SqlStatus();
   constexpr LockStrength kMode = LockStrength::kTableShareUpdateExclusive;

@@ -34,6 +34,7 @@ class SessionTables final : public TableLocker {
   Task<SqlStatus> Lock(const TableDescriptor* table, kv::LockStrength mode, kv::WaitPolicy wait);
 
   Task<SqlStatus> LockNow(DescriptorId table) override;
+  Task<SqlStatus> LockIfFree(const TableDescriptor* table) override;
   Task<SqlStatus> LockPartitionList(DescriptorId table) override;
   Task<SqlStatus> LockYielding(kv::Txn* txn, DescriptorId table) override;
   Task<bool> IsUnavailable(DescriptorId table) override;

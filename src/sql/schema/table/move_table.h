@@ -1,0 +1,19 @@
+// SET TABLESPACE. Internal to the module.
+//
+// The rows are rewritten under the table's lock, with new index ids, so a table that moves back
+// never meets a span that is still to be cleared. Plans and readers of the past fare as with any
+// other rewrite. The key of the table's lock does not move.
+#pragma once
+
+#include <string>
+
+#include "sql/schema/statements.h"
+
+namespace steno::sql {
+
+// Moves the rows, indexes, statistics and owned sequences. The partitions of a partitioned table
+// stay where they are. The caller has locked the table, and writes *table.
+Task<SqlStatus> SetTablespaceOfTable(std::string name, TableDescriptor* table,
+                                     SchemaContext* context);
+
+}  // namespace steno::sql

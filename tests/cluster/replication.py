@@ -46,8 +46,8 @@ def rows(url: str, sql: str) -> list[tuple[typing.Any, ...]]:
         connection.close()
 
 
-def new_database(url: str, name: str) -> str:
-    rows(url, f"CREATE DATABASE {name}")
+def new_database(url: str, name: str, tablespace: str = "") -> str:
+    rows(url, f"CREATE DATABASE {name}" + (f" TABLESPACE {tablespace}" if tablespace else ""))
     return f"{url.rpartition('/')[0]}/{name}"
 
 

@@ -50,6 +50,9 @@ class RollingUpgradeTest(LoadedClusterTest):
             self.assertEqual(old_format, first.sql("SHOW steno.format"))
             finalized = steno(first, "cluster", "finalize")
             self.assertEqual(0, finalized.returncode, finalized.stderr)
+            first.sql("CREATE TABLESPACE named")
+            first.sql("ALTER TABLE ALL IN TABLESPACE pg_default SET TABLESPACE named")
+            self.wait_for_progress(load, "in a tablespace")
             added = add_node(self.cluster)
             c.wait_until(lambda: sum(added.number() in nodes for nodes in replicas(first)) >= 5,
                          TIMEOUT_S, "the new node has its share")

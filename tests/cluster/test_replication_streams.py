@@ -1,6 +1,7 @@
 """Steno's streams against PostgreSQL's, message by message, and the life of the operation log.
 
 STENO_STREAM_SEED and STENO_STREAM_SECONDS choose the first seed, and how long to go on with more.
+Every third seed has its tables in a tablespace. STENO_STREAM_TABLESPACE=named does that for the other tests.
 """
 
 import contextlib
@@ -146,12 +147,13 @@ class StreamTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cluster = cls.enterClassContext(c.Cluster(nodes=1))
-        cluster.start()
+        cluster.start("--locality=region=eu")
         cls.node = cluster.nodes[0]
+        r.rows(cls.node.url, "CREATE TABLESPACE named")
 
     def setUp(self) -> None:
         self.slot = self.id().rpartition(".")[2]
-        self.url = r.new_database(self.node.url, self.slot)
+        self.url = r.new_database(self.node.url, self.slot, os.environ.get("STENO_STREAM_TABLESPACE", ""))
 
     def sql(self, text: str) -> list[tuple[typing.Any, ...]]:
         return r.rows(self.url, text)
@@ -171,7 +173,8 @@ class StreamTest(unittest.TestCase):
 
     def compare(self, seed: int, postgres: r.Postgres) -> None:
         generator = stream_generator.Generator(seed)
-        urls = pg, steno = [r.new_database(url, f"seed{seed}") for url in (postgres.url, self.node.url)]
+        urls = pg, steno = [r.new_database(postgres.url, f"seed{seed}"),
+                            r.new_database(self.node.url, f"seed{seed}", "named" if seed % 3 == 1 else "")]
         publications = [generator.publication(name) for name in ("p", "q", "everything")]
         # With all three, every table is streamed from the start.
         plugins = PLUGINS if seed % 2 == 1 else ["pgoutput"]
@@ -236,6 +239,31 @@ class StreamTest(unittest.TestCase):
         self.sql("UPDATE t SET id = id + 1")
         self.assertEqual([f"t: UPDATE: old-key: id:{i} new-tuple: id:{i + 1}" for i in range(500, 0, -1)],
                          [line.partition(" pad:")[0] for line in self.consume()])
+
+    def test_tables_bound_to_regions_send_their_net_effect(self) -> None:
+        def twice(key: int) -> str:
+            return f"INSERT INTO t VALUES ({key}, 1); UPDATE t SET v = 2 WHERE id = {key}"
+
+        self.sql("CREATE TABLESPACE bound WITH (regions = 'eu')")
+        self.sql("CREATE TABLESPACE later")
+        self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE u (id int)")
+        self.create_slot()
+        self.sql(f"{twice(1)}; ALTER TABLE t SET TABLESPACE later; {twice(2)}")
+        self.assertEqual(["t: INSERT: id:1 v:1", "t: UPDATE: id:1 v:2",
+                          "t: INSERT: id:2 v:1", "t: UPDATE: id:2 v:2"], self.consume())
+        self.sql(f"{twice(3)}; ALTER TABLE t SET TABLESPACE bound; {twice(4)}")
+        self.assertEqual(["t: INSERT: id:3 v:2", "t: INSERT: id:4 v:2"], self.consume())
+        # The rows of the one lie behind the log of the other.
+        self.sql(f"{twice(5)}; INSERT INTO u VALUES (1)")
+        self.assertEqual(["u: INSERT: id:1", "t: INSERT: id:5 v:2"], self.consume())
+        self.sql("ALTER TABLE t SET TABLESPACE later")
+        # Rows that were written without the mark, although the table has it before and after.
+        self.sql(f"ALTER TABLE t SET TABLESPACE bound; {twice(6)}; ALTER TABLE t SET TABLESPACE later")
+        self.assertEqual(["t: INSERT: id:6 v:2"], [line for line in self.consume() if "id:6" in line])
+        self.sql("ALTER TABLE t SET (fillfactor = 90)")
+        self.sql("ALTER TABLESPACE later SET (regions = 'eu')")
+        self.sql(twice(7))
+        self.assertEqual(["t: INSERT: id:7 v:2"], self.consume())
 
     def test_truncate_keeps_its_place(self) -> None:
         self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int)")

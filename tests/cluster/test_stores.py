@@ -114,6 +114,18 @@ class StoresTest(unittest.TestCase):
         for definition in definitions:
             self.node.sql(definition)
 
+    def test_tables_move_to_a_tablespace_after_finalizing(self) -> None:
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("ALTER TABLE account SET TABLESPACE named")  # is ignored
+        subprocess.run([c.binary(), "cluster", "finalize", "--insecure", f"--host={self.node.rpc}"],
+                       capture_output=True, timeout=60, check=True)
+        self.node.sql("CREATE TABLESPACE named")
+        self.node.sql("ALTER TABLE ALL IN TABLESPACE pg_default SET TABLESPACE named")
+        self.assertEqual("named", self.node.sql(
+            "SELECT DISTINCT tablespace FROM pg_tables WHERE schemaname = 'public'"))
+        for node in (self.restored_copy(self.node), self.node):
+            self.assertEqual((STORES / "expected.txt").read_text(), dump(node))
+
     def test_event_triggers_wait_for_format_8(self) -> None:
         definitions = [
             "CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN RAISE 'fired'; END$$",

@@ -12,7 +12,7 @@ import dataclasses
 import functools
 import random
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 import logic_backups
 import logic_file
@@ -134,10 +134,15 @@ class Context:
     # Parameters of each new connection, and statements that it runs first.
     settings: dict[str, str] = {}
     setup: tuple[str, ...] = ()
-    # Flags of the nodes. Files with different flags run on different clusters.
+    # If true, the files in this context have a cluster of their own: see `flags` and `prepare`.
+    changes_cluster = False
     flags: tuple[str, ...] = ()
     # If false, the context changes the text that the position of an error refers to.
     keeps_positions = True
+
+    @classmethod
+    def prepare(cls, session: Session, server: str) -> None:
+        """Runs once on a new cluster. `server` is its name."""
 
     def finish(self, session: Session, port: int) -> None:
         """Runs after the file's last statement, in a new session, before its tables are dropped."""
@@ -461,9 +466,26 @@ class WithSmallThresholds(Context):
     """A few rows take the paths of large data: spilled writes, commits in chunks and scans in pages."""
 
     name = "small_thresholds"
+    changes_cluster = True
     flags = ("--small-thresholds",)
     # Thousands of rows would take minutes.
     conflicts = _any_of(r"generate_series\(\d+, ?\d{4}")
+
+
+class InTablespace(Context):
+    """Tables are in a named tablespace, whose keys lie behind the operation logs and in another range."""
+
+    name = "tablespace"
+    changes_cluster = True
+    settings = {"default_tablespace": "in_context"}
+    conflicts = _any_of(r"tablespace", r"SHOW ALL", r"SHOW RANGE")
+
+    @classmethod
+    def prepare(cls, session: Session, server: str) -> None:
+        if server == "postgres":
+            session.require("SET allow_in_place_tablespaces = on")
+        session.require("CREATE TABLESPACE in_context" + (" LOCATION ''" if server == "postgres" else ""))
+        session.require("GRANT CREATE ON TABLESPACE in_context TO PUBLIC")
 
 
 class BetweenBackups(Context):
@@ -519,7 +541,7 @@ class DumpedAndRestored(Context):
 
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
-    BetweenBackups, WithSmallThresholds, AtLowPriority, WithoutQuickWrites,
+    BetweenBackups, WithSmallThresholds, InTablespace, AtLowPriority, WithoutQuickWrites,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
     Replayed, AfterRollback, *_PLANNER_CONTEXTS, BesideCursor,
     UnusedWith, ThroughExecute, DumpedAndRestored)}
@@ -529,6 +551,14 @@ def applies(name: str, text: str) -> bool:
     """Returns whether the file with this text can run in the context."""
     conflicts = CONTEXTS[name].conflicts
     return not (conflicts and conflicts.search(text))
+
+
+def prepare(names: Iterable[str], server: str, port: int) -> None:
+    """Makes a new cluster ready for the contexts."""
+    session = Session(functools.partial(wire.Connection, port, "root", "defaultdb"))
+    with contextlib.closing(session.connection):
+        for name in names:
+            CONTEXTS[name].prepare(session, server)
 
 
 class Contexts:

@@ -58,6 +58,11 @@ class ContextTest(unittest.TestCase):
         self.assertEqual(["off", "on"], self.sent_answers(["no_hashjoin"], "SELECT * FROM t",
                                                           "SHOW enable_hashjoin"))
 
+    def test_tables_are_in_the_tablespace(self):
+        logic_contexts.prepare(["tablespace"], self.server.name, self.server.port)
+        probe = "SELECT tablespace FROM pg_tables WHERE tablename = 't'"
+        self.assertEqual(["in_context"], self.sent_answers(["tablespace"], "SELECT * FROM t", probe))
+
     def test_the_server_replays(self):
         before = self.server.total("steno_txn_restarts_total")
         self.sent_answers(["replay"], "INSERT INTO t VALUES (1)", "SELECT 1")

@@ -53,8 +53,10 @@ struct Config {
   uint64_t uncommitted_bytes_max = kRaftUncommittedBytesMax;
   // Committed entries in one Ready.
   uint64_t committed_bytes_max = 4 * kRaftMessageBytesMax;
-  // A learner may become a voter if it misses at most so many committed entries.
-  uint64_t promotion_lag_max = 64;
+  // A learner may become a voter if it misses at most so many committed entries, or gets them
+  // within so much time.
+  uint64_t promotion_lag_max = kRaftNearEntries;
+  int64_t promotion_lag_ns = kRaftNearLagNs;
 };
 
 }  // namespace steno::raft

@@ -38,8 +38,8 @@ Core::Core(const Config& config, const LogStorage* storage, Rng rng)
   tracker_.SetConf(std::move(state.conf), log_.LastIndex() + 1);
   ResetElectionTimer();
   // Else all that start together would campaign together, once they may.
-  election_timeout_ticks_ +=
-      static_cast<int>((config.start_promise_ns - config.lease_duration_ns) / config.tick_ns);
+  election_timer_.Add(
+      static_cast<int>((config.start_promise_ns - config.lease_duration_ns) / config.tick_ns));
 }
 
 void Core::Advance(int64_t now_ns) {
@@ -55,7 +55,7 @@ void Core::Tick(int64_t now_ns) {
   }
   ++election_elapsed_ticks_;
   const bool alone = OnlyVoter() && role_ == Role::kFollower;
-  if (alone || election_elapsed_ticks_ >= election_timeout_ticks_) Campaign(now_ns);
+  if (alone || election_elapsed_ticks_ >= election_timer_.TimeoutTicks(config_)) Campaign(now_ns);
 }
 
 void Core::TickLeader() {
@@ -118,7 +118,7 @@ void Core::StepDown() {
   constexpr int kElectionsLeftToOthers = 4;
   CHECK(leading());
   BecomeFollower(term(), ReplicaId{});
-  election_timeout_ticks_ *= kElectionsLeftToOthers;
+  election_timer_.Multiply(kElectionsLeftToOthers);
 }
 
 bool Core::ExtendLeaseUntil(uint64_t value, int64_t now_ns) {
@@ -175,9 +175,7 @@ void Core::StartTerm(uint64_t new_term) {
 
 void Core::ResetElectionTimer() {
   election_elapsed_ticks_ = 0;
-  election_timeout_ticks_ =
-      config_.election_ticks +
-      static_cast<int>(rng_.Below(static_cast<uint64_t>(config_.election_spread_ticks)));
+  election_timer_.Draw(config_, &rng_);
 }
 
 void Core::RaiseLeaseUntil(uint64_t value) {

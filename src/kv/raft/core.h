@@ -80,6 +80,7 @@
 
 #include "base/rng.h"
 #include "kv/raft/config.h"
+#include "kv/raft/election_timer.h"
 #include "kv/raft/log.h"
 #include "kv/raft/log_storage.h"
 #include "kv/raft/ready.h"
@@ -209,8 +210,7 @@ class Core {
 
   // One line for test data and debug pages.
   std::string ToString() const;
-  // Pins the randomised election timeout until the next change of role. For tests of timing.
-  void SetElectionTimeout(int ticks) { election_timeout_ticks_ = ticks; }
+  ElectionTimer& election_timer() { return election_timer_; }
 
  private:
   // A write under way, by the Ready that holds it.
@@ -313,7 +313,7 @@ class Core {
   int64_t promised_until_ns_;  // elects nobody before, but for whom the leader names
   int election_elapsed_ticks_ = 0;
   int heartbeat_elapsed_ticks_ = 0;
-  int election_timeout_ticks_ = 0;
+  ElectionTimer election_timer_;
 
   // State of a leader, for its term.
   uint64_t term_start_index_ = 0;

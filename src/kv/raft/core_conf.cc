@@ -48,8 +48,9 @@ bool Core::CaughtUp(const ConfChange& change) const {
   return std::all_of(change.steps.begin(), change.steps.end(), [this](const ConfChangeStep& step) {
     if (step.type != ConfChangeStepType::kAddVoter || conf().IsVoter(step.id)) return true;
     const tracker::Progress* progress = tracker_.Find(step.id);
-    return progress != nullptr && progress->match() > 0 &&
-           progress->match() + config_.promotion_lag_max >= commit();
+    if (progress == nullptr || progress->match() == 0) return false;
+    return progress->match() + config_.promotion_lag_max >= commit() ||
+           progress->lag_ns() <= config_.promotion_lag_ns;
   });
 }
 
@@ -97,7 +98,9 @@ void Core::MaybeLeaveJoint() {
 void Core::StepDownRemoved() {
   for (auto& [id, progress] : tracker_.all()) progress.append_owed = true;
   FlushAppends();
-  for (const ReplicaId id : conf().voters) {
+  std::vector<ReplicaId> successors(conf().voters.begin(), conf().voters.end());
+  std::ranges::stable_partition(successors, [this](ReplicaId id) { return election_timer_.rules().Prefers(id); });
+  for (const ReplicaId id : successors) {
     const tracker::Progress* progress = tracker_.Find(id);
     if (lease_forfeited_ || !progress->recent_active) continue;
     if (progress->match() == log_.LastIndex()) {

@@ -115,6 +115,10 @@ void Core::HandleVoteRequest(const Message& m) {
   if (pre_vote) {
     if (granted) response.term = m.term;
     Send(std::move(response));
+    const ElectionRules& rules = election_timer_.rules();
+    if (!granted || !rules.breaks_ties || role_ != Role::kPreCandidate) return;
+    const bool has_same_log = m.index == log_.LastIndex() && m.log_term == log_.LastTerm();
+    if (!has_same_log || rules.GoesFirst(m.from, config_.id)) BecomeFollower(term(), ReplicaId{});
     return;
   }
   if (granted) {

@@ -97,6 +97,25 @@ class RaftLeaderTest : public testing::Test {
   std::unique_ptr<Core> node_;
 };
 
+TEST_F(RaftNodeTest, APreCandidateWithdrawsOnlyForABetterOne) {
+  const auto role_after = [this](ElectionRules rules, uint64_t index) {
+    Restart();
+    node_->election_timer().set_rules(std::move(rules));
+    CHECK(node_->Campaign(100 * kSecond));
+    Message m = FromLeader(MessageType::kPreVote);
+    m.term = 4;
+    m.index = index;
+    m.log_term = 2;
+    node_->Step(std::move(m), 100 * kSecond);
+    return node_->role();
+  };
+  EXPECT_EQ(role_after({}, 4), Role::kPreCandidate);
+  EXPECT_EQ(role_after({.breaks_ties = true}, 4), Role::kFollower);
+  EXPECT_EQ(role_after({.breaks_ties = true}, 3), Role::kPreCandidate);
+  EXPECT_EQ(role_after({.preferred = {kLeader}, .breaks_ties = true}, 3), Role::kFollower);
+  EXPECT_EQ(role_after({.preferred = {kLeader}, .breaks_ties = true}, 2), Role::kPreCandidate);
+}
+
 TEST_F(RaftLeaderTest, SendsASnapshotWhereTheLogIsTruncatedWhileItReads) {
   Message refusal = Answer(3);
   refusal.reject = true;

@@ -155,6 +155,7 @@ class RaftRunner : public datadriven::Runner {
     config.committed_bytes_max = static_cast<uint64_t>(c.IntArg("committed-bytes", 1 << 20));
     config.uncommitted_bytes_max = static_cast<uint64_t>(c.IntArg("uncommitted-bytes", 1 << 20));
     config.promotion_lag_max = static_cast<uint64_t>(c.IntArg("promotion-lag", 0));
+    config.promotion_lag_ns = 0;
     cluster_.emplace(config, Rng(1));
     cluster_->SetTrace([this](const std::string& line, bool message) {
       if (!silent_ && (!message || show_messages_)) Print(line);
@@ -209,7 +210,7 @@ class RaftRunner : public datadriven::Runner {
     cluster_->AdvanceNs(static_cast<int64_t>(Number(c, c.Word(0))) * kMs);
   }
   void Timeout(const Command& c) {
-    cluster_->node(IdAt(c, 0)).SetElectionTimeout(static_cast<int>(Number(c, c.Word(1))));
+    cluster_->node(IdAt(c, 0)).election_timer().Pin(static_cast<int>(Number(c, c.Word(1))));
   }
 
   // --- Requests ---

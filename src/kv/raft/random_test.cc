@@ -87,6 +87,7 @@ Config DrawConfig(Rng* rng) {
   config.append_bytes_max = static_cast<uint64_t>(rng->Between(1, 300));
   config.committed_bytes_max = static_cast<uint64_t>(rng->Between(1, 300));
   config.promotion_lag_max = 3;
+  config.promotion_lag_ns = config.heartbeat_ticks == 1 ? config.tick_ns : 0;
   return config;
 }
 

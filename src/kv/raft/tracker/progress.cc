@@ -101,6 +101,7 @@ void Progress::TrackLag(uint64_t commit, int64_t tick_ns, int64_t window_ns) {
   due_for_ns_ += tick_ns;
   if (match_ < due_ && due_for_ns_ < window_ns) return;
   overdue_ = match_ < due_;
+  reached_in_ns_ = overdue_ ? INT64_MAX : due_for_ns_;
   due_ = commit;
   due_for_ns_ = 0;
 }

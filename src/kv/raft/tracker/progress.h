@@ -15,6 +15,7 @@
 // Thread-compatible.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -64,6 +65,8 @@ class Progress {
   // Whether it has missed its last such deadline, or has met none yet. The number of entries that
   // it lacks says little, because each may have megabytes.
   bool lags() const { return overdue_ && match_ < due_; }
+  // About how long it takes to reach a commit index, in whole ticks.
+  int64_t lag_ns() const { return std::max(reached_in_ns_, due_for_ns_); }
 
   void CheckInvariants() const;
   // "replicate match=5 next=8 inflight=2 paused", as in test data.
@@ -89,6 +92,7 @@ class Progress {
   uint64_t next_;
   uint64_t due_;
   int64_t due_for_ns_ = 0;
+  int64_t reached_in_ns_ = INT64_MAX;  // the previous due_, if it did
   bool overdue_ = true;
   uint64_t pending_snapshot_ = 0;
   bool probe_sent_ = false;

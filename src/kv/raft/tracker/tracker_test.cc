@@ -46,6 +46,17 @@ TEST(RaftProgress, LagsUntilItReachesARecentCommit) {
   EXPECT_FALSE(p.lags());
 }
 
+TEST(RaftProgress, MeasuresItsLagInTime) {
+  Progress p = NewProgress(1);
+  for (uint64_t tick = 3; tick < 20; ++tick) {
+    p.Acknowledge(1000 * (tick - 2));
+    p.TrackLag(1000 * tick, /*tick_ns=*/1, /*window_ns=*/10);
+  }
+  EXPECT_EQ(p.lag_ns(), 2);
+  for (int tick = 0; tick < 5; ++tick) p.TrackLag(20'000, /*tick_ns=*/1, /*window_ns=*/10);
+  EXPECT_GE(p.lag_ns(), 5);
+}
+
 TEST(RaftProgress, ProbeSendsOneAppendAtATime) {
   Progress p = NewProgress(10);
   EXPECT_FALSE(p.paused());

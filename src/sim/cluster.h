@@ -45,6 +45,7 @@ struct ClusterOptions {
                           .flush_log_bytes = 16 << 10,
                           .keep_log_bytes_max = 32 << 10,
                           .keep_live_log_bytes_max = 64 << 10,
+                          .home_stable_ns = 5'000'000'000,
                           .gc = {.trigger = {.versions = 20, .share = 0},
                                  .piece_versions = 20,
                                  .piece_keys = 20,

@@ -40,13 +40,13 @@ struct Gateway {
   friend bool operator==(const Gateway&, const Gateway&) = default;
 };
 
-// A range that another one is written with (kv/store/policies/write_partners.h and companions.h).
+// A range that another one is written with (kv/store/policies/partner_tracker.h).
 struct Partner {
   kv::RangeId range;
   kv::NodeId node;  // its leader; invalid if there is too little evidence to move for it
 };
 
-// How a range was used in the last minutes (kv/store/policies/usage.h).
+// How a range was used in the last minutes (kv/store/policies/gateway_tracker.h).
 struct Use {
   std::map<kv::NodeId, uint64_t> requests = {};  // by gateway
   uint64_t commits = 0;
@@ -59,7 +59,7 @@ struct LedRange {
   kv::RangeId id;
   kv::Key index;      // what its first key is in (kv::keys::IndexPrefixOf)
   uint32_t load = 0;  // as in Share
-  // The nodes that may take its lease now. No rule here names any other.
+  // The nodes that may take its lease now (range::LeaseTargets). No rule here names any other.
   std::vector<kv::NodeId> others;
   std::optional<Gateway> gateway = std::nullopt;
   std::optional<Partner> partner = std::nullopt;

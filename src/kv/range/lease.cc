@@ -77,6 +77,20 @@ void Lease::RaiseFloor(kv::Timestamp ts) {
   uncertain_until_ = std::max(uncertain_until_, ts);
 }
 
+// It is repeated, because a node learns the regions of the others only after its start.
+void Lease::PreferHome(const RangeDescriptor& current, ReplicaHost* host, int64_t now_ns) {
+  constexpr int64_t kRepeatNs = 1'000'000'000;
+  if (preferred_.first == current.generation && now_ns < preferred_.second) return;
+  preferred_ = {current.generation, now_ns + kRepeatNs};
+  raft::ElectionRules rules{.breaks_ties = !current.goal.empty()};
+  for (const ReplicaDescriptor& replica : current.replicas) {
+    if (current.goal.home.empty() || replica.non_voter) continue;
+    if (host->RegionOf(replica.node) != current.goal.home) continue;
+    rules.preferred.push_back(replica.id);
+  }
+  raft_->election_timer().set_rules(std::move(rules));
+}
+
 bool Lease::ContinueTransfer() {
   if (!transfer_.first.valid()) return false;
   const int64_t now_ns = clock_->clock().MonotonicNs();

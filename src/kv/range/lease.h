@@ -46,6 +46,9 @@
 
 namespace steno::range {
 
+class ReplicaHost;
+struct RangeDescriptor;
+
 class Lease {
  public:
   // How little of it may be left, beyond max_offset: a request's timestamp may be that far ahead of
@@ -99,6 +102,8 @@ class Lease {
   }
   // Returns true if it has started the transfer in Raft.
   bool ContinueTransfer();
+  // Tells Raft which voters should win an election. Called by each tick.
+  void PreferHome(const RangeDescriptor& current, ReplicaHost* host, int64_t now_ns);
 
  private:
   raft::Core* const raft_;
@@ -114,6 +119,8 @@ class Lease {
   int64_t far_until_ns_ = INT64_MIN;
   ReadLeases read_leases_;
   std::pair<raft::ReplicaId, int64_t> transfer_;  // the arguments of TransferTo
+  // The descriptor's generation at the last PreferHome, and when the next is due.
+  std::pair<uint64_t, int64_t> preferred_ = {0, INT64_MIN};
 };
 
 }  // namespace steno::range

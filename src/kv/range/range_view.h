@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "absl/container/inlined_vector.h"
+#include "kv/raft/limits.h"
 #include "kv/range/descriptor.h"
 
 namespace steno::range {
@@ -29,7 +30,14 @@ struct FollowerView {
   bool stuck = false;
   // It is seconds behind the commits, although it may be catching up.
   bool lags = false;
+  // About how long it takes to get an entry that is committed.
+  int64_t lag_ns = INT64_MAX;
 
+  // Whether it is at most `entries` or a moment behind. A distant replica of a busy range always
+  // lacks many entries.
+  bool IsNear(uint64_t commit, uint64_t entries = kRaftNearEntries) const {
+    return match + entries >= commit || lag_ns <= kRaftNearLagNs;
+  }
   bool IsLive(int64_t now_ns) const {
     return acked_sent_at_ns != 0 && now_ns - acked_sent_at_ns <= kFollowerSilenceNs;
   }

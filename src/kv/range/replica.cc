@@ -1,7 +1,6 @@
 #include "kv/range/replica.h"
 
 #include <algorithm>
-#include <tuple>
 
 #include "base/log.h"
 #include "kv/concurrency/timestamp_cache.h"
@@ -84,7 +83,8 @@ RangeView Replica::View() const {
                               .gets_snapshot = progress.state() == ProgressState::kSnapshot,
                               .acked_sent_at_ns = progress.acked_sent_at_ns,
                               .stuck = progress.waited_ns >= options_.raft.stall_ns,
-                              .lags = progress.lags()});
+                              .lags = progress.lags(),
+                              .lag_ns = progress.lag_ns()});
   }
   return view;
 }
@@ -108,9 +108,10 @@ void Replica::Tick() {
   const bool may_serve = options_.host->CheckServing().ok() &&
                          (options_.host->IsClockConfirmed() || raft_.conf().voters.size() == 1);
   const bool may_lead = may_serve && !options_.host->Leaves();
+  lease_.PreferHome(descriptor(), options_.host, now_ns);
   if (raft_.role() == raft::Role::kLeader) {
     if (may_serve) lease_.Extend();
-    if (!may_lead) GiveLeadershipAway();
+    if (!may_lead) GiveLeadershipAway(TransferReason::kEvacuate);
     ContinueTransfer();
     raft_.Tick(now_ns);
     if (ShouldStepDown(parts_)) {
@@ -132,25 +133,21 @@ void Replica::TryWriteDeferred() {
   if (!options_.engine->MayStall()) parts_.WriteDeferred();
 }
 
-void Replica::GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may) {
+void Replica::GiveLeadershipAway(TransferReason reason, kv::NodeId to) {
   if (raft_.role() != raft::Role::kLeader || raft_.transferee().valid()) return;
   const int64_t now_ns = parts_.NowNs();
-  raft::ReplicaId best;
-  // Whether it has answered lately, whether its disk has space, and how much of the log it has.
-  std::tuple<bool, bool, uint64_t> best_state;
-  for (const ReplicaDescriptor& replica : descriptor().replicas) {
-    if (replica.id == raft_.id() || !raft_.conf().IsVoter(replica.id)) continue;
-    if (!options_.host->MayLead(replica.node) || !may(replica.node)) continue;
-    const auto* progress = raft_.tracker().Find(replica.id);
-    if (progress == nullptr) continue;
-    const bool lives = now_ns - progress->acked_sent_at_ns < options_.raft.lease_duration_ns;
-    const std::tuple state(lives, options_.host->TakesWrites(replica.node), progress->match());
-    if (best.valid() && state < best_state) continue;
-    best = replica.id;
-    best_state = state;
-  }
-  if (!best.valid()) return;
-  lease_.TransferTo(best, now_ns + options_.raft.lease_duration_ns);
+  ReplicaHost& host = *options_.host;
+  // A caller that names a node has ruled out the others, for reasons that the host may not know.
+  const auto node_of = [&](kv::NodeId node) {
+    const bool is_considered = !to.valid() || node == to;
+    return LeaseNode{.may_lead = is_considered && host.MayLead(node),
+                     .takes_writes = is_considered && host.TakesWrites(node),
+                     .region = host.RegionOf(node)};
+  };
+  const std::vector<kv::NodeId> targets = LeaseTargets(View(), reason, now_ns, node_of);
+  if (targets.empty()) return;
+  const raft::ReplicaId successor = descriptor().FindNode(targets.back())->id;
+  lease_.TransferTo(successor, now_ns + options_.raft.lease_duration_ns);
   ContinueTransfer();
 }
 

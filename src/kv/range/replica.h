@@ -19,10 +19,10 @@
 #include <utility>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "kv/range/apply/applier.h"
 #include "kv/range/intents/record_collector.h"
 #include "kv/range/leases/check_read.h"
+#include "kv/range/leases/lease_targets.h"
 #include "kv/range/point_read.h"
 #include "kv/range/range_view.h"
 #include "kv/range/request_path.h"
@@ -79,11 +79,9 @@ class Replica {
   std::optional<uint64_t> ProposeCommand(const storage::WriteBatch& command) {
     return proposer_.ProposeCommand(command);
   }
-  // Transfers leadership to the most up-to-date voter that could serve at once and that `may`
-  // accepts, preferring one that has answered lately. Does nothing during a transfer.
-  void GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may = [](kv::NodeId) {
-    return true;
-  });
+  // Transfers leadership to one of the LeaseTargets; if `to` is valid, only to that one. Does
+  // nothing during a transfer.
+  void GiveLeadershipAway(TransferReason reason, kv::NodeId to = {});
   // Campaigns for a range that was just split off, and whose keys this node has served up to
   // `served_until` (zero if unknown). See lease.h for both.
   void TakeOver(kv::Timestamp served_until, kv::Timestamp uncertain_until);

@@ -120,6 +120,7 @@ class TestMember : public ReplicaHost {
     read_lease_messages.push_back(message);
   }
   int64_t RoundTripNs() override { return round_trip_ns; }
+  std::string RegionOf(kv::NodeId) override { return ""; }
   bool Leaves() override { return leaves; }
   bool MayLead(kv::NodeId node) override { return !not_leading.contains(node); }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -92,6 +93,8 @@ class ReplicaHost {
   virtual bool Leaves() = 0;
   // Whether `node` could serve at once if it led, as far as is known.
   virtual bool MayLead(kv::NodeId node) = 0;
+  // `node` may be this one. Empty if it has no region, or that is not known.
+  virtual std::string RegionOf(kv::NodeId node) = 0;
   // Whether `node` is another one that is known to have disk space and to take writes.
   virtual bool TakesWrites(kv::NodeId /*node*/) { return false; }
 };

@@ -167,7 +167,7 @@ class ReplicaRunner : public datadriven::Runner {
       for (const std::string& node : command.ListArg("not-to")) {
         member.not_leading.insert(kv::NodeId(static_cast<uint32_t>(Number(node))));
       }
-      member.replica().GiveLeadershipAway();
+      member.replica().GiveLeadershipAway(TransferReason::kEvacuate);
     } else if (name == "no-traces") {
       member.writes_traces = false;
     } else if (name == "clock") {

@@ -255,7 +255,7 @@ void Messenger::SendCalls() {
   }
   const kv::SendTogether together;
   for (UnsentCall& call : calls) {
-    if (!SendSmallFirst(call.to, std::move(call.frame))) {
+    if (IsGivenUp(call.to) || !SendSmallFirst(call.to, std::move(call.frame))) {
       EndCall(call.id, Refused("the node is not reachable"));
     }
   }
@@ -342,7 +342,7 @@ bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
     case kRequest:
       return OnRequest(from, body);
     case kResponse:
-      return OnResponse(body);
+      return OnResponse(from, body);
     case kWorking:
       return OnWorking(body);
     case kPing:
@@ -429,7 +429,7 @@ bool Messenger::OnRequest(kv::NodeId from, std::string_view body) {
   return true;
 }
 
-bool Messenger::OnResponse(std::string_view body) {
+bool Messenger::OnResponse(kv::NodeId from, std::string_view body) {
   ByteReader in(body);
   uint64_t id;
   uint64_t now;
@@ -438,6 +438,10 @@ bool Messenger::OnResponse(std::string_view body) {
   // An answer from a clock out of bounds cannot be vouched for: all it says is that there was one.
   if (absl::Status status = clock_->Update(kv::Timestamp(now)); !status.ok()) {
     response.result = kv::Refusal(kv::Ambiguous{"clock: " + std::string(status.message())});
+  }
+  if (impatient_) {
+    absl::MutexLock lock(&mu_);
+    if (const auto peer = peers_.find(from); peer != peers_.end()) NoteSign(&peer->second);
   }
   EndCall(id, std::move(response));
   return true;
@@ -485,6 +489,7 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
   peer.last_heard_ns = now_ns;
+  NoteSign(&peer);
   peer.state = DecodeState(state);
   peer.reads_bundles = (state & kReadsBundles) != 0;
   return true;
@@ -520,6 +525,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   }
   NoteFormat(from, static_cast<int64_t>(format));
   PeerStatus& peer = peers_[from];
+  NoteSign(&peer);
   peer.region = region;
   peer.reads_from = kv::Timestamp(reads_from);
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
@@ -613,7 +619,36 @@ void Messenger::Heartbeat() {
     transport_->Send(peer, kv::Urgency::kUrgent, std::move(frame));
   }
   GiveUp([now_ns](const auto& call) { return now_ns - call.last_sign_ns >= kSilenceNs; });
+  if (impatient_) {
+    executor_->PostAfter(kPongPatienceNs, [this, now_ns] { GiveUpSilentPeers(now_ns); });
+  }
   executor_->PostAfter(kPingIntervalNs, [this] { Heartbeat(); });
+}
+
+void Messenger::NoteSign(PeerStatus* peer) const {
+  peer->last_sign_ns = clock_->clock().MonotonicNs();
+  peer->is_given_up = false;
+}
+
+bool Messenger::IsGivenUp(kv::NodeId peer) const {
+  if (!impatient_) return false;
+  absl::MutexLock lock(&mu_);
+  const auto found = peers_.find(peer);
+  return found != peers_.end() && found->second.is_given_up;
+}
+
+void Messenger::GiveUpSilentPeers(int64_t pinged_ns) {
+  std::vector<kv::NodeId> silent;
+  {
+    absl::MutexLock lock(&mu_);
+    for (auto& [peer, status] : peers_) {
+      if (status.pinged_ns != pinged_ns || status.last_sign_ns >= pinged_ns) continue;
+      status.is_given_up = true;
+      silent.push_back(peer);
+    }
+  }
+  if (silent.empty()) return;
+  GiveUp([&silent](const auto& call) { return std::ranges::count(silent, call.to) > 0; });
 }
 
 void Messenger::GiveUp(absl::FunctionRef<bool(const PendingCall&)> hopeless) {

@@ -8,7 +8,8 @@
 // A call has no fixed time limit, because a request may wait for locks as long as its statement
 // does. Instead the peer keeps telling that it works on it; a call that hears nothing for
 // kSilenceNs, or whose peer the transport has lost, is given up with nullopt: no answer, nothing
-// known about its effect.
+// known about its effect. A lost region may close no connection, so with SetImpatient a peer is
+// also given up if it leaves a ping unanswered for kPongPatienceNs, until it is heard again.
 //
 // Every request and response carries its sender's hybrid time, which the receiver's clock takes in.
 // A node whose own clock is bad tells no time (zero): a little too much of it would be taken in.
@@ -129,6 +130,8 @@ struct PeerStatus {
   int64_t missed_ping_ns = 0;  // when one was last found unanswered; 0: never
   int64_t flaps_until_ns = 0;  // it has fallen silent repeatedly, and is likely to again
   std::string region;          // empty: it has none, or has not told yet
+  int64_t last_sign_ns = 0;    // of a pong, a report or a reply
+  bool is_given_up = false;    // see Messenger::SetImpatient
   // Whether to give it data.
   bool CanTakeWrites() const {
     return alive && !state.disk_full && !state.draining && !state.damaged;
@@ -146,6 +149,8 @@ class Messenger {
   static constexpr int64_t kPingIntervalNs = 1'000'000'000;
   static constexpr int64_t kSilenceNs = 3'000'000'000;
   static constexpr int64_t kAliveNs = 3'500'000'000;
+  // A node that is silent for so long has lost its leases.
+  static constexpr int64_t kPongPatienceNs = 700'000'000;
 
   // Whether the frame answers a request.
   static bool IsReply(std::string_view frame);
@@ -171,6 +176,8 @@ class Messenger {
 
   // This node's region, which it tells its peers.
   void SetRegion(std::string region);
+  // Whether calls to a peer that misses a ping end at once.
+  void SetImpatient(bool impatient) { impatient_ = impatient; }
 
   // nullopt: no answer; it may be executed still. Unavailable also where it could not be sent.
   // Ambiguous: an answer by a clock out of bounds came.
@@ -187,7 +194,7 @@ class Messenger {
   void SendReadLease(kv::NodeId to, std::string_view message);
 
   std::map<kv::NodeId, PeerStatus> Peers() const;
-  // Of a peer or of this node. Empty if it has none, or has not told yet.
+  // `node` may be this one. Empty if it has no region, or has not told it yet.
   std::string RegionOf(kv::NodeId node) const;
   uint64_t malformed_frames() const;
 
@@ -223,7 +230,7 @@ class Messenger {
   bool Dispatch(kv::NodeId from, uint8_t kind, std::string_view body);
   bool OnRaft(kv::NodeId from, std::string_view body);
   bool OnRequest(kv::NodeId from, std::string_view body);
-  bool OnResponse(std::string_view body);
+  bool OnResponse(kv::NodeId from, std::string_view body);
   bool OnWorking(std::string_view body);
   bool OnPing(kv::NodeId from, std::string_view body);
   bool OnPong(kv::NodeId from, std::string_view body);
@@ -231,6 +238,9 @@ class Messenger {
   bool OnSnapshotChunk(kv::NodeId from, std::string_view body);
   bool OnSnapshotAck(kv::NodeId from, std::string_view body);
   void Heartbeat();
+  void NoteSign(PeerStatus* peer) const;
+  bool IsGivenUp(kv::NodeId peer) const;
+  void GiveUpSilentPeers(int64_t pinged_ns);
   void GiveUp(absl::FunctionRef<bool(const PendingCall&)> hopeless);
 
   const kv::NodeId self_;
@@ -253,6 +263,7 @@ class Messenger {
   std::vector<kv::NodeId> outdated_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_outdated_ = false;  // saves each frame the lock
   std::string region_ ABSL_GUARDED_BY(mu_);
+  std::atomic<bool> impatient_ = false;
   uint64_t malformed_frames_ ABSL_GUARDED_BY(mu_) = 0;
 };
 

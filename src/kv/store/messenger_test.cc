@@ -114,6 +114,38 @@ TEST_F(MessengerTest, SaysNothingOfTheClockToTheCopyOfWhatIsUnderWay) {
   EXPECT_TRUE(serves_.transport.sent.empty());
 }
 
+Task<void> CallInGroup(Messenger* from, std::vector<std::optional<kv::BatchResponse>>* answers) {
+  kv::BatchRequest request;
+  request.range = kv::RangeId(1);
+  request.requests.emplace_back(kv::GetRequest{.key = "a"});
+  std::optional<kv::BatchResponse> answer = co_await from->Call(kServes, std::move(request));
+  answers->push_back(std::move(answer));
+}
+
+TEST(Messenger, AnImpatientOneGivesUpASilentPeerUntilItIsHeardAgain) {
+  StoreGroup group({.nodes = 2, .regions = {"east", "west"}});
+  VirtualExecutor executor(&group.time(), 1'000'000);
+  TaskScope scope;
+  std::vector<std::optional<kv::BatchResponse>> answers;
+  const auto call = [&](int64_t ms) {
+    scope.Spawn(&executor, CallInGroup(&group.messenger(1), &answers));
+    group.time().Run(ms);
+  };
+  group.messenger(1).SetImpatient(true);
+  group.time().Run(5'000);
+  EXPECT_EQ(group.messenger(1).RegionOf(kServes), "west");
+  group.Cut(2, true);
+  call(1'800);
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_FALSE(answers[0].has_value());
+  call(10);
+  ASSERT_EQ(answers.size(), 2U);
+  EXPECT_TRUE(std::holds_alternative<kv::Unavailable>(answers[1].value().refusal()));
+  group.Cut(2, false);
+  group.time().Run(1'100);
+  EXPECT_FALSE(group.messenger(1).Peers().at(kServes).is_given_up);
+}
+
 TEST_F(MessengerTest, RefusesARequestFromAheadOfItsClock) {
   serves_.clock.JumpWall(-10'000'000);
   serves_.transport.Arrive(kAsks, Ask());

@@ -29,7 +29,7 @@ cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cl
   std::set<raft::ReplicaId> current = {view.id};
   for (const range::FollowerView& follower : view.followers) {
     const bool is_behind =
-        follower.stuck || follower.lags || follower.match + kCurrentLagMax < view.commit;
+        follower.stuck || follower.lags || !follower.IsNear(view.commit, kCurrentLagMax);
     if (follower.IsLive(cluster.now_ns) && !is_behind) current.insert(follower.id);
   }
   return cluster::CountCurrentVoters(*view.descriptor, current, nodes);

@@ -83,7 +83,9 @@ void Store::Drain() {
   strand_.Dispatch([this] {
     health_.Drain();
     // The Quiescer wakes the other leaders at a bounded rate, and their ticks do the same.
-    for (range::Replica* replica : replicas_.awake()) replica->GiveLeadershipAway();
+    for (range::Replica* replica : replicas_.awake()) {
+      replica->GiveLeadershipAway(range::TransferReason::kEvacuate);
+    }
   });
 }
 
@@ -99,7 +101,9 @@ void Store::WhenDrained(Work done) {
     });
     if (!leads) return done();
     // A transfer may have been refused, or have failed.
-    for (range::Replica* replica : replicas_.awake()) replica->GiveLeadershipAway();
+    for (range::Replica* replica : replicas_.awake()) {
+      replica->GiveLeadershipAway(range::TransferReason::kEvacuate);
+    }
     options_.executor->PostAfter(options_.tick_ns, [this, done = std::move(done)]() mutable {
       WhenDrained(std::move(done));
     });
@@ -254,7 +258,7 @@ void Store::Forget(kv::RangeId range) {
   snapshots_.Forget(range);
   quiescer_.Forget(range);
   agent_.Forget(range);
-  balancer_.Forget(range);
+  balancer_.ForgetReplica(range);
   // A starting range keeps the garbage estimate that it has from the split.
   if (replicas_.PhaseOf(range) != RangePhase::kStarting) gc_queue_.Forget(range);
 }
@@ -303,8 +307,9 @@ void Store::Maintain() {
   for (const kv::RangeId range : quiescer_.NextToVisit()) measures[range] = true;
   for (const auto& [range, measure] : measures) Visit(range, measure);
   lifecycle_.DeleteRemains();
-  balancer_.SpreadLeaders(
-      [this](kv::RangeId range) { quiescer_.Sync(&replicas_.RecordOf(range)); });
+  const auto sync = [this](kv::RangeId range) { quiescer_.Sync(&replicas_.RecordOf(range)); };
+  balancer_.ReturnLeases(sync, [this](kv::RangeId id) { quiescer_.Wake(&replicas_.RecordOf(id)); });
+  balancer_.SpreadLeaders(sync);
 }
 
 // Runs the background jobs of one range. A job that proposes something wakes the range by that.

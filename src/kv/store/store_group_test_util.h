@@ -61,6 +61,9 @@ struct GroupOptions {
   int64_t range_max_bytes = 0;
   // Bytes a second; 0: no limit.
   int64_t snapshot_rate = 0;
+  // One for each node; empty: they have no locality.
+  std::vector<std::string> regions = {};
+  kv::PlacementGoal goal = {};  // of the first range
 };
 
 class StoreGroup {
@@ -240,6 +243,16 @@ inline void StoreGroup::Send(int from, int to, std::string frame) {
            });
 }
 
+inline void SetFirstGoal(storage::Engine* engine, const kv::PlacementGoal& goal) {
+  auto descriptor = range::ReadDescriptor(*engine, kFirstRange);
+  ASSERT_TRUE(descriptor.has_value());
+  descriptor->goal = goal;
+  storage::WriteBatch batch;
+  batch.Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(kFirstRange), descriptor->Encode());
+  ASSERT_TRUE(engine->Write(std::move(batch)).ok());
+  ASSERT_TRUE(engine->Flush().ok());
+}
+
 inline void StoreGroup::Start(int n) {
   Node& node = *nodes_.at(n);
   node.fatal = absl::OkStatus();
@@ -266,6 +279,7 @@ inline void StoreGroup::Start(int n) {
         BootstrapStore(life->engine.get(), life->log.get(), id, {{"first", "row"}},
                        kv::Timestamp::FromWall(time_.clock().WallUs()), options_.borders);
     ASSERT_TRUE(made.ok()) << made;
+    if (!options_.goal.empty()) SetFirstGoal(life->engine.get(), options_.goal);
   }
   if (!node.next_replicas.empty()) {
     const absl::Status emptied =
@@ -284,6 +298,7 @@ inline void StoreGroup::Start(int n) {
                                   life->clock.get(), life->clock_monitor.get(), Rng(life->number));
   StoreOptions options;
   options.node = id;
+  if (!options_.regions.empty()) options.locality = "region=" + options_.regions.at(id.value() - 1);
   options.engine = life->engine.get();
   options.log = life->log.get();
   options.clock = life->clock.get();

@@ -24,7 +24,8 @@ ClusterView Survey::ViewOfCluster() const {
           .peers = parts_.options.messenger->Peers(),
           .now_ns = parts_.NowNs(),
           .started_ns = started_ns_,
-          .replace_after_ns = parts_.options.replace_after_ns};
+          .replace_after_ns = parts_.options.replace_after_ns,
+          .region = std::string(kv::RegionOf(parts_.options.locality))};
 }
 
 bool Survey::IsDue(const ClusterView& cluster) {

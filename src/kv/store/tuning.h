@@ -48,6 +48,8 @@ struct Tuning {
   uint64_t raft_buffer_bytes = kRaftUncommittedBytesMax;
   // How long a leader is idle before it quiesces (quiescer.h).
   int64_t quiesce_after_ns = 1'000'000'000;
+  // How long a voter that has failed must be current before a lease returns home to it.
+  int64_t home_stable_ns = 60'000'000'000;
   // See range::ReadLeases. A node asks for one if it reads the range so often in a second.
   int64_t read_lease_quiet_ns = range::kReadLeaseQuietNs;
   int64_t read_lease_reads_min = 16;

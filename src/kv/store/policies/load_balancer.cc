@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -26,8 +27,6 @@ constexpr size_t kHandOversMax = 64;
 constexpr int64_t kInUseNs = 30'000'000'000;
 // A pass that finds nothing to transfer is followed by a pause of so much for each replica.
 constexpr int64_t kPausePerReplicaNs = 2'000'000;
-// Entries that a new leader may lack.
-constexpr uint64_t kLagMax = 64;
 // Sampled requests before a range follows its clients, and before it stays with them. The latter
 // are fewer, because they must arrive within kHandOverPauseNs of the range.
 constexpr uint32_t kRequestsToFollow = 48;
@@ -44,16 +43,40 @@ bool IsCommit(const kv::Request& request) {
          std::holds_alternative<kv::StageRequest>(request);
 }
 
-// The nodes of the voters that are live and up to date. Every rule of kv/cluster/leader_spread.h
-// chooses among these, so this is the place to restrict where a lease may go.
-std::vector<kv::NodeId> TransferTargets(const range::RangeView& view, int64_t now_ns) {
-  std::vector<kv::NodeId> nodes;
-  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
-    const range::FollowerView* const follower = view.Follower(other.id);
-    if (!other.is_voter() || follower == nullptr || !follower->IsLive(now_ns)) continue;
-    if (!follower->lags && follower->match + kLagMax >= view.commit) nodes.push_back(other.node);
+// The nodes as a transfer that need not happen sees them.
+class WillingNodes {
+ public:
+  explicit WillingNodes(const StoreParts& parts) : peers_(parts.options.messenger->Peers()) {
+    const int64_t now_ns = parts.NowNs();
+    nodes_[parts.options.node].region = kv::RegionOf(parts.options.locality);
+    for (const auto& [peer, status] : peers_) {
+      // Each of its silences would cost the ranges that it leads a failover.
+      const bool is_willing = WantsLeases(status) && now_ns >= status.flaps_until_ns;
+      nodes_[peer] = {.may_lead = is_willing, .takes_writes = is_willing, .region = status.region};
+    }
   }
-  return nodes;
+
+  range::LeaseNode operator()(kv::NodeId node) const {
+    const auto found = nodes_.find(node);
+    return found == nodes_.end() ? range::LeaseNode() : found->second;
+  }
+  // What the other nodes lead, if they are willing.
+  std::map<kv::NodeId, cluster::Share> Shares() const {
+    std::map<kv::NodeId, cluster::Share> shares;
+    for (const auto& [peer, status] : peers_) {
+      if (nodes_.at(peer).may_lead && status.leads.has_value()) shares[peer] = *status.leads;
+    }
+    return shares;
+  }
+
+ private:
+  const std::map<kv::NodeId, PeerStatus> peers_;
+  std::map<kv::NodeId, range::LeaseNode> nodes_;
+};
+
+// A transfer would restart the snapshot of a move.
+bool MayTransferFreely(range::Replica* replica, const range::RangeView& view) {
+  return replica->ServesNow() && !view.joint && replica->descriptor().FindLearner() == nullptr;
 }
 
 }  // namespace
@@ -70,7 +93,8 @@ LoadBalancer::LoadBalancer(const StoreParts& parts)
                [this] { return parts_.options.features->Has(kv::Feature::kSeveralRanges); },
            .has_others = [this] { return HasOtherLeaders(); },
            .split = parts.options.split}),
-      companions_(parts.options.node) {}
+      partners_(parts.options.node),
+      home_leases_(parts.options.tuning.home_stable_ns) {}
 
 void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   absl::MutexLock lock(&shards_mu_);
@@ -78,24 +102,23 @@ void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   used_ns_[request.range] = parts_.NowNs();
   const bool writes =
       std::ranges::any_of(request.requests, [](const auto& r) { return kv::InfoOf(r).writes; });
-  gateways_.Note(request.range, gateway, writes);
-  if (!writes) usage_.NoteReads(request.range, gateway, SplitQueue::kSampledOf);
+  gateways_.NoteSample(request.range, gateway, writes);
 }
 
 void LoadBalancer::NoteCommit(const kv::BatchRequest& request, kv::NodeId gateway) {
   if (request.requests.empty() || !IsCommit(request.requests[0])) return;
   const int64_t now_ns = parts_.NowNs();
-  usage_.NoteCommit(request.range, gateway, now_ns);
-  if (gateway == parts_.options.node) usage_.NoteSent(request.range, now_ns);
   absl::MutexLock lock(&shards_mu_);
-  partners_.Note(request.range, request.anchor, now_ns);
-  companions_.Note(request.range, request.companions, now_ns);
+  gateways_.NoteCommit(request.range, gateway, now_ns);
+  if (gateway == parts_.options.node) gateways_.NoteSent(request.range, now_ns);
+  partners_.NoteCommit(request.range, request.anchor, request.companions, now_ns);
 }
 
 void LoadBalancer::NoteSent(const kv::BatchRequest& request) {
   for (size_t i = 0; i < request.requests.size(); ++i) {
     if (!IsCommit(request.requests[i])) continue;
-    usage_.NoteSent(request.ranges.empty() ? request.range : request.ranges[i], parts_.NowNs());
+    absl::MutexLock lock(&shards_mu_);
+    gateways_.NoteSent(request.ranges.empty() ? request.range : request.ranges[i], parts_.NowNs());
   }
 }
 
@@ -113,9 +136,12 @@ void LoadBalancer::Forget(kv::RangeId range) {
   split_queue_.Forget(range);
   gateways_.Forget(range);
   partners_.Forget(range);
-  companions_.Forget(range);
-  usage_.Forget(range);
   family_gateways_.erase(range);
+}
+
+void LoadBalancer::ForgetReplica(kv::RangeId range) {
+  Forget(range);
+  home_leases_.Forget(range);
 }
 
 std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
@@ -129,9 +155,9 @@ std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
 }
 
 kv::NodeId LoadBalancer::PreferredNodeOf(kv::RangeId range) const {
-  if (const auto gateway = gateways_.Main(range, kRequestsToFollow)) return gateway->node;
+  if (const auto gateway = gateways_.MainGateway(range, kRequestsToFollow)) return gateway->node;
   if (const auto it = family_gateways_.find(range); it != family_gateways_.end()) return it->second;
-  return partners_.Of(range, parts_.NowNs()).value_or(cluster::Partner()).node;
+  return partners_.PartnerOf(range, parts_.NowNs()).value_or(cluster::Partner()).node;
 }
 
 bool LoadBalancer::HasOtherLeaders() const {
@@ -141,9 +167,9 @@ bool LoadBalancer::HasOtherLeaders() const {
 }
 
 std::optional<cluster::Gateway> LoadBalancer::GatewayOf(kv::RangeId range) const {
-  const std::optional<cluster::Gateway> gateway = gateways_.Main(range, kRequestsToStay);
+  const std::optional<cluster::Gateway> gateway = gateways_.MainGateway(range, kRequestsToStay);
   const bool stays = gateway.has_value() && gateway->node == parts_.options.node;
-  return stays ? gateway : gateways_.Main(range, kRequestsToFollow);
+  return stays ? gateway : gateways_.MainGateway(range, kRequestsToFollow);
 }
 
 void LoadBalancer::PauseTransfers() {
@@ -153,48 +179,89 @@ void LoadBalancer::PauseTransfers() {
 
 void LoadBalancer::LeaveFullDisk(range::Replica* replica) {
   if (!parts_.health.disk_space().full() || !replica->ServesNow()) return;
-  const std::map<kv::NodeId, PeerStatus> peers = parts_.options.messenger->Peers();
-  replica->GiveLeadershipAway([&peers](kv::NodeId node) {
-    const auto it = peers.find(node);
-    return it != peers.end() && it->second.CanTakeWrites();
-  });
+  replica->GiveLeadershipAway(range::TransferReason::kFullDisk);
 }
 
-void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
+void LoadBalancer::ReturnLeases(absl::FunctionRef<void(kv::RangeId)> sync,
+                                absl::FunctionRef<void(kv::RangeId)> wake) {
   const int64_t now_ns = parts_.NowNs();
-  usage_.Expire(now_ns);
-  if (parts_.replicas.all().size() < 2 || parts_.health.draining() || now_ns < next_transfer_ns_)
-    return;
+  std::optional<WillingNodes> nodes;
   std::map<kv::NodeId, cluster::Share> shares;
-  for (const auto& [peer, status] : parts_.options.messenger->Peers()) {
-    // Each of its silences would cost the ranges that it leads a failover.
-    if (now_ns < status.flaps_until_ns) continue;
-    if (WantsLeases(status) && status.leads.has_value()) shares[peer] = *status.leads;
+  size_t transfers = 0;
+  for (range::Replica* replica : parts_.replicas.all()) {
+    const kv::RangeId range = replica->range();
+    if (replica->descriptor().goal.home.empty()) {
+      home_leases_.Forget(range);
+      continue;
+    }
+    if (!nodes.has_value()) shares = nodes.emplace(parts_).Shares();
+    sync(range);
+    const range::RangeView view = replica->View();
+    const std::vector<kv::NodeId> targets = home_leases_.Observe(view, now_ns, *nodes);
+    if (targets.empty() || transfers == kHandOversMax) continue;
+    if (view.transfers_leadership || !MayTransferFreely(replica, view)) continue;
+    const kv::NodeId to =
+        std::ranges::min(targets, {}, [&shares](kv::NodeId node) { return shares[node].ranges; });
+    // The transfer needs ticks if it has to recall read leases.
+    wake(range);
+    replica->GiveLeadershipAway(range::TransferReason::kReturnHome, to);
+    home_leases_.NoteTransfer(range, now_ns);
+    ++shares[to].ranges;
+    ++transfers;
   }
+  if (transfers > 0) PauseTransfers();
+}
+
+std::optional<std::vector<cluster::LedRange>> LoadBalancer::LedRanges(
+    absl::FunctionRef<void(kv::RangeId)> sync, range::LeaseNodeLookup node_of) {
+  const int64_t now_ns = parts_.NowNs();
   std::vector<cluster::LedRange> led;
   for (range::Replica* replica : parts_.replicas.all()) {
     const kv::RangeId range = replica->range();
     sync(range);
     const range::RangeView view = replica->View();
-    if (view.transfers_leadership) return;
-    // A transfer would restart the snapshot of a move.
-    if (!replica->ServesNow() || view.joint || replica->descriptor().FindLearner()) continue;
-    led.push_back({.id = range,
-                   .index = kv::Key(kv::keys::IndexPrefixOf(replica->descriptor().span.start)),
-                   .load = split_queue_.LoadOf(range),
-                   .others = TransferTargets(view, now_ns),
-                   .gateway = GatewayOf(range),
-                   .partner = partners_.Of(range, now_ns),
-                   .companions = companions_.Of(range, now_ns),
-                   .use = usage_.Of(range)});
+    if (view.transfers_leadership) return std::nullopt;
+    if (!MayTransferFreely(replica, view)) continue;
+    led.push_back(
+        {.id = range,
+         .index = kv::Key(kv::keys::IndexPrefixOf(replica->descriptor().span.start)),
+         .load = split_queue_.LoadOf(range),
+         .others = range::LeaseTargets(view, range::TransferReason::kBalance, now_ns, node_of),
+         .gateway = GatewayOf(range),
+         .partner = partners_.PartnerOf(range, now_ns),
+         .companions = partners_.CompanionsOf(range, now_ns)});
+    absl::MutexLock lock(&shards_mu_);
+    led.back().use = gateways_.UseOf(range);
   }
   cluster::FindGatewaysOfFamilies(parts_.options.node, &led);
   family_gateways_.clear();
-  for (const cluster::LedRange& range : led) {
-    // A few sampled requests keep a lease here, but are no reason to keep the replica.
-    const bool is_by_use = range.gateway.has_value() && !GatewayOf(range.id).has_value();
-    if (is_by_use) family_gateways_[range.id] = range.gateway->node;
+  for (cluster::LedRange& range : led) {
+    if (!range.gateway.has_value()) continue;
+    const std::string& home = parts_.replicas.Find(range.id)->descriptor().goal.home;
+    if (!home.empty() && node_of(range.gateway->node).region != home) {
+      // The lease cannot follow these clients, so they must not keep it from being balanced.
+      range.gateway.reset();
+    } else if (!GatewayOf(range.id).has_value()) {
+      // A few sampled requests keep a lease here, but are no reason to keep the replica.
+      family_gateways_[range.id] = range.gateway->node;
+    }
   }
+  return led;
+}
+
+void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
+  const int64_t now_ns = parts_.NowNs();
+  {
+    absl::MutexLock lock(&shards_mu_);
+    gateways_.Expire(now_ns);
+  }
+  if (parts_.replicas.all().size() < 2 || parts_.health.draining() || now_ns < next_transfer_ns_)
+    return;
+  const WillingNodes nodes(parts_);
+  std::optional<std::vector<cluster::LedRange>> found = LedRanges(sync, nodes);
+  if (!found.has_value()) return;
+  std::vector<cluster::LedRange>& led = *found;
+  std::map<kv::NodeId, cluster::Share> shares = nodes.Shares();
   const size_t transfers_max = std::clamp(led.size() / 8, kHandOversMin, kHandOversMax);
   for (const size_t before = led.size(); before - led.size() < transfers_max;) {
     const auto next = cluster::NextHandOver(led, shares);
@@ -213,7 +280,7 @@ void LoadBalancer::Transfer(const cluster::HandOver& next, std::vector<cluster::
   ranges.insert(ranges.end(), next.with.begin(), next.with.end());
   uint32_t load = 0;
   for (const kv::RangeId id : ranges) {
-    parts_.replicas.Find(id)->GiveLeadershipAway([&](kv::NodeId node) { return node == next.to; });
+    parts_.replicas.Find(id)->GiveLeadershipAway(range::TransferReason::kBalance, next.to);
     const auto given = std::ranges::find(*led, id, &cluster::LedRange::id);
     load += given->load;
     led->erase(given);

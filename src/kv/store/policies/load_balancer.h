@@ -1,5 +1,5 @@
 // LoadBalancer: spreads the work of ranges over the nodes. It samples requests, splits ranges
-// (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h).
+// (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h, home_leases.h).
 //
 // Shards may call IsSampled, Note, NoteCommit, Spent and PauseTransfers, and any thread NoteSent.
 // All else is exclusive work.
@@ -11,11 +11,10 @@
 #include <vector>
 
 #include "absl/synchronization/mutex.h"
-#include "kv/store/policies/companions.h"
-#include "kv/store/policies/gateways.h"
+#include "kv/store/policies/gateway_tracker.h"
+#include "kv/store/policies/home_leases.h"
+#include "kv/store/policies/partner_tracker.h"
 #include "kv/store/policies/split_queue.h"
-#include "kv/store/policies/usage.h"
-#include "kv/store/policies/write_partners.h"
 #include "kv/store/store_parts.h"
 
 namespace steno::store {
@@ -34,17 +33,22 @@ class LoadBalancer {
   // The same for every request that this node's gateway sends to another node.
   void NoteSent(const kv::BatchRequest& request);
   // The node that sends nearly all requests of the range or its family, else the one that leads its
-  // partner (write_partners.h); invalid if there is neither.
+  // partner (partner_tracker.h); invalid if there is neither.
   kv::NodeId PreferredNodeOf(kv::RangeId range) const;
   // The ranges that need a Tick() every second even if they are quiescent, because they are read.
   std::vector<kv::RangeId> RangesInUse();
 
   // About once a second: Tick() for each range that this node serves, Forget() for the others, and
-  // then SpreadLeaders().
+  // then ReturnLeases() and SpreadLeaders().
   void Tick(const range::Replica& replica);
   void Forget(kv::RangeId range);
+  // Call it before the range's replica is removed.
+  void ForgetReplica(kv::RangeId range);
   // `sync` brings the lease of a quiescent replica up to date.
   void SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync);
+  // Transfers leases to their homes. `wake` ends the quiescence of a replica.
+  void ReturnLeases(absl::FunctionRef<void(kv::RangeId)> sync,
+                    absl::FunctionRef<void(kv::RangeId)> wake);
   // Pauses transfers, because what this node leads has just changed.
   void PauseTransfers();
   // Transfers leadership to a node that has space, if this node's disk is full.
@@ -53,17 +57,20 @@ class LoadBalancer {
  private:
   bool HasOtherLeaders() const;
   std::optional<cluster::Gateway> GatewayOf(kv::RangeId range) const;
+  // The ranges that could be transferred. Nothing while a transfer is under way.
+  std::optional<std::vector<cluster::LedRange>> LedRanges(absl::FunctionRef<void(kv::RangeId)> sync,
+                                                          range::LeaseNodeLookup node_of);
   // Transfers the ranges, and counts that for the next choice.
   void Transfer(const cluster::HandOver& next, std::vector<cluster::LedRange>* led,
                 cluster::Share* taker);
 
   const StoreParts& parts_;
-  absl::Mutex shards_mu_;  // shards hold it to change what follows
+  // Shards hold it to change what follows. Exclusive work needs it only for what NoteSent changes.
+  absl::Mutex shards_mu_;
   SplitQueue split_queue_;
-  Gateways gateways_;
-  WritePartners partners_;
-  Companions companions_;
-  Usage usage_;
+  GatewayTracker gateways_{SplitQueue::kSampledOf};
+  PartnerTracker partners_;
+  HomeLeases home_leases_;
   // As found by the last SpreadLeaders.
   std::map<kv::RangeId, kv::NodeId> family_gateways_;
   std::map<kv::RangeId, int64_t> used_ns_;

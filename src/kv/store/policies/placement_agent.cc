@@ -158,7 +158,8 @@ void PlacementAgent::Execute(const cluster::Order& order) {
       if (cluster::SetGoal(order.other, &descriptor)) proposer.ProposeGoal(std::move(descriptor));
       return;
     case Kind::kRemove:
-      if (order.replica == replica->id()) return replica->GiveLeadershipAway();
+      if (order.replica == replica->id())
+        return replica->GiveLeadershipAway(range::TransferReason::kMove);
       removals_.try_emplace(order.range, WaitingOrder{order, parts_.NowNs()});
       return ContinueRemoval(replica);
     case Kind::kBump:
@@ -248,7 +249,7 @@ void PlacementAgent::Replicate(range::Replica* replica, bool maintenance_is_due,
   } else if (features.Has(kv::Feature::kLeaderRepairs)) {
     step.change = PlanReplicaChange(replica->View(), cluster, stuck);
   }
-  if (step.transfers_lease) replica->GiveLeadershipAway();
+  if (step.transfers_lease) replica->GiveLeadershipAway(range::TransferReason::kMove);
   if (step.change.has_value()) Propose(replica, *std::move(step.change));
 }
 

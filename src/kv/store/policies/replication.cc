@@ -5,12 +5,11 @@
 #include <utility>
 
 #include "kv/range/key_bounds.h"
+#include "kv/range/leases/lease_targets.h"
 
 namespace steno::store {
 namespace {
 
-// Entries that a learner may lack when it becomes a voter.
-constexpr uint64_t kPromoteLagMax = 64;
 // By then a damaged node has emptied its store for the learner that it was given.
 constexpr int64_t kEmptiesStoreNs = 10'000'000'000;
 
@@ -40,6 +39,20 @@ std::set<kv::NodeId> LostNodes(const range::RangeView& view, const ClusterView& 
     }
   }
   return lost;
+}
+
+// Whether a voter can take the lease from a leader that is being moved.
+bool HasSuccessor(const range::RangeView& view, const ClusterView& cluster) {
+  const auto node_of = [&](kv::NodeId node) {
+    if (node == cluster.self) return range::LeaseNode{.region = cluster.region};
+    const auto peer = cluster.peers.find(node);
+    if (peer == cluster.peers.end()) return range::LeaseNode();
+    return range::LeaseNode{
+        .may_lead = peer->second.MayLead() && HasLiveFollowerOn(view, node, cluster.now_ns),
+        .takes_writes = peer->second.CanTakeWrites(),
+        .region = peer->second.region};
+  };
+  return !range::LeaseTargets(view, range::TransferReason::kMove, cluster.now_ns, node_of).empty();
 }
 
 }  // namespace
@@ -73,7 +86,7 @@ std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_n
     const range::FollowerView* const follower = view.Follower(other.id);
     if (follower == nullptr) continue;
     const bool is_behind =
-        follower->stuck || follower->match == 0 || follower->match + kInFlightMax < view.commit;
+        follower->stuck || follower->match == 0 || !follower->IsNear(view.commit, kInFlightMax);
     if (is_behind || !follower->IsLive(now_ns)) nodes.push_back(other.node);
   }
   return nodes;
@@ -106,17 +119,11 @@ MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
       return {.change = cluster::WithoutReplica(*view.descriptor, other.id)};
     }
     // A voter that has yet to catch up would make every write wait for it.
-    if (follower->match == 0 || follower->match + kPromoteLagMax < recent_commit)
-      may_promote = false;
+    if (follower->match == 0 || !follower->IsNear(recent_commit)) may_promote = false;
   }
   stuck_learners->clear();
   if (!may_promote) return {};
-  const auto could_lead = [&](const range::ReplicaDescriptor& other) {
-    const auto status = cluster.peers.find(other.node);
-    return other.is_voter() && HasLiveFollowerOn(view, other.node, cluster.now_ns) &&
-           status != cluster.peers.end() && status->second.MayLead();
-  };
-  if (learner->replaces == view.id && std::ranges::any_of(view.descriptor->replicas, could_lead)) {
+  if (learner->replaces == view.id && HasSuccessor(view, cluster)) {
     return {.transfers_lease = true};
   }
   return {.change = cluster::WithLearnersPromoted(*view.descriptor)};
@@ -148,7 +155,7 @@ std::optional<cluster::ReplicaChange> PlanReplicaChange(
   if (change.has_value() && change->promoted.valid()) {
     // A voter that has yet to catch up would make every write wait for it.
     const range::FollowerView* const learner = view.Follower(change->promoted);
-    if (learner == nullptr || learner->match + kPromoteLagMax < view.commit) return std::nullopt;
+    if (learner == nullptr || !learner->IsNear(view.commit)) return std::nullopt;
   }
   return change;
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "kv/cluster/placement.h"
@@ -20,6 +21,7 @@ struct ClusterView {
   int64_t started_ns = 0;
   // See StoreOptions.
   int64_t replace_after_ns = 0;
+  std::string region = {};  // this node's
 };
 
 // Whether the range's replica on `node` has answered its leader lately.

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -82,6 +83,7 @@ class StoreHost final : public range::ReplicaHost {
   int64_t RoundTripNs() override { return options().clock_monitor->FarthestRoundTripUs() * 1000; }
   bool Leaves() override { return health().draining(); }
   bool MayLead(kv::NodeId node) override;
+  std::string RegionOf(kv::NodeId node) override { return options().messenger->RegionOf(node); }
   bool TakesWrites(kv::NodeId node) override;
 
  private:

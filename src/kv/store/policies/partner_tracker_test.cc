@@ -1,4 +1,4 @@
-#include "kv/store/policies/companions.h"
+#include "kv/store/policies/partner_tracker.h"
 
 #include <gtest/gtest.h>
 
@@ -19,13 +19,13 @@ class CompanionsTest : public testing::Test {
     const std::vector<kv::AnchorRange> both = {{kOwn, kv::NodeId(2)}, other};
     for (int64_t i = 0; i < seconds * 1000 / every_ms; ++i) {
       now_ns_ += every_ms * kMs;
-      companions_.Note(kOwn, std::span(both).first(i % one_in == 0 ? 2 : 0), now_ns_);
+      companions_.NoteCommit(kOwn, {}, std::span(both).first(i % one_in == 0 ? 2 : 0), now_ns_);
     }
   }
-  std::vector<cluster::Partner> All() const { return companions_.Of(kOwn, now_ns_); }
+  std::vector<cluster::Partner> All() const { return companions_.CompanionsOf(kOwn, now_ns_); }
   bool Joins() const { return All().at(0).node.valid(); }
 
-  Companions companions_{kv::NodeId(2)};
+  PartnerTracker companions_{kv::NodeId(2)};
   int64_t now_ns_ = 0;
 };
 
@@ -63,6 +63,35 @@ TEST_F(CompanionsTest, AGroupOutlastsAPause) {
   EXPECT_FALSE(Joins());
   now_ns_ += 300'000 * kMs;
   EXPECT_TRUE(All().empty());
+}
+
+constexpr kv::RangeId kWritten(9);
+constexpr kv::AnchorRange kFirstAnchor{kv::RangeId(1), kv::NodeId(1)};
+constexpr kv::AnchorRange kSecondAnchor{kv::RangeId(2), kv::NodeId(2)};
+
+// Returns the node that the range follows after these commits have been repeated many times.
+kv::NodeId FollowedAfter(const std::vector<kv::AnchorRange>& anchors, int64_t asked_ns = 0) {
+  PartnerTracker partners(kv::NodeId(3));
+  for (int i = 0; i < 100; ++i) {
+    for (const kv::AnchorRange& anchor : anchors) partners.NoteCommit(kWritten, anchor, {}, 0);
+  }
+  return partners.PartnerOf(kWritten, asked_ns).value_or(cluster::Partner()).node;
+}
+
+TEST(PartnerTracker, ARangeFollowsTheAnchorOfMostOfItsCommits) {
+  EXPECT_EQ(FollowedAfter({kSecondAnchor, kFirstAnchor, kFirstAnchor}), kv::NodeId(1));
+  EXPECT_EQ(FollowedAfter({kSecondAnchor, {}}), kv::NodeId(2));
+}
+
+TEST(PartnerTracker, NoAnchorDominates) {
+  EXPECT_FALSE(FollowedAfter({kFirstAnchor, kSecondAnchor}).valid());
+  EXPECT_FALSE(FollowedAfter({{}, {}, {}, kFirstAnchor}).valid());
+  EXPECT_FALSE(FollowedAfter({{kWritten, kv::NodeId(3)}}).valid());
+}
+
+TEST(PartnerTracker, APartnerIsForgottenAfterMinutes) {
+  EXPECT_TRUE(FollowedAfter({kFirstAnchor}, 60'000'000'000).valid());
+  EXPECT_FALSE(FollowedAfter({kFirstAnchor}, 600'000'000'000).valid());
 }
 
 }  // namespace

@@ -1,0 +1,110 @@
+#include "kv/range/leases/lease_targets.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "kv/raft/config.h"
+
+namespace steno::range {
+namespace {
+
+// Another replica that could serve at once if it led.
+struct LeaseCandidate {
+  kv::NodeId node;
+  bool is_voter = false;  // else it is about to become one
+  bool at_home = false;
+  bool takes_writes = false;
+  bool is_live = false;
+  bool answered_lately = false;
+  bool is_current = false;
+  uint64_t match = 0;
+
+  bool is_ready() const { return is_voter && is_current && takes_writes; }
+};
+
+std::vector<LeaseCandidate> LeaseCandidatesOf(const RangeView& view, int64_t now_ns,
+                                              LeaseNodeLookup node_of) {
+  const std::string& home = view.descriptor->goal.home;
+  const int64_t lately_ns = raft::Config().lease_duration_ns;
+  std::vector<LeaseCandidate> candidates;
+  for (const ReplicaDescriptor& replica : view.descriptor->replicas) {
+    const FollowerView* const follower = view.Follower(replica.id);
+    if (follower == nullptr || (!replica.is_voter() && !replica.is_arriving())) continue;
+    const LeaseNode node = node_of(replica.node);
+    if (!node.may_lead) continue;
+    const bool is_live = follower->IsLive(now_ns);
+    candidates.push_back({.node = replica.node,
+                          .is_voter = replica.is_voter(),
+                          .at_home = !home.empty() && node.region == home,
+                          .takes_writes = node.takes_writes,
+                          .is_live = is_live,
+                          .answered_lately = now_ns - follower->acked_sent_at_ns < lately_ns,
+                          .is_current = is_live && !follower->lags && follower->IsNear(view.commit),
+                          .match = follower->match});
+  }
+  return candidates;
+}
+
+bool LeadsAtHome(const RangeView& view, LeaseNodeLookup node_of) {
+  const std::string& home = view.descriptor->goal.home;
+  const ReplicaDescriptor* const own = view.descriptor->Find(view.id);
+  return !home.empty() && own != nullptr && node_of(own->node).region == home;
+}
+
+// For a lease that has to go, even if no voter is ready for it.
+void KeepBestCandidates(std::vector<LeaseCandidate>* candidates) {
+  if (candidates->empty()) return;
+  const auto rank = [](const LeaseCandidate& c) {
+    return std::tuple(c.answered_lately, c.takes_writes, c.at_home && c.is_current, c.match);
+  };
+  const auto best = rank(std::ranges::max(*candidates, {}, rank));
+  std::erase_if(*candidates, [&](const LeaseCandidate& c) { return rank(c) < best; });
+}
+
+}  // namespace
+
+std::vector<kv::NodeId> LeaseTargets(const RangeView& view, TransferReason reason, int64_t now_ns,
+                                     LeaseNodeLookup node_of) {
+  std::vector<LeaseCandidate> candidates = LeaseCandidatesOf(view, now_ns, node_of);
+  const bool leads_at_home = LeadsAtHome(view, node_of);
+  const auto keep = [&candidates](auto is_kept) {
+    std::erase_if(candidates, [&](const LeaseCandidate& c) { return !is_kept(c); });
+  };
+  switch (reason) {
+    case TransferReason::kBalance:
+      keep([](const LeaseCandidate& c) { return c.is_ready(); });
+      if (leads_at_home) {
+        keep([](const LeaseCandidate& c) { return c.at_home; });
+      } else if (std::ranges::any_of(candidates, &LeaseCandidate::at_home)) {
+        candidates.clear();
+      }
+      break;
+    case TransferReason::kReturnHome:
+      keep([&](const LeaseCandidate& c) { return !leads_at_home && c.at_home && c.is_ready(); });
+      break;
+    case TransferReason::kMove: {
+      // If the only one at home is a learner, it gets the lease when it replaces the leader.
+      const auto holds_it_home = [&](const LeaseCandidate& c) {
+        return c.at_home && c.is_live && (c.is_voter || leads_at_home);
+      };
+      const bool stays_home = std::ranges::any_of(candidates, holds_it_home);
+      keep([&](const LeaseCandidate& c) { return c.is_voter && (c.at_home || !stays_home); });
+      KeepBestCandidates(&candidates);
+      break;
+    }
+    case TransferReason::kFullDisk:
+      keep([](const LeaseCandidate& c) { return c.is_voter && c.takes_writes; });
+      KeepBestCandidates(&candidates);
+      break;
+    case TransferReason::kEvacuate:
+      keep([](const LeaseCandidate& c) { return c.is_voter; });
+      KeepBestCandidates(&candidates);
+      break;
+  }
+  std::vector<kv::NodeId> nodes;
+  nodes.reserve(candidates.size());
+  for (const LeaseCandidate& candidate : candidates) nodes.push_back(candidate.node);
+  return nodes;
+}
+
+}  // namespace steno::range

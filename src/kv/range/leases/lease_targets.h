@@ -1,0 +1,38 @@
+// Which replicas may take a range's lease. Every transfer chooses among them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "kv/range/range_view.h"
+
+namespace steno::range {
+
+enum class TransferReason : uint8_t {
+  // Load, partners or clients. It never leaves the home, and never returns there.
+  kBalance,
+  // The leaseholder is outside the home.
+  kReturnHome,
+  // The leaseholder's replica is to be removed. It leaves the home only if nothing is left there.
+  kMove,
+  // These two prefer the home, but do not wait for it.
+  kFullDisk,
+  kEvacuate,  // the node drains, or its clock or its data cannot be relied on
+};
+
+struct LeaseNode {
+  bool may_lead = false;
+  bool takes_writes = false;
+  std::string region = {};  // empty: not known
+};
+// Also called for the view's own node, of which only the region matters.
+using LeaseNodeLookup = absl::FunctionRef<LeaseNode(kv::NodeId)>;
+
+// Returns the nodes of the voters that suit `reason` best, in the descriptor's order. Empty unless
+// the view is a leader's.
+std::vector<kv::NodeId> LeaseTargets(const RangeView& view, TransferReason reason, int64_t now_ns,
+                                     LeaseNodeLookup node_of);
+
+}  // namespace steno::range

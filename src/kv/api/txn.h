@@ -171,6 +171,8 @@ struct TxnOptions {
   // Pays for the copies of long keys that its locks and its commit hold; kOutOfMemory if it cannot.
   // Outlives the transaction. Null: no limit.
   MemoryPool* memory = nullptr;
+  // Its client's last attempt has failed, so a long read waits for distant clocks too.
+  bool follows_failure = false;
 };
 
 // One state of the map that a transaction reads.

@@ -378,10 +378,11 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   RangeCache& ranges = context_->router->ranges();
   const bool may_be_long = is_whole && view == views_.current() && !ranges.has_one();
   const bool crosses = may_be_long && !ranges.Apart(spans[0].start, spans).empty();
+  const PublishedGoals* const homes = txn_.options().follows_failure ? nullptr : context_->goals;
   if (crosses) {
     views_.BeginTime(view.get());
     co_await MoveAboveClocks(context_->router, context_->background, views_.Meta(*view), view.get(),
-                             spans[0].start);
+                             spans[0].start, homes);
   }
   extras.locks_rows = locks_.LockWithScan(spans, options);
   if (extras.locks_rows != LockStrength::kNone) {
@@ -391,7 +392,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
                       co_await sender_.SendReads(view, requests, extras));
   if (may_be_long && !crosses && GoesOn(replies[0]) &&
       co_await MoveAboveClocks(context_->router, context_->background, views_.Meta(*view),
-                               view.get(), spans[0].start)) {
+                               view.get(), spans[0].start, homes)) {
     extras.locks_rows = LockStrength::kNone;
     CO_ASSIGN_OR_RETURN(replies, co_await sender_.SendReads(view, std::move(requests), extras));
   }

@@ -33,7 +33,7 @@ struct CommitFacts {
   // No single range has taken the reads and writes together, or not at a timestamp that will do.
   bool one_range_refused = false;
   bool writes_span_ranges = false;
-  // The written keys differ in their replication factors.
+  // The written keys differ in their replication factors, or in what they should survive.
   bool mixes_factors = false;
 };
 

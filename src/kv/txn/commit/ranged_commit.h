@@ -34,8 +34,8 @@
 // them, or may still; they also fail over the commit's own writes if its answer was lost. So the
 // record is aborted, which stops every such copy, and tells the outcome.
 //
-// If the written keys differ in their replication factors, the record goes with a key of
-// the highest one, and is staged in a second round, after all intents stand. It says so (see
+// If the written keys differ in what they survive (anchor_choice.h), the record goes with one that
+// survives most, and is staged in a second round, after all intents stand. It says so (see
 // IsDecided), and recovery then commits it without asking the other ranges, which may be lost.
 //
 // A commit that was told of a split of its one range goes on with intents, and never back. Its

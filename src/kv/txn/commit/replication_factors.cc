@@ -20,10 +20,16 @@ std::string EncodeFactors(const FactorSpans& spans) {
   if (spans.empty()) return "";
   ByteWriter out;
   out.U8(kFactorsVersion);
-  for (const auto& [start, rest] : spans) {
-    out.String(start);
-    out.String(rest.first);
-    out.U8(static_cast<uint8_t>(rest.second));
+  for (auto next = spans.begin(); next != spans.end();) {
+    out.String(next->first);
+    auto [end, factor] = next->second;
+    // Equal neighbors are joined.
+    for (++next; next != spans.end() && next->first == end && next->second.second == factor;
+         ++next) {
+      end = next->second.first;
+    }
+    out.String(end);
+    out.U8(static_cast<uint8_t>(factor));
   }
   return out.Take();
 }

@@ -76,11 +76,15 @@ std::vector<kv::Key> Untold(RangeCache* ranges, const kv::TxnMeta& txn, const Re
 }  // namespace
 
 Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta txn, ReadView* view,
-                           kv::Key near) {
+                           kv::Key near, const PublishedGoals* homes) {
   const Timestamp from = view->time.read_ts();
   const bool is_certain = view->time.uncertainty_limit(kv::RangeId()) <= from;
-  if (is_certain || std::exchange(view->asked_clocks, true)) co_return false;
+  if (is_certain || view->asked_clocks) co_return false;
+  const bool is_at_home = homes != nullptr && homes->IsAtHome(near);
+  if (std::exchange(is_at_home ? view->asked_at_home : view->asked_clocks, true)) co_return false;
   std::vector<kv::Key> keys = Untold(&router->ranges(), txn, view->time);
+  if (is_at_home)
+    std::erase_if(keys, [homes](const kv::Key& key) { return !homes->IsAtHome(key); });
   if (keys.empty()) co_return false;
   // The range of `near` begins before it.
   auto first = std::ranges::upper_bound(keys, near);

@@ -8,9 +8,14 @@
 // them costs all that was read before: on a table that is written all the time a long read would
 // never end. So before it has read much it asks all ranges for their clocks, and moves above them:
 // nothing that it meets afterwards is uncertain.
+//
+// A read in its gateway's home asks only the ranges of that home. That is safe, because the others
+// keep their whole uncertainty. But the transaction may fail if it goes on to one of them, so the
+// next attempt asks all.
 #pragma once
 
 #include "kv/api/messages.h"
+#include "kv/txn/commit/published_goals.h"
 #include "kv/txn/read/read_view.h"
 #include "kv/txn/router.h"
 #include "runtime/task.h"
@@ -20,8 +25,9 @@ namespace steno::txn {
 // Whether the view reads at a later time now, at which all that it has read holds, too. Asks once
 // for a view, the ranges that have not told their clocks yet, `near` and those behind it first. It
 // waits for half a second at most, so one that is out of order holds up nobody who needs others.
-// The rest ends in `background`, which the router outlives. REQUIRES: the view has begun.
+// The rest ends in `background`, which the router outlives. `homes`: null to ask all ranges in any
+// case. REQUIRES: the view has begun.
 Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta txn, ReadView* view,
-                           kv::Key near);
+                           kv::Key near, const PublishedGoals* homes);
 
 }  // namespace steno::txn

@@ -52,6 +52,7 @@ struct ReadView final : kv::View {
 
   bool has_begun = false;      // its time is that of the first thing that is sent
   bool asked_clocks = false;   // clock_round.h; once is enough
+  bool asked_at_home = false;  // the same, for the ranges at home only
   bool is_fixed = false;       // see kv::Txn::FixReadTime
   bool prefers_fixed = false;  // see kv::ViewTime
   bool fix_is_due = false;     // that has yet to be tried

@@ -92,6 +92,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     options.read_only = read_only();
     options.low_priority = settings_->low_priority();
     options.memory = services_->memory;
+    options.follows_failure = has_failed_since_commit_;
     options.may_keep_version = &Catalog::KeepsAccess;
     options.isolation = isolation_ = settings_->isolation();
     is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();

@@ -76,8 +76,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
       relay_(MakeRelay()),
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
-      goals_(std::string(kv::RegionOf(options_.locality)),
-             kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start),
+      published_{
+          .goals = {std::string(kv::RegionOf(options_.locality)),
+                    kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start}},
       statement_memory_(options_.statement_memory_bytes),
       ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}) {
   messenger_ = std::make_unique<store::Messenger>(options_.id, &inquiries_, seams_.store_executor,
@@ -109,7 +110,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                 return clock_monitor_.Nearest(replicas, seams_.clock->MonotonicNs());
               },
           .has_local_reads =
-              [this](const kv::BatchRequest& batch) { return txn::HasLocalReads(&goals_, batch); },
+              [this](const kv::BatchRequest& batch) { return txn::HasLocalReads(&published_.goals, batch); },
           .is_near =
               [this](kv::NodeId node) {
                 return clock_monitor_.IsInRegion(node, seams_.clock->MonotonicNs());
@@ -144,7 +145,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
           .system_id = options_.system_id,
           .region = std::string(kv::RegionOf(options_.locality)),
           .large_change_rows = options_.large_change_rows,
-          .is_far_from_catalog = [this] { return db_->IsFarFromCatalog(); }});
+          .is_far_from_catalog = [this] { return db_->IsFarFromCatalog(); },
+          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); }});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));
   });
@@ -225,9 +227,9 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
                     kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start},
       .factor_of =
           [this](kv::KeyView key) {
-            return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
+            return options_.factor_of ? options_.factor_of(key) : published_.factors.Of(key);
           },
-      .goals = &goals_,
+      .goals = &published_.goals,
       .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
       .round_trip_to_us = [this](kv::NodeId to) { return clock_monitor_.RoundTripToUs(to); },
       .heartbeat_executor = seams_.control_executor};
@@ -412,12 +414,14 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
       RepublishOnChange(kv::HistoryEpochKey(), store_.get()),
       {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
   txn::WatchSettings(
-      db_.get(), {&cluster_settings_, &factors_, &goals_}, seams_.control_executor, &watches_,
-      std::move(watched), [this, noted = int64_t{0}, read_at = kv::Timestamp()]() mutable {
+      db_.get(), {&cluster_settings_, &published_.factors, &published_.goals},
+      seams_.control_executor, &watches_, std::move(watched),
+      [this, noted = int64_t{0}, read_at = kv::Timestamp()]() mutable {
         if (std::exchange(read_at, cluster_settings_.read_at()) != cluster_settings_.read_at())
           served_ns_ = seams_.clock->MonotonicNs();
         const int64_t format = cluster_settings_.Get(kv::kFormat);
         messenger_->SetClusterFormat(format);
+        messenger_->SetImpatient(!published_.goals.empty());
         if (format > noted && seams_.on_format && seams_.on_format(format).ok()) noted = format;
       });
   watches_.Spawn(seams_.executor, registry_->Watch());

@@ -228,8 +228,11 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   const std::unique_ptr<Relay> relay_;
   Inquiries inquiries_;
   kv::ClusterSettings cluster_settings_;
-  txn::ReplicationFactors factors_{cluster::kReplicationFactor};
-  txn::PublishedGoals goals_;
+  // What the planner publishes.
+  struct {
+    txn::ReplicationFactors factors{cluster::kReplicationFactor};
+    txn::PublishedGoals goals;
+  } published_;
   std::unique_ptr<store::Messenger> messenger_;
   std::unique_ptr<kv::ClusterFeatures> features_;
   std::unique_ptr<store::Store> store_;

@@ -157,13 +157,10 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
   it->second.has_replica = peer_has_replica;
   if (is_first || !IsHeldUp(sample, it->second.precise)) it->second.precise = sample;
   int64_t farthest_us = 0;
-  int64_t nearest_us = kRoundTripMaxUs;
   for (const auto& [node, other] : samples_) {
     if (now_ns - other.latest.at_ns > kSampleLifeNs) continue;
     farthest_us = std::max(farthest_us, other.precise.rtt_us);
-    nearest_us = std::min(nearest_us, other.precise.rtt_us);
   }
-  nearest_us_.store(nearest_us, std::memory_order_relaxed);
   farthest_us_.store(std::min(farthest_us, kRoundTripMaxUs), std::memory_order_relaxed);
 }
 

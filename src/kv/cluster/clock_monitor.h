@@ -88,7 +88,6 @@ class ClockMonitor {
   bool IsInRegion(kv::NodeId peer, int64_t now_ns) const;
   // The round trip to the farthest peer that answers, for timeouts that grow with the distance.
   int64_t FarthestRoundTripUs() const { return farthest_us_.load(std::memory_order_relaxed); }
-  int64_t NearestRoundTripUs() const { return nearest_us_.load(std::memory_order_relaxed); }
   // The last that is known of one peer; 0 for any other node.
   int64_t RoundTripToUs(kv::NodeId peer) const;
 
@@ -118,7 +117,6 @@ class ClockMonitor {
   std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, int64_t> smaller_max_offsets_us_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_replica_ = false;
-  std::atomic<int64_t> nearest_us_ = 0;
   std::atomic<int64_t> farthest_us_ = 0;
   std::atomic<bool> confirmed_ = false;
   bool started_ ABSL_GUARDED_BY(mu_) = false;

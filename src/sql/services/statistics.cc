@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "kv/api/distance.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/rows/stats_builder.h"
@@ -22,7 +23,7 @@ namespace steno::sql {
 namespace {
 
 constexpr int64_t kAskEveryUs = 60'000'000;
-// What the first plan of a table waits for its statistics at most.
+// What the first plan of a table waits for its statistics at most, if the nodes are close.
 constexpr int64_t kFirstLookNs = 100'000'000;
 // Changes come before their commit.
 constexpr int64_t kBeforeGatherNs = 3'000'000'000;
@@ -161,7 +162,9 @@ Task<void> Statistics::LearnAndTell(std::vector<TableKeyId> tables, Promise<bool
 Task<bool> Statistics::LookFirst(std::set<TableKeyId> unseen) {
   const Promise<bool> learned;
   scope_->Start(executor_, LearnAndTell({unseen.begin(), unseen.end()}, learned));
-  const TimerId timer = executor_->PostAfter(kFirstLookNs, [learned] { learned.Set(false); });
+  const int64_t round_trip_ns = round_trip_us_ ? round_trip_us_() * kNanosPerMicro : 0;
+  const TimerId timer = executor_->PostAfter(kv::AtDistance(kFirstLookNs, round_trip_ns),
+                                             [learned] { learned.Set(false); });
   co_await learned.GetFuture();
   executor_->CancelTimer(timer);
   // What comes later changes the epoch.

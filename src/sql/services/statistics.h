@@ -29,8 +29,14 @@ namespace steno::sql {
 class Statistics {
  public:
   // All outlive it; what it has begun ends with `scope`. `memory` may be null: no limit.
-  Statistics(kv::Db* db, Executor* executor, TaskScope* scope, MemoryPool* memory)
-      : db_(*db), executor_(executor), scope_(scope), memory_(memory) {}
+  // `round_trip_us` returns that to the farthest node, and may be empty.
+  Statistics(kv::Db* db, Executor* executor, TaskScope* scope, MemoryPool* memory,
+             std::function<int64_t()> round_trip_us = nullptr)
+      : db_(*db),
+        executor_(executor),
+        scope_(scope),
+        memory_(memory),
+        round_trip_us_(std::move(round_trip_us)) {}
 
   // What is known now; null: nothing. Looks from time to time whether another node knows more.
   // Where this one has not looked yet, the table is added to `unseen`, if there is that, and it is
@@ -81,6 +87,7 @@ class Statistics {
   Executor* const executor_;
   TaskScope* const scope_;
   MemoryPool* const memory_;
+  const std::function<int64_t()> round_trip_us_;
   mutable absl::Mutex mu_;
   std::map<DescriptorId, Known> known_ ABSL_GUARDED_BY(mu_);
   size_t swept_entries_ ABSL_GUARDED_BY(mu_) = 0;  // that the last ForgetDropped found in use

@@ -116,7 +116,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
       advisory_locks_(db, ControlExecutorOf(options), &scope_, options.rng.Next() | 1,
                       [this](int32_t process) { activities_.Terminate(process); }),
       dropped_rows_(db, options.executor, &scope_, options.dropped_rows),
-      statistics_(db, options.executor, &scope_, options.memory),
+      statistics_(db, options.executor, &scope_, options.memory, options.round_trip_us),
       table_locks_(options.cluster == nullptr ? 0 : options.cluster->node(), db,
                    ControlExecutorOf(options), &scope_,
                    [this](NodeClaims told) { return cluster_view_.TellClaims(std::move(told)); }),

@@ -55,6 +55,8 @@ struct SessionFactoryOptions {
   int64_t large_change_rows = kLargeChangeRows;
   // See kv::GetOptions::recurs. If empty, it never is.
   std::function<bool()> is_far_from_catalog = nullptr;
+  // Returns the round trip to the farthest node. May be empty.
+  std::function<int64_t()> round_trip_us = nullptr;
 };
 
 // Sessions must be closed and destroyed before it. It is to be destroyed the way a TaskScope is.

@@ -110,7 +110,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
                 return clock_monitor_.Nearest(replicas, seams_.clock->MonotonicNs());
               },
           .has_local_reads =
-              [this](const kv::BatchRequest& batch) { return txn::HasLocalReads(&published_.goals, batch); },
+              [this](const kv::BatchRequest& batch) {
+                return txn::HasLocalReads(&published_.goals, batch);
+              },
           .is_near =
               [this](kv::NodeId node) {
                 return clock_monitor_.IsInRegion(node, seams_.clock->MonotonicNs());

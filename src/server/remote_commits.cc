@@ -40,7 +40,8 @@ Task<std::optional<kv::BatchResponse>> RemoteCommits::Call(kv::NodeId to,
   Executor* const executor = co_await CurrentExecutor{};
   const int64_t began_ns = context_.clock->MonotonicNs();
   // The nearest node would understate what a gateway in another region saves.
-  const int64_t round_trip_ns = context_.distances->RoundTripToUs(to) * 1000;
+  const int64_t round_trip_ns = 1000 * std::min(context_.distances->RoundTripToUs(to),
+                                                cluster::ClockMonitor::kRoundTripMaxUs);
   const std::vector<kv::AwaitedEntry> entries = std::exchange(response->awaited, {});
   bool committed = true;
   for (size_t i = 0; committed && i < entries.size(); ++i) {

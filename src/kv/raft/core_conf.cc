@@ -99,7 +99,8 @@ void Core::StepDownRemoved() {
   for (auto& [id, progress] : tracker_.all()) progress.append_owed = true;
   FlushAppends();
   std::vector<ReplicaId> successors(conf().voters.begin(), conf().voters.end());
-  std::ranges::stable_partition(successors, [this](ReplicaId id) { return election_timer_.rules().Prefers(id); });
+  std::ranges::stable_partition(
+      successors, [this](ReplicaId id) { return election_timer_.rules().Prefers(id); });
   for (const ReplicaId id : successors) {
     const tracker::Progress* progress = tracker_.Find(id);
     if (lease_forfeited_ || !progress->recent_active) continue;

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "kv/txn/commit/published_goals.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/catalog/replication/streamed_tables.h"
@@ -122,6 +123,12 @@ Task<kv::KvResult<TablespacePolicy>> TablespacePolicy::Read(kv::Db* db, int64_t 
   policy.goals.first_user_key = FirstUserKey();
   policy.read_ns = now_ns;
   co_await txn->Rollback();
+  std::string encoded = txn::EncodeGoals(policy.goals.records);
+  const kv::KvResult<bool> written = co_await txn::PublishGoals(db, std::move(encoded));
+  // As with the factors, the next read tries again.
+  if (!written.has_value()) {
+    LOG_WARN("planner: placement goals were not published reason={}", written.error().message);
+  }
   co_return policy;
 }
 

@@ -138,6 +138,15 @@ class ImportTest(unittest.TestCase):
         self.run_import("--append", "--table=t", "bad.csv")
         self.assertEqual(self.sql("SELECT count(*) FROM t"), "22\n")
 
+    def test_skipped_rows_are_never_lost(self) -> None:
+        text = "a,b\n1,1\n2,2\n3,3\n4,4\n5,5\n6,x\n"
+        self.write("t.csv", text)
+        for path, error in (("./t.csv", "would overwrite"), ("/dev/full", "nothing was loaded")):
+            _, err = self.run_import(f"--skip-errors={path}", "t.csv", exit_code=1)
+            self.assertIn(error, err)
+            self.assertEqual(self.sql("SELECT to_regclass('t') IS NULL"), "t\n")
+        self.assertEqual((self.directory / "t.csv").read_text(), text)
+
     def test_the_servers_refusal_names_the_line_of_the_file(self) -> None:
         self.sql("CREATE TABLE t (a int PRIMARY KEY, b int CHECK (b > 0))")
         self.write("t.csv", "title\n\na,b\n1,1\n1,2\n")

@@ -260,26 +260,34 @@ int Importer::Report(const PGresult* result) const {
 // All of it is one message, and so one transaction.
 int Importer::Load() {
   if (!options_.skip_errors.empty()) {
+    std::error_code missing;
+    if (options_.file != "-" &&
+        std::filesystem::equivalent(options_.file, options_.skip_errors, missing)) {
+      return Fail("--skip-errors would overwrite this file; name another one");
+    }
     const std::string error = refused_.KeepIn(options_.skip_errors, source_);
     if (!error.empty()) return Fail(error);
   }
   int code = 0;
+  std::string unwritten;
   const std::string create = options_.append ? "" : CreateStatements(proposal_);
   connection_.Run(create + CopyStatement(), [&](const shell::Result& result) {
     const ExecStatusType status = PQresultStatus(result.get());
     if (status == PGRES_COPY_IN) {
-      const char* const refusal = SendRows() ? nullptr : "the file was not read to its end";
-      PQputCopyEnd(connection_.raw(), refusal);
+      const bool sent = SendRows();
+      // Before the commit, so that no row ends up in neither the table nor the file.
+      unwritten = refused_.Finish();
+      const bool complete = sent && unwritten.empty();
+      PQputCopyEnd(connection_.raw(), complete ? nullptr : "the file was not read to its end");
     } else if (status != PGRES_COMMAND_OK && code == 0) {
       code = kFailed;
       const bool own = refused_.count() > 0 && !refused_.are_kept();
       // What the server says then is what it was told.
-      if (!own && source_error_.empty()) Report(result.get());
+      if (!own && source_error_.empty() && unwritten.empty()) Report(result.get());
     }
   });
-  const std::string unwritten = refused_.Finish();
   if (!source_error_.empty()) return Fail(source_error_);
-  if (!unwritten.empty()) return Fail(unwritten);
+  if (!unwritten.empty()) return Fail(unwritten + "; nothing was loaded");
   if (code == 0) {
     for (const std::string& rewrite : rewrites_.Describe()) Remark(rewrite);
     std::fputs(fmt::format("{}: {} rows loaded\n", proposal_.table, survey_.rows - refused_.count())

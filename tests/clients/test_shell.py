@@ -6,6 +6,7 @@ import pathlib
 import pty
 import re
 import select
+import signal
 import struct
 import subprocess
 import tempfile
@@ -174,6 +175,51 @@ class ShellTest(unittest.TestCase):
         self.assertIn("11", ran.stdout)
         self.assertNotIn("22", ran.stdout)
         self.assertIn("division by zero", ran.stderr)
+
+    def test_commands_and_files_run_in_order(self):
+        path = self.file(b"SELECT 2")
+        self.prints("1\n2\n2\n3\n", "-qtA", "-c", "SELECT 1", "-f", path, path, "-c", "SELECT 3")
+
+    def test_the_database_may_follow_the_value_of_a_flag(self):
+        query = "SELECT current_database()"
+        for flags in (["-c", query], ["-f", self.file(query.encode())], ["-c", query, "-v", "a=1"],
+                      ["-c", query, "-P", "null=x"]):
+            self.prints("template1\n", "-tA", *flags, "template1")
+        self.assertEqual(2, self.shell("postgres", "-c", query, "template1").returncode)
+
+    def test_a_failed_connect_ends_a_script(self):
+        path = self.file(b"\\c no_such_database\nSELECT 1;\n")
+        ran = self.shell("-v", "ON_ERROR_STOP=off", stdin=f"\\i {path}\nSELECT 2;\n")
+        self.assertEqual((3, ""), (ran.returncode, ran.stdout))
+
+    def test_an_interrupt_ends_a_script(self):
+        path = self.file(b"DO $$BEGIN RAISE NOTICE 'runs'; PERFORM pg_sleep(30); END$$;\nSELECT 1;")
+        with subprocess.Popen(command("-v", "ON_ERROR_STOP=off", "-f", path), text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+            assert process.stderr is not None
+            self.assertIn("runs", process.stderr.readline())
+            process.send_signal(signal.SIGINT)
+            out, _ = process.communicate(timeout=60)
+        self.assertEqual(3, process.returncode)
+        self.assertNotIn("1", out)
+
+    def test_output_that_cannot_be_written(self):
+        for flags in (["-c", r"\o /dev/full", "-c", "SELECT 1"],
+                      ["-c", r"\copy (SELECT repeat('x', 99999)) to '/dev/full'"]):
+            ran = self.shell(*flags)
+            self.assertEqual(1, ran.returncode)
+            self.assertIn("could not be written", ran.stderr)
+
+    def test_a_nul_does_not_cut_a_statement(self):
+        ran = self.shell(stdin="SELECT 1\0 WHERE false;")
+        self.assertEqual((3, ""), (ran.returncode, ran.stdout))
+        self.prints("1\n", "-tA", stdin="SELECT 1\0\0\n")
+
+    def test_a_script_copies_from_pstdin_and_writes_to_a_variable_file(self):
+        out = self.file(b"")
+        script = self.file(b"CREATE TEMP TABLE p (a text);\n\\copy p from pstdin\nTABLE p \\g :out\n")
+        self.prints("", "-qtA", "-v", f"out={out}", "-f", script, stdin="data\n")
+        self.assertEqual("data\n", pathlib.Path(out).read_text())
 
     def test_conditions(self):
         script = ("\\set on yes\n\\if :{?off}\nSELECT 1;\n\\echo no\n\\if junk\n\\endif\n"

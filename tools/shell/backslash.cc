@@ -160,6 +160,7 @@ CopyCommand ParseCopy(std::string_view rest) {
     const std::string lower = absl::AsciiStrToLower(copy.file);
     if (lower == "stdin" || lower == "stdout" || lower == "pstdin" || lower == "pstdout") {
       copy.file.clear();
+      copy.from_process = copy.from && lower.starts_with('p');
       copy.options = Trim(rest);
       return copy;
     }

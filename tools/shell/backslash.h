@@ -30,6 +30,8 @@ struct CopyCommand {
   std::string target;    // table, table(columns) or (query)
   std::string file;      // empty: standard input or output
   bool program = false;  // `file` is a command line
+  // pstdin: the data is on the program's standard input, even while a file is running.
+  bool from_process = false;
   std::string options;
   std::string error;  // not empty: what is wrong
 

@@ -25,7 +25,11 @@ bool Connect(const CommandCall& call) {
   }
   Connection& connection = call.session->connection();
   const std::string error = connection.Reopen(options);
-  if (!error.empty()) return call.session->Fail(error + "Previous connection kept");
+  if (!error.empty()) {
+    // The rest of a script is meant for the other database or role.
+    call.session->StopScripts();
+    return call.session->Fail(error + "Previous connection kept");
+  }
   call.session->Remark(fmt::format("You are now connected to database \"{}\" as user \"{}\".",
                                    connection.database(), PQuser(connection.raw())));
   return true;

@@ -99,8 +99,9 @@ std::string Output::Close() {
 }
 
 void Output::Write(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), file());
-  std::fflush(file());
+  const bool written =
+      std::fwrite(text.data(), 1, text.size(), file()) == text.size() && std::fflush(file()) == 0;
+  if (!written && errno != EPIPE) error_ = std::strerror(errno);
 }
 
 void Output::Show(std::string_view text, const PrintSettings& settings) {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "shell/print_settings.h"
 
@@ -36,12 +37,15 @@ class Output {
 
   std::FILE* file() const { return file_ == nullptr ? stdout : file_.get(); }
   void Write(std::string_view text);
+  // Why a Write has failed since the last call, or empty. A reader that has left is no failure.
+  std::string TakeError() { return std::exchange(error_, {}); }
   // Through $PAGER, where `settings` ask for it and there is a terminal.
   void Show(std::string_view text, const PrintSettings& settings);
 
  private:
   std::unique_ptr<std::FILE, CloseOutput> file_;  // null: standard output
   std::string target_;
+  std::string error_;
 };
 
 }  // namespace steno::shell

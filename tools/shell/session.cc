@@ -27,6 +27,12 @@ bool IsUtf16(std::string_view text) {
   return text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff");
 }
 
+// libpq sends only what precedes a NUL, which could be a DELETE without its WHERE.
+bool IsCutByNul(std::string_view sql) {
+  constexpr std::string_view kPadding("\0 \t\r\n;", 6);
+  return sql.find_first_not_of(kPadding, sql.find('\0')) != std::string_view::npos;
+}
+
 // INSERT ... RETURNING says both its rows and its tag.
 bool HasTagToShow(std::string_view tag) {
   for (const std::string_view read : {"SELECT", "SHOW", "EXPLAIN", "FETCH"}) {
@@ -72,9 +78,14 @@ bool ShellSession::Fail(std::string_view message) {
 bool ShellSession::RunCommand(const std::string& text) {
   if (text.starts_with('\\')) {
     StatementSplitter splitter = NewSplitter();
-    return RunBackslash(ParseBackslash(std::string_view(text).substr(1), lookup_), this, &splitter);
+    return RunPiece({Piece::Kind::kBackslash, text.substr(1)}, &splitter);
   }
-  return !conditionals_.active() || RunSql(text);
+  return !conditionals_.active() || CheckOutput(RunSql(text));
+}
+
+bool ShellSession::CheckOutput(bool ok) {
+  const std::string error = output_.TakeError();
+  return error.empty() ? ok : Fail("the output could not be written: " + error);
 }
 
 bool ShellSession::RunLines(LineSource* in, const std::string& source) {
@@ -85,8 +96,9 @@ bool ShellSession::RunLines(LineSource* in, const std::string& source) {
   StatementSplitter splitter = NewSplitter();
   bool stopped = false;
   const auto run = [&](const Piece& piece) {
+    stops_scripts_ = false;
     const bool ok = RunPiece(piece, &splitter);
-    stopped = lost_ || (!ok && variables_.IsOn("ON_ERROR_STOP"));
+    stopped = lost_ || stops_scripts_ || (!ok && variables_.IsOn("ON_ERROR_STOP"));
     return !stopped && !quit_;
   };
   for (std::string text; !stopped && !quit_ && in->Next(&text);) {
@@ -134,9 +146,9 @@ bool ShellSession::Include(const std::string& path) {
 
 bool ShellSession::RunPiece(const Piece& piece, StatementSplitter* splitter) {
   if (piece.kind == Piece::Kind::kBackslash) {
-    return RunBackslash(ParseBackslash(piece.text, lookup_), this, splitter);
+    return CheckOutput(RunBackslash(ParseBackslash(piece.text, lookup_), this, splitter));
   }
-  if (conditionals_.active()) return RunSql(piece.text);
+  if (conditionals_.active()) return CheckOutput(RunSql(piece.text));
   SkipCopyData(CountCopiesFromStdin(piece.text));
   if (interactive_ && script_ == nullptr)
     Remark("query ignored; use \\endif to leave the \\if block");
@@ -187,9 +199,10 @@ bool ShellSession::RunSql(const std::string& sql, const OnRows& on_rows) {
   tag_hidden_ = false;
   copies_read_ = 0;
   bool savepoint = false;
-  bool ok = Prepare(sql, &savepoint);
+  bool ok = IsCutByNul(sql) ? Fail("the statement contains a NUL byte") : Prepare(sql, &savepoint);
   if (ok) {
     connection_.Run(sql, [&](const Result& result) { ok = ShowResult(result, on_rows) && ok; });
+    if (CancelOnInterrupt::fired()) StopScripts();
   }
   if (!ok && copy_file_ == nullptr) SkipCopyData(CountCopiesFromStdin(sql) - copies_read_);
   if (savepoint) EndSavepoint();
@@ -255,13 +268,20 @@ bool ShellSession::TakeCopyIn() {
 }
 
 bool ShellSession::GiveCopyOut() {
-  if (copy_file_ != nullptr) return ReceiveData(connection_.raw(), copy_file_->file());
-  tag_hidden_ = true;
-  return ReceiveData(connection_.raw(), output_.file()) ||
+  tag_hidden_ = copy_file_ == nullptr;
+  return ReceiveData(connection_.raw(), tag_hidden_ ? output_.file() : copy_file_->file()) ||
          Fail("the copied data could not be written");
 }
 
 bool ShellSession::RunCopy(const CopyCommand& copy) {
+  if (copy.from_process && script_ != nullptr && script_ != StandardInput()) {
+    LineSource* const script = std::exchange(script_, nullptr);
+    const int line = line_;
+    const bool ok = RunSql(copy.Sql());
+    script_ = script;
+    line_ = line;
+    return ok;
+  }
   if (copy.file.empty()) return RunSql(copy.Sql());
   // Opened before the server is asked, so that a typing error changes nothing.
   CopyFile file;

@@ -81,6 +81,8 @@ class ShellSession {
   void set_timing(bool on) { timing_ = on; }
   bool timing() const { return timing_; }
   void Quit() { quit_ = true; }
+  // Ends the running scripts after this piece, whatever ON_ERROR_STOP says.
+  void StopScripts() { stops_scripts_ = true; }
   // The key of \restrict; empty outside restricted mode.
   const std::string& restrict_key() const { return restrict_key_; }
   void set_restrict_key(std::string key) { restrict_key_ = std::move(key); }
@@ -102,6 +104,8 @@ class ShellSession {
   bool Prepare(const std::string& sql, bool* savepoint);
   void EndSavepoint();
   bool ShowResult(const Result& result, const OnRows& on_rows);
+  // Returns `ok`, or false after an error if results could not be written.
+  bool CheckOutput(bool ok);
   bool TakeCopyIn();
   bool GiveCopyOut();
   void ShowTiming(double ms);
@@ -123,6 +127,7 @@ class ShellSession {
   std::string restrict_key_;
   bool timing_ = false;
   bool quit_ = false;
+  bool stops_scripts_ = false;
   bool lost_ = false;
   bool interactive_ = false;
   CopyFile* copy_file_ = nullptr;  // of the \copy that is running

@@ -46,7 +46,8 @@ bool Go(const CommandCall& call) {
       if (!answer.ok) ok = session->Fail(answer.text);
     }
   }
-  if (!target.starts_with('|')) target = ParseBackslash("g " + target).Argument(0);
+  const auto lookup = [session](std::string_view name) { return session->variables().Find(name); };
+  if (!target.starts_with('|')) target = ParseBackslash("g " + target, lookup).Argument(0);
   if (ok && target.empty()) {
     ok = session->RunSql(sql);
   } else if (ok) {

@@ -1,6 +1,10 @@
 // steno sql: the shell.
+#include <algorithm>
+#include <filesystem>
+#include <functional>
 #include <memory>
 
+#include "absl/strings/ascii.h"
 #include "shell/shell.h"
 #include "steno/command.h"
 #include "steno/sql_address.h"
@@ -14,8 +18,7 @@ struct SqlFlags {
   std::string target;
   std::vector<std::string> print;
   std::vector<std::string> variables;
-  std::vector<std::string> commands;
-  std::vector<std::string> files;
+  std::vector<std::string> trailing_targets;  // found behind the value of a flag
   std::string format;
   std::string separator;
   bool unaligned = false;
@@ -32,23 +35,59 @@ std::pair<std::string, std::optional<std::string>> SplitSetting(const std::strin
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
+bool MayBeSql(const std::string& text) {
+  constexpr std::string_view kOneWordStatements[] = {"abort",      "analyse", "analyze", "begin",
+                                                     "checkpoint", "cluster", "commit",  "end",
+                                                     "rollback",   "select",  "vacuum"};
+  return text.empty() || text.find_first_of(" \t\r\n;\\('\"*") != std::string::npos ||
+         std::ranges::count(kOneWordStatements, absl::AsciiStrToLower(text)) > 0;
+}
+
+bool MayBeScript(const std::string& path) {
+  std::error_code unknown;
+  return path == "-" || path.find('/') != std::string::npos ||
+         (std::filesystem::exists(path, unknown) && !std::filesystem::is_directory(path, unknown));
+}
+
+bool MayBeAssignment(const std::string& text) {
+  return text.find('=') != std::string::npos;
+}
+
+// A flag whose values go to `take` in the order of the command line. It accepts several, as in
+// `-f *.sql`, but in `-f a.sql shop` the last word is the database, as for psql.
+void AddRepeatedFlag(CLI::App* command, SqlFlags* flags, const char* names, const char* help,
+                     bool (*may_be_value)(const std::string&),
+                     const std::function<void(const std::string&)>& take) {
+  const auto take_all = [flags, may_be_value, take](std::vector<std::string> values) {
+    if (values.size() > 1 && (shell::IsUrl(values.back()) || !may_be_value(values.back()))) {
+      flags->trailing_targets.push_back(std::move(values.back()));
+      values.pop_back();
+    }
+    for (const std::string& value : values) take(value);
+  };
+  command->add_option_function<std::vector<std::string>>(names, take_all, help)
+      ->expected(1)
+      ->take_all()
+      ->trigger_on_parse();
+}
+
 void AddConnectionFlags(CLI::App* command, SqlFlags* flags) {
   AddSqlAddress(command, &flags->options.connection);
   command->add_option("target", flags->target, "Database name or connection URL");
 }
 
 void AddInputFlags(CLI::App* command, SqlFlags* flags) {
-  command->add_option("-c,--command", flags->commands, "Run this SQL and exit; may be repeated")
-      ->expected(1)
-      ->take_all();
-  command->add_option("-f,--file", flags->files, "Run this file and exit; may be repeated")
-      ->expected(1)
-      ->take_all();
-  command
-      ->add_option("-v,--set", flags->variables,
-                   "Set a variable as \\set does, NAME=VALUE; may be repeated")
-      ->expected(1)
-      ->take_all();
+  const auto input = [flags](shell::ShellInput::Kind kind) {
+    return
+        [flags, kind](const std::string& text) { flags->options.inputs.push_back({kind, text}); };
+  };
+  AddRepeatedFlag(command, flags, "-c,--command", "Run this SQL and exit; may be repeated",
+                  MayBeSql, input(shell::ShellInput::Kind::kCommand));
+  AddRepeatedFlag(command, flags, "-f,--file", "Run this file and exit; may be repeated",
+                  MayBeScript, input(shell::ShellInput::Kind::kFile));
+  AddRepeatedFlag(command, flags, "-v,--set",
+                  "Set a variable as \\set does, NAME=VALUE; may be repeated", MayBeAssignment,
+                  [flags](const std::string& text) { flags->variables.push_back(text); });
 }
 
 void AddOutputFlags(CLI::App* command, SqlFlags* flags) {
@@ -60,11 +99,10 @@ void AddOutputFlags(CLI::App* command, SqlFlags* flags) {
   command->add_flag("--csv", flags->csv, "Print CSV output");
   command->add_option("--format", flags->format, "Output format: aligned, unaligned or csv");
   command->add_flag("-x,--expanded", flags->expanded, "Print one column per line");
-  command
-      ->add_option("-P,--pset", flags->print,
-                   "Set an output option as \\pset does, NAME=VALUE; may be repeated")
-      ->expected(1)
-      ->take_all();
+  AddRepeatedFlag(command, flags, "-P,--pset",
+                  "Set an output option as \\pset does, NAME=VALUE; may be repeated",
+                  MayBeAssignment,
+                  [flags](const std::string& text) { flags->print.push_back(text); });
   command->add_flag("-q,--quiet", flags->options.quiet,
                     "Print no banner, informational messages or command tags");
 }
@@ -72,16 +110,15 @@ void AddOutputFlags(CLI::App* command, SqlFlags* flags) {
 shell::ShellOptions OptionsOf(const SqlFlags& flags) {
   shell::ShellOptions options = flags.options;
   options.version = kVersionNumber;
-  if (shell::IsUrl(flags.target)) {
-    options.connection.url = flags.target;
-  } else if (!flags.target.empty()) {
-    options.connection.database = flags.target;
+  std::string target = flags.target;
+  for (const std::string& trailing : flags.trailing_targets) {
+    if (!target.empty()) throw CLI::ValidationError("target", "more than one database is named");
+    target = trailing;
   }
-  for (const std::string& text : flags.commands) {
-    options.inputs.push_back({shell::ShellInput::Kind::kCommand, text});
-  }
-  for (const std::string& file : flags.files) {
-    options.inputs.push_back({shell::ShellInput::Kind::kFile, file});
+  if (shell::IsUrl(target)) {
+    options.connection.url = target;
+  } else if (!target.empty()) {
+    options.connection.database = target;
   }
   for (const std::string& text : flags.variables) {
     const auto [name, value] = SplitSetting(text);

@@ -11,6 +11,7 @@
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/selectivity.h"
 #include "sql/optimizer/value_parts.h"
+#include "sql/types/row_codec.h"
 
 namespace steno::sql {
 namespace {
@@ -646,6 +647,7 @@ std::optional<Direction> OrderOf(const TableDescriptor& table, const IndexDescri
     }
     // NULLs are last ascending and first descending, in keys as in ORDER BY's defaults.
     if (columns[at].column_id != column_id || key.nulls_first != key.descending) break;
+    if (!HasOrderedKeys(table.columns[static_cast<size_t>(key.ordinal)].type.id)) break;
     const bool backwards = key.descending != columns[at].descending;
     if (reverse.has_value() && *reverse != backwards) break;
     reverse = backwards;

@@ -8,6 +8,7 @@
 #include "sql/expr/function.h"
 #include "sql/types/geometry/shape.h"
 #include "sql/types/network/network.h"
+#include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
@@ -153,7 +154,12 @@ class Matcher {
     for (size_t side = 0; side < 2; ++side) {
       const ExprPtr& value = e.args[1 - side];
       if (!IsColumn(e.args[side], id_) || !IsValue(*value, value->type.id)) continue;
-      return Add({.comparison = side == 0 ? *comparison : Mirrored(*comparison), .value = value});
+      // A range of jsonb has more keys than are wanted (plan/scan_spans.cc). Its arrays have none.
+      const bool exact = *comparison == Comparison::kEqual || HasOrderedKeys(type_);
+      if (!exact && type_ != TypeId::kJsonb) return;
+      return Add({.comparison = side == 0 ? *comparison : Mirrored(*comparison),
+                  .value = value,
+                  .exact = exact});
     }
   }
 

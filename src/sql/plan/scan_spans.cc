@@ -66,6 +66,21 @@ kv::Span BoundedSpan(const kv::Key& prefix, const KeyColumn& column, const KeyRa
   return span;
 }
 
+// The key of [], the least jsonb, lies behind those of the scalars. Returns a span that has all
+// values of the range, and maybe others.
+kv::Span JsonbSpan(const kv::Key& prefix, const KeyColumn& column, KeyRange range, const Datum& low,
+                   Datum high) {
+  constexpr std::string_view kEmptyArray = "[]";
+  if (range.low.value != nullptr && low.as_string() == kEmptyArray) range.low.value = nullptr;
+  const bool ends_at_scalar = range.high.value != nullptr && !high.as_string().starts_with('[') &&
+                              !high.as_string().starts_with('{');
+  if (range.low.value == nullptr && ends_at_scalar) {
+    high = Datum::String(kEmptyArray);
+    range.high.inclusive = true;
+  }
+  return BoundedSpan(prefix, column, range, low, high);
+}
+
 // Evaluates the values of a range. `element` replaces the array of `array_column`.
 class RangeEvaluator {
  public:
@@ -101,8 +116,9 @@ class RangeEvaluator {
       ASSIGN_OR_RETURN(high, EvaluateOn(*range.high.value, row_, context_));
       if (high.is_null()) return std::optional<kv::Span>();
     }
-    kv::Span span =
-        BoundedSpan(key, ColumnAt(table_, index_, range.equal.size()), range, low, high);
+    const KeyColumn column = ColumnAt(table_, index_, range.equal.size());
+    kv::Span span = column.type.id == TypeId::kJsonb ? JsonbSpan(key, column, range, low, high)
+                                                     : BoundedSpan(key, column, range, low, high);
     if (span.start >= span.end) return std::optional<kv::Span>();
     return std::optional(std::move(span));
   }

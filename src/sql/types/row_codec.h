@@ -45,6 +45,10 @@ namespace steno::sql {
 
 // Whether values of `type` can be key columns: comparable types except records.
 bool IsKeyType(TypeId type);
+// Whether their keys have the order of the values. Those of jsonb put [] behind the scalars.
+inline bool HasOrderedKeys(TypeId type) {
+  return type != TypeId::kJsonb && type != TypeId::kJsonbArray;
+}
 // Whether all of their payloads are integers of 8 bytes.
 bool HasIntegerKey(TypeId type);
 

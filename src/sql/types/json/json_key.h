@@ -1,4 +1,5 @@
-// jsonb as a key column: bytes that order as CompareJson does. Pure.
+// jsonb as a key column: bytes that order as CompareJson does. That is not quite the order of SQL,
+// in which an empty array at the top comes before the scalars (see HasOrderedKeys). Pure.
 //
 //   value := kind payload
 //   null: nothing; string: escaped bytes; number: a numeric key; boolean: one byte;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sql/binder/change_binder.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/new_syntax.h"
@@ -33,6 +34,26 @@ bool IsVolatile(const LogicalNode& root) {
     });
     return found;
   });
+}
+
+// Unlike IsVolatile, it trusts how user-defined functions are declared.
+bool CallsVolatileFunction(const LogicalNode& root) {
+  return AnyInTree(root, [](const LogicalNode& node) {
+    bool found = false;
+    ForEachExpr(node, [&](const ExprPtr& e) {
+      found = found || (e != nullptr && AnyNode(*e, IsVolatileCall));
+    });
+    return found;
+  });
+}
+
+LogicalPtr KeptForOuterRow(LogicalPtr plan, const std::string& name) {
+  auto kept = std::make_unique<LogicalLimit>();
+  kept->offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(0));
+  kept->with_query = name;
+  kept->columns = plan->columns;
+  kept->inputs.push_back(std::move(plan));
+  return kept;
 }
 
 bool Locks(const LogicalNode& root) {
@@ -194,6 +215,10 @@ SqlStatus QueryBinder::BindDefinition(Cte* cte) {
   const bool changes = Changes(definition);
   if (!changes && (!FreeColumns(*query.plan).empty() || ReadsWorkTable(*query.plan))) {
     if (TreeHeight(*query.plan) > kExpressionDepthMax) return errors::StatementTooComplex();
+    // Its reference may be in a subquery that runs many times for each outer row.
+    if (CallsVolatileFunction(*query.plan) && !ReadsWorkTable(*query.plan)) {
+      query.plan = KeptForOuterRow(std::move(query.plan), definition.name);
+    }
     cte->plan = std::move(query.plan);
     return {};
   }

@@ -232,6 +232,7 @@ class ApplyCursor : public Cursor {
     for (const ApplyNode::Binding& binding : node_.bindings) {
       context_->eval->exec_params[static_cast<size_t>(binding.exec_param)] =
           left[static_cast<size_t>(binding.slot)];
+      RenewCtes(binding.exec_param, context_);
     }
     ++runs_;
     const CursorPtr right = OpenNode(*node_.inputs[1], context_);

@@ -2,6 +2,7 @@
 // as far as the first of them has come; each goes through the buffer at its own pace, and anew
 // where it is opened again. What there is no memory for is kept on disk.
 #include <algorithm>
+#include <utility>
 
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/buffers/spilled_batches.h"
@@ -13,7 +14,10 @@ namespace steno::sql {
 class CteBuffer {
  public:
   CteBuffer(const CtePlan* cte, ExecContext* context)
-      : plan_(*cte->plan), changes_(cte->changes), context_(*context) {}
+      : plan_(*cte->plan),
+        changes_(cte->changes),
+        renewed_by_(cte->renewed_by),
+        context_(*context) {}
 
   // Gets batch number `index`, where it is not here yet; those before it are. False: there is none.
   // `wanted`: as of Cursor::Want.
@@ -44,6 +48,15 @@ class CteBuffer {
       if (!*more) co_return SqlStatus();
     }
   }
+  void Renew(int exec_param) {
+    if (exec_param != renewed_by_) return;
+    if (cursor_ != nullptr) cursor_->Close();
+    cursor_ = nullptr;
+    batches_.clear();
+    spilled_ = nullptr;
+    context_.memory.Release(std::exchange(bytes_, 0));
+    ended_ = false;
+  }
   // Columns of a batch. REQUIRES: Fetch has got it.
   SqlResult<Batch> Get(size_t index, const std::vector<int>& ordinals) const {
     if (index < batches_.size()) return ColumnsOf(batches_[index], ordinals);
@@ -66,6 +79,7 @@ class CteBuffer {
       const SqlStatus charged = context_.memory.Charge(bytes);
       if (charged.has_value()) {
         batches_.push_back(std::move(batch));
+        bytes_ += bytes;
         return {};
       }
       if (context_.spill == nullptr) return charged;
@@ -77,10 +91,12 @@ class CteBuffer {
 
   const PhysicalNode& plan_;
   const bool changes_;
+  const int renewed_by_;
   ExecContext& context_;
   CursorPtr cursor_;
   std::vector<Batch> batches_;               // the first ones
   std::unique_ptr<SpilledBatches> spilled_;  // those behind them
+  int64_t bytes_ = 0;                        // of batches_
   bool ended_ = false;
 };
 
@@ -115,6 +131,12 @@ void OpenCtes(const PlannedStatement& plan, ExecContext* context) {
   for (const CtePlan& cte : plan.ctes) {
     context->shared.ctes.push_back(
         cte.plan == nullptr ? nullptr : std::make_shared<CteBuffer>(&cte, context));
+  }
+}
+
+void RenewCtes(int exec_param, ExecContext* context) {
+  for (const std::shared_ptr<CteBuffer>& buffer : context->shared.ctes) {
+    if (buffer != nullptr) buffer->Renew(exec_param);
   }
 }
 

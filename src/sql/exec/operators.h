@@ -70,6 +70,8 @@ ExprPtr OverInputOf(const ProjectNode& project, const ExprPtr& e);
 
 // Makes the buffers that CteScan reads; runs nothing yet.
 void OpenCtes(const PlannedStatement& plan, ExecContext* context);
+// Empties those whose rows depend on the parameter. REQUIRES: no CteScan of them is open.
+void RenewCtes(int exec_param, ExecContext* context);
 
 // About what the values of a batch may take up.
 inline constexpr int64_t kComputedBytesPerBatch = 4 << 20;

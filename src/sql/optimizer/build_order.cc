@@ -63,6 +63,7 @@ BuiltNode PhysicalBuilder::BuildSort(const LogicalSort& node, const Demand& dema
 }
 
 BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& demand) {
+  if (!node.with_query.empty()) return BuildWithQuery(node);
   const bool sorts = !node.keys.empty();
   Demand below = demand;
   if (sorts) below = {.order = node.keys};

@@ -57,11 +57,13 @@ PlannedStatement PhysicalBuilder::Build() {
   }
   qualify_ = tables > 1;
   out_.exec_params = statement_.exec_params;
-  for (const LogicalCte& cte : statement_.ctes) {
-    CtePlan& plan = out_.ctes.emplace_back();
-    plan.name = cte.name;
-    plan.changes = cte.changes;
-    if (cte.plan != nullptr) plan.plan = Arrange(BuildNode(*cte.plan), cte.columns).node;
+  // BuildWithQuery appends to these.
+  out_.ctes.resize(statement_.ctes.size());
+  for (size_t i = 0; i < statement_.ctes.size(); ++i) {
+    const LogicalCte& cte = statement_.ctes[i];
+    PhysicalPtr plan;
+    if (cte.plan != nullptr) plan = Arrange(BuildNode(*cte.plan), cte.columns).node;
+    out_.ctes[i] = {.name = cte.name, .plan = std::move(plan), .changes = cte.changes};
   }
   for (const LogicalInitPlan& init : statement_.init_plans) {
     const Demand demand = DemandOf(init.mode);
@@ -242,6 +244,29 @@ BuiltNode PhysicalBuilder::BuildCteScan(const LogicalCteScan& node) {
   out->types = TypesOf(node.columns);
   out->rows = out_.ctes[node.cte].plan->rows;
   return {std::move(out), node.columns};
+}
+
+BuiltNode PhysicalBuilder::BuildWithQuery(const LogicalLimit& node) {
+  // The innermost Apply has the highest numbers, and runs whenever one around it does.
+  int renewed_by = -1;
+  for (const ColumnId id : FreeColumns(node)) {
+    const auto outer = environment_.find(id);
+    if (outer != environment_.end()) renewed_by = std::max(renewed_by, outer->second);
+  }
+  BuiltNode input = BuildNode(*node.inputs[0]);
+  if (renewed_by < 0) return input;
+  auto out = std::make_unique<CteScanNode>();
+  out->cte = out_.ctes.size();
+  out->name = out->alias = node.with_query;
+  for (const ColumnId id : input.layout) {
+    out->ordinals.push_back(static_cast<int>(out->labels.size()));
+    out->labels.push_back(statement_.columns.Get(id).name);
+  }
+  out->types = input.node->types;
+  out->rows = input.node->rows;
+  out_.ctes.push_back(
+      {.name = node.with_query, .plan = std::move(input.node), .renewed_by = renewed_by});
+  return {std::move(out), std::move(input.layout)};
 }
 
 BuiltNode PhysicalBuilder::BuildFilter(const LogicalFilter& node, const Demand& demand) {

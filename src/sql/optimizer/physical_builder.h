@@ -89,6 +89,7 @@ class PhysicalBuilder {
 
   // build_order.cc
   BuiltNode BuildSort(const LogicalSort& node, const Demand& demand);
+  BuiltNode BuildWithQuery(const LogicalLimit& node);
   BuiltNode BuildLimit(const LogicalLimit& node, const Demand& demand);
 
   // build_window.cc

@@ -563,6 +563,7 @@ struct CtePlan {
   std::string name;
   PhysicalPtr plan;      // null: nobody reads it
   bool changes = false;  // runs to its end, whoever reads it
+  int renewed_by = -1;   // an exec_param: it runs again whenever an Apply sets that
 };
 
 enum class StatementTag { kSelect, kInsert, kUpdate, kDelete, kMerge };

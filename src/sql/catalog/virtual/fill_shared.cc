@@ -92,7 +92,16 @@ std::string IncludeText(const TableDescriptor& table, const IndexDescriptor* ind
 }  // namespace
 
 std::string TextInTable(const StoredSql& sql, const TableDescriptor& table) {
-  return WithWholeRowsShown(sql.bytes(), QuoteIdentifier(table.name));
+  // A partition's list has the order of its parent, which "t.*" might not mean.
+  bool has_other_order = false;
+  if (table.partition_of != 0 && sql.Find(Reference::Kind::kWholeRow).has_value()) {
+    std::vector<std::string> own;
+    for (const ColumnDescriptor& column : table.columns) {
+      if (!column.hidden) own.push_back(QuoteIdentifier(column.name));
+    }
+    WithRowListsChanged(sql, [&](const RowList* list) { has_other_order |= list->columns != own; });
+  }
+  return WithWholeRowsShown(sql.bytes(), has_other_order ? "" : QuoteIdentifier(table.name));
 }
 
 std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index) {

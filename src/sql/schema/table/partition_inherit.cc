@@ -11,6 +11,8 @@
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/table_like.h"
+#include "sql/schema/table/whole_row_users.h"
+#include "sql/stored/row_lists.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -27,12 +29,22 @@ const ConstraintDescriptor* ConstraintOfIndex(const TableDescriptor& table,
   return found == table.constraints.end() ? nullptr : &*found;
 }
 
+// A dump has a partition's copy of its parent's whole row as a plain ROW(..), which lacks the names
+// of the columns. The two match, and the parent's text then replaces the partition's.
+std::string WithPlainRows(const StoredSql& sql) {
+  return WithWholeRowsShown(sql.bytes(), "");
+}
+
+bool DiffersOnlyInWholeRows(const StoredSql& a, const StoredSql& b) {
+  return a != b && WithPlainRows(a) == WithPlainRows(b);
+}
+
 // Equal for indexes of a table and its partition that hold the same.
 std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& index,
                            bool with_classes) {
   const auto text = [&](uint32_t id) {
     const ColumnDescriptor& column = ColumnWithId(table, id);
-    return column.hidden ? "=" + column.default_expr.bytes() : "\"" + column.name;
+    return column.hidden ? "=" + WithPlainRows(column.default_expr) : "\"" + column.name;
   };
   const ConstraintDescriptor* const key = ConstraintOfIndex(table, index);
   std::vector<std::string> parts = {fmt::format("{}{}{}", index.unique, index.nulls_not_distinct,
@@ -82,6 +94,31 @@ bool IsOrphan(const Part& part, const std::vector<Part>& of_parent) {
          std::ranges::count(of_parent, part.inherited_from, &Part::oid) == 0;
 }
 
+// Gives the attached indexes their parent's whole rows. Returns whether that has rebuilt them.
+Task<SqlResult<bool>> TakeWholeRows(const TableDescriptor* parent, TableDescriptor* table,
+                                    SchemaContext* context) {
+  bool changed = false;
+  const auto take = [&](uint32_t from, uint32_t to) {
+    const StoredSql& wanted = ColumnWithId(*parent, from).default_expr;
+    ColumnDescriptor& own = table->columns[static_cast<size_t>(table->OrdinalOf(to))];
+    if (!own.hidden || !DiffersOnlyInWholeRows(own.default_expr, wanted)) return;
+    own.default_expr = wanted;
+    changed = true;
+  };
+  for (const IndexDescriptor& of_parent : parent->indexes) {
+    const IndexDescriptor* const own =
+        parent->IsNamed(of_parent) ? CopyIn(table->indexes, of_parent.oid) : nullptr;
+    if (own == nullptr) continue;
+    if (own->partial() && of_parent.partial())
+      take(of_parent.predicate_column, own->predicate_column);
+    for (size_t i = 0; i < std::min(own->columns.size(), of_parent.columns.size()); ++i) {
+      take(of_parent.columns[i].column_id, own->columns[i].column_id);
+    }
+  }
+  if (changed) CO_RETURN_IF_ERROR(co_await RebuildForWholeRows(table, context));
+  co_return changed;
+}
+
 // Brings one partition in step.
 class Heir {
  public:
@@ -101,7 +138,9 @@ class Heir {
     for (const TriggerDescriptor& trigger : parent_.triggers) {
       if (done.has_value() && trigger.each_row) done = co_await TakeTrigger(&trigger);
     }
-    co_return done.has_value() ? CheckPartitionedKeys(table_) : done;
+    CO_RETURN_IF_ERROR(done);
+    CO_RETURN_IF_ERROR(co_await TakeWholeRows(&parent_, &table_, &context_));
+    co_return CheckPartitionedKeys(table_);
   }
 
  private:
@@ -207,7 +246,8 @@ class Heir {
     } else if (wanted.kind == ConstraintDescriptor::Kind::kForeignKey) {
       wanted.name = own->name;
     }
-    const bool is_checked = own != nullptr && own->validated;
+    const bool is_checked = own != nullptr && own->validated &&
+                            !DiffersOnlyInWholeRows(own->check_expr, wanted.check_expr);
     if (own != nullptr) {
       wanted.oid = own->oid;
       wanted.validated = wanted.validated || is_checked;
@@ -236,6 +276,8 @@ class Heir {
       same.inherited_from = wanted->inherited_from;
       if (!is_check) same.name = wanted->name;
       if (is_check) same.column_ids = wanted->column_ids;
+      if (DiffersOnlyInWholeRows(own.check_expr, wanted->check_expr))
+        same.check_expr = wanted->check_expr;
       if (own.inherited_from != 0 || same != *wanted) continue;
       wanted->name = own.name;
       return &own;
@@ -459,7 +501,10 @@ Task<SqlStatus> AttachIndex(const AlterAction* action, FoundEntry found, SchemaC
                             : "The table is no partition, or has an attached index already.");
   }
   MarkAttached(parent, of_parent, &table, &index);
-  PutTable(std::move(table), context);
+  CO_ASSIGN_OR_RETURN(const bool is_rebuilt, co_await TakeWholeRows(&parent, &table, context));
+  PutTable(table, context);
+  if (is_rebuilt && table.is_partitioned())
+    CO_RETURN_IF_ERROR(co_await SyncPartitions(table.id, context));
   co_return co_await ValidateAttached(parent.id, of_parent.oid, context);
 }
 

@@ -197,7 +197,7 @@ bool RowWriter::WritesInBulk() const {
 }
 
 Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
-  if (calls_ && rows.size() > 1 && !WritesInBulk() && HasVolatileCheck(*rules_)) {
+  if (calls_ && rows.size() > 1 && HasVolatileCheck(*rules_)) {
     // The function may read the rows before.
     for (Row& row : rows) {
       std::vector<Row> one(1, std::move(row));

@@ -211,14 +211,18 @@ Task<SqlResult<bool>> PartitionWriter::NeedsTakenKey(std::span<const Row> old_ro
                                                      std::span<const Row> new_rows) {
   CO_ASSIGN_OR_RETURN(const Shares shares, co_await SharesOf(new_rows));
   for (const auto& [leaf, share] : shares) {
-    // The key of a row that comes from another partition differs in the partition key.
+    const PartitionTree::Leaf& own = tree_.leaves()[leaf];
     std::vector<Row> before;
-    for (size_t i = 0; !old_rows.empty() && i < share.places.size(); ++i) {
-      before.push_back(tree_.leaves()[leaf].FromRoot(old_rows[share.places[i]]));
+    std::vector<Row> staying;
+    std::vector<Row> arriving;
+    for (size_t i = 0; i < share.places.size(); ++i) {
+      const bool stays = !old_rows.empty() && tree_.LeafNamedBy(old_rows[share.places[i]]) == &own;
+      if (stays) before.push_back(own.FromRoot(old_rows[share.places[i]]));
+      (stays ? staying : arriving).push_back(share.rows[i]);
     }
-    CO_ASSIGN_OR_RETURN(const bool needs,
-                        co_await WriterOf(leaf).NeedsTakenKey(before, share.rows));
-    if (needs) co_return true;
+    SqlResult<bool> needs = co_await WriterOf(leaf).NeedsTakenKey(before, staying);
+    if (needs.has_value() && !*needs) needs = co_await WriterOf(leaf).NeedsTakenKey({}, arriving);
+    if (!needs.has_value() || *needs) co_return needs;
   }
   co_return false;
 }
@@ -266,9 +270,21 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
     done = co_await WriterOf(leaf).Update(changed.before, std::move(changed.after));
     CO_RETURN_IF_ERROR(done);
   }
-  if (!arriving_.has_value()) co_return co_await Insert(arriving);
+  if (!arriving_.has_value() || moves_at_once_) co_return co_await Insert(arriving);
   for (Row& row : arriving) CO_RETURN_IF_ERROR(arriving_->Add(std::move(row)));
   co_return SqlStatus();
+}
+
+void PartitionWriter::MoveAtOnce(bool wanted) {
+  // A row may need a range that a later one gives up.
+  const auto excludes = [](const PartitionTree::Leaf& leaf) {
+    return std::ranges::count(leaf.table->constraints, ConstraintDescriptor::Kind::kExclusion,
+                              &ConstraintDescriptor::kind) > 0;
+  };
+  moves_at_once_ = wanted && std::ranges::none_of(tree_.leaves(), excludes);
+  if (!moves_at_once_) return;
+  // Later rows look for the keys of those that have arrived, which a bulk write would hide.
+  for (const auto& [leaf, writer] : writers_) writer->ReadOwnRows();
 }
 
 void PartitionWriter::BeginChunks() {

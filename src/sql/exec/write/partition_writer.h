@@ -48,6 +48,8 @@ class PartitionWriter {
   Task<SqlStatus> Update(std::span<const Row> old_rows, std::span<const Row> new_rows);
   void BeginChunks();
   Task<SqlStatus> EndChunks();
+  // While it is set, rows that change partitions need no taken key, and do not wait for EndChunks.
+  void MoveAtOnce(bool wanted);
   Task<SqlStatus> Delete(std::span<const Row> rows);
   Task<SqlStatus> Finish();
 
@@ -74,6 +76,7 @@ class PartitionWriter {
   std::map<size_t, std::unique_ptr<RowWriter>> writers_;  // by the leaf's number
   // Between BeginChunks and EndChunks: the rows that have left their partitions.
   std::optional<RowBuffer> arriving_;
+  bool moves_at_once_ = false;
   bool upserts_ = false;
 };
 

@@ -82,6 +82,7 @@ Task<SqlStatus> RowWriter::UpdateInTurn(std::span<const Row> old_rows, std::vect
   // As chunks, the rows can still take over each other's ranges under an exclusion constraint.
   const bool begins_chunks = !in_chunks();
   if (begins_chunks) BeginChunks();
+  if (partitions_ != nullptr) partitions_->MoveAtOnce(true);
   size_t done = 0;
   for (; done + 1 < new_rows.size(); ++done) {
     const std::span<const Row> old_row = old_rows.subspan(done, 1);
@@ -90,6 +91,7 @@ Task<SqlStatus> RowWriter::UpdateInTurn(std::span<const Row> old_rows, std::vect
     if (waits) break;
     CO_RETURN_IF_ERROR(co_await UpdateTogether(old_row, std::move(one)));
   }
+  if (partitions_ != nullptr) partitions_->MoveAtOnce(false);
   new_rows.erase(new_rows.begin(), new_rows.begin() + static_cast<ptrdiff_t>(done));
   CO_RETURN_IF_ERROR(co_await UpdateTogether(old_rows.subspan(done), std::move(new_rows)));
   if (begins_chunks) CO_RETURN_IF_ERROR(co_await EndChunks());

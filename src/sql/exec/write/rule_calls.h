@@ -19,9 +19,11 @@ inline bool RulesCallRoutines(const RowRules& rules) {
 }
 
 inline bool HasVolatileCheck(const RowRules& rules) {
-  return std::ranges::any_of(rules.checks, [](const CheckConstraint& check) {
+  const auto calls = [](const CheckConstraint& check) {
     return CallsVolatileRoutine(*check.predicate);
-  });
+  };
+  return std::ranges::any_of(rules.checks, calls) ||
+         std::ranges::any_of(rules.leaves, HasVolatileCheck);
 }
 
 }  // namespace steno::sql

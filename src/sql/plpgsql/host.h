@@ -38,6 +38,8 @@ class Host {
   virtual Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) = 0;
 
   virtual Cursors& cursors() = 0;
+  // Called before a row of a cursor is fetched. 55000 if the fields of its values have moved.
+  virtual SqlStatus CheckTypes(const Rows& rows) = 0;
   // Called when rows become a cursor; returns Rows::watch.
   virtual std::shared_ptr<const RowWatch> WatchRows() { return nullptr; }
   // Whether the session has a cursor of that name, outside of cursors().

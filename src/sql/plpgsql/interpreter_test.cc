@@ -82,6 +82,7 @@ class LittleHost final : public Host {
   void Notice(std::string_view severity, const SqlError& notice) override {
     log += std::string(severity) + " " + notice.sqlstate + ": " + notice.message + "\n";
   }
+  SqlStatus CheckTypes(const Rows& /*rows*/) override { return {}; }
   std::string OuterContext() const override { return ""; }
   size_t BeginBlock() override { return ++blocks_; }
   void EndBlock(size_t block) override { log += "end block " + std::to_string(block) + "\n"; }

@@ -11,6 +11,7 @@
 #include "sql/types/spill/row_buffer.h"
 
 namespace steno::sql {
+struct NamedType;
 struct PlannedStatement;
 struct RowWatch;
 }  // namespace steno::sql
@@ -26,6 +27,8 @@ struct Rows {
   bool changes = false;                          // it is an INSERT, UPDATE, DELETE or MERGE
   std::shared_ptr<const PlannedStatement> plan;  // for WHERE CURRENT OF
   std::shared_ptr<const RowWatch> watch;         // likewise
+  // The user-defined types as the rows were made with them; null: there are none.
+  std::shared_ptr<const std::vector<NamedType>> types;
   size_t savepoints = 0;  // that were open when they were read, and still are
   // Set in a procedure if they may show its writes; true once it has rolled those back.
   std::shared_ptr<const bool> rolled_back;

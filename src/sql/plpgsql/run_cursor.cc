@@ -192,6 +192,7 @@ Task<SqlStatus> Interpreter::RunFetch(const Statement* s) {
   if (const auto own = host_.cursors().open.find(name); own != host_.cursors().open.end()) {
     OpenCursor& cursor = own->second;
     CO_RETURN_IF_ERROR(cursor.rows.CheckLoopGoesOn());
+    if (fetches) CO_RETURN_IF_ERROR(host_.CheckTypes(cursor.rows));
     given.shape = cursor.rows.shape;
     const int64_t before = cursor.at;
     given.affected = MoveCursor(s->direction, count, &cursor) ? 1 : 0;

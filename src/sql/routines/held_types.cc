@@ -36,6 +36,20 @@ void HeldTypes::Add(const HeldTypes& other) {
   }
 }
 
+void HeldTypes::AddResult(Type type, std::span<const NamedType> planned) {
+  if (planned.empty()) return;
+  const auto find = [planned](DescriptorId id) {
+    const auto named = std::ranges::find(planned, id, &NamedType::id);
+    return named == planned.end() ? nullptr : named->type;
+  };
+  Add(type.id, find);
+  if (type.id != TypeId::kRecord && ElementOf(type.id) != TypeId::kRecord) return;
+  // A record does not tell what is inside.
+  for (const NamedType& one : planned) {
+    if (one.type != nullptr) Add(one.type->type_id(), find);
+  }
+}
+
 SqlStatus HeldTypes::AddDeclared(Type type, DescriptorId row_of, CatalogView* view) {
   TypePtr rows;
   if (type.id == TypeId::kRecord && row_of >= kFirstUserId) {

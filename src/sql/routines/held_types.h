@@ -5,10 +5,12 @@
 // Thread-compatible.
 #pragma once
 
+#include <span>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/objects/named_type.h"
 #include "sql/plpgsql/frame.h"
 
 namespace steno::sql {
@@ -23,6 +25,8 @@ class HeldTypes {
   // Holds the composite types in `type`, unless they are held already.
   void Add(TypeId type, Lookup find);
   void Add(const HeldTypes& other);
+  // The same for a column of a statement that was planned with the types `planned`.
+  void AddResult(Type type, std::span<const NamedType> planned);
   // The same for the type of a variable or result. `row_of`: as Slot has it.
   SqlStatus AddDeclared(Type type, DescriptorId row_of, CatalogView* view);
 

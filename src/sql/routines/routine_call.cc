@@ -174,18 +174,15 @@ void RoutineCall::HoldArguments(const Frame& frame) {
   }
 }
 
-void RoutineCall::HoldResult(Type type, const PreparedStatement& statement) {
-  if (statement.types.empty()) return;
-  const auto find = [&statement](DescriptorId id) {
-    const auto planned = std::ranges::find(statement.types, id, &NamedType::id);
-    return planned == statement.types.end() ? nullptr : planned->type;
-  };
-  held_.Add(type.id, find);
-  if (type.id != TypeId::kRecord && ElementOf(type.id) != TypeId::kRecord) return;
-  // A record does not tell what is inside.
-  for (const NamedType& one : statement.types) {
-    if (one.type != nullptr) held_.Add(one.type->type_id(), find);
-  }
+SqlStatus RoutineCall::CheckTypes(const Rows& rows) {
+  if (rows.types == nullptr) return {};
+  HeldTypes made_for;
+  for (const Type& type : rows.shape->types) made_for.AddResult(type, *rows.types);
+  // Within one transaction, the cursor's version counts until a later statement sees another.
+  for (const NamedType& one : *rows.types) made_for.Compare(state_.types().FindDescriptor(one.id));
+  RETURN_IF_ERROR(made_for.Check(*rows.shape));
+  held_.Add(made_for);
+  return {};
 }
 
 Task<SqlStatus> RoutineCall::CompareTypes(const PreparedStatement* statement) {
@@ -322,7 +319,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   }
   if (!held_.empty()) CO_RETURN_IF_ERROR(co_await CompareTypes(statement.get()));
   if (const plpgsql::ShapePtr& shape = collector.rows.shape; shape != nullptr) {
-    for (const Type& type : shape->types) HoldResult(type, *statement);
+    for (const Type& type : shape->types) held_.AddResult(type, statement->types);
     if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(*shape));
   }
   // Rows of a loop or a cursor are converted after later statements, which may change the path.
@@ -331,6 +328,8 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
                                   : kind == Kind::kSet || kind == Kind::kReset;
   if (may_give_names && MayReadNames()) CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
   collector.rows.plan = statement->plan;
+  if (!statement->types.empty() && collector.rows.returns_rows && most == 0)
+    collector.rows.types = std::make_shared<const std::vector<NamedType>>(statement->types);
   collector.rows.changes = changes;
   collector.rows.savepoints = state_.txn().savepoints().depth();
   if (runner_.committing_ > 0 && most == 0)
@@ -487,7 +486,7 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
   if (const ExprPtr expression = fits ? OnlyExpression(*plan) : nullptr) {
     AddUses(*plan, &compiled_.uses);
     for (const NamedType& one : statement->types) held_.Compare(one.type);
-    HoldResult(expression->type, *statement);
+    held_.AddResult(expression->type, statement->types);
     std::shared_ptr<const LoadedCatalog> catalog;
     if (plan->needs_system_catalog) {
       state_.txn().BeginKvIfNeeded();
@@ -507,6 +506,9 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(variables->Inputs()));
     co_return value;
   }
+  // The functions of a statement cannot have the rows written that a trigger's condition follows.
+  if (sql->id < 0 && plan->has_side_effects)
+    CO_RETURN_IF_ERROR(co_await state_.txn().writers().Flush());
   constexpr int64_t kDecisive = 2;
   SqlResult<Rows> rows = co_await RunStatement(statement, {}, kDecisive);
   if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, shift, true);

@@ -32,6 +32,7 @@ class RoutineCall final : public plpgsql::Host {
   Task<SqlResult<plpgsql::Value>> ApplyUserCast(plpgsql::Value value, TypeId type) override;
   Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
   plpgsql::Cursors& cursors() override { return runner_.cursors_.running(); }
+  SqlStatus CheckTypes(const plpgsql::Rows& rows) override;
   std::shared_ptr<const RowWatch> WatchRows() override {
     return state_.txn().writers().moves().Watch();
   }
@@ -67,7 +68,6 @@ class RoutineCall final : public plpgsql::Host {
   bool MayReadNames() const;
   Task<SqlResult<plpgsql::Value>> WithNames(Task<SqlResult<plpgsql::Value>> evaluation);
   // These follow a statement or an expression, whose effects an error undoes: see HeldTypes.
-  void HoldResult(Type type, const PreparedStatement& statement);
   Task<SqlStatus> CompareTypes(const PreparedStatement* statement);
   SqlStatus CheckInputs(const std::vector<plpgsql::Value>& inputs) const;
   SqlStatus CheckMayRun(const ast::Statement& statement) const;

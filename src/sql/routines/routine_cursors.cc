@@ -61,6 +61,7 @@ SqlResult<Portal> RoutineCursors::PortalAt(const std::string& name,
   portal.statement = std::make_shared<PreparedStatement>();
   portal.statement->source = std::make_shared<const std::string>();
   portal.statement->made_micros = state_.statement_micros();
+  if (cursor.rows.types != nullptr) portal.statement->types = *cursor.rows.types;
   portal.statement->described = true;
   portal.statement->returns_rows = true;
   for (size_t i = 0; i < shape.names.size(); ++i) {

@@ -33,7 +33,8 @@ Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWr
   std::vector<Row> accepted;
   const OpenWriters::Step write = [&] { return writer->Insert(std::exchange(accepted, {})); };
   const OpenWriters::Buffer buffer(context->writers, write);
-  const bool one_by_one = reader->awaited().routines || triggers->fires_before();
+  const bool one_by_one =
+      reader->awaited().routines || triggers->fires_before() || triggers->tests_each_row();
   const size_t step = one_by_one ? 1 : rows.size();
   int64_t bytes = 0;
   for (size_t first = 0; first < rows.size(); first += step) {
@@ -52,6 +53,7 @@ Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWr
       CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
       CO_RETURN_IF_ERROR(triggers->NoteInserted(part));
       std::ranges::move(part, std::back_inserter(accepted));
+      if (triggers->has_conditions()) CO_RETURN_IF_ERROR(co_await triggers->Test());
       bytes += parts.bytes();
       if (bytes < kComputedBytesPerBatch) continue;
       bytes = 0;

@@ -1,5 +1,6 @@
 // Insert: writes the input's rows, with ON CONFLICT and RETURNING.
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -132,12 +133,38 @@ class InsertCursor : public Cursor {
     for (ComputedParts parts(&writer_, std::move(rows)); !parts.done();) {
       CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
       if (node_.on_conflict.action != InsertNode::OnConflict::Action::kNone) {
-        CO_RETURN_IF_ERROR(co_await Settle(std::move(part)));
+        CO_RETURN_IF_ERROR(co_await Tested(&InsertCursor::Settle, std::move(part)));
         continue;
       }
       CO_RETURN_IF_ERROR(Return(part));
       CO_RETURN_IF_ERROR(co_await writer_.Announce(part, /*taken=*/true));
       CO_RETURN_IF_ERROR(KeepRows(std::move(part)));
+    }
+    co_return SqlStatus();
+  }
+
+  // Takes the step for the rows, and tests the conditions of their AFTER triggers.
+  using Step = Task<SqlStatus> (InsertCursor::*)(std::vector<Row>);
+  Task<SqlStatus> Tested(Step step, std::vector<Row> rows) {
+    if (!triggers_.has_conditions() && !update_triggers_.has_conditions()) {
+      return (this->*step)(std::move(rows));
+    }
+    return StepAndTest(step, std::move(rows));
+  }
+
+  Task<SqlStatus> StepAndTest(Step step, std::vector<Row> rows) {
+    // The BEFORE triggers of the next upsert must not run before the test.
+    const bool upserts = node_.on_conflict.action == InsertNode::OnConflict::Action::kUpdate;
+    const bool one_by_one = triggers_.tests_each_row() ||
+                            (upserts && (update_triggers_.tests_each_row() ||
+                                         update_triggers_.fires_before() || awaited_.routines));
+    const ptrdiff_t count = one_by_one ? 1 : std::ssize(rows);
+    for (auto first = std::make_move_iterator(rows.begin()); first.base() != rows.end();
+         first += count) {
+      std::vector<Row> some(first, first + count);
+      Task<SqlStatus> taken = (this->*step)(std::move(some));
+      CO_RETURN_IF_ERROR(co_await taken);
+      CO_RETURN_IF_ERROR(co_await triggers_.Test());
     }
     co_return SqlStatus();
   }
@@ -200,7 +227,7 @@ class InsertCursor : public Cursor {
     }
     for (ComputedParts parts(&writer_, std::move(rows));;) {
       CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
-      CO_RETURN_IF_ERROR(co_await WriteComputed(std::move(part)));
+      CO_RETURN_IF_ERROR(co_await Tested(&InsertCursor::WriteComputed, std::move(part)));
       if (parts.done()) co_return SqlStatus();
       // This also charges what the transaction has buffered.
       CO_RETURN_IF_ERROR(CheckCancel(*context_));

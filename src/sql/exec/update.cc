@@ -113,7 +113,8 @@ class ChangeCursor : public Cursor {
     if (change_ == ChangeQueue::Change::kDelete) pending_.NoteDeletionsLocked();
     SqlStatus status = co_await triggers_.Begin();
     CO_RETURN_IF_ERROR(status);
-    const bool one_by_one = CallsFunctions() || returning_.reads_session();
+    const bool one_by_one =
+        CallsFunctions() || returning_.reads_session() || triggers_.tests_each_row();
     RowBuffer gathered(RowStorageOf(*context_));
     for (Batch batch;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
@@ -133,8 +134,10 @@ class ChangeCursor : public Cursor {
       CO_ASSIGN_OR_RETURN(one[0], gathered.Take(i));
       status = co_await Apply(std::move(one));
       CO_RETURN_IF_ERROR(status);
+      if (triggers_.has_conditions()) CO_RETURN_IF_ERROR(co_await triggers_.Test());
       CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
     }
+    if (triggers_.has_conditions()) CO_RETURN_IF_ERROR(co_await triggers_.Test());
     if (table_.is_view) co_return co_await triggers_.Finish();
     if (context_->changes != nullptr) CO_RETURN_IF_ERROR(co_await pending_.Announce());
     ChangeQueue::Step write = [this] { return pending_.Write(); };

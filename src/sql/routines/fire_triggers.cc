@@ -46,6 +46,9 @@ std::string_view OperationOf(char event) {
 
 bool IsFired(const TriggerDescriptor& trigger, const ChangedRows& change, char timing,
              bool each_row, const Settings& settings) {
+  if (!change.tested.empty()) {
+    return change.tested[static_cast<size_t>(&trigger - change.table->triggers.data())] != 0;
+  }
   if (!FiresOn(trigger, change.event, settings.replica())) return false;
   if (trigger.timing != timing || trigger.each_row != each_row) return false;
   if (change.event != 'u' || trigger.columns.empty() || change.assigned == nullptr) return true;
@@ -164,8 +167,10 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   std::vector<Datum> arguments;
   for (const std::string& argument : trigger->arguments)
     arguments.push_back(Datum::String(argument));
-  frame.slots[kArgv].value =
-      Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(arguments), /*lower_bound=*/0));
+  if (!arguments.empty()) {
+    frame.slots[kArgv].value =
+        Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(arguments), /*lower_bound=*/0));
+  }
   frame.slots.resize(compiled->function.variables.size());
   frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
 
@@ -233,6 +238,27 @@ Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* o
   co_return true;
 }
 
+bool RoutineRunner::SkipsStatementTriggers(char event) const {
+  return event != 't' && state_.options().subscription == SubscriptionWork::kApply && !is_running();
+}
+
+Task<SqlResult<std::string>> RoutineRunner::TestConditions(ChangedRows change, const Row* old_row,
+                                                           const Row* new_row) {
+  const bool each_row = old_row != nullptr || new_row != nullptr;
+  const bool skips = !each_row && SkipsStatementTriggers(change.event);
+  std::string tested;
+  for (const TriggerDescriptor& trigger : change.table->triggers) {
+    bool fires = !skips && IsFired(trigger, change, 'a', each_row, state_.settings());
+    if (fires && !trigger.condition.empty()) {
+      CO_ASSIGN_OR_RETURN(const Value holds, co_await Fire(change, &trigger, old_row, new_row,
+                                                           nullptr, TriggerParts::kCondition));
+      fires = holds.value.as_bool();
+    }
+    tested.push_back(fires ? '\1' : '\0');
+  }
+  co_return tested;
+}
+
 Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
                                          const Row* new_row) {
   for (const TriggerDescriptor& trigger : change.table->triggers) {
@@ -240,13 +266,9 @@ Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
     DeferredChecks& deferred = state_.txn().deferred();
     // At the commit it would run without the restrictions.
     if (!deferred.IsDeferred(trigger) || state_.settings().restricted()) {
-      CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, old_row, new_row, nullptr));
+      CO_RETURN_IF_ERROR(
+          co_await Fire(change, &trigger, old_row, new_row, nullptr, TriggerParts::kFunction));
       continue;
-    }
-    if (!trigger.condition.empty()) {
-      CO_ASSIGN_OR_RETURN(const Value holds, co_await Fire(change, &trigger, old_row, new_row,
-                                                           nullptr, TriggerParts::kCondition));
-      if (!holds.value.as_bool()) continue;
     }
     const auto copy = [](const Row* row) {
       return row == nullptr ? std::nullopt : std::optional(*row);
@@ -283,8 +305,8 @@ Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
 
 Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
                                              const RowBuffer* old_rows, const RowBuffer* new_rows) {
-  const bool applies = state_.options().subscription == SubscriptionWork::kApply && !is_running();
-  if (applies && change.event != 't') co_return SqlStatus();
+  if (SkipsStatementTriggers(change.event)) co_return SqlStatus();
+  const TriggerParts parts = change.tested.empty() ? TriggerParts::kBoth : TriggerParts::kFunction;
   for (const TriggerDescriptor& trigger : change.table->triggers) {
     if (!IsFired(trigger, change, timing, /*each_row=*/false, state_.settings())) continue;
     TransitionTables tables;
@@ -296,7 +318,8 @@ Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
       tables[*name] = {shape.shape, Datum::Int(next_transition_table_)};
       transition_rows_[next_transition_table_++] = {rows, shape.ordinals};
     }
-    const SqlResult<Value> fired = co_await Fire(change, &trigger, nullptr, nullptr, &tables);
+    const SqlResult<Value> fired =
+        co_await Fire(change, &trigger, nullptr, nullptr, &tables, parts);
     transition_rows_.erase(transition_rows_.lower_bound(first_table), transition_rows_.end());
     CO_RETURN_IF_ERROR(fired);
   }

@@ -90,6 +90,8 @@ class RoutineRunner final : public SessionRoutines {
     return found == transition_rows_.end() ? nullptr : &found->second;
   }
   Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
+  Task<SqlResult<std::string>> TestConditions(ChangedRows change, const Row* old_row,
+                                              const Row* new_row) override;
   Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) override;
 
   Task<SqlStatus> FireDeferred(bool at_commit) override;
@@ -163,6 +165,8 @@ class RoutineRunner final : public SessionRoutines {
                                        TriggerParts parts = TriggerParts::kBoth);
   Task<SqlResult<bool>> Wants(ChangedRows change, const TriggerDescriptor* trigger,
                               CompiledPtr compiled, plpgsql::Frame* frame);
+  // A subscription applies rows, and no statements.
+  bool SkipsStatementTriggers(char event) const;
   struct TableShape {
     TablePtr table;
     plpgsql::ShapePtr shape;

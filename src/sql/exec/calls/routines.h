@@ -12,6 +12,8 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "runtime/task.h"
@@ -28,6 +30,8 @@ struct ChangedRows {
   TablePtr table;
   char event = 'i';                            // 'i'nsert, 'u'pdate, 'd'elete, 't'runcate
   const std::vector<int>* assigned = nullptr;  // by UPDATE: ordinals
+  // The result of RoutineHost::TestConditions. Empty: conditions are tested when triggers fire.
+  std::string_view tested = {};
 };
 
 // A transition table of a running trigger.
@@ -36,13 +40,16 @@ struct TransitionRows {
   std::vector<size_t> ordinals;  // of the columns that the trigger sees
 };
 
+inline bool IsForEvent(const TriggerDescriptor& trigger, char event) {
+  if (event == 'i') return trigger.inserts;
+  if (event == 'u') return trigger.updates;
+  return event == 'd' ? trigger.deletes : trigger.truncates;
+}
+
 // Returns whether the trigger is enabled, and is one for the event.
 inline bool FiresOn(const TriggerDescriptor& trigger, char event, bool replica) {
   const bool enabled = trigger.enabled == 'A' || trigger.enabled == (replica ? 'R' : 'O');
-  return enabled && (event == 'i'   ? trigger.inserts
-                     : event == 'u' ? trigger.updates
-                     : event == 'd' ? trigger.deletes
-                                    : trigger.truncates);
+  return enabled && IsForEvent(trigger, event);
 }
 
 class RoutineHost {
@@ -71,6 +78,11 @@ class RoutineHost {
   // BEFORE and INSTEAD OF. May change the new row; false: the row is to be left alone.
   virtual Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row,
                                            Row* new_row) = 0;
+  // Evaluates the WHEN of the AFTER triggers of a row or, without rows, of the statement. Returns a
+  // byte for each trigger of the table, which is 0 unless it is to fire.
+  virtual Task<SqlResult<std::string>> TestConditions(ChangedRows change, const Row* old_row,
+                                                      const Row* new_row) = 0;
+  // REQUIRES: `change` is tested if a trigger has a condition.
   virtual Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) = 0;
 };
 

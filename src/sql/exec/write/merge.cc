@@ -250,6 +250,7 @@ class MergeCursor : public Cursor {
       CO_RETURN_IF_ERROR(triggers->Note(old_row, new_row));
       if (returning_.wanted()) CO_RETURN_IF_ERROR(Return(input, old_row, new_row));
       CO_RETURN_IF_ERROR(AddPending(old_row, new_row));
+      if (triggers->has_conditions()) CO_RETURN_IF_ERROR(co_await triggers->Test());
     }
     co_return SqlStatus();
   }

@@ -416,6 +416,7 @@ Task<SqlStatus> ReferenceKeeper::RemoveChildren(const ForeignKey* key, RowBuffer
     if (!wanted) continue;
     CO_RETURN_IF_ERROR(triggers->Note(&child, nullptr));
     CO_RETURN_IF_ERROR(pending.Delete(std::move(child)));
+    if (triggers->has_conditions()) CO_RETURN_IF_ERROR(co_await triggers->Test());
   }
   CO_RETURN_IF_ERROR(co_await pending.Write());
   co_return co_await writer.Finish();
@@ -474,6 +475,7 @@ Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char acti
     CO_RETURN_IF_ERROR(status);
     CO_RETURN_IF_ERROR(triggers->Note(&child, changed.data()));
     CO_RETURN_IF_ERROR(pending.Update(std::move(child), std::move(changed[0])));
+    if (triggers->has_conditions()) CO_RETURN_IF_ERROR(co_await triggers->Test());
   }
   CO_RETURN_IF_ERROR(co_await pending.Write());
   co_return co_await writer.Finish();

@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/write/open_writers.h"
 #include "sql/exec/write/pending_rows.h"
 #include "sql/types/errors.h"
 
@@ -85,9 +86,34 @@ RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
                                   }))),
       fires_before_(!idle_ && (Has('b', true) || Has('i', true) ||
                                PartitionsFire(*table_, event, /*before=*/true, context->replica))),
+      conditions_(idle_ ? Conditions::kNone : ConditionsOf(*table_, event)),
       due_(due != nullptr ? *due : own_due_),
       old_rows_(RowStorageOf(*context)),
       new_rows_(RowStorageOf(*context)) {}
+
+// Disabled triggers count, because the statement may change session_replication_role.
+RowTriggers::Conditions RowTriggers::ConditionsOf(const TableDescriptor& table, char event) {
+  Conditions found = Conditions::kNone;
+  const auto add = [&found](const TableDescriptor& stored, char one) {
+    for (const TriggerDescriptor& trigger : stored.triggers) {
+      if (trigger.timing != 'a' || !trigger.each_row || trigger.condition.empty()) continue;
+      if (!IsForEvent(trigger, one)) continue;
+      const bool calls = trigger.condition.Find(Reference::Kind::kRoutine).has_value();
+      found = std::max(found, calls ? Conditions::kWithCalls : Conditions::kBuiltIn);
+    }
+  };
+  if (table.tree == nullptr) {
+    add(table, event);
+    return found;
+  }
+  for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
+    add(*leaf.table, event);
+    if (event != 'u') continue;
+    add(*leaf.table, 'd');
+    add(*leaf.table, 'i');
+  }
+  return found;
+}
 
 RowTriggers& RowTriggers::OfLeaf(size_t leaf_number, char event) {
   std::unique_ptr<RowTriggers>& triggers = leaves_[{leaf_number, event}];
@@ -172,6 +198,7 @@ Task<SqlStatus> RowTriggers::Begin() {
   std::shared_ptr<TriggeredChange>& shared = context_.shared.triggered[{table_->id, event_}];
   if (shared == nullptr) shared = std::make_shared<TriggeredChange>();
   shared_ = shared;
+  due_.begun.push_back(this);
   shared_->assigned.insert(shared_->assigned.end(), assigned_.begin(), assigned_.end());
   if (shared_->open++ > 0 || !Has('b', false)) co_return SqlStatus();
   co_return co_await context_.routines->FireStatement(Change(), 'b', nullptr, nullptr);
@@ -185,7 +212,10 @@ Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row, Pend
 }
 
 SqlStatus RowTriggers::NoteDue(const Row* old_row, const Row* new_row) {
-  if (due_.sources.empty()) due_.rows = RowBuffer(RowStorageOf(context_));
+  if (due_.sources.empty()) {
+    due_.rows = RowBuffer(RowStorageOf(context_));
+    due_.tested = RowBuffer(RowStorageOf(context_));
+  }
   if (source_ >= due_.sources.size() || due_.sources[source_] != this) {
     source_ = due_.sources.size();
     due_.sources.push_back(this);
@@ -219,20 +249,74 @@ SqlStatus RowTriggers::NoteInserted(const std::vector<Row>& rows) {
   return {};
 }
 
+RowTriggers::DueRow RowTriggers::Unpack(Row packed, const std::vector<RowTriggers*>& sources) {
+  const RowTriggers* const of = sources[static_cast<size_t>(packed.back().as_int())];
+  packed.pop_back();
+  const size_t width = of->table_->columns.size();
+  Row second(packed.begin() + static_cast<ptrdiff_t>(width), packed.end());
+  packed.resize(width);
+  return {.of = of, .first = std::move(packed), .second = std::move(second)};
+}
+
+Task<SqlStatus> RowTriggers::TestRows() {
+  while (due_.tested.size() < due_.rows.size()) {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    CO_ASSIGN_OR_RETURN(Row packed, due_.rows.Get(due_.tested.size()));
+    const DueRow row = Unpack(std::move(packed), due_.sources);
+    ChangedRows change = row.of->Change();
+    CO_ASSIGN_OR_RETURN(const std::string tested,
+                        co_await context_.routines->TestConditions(std::move(change), row.old_row(),
+                                                                   row.new_row()));
+    CO_RETURN_IF_ERROR(due_.tested.Add(Row(1, Datum::String(tested))));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RowTriggers::Test() {
+  // A function in a condition has the waiting rows written, which may come back here.
+  if (std::ranges::none_of(due_.sources, &RowTriggers::has_conditions) || due_.is_testing) {
+    co_return SqlStatus();
+  }
+  due_.is_testing = true;
+  SqlStatus tested = co_await TestRows();
+  due_.is_testing = false;
+  if (tested.has_value() || context_.writers == nullptr) co_return tested;
+  // If the row also violates a constraint, that error comes first.
+  const std::string_view state = tested.error().sqlstate;
+  if (state.starts_with("22") || state.starts_with("P0")) {
+    CO_RETURN_IF_ERROR(co_await context_.writers->Flush());
+  }
+  co_return tested;
+}
+
+// The conditions must not see what the AFTER ROW triggers do.
+Task<SqlStatus> RowTriggers::TestStatements() {
+  const std::vector<RowTriggers*> begun = std::exchange(due_.begun, {});
+  for (RowTriggers* const of : begun) {
+    if (of->shared_->open > 1 || !of->Has('a', false)) continue;
+    ChangedRows all = {of->table_, of->event_, &of->shared_->assigned};
+    CO_ASSIGN_OR_RETURN(of->statement_tested_, co_await context_.routines->TestConditions(
+                                                   std::move(all), nullptr, nullptr));
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> RowTriggers::FireAfterRows() {
   const std::vector<RowTriggers*> sources = std::exchange(due_.sources, {});
   RowBuffer due = due_.rows.Release();
+  RowBuffer tested = due_.tested.Release();
   for (size_t i = 0; i < due.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
-    CO_ASSIGN_OR_RETURN(Row first, due.Take(i));
-    const RowTriggers& of = *sources[static_cast<size_t>(first.back().as_int())];
-    first.pop_back();
-    const size_t width = of.table_->columns.size();
-    const Row second(first.begin() + static_cast<ptrdiff_t>(width), first.end());
-    first.resize(width);
-    const Row* const old_row = of.event_ == 'i' ? nullptr : &first;
-    const Row* const new_row = of.event_ == 'd' ? nullptr : of.event_ == 'i' ? &first : &second;
-    CO_RETURN_IF_ERROR(co_await context_.routines->FireAfter(of.Change(), old_row, new_row));
+    CO_ASSIGN_OR_RETURN(Row packed, due.Take(i));
+    const DueRow row = Unpack(std::move(packed), sources);
+    ChangedRows change = row.of->Change();
+    Row outcome;
+    if (i < tested.size()) {
+      CO_ASSIGN_OR_RETURN(outcome, tested.Take(i));
+      change.tested = outcome[0].as_string();
+    }
+    CO_RETURN_IF_ERROR(
+        co_await context_.routines->FireAfter(std::move(change), row.old_row(), row.new_row()));
   }
   leaves_.clear();
   co_return SqlStatus();
@@ -240,6 +324,8 @@ Task<SqlStatus> RowTriggers::FireAfterRows() {
 
 Task<SqlStatus> RowTriggers::Finish() {
   if (shared_ == nullptr) co_return SqlStatus();
+  CO_RETURN_IF_ERROR(co_await Test());
+  CO_RETURN_IF_ERROR(co_await TestStatements());
   const std::shared_ptr<TriggeredChange> shared = std::exchange(shared_, nullptr);
   SqlStatus fired = co_await FireAfterRows();
   CO_RETURN_IF_ERROR(fired);
@@ -249,7 +335,7 @@ Task<SqlStatus> RowTriggers::Finish() {
   CO_RETURN_IF_ERROR(MoveRows(old_rows_.Release(), &shared->old_rows));
   CO_RETURN_IF_ERROR(MoveRows(new_rows_.Release(), &shared->new_rows));
   if (!last) co_return SqlStatus();
-  ChangedRows all = {table_, event_, &shared->assigned};
+  ChangedRows all = {table_, event_, &shared->assigned, statement_tested_};
   co_return co_await context_.routines->FireStatement(std::move(all), 'a', &shared->old_rows,
                                                       &shared->new_rows);
 }

@@ -3,6 +3,7 @@
 //   Begin ──► BEFORE .. FOR EACH STATEMENT
 //   Before ─► BEFORE .. FOR EACH ROW: may change what is written, or leave the row alone
 //   Note ───► remembers the row for
+//   Test ───► the WHEN of its AFTER triggers, before the statement goes on, and
 //   Finish ─► AFTER .. FOR EACH ROW, then AFTER .. FOR EACH STATEMENT
 //
 // Statement triggers fire once for a table and event, however many parts and cascades of the
@@ -16,6 +17,7 @@
 
 #include <map>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -40,7 +42,10 @@ class RowTriggers {
   // Each row has the number of its RowTriggers in `sources`.
   struct DueRows {
     std::vector<RowTriggers*> sources;
-    RowBuffer rows;  // the old row, the new row, the number
+    RowBuffer rows;    // the old row, the new row, the number
+    RowBuffer tested;  // for the first of them: ChangedRows::tested
+    bool is_testing = false;
+    std::vector<RowTriggers*> begun;  // whose statement triggers are not tested yet
   };
 
   // `event` and `assigned` as of ChangedRows. A statement with several events passes the same `due`
@@ -61,9 +66,33 @@ class RowTriggers {
   // Remembers a row that is written. 53200.
   SqlStatus Note(const Row* old_row, const Row* new_row);
   SqlStatus NoteInserted(const std::vector<Row>& rows);
+  // Whether AFTER ROW triggers have conditions, and whether these call user-defined functions. Such
+  // a function has to see its row and the earlier ones, so Test must follow each single row.
+  bool has_conditions() const { return conditions_ != Conditions::kNone; }
+  bool tests_each_row() const { return conditions_ == Conditions::kWithCalls; }
+  // Evaluates the conditions for the rows that were noted since the last call, also by those who
+  // share `due`. REQUIRES: the rows are written, or in a buffer of open_writers.h.
+  Task<SqlStatus> Test();
   Task<SqlStatus> Finish();
 
  private:
+  enum class Conditions : uint8_t { kNone, kBuiltIn, kWithCalls };
+  struct DueRow {
+    const RowTriggers* of = nullptr;
+    Row first;
+    Row second;
+
+    const Row* old_row() const { return of->event_ == 'i' ? nullptr : &first; }
+    const Row* new_row() const {
+      if (of->event_ == 'd') return nullptr;
+      return of->event_ == 'i' ? &first : &second;
+    }
+  };
+
+  static Conditions ConditionsOf(const TableDescriptor& table, char event);
+  static DueRow Unpack(Row packed, const std::vector<RowTriggers*>& sources);
+  Task<SqlStatus> TestRows();
+  Task<SqlStatus> TestStatements();
   ChangedRows Change() const { return {table_, event_, &assigned_}; }
   bool Has(char timing, bool each_row) const;
   bool HasTransitionTables() const;
@@ -81,6 +110,8 @@ class RowTriggers {
   ExecContext& context_;
   const bool idle_;
   const bool fires_before_;
+  const Conditions conditions_;
+  std::string statement_tested_;  // see ChangedRows::tested
   DueRows own_due_;
   DueRows& due_;
   std::map<std::pair<size_t, char>, std::unique_ptr<RowTriggers>> leaves_;  // by leaf and event

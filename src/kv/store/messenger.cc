@@ -10,6 +10,7 @@
 #include "kv/api/codec.h"
 #include "kv/cluster/clock_monitor.h"
 #include "kv/raft/codec.h"
+#include "kv/store/raft/frame_bodies.h"
 
 namespace steno::store {
 namespace {
@@ -101,7 +102,21 @@ void NotePing(int64_t now_ns, PeerStatus* peer) {
   }
 }
 
+bool IsFrameOf(Kind kind, std::string_view frame) {
+  return frame.size() > 1 && static_cast<uint8_t>(frame[1]) == kind;
+}
+
 }  // namespace
+
+std::vector<RaftMessage> RaftMessagesIn(std::string_view frame) {
+  std::vector<RaftMessage> messages;
+  if (IsFrameOf(kRaft, frame)) DecodeRaftMessages(frame.substr(2), &messages);
+  return messages;
+}
+
+std::optional<SnapshotChunk> SnapshotChunkIn(std::string_view frame) {
+  return IsFrameOf(kSnapshotChunk, frame) ? DecodeSnapshotChunk(frame.substr(2)) : std::nullopt;
+}
 
 Messenger::Messenger(kv::NodeId self, kv::Transport* transport, Executor* executor,
                      hlc::HybridClock* clock, cluster::ClockMonitor* clock_monitor, Rng rng)
@@ -182,7 +197,7 @@ void Messenger::NoteFormat(kv::NodeId peer, int64_t highest_format) {
 }
 
 bool Messenger::IsReply(std::string_view frame) {
-  return frame.size() > 1 && static_cast<uint8_t>(frame[1]) == kResponse;
+  return IsFrameOf(kResponse, frame);
 }
 
 bool Messenger::ReadsBundles(kv::NodeId peer) const {
@@ -370,15 +385,8 @@ bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
 }
 
 bool Messenger::OnRaft(kv::NodeId from, std::string_view body) {
-  ByteReader in(body);
   std::vector<RaftMessage> messages;
-  bool whole = true;
-  do {
-    uint64_t range;
-    raft::Message message;
-    whole = in.Varint(&range) && raft::DecodeMessage(&in, &message);
-    if (whole) messages.push_back({kv::RangeId(range), std::move(message)});
-  } while (whole && !in.empty());
+  const bool whole = DecodeRaftMessages(body, &messages);
   if (!messages.empty()) handlers_.on_raft(from, std::move(messages));
   return whole;
 }
@@ -541,24 +549,9 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
 }
 
 bool Messenger::OnSnapshotChunk(kv::NodeId from, std::string_view body) {
-  ByteReader in(body);
-  uint64_t range;
-  uint8_t last;
-  std::string_view message;
-  std::string_view descriptor;
-  std::string_view data;
-  SnapshotChunk chunk;
-  if (!in.Varint(&range) || !in.Varint(&chunk.stream) || !in.Varint(&chunk.sequence) ||
-      !in.U8(&last) || !in.String(&message) || !in.String(&descriptor) || !in.String(&data) ||
-      !in.empty()) {
-    return false;
-  }
-  chunk.range = kv::RangeId(range);
-  chunk.last = last == 1;
-  chunk.message.assign(message);
-  chunk.descriptor.assign(descriptor);
-  chunk.data.assign(data);
-  handlers_.on_snapshot_chunk(from, std::move(chunk));
+  std::optional<SnapshotChunk> chunk = DecodeSnapshotChunk(body);
+  if (!chunk.has_value()) return false;
+  handlers_.on_snapshot_chunk(from, *std::move(chunk));
   return true;
 }
 

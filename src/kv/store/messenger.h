@@ -76,6 +76,10 @@ struct SnapshotAck {
   bool accepted = false;
 };
 
+// What a frame carries for replicas, for those who watch a transport; nothing for other frames.
+std::vector<RaftMessage> RaftMessagesIn(std::string_view frame);
+std::optional<SnapshotChunk> SnapshotChunkIn(std::string_view frame);
+
 // What a node tells its peers of itself with every Pong.
 struct NodeState {
   bool disk_full = false;    // takes no commands

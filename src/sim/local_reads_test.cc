@@ -3,65 +3,23 @@
 #include <gtest/gtest.h>
 
 #include <array>
-#include <memory>
 #include <string>
 #include <utility>
 
-#include "sim/three_nodes_test_util.h"
+#include "sim/regions/regions_test_util.h"
 
 namespace steno::sim {
 namespace {
 
 constexpr std::array kLevelsOfLocalReads = {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"};
 
-// Node 0 is in region r1, node 1 in r2, node 2 in r0, and so on in turn.
-class LocalReadsTest : public ThreeNodesTest {
+class LocalReadsInRegions : public ThreeRegionsTest {
  protected:
-  explicit LocalReadsTest(int nodes)
-      : ThreeNodesTest({.nodes = nodes, .tuning = {}, .regions = true, .segment_bytes = 1 << 20}) {}
-
-  static Task<void> AskForState(SqlConnection* sql, std::string text,
-                                std::shared_ptr<std::string> state) {
-    const SqlAnswer answer = co_await sql->Run(std::move(text));
-    *state = answer.has_value() ? std::string("ok") : std::string(answer.error().sqlstate);
-  }
-  // Returns "ok" or the SQLSTATE.
-  std::string StateOf(int n, std::string text) {
-    const auto state = std::make_shared<std::string>();
-    cluster_.SpawnClient(n, AskForState(cluster_.gateway(n, 1).sql, std::move(text), state));
-    while (state->empty()) scheduler_.RunNext();
-    return *state;
-  }
-  void Must(int n, const std::string& text) { EXPECT_EQ(StateOf(n, text), "ok") << text; }
-};
-
-class LocalReadsInRegions : public LocalReadsTest {
- protected:
-  static constexpr int64_t kTripNs = 100 * kNsPerMs;
-
-  LocalReadsInRegions() : LocalReadsTest(9) {
+  LocalReadsInRegions() : ThreeRegionsTest(InRegions(9)) {
     Must(0, "ALTER TABLESPACE pg_default SET (home = 'r1')");
     Must(0, "CREATE TABLESPACE reference WITH (local_reads = 'fresh', survive = 'zone')");
     Must(0, "CREATE TABLE rate (id int PRIMARY KEY, code int UNIQUE, n int) TABLESPACE reference");
     Must(0, "INSERT INTO rate SELECT i, i, 0 FROM generate_series(1, 5) i");
-  }
-
-  // Also waits until gateways get promises about the new tables.
-  void MoveApart() {
-    network_.SetDistances({kTripNs / 1000, kTripNs / 1000, kTripNs / 1000});
-    Wait(12 * kNsPerSecond);
-  }
-  // Loads the tables, ranges and promises that the statement needs.
-  void WarmUp(int n, const std::string& text) {
-    for (int i = 0; i < 3; ++i) {
-      Must(n, text);
-      Wait(5 * kTripNs);
-    }
-  }
-  int64_t TripsOf(int n, const std::string& text, const std::string& expected) {
-    const int64_t began_ns = scheduler_.now_ns();
-    EXPECT_EQ(Sql(n, text), expected) << text;
-    return (scheduler_.now_ns() - began_ns) / kTripNs;
   }
 };
 
@@ -142,12 +100,12 @@ TEST_F(LocalReadsInRegions, AStaleReadStaysInItsRegion) {
   }
 }
 
-class FreshParents : public LocalReadsTest {
+class FreshParents : public ThreeRegionsTest {
  protected:
   static constexpr int kChild = 1;
   static constexpr int kDeleter = 2;
 
-  FreshParents() : LocalReadsTest(3) {
+  FreshParents() : ThreeRegionsTest(InRegions(3)) {
     Must(0, "CREATE TABLESPACE reference WITH (local_reads = 'fresh', home = 'r1')");
     Must(0, "CREATE TABLE parent (id int PRIMARY KEY, code int UNIQUE) TABLESPACE reference");
     Must(0, "INSERT INTO parent SELECT i, i FROM generate_series(1, 200) i");

@@ -5,19 +5,16 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/three_nodes_test_util.h"
+#include "sim/regions/regions_test_util.h"
 
 namespace steno::sim {
 namespace {
 
-// Node 0 is in region r1, node 1 in r2, node 2 in r0, and so on in turn.
-class PartitionsInRegions : public ThreeNodesTest {
+class PartitionsInRegions : public ThreeRegionsTest {
  protected:
-  static constexpr int64_t kTripNs = 100 * kNsPerMs;
   static constexpr int kGateway = 0;
 
-  PartitionsInRegions()
-      : ThreeNodesTest({.nodes = 9, .tuning = {}, .regions = true, .segment_bytes = 1 << 20}) {
+  PartitionsInRegions() : ThreeRegionsTest(InRegions(9)) {
     Sql(0, "ALTER TABLESPACE pg_default SET (home = 'r1', survive = 'zone')");
     Sql(0,
         "CREATE TABLE acct (region text, id int, mail text, n int, PRIMARY KEY (region, id)) "
@@ -36,9 +33,7 @@ class PartitionsInRegions : public ThreeNodesTest {
                   "INSERT INTO acct SELECT r, i, 'm' || i, 0 "
                   "FROM unnest('{r0,r1,r2}'::text[]) r, generate_series(1, 4) i"),
               "INSERT 0 12");
-    network_.SetDistances({kTripNs / 1000, kTripNs / 1000, kTripNs / 1000});
-    // Until gateways get promises about the new tables.
-    Wait(12 * kNsPerSecond);
+    MoveApart();
   }
 
   // Sequential round trips between regions, once the plan and the ranges are known. In `text`, {}
@@ -69,6 +64,19 @@ TEST_F(PartitionsInRegions, AllPartitionsAreReadTogether) {
   Sql(kGateway, "BEGIN ISOLATION LEVEL READ COMMITTED; DELETE FROM acct WHERE id = 1");
   Sql(kGateway, "SAVEPOINT s; DELETE FROM acct WHERE id = 2; ROLLBACK TO s");
   EXPECT_EQ(TripsOf("SELECT count(*) FROM acct", "9"), 1);
+}
+
+TEST_F(PartitionsInRegions, ThirtyTwoPartitionsShareARoundTrip) {
+  std::string create = "CREATE TABLE many (id int PRIMARY KEY) PARTITION BY LIST (id);";
+  for (int i = 1; i <= 40; ++i) {
+    create +=
+        fmt::format("CREATE TABLE m{0} PARTITION OF many FOR VALUES IN ({0}) TABLESPACE r2;", i);
+  }
+  Must(kGateway, create);
+  Must(1, "INSERT INTO many SELECT generate_series(1, 40)");
+  Wait(12 * kNsPerSecond);
+  EXPECT_EQ(TripsOf("SELECT sum(id) FROM many WHERE id <= 32", "528"), 1);
+  EXPECT_EQ(TripsOf("SELECT sum(id) FROM many", "820"), 2);
 }
 
 TEST_F(PartitionsInRegions, AStatementByKeyGoesToOnePartition) {

@@ -107,8 +107,21 @@ void SimCluster::CrashAll() {
 }
 
 std::string SimCluster::LocalityOf(int n) const {
-  if (options_.regions) return fmt::format("region=r{},zone={}", id(n).value() % 3, n / 3);
+  if (options_.regions) return fmt::format("region={},zone={}", region(n), n / 3);
   return options_.zones == 0 ? "" : fmt::format("zone={}", zone(n));
+}
+
+std::map<kv::NodeId, std::string> SimCluster::Staying() {
+  std::map<kv::NodeId, std::string> staying;
+  std::optional<kv::NodeRecords> records;
+  for (const int n : members()) {
+    staying[id(n)] = LocalityOf(n);
+    if (!records.has_value() && running(n)) records = node(n).registry().records();
+  }
+  for (const auto& [member, record] : records.value_or(kv::NodeRecords())) {
+    if (record.status != kv::NodeStatus::kActive) staying.erase(member);
+  }
+  return staying;
 }
 
 absl::Status SimCluster::OpenStore(int n, Life* life) {
@@ -144,9 +157,9 @@ void SimCluster::FailDisk(int n, bool sync, uint64_t nth) {
 }
 
 void SimCluster::Corrupt(int n, const kv::Key& key) {
-  // Older than any version, and a deletion, so that no reader notices.
+  // An old deletion, so that no reader notices.
   storage::WriteBatch batch;
-  mvcc::Delete(&batch, key, kv::Timestamp(1));
+  mvcc::Delete(&batch, key, CorruptTime());
   const absl::Status written = machines_[n]->life->engine->Write(std::move(batch));
   CHECK(written.ok()) << written;
 }

@@ -120,6 +120,11 @@ class SimCluster {
   void Lose(int n);
   bool lost(int n) const { return machines_[n]->lost; }
   int zone(int n) const { return options_.zones == 0 ? 0 : n % options_.zones; }
+  // With options().regions.
+  static std::string region(int n) { return "r" + std::to_string(id(n).value() % 3); }
+  std::string LocalityOf(int n) const;
+  // The localities of the nodes that are neither lost nor being decommissioned.
+  std::map<kv::NodeId, std::string> Staying();
   const ClusterOptions& options() const { return options_; }
   // Starts a node with an empty store on a new machine.
   void AddMachine();
@@ -147,6 +152,8 @@ class SimCluster {
   const storage::RaftLog& log(int n) const { return *machines_[n]->life->log; }
   // Changes a row behind the back of its replica, as a bad disk or a bug might.
   void Corrupt(int n, const kv::Key& key);
+  // Corrupt writes at this time, which is older than any version.
+  static kv::Timestamp CorruptTime() { return kv::Timestamp(1); }
   // The nth write, or fsync, of the log from now on fails.
   void FailDisk(int n, bool sync, uint64_t nth);
   // See storage::RocksEngine::SimulateBacklog. It ends with the node's life.
@@ -159,6 +166,7 @@ class SimCluster {
   SimClock& clock(int n) { return machines_[n]->clock; }
   DiskSpeed& disk_speed(int n) { return machines_[n]->disk_speed; }
   static kv::NodeId id(int n) { return kv::NodeId(static_cast<uint32_t>(n) + 1); }
+  static int machine(kv::NodeId node) { return static_cast<int>(node.value()) - 1; }
   // Runs a client's task in the life of node `n`; a crash destroys it.
   void SpawnClient(int n, Task<void> task);
   // Differs in each life of each node.
@@ -215,7 +223,6 @@ class SimCluster {
   };
 
   void MakeMachine();
-  std::string LocalityOf(int n) const;
   absl::Status OpenStore(int n, Life* life);
   server::NodeSeams SeamsOf(int n, Life* life);
   // As server::Membership does: a node knows only the peers that it has heard of in this life,

@@ -14,6 +14,7 @@
 #include "kv/storage/mvcc_key.h"
 #include "kv/txn/range_directory.h"
 #include "sim/operator.h"
+#include "sim/regions/goal_checks.h"
 #include "sim/workload.h"
 #include "sql/services/load_records.h"
 
@@ -153,7 +154,29 @@ Convergence::Replicas Convergence::AllReplicas() {
   return replicas;
 }
 
+bool Convergence::AreCompleteInRegions(const Replicas& all) const {
+  const StayingNodes nodes = cluster_->Staying();
+  for (const auto& [range, replicas] : all) {
+    const range::RangeDescriptor& descriptor = replicas.begin()->second.descriptor;
+    std::set<kv::NodeId> holders;
+    for (const auto& [n, status] : replicas) {
+      if (status.descriptor != descriptor) return false;
+      holders.insert(SimCluster::id(n));
+    }
+    if (!HasItsReplicas(descriptor, holders, nodes)) return false;
+  }
+  return !all.empty();
+}
+
+bool Convergence::CannotLeave(int n) {
+  const StayingNodes nodes = cluster_->Staying();
+  return std::ranges::any_of(cluster_->Statuses(n), [&nodes](const store::RangeStatus& status) {
+    return !status.descriptor.goal.regions.empty() && LacksNodes(status.descriptor, nodes);
+  });
+}
+
 bool Convergence::AreComplete(const Replicas& all) const {
+  if (cluster_->options().regions) return AreCompleteInRegions(all);
   const size_t nodes = cluster_->members().size();
   for (const auto& [range, replicas] : all) {
     const store::RangeStatus& first = replicas.begin()->second;
@@ -206,7 +229,7 @@ std::vector<std::string> Convergence::WaitForPlacement() {
   const auto is_leaving = [this](int n) {
     const auto records = cluster_->node(first()).registry().records();
     return records.has_value() && records->contains(SimCluster::id(n)) &&
-           records->at(SimCluster::id(n)).status != kv::NodeStatus::kActive;
+           records->at(SimCluster::id(n)).status != kv::NodeStatus::kActive && !CannotLeave(n);
   };
   // The last step of a decommission takes no order: the node discards an abandoned learner itself.
   while (std::ranges::any_of(cluster_->members(), is_leaving) && scheduler_->now_ns() < deadline_ns)

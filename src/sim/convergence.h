@@ -62,6 +62,9 @@ class Convergence {
 
   Replicas AllReplicas();
   bool AreComplete(const Replicas& all) const;
+  bool AreCompleteInRegions(const Replicas& all) const;
+  // Whether it has a voter that no other node may take.
+  bool CannotLeave(int n);
   bool ReplicasAgree();
   uint64_t PlannerOrders();
   std::vector<std::string> FindDifferences();

@@ -30,14 +30,23 @@ Task<void> TrySplitAt(kv::Db* db, kv::Key key) {
   (void)co_await SplitAt(db, std::move(key));
 }
 
+// Few runs have regions, so their faults strike more often there.
+std::vector<Fault> Weighted(const std::set<Fault>& faults) {
+  std::vector<Fault> weighted;
+  for (const Fault fault : faults)
+    weighted.insert(weighted.end(), fault >= Fault::kRegion ? 3 : 1, fault);
+  return weighted;
+}
+
 }  // namespace
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",    "pause",    "partition", "oneway",    "weather",      "skew",    "jump",
-      "slowdisk", "diskfail", "strobe",    "stalldisk", "cancel",       "swizzle", "spread",
-      "drain",    "split",    "lose",      "join",      "decommission", "zone",    "merge",
-      "corrupt",  "fulldisk", "link",      "ahead"};
+      "crash",      "pause",    "partition", "oneway",    "weather",      "skew",    "jump",
+      "slowdisk",   "diskfail", "strobe",    "stalldisk", "cancel",       "swizzle", "spread",
+      "drain",      "split",    "lose",      "join",      "decommission", "zone",    "merge",
+      "corrupt",    "fulldisk", "link",      "ahead",     "region",       "isolate", "regionlink",
+      "regionskew", "alter",    "movetable", "dropspace"};
   return names;
 }
 
@@ -47,7 +56,7 @@ Nemesis::Nemesis(SimScheduler* scheduler, SimNetwork* network, SimCluster* clust
       network_(network),
       cluster_(cluster),
       options_(std::move(options)),
-      faults_(options_.faults.begin(), options_.faults.end()),
+      faults_(Weighted(options_.faults)),
       print_(print),
       rng_(rng),
       operator_(cluster, rng_.Fork()) {
@@ -188,6 +197,17 @@ void Nemesis::Strike() {
     case Fault::kMerge:
     case Fault::kCorrupt:
       return StrikeOperation(fault);
+    case Fault::kRegion:
+      return StrikeRegion();
+    case Fault::kIsolate:
+    case Fault::kRegionLink:
+      return StrikeCutRegions(fault);
+    case Fault::kRegionSkew:
+      return StrikeRegionSkew();
+    case Fault::kAlter:
+    case Fault::kMoveTable:
+    case Fault::kDropSpace:
+      return StrikeTablespace(fault);
   }
 }
 
@@ -337,9 +357,9 @@ bool Nemesis::Drains(int n) const {
 
 void Nemesis::StrikeSplit() {
   // Each costs every event of the rest of the run a little.
-  static constexpr size_t kRangesMax = 6;
+  const size_t ranges_max = cluster_->options().regions ? 10 : 6;
   const auto n = static_cast<int>(rng_.Below(static_cast<uint64_t>(cluster_->size())));
-  if (!cluster_->running(n) || cluster_->Statuses(n).size() >= kRangesMax) return;
+  if (!cluster_->running(n) || cluster_->Statuses(n).size() >= ranges_max) return;
   const std::vector<kv::Key> rows = RowsOf(cluster_->engine(n));
   if (rows.empty()) return;
   const kv::Key& key = rows[rng_.Below(rows.size())];
@@ -381,6 +401,60 @@ void Nemesis::StrikeZone() {
     if (for_good) cluster_->Lose(n);
     if (cluster_->running(n)) CrashForAWhile(n, CrashKind::kPowerCut);
   }
+}
+
+std::set<int> Nemesis::RegionOf(int n) const {
+  std::set<int> nodes;
+  for (const int member : cluster_->members()) {
+    if (SimCluster::region(member) == SimCluster::region(n)) nodes.insert(member);
+  }
+  return nodes;
+}
+
+void Nemesis::StrikeRegion() {
+  const int victim = Victim();
+  const std::set<int> nodes = RegionOf(victim);
+  const bool for_good = rng_.Chance(1, 2) && operator_.CanLose(nodes);
+  Begin(Fault::kRegion,
+        fmt::format("region {} {}", SimCluster::region(victim), for_good ? "is lost" : "crashes"));
+  if (for_good) ++cluster_->counters()["regions lost"];
+  for (const int n : nodes) {
+    if (for_good) cluster_->Lose(n);
+    if (cluster_->running(n)) CrashForAWhile(n, CrashKind::kPowerCut);
+  }
+}
+
+void Nemesis::StrikeCutRegions(Fault fault) {
+  const int victim = Victim();
+  // Consecutive nodes are in different regions.
+  const int other = victim + 1 + static_cast<int>(rng_.Below(2));
+  const std::set<int> inside = RegionOf(victim);
+  const std::set<int> beyond = RegionOf(other);
+  const bool isolates = fault == Fault::kIsolate;
+  for (const int n : cluster_->members()) {
+    if (isolates ? inside.contains(n) : !beyond.contains(n)) continue;
+    for (const int from : inside) CutBothWays(from, n);
+  }
+  Begin(fault, fmt::format("cut region {} from {}", SimCluster::region(victim),
+                           isolates ? std::string("all") : SimCluster::region(other)));
+  Later(DurationNs(200, 15'000), [this] { network_->MendAll(); });
+}
+
+void Nemesis::StrikeRegionSkew() {
+  const int64_t max_us = SkewMaxUs(options_);
+  const int victim = Victim();
+  const int64_t skew_us = rng_.Between(-max_us, max_us);
+  Begin(Fault::kRegionSkew,
+        fmt::format("clocks of region {} off by {} us", SimCluster::region(victim), skew_us));
+  for (const int n : RegionOf(victim)) SetSkew(n, skew_us);
+}
+
+void Nemesis::StrikeTablespace(Fault fault) {
+  TablespaceOperator& tablespaces = *options_.tablespaces;
+  const std::string what = fault == Fault::kAlter       ? tablespaces.Alter()
+                           : fault == Fault::kMoveTable ? tablespaces.MoveTable()
+                                                        : tablespaces.CreateAndDrop();
+  if (!what.empty()) Begin(fault, what);
 }
 
 void Nemesis::StrikeFullDisk() {

@@ -19,6 +19,7 @@
 #include "sim/convergence.h"
 #include "sim/network.h"
 #include "sim/operator.h"
+#include "sim/regions/tablespace_operator.h"
 #include "sim/scheduler.h"
 
 namespace steno::sim {
@@ -49,6 +50,14 @@ enum class Fault {
   kFullDisk,      // a disk, now and then all of them, is short of space or full
   kLink,          // one link is broken for long, in one direction or both
   kAhead,         // a clock is an hour ahead, until it is corrected and its node restarted
+  // These need a cluster with regions.
+  kRegion,      // all nodes of a region crash for a while, or are lost for good
+  kIsolate,     // a region is cut off from the two others
+  kRegionLink,  // two regions are cut off from each other
+  kRegionSkew,  // the clocks of a region differ from the others', within the bound
+  kAlter,       // a tablespace gets another goal
+  kMoveTable,   // a table goes to another tablespace
+  kDropSpace,   // a tablespace is created, filled and dropped
 };
 
 // "crash", "pause", ... in the order of the enumeration.
@@ -60,6 +69,8 @@ struct NemesisOptions {
   int64_t pause_max_ms = 4'000;
   int64_t max_offset_us = 500'000;
   int64_t round_trip_max_us = 0;
+  // For the faults that change tablespaces. It outlives the last strike.
+  TablespaceOperator* tablespaces = nullptr;
 };
 
 class Nemesis {
@@ -111,11 +122,18 @@ class Nemesis {
   void StrikeAhead();
   void CorrectClock();
   void StrikeOperation(Fault fault);
+  void StrikeRegion();
+  // `fault`: kIsolate or kRegionLink.
+  void StrikeCutRegions(Fault fault);
+  void StrikeRegionSkew();
+  void StrikeTablespace(Fault fault);
   bool Drains(int n) const;
   // Until then.
   void Strobe(int victim, int64_t amplitude_us, int64_t end_ns);
 
   int Victim();
+  // The members in the region of node `n`.
+  std::set<int> RegionOf(int n) const;
   void CutBothWays(int a, int b);
   void CutOneWay(int from, int to);
   void SetDiskSpeed(int n, DiskSpeed speed);

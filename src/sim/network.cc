@@ -127,6 +127,7 @@ void SimNetwork::Arrive(kv::NodeId from, kv::NodeId to, std::string frame) {
   if (it == ends_.end() || !it->second->handler) return;
   ++counters_.delivered;
   counters_.delivered_bytes += frame.size();
+  if (observer_) observer_(to, frame);
   // As work of the receiver, so that a paused one gets it when it goes on.
   scheduler_->At(scheduler_->now_ns(), it->second->process,
                  [end = it->second, from, frame = std::move(frame)]() mutable {

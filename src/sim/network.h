@@ -16,6 +16,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -72,6 +73,10 @@ class SimNetwork {
     reply_bytes_max_ = bytes_max;
     on_refused_ = std::move(on_refused);
   }
+  // `observer` sees each frame that is delivered from now on; null: nobody does.
+  void Observe(std::function<void(kv::NodeId to, std::string_view frame)> observer) {
+    observer_ = std::move(observer);
+  }
   // Frames from `from` to `to` are lost from now on, those under way too.
   void Cut(kv::NodeId from, kv::NodeId to) { cut_[{from, to}] = true; }
   void Mend(kv::NodeId from, kv::NodeId to) { cut_.erase({from, to}); }
@@ -116,6 +121,7 @@ class SimNetwork {
   RegionRoundTripsUs round_trips_us_ = {};
   int64_t reply_bytes_max_ = INT64_MAX;
   std::function<void(std::string)> on_refused_;
+  std::function<void(kv::NodeId, std::string_view)> observer_;
   std::map<kv::NodeId, std::shared_ptr<Attached>> ends_;
   std::map<std::pair<kv::NodeId, kv::NodeId>, bool> cut_;
   std::set<kv::NodeId> clogged_;

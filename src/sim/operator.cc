@@ -68,6 +68,7 @@ std::string Operator::Decommission() {
   std::erase_if(staying, [this](int n) { return leaving_.contains(n); });
   const int gateway = AnyRunning();
   if (gateway < 0 || std::ssize(staying) <= cluster::kReplicationFactor) return "";
+  if (KeepsNodesForAudit()) return "";
   const int victim = staying[rng_.Below(staying.size())];
   leaving_.insert(victim);
   const int64_t cancel_ns = rng_.Chance(1, 4) ? rng_.Between(1, 3'000) * kNsPerMs : 0;
@@ -92,6 +93,8 @@ std::string Operator::Corrupt() {
   // Two corrupt replicas of a range would leave no majority.
   const int n = AnyRunning();
   if (n < 0 || has_corrupted_ || cluster_->members().size() < kAuditNodesMin) return "";
+  const bool has_shrunk = !leaving_.empty() || std::ssize(cluster_->members()) < cluster_->size();
+  if (has_shrunk && cluster_->options().regions) return "";
   for (const store::RangeStatus& status : cluster_->Statuses(n)) {
     // A leader would pass it on with a snapshot.
     if (status.leader || status.voters < 3 || !rng_.Chance(1, 2)) continue;
@@ -104,9 +107,10 @@ std::string Operator::Corrupt() {
 
 bool Operator::CanLose(const std::set<int>& nodes) const {
   if (has_corrupted_ && cluster_->members().size() < nodes.size() + kAuditNodesMin) return false;
+  if (KeepsNodesForAudit()) return false;
   const auto is_gone = [&](const range::ReplicaDescriptor& replica) {
-    const int n = static_cast<int>(replica.node.value()) - 1;
-    return nodes.contains(n) || cluster_->lost(n);
+    const int n = SimCluster::machine(replica.node);
+    return !replica.non_voter && (nodes.contains(n) || cluster_->lost(n));
   };
   int staying = 0;
   for (const int n : cluster_->members()) {
@@ -118,7 +122,10 @@ bool Operator::CanLose(const std::set<int>& nodes) const {
       // A change that is in flight, or ordered, may take one voter away.
       const auto gone = std::ranges::count_if(status.descriptor.replicas, is_gone);
       if (status.voters < 3 || (gone > 0 && 2 * gone >= status.voters)) return false;
-      if (status.voters != status.descriptor.replicas.size()) return false;
+      if (cluster::IsMoving(status.descriptor)) return false;
+      // Without that goal, five voters are about to become three, which may include both.
+      const bool stays_at_five = status.descriptor.goal.survive == kv::Survive::kRegion;
+      if (gone > 1 && !stays_at_five && cluster_->options().regions) return false;
     }
     if (!has_replica && n < 3 && cluster_->size() == 3) return false;
   }

@@ -31,6 +31,8 @@ class Operator {
  private:
   // A random node; -1 if that one is down.
   int AnyRunning();
+  // With `regions`, the departure of any node may leave a range too few replicas for an audit.
+  bool KeepsNodesForAudit() const { return has_corrupted_ && cluster_->options().regions; }
 
   SimCluster* const cluster_;
   Rng rng_;

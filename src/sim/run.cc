@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
@@ -18,6 +19,7 @@
 #include "sim/convergence.h"
 #include "sim/health_check.h"
 #include "sim/nemesis.h"
+#include "sim/regions/region_checks.h"
 #include "sim/upgrade.h"
 #include "sim/workload.h"
 
@@ -30,6 +32,10 @@ constexpr size_t kFaultsDrawnFirst = static_cast<size_t>(Fault::kSwizzle) + 1;
 constexpr auto kFaultDrawnLate = static_cast<size_t>(Fault::kSplit);
 
 constexpr int64_t kSetupNs = 60 * kNsPerSecond;
+// Each tablespace waits for its moves, and the tables' commits cross regions.
+constexpr int64_t kSetupInRegionsNs = 240 * kNsPerSecond;
+// A change of tablespaces has up to six statements of 15 s, and a lease waits before it goes home.
+constexpr int64_t kGoalsNs = 90 * kNsPerSecond;
 // The safety phase ends then, even if operations are left.
 constexpr int64_t kSafetyNs = 120 * kNsPerSecond;
 // "Bounded waits" in docs/guarantees.md.
@@ -41,6 +47,7 @@ struct Drawn {
   std::vector<std::string> workloads;
   std::set<Fault> faults;
   std::vector<std::string> fault_names;
+  std::optional<int> ops;  // in place of SimOptions::ops
   int keys = 0;
   int clients = 0;
   int64_t think_max_ms = 0;
@@ -198,11 +205,56 @@ void DrawLongFaults(const SimOptions& options, uint64_t seed, Drawn* drawn) {
   }
 }
 
+// Four in five of the seeds with distances, unless the faults or workloads are named.
+bool HasRegions(const SimOptions& options, uint64_t seed) {
+  const auto is_chosen = [&options](const std::string& name) {
+    return Chosen(options.faults, name);
+  };
+  const auto needs_them = [](const std::string& name) { return name.starts_with("sql_regions"); };
+  if (options.regions || std::ranges::any_of(options.workloads, needs_them) ||
+      std::any_of(FaultNames().begin() + static_cast<int64_t>(Fault::kRegion), FaultNames().end(),
+                  is_chosen)) {
+    return true;
+  }
+  return is_chosen("all") && Chosen(options.workloads, "all") && seed % 4 == 0 && seed % 20 != 0;
+}
+
+// It comes last, and overrides the shape of the cluster.
+void DrawRegionsAndTheirFaults(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
+  // Four nodes are enough for `regions`, five for five voters, and seven for a home of three zones.
+  constexpr std::array kNodes = {4, 4, 4, 5, 5, 5, 6, 7, 7, 9};
+  ClusterOptions& cluster = drawn->cluster;
+  cluster.regions = true;
+  cluster.nodes = kNodes.at(rng->Below(kNodes.size()));
+  cluster.zones = 0;
+  cluster.format = kv::kFormat.highest;
+  cluster.tuning.home_stable_ns = rng->Between(0, 8'000) * kNsPerMs;
+  drawn->finalize_at_ops_left.reset();
+  if (seed % 4 != 0) {
+    for (int64_t& us : drawn->round_trips_us) us = rng->Between(2'000, 60'000);
+  }
+  if (Chosen(options.workloads, "all")) {
+    drawn->workloads.emplace_back("sql_regions");
+    // Each node makes every second of the run dearer.
+    drawn->ops = (options.ops + 1) / 2;
+  }
+  drawn->faults.erase(Fault::kZone);
+  std::erase(drawn->fault_names, FaultNames()[static_cast<size_t>(Fault::kZone)]);
+  for (auto i = static_cast<size_t>(Fault::kRegion); i < FaultNames().size(); ++i) {
+    const bool lucky = rng->Chance(2, 3);
+    if (!(Chosen(options.faults, "all") ? lucky : Chosen(options.faults, FaultNames()[i])))
+      continue;
+    drawn->faults.insert(static_cast<Fault>(i));
+    drawn->fault_names.push_back(FaultNames()[i]);
+  }
+}
+
 // Whether a third node is sure to be there that can relay.
 bool SurvivesBrokenLink(const Drawn& drawn) {
   const auto has = [&drawn](Fault fault) { return drawn.faults.contains(fault); };
   return has(Fault::kLink) && !has(Fault::kLose) && !has(Fault::kDecommission) &&
-         !has(Fault::kZone) && kv::HasFormat(drawn.cluster.format, kv::ClusterFormat::kEighth);
+         !has(Fault::kZone) && !has(Fault::kRegion) &&
+         kv::HasFormat(drawn.cluster.format, kv::ClusterFormat::kEighth);
 }
 
 Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
@@ -272,14 +324,15 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   DrawLongFaults(options, seed, &drawn);
   if (Chosen(drawn.workloads, "sql_table_lock")) drawn.cluster.large_change_rows = 1;
   if (options.hold_faults) drawn.hold_after_ns = rng.Between(2'000, 20'000) * kNsPerMs;
+  if (HasRegions(options, seed)) DrawRegionsAndTheirFaults(options, seed, &rng, &drawn);
   return drawn;
 }
 
 std::string ReplayLine(const SimOptions& options, uint64_t seed) {
-  return fmt::format("replay: steno sim --seed={} --ops={} --faults={} --workload={}{}", seed,
-                     options.ops, absl::StrJoin(options.faults, ","),
-                     absl::StrJoin(options.workloads, ","),
-                     options.hold_faults ? " --hold-faults" : "");
+  return fmt::format(
+      "replay: steno sim --seed={} --ops={} --faults={} --workload={}{}{}", seed, options.ops,
+      absl::StrJoin(options.faults, ","), absl::StrJoin(options.workloads, ","),
+      options.hold_faults ? " --hold-faults" : "", options.regions ? " --regions" : "");
 }
 
 // A failed CHECK ends the process: the replay line is ready before it happens.
@@ -296,14 +349,21 @@ class Run {
         network_(&scheduler_, rng.Fork()),
         cluster_(&scheduler_, &network_, drawn.cluster, rng.Fork(),
                  [this](std::string what) { Violation(std::move(what)); }),
-        nemesis_(
-            &scheduler_, &network_, &cluster_,
-            {.faults = drawn.faults, .round_trip_max_us = std::ranges::max(drawn.round_trips_us)},
-            rng.Fork(), options.trace),
+        nemesis_(&scheduler_, &network_, &cluster_,
+                 {.faults = drawn.faults,
+                  .round_trip_max_us = std::ranges::max(drawn.round_trips_us),
+                  .tablespaces = &tablespaces_},
+                 rng.Fork(), options.trace),
         clients_(&scheduler_, &cluster_,
-                 {.clients = drawn.clients, .ops = options.ops, .think_max_ms = drawn.think_max_ms},
+                 {.clients = drawn.clients,
+                  .ops = drawn.ops.value_or(options.ops),
+                  .think_max_ms = drawn.think_max_ms},
                  rng.Fork()),
-        upgrade_(&scheduler_, &cluster_) {
+        upgrade_(&scheduler_, &cluster_),
+        regions_(&scheduler_, &network_, &cluster_,
+                 [this](std::string what) { Violation(std::move(what)); }),
+        tablespaces_(&cluster_, &regions_.watch(), rng.Fork(),
+                     [this](std::string what) { Violation(std::move(what)); }) {
     network_.SetDistances(drawn.round_trips_us);
     network_.LimitReplies(drawn.reply_bytes_max,
                           [this](std::string what) { Violation(std::move(what)); });
@@ -329,6 +389,7 @@ class Run {
     report.recovery_ns = recovery_ns_;
     report.counters = cluster_.counters();
     ++report.counters[fmt::format("runs that begin at format {}", drawn_.cluster.format)];
+    if (drawn_.cluster.regions) ++report.counters["runs with regions"];
     for (const auto& workload : workloads_) {
       for (const auto& [name, count] : workload->counters()) report.counters[name] += count;
     }
@@ -346,10 +407,25 @@ class Run {
         "at {:.6f} s: {}", static_cast<double>(scheduler_.now_ns()) / kNsPerSecond, what));
   }
 
+  bool SetupRegions(Convergence* convergence, int64_t deadline_ns) {
+    regions_.Start();
+    if (convergence->WaitForReplicas(deadline_ns) && tablespaces_.Setup(convergence, deadline_ns)) {
+      return true;
+    }
+    Violation("the tablespaces could not be set up:" + convergence->DescribeReplicas());
+    return false;
+  }
+
   bool Setup() {
     Convergence convergence(&scheduler_, &cluster_);
-    const int64_t deadline_ns = scheduler_.now_ns() + kSetupNs;
+    const bool has_regions = drawn_.cluster.regions;
+    const int64_t deadline_ns = scheduler_.now_ns() + (has_regions ? kSetupInRegionsNs : kSetupNs);
+    if (has_regions && !SetupRegions(&convergence, deadline_ns)) return false;
     for (const auto& workload : workloads_) {
+      if (has_regions &&
+          !tablespaces_.ChooseDefaultFor(workload->name(), &convergence, deadline_ns)) {
+        return false;
+      }
       auto setup = [w = workload.get()](Gateway gateway) { return w->Setup(gateway); };
       if (!convergence.RunUntilTrue(0, setup, deadline_ns)) {
         Violation(fmt::format("{} could not be set up", workload->name()));
@@ -442,6 +518,12 @@ class Run {
     if (violations_.empty() && !clients_.WaitUntilIdle(begin_ns + kRecoveryNs)) {
       Violation("an operation neither ended nor failed after all faults were over");
     }
+    while (tablespaces_.is_busy() && violations_.empty()) {
+      if (scheduler_.now_ns() > begin_ns + kRecoveryNs + kGoalsNs) {
+        Violation("a change of tablespaces has outlasted its statement_timeout");
+      }
+      scheduler_.RunNext();
+    }
     return violations_.empty();
   }
 
@@ -460,6 +542,10 @@ class Run {
     for (std::string& what : convergence.CheckTables()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForDroppedRows()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForPlacement()) Violation(std::move(what));
+    if (drawn_.cluster.regions) {
+      const int64_t deadline_ns = scheduler_.now_ns() + kGoalsNs;
+      for (std::string& what : regions_.WaitForGoals(deadline_ns)) Violation(std::move(what));
+    }
     for (std::string& what : convergence.WaitForMap()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForCommits()) Violation(std::move(what));
     for (std::string& what : convergence.CompareReplicas()) Violation(std::move(what));
@@ -489,6 +575,8 @@ class Run {
   Nemesis nemesis_;
   Clients clients_;
   Upgrade upgrade_;
+  RegionChecks regions_;
+  TablespaceOperator tablespaces_;
   HealthCheck health_{&scheduler_, &cluster_};
 };
 
@@ -532,6 +620,7 @@ SimReport RunSeed(const SimOptions& options, uint64_t seed) {
     if (drawn.round_trips_us != RegionRoundTripsUs()) {
       std::printf("  round trips of %s us\n", absl::StrJoin(drawn.round_trips_us, ", ").c_str());
     }
+    if (drawn.cluster.regions) std::printf("  %d nodes in three regions\n", drawn.cluster.nodes);
     std::fflush(stdout);
   }
   const std::string replay = ReplayLine(options, seed) + "\n";

@@ -28,6 +28,8 @@ struct SimOptions {
   std::vector<std::string> workloads = {"all"};
   // The faults of one moment last, and every request must still end within its bound.
   bool hold_faults = false;
+  // Every run has regions and tablespaces, not only one seed in five.
+  bool regions = false;
   // Prints faults as they strike, and the nodes' logs.
   bool trace = false;
   // Prints what each run has drawn, and the counters of all.

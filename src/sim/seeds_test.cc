@@ -93,6 +93,19 @@ const Counters& SeenAtLeast() {
       {"watch: changes", 300},
       {"watch: seen", 600},
       {"watch: compactions", 20},
+      {"runs with regions", 40},
+      {"goals met", 60},
+      {"non-voters at rest", 20},
+      {"commits checked beside non-voters", 100},
+      {"confined rows seen in a log entry", 200},
+      {"confined rows seen in a snapshot", 1},
+      {"tablespaces: altered", 3},
+      {"tablespaces: tables moved", 3},
+      {"tablespaces: dropped", 1},
+      {"sql_regions: rates read", 100},
+      {"sql_regions: prices changed", 30},
+      {"sql_regions: transfers", 20},
+      {"sql_regions: stale totals read", 10},
   };
   return least;
 }
@@ -274,6 +287,19 @@ TEST(SimSeeds, StreamsKeepACopy) {
   EXPECT_EQ(RunSeeds(15001, 6, faults, {"sql_stream"}, &counted), 0);
   EXPECT_GE(counted["sql_stream: applied"], 100U);
   EXPECT_GE(counted["sql_stream: maintained"], 5U);
+}
+
+// No drawn seed has a stream, whose operation log holds whole rows.
+TEST(SimSeeds, StreamsAndBuildsKeepRowsInTheirRegions) {
+  Counters counted;
+  const SimOptions options = {.seed = 24001,
+                              .seeds = 3,
+                              .ops = 200,
+                              .faults = {"region", "alter", "movetable", "split"},
+                              .workloads = {"sql_regions", "sql_stream", "sql_index"}};
+  EXPECT_EQ(RunSim(options, &counted), 0);
+  EXPECT_GE(counted["sql_stream: applied"], 10U);
+  EXPECT_GE(counted["sql_index: schema changes"], 5U);
 }
 
 TEST(SimSeeds, VectorIndexesMatchTheirRows) {

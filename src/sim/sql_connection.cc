@@ -207,6 +207,13 @@ Task<sql::SqlStatus> SqlConnection::RunPrepared(std::string text,
   }
 }
 
+Task<void> SqlConnection::Close() {
+  if (session_ == nullptr) co_return;
+  co_await session_->Close();
+  session_.reset();
+  prepared_.clear();
+}
+
 Task<void> SqlConnection::Reset() {
   if (session_ == nullptr || session_->status() == sql::TransactionStatus::kIdle) co_return;
   use_prepared_ = false;

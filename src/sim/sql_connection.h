@@ -59,6 +59,8 @@ class SqlConnection {
   }
   // Rolls back if a transaction is open, so that the next user of the connection finds none.
   Task<void> Reset();
+  // Ends the session. The next statement logs in again.
+  Task<void> Close();
   // How many statements have ended, with rows or an error.
   uint64_t answers() const { return answers_; }
   sql::SessionFactory& sessions() const { return *sessions_; }

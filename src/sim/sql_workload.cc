@@ -25,6 +25,10 @@ constexpr std::array<int, 3> kReservationTimeoutsMs = {0, 60, 5000};
 
 }  // namespace
 
+bool FaultsCanCause(std::string_view sqlstate) {
+  return std::ranges::find(kExpected, sqlstate) != kExpected.end();
+}
+
 Task<void> SqlWorkload::RunOp(OpContext context) {
   SqlConnection* const sql = context.gateway.sql;
   sql->UsePrepared(context.rng.Chance(1, 2));
@@ -42,7 +46,7 @@ Outcome SqlWorkload::Judge(const SqlAnswer& answer) {
   if (answer.has_value()) return Outcome::kOk;
   const sql::SqlError& error = answer.error();
   ++counters()["sqlstate " + error.sqlstate];
-  if (std::ranges::find(kExpected, error.sqlstate) == kExpected.end() && !Expects(error.sqlstate)) {
+  if (!FaultsCanCause(error.sqlstate) && !Expects(error.sqlstate)) {
     Violation(
         fmt::format("unexpected error {}: {} {}", error.sqlstate, error.message, error.detail));
   }

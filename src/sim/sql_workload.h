@@ -13,6 +13,8 @@
 
 namespace steno::sim {
 
+bool FaultsCanCause(std::string_view sqlstate);
+
 class SqlWorkload : public Workload {
  public:
   Task<void> RunOp(OpContext context) final;

@@ -8,6 +8,7 @@
 #include "sim/history_workload.h"
 #include "sim/keys_workload.h"
 #include "sim/reference_workload.h"
+#include "sim/regions/regions_workload.h"
 #include "sim/register_workload.h"
 #include "sim/ring_workload.h"
 #include "sim/sql_append_workload.h"
@@ -99,7 +100,9 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "sql_stream",
                                                            "sql_stream_skipping",
                                                            "sql_table_lock",
-                                                           "sql_vector"};
+                                                           "sql_vector",
+                                                           "sql_regions",
+                                                           "sql_regions_stale"};
   return names;
 }
 
@@ -141,6 +144,9 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));
   if (name == "sql_stream" || name == "sql_stream_skipping") {
     return std::make_unique<SqlStreamWorkload>(name != "sql_stream", std::move(fail));
+  }
+  if (name == "sql_regions" || name == "sql_regions_stale") {
+    return std::make_unique<SqlRegionsWorkload>(name != "sql_regions", std::move(fail));
   }
   if (name == "sql_vector") return std::make_unique<SqlVectorWorkload>(std::move(fail));
   if (name == "sql_table_lock") return std::make_unique<SqlTableLockWorkload>(std::move(fail));

@@ -31,6 +31,8 @@ void AddSimCommand(CLI::App& app, int* exit_code) {
       ->delimiter(',');
   AddSwitch(command, "hold-faults", options->hold_faults,
             "Let the faults of a random moment last, and check that every request still ends");
+  AddSwitch(command, "regions", options->regions,
+            "Give every run regions and tablespaces, instead of one seed in five");
   AddSwitch(command, "trace", options->trace, "Print the injected faults and the nodes' logs");
   command->callback([options, exit_code] { *exit_code = sim::RunSim(*options); });
 }

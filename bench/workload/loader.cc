@@ -105,15 +105,20 @@ absl::Status DropTables(const Scenario& scenario, Session& session) {
   return session.Run("DROP SCHEMA " + schema).status();
 }
 
-absl::Status CreateTables(const Scenario& scenario, Session& session) {
+absl::Status CreateTables(const Scenario& scenario, const std::vector<std::string>& tablespaces,
+                          Session& session) {
+  // Steno may ignore an unknown name in a TABLESPACE clause.
+  for (const std::string& name : tablespaces) {
+    ASSIGN_OR_RETURN(
+        const Rows found,
+        session.Query("SELECT 1 FROM pg_catalog.pg_tablespace WHERE spcname = $1", {name}));
+    if (found.count() == 0)
+      return absl::NotFoundError(fmt::format("there is no tablespace {}", name));
+  }
   RETURN_IF_ERROR(session.Run(fmt::format("CREATE SCHEMA {}", scenario.name())).status());
   for (const Table& table : scenario.tables()) {
-    RETURN_IF_ERROR(
-        session.Run(fmt::format("CREATE TABLE {} ({})", table.name, table.columns)).status());
-    for (const std::string& columns : table.indexes) {
-      RETURN_IF_ERROR(
-          session.Run(fmt::format("CREATE INDEX ON {} ({})", table.name, columns)).status());
-    }
+    for (const std::string& statement : CreateStatements(table, scenario.size(), tablespaces))
+      RETURN_IF_ERROR(session.Run(statement).status());
   }
   return session.Run("CREATE TABLE loaded (size bigint PRIMARY KEY)").status();
 }

@@ -9,7 +9,8 @@ namespace steno::workload {
 
 // Removes the tables, and the schema if nothing else is in it.
 absl::Status DropTables(const Scenario& scenario, Session& session);
-absl::Status CreateTables(const Scenario& scenario, Session& session);
+absl::Status CreateTables(const Scenario& scenario, const std::vector<std::string>& tablespaces,
+                          Session& session);
 // Loads all parts, and shows how far it is where somebody is watching. The sessions' options are
 // those of `options`.
 absl::Status LoadRows(const Scenario& scenario, const SessionOptions& options, int connections);

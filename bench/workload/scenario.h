@@ -28,7 +28,14 @@ struct Table {
   std::string name;
   std::string columns;  // what stands between the parentheses of CREATE TABLE
   std::vector<std::string> indexes;
+  // A column that numbers the scenario's units from 1, by which the table can be partitioned.
+  std::string unit_column = {};
 };
+
+// Returns the DDL of a table with `size` units. With `tablespaces`, it gets a partition in each,
+// and the units go to them in turn.
+std::vector<std::string> CreateStatements(const Table& table, int64_t size,
+                                          const std::vector<std::string>& tablespaces);
 
 // Rows that one COPY brings. `write` appends the same ones each time, so they can be sent again.
 struct LoadPart {

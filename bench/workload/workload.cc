@@ -85,7 +85,7 @@ std::string Load(const InitOptions& options, const Scenario& scenario,
     const bool others = SqlState(status) == "2BP01";
     if (!status.ok()) return Explain(status) + (others ? "\nother tables are in the schema" : "");
   }
-  absl::Status status = CreateTables(scenario, session);
+  absl::Status status = CreateTables(scenario, options.tablespaces, session);
   if (!status.ok()) {
     const bool there = SqlState(status) == "42P06";
     return Explain(status) + (there ? "\n--drop replaces the tables" : "");

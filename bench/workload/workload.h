@@ -26,7 +26,8 @@ struct CommonOptions {
 
 struct InitOptions : CommonOptions {
   int connections = 4;
-  bool drop = false;  // tables that are there
+  bool drop = false;                     // tables that are there
+  std::vector<std::string> tablespaces;  // see CreateStatements
 };
 
 struct RunOptions : CommonOptions {

@@ -214,5 +214,18 @@ class WorkloadRunner : public datadriven::Runner {
 };
 STENO_REGISTER_DATA_TESTS(Workload, "testdata", WorkloadRunner);
 
+TEST(CreateStatements, GiveUnitsToTablespacesInTurn) {
+  const Table table{"t", "w int", {"w"}, "w"};
+  const std::vector<std::string> expected = {
+      "CREATE TABLE t (w int) PARTITION BY LIST (w)",
+      R"(CREATE TABLE t_1 PARTITION OF t FOR VALUES IN (1, 3) TABLESPACE "a")",
+      R"(CREATE TABLE t_2 PARTITION OF t FOR VALUES IN (2) TABLESPACE "b""c")",
+      "CREATE INDEX ON t (w)"};
+  EXPECT_EQ(expected, CreateStatements(table, 3, {"a", "b\"c"}));
+  EXPECT_EQ(3U, CreateStatements(table, 1, {"a", "b"}).size());
+  EXPECT_EQ("CREATE TABLE t (w int)", CreateStatements(table, 3, {})[0]);
+  EXPECT_EQ(1U, CreateStatements({"item", "i int", {}}, 3, {"a"}).size());
+}
+
 }  // namespace
 }  // namespace steno::workload

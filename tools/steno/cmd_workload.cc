@@ -136,7 +136,13 @@ void AddWorkloadCommand(CLI::App& app, int* exit_code) {
                    "Number of parallel connections for loading")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
+  init->add_option("--tablespaces", flags->init.tablespaces,
+                   "Partition the tpcc tables, and give the warehouses to these comma-separated "
+                   "tablespaces in turn")
+      ->delimiter(',');
   init->callback([flags, exit_code] {
+    if (!flags->init.tablespaces.empty() && flags->init.scenario != "tpcc")
+      throw CLI::ValidationError("--tablespaces", "only tpcc can be partitioned");
     *exit_code = Complete(*flags, &flags->init);
     if (*exit_code == 0) *exit_code = workload::RunInit(flags->init);
   });

@@ -45,5 +45,6 @@ if(TARGET steno)
   set_property(TEST cluster_scheduled_backup_changes APPEND PROPERTY LABELS long)
 
   # Each needs the whole machine for long.
-  set_property(TEST cluster_expiry_large cluster_heavy_statements cluster_loads APPEND PROPERTY LABELS long)
+  set_property(TEST cluster_demo_regions cluster_expiry_large cluster_heavy_statements cluster_loads
+               APPEND PROPERTY LABELS long)
 endif()

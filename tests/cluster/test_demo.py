@@ -1,20 +1,14 @@
 """steno demo: the bank's total holds while its commands kill, partition, restart and add nodes."""
 
-import fcntl
 import os
 import pathlib
-import pty
-import re
-import select
-import struct
 import subprocess
-import tempfile
-import termios
 import unittest
 import urllib.error
 import urllib.request
 
 import cluster as c
+from demo_terminal import DemoCase
 
 
 def health(console: str) -> int:
@@ -25,37 +19,9 @@ def health(console: str) -> int:
         return error.code
 
 
-class DemoTest(unittest.TestCase):
-    def setUp(self) -> None:
-        self.directory = self.enterContext(tempfile.TemporaryDirectory())
-        self.environment = {**os.environ, "TMPDIR": self.directory, "HOME": self.directory, "TERM": "xterm"}
-        self.terminal = -1
-
-    def expect(self, pattern: str, typed: str = "") -> re.Match[str]:
-        """Types a line, and waits for the pattern in what the terminal shows from then on."""
-        while typed and select.select([self.terminal], [], [], 0)[0]:
-            os.read(self.terminal, 1 << 16)
-        os.write(self.terminal, typed.encode() + b"\n" if typed else b"")
-        shown = ""
-
-        def has_appeared() -> bool:
-            nonlocal shown
-            while select.select([self.terminal], [], [], 0)[0]:
-                shown += os.read(self.terminal, 1 << 16).decode(errors="replace")
-            return re.search(pattern, shown) is not None
-
-        c.wait_until(has_appeared, 60, pattern)
-        return re.search(pattern, shown)
-
+class DemoTest(DemoCase):
     def test_the_total_holds(self) -> None:
-        self.terminal, other_end = pty.openpty()
-        self.addCleanup(os.close, self.terminal)
-        fcntl.ioctl(other_end, termios.TIOCSWINSZ, struct.pack("HHHH", 40, 120, 0, 0))
-        demo = subprocess.Popen([c.binary(), "demo", "--load"], stdin=other_end, stdout=other_end,
-                                stderr=other_end, env=self.environment)
-        self.addCleanup(demo.wait)
-        self.addCleanup(demo.kill)
-        os.close(other_end)
+        demo = self.start("--load")
         moving = r"{} nodes up \| [1-9]\d* transfers/s \| total 1019200.37, unchanged in"
         second, console = self.expect(r"node 1: .*\nnode (\d+): \S+ +(http://\S+)[\s\S]*=> ").groups()
         self.expect(moving.format("3 of 3"))

@@ -3,12 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <memory>
 #include <optional>
 
 #include "absl/time/clock.h"
 #include "base/rng.h"
-#include "shell/connection.h"
+#include "playground/client.h"
 
 namespace steno::playground {
 namespace {
@@ -63,47 +62,15 @@ constexpr absl::Duration kThinkTime = absl::Milliseconds(25);
 
 }  // namespace
 
-// A connection that moves to another node if its own is killed or cut off.
-class Bank::Client {
- public:
-  Client(const LocalCluster* cluster, size_t preference)
-      : cluster_(cluster), preference_(preference) {}
-
-  // Returns the first value of the result, an empty string if it has none, and nullopt on an error.
-  std::optional<std::string> Run(const std::string& sql) {
-    std::vector<DemoNode> nodes = cluster_->nodes();
-    std::erase_if(nodes, [](const DemoNode& node) { return !node.usable(); });
-    if (nodes.empty()) return std::nullopt;
-    const DemoNode& node = nodes[preference_ % nodes.size()];
-    if (node.process != process_ || PQstatus(connection_.get()) != CONNECTION_OK) {
-      const std::string url = node.SqlUrl() + "?application_name=demo&connect_timeout=2";
-      connection_.reset(PQconnectdb(url.c_str()));
-      PQsetNoticeProcessor(connection_.get(), [](void*, const char*) {}, nullptr);
-      process_ = node.process;
-    }
-    const shell::Result result(PQexec(connection_.get(), sql.c_str()));
-    if (PQresultStatus(result.get()) == PGRES_COMMAND_OK) return "";
-    if (PQntuples(result.get()) > 0) return PQgetvalue(result.get(), 0, 0);
-    return std::nullopt;
-  }
-  std::string error() const { return PQerrorMessage(connection_.get()); }
-
- private:
-  const LocalCluster* const cluster_;
-  const size_t preference_;
-  pid_t process_ = 0;
-  std::unique_ptr<PGconn, decltype(&PQfinish)> connection_{nullptr, PQfinish};
-};
-
 Bank::~Bank() {
   closing_ = true;
   for (std::thread& thread : threads_) thread.join();
 }
 
-absl::Status Bank::Open() {
-  Client client(cluster_, 0);
+absl::Status Bank::Open(bool split) {
+  DemoClient client(cluster_, 0);
   std::optional<std::string> total;
-  if (client.Run(kSampleData) && client.Run(kSplits)) total = client.Run(kTotal);
+  if (client.Run(kSampleData) && (!split || client.Run(kSplits))) total = client.Run(kTotal);
   if (!total.has_value())
     return absl::InternalError("cannot load the sample data: " + client.error());
   absl::MutexLock lock(&mu_);
@@ -115,7 +82,7 @@ absl::Status Bank::Open() {
 
 void Bank::Transfer(size_t number) {
   constexpr uint64_t kAccounts = 1000;
-  Client client(cluster_, number);
+  DemoClient client(cluster_, number);
   Rng rng = Rng::FromEntropy();
   for (; !closing_; absl::SleepFor(kThinkTime)) {
     if (!loaded_) continue;
@@ -131,7 +98,7 @@ void Bank::Transfer(size_t number) {
 }
 
 void Bank::Audit() {
-  Client client(cluster_, 0);
+  DemoClient client(cluster_, 0);
   for (absl::Time last = absl::Now(); !closing_; absl::SleepFor(kThinkTime)) {
     const double seconds = absl::ToDoubleSeconds(absl::Now() - last);
     if (seconds < 1) continue;

@@ -21,15 +21,14 @@ class Bank {
   explicit Bank(const LocalCluster* cluster) : cluster_(cluster) {}
   ~Bank();
 
-  // Creates the tables, and starts the clients and the auditor. Once.
-  absl::Status Open();
+  // Creates the tables, and starts the clients and the auditor. Once. With `split`, the accounts
+  // get several ranges.
+  absl::Status Open(bool split);
   void SetLoad(bool on) { loaded_ = on; }
   // For example "3 of 3 nodes up | 90 transfers/s | total 1019200.37, unchanged in 12 checks".
   std::string Summary() const ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  class Client;
-
   void Transfer(size_t number);
   void Audit() ABSL_LOCKS_EXCLUDED(mu_);
 

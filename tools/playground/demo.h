@@ -8,6 +8,7 @@ namespace steno::playground {
 
 struct DemoOptions {
   int nodes = 3;
+  bool regions = false;            // spread the nodes over distant regions
   std::string defaults = "steno";  // see steno.defaults
   bool sample = false;             // load the bank
   bool load = false;               // run transfers from the start; needs `sample`

@@ -17,6 +17,7 @@
 #include "absl/time/clock.h"
 #include "base/status_macros.h"
 #include "net/rpc/rpc.h"
+#include "playground/geography.h"
 
 namespace steno::playground {
 namespace {
@@ -125,8 +126,14 @@ std::string LocalCluster::LogOf(int number) const {
   return fmt::format("{}/node{}.log", directory_, number);
 }
 
-absl::Status LocalCluster::Spawn(int number) {
+std::string LocalCluster::LocalityOf(int number) const {
   constexpr int kZones = 3;
+  if (!has_regions_) return fmt::format("zone={:c}", 'a' + (number - 1) % kZones);
+  const int in_region = (number - 1) / static_cast<int>(kRegions.size());
+  return fmt::format("region={},zone={:c}", Get(number).region, 'a' + in_region % kZones);
+}
+
+absl::Status LocalCluster::Spawn(int number) {
   DemoNode node = Get(number);
   std::vector<std::string> join;
   for (const DemoNode& other : nodes()) {
@@ -139,7 +146,7 @@ absl::Status LocalCluster::Spawn(int number) {
       "--cache=32",
       fmt::format("--sql-memory={}", std::clamp<int64_t>(memory_mb / 4 / planned_nodes_, 1, 1024)),
       fmt::format("--store={}/node{}", directory_, number),
-      fmt::format("--locality=zone={:c}", 'a' + (number - 1) % kZones),
+      "--locality=" + LocalityOf(number),
       "--listen=" + Address(node.rpc_port),
       "--advertise=" + Address(node.proxy_port),
       "--sql=" + Address(node.sql_port),
@@ -170,7 +177,7 @@ absl::Status LocalCluster::Spawn(int number) {
   close(log);
   if (node.process < 0) return absl::InternalError("cannot start a process");
   Set(number, node);
-  return WaitUntilServing(number);
+  return absl::OkStatus();
 }
 
 absl::Status LocalCluster::WaitUntilServing(int number) {
@@ -198,7 +205,7 @@ absl::Status LocalCluster::WaitUntilServing(int number) {
   return absl::DeadlineExceededError("the node could not join within a minute");
 }
 
-absl::StatusOr<DemoNode> LocalCluster::Add() {
+absl::StatusOr<int> LocalCluster::Prepare() {
   const int number = static_cast<int>(nodes().size()) + 1;
   std::vector<uint16_t> ports;
   for (const int first : {26257, 5433, 8080}) {
@@ -209,12 +216,28 @@ absl::StatusOr<DemoNode> LocalCluster::Add() {
   const DemoNode node{.rpc_port = ports[0],
                       .proxy_port = network_.AddNode(number, ports[0]),
                       .sql_port = ports[1],
-                      .http_port = ports[2]};
+                      .http_port = ports[2],
+                      .region = has_regions_ ? kRegions[RegionOfNode(number)] : std::string_view()};
   if (node.proxy_port == 0 || std::ranges::count(ports, 0) > 0)
     return absl::UnavailableError("no port is free");
   Set(number, node);
-  RETURN_IF_ERROR(Spawn(number));
-  return Get(number);
+  return number;
+}
+
+absl::StatusOr<DemoNode> LocalCluster::Add() {
+  RETURN_IF_ERROR(AddTogether(1));
+  return nodes().back();
+}
+
+absl::Status LocalCluster::AddTogether(int count) {
+  std::vector<int> numbers;
+  for (int i = 0; i < count; ++i) {
+    ASSIGN_OR_RETURN(const int number, Prepare());
+    RETURN_IF_ERROR(Spawn(number));
+    numbers.push_back(number);
+  }
+  for (const int number : numbers) RETURN_IF_ERROR(WaitUntilServing(number));
+  return absl::OkStatus();
 }
 
 absl::Status LocalCluster::WaitUntilReplicated() const {
@@ -235,21 +258,37 @@ absl::Status LocalCluster::WaitUntilReplicated() const {
   return absl::DeadlineExceededError("the data was not replicated within a minute");
 }
 
-absl::Status LocalCluster::Kill(uint32_t id) {
-  ASSIGN_OR_RETURN(const int number, NumberOf(id));
-  DemoNode node = Get(number);
-  if (node.process == 0)
-    return absl::FailedPreconditionError(fmt::format("node {} is not running", id));
-  KillAndReap(std::exchange(node.process, 0));
-  node.isolated = false;
-  Set(number, node);
+absl::Status LocalCluster::Kill(const std::vector<uint32_t>& ids) {
+  std::vector<int> running;
+  for (const uint32_t id : ids) {
+    ASSIGN_OR_RETURN(const int number, NumberOf(id));
+    if (Get(number).process != 0) running.push_back(number);
+  }
+  if (running.empty()) {
+    return absl::FailedPreconditionError(
+        fmt::format("{} {} {} not running", ids.size() == 1 ? "node" : "nodes",
+                    fmt::join(ids, ", "), ids.size() == 1 ? "is" : "are"));
+  }
+  for (const int number : running) kill(Get(number).process, SIGKILL);
+  for (const int number : running) {
+    DemoNode node = Get(number);
+    KillAndReap(std::exchange(node.process, 0));
+    node.isolated = false;
+    Set(number, node);
+  }
   return absl::OkStatus();
 }
 
-absl::Status LocalCluster::Restart(uint32_t id) {
-  ASSIGN_OR_RETURN(const int number, NumberOf(id));
-  if (Get(number).process != 0) RETURN_IF_ERROR(Kill(id));
-  return Spawn(number);
+absl::Status LocalCluster::Restart(const std::vector<uint32_t>& ids) {
+  std::vector<int> numbers;
+  for (const uint32_t id : ids) {
+    ASSIGN_OR_RETURN(const int number, NumberOf(id));
+    if (Get(number).process != 0) RETURN_IF_ERROR(Kill({id}));
+    RETURN_IF_ERROR(Spawn(number));
+    numbers.push_back(number);
+  }
+  for (const int number : numbers) RETURN_IF_ERROR(WaitUntilServing(number));
+  return absl::OkStatus();
 }
 
 absl::Status LocalCluster::SetIsolated(uint32_t id, bool isolated) {

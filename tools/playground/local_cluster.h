@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -41,6 +42,7 @@ struct DemoNode {
   uint16_t http_port = 0;
   pid_t process = 0;  // 0: it is not running
   bool isolated = false;
+  std::string_view region;  // of kRegions, or empty
 
   bool usable() const { return id != 0 && process != 0 && !isolated; }
   std::string SqlUrl() const;
@@ -54,12 +56,18 @@ class LocalCluster {
 
   // Sets --defaults of the first node. Call it before Add.
   void set_defaults(const std::string& defaults) { defaults_ = defaults; }
+  // Puts the nodes into the regions of geography.h. Call it before Add.
+  void UseRegions() { has_regions_ = true; }
+  void SetDelayed(bool delayed) { network_.SetDelayed(delayed); }
   // The first node creates the cluster. Returns once the node serves SQL.
   absl::StatusOr<DemoNode> Add();
+  // Faster than one by one, but the nodes get their ids in any order. Not for the first node.
+  absl::Status AddTogether(int count);
   // Returns once every range has as many replicas as it can have.
   absl::Status WaitUntilReplicated() const;
-  absl::Status Kill(uint32_t id);
-  absl::Status Restart(uint32_t id);
+  // Kills them at the same moment. Fails if none of them is running.
+  absl::Status Kill(const std::vector<uint32_t>& ids);
+  absl::Status Restart(const std::vector<uint32_t>& ids);
   absl::Status SetIsolated(uint32_t id, bool isolated);
 
   // Thread-safe.
@@ -71,6 +79,9 @@ class LocalCluster {
   DemoNode Get(int number) const { return nodes()[static_cast<size_t>(number - 1)]; }
   void Set(int number, const DemoNode& node) ABSL_LOCKS_EXCLUDED(mu_);
   std::string LogOf(int number) const;
+  // Gives a new node its ports, and returns its number.
+  absl::StatusOr<int> Prepare();
+  std::string LocalityOf(int number) const;
   absl::Status Spawn(int number);
   absl::Status WaitUntilServing(int number);
 
@@ -78,6 +89,7 @@ class LocalCluster {
   const bool usual_ports_;
   const int planned_nodes_;
   std::string defaults_ = "steno";
+  bool has_regions_ = false;
   Network network_;
   mutable absl::Mutex mu_;
   std::vector<DemoNode> nodes_ ABSL_GUARDED_BY(mu_);

@@ -4,15 +4,19 @@
 #include <fmt/format.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "playground/geography.h"
 
 namespace steno::playground {
 namespace {
@@ -42,14 +46,16 @@ int Listen(uint16_t* port) {
 // Returns the name under /proc/PID/fd of the socket that connects `from` with `to`.
 std::string SocketName(uint16_t from, uint16_t to) {
   constexpr size_t kInodeField = 9;
-  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+  const std::string local = fmt::format(":{:04X}", from);
+  const std::string remote = fmt::format(":{:04X}", to);
+  // A reader can miss a line while sockets come and go.
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6", "/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream in(table);
     for (std::string line; std::getline(in, line);) {
+      if (line.find(local) == std::string::npos) continue;
       const std::vector<std::string> fields = absl::StrSplit(line, ' ', absl::SkipEmpty());
-      if (fields.size() > kInodeField && fields[1].ends_with(fmt::format(":{:04X}", from)) &&
-          fields[2].ends_with(fmt::format(":{:04X}", to))) {
+      if (fields.size() > kInodeField && fields[1].ends_with(local) && fields[2].ends_with(remote))
         return fmt::format("socket:[{}]", fields[kInodeField]);
-      }
     }
   }
   return {};
@@ -65,6 +71,11 @@ bool HasOpen(pid_t process, const std::string& name) {
   return false;
 }
 
+bool WatchSocket(int epoll, int socket, uint32_t events, int64_t name) {
+  epoll_event event{.events = events, .data = {.u64 = static_cast<uint64_t>(name)}};
+  return epoll_ctl(epoll, EPOLL_CTL_ADD, socket, &event) == 0;
+}
+
 }  // namespace
 
 uint16_t FreePort(uint16_t wanted) {
@@ -74,14 +85,15 @@ uint16_t FreePort(uint16_t wanted) {
   return wanted;
 }
 
-Network::Network() : thread_([this] { Run(); }) {}
+Network::Network() : epoll_(epoll_create1(EPOLL_CLOEXEC)), thread_([this] { Run(); }) {}
 
 Network::~Network() {
   stopping_ = true;
   thread_.join();
-  for (const Link& link : links_) {
+  for (const auto& [id, link] : links_) {
     for (const Side& side : link.sides) close(side.socket);
   }
+  close(epoll_);
   absl::MutexLock lock(&mu_);
   for (const auto& [node, endpoint] : nodes_) close(endpoint.listener);
 }
@@ -91,7 +103,7 @@ uint16_t Network::AddNode(int node, uint16_t port) {
   const int listener = Listen(&proxy);
   absl::MutexLock lock(&mu_);
   nodes_[node] = {.listener = listener, .port = port};
-  return proxy;
+  return WatchSocket(epoll_, listener, EPOLLIN, -node) ? proxy : 0;
 }
 
 void Network::SetProcess(int node, pid_t process) {
@@ -102,10 +114,22 @@ void Network::SetProcess(int node, pid_t process) {
 void Network::SetIsolated(int node, bool isolated) {
   absl::MutexLock lock(&mu_);
   nodes_[node].isolated = isolated;
+  reconfigured_ = true;
+}
+
+void Network::SetDelayed(bool delayed) {
+  absl::MutexLock lock(&mu_);
+  delayed_ = delayed;
+  reconfigured_ = true;
 }
 
 void Network::Accept(int node) {
-  const Endpoint& endpoint = nodes_[node];
+  std::map<int, Endpoint> nodes;
+  {
+    absl::MutexLock lock(&mu_);
+    nodes = nodes_;
+  }
+  const Endpoint& endpoint = nodes[node];
   sockaddr_in peer{};
   sockaddr_in own{};
   socklen_t size = sizeof peer;
@@ -126,71 +150,110 @@ void Network::Accept(int node) {
   for (const int one : {client, server}) setsockopt(one, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   const std::string name = SocketName(ntohs(peer.sin_port), ntohs(own.sin_port));
   int caller = 0;
-  for (const auto& [other, candidate] : nodes_) {
+  for (const auto& [other, candidate] : nodes) {
     if (caller == 0 && HasOpen(candidate.process, name)) caller = other;
   }
-  links_.push_back({{{.socket = client, .node = caller}, {.socket = server, .node = node}}});
-}
-
-bool Network::IsCut(const Link& link) const {
-  bool cut = false;
-  for (const Side& side : link.sides)
-    cut = cut || (side.node != 0 && nodes_.at(side.node).isolated);
-  return cut;
-}
-
-bool Network::Forward(const Side& from, Side* to) {
-  const auto failed = [] { return errno != EAGAIN && errno != EINTR; };
-  if (to->pending.empty()) {
-    char buffer[64 << 10];
-    const ssize_t got = recv(from.socket, buffer, sizeof buffer, MSG_DONTWAIT);
-    if (got <= 0) return got < 0 && !failed();
-    to->pending.assign(buffer, static_cast<size_t>(got));
+  const int64_t id = ++last_link_;
+  Link& link =
+      links_[id] = {{{.socket = client, .node = caller}, {.socket = server, .node = node}}};
+  Configure(&link);
+  for (const int one : {client, server}) {
+    if (WatchSocket(epoll_, one, EPOLLIN | EPOLLOUT | EPOLLET, id)) continue;
+    close(client);
+    close(server);
+    links_.erase(id);
+    return;
   }
-  const ssize_t sent =
-      send(to->socket, to->pending.data(), to->pending.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (sent < 0) return !failed();
-  to->pending.erase(0, static_cast<size_t>(sent));
+}
+
+void Network::Configure(Link* link) const {
+  absl::MutexLock lock(&mu_);
+  const int caller = link->sides[0].node;
+  const int called = link->sides[1].node;
+  link->cut = nodes_.at(called).isolated || (caller != 0 && nodes_.at(caller).isolated);
+  link->delay = {};
+  if (delayed_ && caller != 0)
+    link->delay = Clock::duration(RoundTripBetween(RegionOfNode(caller), RegionOfNode(called))) / 2;
+}
+
+std::optional<Network::Clock::time_point> Network::Receive(Side* from, Side* to,
+                                                           Clock::duration delay) {
+  // Enough for 80 MB/s at the longest delay.
+  constexpr size_t kQueuedBytesMax = 4 << 20;
+  if (from->ended || to->queued_bytes >= kQueuedBytesMax) return std::nullopt;
+  char buffer[64 << 10];
+  const ssize_t got = recv(from->socket, buffer, sizeof buffer, MSG_DONTWAIT);
+  if (got < 0 && errno == EAGAIN) return std::nullopt;
+  from->ended = got <= 0;
+  const size_t size = from->ended ? 0 : static_cast<size_t>(got);
+  to->queued.push_back({Clock::now() + delay, std::string(buffer, size)});
+  to->queued_bytes += size;
+  return to->queued.back().due;
+}
+
+bool Network::Deliver(Side* to) {
+  while (!to->queued.empty() && to->queued.front().due <= Clock::now()) {
+    std::string& bytes = to->queued.front().bytes;
+    if (bytes.empty()) return false;
+    const ssize_t sent = send(to->socket, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent < 0 && errno == EAGAIN) break;
+    // A broken socket swallows the rest. Its end reaches the other side after the delay.
+    const size_t gone = sent < 0 ? bytes.size() : static_cast<size_t>(sent);
+    to->queued_bytes -= gone;
+    bytes.erase(0, gone);
+    if (bytes.empty()) to->queued.pop_front();
+  }
   return true;
 }
 
 // A link that is cut is not served, so both ends see silence, as in a real partition.
+void Network::Serve(int64_t id) {
+  const auto found = links_.find(id);
+  if (found == links_.end() || found->second.cut) return;
+  Link& link = found->second;
+  for (const int i : {0, 1}) {
+    Side* const to = &link.sides[i];
+    while (Deliver(to)) {
+      const auto due = Receive(&link.sides[1 - i], to, link.delay);
+      if (!due.has_value()) break;
+      if (link.delay > Clock::duration::zero()) due_links_.emplace(*due, id);
+    }
+    const bool has_ended = !to->queued.empty() && to->queued.front().bytes.empty() &&
+                           to->queued.front().due <= Clock::now();
+    if (!has_ended) continue;
+    for (const Side& side : link.sides) close(side.socket);
+    links_.erase(found);
+    return;
+  }
+}
+
 void Network::Run() {
-  constexpr int kLookAgainMs = 50;
+  constexpr std::chrono::nanoseconds kLookAgain = std::chrono::milliseconds(50);
+  std::array<epoll_event, 64> events{};
   while (!stopping_) {
-    std::vector<pollfd> polled;
-    std::vector<int> listening;
-    {
-      absl::MutexLock lock(&mu_);
-      for (const Link& link : links_) {
-        for (const int i : {0, 1}) {
-          const int events = (link.sides[1 - i].pending.empty() ? POLLIN : 0) |
-                             (link.sides[i].pending.empty() ? 0 : POLLOUT);
-          polled.push_back(
-              {IsCut(link) ? -1 : link.sides[i].socket, static_cast<short>(events), 0});
-        }
-      }
-      for (const auto& [node, endpoint] : nodes_) {
-        polled.push_back({endpoint.listener, POLLIN, 0});
-        listening.push_back(node);
+    std::chrono::nanoseconds wait = kLookAgain;
+    if (!due_links_.empty())
+      wait =
+          std::clamp<std::chrono::nanoseconds>(due_links_.begin()->first - Clock::now(), {}, wait);
+    // The timeout of epoll_wait would round each delay up to a millisecond.
+    const timespec timeout{.tv_nsec = wait.count()};
+    pollfd any{epoll_, POLLIN, 0};
+    const int count = ppoll(&any, 1, &timeout, nullptr) > 0
+                          ? epoll_wait(epoll_, events.data(), events.size(), 0)
+                          : 0;
+    if (reconfigured_.exchange(false)) {
+      for (auto& [id, link] : links_) {
+        Configure(&link);
+        // Events have passed unused while it was cut.
+        due_links_.emplace(Clock::time_point(), id);
       }
     }
-    if (poll(polled.data(), polled.size(), kLookAgainMs) <= 0) continue;
-    const pollfd* result = polled.data();
-    for (auto link = links_.begin(); link != links_.end(); result += 2) {
-      Side* const sides = link->sides;
-      if ((result[0].revents | result[1].revents) == 0 ||
-          (Forward(sides[0], &sides[1]) && Forward(sides[1], &sides[0]))) {
-        ++link;
-        continue;
-      }
-      for (const Side& side : link->sides) close(side.socket);
-      link = links_.erase(link);
+    for (int i = 0; i < count; ++i) {
+      const auto name = static_cast<int64_t>(events[static_cast<size_t>(i)].data.u64);
+      name < 0 ? Accept(static_cast<int>(-name)) : Serve(name);
     }
-    absl::MutexLock lock(&mu_);
-    for (const int node : listening) {
-      if (result++->revents != 0) Accept(node);
-    }
+    while (!due_links_.empty() && due_links_.begin()->first <= Clock::now())
+      Serve(due_links_.extract(due_links_.begin()).mapped());
   }
 }
 

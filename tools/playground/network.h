@@ -1,13 +1,16 @@
 // The network between the demo's nodes: a TCP proxy on loopback in front of each, which can stop
-// all traffic to and from a node while its clients still reach it. Thread-safe.
+// all traffic to and from a node while its clients still reach it, and delay what passes between
+// regions. Thread-safe.
 #pragma once
 
 #include <sys/types.h>
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
-#include <list>
+#include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <thread>
 
@@ -31,32 +34,55 @@ class Network {
   // Tells which process the node is, so that its outgoing connections are recognized.
   void SetProcess(int node, pid_t process) ABSL_LOCKS_EXCLUDED(mu_);
   void SetIsolated(int node, bool isolated) ABSL_LOCKS_EXCLUDED(mu_);
+  // Whether the round trips of geography.h apply.
+  void SetDelayed(bool delayed) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
+  using Clock = std::chrono::steady_clock;
+
   struct Endpoint {
     int listener = -1;
     uint16_t port = 0;
     pid_t process = 0;
     bool isolated = false;
   };
+  struct Parcel {
+    Clock::time_point due;
+    std::string bytes;  // empty: the end of the stream
+  };
   struct Side {
     int socket = -1;
-    int node = 0;         // 0: a process that is no node
-    std::string pending;  // to be written to this socket
+    int node = 0;               // 0: a process that is no node
+    std::deque<Parcel> queued;  // to be written to this socket
+    size_t queued_bytes = 0;
+    bool ended = false;  // nothing more comes from this socket
   };
   struct Link {
     Side sides[2];
+    bool cut = false;
+    Clock::duration delay{};  // in each direction
   };
 
   void Run() ABSL_LOCKS_EXCLUDED(mu_);
-  void Accept(int node) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool IsCut(const Link& link) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  // Returns false if the connection has ended.
-  static bool Forward(const Side& from, Side* to);
+  void Accept(int node) ABSL_LOCKS_EXCLUDED(mu_);
+  void Configure(Link* link) const ABSL_LOCKS_EXCLUDED(mu_);
+  // Moves all that can move now, and closes the link once it has ended.
+  void Serve(int64_t id);
+  // Queues one parcel. Returns when it is due, or nullopt if there is none or no room.
+  static std::optional<Clock::time_point> Receive(Side* from, Side* to, Clock::duration delay);
+  // Writes what is due. Returns false if the connection has ended.
+  static bool Deliver(Side* to);
 
-  absl::Mutex mu_;
+  // Its events name a link by its id, and a listener by its node, negated.
+  const int epoll_;
+  mutable absl::Mutex mu_;
   std::map<int, Endpoint> nodes_ ABSL_GUARDED_BY(mu_);
-  std::list<Link> links_;  // of the thread
+  bool delayed_ ABSL_GUARDED_BY(mu_) = false;
+  std::atomic<bool> reconfigured_ = false;
+  // Only the thread uses these.
+  std::map<int64_t, Link> links_;
+  int64_t last_link_ = 0;
+  std::multimap<Clock::time_point, int64_t> due_links_;
   std::atomic<bool> stopping_ = false;
   std::thread thread_;
 };

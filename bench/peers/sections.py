@@ -43,6 +43,8 @@ DEFAULT = [
             _zones(10, "select update tpcb"), (RELAY,)),
     Section("failover", "Pauses of clients during restarts and crashes", 1,
             ["python3 -B tests/cluster/test_restarts.py RestartsTest.test_each_node_in_turn"]),
+    Section("regions", "Nine nodes in three regions, 30 to 100 ms apart", 12,
+            [f"bench/peers/regions {figure}" for figure in ("zone", "region", "tpcc", "failover")]),
     Section("one-gateway", "All clients on one node; idle nodes", 3,
             [*_compare("tpcb", _SHORT), *_compare("select", f"{_SHORT} --warmup=15", idle_seconds=10),
              *_compare("load", "--rounds=3")]),

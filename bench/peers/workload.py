@@ -15,9 +15,9 @@ SCENARIOS = ("tpcc", "kv", "bank", "ycsb")
 TPCC_TABLES = ("warehouse", "district", "customer", "orders", "new_order", "order_line", "stock")
 
 
-def load(system, scenario: str, warehouses: int = 1):
+def load(system, scenario: str, warehouses: int = 1, *flags: str):
     size = [f"--warehouses={warehouses}"] if scenario == "tpcc" else []
-    _run("init", scenario, "--drop", *size, f"--url={system.urls[0]}")
+    _run("init", scenario, "--drop", *size, *flags, f"--url={system.urls[0]}")
 
 
 def split_tpcc(system, warehouses: int) -> None:

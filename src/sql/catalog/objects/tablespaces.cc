@@ -26,6 +26,12 @@ kv::Key TablespaceNameKey(std::string_view name) {
   return kv::Key{kv::keys::kCatalogPrefix, 't'}.append(name);
 }
 
+}  // namespace
+
+kv::Span TablespaceKeys() {
+  return {TablespaceKey(0), TablespaceKey(UINT64_MAX)};
+}
+
 std::string EncodeTablespace(const Tablespace& tablespace) {
   RecordWriter w;
   w.U8(kTablespaceVersion);
@@ -41,8 +47,6 @@ std::string EncodeTablespace(const Tablespace& tablespace) {
   w.Bool(tablespace.placed);
   return w.Take();
 }
-
-}  // namespace
 
 kv::PlacementGoal EffectiveGoal(const Tablespaces& all, kv::TablespaceId id) {
   return all.at(id).goal.Or(all.at(kv::kDefaultTablespace).goal);
@@ -140,7 +144,7 @@ Task<SqlResult<Tablespaces>> ReadTablespaces(kv::Txn* txn) {
     is_corrupt = is_corrupt || !tablespace.has_value();
     if (tablespace.has_value()) all[tablespace->id] = *tablespace;
   };
-  kv::Span span = {TablespaceKey(0), TablespaceKey(UINT64_MAX)};
+  kv::Span span = TablespaceKeys();
   const auto scanned = co_await kv::ScanAll(txn, std::move(span), std::move(add));
   if (!scanned.has_value()) co_return FromKvError(scanned.error());
   if (is_corrupt) co_return errors::DataCorrupted("a tablespace of the catalog cannot be read");

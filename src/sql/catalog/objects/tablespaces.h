@@ -52,6 +52,9 @@ using Tablespaces = std::map<kv::TablespaceId, Tablespace>;
 // The goal with pg_default's options in place of unset ones. REQUIRES: `all` has the tablespace.
 kv::PlacementGoal EffectiveGoal(const Tablespaces& all, kv::TablespaceId id);
 
+// The keys of the records.
+kv::Span TablespaceKeys();
+std::string EncodeTablespace(const Tablespace& tablespace);
 // Returns nullopt if the record is corrupt or of an unknown version.
 std::optional<Tablespace> DecodeTablespace(std::string_view bytes);
 

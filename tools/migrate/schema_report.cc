@@ -54,9 +54,11 @@ absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
         FROM pg_publication WHERE pubname !~ '^steno_migrate_'
       UNION ALL SELECT 'subscription ' || quote_ident(subname), 'Create it after the cutover'
         FROM d JOIN pg_subscription ON subdbid = d.oid WHERE subname !~ '^steno_migrate_'
-      UNION ALL SELECT 'tablespace ' || quote_ident(spcname), 'Steno places data by itself'
+      UNION ALL SELECT 'tablespace ' || quote_ident(spcname),
+             'All tables go to the tablespace of the target database'
         FROM pg_tablespace WHERE spcname !~ '^pg_'
-         AND oid IN (SELECT reltablespace FROM pg_class))");
+         AND oid IN (SELECT reltablespace FROM pg_class UNION ALL
+                     SELECT dattablespace FROM pg_database WHERE datname = current_database()))");
 }
 
 std::vector<std::string> SplitScript(std::string_view script) {

@@ -9,6 +9,7 @@
 #include "sim/operator.h"
 #include "sim/three_nodes_test_util.h"
 #include "sql/catalog/objects/large_objects.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/services/load_records.h"
 
 namespace steno::sim {
@@ -112,6 +113,14 @@ TEST_F(FailedLoads, IncludeTheRowsOfARestoreInOtherTablespaces) {
                                                 {16401, kRestoredTable - 1}};
   const auto interrupted = [](server::BackupService* backups) -> Task<void> {
     absl::Status status = co_await backups->Restore("", /*last=*/false);
+    std::string records;
+    for (const sql::TableKeyId table : kTables) {
+      const kv::Key key = kv::keys::Access(sql::kTablespaceKind, table.tablespace);
+      const std::string record = sql::EncodeTablespace(
+          {.id = table.tablespace, .name = "space" + std::to_string(table.tablespace)});
+      kv::AppendVersion({key, kv::Timestamp(1), record}, &records);
+    }
+    if (status.ok()) status = co_await backups->Restore(std::move(records), /*last=*/false);
     for (const sql::TableKeyId table : kTables) {
       const kv::Key key = kv::keys::IndexPrefix(table, 1) + "row";
       std::string versions;
@@ -125,6 +134,22 @@ TEST_F(FailedLoads, IncludeTheRowsOfARestoreInOtherTablespaces) {
   EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 2);
   Sql(0, "CREATE TABLE t AS SELECT 7");
   Wait(kFreedNs);
+  EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 0);
+}
+
+TEST_F(FailedLoads, ARestoreTakesNoTablespaceThatItHasNotPlaced) {
+  const auto refused = [](server::BackupService* backups, kv::Key key) -> Task<void> {
+    const std::string value = sql::EncodeTablespace({.id = 16400, .name = "late"});
+    std::string versions;
+    kv::AppendVersion({key, kv::Timestamp(1), value}, &versions);
+    absl::Status status = co_await backups->Restore("", /*last=*/false);
+    EXPECT_TRUE(status.ok()) << status;
+    status = co_await backups->Restore(std::move(versions), /*last=*/true);
+    EXPECT_TRUE(absl::IsFailedPrecondition(status)) << status;
+  };
+  server::BackupService* const backups = &cluster_.node(1).backups();
+  Run(1, refused(backups, kv::keys::Access(sql::kTablespaceKind, 16400)));
+  Run(1, refused(backups, kv::keys::IndexPrefix({16400, kRestoredTable}, 1) + "row"));
   EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 0);
 }
 

@@ -10,9 +10,11 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/synchronization/mutex.h"
 #include "backup/chain.h"
+#include "backup/needed_tablespaces.h"
 #include "backup/restore.h"
 #include "backup/retention.h"
 #include "backup/take.h"
@@ -600,6 +602,53 @@ TEST_F(BackupTest, RestoresRowsOnlyFromTheirTablespace) {
   const auto state = Restore(50);
   EXPECT_EQ(state->count(left_behind), 0);
   EXPECT_EQ(state->count(moved), 1);
+}
+
+TEST_F(BackupTest, SendsTablespacesFirstUntilTheyArePlaced) {
+  const kv::Key key = kv::keys::Access(sql::kTablespaceKind, 16400);
+  const sql::Tablespace bound{.id = 16400, .name = "eu", .goal = {.regions = {"eu"}}};
+  cluster_.Put(kv::keys::Setting("early"), 10, "1");
+  cluster_.Put(key, 20, sql::EncodeTablespace(bound));
+  const Chain chain{.backups = {*Take(50, false)}, .at = At(50)};
+  for (const bool ignores : {false, true}) {
+    std::vector<std::string> calls;
+    const Target target = [&calls](std::string versions, bool /*last*/) {
+      calls.push_back(std::move(versions));
+      return calls.size() == 2 ? absl::AbortedError("a range") : absl::OkStatus();
+    };
+    sql::Tablespaces found;
+    const RestoreOptions options{.ignores_placement = ignores, .tablespaces = &found};
+    ASSERT_TRUE(RestoreBackup(place_.get(), chain, target, [](int64_t) {}, options).ok());
+    sql::Tablespace sent = bound;
+    if (ignores) sent.goal = {};
+    const std::string record = sql::EncodeTablespace(sent);
+    std::string expected;
+    kv::AppendVersion({key, At(20), record}, &expected);
+    ASSERT_EQ(calls.size(), 5);  // then the rows, and the catalog
+    EXPECT_EQ(calls[1], expected);
+    EXPECT_EQ(calls[2], expected);
+    EXPECT_EQ(found.at(16400).goal, bound.goal);
+  }
+}
+
+TEST_F(BackupTest, KeepsEarlierReleasesFromBackupsWithTablespaces) {
+  EXPECT_TRUE(Take(50, false)->Encode().starts_with("steno backup 1\n"));
+  cluster_.Put(kv::keys::Access(sql::kTablespaceKind, 0), 60, sql::EncodeTablespace({}));
+  const Manifest with = *Take(70, true);
+  EXPECT_TRUE(with.Encode().starts_with("steno backup 2\n"));
+  EXPECT_EQ(*Manifest::Decode(with.Encode()), with);
+}
+
+TEST(NeededTablespaces, MustExistAndMayDiffer) {
+  sql::Tablespaces all;
+  all[0].goal.home = "us";
+  all[7] = {.id = 7, .name = "eu", .goal = {.regions = {"a", "b"}}};
+  all[8] = {.id = 8, .name = "unused"};
+  EXPECT_EQ(CheckNeededTablespaces(all, {"eu"}, {{"pg_default", ""}}).status().message(),
+            "create these tablespaces first, or pass --ignore-placement: eu WITH (regions='a,b')");
+  EXPECT_EQ(*CheckNeededTablespaces(all, {"eu"}, {{"pg_default", ""}, {"eu", "regions='a,b'"}}),
+            std::vector<std::string>(
+                {"tablespace pg_default has the options () here, but had (home='us')"}));
 }
 
 TEST_F(BackupTest, LeavesOutRowsThatWereTruncated) {

@@ -17,6 +17,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/api/restore_key.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/services/dropped_rows.h"
 
 namespace steno::backup {
@@ -169,10 +170,14 @@ class Exporter {
 
   absl::Status WriteData(const std::string& versions, const kv::Key& next, Segment* segment) {
     DataFile file;
+    bool has_tablespaces = false;
     if (!versions.empty()) {
       file.name = fmt::format("data-{:06}-{:012x}", ++files_written_, run_);
       kv::VersionReader reader(versions);
-      for (kv::KeyVersion version; reader.Next(&version);) ++file.versions;
+      const kv::Span tablespaces = sql::TablespaceKeys();
+      for (kv::KeyVersion version; reader.Next(&version); ++file.versions) {
+        has_tablespaces = has_tablespaces || tablespaces.Contains(version.key);
+      }
       if (reader.damaged()) return absl::InternalError("the node has sent damaged versions");
       const std::string bytes = EncodeDataFile(versions);
       file.bytes = bytes.size();
@@ -181,6 +186,7 @@ class Exporter {
     }
     absl::MutexLock lock(&mu_);
     if (!versions.empty()) segment->files.push_back(std::move(file));
+    if (has_tablespaces) manifest_.has_tablespaces = true;
     segment->rest.start = next;
     manifest_.files = earlier_files_;
     for (const Segment& one : segments_) {

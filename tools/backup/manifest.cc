@@ -16,6 +16,8 @@ namespace steno::backup {
 namespace {
 
 constexpr std::string_view kFirstLine = "steno backup 1\n";
+constexpr std::string_view kFirstLineWithTablespaces = "steno backup 2\n";
+static_assert(kFirstLine.size() == kFirstLineWithTablespaces.size());
 constexpr std::string_view kChecksum = "checksum ";
 
 bool ReadHex(std::string_view text, uint64_t* out) {
@@ -75,7 +77,7 @@ int64_t Manifest::Bytes() const {
 }
 
 std::string Manifest::Encode() const {
-  std::string out(kFirstLine);
+  std::string out(has_tablespaces ? kFirstLineWithTablespaces : kFirstLine);
   absl::StrAppend(&out, "cluster ", cluster, "\nprogram ", program, "\nafter ", after.raw(),
                   "\nupto ", upto.raw(), "\nsettled ", settled.raw(), "\nexact_from ",
                   exact_from.raw(), "\n");
@@ -87,7 +89,8 @@ std::string Manifest::Encode() const {
 }
 
 absl::StatusOr<Manifest> Manifest::Decode(std::string_view text) {
-  if (!text.starts_with(kFirstLine)) {
+  const bool has_tablespaces = text.starts_with(kFirstLineWithTablespaces);
+  if (!has_tablespaces && !text.starts_with(kFirstLine)) {
     const bool later = text.starts_with(kFirstLine.substr(0, kFirstLine.rfind(' ')));
     return later ? absl::UnimplementedError("a later release of Steno wrote it")
                  : absl::DataLossError("it is no manifest of a backup");
@@ -102,6 +105,7 @@ absl::StatusOr<Manifest> Manifest::Decode(std::string_view text) {
   if (!whole) return absl::DataLossError("the manifest is damaged");
   text = text.substr(kFirstLine.size(), end - kFirstLine.size());
   Manifest manifest;
+  manifest.has_tablespaces = has_tablespaces;
   for (const auto line :
        absl::StrSplit(absl::string_view(text.data(), text.size()), '\n', absl::SkipEmpty())) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');

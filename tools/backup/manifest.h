@@ -47,6 +47,9 @@ struct Manifest {
   kv::Timestamp exact_from;
   std::vector<DataFile> files;
   kv::Key resume;  // of one that is not finished: the first key that is still to be read
+  // It has the record of a tablespace, and so a first line that releases up to 0.4 refuse. They
+  // would restore it without the rows of named tablespaces, and without any placement.
+  bool has_tablespaces = false;
 
   bool full() const { return after.empty(); }
   // "20010203T040500.123456Z"

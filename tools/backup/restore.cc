@@ -5,6 +5,7 @@
 #include <set>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -41,12 +42,14 @@ sql::TableKeyId IdInDescriptorKey(kv::KeyView key) {
 
 class Restorer {
  public:
-  Restorer(const Target& target, const std::string& database, int64_t format_max)
-      : target_(target), database_(database), format_max_(format_max) {}
+  Restorer(const Target& target, const RestoreOptions& options)
+      : target_(target), options_(options), database_(options.database) {}
 
   absl::Status Begin() { return target_(std::string(), /*last=*/false); }
 
   absl::Status Add(const kv::KeyVersion& version) {
+    if (tablespace_keys_.Contains(version.key)) return AddTablespace(version);
+    if (!is_placed_ && version.key >= tablespace_keys_.end) RETURN_IF_ERROR(PlaceTablespaces());
     // Keys are there at once, so they come with the catalog.
     if (keys_.Contains(version.key)) return AddToCatalog(version);
     if (!version.key.starts_with(kv::keys::kTablePrefix)) {
@@ -71,6 +74,7 @@ class Restorer {
     if (!database_.empty() && !database_id_.has_value()) {
       return absl::NotFoundError("the backup has no database " + database_ + " at that time");
     }
+    if (!is_placed_) RETURN_IF_ERROR(PlaceTablespaces());
     RETURN_IF_ERROR(SendRows());
     return target_(std::move(catalog_), /*last=*/true);
   }
@@ -81,10 +85,38 @@ class Restorer {
     if (!absl::SimpleAtoi(std::string(text), &format)) {
       return absl::DataLossError("the backup's steno.format is not a number");
     }
-    if (format <= format_max_) return absl::OkStatus();
+    if (format <= options_.format_max) return absl::OkStatus();
     return absl::FailedPreconditionError(absl::StrCat(
         "the backup has cluster format ", format, ", but a node of this cluster reads only format ",
-        format_max_, ": upgrade the cluster first"));
+        options_.format_max, ": upgrade the cluster first"));
+  }
+
+  absl::Status AddTablespace(kv::KeyVersion version) {
+    std::optional<sql::Tablespace> tablespace = sql::DecodeTablespace(version.value.value_or(""));
+    if (!tablespace.has_value()) {
+      return absl::DataLossError("a tablespace of the backup is corrupt, or of a later release");
+    }
+    if (options_.tablespaces != nullptr) (*options_.tablespaces)[tablespace->id] = *tablespace;
+    if (options_.ignores_placement) tablespace->goal = {};
+    const std::string encoded = sql::EncodeTablespace(*tablespace);
+    version.value = encoded;
+    AppendVersion(version, &tablespaces_);
+    return absl::OkStatus();
+  }
+
+  // The node waits a few seconds in each call, and decides when to give up.
+  absl::Status PlaceTablespaces() {
+    is_placed_ = true;
+    while (!tablespaces_.empty()) {
+      const absl::Status placed = target_(tablespaces_, /*last=*/false);
+      if (absl::IsAborted(placed)) continue;
+      RETURN_IF_ERROR(placed);
+      tablespaces_.clear();
+    }
+    for (std::string& part : std::exchange(held_back_, {})) {
+      RETURN_IF_ERROR(target_(std::move(part), /*last=*/false));
+    }
+    return absl::OkStatus();
   }
 
   // A database has a lower id than its tables, so it comes first.
@@ -116,7 +148,9 @@ class Restorer {
   absl::Status AddToCatalog(const kv::KeyVersion& version) {
     AppendVersion(version, &catalog_);
     if (catalog_.size() < kCatalogBytesMax) return absl::OkStatus();
-    return target_(std::exchange(catalog_, std::string()), /*last=*/false);
+    if (is_placed_) return target_(std::exchange(catalog_, std::string()), /*last=*/false);
+    held_back_.push_back(std::exchange(catalog_, std::string()));
+    return absl::OkStatus();
   }
 
   absl::Status SendRows() {
@@ -125,8 +159,12 @@ class Restorer {
   }
 
   const Target& target_;
+  const RestoreOptions& options_;
   const std::string& database_;  // empty: all
-  const int64_t format_max_;
+  const kv::Span tablespace_keys_ = sql::TablespaceKeys();
+  std::string tablespaces_;
+  bool is_placed_ = false;
+  std::vector<std::string> held_back_;  // parts of the catalog that sort before the tablespaces
   std::optional<sql::DescriptorId> database_id_;
   // Tables that have no descriptor in KV.
   const kv::Span keys_ = kv::keys::TableSpan(sql::KeysTable()->key_id());
@@ -142,8 +180,8 @@ class Restorer {
 
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
                            const std::function<void(int64_t)>& on_bytes,
-                           const std::string& database, int64_t format_max) {
-  Restorer restorer(target, database, format_max);
+                           const RestoreOptions& options) {
+  Restorer restorer(target, options);
   RETURN_IF_ERROR(restorer.Begin());
   RETURN_IF_ERROR(ReadChain(
       place, chain, [&](const kv::KeyVersion& version) { return restorer.Add(version); },

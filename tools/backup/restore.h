@@ -8,18 +8,29 @@
 #include "absl/status/status.h"
 #include "backup/chain.h"
 #include "backup/place.h"
+#include "sql/catalog/objects/tablespaces.h"
 
 namespace steno::backup {
 
 // rpc::AdminClient::Restore, or a test's own. The first call has no versions: it clears what a
-// restore that was cut off has left.
+// restore that was cut off has left. The second has the tablespaces, if there are any, and is
+// repeated while it returns Aborted.
 using Target = std::function<absl::Status(std::string versions, bool last)>;
 
-// If `database` is not empty, the tables of all other databases stay empty; NotFound if the backup
-// does not have it. FailedPrecondition, before any rows are sent, if the backup's cluster format is
-// above `format_max`.
+struct RestoreOptions {
+  // If not empty, the tables of all other databases stay empty.
+  std::string database = {};
+  int64_t format_max = INT64_MAX;
+  // The tablespaces are restored without `home`, `survive`, `regions` and `local_reads`.
+  bool ignores_placement = false;
+  // Unless null, it receives the stored tablespaces as the backup has them.
+  sql::Tablespaces* tablespaces = nullptr;
+};
+
+// NotFound if the backup lacks the database. FailedPrecondition, before any rows are sent, if its
+// cluster format is above `format_max`.
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
                            const std::function<void(int64_t bytes)>& on_bytes,
-                           const std::string& database = "", int64_t format_max = INT64_MAX);
+                           const RestoreOptions& options = {});
 
 }  // namespace steno::backup

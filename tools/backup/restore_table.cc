@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
+#include "backup/needed_tablespaces.h"
 #include "backup/table_definition.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
@@ -37,9 +40,12 @@ bool ViolatesDomain(const PGresult* result) {
 
 class TableRestorer {
  public:
-  TableRestorer(const std::string& table, const std::string& as, shell::ConnectionOptions options,
-                Domains domains)
-      : wanted_(table), as_(as), options_(std::move(options)), domains_(domains) {}
+  TableRestorer(const TableRestore& request, shell::ConnectionOptions options, Domains domains)
+      : wanted_(request.table),
+        as_(request.as),
+        keeps_placement_(!request.ignores_placement),
+        options_(std::move(options)),
+        domains_(domains) {}
 
   // Whether it has failed because a domain refuses a value of the backup.
   bool violates_domain() const { return violates_domain_; }
@@ -94,14 +100,34 @@ class TableRestorer {
                                                     {in_use.begin(), in_use.end()}));
     result_.remarks = changes.remarks;
     RETURN_IF_ERROR(Run("BEGIN ISOLATION LEVEL SERIALIZABLE"));
+    if (keeps_placement_) RETURN_IF_ERROR(CheckTablespaces());
     for (const auto& table : tables_) {
-      for (const std::string& statement : table->before()) RETURN_IF_ERROR(Run(statement));
+      for (const std::string& statement : table->Before(keeps_placement_)) {
+        RETURN_IF_ERROR(Run(statement));
+      }
     }
     // ALTER TABLE fails while deferred keys have yet to be checked.
     RETURN_IF_ERROR(Run("SET CONSTRAINTS ALL IMMEDIATE"));
     RETURN_IF_ERROR(LendToFormerOwners());
     // For the functions that checks, generated columns and indexes call.
     return StatusOf(connection_.UseInheritedPath());
+  }
+
+  // CREATE TABLE would ignore an unknown name.
+  absl::Status CheckTablespaces() {
+    const sql::CatalogSnapshot& catalog = tables_[0]->catalog();
+    if (catalog.tablespaces.empty()) return absl::OkStatus();
+    std::set<std::string> needed;
+    for (const auto& table : tables_) needed.insert(table->TablespaceName());
+    shell::Table answer;
+    std::string error;
+    if (!connection_.Select(kOptionsOfTablespaces, &answer, &error)) return Failed();
+    std::map<std::string, std::string> present;
+    for (const auto& row : answer.rows) present[row[0].value_or("")] = row[1].value_or("");
+    ASSIGN_OR_RETURN(const std::vector<std::string> remarks,
+                     CheckNeededTablespaces(sql::TablespacesOf(catalog), needed, present));
+    result_.remarks.insert(result_.remarks.end(), remarks.begin(), remarks.end());
+    return Run("SET LOCAL default_tablespace = ''");
   }
 
   // COPY evaluates a table's expressions as its owner (sql::kRunAsOwner), which must be the role
@@ -221,6 +247,7 @@ class TableRestorer {
 
   const std::string& wanted_;
   const std::string& as_;
+  const bool keeps_placement_;
   shell::ConnectionOptions options_;
   const Domains domains_;
   bool violates_domain_ = false;
@@ -238,11 +265,11 @@ class TableRestorer {
 }  // namespace
 
 absl::StatusOr<RestoredTable> RestoreTable(Place* place, const Chain& chain,
-                                           const std::string& table, const std::string& as,
+                                           const TableRestore& request,
                                            const shell::ConnectionOptions& connection,
                                            const std::function<void(int64_t)>& on_bytes) {
   for (Domains domains = Domains::kKeep;; domains = Domains::kReplace) {
-    TableRestorer restorer(table, as, connection, domains);
+    TableRestorer restorer(request, connection, domains);
     const absl::Status read = ReadChain(
         place, chain, [&](const kv::KeyVersion& version) { return restorer.Add(version); },
         on_bytes);

@@ -27,11 +27,19 @@ struct RestoredTable {
   std::vector<std::string> remarks;  // what was left out
 };
 
-// `table` and `as`: see TableDefinition::Find. `connection`: to a node, as root; its database is
-// the default for `table`. AlreadyExists where there is something of that name. After an error all
-// is as before.
+struct TableRestore {
+  // See TableDefinition::Find.
+  std::string table;
+  std::string as;
+  // It goes to the tablespace of its database.
+  bool ignores_placement = false;
+};
+
+// `connection`: to a node, as root; its database is the default for the table. AlreadyExists where
+// there is something of that name, and NotFound if the cluster lacks a tablespace. After an error
+// all is as before.
 absl::StatusOr<RestoredTable> RestoreTable(Place* place, const Chain& chain,
-                                           const std::string& table, const std::string& as,
+                                           const TableRestore& request,
                                            const shell::ConnectionOptions& connection,
                                            const std::function<void(int64_t bytes)>& on_bytes);
 

@@ -14,6 +14,7 @@
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/num_replicas.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/snapshot/snapshot_of.h"
@@ -391,6 +392,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
       unvalidated_.push_back(fmt::format("ALTER TABLE {} ADD {}{}", name_, name, text));
     }
   }
+  create_table_ = before_.size();
   before_.push_back(
       fmt::format("CREATE TABLE {} (\n  {}\n){}", name_, absl::StrJoin(parts, ",\n  "),
                   table_->is_partitioned()
@@ -492,6 +494,20 @@ std::optional<std::string> TableDefinition::FormerOwner() const {
   return names_->catalog().RoleName(table_->owner).value_or("");
 }
 
+std::string TableDefinition::TablespaceName() const {
+  const kv::TablespaceId usual = sql::TablespaceOfDatabase(*catalog_, table_->database_id);
+  if (table_->tablespace == kv::kDefaultTablespace && usual == kv::kDefaultTablespace) return "";
+  return sql::TablespaceName(*catalog_, table_->tablespace);
+}
+
+std::vector<std::string> TableDefinition::Before(bool with_tablespace) const {
+  std::vector<std::string> statements = before_;
+  if (const std::string name = TablespaceName(); with_tablespace && !name.empty()) {
+    statements[create_table_] += " TABLESPACE " + QuoteIdentifier(name);
+  }
+  return statements;
+}
+
 std::string TableDefinition::Copy() const {
   std::vector<std::string> columns;
   columns.reserve(ordinals_.size());
@@ -505,9 +521,10 @@ std::string TableDefinition::Copy() const {
 std::vector<std::string> TableDefinition::After() const {
   std::vector<std::string> statements = unvalidated_;
   for (const Sequence& sequence : sequences_) {
+    // First, because it moves the sequence to the table's tablespace.
+    if (!sequence.owner.empty()) statements.push_back(sequence.owner);
     statements.push_back(fmt::format("SELECT setval({}, {}, {})", sequence.name,
                                      sequence.value.last, sequence.value.is_called));
-    if (!sequence.owner.empty()) statements.push_back(sequence.owner);
   }
   return statements;
 }

@@ -48,8 +48,12 @@ class TableDefinition {
   const std::string& name() const { return name_; }
   // The role that owned it, if that was not root.
   std::optional<std::string> FormerOwner() const;
+  // The backup's catalog.
+  const sql::CatalogSnapshot& catalog() const { return *catalog_; }
+  // The name of its tablespace, or "" if both it and its database were in pg_default.
+  std::string TablespaceName() const;
   // To be run before its rows are there; then COPY; then those of After().
-  const std::vector<std::string>& before() const { return before_; }
+  std::vector<std::string> Before(bool with_tablespace) const;
   std::string Copy() const;
   std::vector<std::string> After() const;
   // What is left out, a line each.
@@ -95,6 +99,7 @@ class TableDefinition {
   std::string database_;
   std::string name_;
   std::vector<std::string> before_;
+  size_t create_table_ = 0;               // its place in before_
   std::vector<std::string> unvalidated_;  // statements that add NOT VALID checks
   std::vector<std::string> remarks_;
   std::vector<Sequence> sequences_;

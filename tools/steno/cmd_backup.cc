@@ -45,6 +45,7 @@ struct BackupFlags {
   std::string table;
   std::string database;
   std::string as;
+  bool ignores_placement = false;
 };
 
 int Fail(std::string_view what, const absl::Status& status) {
@@ -181,7 +182,9 @@ int RestoreOne(const BackupFlags& flags, backup::Place* place, const backup::Cha
   constexpr char kCommand[] = "restore";
   const auto connection = SqlOf(flags.host, "steno restore");
   if (!connection.ok()) return Fail(kCommand, connection.status());
-  const auto restored = backup::RestoreTable(place, chain, flags.table, flags.as, *connection,
+  const backup::TableRestore request{
+      .table = flags.table, .as = flags.as, .ignores_placement = flags.ignores_placement};
+  const auto restored = backup::RestoreTable(place, chain, request, *connection,
                                              [&](int64_t bytes) { progress->Add(bytes); });
   if (!restored.ok()) return Fail(kCommand, restored.status());
   for (const std::string& remark : restored->remarks) {
@@ -197,7 +200,8 @@ int RestoreOneDatabase(const BackupFlags& flags, backup::Place* place, const bac
                        shell::CopyProgress* progress) {
   const DatabaseRestore request{.target = flags.host,
                                 .database = flags.database,
-                                .new_name = flags.as.empty() ? flags.database : flags.as};
+                                .new_name = flags.as.empty() ? flags.database : flags.as,
+                                .ignores_placement = flags.ignores_placement};
   const auto remarks =
       RestoreDatabase(place, chain, request, [&](int64_t bytes) { progress->Add(bytes); });
   if (!remarks.ok()) return Fail("restore", remarks.status());
@@ -256,9 +260,14 @@ int Restore(const BackupFlags& flags) {
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,
       [&](std::string versions, bool last) {
-        return client.Restore(std::move(versions), last, &remarks);
+        absl::Status sent = client.Restore(std::move(versions), last, &remarks);
+        if (absl::IsAborted(sent)) {
+          fmt::print(stderr, "steno restore: waiting for {}\n", std::string(sent.message()));
+        }
+        return sent;
       },
-      [&](int64_t bytes) { progress.Add(bytes); }, /*database=*/"", *format_max);
+      [&](int64_t bytes) { progress.Add(bytes); },
+      {.format_max = *format_max, .ignores_placement = flags.ignores_placement});
   if (!status.ok()) return Fail(kCommand, status);
   for (const std::string& remark : remarks) fmt::print(stderr, "steno restore: {}\n", remark);
   std::puts(fmt::format("restored as of {}", backup::FormatTime(chain->at)).c_str());
@@ -331,6 +340,10 @@ static void AddRestore(CLI::App& app, int* exit_code) {
       "Restore only this database; its name must not be in use. Needs pg_dump and psql");
   AddFlag(restore, "as", from->as, "Restore the table or database under this name")
       ->type_name("[SCHEMA.]NAME");
+  // No environment variable either: rows must not leave their regions by accident.
+  restore->add_flag("--ignore-placement", from->ignores_placement,
+                    "Restore a cluster's tablespaces without their placement, or a table or "
+                    "database without its tablespaces");
   restore->callback([from, restore, at, table, database, exit_code] {
     // It may be a script's unset variable, but earlier releases take it as not given.
     for (const auto& [option, value] : {std::pair(at, &from->at), std::pair(table, &from->table),

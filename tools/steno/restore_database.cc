@@ -10,11 +10,13 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_join.h"
+#include "backup/needed_tablespaces.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
 #include "base/rng.h"
@@ -93,6 +95,15 @@ constexpr char kHideRowsFromDatabaseOwner[] = R"(
 
 constexpr char kOwnerOfDatabase[] =
     "SELECT datdba::regrole FROM pg_database WHERE datname = current_database()";
+
+constexpr char kTablespacesInUse[] = R"(
+    SELECT spcname FROM pg_tablespace WHERE oid IN (SELECT reltablespace FROM pg_class)
+        OR oid IN (SELECT dattablespace FROM pg_database WHERE datname = current_database()))";
+
+constexpr char kTablespaceClause[] = R"(
+    SELECT format(' TABLESPACE %I', spcname) FROM pg_database
+      JOIN pg_tablespace t ON t.oid = dattablespace
+     WHERE datname = current_database() AND spcname <> 'pg_default')";
 
 constexpr char kHasJobs[] = "SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'";
 
@@ -216,17 +227,22 @@ bool CopyScript(std::FILE* dump, std::FILE* load, const std::string& settings) {
   return true;
 }
 
-absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int version,
+struct DumpOptions {
+  int version = 0;  // that the temporary node reports
+  bool with_tablespaces = true;
+};
+
+absl::Status PipeDump(migrate::Database& from, migrate::Database& to, DumpOptions options,
                       std::string_view sections, const std::string& settings) {
   // pg_dump refuses a server that reports a newer version than its own.
-  const std::string reported = fmt::format("-c steno.postgres_version={}", version);
+  const std::string reported = fmt::format("-c steno.postgres_version={}", options.version);
   // Through the environment, so that the shell does not interpret them.
   setenv("STENO_RESTORE_FROM", from.CurrentConnectionString(reported).c_str(), 1);
   setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
   // Root sees all rows anyway, but the owner of a materialized view may be subject to policies.
   const std::string command = fmt::format(
-      R"(pg_dump --encoding=UTF8 --enable-row-security {} --dbname="$STENO_RESTORE_FROM")",
-      sections);
+      R"(pg_dump --encoding=UTF8 --enable-row-security {}{} --dbname="$STENO_RESTORE_FROM")",
+      sections, options.with_tablespaces ? "" : " --no-tablespaces");
   std::FILE* const dump = popen(command.c_str(), "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =
@@ -257,10 +273,28 @@ absl::Status DropIncompleteCopies(migrate::Database& cluster, const std::string&
   return absl::OkStatus();
 }
 
+// Returns the clause for CREATE DATABASE. The dump's statements would ignore an unknown name.
+absl::StatusOr<std::string> PlanTablespaces(migrate::Database& from, migrate::Database& cluster,
+                                            sql::Tablespaces in_backup,
+                                            std::vector<std::string>* remarks) {
+  if (in_backup.empty()) return std::string();
+  in_backup.try_emplace(kv::kDefaultTablespace);
+  ASSIGN_OR_RETURN(const std::vector<std::string> used, from.Column(kTablespacesInUse));
+  const std::set<std::string> needed(used.begin(), used.end());
+  ASSIGN_OR_RETURN(const migrate::Rows rows, cluster.Select(backup::kOptionsOfTablespaces));
+  std::map<std::string, std::string> present;
+  for (const std::vector<std::string>& row : rows) present[row[0]] = row[1];
+  ASSIGN_OR_RETURN(const std::vector<std::string> differences,
+                   backup::CheckNeededTablespaces(in_backup, needed, present));
+  remarks->insert(remarks->end(), differences.begin(), differences.end());
+  return from.Value(kTablespaceClause);
+}
+
 // Only superusers may connect while the schema is created, because each function belongs to root
 // until the script's next statement, even with SECURITY DEFINER.
-absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name) {
-  const std::string create = "CREATE DATABASE " + name + " TEMPLATE template0";
+absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name,
+                                  const std::string& tablespace_clause) {
+  const std::string create = "CREATE DATABASE " + name + " TEMPLATE template0" + tablespace_clause;
   // Cluster formats before 7 lack the option. Any other error happens again.
   const bool is_closed = cluster.Run(create + " ALLOW_CONNECTIONS false").ok();
   if (!is_closed) RETURN_IF_ERROR(cluster.Run(create));
@@ -336,10 +370,10 @@ absl::Status CompleteDump(migrate::Database& from, const HostFlags& target,
 }
 
 absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, const std::string& name,
-                          int version, std::vector<std::string>* remarks) {
+                          DumpOptions dump, std::vector<std::string>* remarks) {
   migrate::Database to;
   RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
-  RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
+  RETURN_IF_ERROR(PipeDump(from, to, dump, "--section=pre-data", ""));
   ASSIGN_OR_RETURN(const auto hiding, from.Column(kHideRowsFromDatabaseOwner));
   for (const std::string& statement : hiding) RETURN_IF_ERROR(to.Run(statement));
   // The owner's expressions may need the privileges of pg_database_owner.
@@ -347,7 +381,7 @@ absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, cons
   RETURN_IF_ERROR(to.Run("ALTER DATABASE " + name + " OWNER TO " + owner));
   // For checks, generated columns, indexes and materialized views.
   ASSIGN_OR_RETURN(const std::string settings, PlanSettings(from, to, remarks));
-  return PipeDump(from, to, version, "--section=data --section=post-data", settings);
+  return PipeDump(from, to, dump, "--section=data --section=post-data", settings);
 }
 
 // Returns the statements that give the copy `name` the privileges and isolation level of `from`.
@@ -420,19 +454,27 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   const HostFlags host = scratch->host();
   rpc::AdminClient client(host.host, kScratchCallMsMax, host.certificates());
   bool is_closed = false;
+  sql::Tablespaces tablespaces;
+  const backup::RestoreOptions options{
+      .database = request.database,
+      .ignores_placement = true,
+      .tablespaces = request.ignores_placement ? nullptr : &tablespaces};
   RETURN_IF_ERROR(backup::RestoreBackup(
       place, chain,
       [&](std::string versions, bool last) {
         is_closed |= OpenDatabase(request.database, &versions);
         return client.Restore(std::move(versions), last);
       },
-      on_bytes, request.database));
+      on_bytes, options));
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
   ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
   ASSIGN_OR_RETURN(const std::vector<std::string> named, restored.Column(kObjectsWithBuiltInNames));
   remarks.insert(remarks.end(), named.begin(), named.end());
   ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
+  const DumpOptions dump{.version = version, .with_tablespaces = !request.ignores_placement};
+  ASSIGN_OR_RETURN(const std::string tablespace,
+                   PlanTablespaces(restored, cluster, std::move(tablespaces), &remarks));
 
   ASSIGN_OR_RETURN(const std::string confines, cluster.Value(backup::kRunsAsOwner));
   ASSIGN_OR_RETURN(const std::string others, restored.Value(kTableOfAnotherRole));
@@ -442,11 +484,11 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   RETURN_IF_ERROR(DropIncompleteCopies(cluster, prefix));
   // A run whose copy was dropped may still be running, and must not fill or rename this one.
   const std::string temporary = fmt::format("{}_{:016x}", prefix, Rng::FromEntropy().Next());
-  RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary));
+  RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary, tablespace));
   auto access = PlanAccessToCopy(restored, request.target, temporary);
   absl::Status status = access.status();
   if (status.ok()) status = ExcludeOwner(cluster, temporary, &*access);
-  if (status.ok()) status = FillDatabase(restored, request.target, temporary, version, &remarks);
+  if (status.ok()) status = FillDatabase(restored, request.target, temporary, dump, &remarks);
   if (status.ok()) status = CompleteDump(restored, request.target, temporary);
   if (status.ok()) status = CopyStatesOfJobs(restored, request.target, temporary);
   if (status.ok() && is_closed) {

@@ -21,6 +21,7 @@ struct DatabaseRestore {
   HostFlags target;
   std::string database;  // in the backup
   std::string new_name;
+  bool ignores_placement = false;  // all of it goes to pg_default
 };
 
 // Returns what is left out, a line each. AlreadyExists if the new name is in use.

@@ -12,10 +12,13 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/records.h"
+#include "kv/api/export.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"
 #include "kv/txn/bulk/backup_fence.h"
+#include "kv/txn/commit/published_goals.h"
+#include "kv/txn/commit/replication_factors.h"
 #include "kv/txn/settings_watch.h"
 #include "server/cluster/history_epoch.h"
 #include "server/cluster/pending_recovery.h"
@@ -112,12 +115,29 @@ bool IsRestored(kv::KeyView key) {
       key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;
   }
+  // The planner derives these for its own cluster.
+  if (key == txn::GoalsKey() || key == txn::GoalsVersionKey() ||
+      key == txn::ReplicationFactorsKey()) {
+    return false;
+  }
   if (BackupScheduleSpan().Contains(key)) return false;
   if (key == PendingRecoveryKey() || BackupHolds().Contains(key)) return false;
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
          kv::keys::DroppedSpans().Contains(key);
+}
+
+bool BeginsWithTablespace(std::string_view versions) {
+  kv::KeyVersion first;
+  kv::VersionReader reader(versions);
+  return reader.Next(&first) && sql::TablespaceKeys().Contains(first.key);
+}
+
+// The command of an earlier release sends tablespaces with the catalog, and omits their rows.
+absl::Status TablespacesComeLate() {
+  return absl::FailedPreconditionError(
+      "the backup has tablespaces, which only `steno restore` of release 0.5 or later restores");
 }
 
 // Who held a lease is gone, and so are the locks.
@@ -139,6 +159,17 @@ Task<absl::Status> CheckNew(kv::Txn* txn) {
   co_return absl::FailedPreconditionError(
       "there are tables in this cluster, or have been: a backup is restored into a new one "
       "(steno init)");
+}
+
+Task<absl::Status> StoreInNewCluster(RestoredTablespaces* tablespaces, int64_t attempt,
+                                     kv::Txn* txn) {
+  CO_RETURN_IF_ERROR(co_await CheckNew(txn));
+  const auto lasts = co_await CheckRestoreAttempt(txn, attempt);
+  if (!lasts.has_value()) co_return ToStatus(lasts.error());
+  const sql::SqlStatus stored = co_await tablespaces->Store(txn);
+  if (!stored.has_value()) co_return ToStatus(stored.error());
+  const auto committed = co_await txn->Commit();
+  co_return committed.has_value() ? absl::OkStatus() : ToStatus(committed.error());
 }
 
 // A backup of an older format lacks dependency entries that a finalized cluster relies on.
@@ -392,13 +423,20 @@ Task<absl::Status> BackupService::RestoreInTurn(std::string versions, bool last,
   if (restoring == nullptr) {
     co_return absl::FailedPreconditionError("the restore was cut off: run it again");
   }
-  CO_RETURN_IF_ERROR(co_await TakeVersions(std::move(versions), restoring.get()));
+  absl::Status status;
+  if (!last && !restoring->has_versions && BeginsWithTablespace(versions)) {
+    status = co_await PlaceTablespaces(std::move(versions), restoring.get());
+    if (!status.ok() && !absl::IsAborted(status)) co_return status;
+  } else {
+    restoring->has_versions = true;
+    CO_RETURN_IF_ERROR(co_await TakeVersions(std::move(versions), restoring.get()));
+  }
   if (last) co_return co_await FinishRestore(restoring.get(), remarks);
   restoring->used_ns = clock_->MonotonicNs();
   absl::MutexLock lock(&mu_);
   restoring_ = std::move(restoring);
   KeepExpiring();
-  co_return absl::OkStatus();
+  co_return status;
 }
 
 Task<absl::Status> BackupService::BeginRestore(uint64_t client) {
@@ -434,22 +472,61 @@ Task<absl::Status> BackupService::BeginRestore(uint64_t client) {
   co_return absl::OkStatus();
 }
 
+Task<absl::Status> BackupService::StoreTablespaces(std::string versions, Restoring* restoring) {
+  RestoredTablespaces& tablespaces = restoring->tablespaces;
+  kv::VersionReader reader(versions);
+  for (kv::KeyVersion version; reader.Next(&version);) {
+    if (!sql::TablespaceKeys().Contains(version.key)) co_return TablespacesComeLate();
+    CO_RETURN_IF_ERROR(tablespaces.Take(version.value.value_or("")));
+  }
+  if (reader.damaged()) co_return absl::InvalidArgumentError("the versions are damaged");
+  const kv::ClusterSettings unknown;
+  const auto finalized = co_await sql::ReadHasFormat(db_, &unknown, kv::ClusterFormat::kEighth);
+  if (!finalized.has_value()) co_return ToStatus(finalized.error());
+  if (!*finalized) {
+    co_return absl::FailedPreconditionError(
+        "the backup has tablespaces, which need cluster format 8: upgrade all nodes, then run "
+        "\"steno cluster finalize\"");
+  }
+  const sql::SqlStatus found = co_await tablespaces.FindNodes(db_);
+  if (!found.has_value()) co_return ToStatus(found.error());
+  CO_RETURN_IF_ERROR(co_await KeepIdsFree(tablespaces.last_id()));
+  const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
+  CO_RETURN_IF_ERROR(co_await StoreInNewCluster(&tablespaces, restoring->attempt, txn.get()));
+  // It has no writes yet, and must read at a time after this change of the catalog.
+  restoring->txn = db_->Begin({.label = "restore"});
+  co_return absl::OkStatus();
+}
+
+Task<absl::Status> BackupService::PlaceTablespaces(std::string versions, Restoring* restoring) {
+  if (restoring->tablespaces.empty()) {
+    CO_RETURN_IF_ERROR(co_await StoreTablespaces(std::move(versions), restoring));
+  }
+  const auto awaited = co_await restoring->tablespaces.Await(db_);
+  if (!awaited.has_value()) co_return ToStatus(awaited.error());
+  const std::optional<std::string>& reason = *awaited;
+  co_return reason.has_value() ? absl::AbortedError(*reason) : absl::OkStatus();
+}
+
 Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* restoring) {
   kv::RowSorter rows;
   uint64_t last_table = 0;
   std::set<kv::TablespaceId> tablespaces;
   std::vector<kv::Key> large_objects;
+  const kv::Span tablespace_keys = sql::TablespaceKeys();
   kv::VersionReader reader(versions);
   for (kv::KeyVersion version; reader.Next(&version);) {
     if (!version.value.has_value()) co_return absl::InvalidArgumentError("a key without a value");
     if (IsRow(version.key)) {
       const sql::TableKeyId table = kv::keys::TableKeyIdOf(version.key);
+      if (!restoring->tablespaces.Admits(table.tablespace)) co_return TablespacesComeLate();
       last_table = std::max<uint64_t>(last_table, table.id);
       if (table.tablespace != kv::kDefaultTablespace) tablespaces.insert(table.tablespace);
       rows.Add(version.key, *version.value);
       if (IsVisibleLargeObject(version.key)) large_objects.emplace_back(version.key);
       continue;
     }
+    if (tablespace_keys.Contains(version.key)) co_return TablespacesComeLate();
     CO_ASSIGN_OR_RETURN(const bool is_about_ids, restoring->ids.Take(version.key, *version.value));
     if (is_about_ids) continue;
     restoring->names.Take(version.key, *version.value, version.ts);
@@ -526,6 +603,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   kv::Txn* const txn = restoring->txn.get();
   const auto reserved = co_await ReserveBackupIds(db_, &restoring->ids, max_offset_us_);
   if (!reserved.has_value()) co_return ToStatus(reserved.error());
+  const auto about_placement = co_await restoring->tablespaces.Finish(txn);
+  if (!about_placement.has_value()) co_return ToStatus(about_placement.error());
   // Before the check, so that a table that somebody makes is found there, or fails the commit.
   const sql::SqlStatus deleted = co_await DeleteOwnCatalog(txn);
   if (!deleted.has_value()) co_return ToStatus(deleted.error());
@@ -559,17 +638,19 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   if (!committed.has_value()) co_return ToStatus(committed.error());
   // A session keeps the defaults that its node knew when it connected.
   if (has_settings) co_await Sleep(2 * txn::kSettingsWatchNs);
-  if (remarks != nullptr && !reset->empty()) {
+  if (remarks == nullptr) co_return absl::OkStatus();
+  remarks->insert(remarks->end(), about_placement->begin(), about_placement->end());
+  if (!reset->empty()) {
     remarks->push_back("these settings now have their defaults, as in the backup: " +
                        absl::StrJoin(*reset, ", "));
   }
-  if (remarks != nullptr && *paused_jobs) remarks->emplace_back(sql::kCronPausedRemark);
-  if (remarks != nullptr && !*keeps_names) {
+  if (*paused_jobs) remarks->emplace_back(sql::kCronPausedRemark);
+  if (!*keeps_names) {
     remarks->emplace_back(
         "this cluster is not finalized, so objects from before release 0.4 hide the built-in ones "
         "of that release only for their owners");
   }
-  if (remarks != nullptr && !roles->empty()) {
+  if (!roles->empty()) {
     remarks->push_back("the backup's roles have replaced those of this cluster: " +
                        absl::StrJoin(*roles, ", "));
   }

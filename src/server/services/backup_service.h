@@ -31,13 +31,17 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/export.h"
 #include "kv/api/txn.h"
 #include "net/rpc/rpc.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
 #include "server/cluster/id_repair.h"
+#include "server/services/restored_tablespaces.h"
 #include "sql/catalog/objects/name_formats.h"
+
+namespace steno::kv {
+class Exporter;
+}  // namespace steno::kv
 
 namespace steno::server {
 
@@ -74,6 +78,8 @@ class BackupService {
   Task<absl::StatusOr<rpc::ExportAnswer>> Export(rpc::ExportQuery query);
   // First no versions, then all in any order; with `last` they take effect. FailedPrecondition: the
   // cluster is not new, or the restore was cut off or overtaken by that of another `client`.
+  // The records of tablespaces come before all others, in one call of their own. That is repeated
+  // while it returns Aborted, which says what the planner still has to do.
   // `remarks`, unless null, receives what the user should know.
   Task<absl::Status> Restore(std::string versions, bool last, uint64_t client = 0,
                              std::vector<std::string>* remarks = nullptr) ABSL_LOCKS_EXCLUDED(mu_);
@@ -101,11 +107,15 @@ class BackupService {
     BackupIds ids;
     sql::NameFormats names;
     std::set<kv::Key> own_large_objects;
+    RestoredTablespaces tablespaces;
+    bool has_versions = false;  // other than those of tablespaces
     int64_t used_ns = 0;
   };
   Task<absl::Status> RestoreInTurn(std::string versions, bool last, uint64_t client,
                                    std::vector<std::string>* remarks) ABSL_LOCKS_EXCLUDED(mu_);
   Task<absl::Status> BeginRestore(uint64_t client) ABSL_LOCKS_EXCLUDED(mu_);
+  Task<absl::Status> StoreTablespaces(std::string versions, Restoring* restoring);
+  Task<absl::Status> PlaceTablespaces(std::string versions, Restoring* restoring);
   Task<absl::Status> TakeVersions(std::string versions, Restoring* restoring);
   Task<absl::Status> FinishRestore(Restoring* restoring, std::vector<std::string>* remarks);
   // Raises the cluster's format to the backup's, if every node can read that. Never lowers it.

@@ -1,11 +1,13 @@
 // The rows of loads and restores that never commit are freed, and no others.
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "kv/api/keys.h"
 #include "kv/api/versions.h"
+#include "server/cluster/id_repair.h"
 #include "sim/operator.h"
 #include "sim/three_nodes_test_util.h"
 #include "sql/catalog/objects/large_objects.h"
@@ -151,6 +153,30 @@ TEST_F(FailedLoads, ARestoreTakesNoTablespaceThatItHasNotPlaced) {
   Run(1, refused(backups, kv::keys::Access(sql::kTablespaceKind, 16400)));
   Run(1, refused(backups, kv::keys::IndexPrefix({16400, kRestoredTable}, 1) + "row"));
   EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 0);
+}
+
+TEST_F(FailedLoads, ARecoverySkipsTheIndexIdsOfALostMove) {
+  Sql(0, "CREATE TABLESPACE other");
+  Sql(0, "CREATE TABLE t (id int PRIMARY KEY)");
+  const auto oid = [this](const std::string& query) {
+    return static_cast<uint32_t>(std::stoul(Sql(0, query)));
+  };
+  const sql::TableKeyId moved(oid("SELECT oid FROM pg_tablespace WHERE spcname = 'other'"),
+                              oid("SELECT 't'::regclass::oid"));
+  const auto recover = [](kv::Db* db, kv::Key left) -> Task<void> {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "test"});
+    txn->Put(std::move(left), "value");
+    const auto committed = co_await txn->Commit();
+    EXPECT_TRUE(committed.has_value());
+    const auto skipped = co_await server::SkipLostIds(db);
+    EXPECT_TRUE(skipped.has_value());
+  };
+  Run(0, recover(cluster_.node(0).db(), kv::keys::IndexPrefix(moved, 2) + "row"));
+  Sql(0, "ALTER TABLE t SET TABLESPACE other");
+  Sql(0, "INSERT INTO t VALUES (1)");
+  EXPECT_EQ(Sql(0, "CREATE INDEX ON t (id)"), "CREATE INDEX");
+  Wait(kNsPerSecond);
+  EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::IndexSpan(moved, 2)), 1);
 }
 
 TEST_F(FailedLoads, TheNextRestoreRemovesTheLargeObjectsOfAnInterruptedOne) {

@@ -114,6 +114,21 @@ Task<kv::KvResult<IndexOfRow>> FindLastRow(kv::Db* db, kv::Span span) {
   return ReadForRepair<IndexOfRow>(db, std::bind_front(ScanLastRow, std::move(span)));
 }
 
+// The highest index id with rows in any named tablespace, by table id.
+using LastIndexIds = std::map<uint32_t, uint64_t>;
+
+Task<kv::KvResult<LastIndexIds>> FindLastIndexesInTablespaces(kv::Db* db) {
+  LastIndexIds last;
+  for (kv::Span rest = kv::keys::NamedTablespaces(); rest.start < rest.end;) {
+    CO_ASSIGN_OR_RETURN(const IndexOfRow row, co_await FindLastRow(db, rest));
+    if (row.table == 0) break;
+    const sql::TableKeyId table = sql::TableKeyId::Unpack(row.table);
+    last[table.id] = std::max(last[table.id], row.index);
+    rest.end = kv::keys::TableSpan(table).start;
+  }
+  co_return last;
+}
+
 // Returns the highest id of a table or tablespace that has rows, or 0.
 Task<kv::KvResult<uint64_t>> FindLastUsedId(kv::Db* db) {
   kv::Span tables{kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start,
@@ -153,13 +168,17 @@ Task<kv::KvResult<bool>> RaiseNextIndexId(sql::DescriptorId id, uint64_t used, k
   co_return true;
 }
 
-// The rows of a lost CREATE INDEX, TRUNCATE or rewrite would appear in the next one.
-Task<kv::KvResult<bool>> SkipIndexIds(kv::Db* db, const sql::TableDescriptor* table) {
-  kv::Span unused{kv::keys::IndexPrefix(table->key_id(), table->next_index_id),
-                  kv::keys::TableSpan(table->key_id()).end};
+// The rows of a lost CREATE INDEX, TRUNCATE or rewrite would appear in the next one. After a
+// lost SET TABLESPACE they may be in any tablespace. `in_named`: see LastIndexIds.
+Task<kv::KvResult<bool>> SkipIndexIds(kv::Db* db, const sql::TableDescriptor* table,
+                                      uint64_t in_named) {
+  const sql::TableKeyId in_default = kv::keys::InDefaultTablespace(table->id);
+  kv::Span unused{kv::keys::IndexPrefix(in_default, table->next_index_id),
+                  kv::keys::TableSpan(in_default).end};
   CO_ASSIGN_OR_RETURN(const IndexOfRow last, co_await FindLastRow(db, std::move(unused)));
-  if (last.index < table->next_index_id) co_return true;
-  co_return co_await WriteRepair(db, std::bind_front(RaiseNextIndexId, table->id, last.index));
+  const uint64_t used = std::max(last.index, in_named);
+  if (used < table->next_index_id) co_return true;
+  co_return co_await WriteRepair(db, std::bind_front(RaiseNextIndexId, table->id, used));
 }
 
 // The values of a lost ADD COLUMN would appear in the next new column.
@@ -213,9 +232,10 @@ Task<kv::KvResult<bool>> SkipIdsOfRelations(kv::Db* db) {
   CO_ASSIGN_OR_RETURN(
       const std::vector<sql::Descriptor> descriptors,
       co_await ReadForRepair<std::vector<sql::Descriptor>>(db, ReadDescriptorsToRepair));
+  CO_ASSIGN_OR_RETURN(LastIndexIds in_named, co_await FindLastIndexesInTablespaces(db));
   for (const sql::Descriptor& descriptor : descriptors) {
     if (const auto* table = std::get_if<sql::TableDescriptor>(&descriptor)) {
-      CO_RETURN_IF_ERROR(co_await SkipIndexIds(db, table));
+      CO_RETURN_IF_ERROR(co_await SkipIndexIds(db, table, in_named[table->id]));
       CO_ASSIGN_OR_RETURN(const IndexOfRow row,
                           co_await FindLastRow(db, kv::keys::TableSpan(table->key_id())));
       if (row.table < sql::kFirstUserId) continue;  // it has no rows, or is none of a user's

@@ -275,6 +275,29 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
         r.wait_until_equal(self.pg, self.steno, "later")
 
+    def test_publisher_that_is_behind_in(self) -> None:
+        # Steno's positions are far above PostgreSQL's.
+        first = r.new_database(self.node.url, "first_publisher")
+        for url in (first, self.pg, self.steno):
+            r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
+        for url in (first, self.pg):
+            r.rows(url, "SELECT pg_create_logical_replication_slot('behind', 'pgoutput')")
+        self.addCleanup(r.rows, first, "SELECT pg_drop_replication_slot('behind')")
+        create = "CREATE SUBSCRIPTION behind CONNECTION '{}' PUBLICATION p WITH (create_slot = false{})"
+        r.rows(self.steno, create.format(first, ""))
+        self.addCleanup(r.rows, self.steno, "DROP SUBSCRIPTION behind")
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "INSERT INTO t VALUES (1)")
+        r.rows(self.steno, f"ALTER SUBSCRIPTION behind CONNECTION '{self.pg}'")
+        self.wait_for_error("the publisher is behind")
+        c.wait_until(lambda: r.rows(self.steno, "SELECT state FROM steno.subscription_status()")
+                     == [("disabled",)], r.WAIT_S, "the subscription to disable itself")
+        c.wait_until(lambda: self.node.metric("steno_subscriptions_failing") == 1, r.WAIT_S, "the metric")
+        r.rows(self.steno, "ALTER SUBSCRIPTION behind SET (slot_name = NONE)")
+        r.rows(self.steno, "DROP SUBSCRIPTION behind")
+        r.rows(self.steno, create.format(self.pg, ", copy_data = false"))
+        r.wait_until_equal(self.pg, self.steno, "t")
+
     def test_silent_first_host_in(self) -> None:
         self.both("CREATE TABLE t (id int PRIMARY KEY)")
         r.rows(self.pg, "INSERT INTO t VALUES (1)")

@@ -87,6 +87,13 @@ bool IsTransient(const SqlError& error) {
          error.sqlstate == sqlstate::kObjectInUse;
 }
 
+// `error` is as in SubscriptionWorker.
+bool DisablesItselfAfter(const Subscription& subscription, const std::string& error) {
+  return subscription.disable_on_error ||
+         error.starts_with(
+             fmt::format("{}: {}", sqlstate::kObjectNotInPrerequisiteState, kPublisherIsBehind));
+}
+
 Task<void> RunWorker(JobPtr job) {
   bool copying = true;
   const SqlStatus status = co_await CopyAndApply(job.get(), &copying);
@@ -108,7 +115,7 @@ Task<void> RunWorker(JobPtr job) {
     });
     released.expires_us = job->env.now_us() + kRetryAfterErrorUs;
     // If this fails, the next attempt meets the same error.
-    if (job->subscription.disable_on_error && !IsTransient(error)) {
+    if (DisablesItselfAfter(job->subscription, text) && !IsTransient(error)) {
       (void)co_await DisableSubscription(job->env.db, job->subscription.oid);
     }
   }
@@ -139,7 +146,8 @@ Task<SqlStatus> ReplicationService::Reconcile() {
   gauges_.lost_slots = std::ranges::count(records.slots, true, &Slot::lost);
   gauges_.failing_subscriptions =
       std::ranges::count_if(records.subscriptions, [&](const Subscription& one) {
-        return (one.enabled || one.disable_on_error) && !records.workers[one.oid].error.empty();
+        const std::string& error = records.workers[one.oid].error;
+        return !error.empty() && (one.enabled || DisablesItselfAfter(one, error));
       });
   std::erase_if(jobs_, [](const auto& entry) { return entry.second.expired(); });
   for (const auto& [oid, running] : jobs_) {

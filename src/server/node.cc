@@ -284,6 +284,7 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.tuning = options_.tuning;
   store.replace_after_ns = options_.replace_after_ns;
   store.locality = options_.locality;
+  store.locality_until_finalized = options_.locality_until_finalized;
   store.disk_bytes = seams_.disk_bytes;
   store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
   store.gc_ttl_us = [this](kv::Timestamp now) -> std::optional<int64_t> {

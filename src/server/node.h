@@ -126,6 +126,7 @@ struct NodeOptions {
   sql::DroppedRowsOptions dropped_rows;
   int64_t replace_after_ns = 0;
   std::string locality = {};
+  std::optional<std::string> locality_until_finalized = std::nullopt;  // see store::StoreOptions
   uint64_t system_id = 0;   // see sql::SessionFactoryOptions
   int connections_max = 0;  // likewise
   // What its statements and transactions may keep together.

@@ -377,6 +377,13 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                    .system_id = Checksum(identity.cluster_id) >> 1,
                    .connections_max = files_->connections,
                    .statement_memory_bytes = memory_.statements};
+  // After a restart the store knows of the finalization before the node has read it.
+  ASSIGN_OR_RETURN(const auto stored,
+                   storage::ReadStoreIdentity(storage::PosixFileSystem(), options_.store_dir));
+  constexpr auto kFormatOfGoals = static_cast<int64_t>(kv::ClusterFormat::kEighth);
+  if (!stored.has_value() || stored->format_version < StoreFormatOf(kFormatOfGoals)) {
+    node.locality_until_finalized = options_.locality_until_finalized;
+  }
   if (options_.small_thresholds) UseSmallThresholds(&node);
   node_ = std::make_unique<Node>(std::move(node), MakeSeams());
   monitor_->Attach(node_.get());

@@ -16,6 +16,7 @@
 #include "base/log_options.h"
 #include "base/logging/entry.h"
 #include "base/status_macros.h"
+#include "kv/api/placement_goal.h"
 #include "manual/manual.h"
 #include "server/library_output.h"
 #include "server/server.h"
@@ -30,6 +31,7 @@ namespace {
 struct StartFlags {
   server::ServerOptions server;
   std::string join;
+  std::string region;
   std::string log_file;
   std::string log_level = "info";
   std::string log_format = "text";
@@ -65,6 +67,22 @@ std::string CheckLocality(const std::string& text) {
     }
   }
   return "";
+}
+
+std::string CheckRegion(const std::string& text) {
+  if (text.find_first_of(",=") == std::string::npos) return "";
+  return "\"" + text + "\" is not the name of one region";
+}
+
+absl::Status AddRegion(const std::string& region, server::ServerOptions* server) {
+  const std::string given(kv::RegionOf(server->locality));
+  if (region.empty() || region == given) return absl::OkStatus();
+  if (!given.empty()) {
+    return absl::InvalidArgumentError("--region is " + region + ", but --locality names " + given);
+  }
+  server->locality_until_finalized = server->locality;
+  server->locality.insert(0, "region=" + region + (server->locality.empty() ? "" : ","));
+  return absl::OkStatus();
 }
 
 void AddLoginFlags(CLI::App* command, server::ServerOptions* server) {
@@ -153,6 +171,9 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
           "Location of the node, widest tier first, such as region=a,zone=b; replicas are spread "
           "over locations")
       ->check(CheckLocality);
+  AddFlag(command, "region", flags->region,
+          "Region to put before --locality; safe to add during a rolling upgrade")
+      ->check(CheckRegion);
   AddFlag(command, "certs-dir", server.certs_dir,
           "Directory with ca.crt, node.crt and node.key (see steno cert); enables TLS and "
           "authentication")
@@ -223,6 +244,9 @@ int Run(const CLI::App& app, StartFlags* flags) {
     return ReportFailedStart(status);
   }
   WarnOfMisspeltVariables(app);
+  if (const absl::Status status = AddRegion(flags->region, &flags->server); !status.ok()) {
+    return ReportFailedStart(status);
+  }
   flags->server.postgres_defaults = flags->defaults == "postgres";
   if (!flags->join.empty()) flags->server.join = absl::StrSplit(flags->join, ',');
   if (const absl::Status backups = SetBackupDestination(flags); !backups.ok()) {

@@ -94,10 +94,14 @@ void Layout::AddNodes(const PlannerInput& input) {
       if (!node_index_.contains(replica.node)) add({.id = replica.node, .reachable = false});
     }
   }
+  std::vector<std::string> places;
+  places.reserve(nodes_.size());
+  for (const Node& node : nodes_) places.push_back(node.facts.locality);
+  places = WithLikelyRegions(std::move(places));
   std::vector<std::string> zones;
-  for (Node& node : nodes_) {
-    node.zone = static_cast<size_t>(std::ranges::find(zones, node.facts.locality) - zones.begin());
-    if (node.zone == zones.size()) zones.push_back(node.facts.locality);
+  for (size_t i = 0; i < nodes_.size(); ++i) {
+    nodes_[i].zone = static_cast<size_t>(std::ranges::find(zones, places[i]) - zones.begin());
+    if (nodes_[i].zone == zones.size()) zones.push_back(places[i]);
   }
   // A domain has the number of its first node.
   std::map<std::string_view, size_t> zone_domains;

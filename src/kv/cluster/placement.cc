@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -18,10 +19,31 @@ std::vector<std::string_view> LocationsOf(std::string_view locality) {
   return locations;
 }
 
+std::vector<std::string> WithLikelyRegions(std::vector<std::string> localities) {
+  const auto first_tier = [](const std::string& tiers) { return tiers.substr(0, tiers.find(',')); };
+  std::set<std::string> all;
+  std::map<std::string, std::set<std::string>> by_zone;
+  for (const std::string& locality : localities) {
+    const size_t comma = locality.find(',');
+    if (!locality.starts_with("region=")) continue;
+    all.insert(first_tier(locality));
+    if (comma == std::string::npos) continue;
+    by_zone[first_tier(locality.substr(comma + 1))].insert(first_tier(locality));
+  }
+  for (std::string& locality : localities) {
+    if (!locality.starts_with("zone=") || !kv::RegionOf(locality).empty()) continue;
+    const auto same_zone = by_zone.find(first_tier(locality));
+    const std::set<std::string>& regions = same_zone == by_zone.end() ? all : same_zone->second;
+    if (regions.size() == 1) locality.insert(0, *regions.begin() + ",");
+  }
+  return localities;
+}
+
 bool AreFiveLessSafeThanThree(const std::vector<std::string>& localities) {
   // The nodes in each location, by tier.
   std::vector<std::map<std::string_view, int>> tiers;
-  for (const std::string_view locality : localities) {
+  const std::vector<std::string> completed = WithLikelyRegions(localities);
+  for (const std::string_view locality : completed) {
     const std::vector<std::string_view> locations = LocationsOf(locality);
     tiers.resize(std::max(tiers.size(), locations.size()));
     for (size_t i = 0; i < locations.size(); ++i) ++tiers[i][locations[i]];

@@ -181,6 +181,20 @@ TEST(Planner, AnyClusterComesToRestWithItsRangesSpreadOverTheZones) {
   }
 }
 
+TEST(Planner, NothingMovesWhileTheNodesGetTheirRegion) {
+  for (const uint32_t zones : {1U, 2U, 3U, 4U}) {
+    ClusterModel model;
+    for (uint32_t n = 0; n < 12; ++n) model.AddNode(absl::StrCat("zone=", n % zones));
+    for (uint32_t r = 0; r < 24; ++r) {
+      model.AddRange({r % 12 + 1, (r + 1) % 12 + 1, (r + 2) % 12 + 1});
+    }
+    for (NodeFacts& node : model.nodes) {
+      ASSERT_TRUE(MakePlan(model.Input()).orders.empty()) << zones << " " << node.id.value();
+      node.locality.insert(0, "region=r,");
+    }
+  }
+}
+
 // bench/micro/cluster_bench.cc times a plan for 100,000 ranges.
 TEST(Planner, TenMoreNodesCostFewMovesBeyondTheLeast) {
   constexpr uint32_t kRanges = 3'300;

@@ -83,6 +83,8 @@ struct StoreOptions {
   // The size of the disk that free_bytes describes. May be empty.
   std::function<int64_t()> disk_bytes;
   std::string locality;
+  // If set, what the planner is told instead until it can be no release that lacks goals.
+  std::optional<std::string> locality_until_finalized;
   // Before cluster format 6: how long a node is unreachable before its replicas are replaced; 0:
   // never.
   int64_t replace_after_ns = 0;

@@ -64,7 +64,9 @@ cluster::StoreReport PlacementAgent::Exchange(const cluster::PlannerRequest& req
   cluster::StoreReport report;
   report.life = life_;
   report.version = version_;
-  report.locality = options.locality;
+  report.locality = options.features->Has(kv::Feature::kPlacementGoals)
+                        ? options.locality
+                        : options.locality_until_finalized.value_or(options.locality);
   report.accepts = !disk.full() && !parts_.health.draining() && parts_.health.CheckClock().ok();
   report.damaged = parts_.health.damage_watch().damaged();
   if (disk.full()) {

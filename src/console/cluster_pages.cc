@@ -11,6 +11,7 @@
 #include "console/pages.h"
 #include "console/pictures.h"
 #include "console/problems.h"
+#include "console/region_tables.h"
 #include "console/visit.h"
 
 namespace steno::console {
@@ -252,6 +253,7 @@ Task<void> ShowNodes(Visit* visit) {
   if (!wanted.empty()) page.Paragraph("The cluster has no node " + wanted + ".", "bad");
   page.Heading(FormatCount(cluster->nodes.size(), "node"));
   AddNodeTable(cluster->nodes, *cluster, visit->NowS(), &page);
+  AddRegionTable(*cluster, &page);
   AddDiskTable(DisksOf(cluster->nodes), &page);
 }
 
@@ -261,6 +263,7 @@ Task<void> ShowMap(Visit* visit) {
   if (cluster == nullptr) co_return;
   visit->AutoRefresh();
   RangeNames names = co_await NameRanges(visit);
+  AddTablespaceTable(*cluster, &page);
   page.Heading("Replicas");
   page.Paragraph("Each box is a replica of the range with that number.");
   page.Add(DrawClusterMap(*cluster, names.by_id));

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "health/health.h"
+#include "health/placements.h"
 
 namespace steno::console {
 
@@ -46,6 +47,7 @@ struct ClusterReport {
   std::vector<NodeReport> nodes;  // by id
   health::ClusterHealth health;
   double replace_after_s = 0;  // steno.replace_after
+  health::TablespaceNames tablespaces = {};
 };
 
 // Nodes on one host are taken to share a disk if its size and free space are about the same.

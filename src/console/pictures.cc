@@ -14,6 +14,7 @@ std::string_view RoleOf(const health::RangeHealth& range, const range::ReplicaDe
   if (range.is_unavailable()) return "stuck";
   if (range.state == health::RangeState::kUnknown) return "unknown";
   if (replica.is_arriving()) return "learner";
+  if (replica.non_voter) return "non-voter";
   return replica.node == range.leaseholder ? "leaseholder" : "voter";
 }
 
@@ -77,7 +78,8 @@ Markup DrawClusterMap(const ClusterReport& cluster,
   for (const NodeReport& node : cluster.nodes)
     zones[node.locality] += DrawNode(node, cluster.health, names);
   std::string out = R"(<ul class="ranges legend"><li class="leaseholder">leaseholder</li>)"
-                    R"(<li class="voter">follower</li><li class="learner">arriving</li>)"
+                    R"(<li class="voter">follower</li>)"
+                    R"(<li class="non-voter">non-voter</li><li class="learner">arriving</li>)"
                     R"(<li class="stuck">unavailable</li><li class="unknown">unknown</li></ul>)"
                     R"(<div class="zones">)";
   for (const auto& [locality, drawn] : zones) {

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "console/format.h"
 
 namespace steno::console {
@@ -89,17 +90,34 @@ void FindMissingReplicas(const health::ClusterHealth& health, std::vector<Proble
   }
 }
 
+void AddPlacementProblems(const ClusterReport& cluster, std::vector<Problem>* out) {
+  for (auto& [what, remedy] : health::FindPlacementProblems(cluster.health, cluster.tablespaces)) {
+    out->push_back({Severity::kWarning, "The " + what, std::move(remedy), "/map"});
+  }
+}
+
+// A non-voter is not missed for a quorum, and needs no spare node.
+bool NeedsReplicaOn(const RangeHealth& range, uint32_t node) {
+  const range::ReplicaDescriptor* const replica = range.descriptor.FindNode(kv::NodeId(node));
+  return replica != nullptr && !replica->non_voter;
+}
+
+bool LacksRunningNodes(const RangeHealth& range, const ClusterReport& cluster) {
+  return range.NodesNeeded() > std::ranges::count_if(cluster.nodes, [&](const NodeReport& node) {
+           return node.answers && range.descriptor.goal.Allows(kv::RegionOf(node.locality));
+         });
+}
+
 std::string RemedyForUnreachable(uint32_t node, const ClusterReport& cluster) {
-  const auto running = std::ranges::count_if(cluster.nodes, &NodeReport::answers);
   size_t weakened = 0;
   bool needs_node = false;
   for (const RangeHealth& range : cluster.health.ranges) {
-    if (range.descriptor.FindNode(kv::NodeId(node)) == nullptr) continue;
+    if (!NeedsReplicaOn(range, node)) continue;
     // Decommissioning needs a quorum.
     if (range.state == RangeState::kNoQuorum)
       return "Check its machine and its log, and restart it";
     if (range.state == RangeState::kUnderReplicated) ++weakened;
-    needs_node = needs_node || range.NodesNeeded() > running;
+    needs_node = needs_node || LacksRunningNodes(range, cluster);
   }
   return fmt::format(
       "{}Check its machine and its log. If it is permanently lost{}: steno node decommission {}",
@@ -352,16 +370,46 @@ void FindUnretriedFailures(const std::vector<NodeReport>& nodes, std::vector<Pro
   }
 }
 
+// An array as SQL reads it, ordered by node.
+std::string NodeArrayText(std::vector<kv::NodeId> nodes) {
+  std::ranges::sort(nodes);
+  std::vector<uint32_t> ids;
+  ids.reserve(nodes.size());
+  for (const kv::NodeId node : nodes) ids.push_back(node.value());
+  return fmt::format("{{{}}}", fmt::join(ids, ","));
+}
+
+// Likewise.
+std::string RegionArrayText(std::vector<kv::NodeId> nodes, const kv::NodeLocations& locations) {
+  std::ranges::sort(nodes);
+  std::vector<std::string> elements;
+  elements.reserve(nodes.size());
+  for (const kv::NodeId node : nodes) {
+    const std::string region = absl::StrReplaceAll(std::string(locations.RegionOfNode(node)),
+                                                   {{"\\", "\\\\"}, {"\"", "\\\""}});
+    elements.push_back(region.empty() ? "NULL" : '"' + region + '"');
+  }
+  return fmt::format("{{{}}}", fmt::join(elements, ","));
+}
+
 void AddRangeRows(const health::ClusterHealth& health, std::vector<monitor::TextRow>* rows) {
   using std::to_string;
   for (const RangeHealth& range : health.ranges) {
+    const kv::RangeInfo info = range.descriptor.Info(range.leaseholder);
     rows->push_back({to_string(range.descriptor.id.value()), std::string(NameOf(range.state)),
                      range.leaseholder.valid() ? to_string(range.leaseholder.value()) : "",
                      to_string(range.voters_current), to_string(range.voters_wanted),
+                     /*tablespace=*/"", NodeArrayText(info.replicas),
+                     RegionArrayText(info.replicas, health.locations),
+                     NodeArrayText(info.non_voters),
+                     range.violation.has_value() ? range.violation->ToString() : "",
                      range.descriptor.span.start});
   }
-  for (const kv::Span& span : health.uncovered)
-    rows->push_back({"", health.complete ? "no replica" : "unknown", "", "", "", span.start});
+  for (const kv::Span& span : health.uncovered) {
+    monitor::TextRow& row = rows->emplace_back(monitor::FindTableSpec("ranges")->cells());
+    row[1] = health.complete ? "no replica" : "unknown";
+    row.back() = span.start;
+  }
 }
 
 }  // namespace
@@ -376,13 +424,12 @@ std::string NameNodes(std::vector<uint32_t> nodes) {
 std::string DescribeOutage(const NodeReport& node, const ClusterReport& cluster) {
   std::string since = fmt::format("down for {}{}", node.was_heard ? "" : "at least ",
                                   FormatDuration(node.unreachable_s));
-  const auto running = std::ranges::count_if(cluster.nodes, &NodeReport::answers);
   bool has_replicas = false;
   for (const RangeHealth& range : cluster.health.ranges) {
-    if (range.descriptor.FindNode(kv::NodeId(node.node)) == nullptr) continue;
+    if (!NeedsReplicaOn(range, node.node)) continue;
     has_replicas = true;
     if (range.state == RangeState::kNoQuorum) return since + "\nreplacing it needs a quorum";
-    if (range.NodesNeeded() > running) return since + "\nno spare node to replace it";
+    if (LacksRunningNodes(range, cluster)) return since + "\nno spare node to replace it";
   }
   if (!has_replicas) return since;
   if (cluster.replace_after_s <= 0) return since + "\nautomatic replacement is off";
@@ -401,6 +448,7 @@ std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
   for (const NodeReport& node : cluster.nodes) FindNodeProblems(node, cluster, now_s, &problems);
   for (const Disk& disk : DisksOf(cluster.nodes)) FindDiskProblem(disk, &problems);
   FindMissingReplicas(cluster.health, &problems);
+  AddPlacementProblems(cluster, &problems);
   FindUnretriedFailures(cluster.nodes, &problems);
   FindSecurityProblems(cluster.nodes, now_s, &problems);
   FindClockLead(cluster.nodes, &problems);

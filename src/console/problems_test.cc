@@ -92,6 +92,28 @@ TEST(FindProblems, ComparesTheLoginRulesOfNodesThatAnswer) {
   EXPECT_THAT(Problems(cluster), HasSubstr("Node 2 cannot read the keys"));
 }
 
+TEST(DescribeOutage, ASpareNodeMustBeInTheRegions) {
+  ClusterReport cluster = HealthyCluster();
+  for (NodeReport& node : cluster.nodes) node.locality = "region=a";
+  for (health::RangeHealth& range : cluster.health.ranges) range.descriptor.goal.regions = {"a"};
+  StopNode(3, RangeState::kUnderReplicated, &cluster);
+  cluster.nodes.push_back({.node = 4, .locality = "region=b", .answers = true});
+  EXPECT_THAT(DescribeOutage(cluster.nodes[2], cluster), HasSubstr("no spare node"));
+}
+
+TEST(FindProblems, NamesAViolatedPlacement) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.health.ranges[1].descriptor.id = kv::RangeId(2);
+  cluster.health.ranges[1].violation = {kv::PlacementViolation::Kind::kTooFewVoters, "why"};
+  EXPECT_EQ(Problems(cluster),
+            "The placement of tablespace pg_default is not met by range 2 (too few voters: why)\n");
+  monitor::Tables tables;
+  AddHealthTables(cluster, kNow, &tables);
+  EXPECT_THAT(tables["ranges"][1],
+              testing::ElementsAre("2", "healthy", "", "3", "3", "", "{1,2,3}", "{NULL,NULL,NULL}",
+                                   "{}", "too few voters: why", ""));
+}
+
 TEST(FindProblems, IsQuietIfAllIsWell) {
   EXPECT_EQ(Problems(HealthyCluster()), "");
 }

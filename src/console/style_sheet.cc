@@ -186,6 +186,7 @@ figure rect:hover { fill: #8883; }
   background: var(--accent-tint); color: var(--accent); font-size: 12px; font-weight: 500;
   text-align: center; }
 .ranges .leaseholder { background: var(--accent); color: var(--on-accent); }
+.ranges .non-voter { border: 1px solid; background: none; }
 .ranges .learner { border: 1px dashed; background: none; }
 .ranges .unknown { background: var(--warn-tint); color: var(--warn); }
 .ranges .stuck { background: var(--bad); color: var(--on-accent); }

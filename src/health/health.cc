@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "kv/api/keys.h"
 #include "kv/cluster/availability.h"
@@ -76,15 +77,16 @@ bool IsBeingMerged(const ReplicaReport& report, const Witnesses& ranges) {
 bool DoAllKnowTheVoters(const std::vector<Witness>& witnesses) {
   const range::RangeDescriptor& newest = witnesses[0].descriptor();
   return !HasSpan(newest) || std::ranges::all_of(witnesses, [&newest](const Witness& one) {
-    return one.report->leader || !HasSpan(one.descriptor()) ||
-           newest.FindNode(one.node) == nullptr ||
+    const range::ReplicaDescriptor* const replica = newest.FindNode(one.node);
+    return one.report->leader || !HasSpan(one.descriptor()) || replica == nullptr ||
+           replica->non_voter ||
            cluster::CountVoters(one.descriptor()) >= cluster::CountVoters(newest);
   });
 }
 
 RangeState StateOfUnserved(const range::RangeDescriptor& descriptor, const Liveness& liveness) {
   const bool may_be_served = std::ranges::any_of(descriptor.replicas, [&](const auto& replica) {
-    return liveness.unreported.contains(replica.node);
+    return !replica.non_voter && liveness.unreported.contains(replica.node);
   });
   if (!cluster::HasQuorum(descriptor, liveness.running)) return RangeState::kNoQuorum;
   return may_be_served ? RangeState::kUnknown : RangeState::kNoLeaseholder;
@@ -121,16 +123,23 @@ RangeHealth AssessRange(const std::vector<Witness>& witnesses, const Witnesses& 
 }
 
 // The running nodes in each location of one tier.
-using LocalityTier = std::map<std::string_view, std::set<kv::NodeId>>;
+using LocalityTier = std::map<std::string, std::set<kv::NodeId>>;
 
-// The widest first.
-std::vector<LocalityTier> TiersOf(const std::vector<NodeFacts>& nodes) {
+// The widest first. Only nodes that the goal allows count.
+std::vector<LocalityTier> TiersOf(const std::vector<NodeFacts>& nodes,
+                                  const kv::PlacementGoal& goal) {
+  std::vector<std::string> localities;
+  localities.reserve(nodes.size());
+  for (const NodeFacts& node : nodes) localities.push_back(node.locality);
+  localities = cluster::WithLikelyRegions(std::move(localities));
   std::vector<LocalityTier> tiers;
-  for (const NodeFacts& node : nodes) {
-    if (!node.running) continue;
-    const std::vector<std::string_view> locations = cluster::LocationsOf(node.locality);
+  for (size_t n = 0; n < nodes.size(); ++n) {
+    const NodeFacts& node = nodes[n];
+    if (!node.running || !goal.Allows(kv::RegionOf(node.locality))) continue;
+    const std::vector<std::string_view> locations = cluster::LocationsOf(localities[n]);
     tiers.resize(std::max(tiers.size(), locations.size()));
-    for (size_t i = 0; i < locations.size(); ++i) tiers[i][locations[i]].insert(node.node);
+    for (size_t i = 0; i < locations.size(); ++i)
+      tiers[i][std::string(locations[i])].insert(node.node);
   }
   return tiers;
 }
@@ -154,6 +163,16 @@ std::string_view CriticalLocationOf(const range::RangeDescriptor& descriptor,
   return {};
 }
 
+std::optional<kv::PlacementViolation> ViolationOf(const RangeHealth& range,
+                                                  const kv::NodeLocations& locations) {
+  const range::RangeDescriptor& descriptor = range.descriptor;
+  if (descriptor.goal.empty() && !descriptor.unplaced) return std::nullopt;
+  auto violation = locations.Check(descriptor.goal, descriptor.Info(range.leaseholder));
+  if (violation.has_value() || !descriptor.unplaced) return violation;
+  return kv::PlacementViolation{kv::PlacementViolation::Kind::kPending,
+                                "it was recovered, and takes no rows until it is placed"};
+}
+
 }  // namespace
 
 std::string_view NameOf(RangeState state) {
@@ -169,6 +188,12 @@ uint32_t RangeHealth::NodesNeeded() const {
 
 size_t ClusterHealth::Count(RangeState state) const {
   return static_cast<size_t>(std::ranges::count(ranges, state, &RangeHealth::state));
+}
+
+size_t ClusterHealth::Count(kv::PlacementViolation::Kind kind) const {
+  return static_cast<size_t>(std::ranges::count_if(ranges, [kind](const RangeHealth& range) {
+    return range.violation.has_value() && range.violation->kind == kind;
+  }));
 }
 
 size_t ClusterHealth::CountPoorlySpread() const {
@@ -191,7 +216,7 @@ bool ClusterHealth::HasLostCatalog() const {
   return complete;
 }
 
-ClusterHealth Assess(const std::vector<NodeFacts>& nodes) {
+ClusterHealth Assess(const std::vector<NodeFacts>& nodes, kv::NodeRecords records) {
   Liveness liveness{.members = nodes.size(), .running = {}, .unreported = {}};
   for (const NodeFacts& node : nodes) {
     if (node.running) liveness.running.insert(node.node);
@@ -199,17 +224,23 @@ ClusterHealth Assess(const std::vector<NodeFacts>& nodes) {
   }
   Witnesses ranges = CollectWitnesses(nodes);
   RemoveMergedRanges(&ranges);
-  const std::vector<LocalityTier> tiers = TiersOf(nodes);
+  std::map<std::vector<std::string>, std::vector<LocalityTier>> tiers;  // by allowed regions
   ClusterHealth health;
+  health.locations = kv::NodeLocations(std::move(records));
+  health.running = liveness.running;
   health.complete = !liveness.running.empty() && liveness.unreported.empty();
   health.ranges.reserve(ranges.size());
   std::vector<kv::Span> spans;
   spans.reserve(ranges.size());
   for (const auto& [id, witnesses] : ranges) {
     RangeHealth& range = health.ranges.emplace_back(AssessRange(witnesses, ranges, liveness));
-    if (range.state == RangeState::kHealthy) {
-      range.critical_location = CriticalLocationOf(range.descriptor, tiers);
+    const kv::PlacementGoal& goal = range.descriptor.goal;
+    if (range.state == RangeState::kHealthy && goal.survive == kv::Survive::kUnset) {
+      const auto [allowed, is_new] = tiers.try_emplace(goal.regions);
+      if (is_new) allowed->second = TiersOf(nodes, goal);
+      range.critical_location = CriticalLocationOf(range.descriptor, allowed->second);
     }
+    range.violation = ViolationOf(range, health.locations);
     if (HasSpan(witnesses[0].descriptor())) spans.push_back(witnesses[0].descriptor().span);
   }
   if (spans.size() == ranges.size()) health.uncovered = cluster::UncoveredSpans(std::move(spans));

@@ -6,12 +6,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "health/replica_report.h"
 #include "kv/api/access.h"
+#include "kv/api/placement_records.h"
 #include "kv/api/types.h"
 #include "kv/range/descriptor.h"
 
@@ -49,7 +51,10 @@ struct RangeHealth {
   uint32_t voters_down = 0;  // on nodes that do not run
   // A location, such as "region=r,zone=a", without which this otherwise healthy range has no
   // quorum, although the running nodes allow a placement that survives any of that tier. Or empty.
+  // A range whose goal says what to survive has a violation instead.
   std::string critical_location = {};
+  // How it differs from the goal in its descriptor.
+  std::optional<kv::PlacementViolation> violation = std::nullopt;
 
   bool is_unavailable() const { return state <= RangeState::kNoLeaseholder; }
   // How many nodes it needs. Range 1 has more replicas only while there are enough nodes.
@@ -62,8 +67,11 @@ struct ClusterHealth {
   std::vector<kv::Span> uncovered;
   // Whether all running nodes have reported. If not, the uncovered keys may be served after all.
   bool complete = false;
+  kv::NodeLocations locations;
+  std::set<kv::NodeId> running;
 
   size_t Count(RangeState state) const;
+  size_t Count(kv::PlacementViolation::Kind kind) const;
   size_t CountPoorlySpread() const;  // ranges with a critical location
   // In these two, an uncovered span counts as one range.
   size_t CountUnavailable() const;
@@ -72,7 +80,7 @@ struct ClusterHealth {
   bool HasLostCatalog() const;
 };
 
-// `nodes` are all members of the cluster, running or not.
-ClusterHealth Assess(const std::vector<NodeFacts>& nodes);
+// `nodes` are all members of the cluster, running or not. Goals are checked against `records`.
+ClusterHealth Assess(const std::vector<NodeFacts>& nodes, kv::NodeRecords records = {});
 
 }  // namespace steno::health

@@ -50,7 +50,8 @@ constexpr TableSpec kTableSpecs[] = {
      "key text"},
     {"ranges", 16210, Group::kHealth,
      "range_id int8, state text, leaseholder int4, current_replicas int4, wanted_replicas int4, "
-     "database name, table_name text, key text"},
+     "database name, table_name text, key text, tablespace name, voters _int4, "
+     "voter_regions _text, non_voters _int4, violation text"},
     // SQL fills in the statement, because nodes record no names of schemas.
     {"index_hints", 16211, Group::kActivity,
      "node int4, time timestamptz, dbid oid, queryid int8, relid oid, columns text, "

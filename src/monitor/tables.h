@@ -22,11 +22,11 @@ struct TableSpec {
   std::string_view name;
   uint32_t oid;  // 0 with kBundleOnly
   Group group;
-  // "name type, ...". If the last one is `key text`, the last cell is a raw key, from which SQL
-  // makes the last three columns.
+  // "name type, ...". If it has `key text`, the last cell is a raw key, from which SQL makes that
+  // column and the two before it.
   std::string_view columns;
 
-  bool has_key() const { return columns.ends_with("key text"); }
+  bool has_key() const { return columns.find(", key text") != std::string_view::npos; }
   size_t cells() const;
   std::vector<std::string> ColumnNames() const;
 };

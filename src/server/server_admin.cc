@@ -231,7 +231,8 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
   if (report.not_serving.empty()) report.not_serving = std::string(node_->CheckHealth().message());
   report.locality = options_.locality;
   report.has_planner = node_->registry().enabled();
-  for (const auto& [id, record] : node_->registry().records().value_or(kv::NodeRecords())) {
+  const kv::NodeRecords records = node_->registry().records().value_or(kv::NodeRecords());
+  for (const auto& [id, record] : records) {
     if (record.status == kv::NodeStatus::kDecommissioning) report.decommissioning.push_back(id);
   }
   report.sessions = sql_server_->connections();
@@ -247,6 +248,7 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
     if (address != known.end()) out.address = address->second;
     out.address.node = peer;
     out.alive = alive;
+    if (records.contains(peer)) out.locality = records.at(peer).locality;
     if (const auto sample = samples.find(peer); sample != samples.end()) {
       out.clock_offset_us = sample->second.offset_us;
       out.rtt_us = sample->second.rtt_us;
@@ -360,7 +362,9 @@ Task<console::ClusterReport> Server::Impl::Survey() {
   std::ranges::sort(reports, {}, &console::NodeReport::node);
   health::ClusterHealth health = co_await AssessCluster(node);
   console::ClusterReport cluster{std::move(reports), std::move(health)};
-  if (node != nullptr) NoteOutages(node, options_, clock_, &cluster);
+  if (node == nullptr) co_return cluster;
+  NoteOutages(node, options_, clock_, &cluster);
+  cluster.tablespaces = co_await NameTablespaces(node, &cluster.health);
   co_return cluster;
 }
 

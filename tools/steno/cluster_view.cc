@@ -109,6 +109,23 @@ std::string WhyRegionsLackNodes(const ClusterView& cluster, const health::RangeH
                       "regions of its tablespace");
 }
 
+// What the nodes say of themselves goes before what their peers have on record.
+kv::NodeRecords RecordsOf(const ClusterView& cluster) {
+  kv::NodeRecords records;
+  for (const NodeView& node : cluster.nodes) {
+    if (!node.report.ok()) continue;
+    records[node.node].locality = node.report->locality;
+    for (const rpc::PeerReport& peer : node.report->peers) {
+      if (peer.locality.empty()) continue;
+      records.try_emplace(peer.address.node, kv::NodeRecord{.locality = peer.locality});
+    }
+  }
+  for (const kv::NodeId node : cluster.Decommissioning()) {
+    if (records.contains(node)) records[node].status = kv::NodeStatus::kDecommissioning;
+  }
+  return records;
+}
+
 }  // namespace
 
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,
@@ -133,7 +150,7 @@ health::ClusterHealth ClusterView::Health() const {
     std::ranges::transform(node.report->ranges, std::back_inserter(facts.back().replicas.emplace()),
                            ReplicaReportOf);
   }
-  return health::Assess(facts);
+  return health::Assess(facts, RecordsOf(*this));
 }
 
 std::vector<std::string> ClusterView::Problems() const {
@@ -158,6 +175,9 @@ std::vector<std::string> ClusterView::Problems() const {
   for (const auto& [problem, ids] : ranges)
     out.push_back(absl::StrCat(NameRanges(ids), ": ", problem));
   AddCriticalLocations(health, &out);
+  for (const auto& [what, remedy] : health::FindPlacementProblems(health, keys.tablespaces())) {
+    out.push_back(absl::StrCat(what, ". ", remedy));
+  }
   const bool is_initialized = std::ranges::any_of(nodes, [](const NodeView& node) {
     return node.report.ok() && !node.report->cluster_id.empty();
   });

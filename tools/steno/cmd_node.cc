@@ -64,13 +64,20 @@ void PrintSummary(const rpc::StatusReport& report, bool is_leaving) {
   std::puts(line.c_str());
 }
 
+const char* RoleOfReplica(const rpc::RangeReport& range, kv::NodeId node) {
+  if (range.serves) return "leaseholder";
+  if (range.leader) return "leader";
+  const auto descriptor = range::RangeDescriptor::Decode(range.encoded_descriptor);
+  const auto* const own = descriptor.has_value() ? descriptor->FindNode(node) : nullptr;
+  return own != nullptr && own->non_voter ? "non-voter" : "follower";
+}
+
 void PrintReplicas(const rpc::StatusReport& report, const KeyNames& keys, size_t max) {
   for (const rpc::RangeReport& range :
        std::span(report.ranges).first(std::min(max, report.ranges.size()))) {
     std::printf(
         "  range %llu  %s  term %llu  commit %llu  applied %llu  log %llu KiB  leader n%u\n",
-        static_cast<unsigned long long>(range.range_id),
-        range.serves ? "leaseholder" : (range.leader ? "leader" : "follower"),
+        static_cast<unsigned long long>(range.range_id), RoleOfReplica(range, report.self.node),
         static_cast<unsigned long long>(range.term), static_cast<unsigned long long>(range.commit),
         static_cast<unsigned long long>(range.applied),
         static_cast<unsigned long long>(range.log_bytes >> 10), range.leader_node.value());

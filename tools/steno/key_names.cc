@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "kv/api/keys.h"
 #include "kv/range/descriptor.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "steno/cluster_view.h"
 
 namespace steno::tool {
@@ -39,6 +40,10 @@ KeyNames KeyNames::Ask(const ClusterView& cluster, const rpc::Certificates& cert
   KeyNames known;
   std::vector<kv::Key> keys = BoundariesOf(cluster);
   std::erase_if(keys, [](const kv::Key& key) { return !key.starts_with(kv::keys::kTablePrefix); });
+  std::map<kv::Key, kv::TablespaceId> records;
+  for (const kv::TablespaceId id : health::TablespacesToName(cluster.Health())) {
+    records[keys.emplace_back(kv::keys::Access(sql::kTablespaceKind, id))] = id;
+  }
   for (const NodeView& node : cluster.nodes) {
     if (keys.empty() || !HasCatalog(node)) continue;
     // Nodes of earlier releases do not have the call.
@@ -48,6 +53,9 @@ KeyNames KeyNames::Ask(const ClusterView& cluster, const rpc::Certificates& cert
       if (!(*names)[i].empty()) known.names_[keys[i]] = (*names)[i];
     }
     std::erase_if(keys, [&](const kv::Key& key) { return known.names_.contains(key); });
+  }
+  for (const auto& [key, id] : records) {
+    if (known.names_.contains(key)) known.tablespaces_[id] = known.NameOf(key);
   }
   return known;
 }

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "health/placements.h"
 #include "kv/api/types.h"
 #include "net/rpc/rpc.h"
 
@@ -21,11 +22,13 @@ class KeyNames {
   std::string Describe(const kv::Span& span) const;
   // "r7 [/accounts/primary/12, /max) n1:1 n2:2 n3:3 gen=2"
   std::string Describe(const rpc::RangeReport& range) const;
+  const health::TablespaceNames& tablespaces() const { return tablespaces_; }
 
  private:
   std::string NameOf(const kv::Key& key) const;
 
   std::map<kv::Key, std::string> names_;
+  health::TablespaceNames tablespaces_;
 };
 
 }  // namespace steno::tool

@@ -169,6 +169,18 @@ std::optional<PlacementGoal> PlacementGoal::Decode(std::string_view bytes) {
   return goal;
 }
 
+std::string PlacementViolation::ToString() const {
+  return std::string(NameOf(kind)) + ": " + text;
+}
+
+std::string_view NameOf(PlacementViolation::Kind kind) {
+  constexpr std::string_view kNames[] = {
+      "outside regions",       "pending",           "too few voters",      "not survivable",
+      "voters away from home", "missing non-voter", "lease away from home"};
+  static_assert(std::size(kNames) == PlacementViolation::kKinds);
+  return kNames[static_cast<size_t>(kind)];
+}
+
 std::string_view RegionOf(std::string_view locality) {
   return TierValue(locality, "region=");
 }

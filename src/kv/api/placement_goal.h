@@ -60,9 +60,17 @@ struct PlacementViolation {
     kLeaseAwayFromHome,
   };
 
+  static constexpr size_t kKinds = static_cast<size_t>(Kind::kLeaseAwayFromHome) + 1;
+
+  // "lease away from home: its lease is on node 4, outside eu"
+  std::string ToString() const;
+
   Kind kind = Kind::kPending;
   std::string text;
 };
+
+// "lease away from home"
+std::string_view NameOf(PlacementViolation::Kind kind);
 
 // How a range differs from `goal`; none if it is placed. `goal` is the range's own, or that of its
 // tablespace after Or(). This also checks that the range carries the goal, which for range 1 is

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "kv/api/access.h"
 #include "kv/api/kept_boundaries.h"
 #include "kv/api/keys.h"
 
@@ -84,6 +85,34 @@ Task<KvResult<bool>> ScanAll(Txn* txn, Span span,
     if (!page.resume.has_value()) co_return true;
     span.start = *std::move(page.resume);
   }
+}
+
+NodeLocations::NodeLocations(NodeRecords records) : records_(std::move(records)) {
+  for (const auto& [node, record] : records_) {
+    if (record.status == NodeStatus::kActive) staying_[node] = record.locality;
+  }
+}
+
+std::string_view NodeLocations::RegionOfNode(NodeId node) const {
+  const auto found = records_.find(node);
+  return found == records_.end() ? std::string_view() : RegionOf(found->second.locality);
+}
+
+std::optional<PlacementViolation> NodeLocations::Check(const PlacementGoal& goal,
+                                                       const RangeInfo& range) const {
+  if (goal.empty() && range.goal.empty()) return std::nullopt;
+  std::map<NodeId, std::string> localities;
+  for (const std::vector<NodeId>* nodes : {&range.replicas, &range.non_voters, &range.learners}) {
+    for (const NodeId node : *nodes) {
+      if (staying_.contains(node)) continue;
+      const auto leaving = records_.find(node);
+      if (leaving == records_.end()) return std::nullopt;
+      localities[node] = leaving->second.locality;
+    }
+  }
+  if (localities.empty()) return FindViolation(goal, range, staying_);
+  localities.insert(staying_.begin(), staying_.end());
+  return FindViolation(goal, range, localities);
 }
 
 Task<KvResult<NodeRecords>> ReadNodeRecords(Db* db) {

@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "kv/api/placement_goal.h"
 #include "kv/api/txn.h"
 
 namespace steno::kv {
@@ -29,6 +32,24 @@ Task<KvResult<NodeRecords>> ReadNodeRecords(Db* db);
 // Changes the node's record, or a new one, in a transaction. Returns the result.
 Task<KvResult<NodeRecord>> UpdateNodeRecord(Db* db, NodeId node,
                                             std::function<void(NodeRecord*)> update);
+
+// Where the nodes are, for whatever shows ranges to operators. Pure.
+class NodeLocations {
+ public:
+  NodeLocations() = default;
+  explicit NodeLocations(NodeRecords records);
+
+  const NodeRecords& records() const { return records_; }
+  // Empty if it has none, or no record.
+  std::string_view RegionOfNode(NodeId node) const;
+  // FindViolation, in which a node that leaves counts only for the ranges that it still holds.
+  // Finds nothing while a replica is on a node without a record, which could be anywhere.
+  std::optional<PlacementViolation> Check(const PlacementGoal& goal, const RangeInfo& range) const;
+
+ private:
+  NodeRecords records_;
+  std::map<NodeId, std::string> staying_;
+};
 
 // A boundary without a record was made before format 6, and is kept.
 struct BoundaryRecord {

@@ -36,6 +36,7 @@ void ToProto(const StatusReport& from, v1::StatusResponse* to) {
     out->set_alive(peer.alive);
     out->set_clock_offset_us(peer.clock_offset_us);
     out->set_rtt_us(peer.rtt_us);
+    out->set_locality(peer.locality);
   }
   for (const RangeReport& range : from.ranges) {
     v1::RangeStatus* out = to->add_ranges();
@@ -72,7 +73,8 @@ StatusReport FromProto(const v1::StatusResponse& from) {
     to.peers.push_back({.address = FromProto(peer.address()),
                         .alive = peer.alive(),
                         .clock_offset_us = peer.clock_offset_us(),
-                        .rtt_us = peer.rtt_us()});
+                        .rtt_us = peer.rtt_us(),
+                        .locality = peer.locality()});
   }
   for (const v1::RangeStatus& range : from.ranges()) {
     to.ranges.push_back({.range_id = range.range_id(),

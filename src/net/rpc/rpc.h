@@ -109,6 +109,7 @@ struct PeerReport {
   bool alive = false;
   int64_t clock_offset_us = 0;
   int64_t rtt_us = 0;
+  std::string locality = {};  // empty: none, or not known
 };
 struct RangeReport {
   uint64_t range_id = 0;

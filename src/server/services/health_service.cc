@@ -1,9 +1,11 @@
 #include "server/services/health_service.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "server/node.h"
+#include "sql/catalog/objects/tablespaces.h"
 
 namespace steno::server {
 namespace {
@@ -67,12 +69,27 @@ Task<health::ClusterHealth> AssessCluster(Node* node) {
     const bool running = answer.text.has_value() || std::ranges::count(silent, peer) == 0;
     nodes.push_back({peer, running, health::DecodeReplicaReports(answer.text.value_or(""))});
   }
-  const kv::NodeRecords records = node->registry().records().value_or(kv::NodeRecords());
+  kv::NodeRecords records = node->registry().records().value_or(kv::NodeRecords());
   for (health::NodeFacts& facts : nodes) {
     const auto record = records.find(facts.node);
     if (record != records.end()) facts.locality = record->second.locality;
   }
-  co_return health::Assess(nodes);
+  co_return health::Assess(nodes, std::move(records));
+}
+
+Task<health::TablespaceNames> NameTablespaces(Node* node, const health::ClusterHealth* health) {
+  health::TablespaceNames names;
+  if (health::TablespacesToName(*health).empty()) co_return names;
+  const health::RangeHealth& first = health->ranges[0];
+  if (first.descriptor.id.value() != 1 || !first.leaseholder.valid()) co_return names;
+  const std::unique_ptr<kv::Txn> txn =
+      node->db()->Begin({.label = "tablespace names", .read_only = true});
+  const sql::SqlResult<sql::Tablespaces> all = co_await sql::ReadTablespaces(txn.get());
+  co_await txn->Rollback();
+  // The problems are then reported by OID.
+  if (!all.has_value()) co_return names;
+  for (const auto& [id, tablespace] : *all) names[id] = tablespace.name;
+  co_return names;
 }
 
 HealthMetrics::HealthMetrics(metrics::Registry* registry)
@@ -88,6 +105,14 @@ HealthMetrics::HealthMetrics(metrics::Registry* registry)
       unknown_(registry->AddGauge(
           "steno_ranges_unknown",
           "Ranges of the cluster whose state is unknown, because a node has not reported.")) {
+  for (size_t i = 0; i < kv::PlacementViolation::kKinds; ++i) {
+    const auto kind = static_cast<kv::PlacementViolation::Kind>(i);
+    misplaced_[kind] = registry->AddGauge(
+        "steno_ranges_misplaced",
+        "Ranges of the cluster that do not meet the options of their tablespace, by their most "
+        "serious violation.",
+        {{"kind", std::string(kv::NameOf(kind))}});
+  }
   Publish(health::Assess({}));
 }
 
@@ -96,6 +121,7 @@ void HealthMetrics::Publish(const health::ClusterHealth& health) {
   under_replicated_->Set(static_cast<int64_t>(health.Count(health::RangeState::kUnderReplicated)));
   poorly_spread_->Set(static_cast<int64_t>(health.CountPoorlySpread()));
   unknown_->Set(static_cast<int64_t>(health.CountUnknown()));
+  for (const auto& [kind, gauge] : misplaced_) gauge->Set(static_cast<int64_t>(health.Count(kind)));
 }
 
 Task<void> HealthMetrics::Watch(Node* node) {

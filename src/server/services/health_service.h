@@ -1,5 +1,5 @@
 // Collects the replica reports of all nodes for health::Assess, and keeps the metrics of the result
-// current. It sends no request to any range, so it works without a quorum. Thread-safe.
+// current. That needs no request to any range, so it works without a quorum. Thread-safe.
 #pragma once
 
 #include <map>
@@ -8,6 +8,7 @@
 
 #include "base/metrics.h"
 #include "health/health.h"
+#include "health/placements.h"
 #include "kv/store/range_status.h"
 #include "runtime/task.h"
 
@@ -25,6 +26,8 @@ Task<std::vector<store::RangeStatus>> RangeStatusesOf(Node* node);
 Task<std::string> AnswerReplicaQuestion(Node* node);
 // The health of the cluster as `node` sees it now. If it is null, all is unknown.
 Task<health::ClusterHealth> AssessCluster(Node* node);
+// Reads the catalog, but only if a named tablespace has a goal and range 1 is served.
+Task<health::TablespaceNames> NameTablespaces(Node* node, const health::ClusterHealth* health);
 
 class HealthMetrics {
  public:
@@ -40,6 +43,7 @@ class HealthMetrics {
   metrics::Gauge* const under_replicated_;
   metrics::Gauge* const poorly_spread_;
   metrics::Gauge* const unknown_;
+  std::map<kv::PlacementViolation::Kind, metrics::Gauge*> misplaced_;
 };
 
 }  // namespace steno::server

@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "absl/strings/str_replace.h"
+#include "kv/api/keys.h"
 #include "monitor/tables.h"
 #include "sql/catalog/describe/border_names.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/expr/server_view.h"
@@ -240,6 +242,7 @@ class CatalogNamer {
 }  // namespace
 
 void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, RowMaker& row) {
+  constexpr size_t kKeyColumns = 3;
   constexpr size_t kUserCell = 2;
   constexpr size_t kHintedTableCell = 4;
   const monitor::Tables& tables = context.session.server().monitor;
@@ -254,10 +257,15 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
     const bool visible =
         sees_all || (table.name == "plans" && cells[kUserCell] == std::to_string(reader->id));
     if (!visible) continue;
-    for (size_t i = 0; i < cells.size() - (has_key ? 1 : 0); ++i) {
-      row.Set(table.columns[i].name, DatumOfCell(table.columns[i].type, cells[i]));
+    for (size_t i = 0, column = 0; i < cells.size() - (has_key ? 1 : 0); ++i, ++column) {
+      if (has_key && table.columns[column].name == "database") column += kKeyColumns;
+      row.Set(table.columns[column].name, DatumOfCell(table.columns[column].type, cells[i]));
     }
     if (has_key) names.FillKey(cells.back(), row);
+    if (table.name == "ranges") {
+      const kv::TablespaceId id = kv::keys::TablespaceOf(cells.back());
+      row.Set("tablespace", DatumOfCell(TypeId::kName, TablespaceName(context.snapshot, id)));
+    }
     if (table.name == "index_hints") {
       const auto id = static_cast<DescriptorId>(monitor::NumberIn(cells[kHintedTableCell]));
       row.Set("statement",

@@ -98,7 +98,8 @@ resetStatement
 showStatement
   : K_SHOW (all=K_ALL | zone=K_TIME K_ZONE | isolation=K_TRANSACTION K_ISOLATION K_LEVEL
     | K_SESSION session=K_AUTHORIZATION
-    | variable=settingName (K_FROM kind=(K_TABLE | K_INDEX) relation=qualifiedName)?)
+    | variable=settingName (K_FROM kind=(K_TABLE | K_INDEX) relation=qualifiedName)?
+      verbose=K_VERBOSE?)
   ;
 
 discardStatement

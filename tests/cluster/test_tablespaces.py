@@ -1,6 +1,7 @@
 """The statements about tablespaces, on three nodes in three regions."""
 
 import contextlib
+import subprocess
 import threading
 import unittest
 
@@ -11,12 +12,15 @@ class TablespacesTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(c.Cluster(nodes=3))
-        for node, region in zip(cls.cluster.nodes, "abc"):
-            node.start(f"--locality=region={region}")
+        flags = ["--locality=region=a", "--locality=region=b", "--region=c"]
+        for node, flag in zip(cls.cluster.nodes, flags):
+            node.start(flag)
         c.wait_until(cls.cluster.init, c.START_TIMEOUT_S, "init")
         for node in cls.cluster.nodes:
             cls.cluster.wait_serving(node)
         c.wait_until(cls.cluster.whole, c.START_TIMEOUT_S, "three replicas")
+        located = "SELECT count(*) FROM steno.nodes WHERE locality LIKE 'region=%'"
+        c.wait_until(lambda: cls.cluster.sql(located) == "3", c.START_TIMEOUT_S, "three regions")
 
     def setUp(self):
         self.client = self.enterContext(c.Client(self.cluster.nodes[0]))
@@ -41,6 +45,18 @@ class TablespacesTest(unittest.TestCase):
         self.assertIn("need 3 nodes in a", self.client.run("ALTER TABLESPACE homes SET (regions = 'a')"))
         self.assertIn("has no effect on an index",
                       self.client.run("CREATE INDEX ON homed (id) TABLESPACE pg_default"))
+
+    def test_ranges_show_their_placement(self):
+        self.succeeds("CREATE TABLESPACE shown WITH (survive = 'region')",
+                      "CREATE TABLE seen (id int) TABLESPACE shown")
+        regions = dict(sorted(zip((node.number() for node in self.cluster.nodes), "abc")))
+        voters, places = ",".join(map(str, regions)), ",".join(regions.values())
+        self.assertEqual([f"{{{voters}}}"], self.client.run("SHOW RANGES FROM TABLE seen").split("|")[5:])
+        self.assertEqual(f"{{{voters}}}|shown|{{{places}}}|{{}}|",
+                         self.client.run("SHOW RANGES FROM TABLE seen VERBOSE").split("|", 5)[5])
+        self.assertEqual(f"{{{voters}}}|{{{places}}}|{{}}|", self.client.run(
+            "SELECT voters, voter_regions, non_voters, violation FROM steno.ranges "
+            "WHERE tablespace = 'shown'"))
 
     def test_an_unknown_name_fails_only_near_regions(self):
         typo = "CREATE TABLE IF NOT EXISTS {} (id int) TABLESPACE bonud"
@@ -87,9 +103,30 @@ class TablespacesTest(unittest.TestCase):
         self.assertEqual("1", self.client.run("SELECT count(*) FROM pg_tablespace WHERE spcname = 'hasty'"))
         c.wait_until(takes_table, 90, "a table in the tablespace")
 
+    def check_that_operators_see_a_lost_home(self):
+        node = self.cluster.nodes[0]
+        c.wait_until(lambda: node.metric('steno_ranges_misplaced{kind="lease away from home"}') == 1, 60,
+                     "the metric")
+        problem = r"placement of tablespace away is not met by range \d+ \(lease away from home: .* c\)"
+        status = subprocess.run([c.binary(), "node", "status", "--insecure", f"--host={node.rpc}"],
+                                capture_output=True, text=True, timeout=60).stdout
+        self.assertRegex(status, f"! {problem}.*a node that is down")
+        self.assertNotIn("outside regions", status)
+        self.assertRegex(node.sql("SELECT problem FROM steno.problems"), problem)
+        self.assertEqual(200, node.health())
+        show = "SHOW RANGES FROM TABLE exiled VERBOSE"
+        self.assertRegex(self.client.run(show), r"\|lease away from home: its lease is on node \d")
+        self.succeeds("CREATE ROLE reader", "GRANT SELECT ON exiled TO reader", "SET ROLE reader")
+        self.assertRegex(self.client.run(show), r"\|lease away from home$")
+        self.assertIn("42501", self.client.run("SHOW RANGES VERBOSE"))
+        self.succeeds("RESET ROLE")
+
     # The last one, because it leaves a node down.
     def test_without_its_home_a_tablespace_takes_no_table(self):
+        self.succeeds("CREATE TABLESPACE away WITH (home = 'c')",
+                      "CREATE TABLE exiled (id int) TABLESPACE away")
         self.cluster.nodes[2].stop()
+        self.check_that_operators_see_a_lost_home()
         self.succeeds("SET steno.placement_timeout = 500")
         self.assertIn("makes no progress", self.client.run("CREATE TABLESPACE stuck WITH (home = 'c')"))
         self.assertIn("has not been placed yet",

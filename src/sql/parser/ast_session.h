@@ -89,6 +89,7 @@ struct SplitAtStatement final : StatementNode<StatementKind::kSplitAt> {
 struct ShowRangesStatement final : StatementNode<StatementKind::kShowRanges> {
   ObjectType object = ObjectType::kTable;
   QualifiedName name;
+  bool verbose = false;
 };
 
 struct SetConstraintsStatement final : StatementNode<StatementKind::kSetConstraints> {

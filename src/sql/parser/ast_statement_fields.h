@@ -443,7 +443,7 @@ void Fields(const SplitAtStatement& n, V&& v) {
 }
 template <typename V>
 void Fields(const ShowRangesStatement& n, V&& v) {
-  v("object", n.object), v("name", n.name);
+  v("object", n.object), v("name", n.name), v("verbose", n.verbose);
 }
 template <typename V>
 void Fields(const SetConstraintsStatement& n, V&& v) {

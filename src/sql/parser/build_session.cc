@@ -165,6 +165,7 @@ ast::StatementPtr TreeBuilder::Show(P::ShowStatementContext* c) {
   const std::string name = c->all == nullptr ? VariableName(c) : "";
   if (name != "ranges") {
     if (c->kind != nullptr) FailNear(c->kind);
+    if (c->verbose != nullptr) FailNear(c->verbose);
     auto node = MakeNode<ast::ShowStatement>(Pos(c));
     node->name = name;
     return node;
@@ -172,6 +173,7 @@ ast::StatementPtr TreeBuilder::Show(P::ShowStatementContext* c) {
   auto node = MakeNode<ast::ShowRangesStatement>(Pos(c));
   if (Is(c->kind, P::K_INDEX)) node->object = ast::ObjectType::kIndex;
   if (c->relation != nullptr) node->name = Qualified(c->relation);
+  node->verbose = c->verbose != nullptr;
   return node;
 }
 

@@ -188,9 +188,11 @@ void SqlPrinter::Node(const ast::SplitAtStatement& n) {
 
 void SqlPrinter::Node(const ast::ShowRangesStatement& n) {
   out_ += "SHOW RANGES";
-  if (n.name.name.empty()) return;
-  out_ += n.object == ast::ObjectType::kIndex ? " FROM INDEX " : " FROM TABLE ";
-  Name(n.name);
+  if (!n.name.name.empty()) {
+    out_ += n.object == ast::ObjectType::kIndex ? " FROM INDEX " : " FROM TABLE ";
+    Name(n.name);
+  }
+  AddIf(n.verbose, " VERBOSE");
 }
 
 void SqlPrinter::Node(const ast::SetConstraintsStatement& n) {

@@ -44,7 +44,9 @@ std::vector<ResultColumn> FixedColumnsOf(const ast::Statement& statement) {
   const auto add = [&](std::string name, TypeId type = TypeId::kText) {
     columns.push_back({.name = std::move(name), .type = Type{type}});
   };
-  if (statement.kind == ast::StatementKind::kShowRanges) return RangeColumns();
+  if (statement.kind == ast::StatementKind::kShowRanges) {
+    return RangeColumns(ast::As<ast::ShowRangesStatement>(statement));
+  }
   if (statement.kind == ast::StatementKind::kCheck) {
     for (const char* column : kCheckColumns) add(column);
   } else if (statement.kind == ast::StatementKind::kShow) {

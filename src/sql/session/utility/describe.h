@@ -14,7 +14,7 @@ Task<SqlStatus> DescribePrepared(PreparedStatement* statement, SessionPlanner* p
                                  const PreparedStatements* statements, Portals* portals);
 // Returns the columns that follow from the statement's text; none if it has a plan or no rows.
 std::vector<ResultColumn> FixedColumnsOf(const ast::Statement& statement);
-std::vector<ResultColumn> RangeColumns();
+std::vector<ResultColumn> RangeColumns(const ast::ShowRangesStatement& show);
 // Returns what an EXECUTE or FETCH would return now. Returns nullopt for other statements, and if
 // the name is unknown, which the statement reports when it runs.
 std::optional<std::vector<ResultColumn>> NamedColumnsOf(const ast::Statement& statement,

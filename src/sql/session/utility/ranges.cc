@@ -15,6 +15,7 @@
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/describe/border_names.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/temporary.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"
@@ -234,15 +235,68 @@ Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show,
   co_return place.span();
 }
 
+Datum NodeArray(std::vector<kv::NodeId> nodes) {
+  std::ranges::sort(nodes);
+  std::vector<Datum> ids;
+  ids.reserve(nodes.size());
+  for (const kv::NodeId node : nodes) ids.push_back(Number(node.value()));
+  return Datum::FromArray(ArrayValue::Of(TypeId::kInt4, std::move(ids)));
+}
+
+// The columns that VERBOSE adds.
+struct PlacementColumns {
+  Tablespaces tablespaces;
+  kv::NodeLocations locations;
+  // The reason for a violation can name any node and zone, which only monitoring roles may list.
+  bool shows_reasons = false;
+
+  // `first_key`: the first one of the range that was asked for.
+  void Append(const kv::RangeInfo& range, kv::KeyView first_key, Row* row) const {
+    const kv::TablespaceId id = kv::keys::TablespaceOf(first_key);
+    // The keys between tablespaces, and those of a dropped one, belong to none.
+    const bool exists = tablespaces.contains(id);
+    row->push_back(exists ? Datum::String(tablespaces.at(id).name) : Datum::Null());
+    std::vector<Datum> regions;
+    for (const kv::NodeId node : std::set(range.replicas.begin(), range.replicas.end())) {
+      const std::string region(locations.RegionOfNode(node));
+      regions.push_back(region.empty() ? Datum::Null() : Datum::String(region));
+    }
+    row->push_back(Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(regions))));
+    row->push_back(NodeArray(range.non_voters));
+    const std::optional<kv::PlacementViolation> violation =
+        locations.Check(exists ? EffectiveGoal(tablespaces, id) : range.goal, range);
+    if (!violation.has_value()) return row->push_back(Datum::Null());
+    row->push_back(Datum::String(shows_reasons ? violation->ToString()
+                                               : std::string(kv::NameOf(violation->kind))));
+  }
+};
+
+Task<SqlResult<PlacementColumns>> LoadPlacementColumns(const CatalogSnapshot* catalog,
+                                                       SessionState* state) {
+  auto records = co_await kv::ReadNodeRecords(state->services().db);
+  if (!records.has_value()) co_return FromKvError(records.error());
+  co_return PlacementColumns{
+      .tablespaces = TablespacesOf(*catalog),
+      .locations = kv::NodeLocations(*std::move(records)),
+      .shows_reasons = catalog->roles->Inherits(state->settings().user().id, kReadAllStatsRole)};
+}
+
 }  // namespace
 
-std::vector<ResultColumn> RangeColumns() {
-  return {{.name = "range_id", .type = Type{TypeId::kInt8}},
-          {.name = "start_key", .type = Type{TypeId::kText}},
-          {.name = "end_key", .type = Type{TypeId::kText}},
-          {.name = "size_bytes", .type = Type{TypeId::kInt8}},
-          {.name = "leaseholder", .type = Type{TypeId::kInt4}},
-          {.name = "replicas", .type = Type{TypeId::kInt4Array}}};
+// Scripts take the last column for the replicas, so only VERBOSE has more.
+std::vector<ResultColumn> RangeColumns(const ast::ShowRangesStatement& show) {
+  std::vector<ResultColumn> columns = {{.name = "range_id", .type = Type{TypeId::kInt8}},
+                                       {.name = "start_key", .type = Type{TypeId::kText}},
+                                       {.name = "end_key", .type = Type{TypeId::kText}},
+                                       {.name = "size_bytes", .type = Type{TypeId::kInt8}},
+                                       {.name = "leaseholder", .type = Type{TypeId::kInt4}},
+                                       {.name = "replicas", .type = Type{TypeId::kInt4Array}}};
+  if (!show.verbose) return columns;
+  columns.insert(columns.end(), {{.name = "tablespace", .type = Type{TypeId::kText}},
+                                 {.name = "voter_regions", .type = Type{TypeId::kTextArray}},
+                                 {.name = "non_voters", .type = Type{TypeId::kInt4Array}},
+                                 {.name = "violation", .type = Type{TypeId::kText}}});
+  return columns;
 }
 
 Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCall* call,
@@ -301,6 +355,10 @@ Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const Statem
   CO_ASSIGN_OR_RETURN(const kv::Span span, co_await SpanToShow(show, loaded.get(), state));
   const auto ranges = co_await state->services().db->Ranges(span);
   if (!ranges.has_value()) co_return FromKvError(ranges.error());
+  PlacementColumns placement;
+  if (show->verbose) {
+    CO_ASSIGN_OR_RETURN(placement, co_await LoadPlacementColumns(loaded->snapshot.get(), state));
+  }
   std::map<DescriptorId, TablePtr> tables;
   for (const TablePtr& table : loaded->snapshot->tables) tables[table->id] = table;
   const NamedTableById find = [&](DescriptorId id) -> std::optional<NamedTable> {
@@ -315,21 +373,21 @@ Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const Statem
     const bool none = key <= span.start || key >= span.end;
     return none ? Datum::Null() : Datum::String(BorderName(key, find, state->format()));
   };
-  const std::vector<ResultColumn> columns = RangeColumns();
+  const std::vector<ResultColumn> columns = RangeColumns(*show);
   std::vector<Type> types;
   types.reserve(columns.size());
   for (const ResultColumn& column : columns) types.push_back(column.type);
   call->out->OnColumns(columns);
   Batch batch(types);
   for (const kv::RangeInfo& range : *ranges) {
-    std::vector<Datum> nodes;
-    nodes.reserve(range.replicas.size());
-    for (const kv::NodeId node : range.replicas) nodes.push_back(Number(node.value()));
-    std::ranges::sort(nodes, {}, &Datum::as_int);
-    batch.AppendRow({Number(range.id.value()), border(range.span.start), border(range.span.end),
-                     Datum::Int(range.bytes),
-                     range.leaseholder.valid() ? Number(range.leaseholder.value()) : Datum::Null(),
-                     Datum::FromArray(ArrayValue::Of(TypeId::kInt4, std::move(nodes)))});
+    Row row = {Number(range.id.value()),
+               border(range.span.start),
+               border(range.span.end),
+               Datum::Int(range.bytes),
+               range.leaseholder.valid() ? Number(range.leaseholder.value()) : Datum::Null(),
+               NodeArray(range.replicas)};
+    if (show->verbose) placement.Append(range, std::max(range.span.start, span.start), &row);
+    batch.AppendRow(std::move(row));
     if (!batch.full()) continue;
     if (!co_await call->out->OnRows(batch)) break;
     batch.Clear();

@@ -23,6 +23,19 @@ SHOW RANGES FROM TABLE t
 SHOW RANGES FROM INDEX s.i
 
 sql
+SHOW RANGES VERBOSE; SHOW RANGES FROM TABLE t VERBOSE
+----
+SHOW RANGES VERBOSE
+SHOW RANGES FROM TABLE t VERBOSE
+
+sql
+SHOW work_mem VERBOSE
+----
+42601: syntax error at or near "VERBOSE"
+SHOW work_mem VERBOSE
+              ^
+
+sql
 SHOW work_mem FROM TABLE t
 ----
 42601: syntax error at or near "TABLE"

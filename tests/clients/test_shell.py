@@ -262,7 +262,8 @@ class ShellTest(unittest.TestCase):
                            ("\\dp defs.v", "=r/"), ("\\dx", "plpgsql"), ("\\dt+ defs.*", "Size"),
                            ('\\d defs."T"', "g BEFORE INSERT"), ('\\d+ defs."T"', "it's n"),
                            ("\\d+ defs.v", "1 AS one"), ("\\df+ defs.f", "volatile"),
-                           ("\\dn+", "Owner"), ("\\l+", "Size"), ("\\du+", "Description")):
+                           ("\\dn+", "Owner"), ("\\l+", "Size"), ("\\du+", "Description"),
+                           ("\\db", "pg_default"), ("\\db+ pg_d*", "pg_default")):
             ran = self.shell("-c", line)
             self.assertIn(part, ran.stdout, line + ran.stderr)
         self.prints("2\n", "-qtA", stdin="\\ev defs.v\n;\nTABLE defs.v;\n", PSQL_EDITOR="sed -i s/1/2/")

@@ -131,7 +131,7 @@ class PrivilegedTools(unittest.TestCase):
         def without_schema(text):
             return re.sub(r"[- ]+", " ", re.sub(r"OPERATOR\(pg_catalog\.(.)\)|pg_catalog\.", r"\1", text))
         self.assertEqual(without_schema(described), without_schema(self.steno("sql", url, stdin=script)))
-        self.steno("sql", url, stdin="\\d\n\\dt+\n\\df\n\\dT+\n\\dp\n\\dn+\n\\l+\nSELECT 1 \\gdesc\n")
+        self.steno("sql", url, stdin="\\d\n\\dt+\n\\df\n\\dT+\n\\dp\n\\dn+\n\\db+\n\\l+\nSELECT 1 \\gdesc\n")
         self.steno("import", url, "-", "--table=t", "--append", stdin="id\n7\n")
 
         for setting in HOSTILE_SETTINGS:

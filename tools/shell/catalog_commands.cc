@@ -178,6 +178,19 @@ bool ListDatabases(const CommandCall& call) {
                   "List of databases");
 }
 
+bool ListTablespaces(const CommandCall& call) {
+  const std::string pattern = call.command.Argument(0);
+  const std::string sql = fmt::format(
+      "SELECT spcname AS \"Name\", pg_catalog.pg_get_userbyid(spcowner) AS \"Owner\", "
+      "array_to_string(spcoptions, ', ') AS \"Options\"{} "
+      "FROM pg_catalog.pg_tablespace WHERE spcname LIKE {} ORDER BY 1",
+      Details(call,
+              ", array_to_string(spcacl, E'\\n') AS \"Access privileges\", "
+              "shobj_description(oid, 'pg_tablespace') AS \"Description\""),
+      call.session->connection().Literal(pattern.empty() ? "%" : ParseNamePattern(pattern).name));
+  return ShowList(call, sql, "List of tablespaces");
+}
+
 bool ListTypes(const CommandCall& call) {
   const std::string sql = fmt::format(
       "SELECT n.nspname AS \"Schema\", format_type(t.oid, NULL) AS \"Name\"{}, "
@@ -226,6 +239,7 @@ constexpr CommandEntry kCatalogCommands[] = {
     {"dx", "\\dx [PATTERN]", "extensions", ListExtensions},
     {"du dg", "\\du [PATTERN]", "roles", ListRoles},
     {"dn", "\\dn", "schemas", ListSchemas},
+    {"db", "\\db [PATTERN]", "tablespaces", ListTablespaces},
     {"l list", "\\l", "databases", ListDatabases},
 };
 

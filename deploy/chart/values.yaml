@@ -42,6 +42,9 @@ service:
 
 # machine: never two pods on one. preferred: only if there is another way, for trials.
 spread: machine
+# The region of all nodes, for the options of tablespaces. "": each pod's label
+# topology.kubernetes.io/region, unless settings.locality is set.
+region: ""
 
 # Seconds: how long a pod that ends goes on to take clients, until the Services have noticed; then
 # how long clients may finish what they run.

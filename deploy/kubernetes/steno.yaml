@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: ecd64e3c3c2f5ce9
+# Digest: 2a0f2b6d32bf2f14
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -170,7 +170,9 @@ spec:
           command:
             - bash
             - -c
-            - STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
+            - >-
+              [[ -v STENO_LOCALITY || -z $POD_REGION ]] || export STENO_REGION=${STENO_REGION-$POD_REGION};
+              STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
             - steno
           args: [start]
           ports:
@@ -182,9 +184,11 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            # Kubernetes 1.35 and later copy this label from the machine.
+            # Kubernetes 1.35 and later copy these labels from the machine.
             - name: POD_ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            - name: POD_REGION
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
             - {name: STENO_STORE, value: /var/lib/steno/data}
             - {name: STENO_INSECURE, value: "true"}
             - {name: STENO_LISTEN, value: ":26257"}

@@ -128,6 +128,19 @@ tests:
             exp_annotations:
               summary: Some data has fewer up-to-date replicas than it should have
       - {eval_time: 12m, alertname: StenoRangeUnavailable}
+  - name: a placement stays violated, in changing ways
+    interval: 30s
+    input_series:
+      - {series: 'steno_ranges_misplaced{instance="a", kind="outside regions"}', values: 2x19 0x20}
+      - {series: 'steno_ranges_misplaced{instance="a", kind="too few voters"}', values: 0x19 2x20}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: StenoPlacementViolated}
+      - eval_time: 16m
+        alertname: StenoPlacementViolated
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Some data is not placed as its tablespace says; `steno node status` says why
   - name: the quorum is lost
     interval: 30s
     input_series:

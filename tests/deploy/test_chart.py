@@ -44,6 +44,10 @@ class Values(unittest.TestCase):
                             ("ON", "false"), ("TEXT", "1e+06")]:
             self.assertIn({"name": f"STENO_{name}", "value": value}, found)
 
+    def test_region(self):
+        found = pod_spec(render({**INSECURE, "region": "1"}))["containers"][0]["env"]
+        self.assertIn({"name": "STENO_REGION", "value": "1"}, found)
+
     def test_volumes_and_containers_are_added(self):
         pod = {"volumes": [{"name": "scratch", "emptyDir": {}}],
                "containers": [{"name": "sidecar", "image": "proxy"}]}

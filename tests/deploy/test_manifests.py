@@ -33,14 +33,17 @@ class Manifests(unittest.TestCase):
         self.assertGreater(len(names), 5)
         self.assertEqual([name for name in names if name not in known], [])
 
-    def test_a_node_gets_the_zone_of_its_pod(self) -> None:
+    def test_a_node_gets_the_region_and_zone_of_its_pod(self) -> None:
         node = manifests.container(manifests.only(manifests.load(), "StatefulSet"))
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (directory / "steno").write_text('#!/bin/sh\necho "$* [$STENO_LOCALITY]"\n')
+        (directory / "steno").write_text('#!/bin/sh\necho "$* [$STENO_REGION|$STENO_LOCALITY]"\n')
         (directory / "steno").chmod(0o755)
-        for zone, settings, expected in [("", {}, ""), ("eu-1a", {}, "zone=eu-1a"),
-                                         ("eu-1a", {"STENO_LOCALITY": "rack=7"}, "rack=7")]:
+        for region, zone, settings, expected in [
+                ("", "", {}, "|"), ("", "eu-1a", {}, "|zone=eu-1a"), ("eu", "eu-1a", {}, "eu|zone=eu-1a"),
+                ("eu", "eu-1a", {"STENO_REGION": "west"}, "west|zone=eu-1a"),
+                ("eu", "eu-1a", {"STENO_LOCALITY": "rack=7"}, "|rack=7")]:
             fields = {"metadata.name": "steno-0", "metadata.namespace": "default",
+                      "metadata.labels['topology.kubernetes.io/region']": region,
                       "metadata.labels['topology.kubernetes.io/zone']": zone}
             environment = {**manifests.environment(node, fields), **settings,
                            "PATH": f"{directory}:{os.environ['PATH']}"}

@@ -32,6 +32,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Some data has fewer up-to-date replicas than it should have
+      - alert: StenoPlacementViolated
+        expr: max by (namespace, job) (steno_ranges_misplaced) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Some data is not placed as its tablespace says; `steno node status` says why
       - alert: StenoNodeSilent
         expr: max by (namespace, job) (steno_nodes_silent) > 0
         for: 5m

@@ -84,7 +84,7 @@ chart's containers and volumes are added back unless .Values.pod has one of the 
 {{- if not (or .Values.insecure (and .Values.tls.nodeSecret .Values.tls.rootSecret)) }}
 {{- fail "set tls.nodeSecret and tls.rootSecret, or insecure=true if you accept that nothing is encrypted and that whoever reaches a port can read and change all data" }}
 {{- end }}
-{{- range $flag := list "store" "listen" "sql" "http" "advertise" "join" "insecure" "certs-dir" "drain-wait" "drain-timeout" }}
+{{- range $flag := list "store" "listen" "sql" "http" "advertise" "join" "insecure" "certs-dir" "region" "drain-wait" "drain-timeout" }}
 {{- if hasKey $.Values.settings $flag }}
 {{- fail (printf "settings.%s is the chart's own; see the other values" $flag) }}
 {{- end }}
@@ -161,7 +161,9 @@ containers:
     command:
       - bash
       - -c
-      - STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
+      - >-
+        [[ -v STENO_LOCALITY || -z $POD_REGION ]] || export STENO_REGION=${STENO_REGION-$POD_REGION};
+        STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
       - steno
     args: [start]
     ports:
@@ -176,9 +178,14 @@ containers:
         valueFrom: {fieldRef: {fieldPath: metadata.name}}
       - name: POD_NAMESPACE
         valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-      # Kubernetes 1.35 and later copy this label from the machine.
+      # Kubernetes 1.35 and later copy these labels from the machine.
       - name: POD_ZONE
         valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+      - name: POD_REGION
+        valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
+      {{- with .Values.region }}
+      - {name: STENO_REGION, value: {{ quote . }}}
+      {{- end }}
       - {name: STENO_STORE, value: /var/lib/steno/data}
       {{- include "steno.trust" . | nindent 6 }}
       - {name: STENO_LISTEN, value: ":26257"}

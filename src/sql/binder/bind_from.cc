@@ -220,7 +220,8 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
                                               .type = column.type,
                                               .table_id = table->id,
                                               .column_number = static_cast<int>(column.id),
-                                              .domain = column.domain});
+                                              .domain = column.domain,
+                                              .tablespace = table->tablespace});
     scan->columns.push_back(id);
     scan->ordinals.push_back(static_cast<int>(i));
     if (context_.user != kRootRoleId) context_.access.uses[use].columns.emplace(id, column.id);

@@ -390,7 +390,8 @@ std::vector<ColumnId> AddRowColumns(BindContext* context, const TableDescriptor&
                                         .type = column.type,
                                         .table_id = table.id,
                                         .column_number = static_cast<int>(column.id),
-                                        .domain = column.domain}));
+                                        .domain = column.domain,
+                                        .tablespace = table.tablespace}));
   }
   return ids;
 }
@@ -438,6 +439,7 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
       info.table_id = source.table_id;
       info.column_number = source.column_number;
       info.domain = source.domain;
+      info.tablespace = source.tablespace;
     }
     node->columns.push_back(context->columns.Add(std::move(info)));
     out->names.push_back(name);

@@ -100,7 +100,8 @@ double PhysicalBuilder::CountGroups(const std::vector<ColumnId>& groups, double 
   double combinations = 1;
   for (ColumnId id : groups) {
     const ColumnInfo& info = statement_.columns.Get(id);
-    const StatsPtr stats = stats_ && info.table_id != 0 ? stats_(info.table_id) : nullptr;
+    const StatsPtr stats =
+        stats_ && info.table_id != 0 ? stats_({info.tablespace, info.table_id}) : nullptr;
     const TableStats::Column* column =
         stats == nullptr ? nullptr : stats->FindColumn(static_cast<uint32_t>(info.column_number));
     if (column == nullptr) return std::max(rows / kRowsOfGroup, 1.0);

@@ -30,7 +30,8 @@ struct ColumnInfo {
   Type type;
   DescriptorId table_id = 0;  // of a plain column of a table
   int column_number = 0;
-  DescriptorId domain = 0;  // as in ColumnDescriptor
+  DescriptorId domain = 0;                               // as in ColumnDescriptor
+  kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of the table, which has its statistics
 };
 
 class ColumnTable {

@@ -215,13 +215,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   size_t named = 0;
   for (size_t i = 0; i < table->columns.size(); ++i) {
     const ColumnDescriptor& column = table->columns[i];
-    const ColumnId id = context_.columns.Add({.name = column.name,
-                                              .table = scan->alias,
-                                              .type = column.type,
-                                              .table_id = table->id,
-                                              .column_number = static_cast<int>(column.id),
-                                              .domain = column.domain,
-                                              .tablespace = table->tablespace});
+    const ColumnId id = context_.columns.Add(ColumnOfTable(*table, column, scan->alias));
     scan->columns.push_back(id);
     scan->ordinals.push_back(static_cast<int>(i));
     if (context_.user != kRootRoleId) context_.access.uses[use].columns.emplace(id, column.id);

@@ -385,13 +385,7 @@ std::vector<ColumnId> AddRowColumns(BindContext* context, const TableDescriptor&
                                     const std::string& alias) {
   std::vector<ColumnId> ids;
   for (const ColumnDescriptor& column : table.columns) {
-    ids.push_back(context->columns.Add({.name = column.name,
-                                        .table = alias,
-                                        .type = column.type,
-                                        .table_id = table.id,
-                                        .column_number = static_cast<int>(column.id),
-                                        .domain = column.domain,
-                                        .tablespace = table.tablespace}));
+    ids.push_back(context->columns.Add(ColumnOfTable(table, column, alias)));
   }
   return ids;
 }

@@ -34,6 +34,17 @@ struct ColumnInfo {
   kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of the table, which has its statistics
 };
 
+inline ColumnInfo ColumnOfTable(const TableDescriptor& table, const ColumnDescriptor& column,
+                                std::string alias) {
+  return {.name = column.name,
+          .table = std::move(alias),
+          .type = column.type,
+          .table_id = table.id,
+          .column_number = static_cast<int>(column.id),
+          .domain = column.domain,
+          .tablespace = table.tablespace};
+}
+
 class ColumnTable {
  public:
   ColumnId Add(ColumnInfo info) {

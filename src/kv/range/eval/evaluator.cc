@@ -120,8 +120,8 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
   const ReplicaOptions& options = parts_.options;
   // Only a range that lacks some keys is asked to keep keys unchanged.
   const bool promises = !HoldsAllKeys(parts_.state.descriptor().span);
-  // Promises outlast a merge that gives it all keys.
-  const bool is_bound = promises || quiet_.has_promised();
+  // Promises outlast a merge that gives it all keys, also those of earlier leaseholders.
+  const bool is_bound = promises || parts_.state.descriptor().has_merged;
   const Clock& clock = parts_.clock().clock();
   const int64_t now_ns = clock.MonotonicNs();
   return EvalContext{
@@ -137,7 +137,7 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .lost_locks = parts_.concurrency.IsAborted(pending.request.txn.id),
       .locks = &parts_.concurrency,
       .quiet = is_bound ? &quiet_ : nullptr,
-      .quiet_before = kv::Timestamp(promises ? parts_.raft.InheritedLeaseUntil() : 0),
+      .quiet_before = kv::Timestamp(is_bound ? parts_.raft.InheritedLeaseUntil() : 0),
       .may_promise = promises,
       .now = parts_.clock().Now(),
       .until = parts_.lease.Until(),

@@ -32,7 +32,6 @@ bool QuietKeys::MayKeep(kv::KeyView key, size_t keys_max, int64_t now_ns) const 
 void QuietKeys::Keep(kv::KeyView key, kv::Timestamp until) {
   Promise& promise = promises_[kv::Key(key)];
   promise.until = std::max(promise.until, until);
-  has_promised_ = true;
 }
 
 kv::Timestamp QuietKeys::Until(kv::KeyView key) const {

@@ -46,8 +46,6 @@ class QuietKeys {
   void Change(kv::KeyView key, int64_t until_ns);
   void Change(const kv::Span& span, int64_t now_ns, int64_t until_ns);
 
-  bool has_promised() const { return has_promised_; }
-
  private:
   static constexpr int64_t kSweepEveryNs = 1'000'000'000;
 
@@ -60,7 +58,6 @@ class QuietKeys {
   int64_t next_sweep_ns_ = INT64_MIN;
   kv::Span changing_;  // includes all spans that are about to change
   int64_t changing_until_ns_ = INT64_MIN;
-  bool has_promised_ = false;
 };
 
 }  // namespace steno::range

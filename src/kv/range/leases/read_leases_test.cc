@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,50 @@ void RestartWithDescriptor(TestMember* member, const RangeDescriptor& descriptor
   batch.Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(kTestRange), descriptor.Encode());
   EXPECT_TRUE(member->engine().Write(std::move(batch)).ok());
   member->Start();
+}
+
+TEST(SchemaLeases, OutlastAMergeIntoOneRangeAndATransfer) {
+  for (const bool has_merged : {false, true}) {
+    TestGroup group(3);
+    RangeDescriptor descriptor = group.member(1).replica().descriptor();
+    descriptor.has_merged = has_merged;
+    for (int n = 1; n <= group.size(); ++n) RestartWithDescriptor(&group.member(n), descriptor);
+    const auto elapse = [&group](int ticks) {
+      for (int tick = 0; tick < ticks; ++tick) {
+        group.Advance(kTestTickMs);
+        for (int n = 1; n <= group.size(); ++n) group.member(n).replica().Tick();
+        group.Pump();
+      }
+    };
+    TestMember& successor = group.member(2);
+    uint64_t txns = 0;
+    const auto changes_catalog = [&] {
+      kv::BatchRequest batch;
+      batch.range = kTestRange;
+      batch.txn.id = kv::TxnId{1, ++txns};
+      batch.txn.read_ts = batch.txn.uncertainty_limit = successor.hlc().Now();
+      kv::CommitRequest commit;
+      commit.writes.push_back({kv::keys::Descriptor(52), "value"});
+      commit.expires_at = batch.txn.read_ts.Plus(10'000'000);
+      batch.requests.emplace_back(std::move(commit));
+      const auto committed = std::make_shared<bool>(false);
+      successor.replica().Execute(std::move(batch), [committed](const kv::BatchResponse& response) {
+        *committed = response.ok();
+      });
+      group.Pump();
+      return *committed;
+    };
+    group.Advance(1'600);
+    group.member(1).replica().raft().Campaign(group.member(1).clock().MonotonicNs());
+    group.Pump();
+    elapse(20);
+    group.member(1).replica().GiveLeadershipAway(TransferReason::kEvacuate, kv::NodeId(2));
+    elapse(2);
+    ASSERT_TRUE(successor.replica().ServesNow());
+    EXPECT_EQ(changes_catalog(), !has_merged);
+    elapse(20);
+    EXPECT_TRUE(changes_catalog());
+  }
 }
 
 // Replica 1 leads, and has granted replica 2 a read lease.

@@ -34,6 +34,7 @@ enum Kind : uint8_t {
   kStoreHeartbeat = 10,
   kClosedUpdate = 11,
   kReadLease = 12,
+  kRegion = 13,  // empty: a question
 };
 
 uint8_t EncodeState(const NodeState& state) {
@@ -132,8 +133,13 @@ void Messenger::Start(MessengerHandlers handlers) {
   handlers_ = std::move(handlers);
   transport_->SetHandler(
       [this](kv::NodeId from, std::string frame) { OnFrame(from, std::move(frame)); });
-  transport_->SetLostHandler(
-      [this](kv::NodeId peer) { GiveUp([peer](const auto& call) { return call.to == peer; }); });
+  transport_->SetLostHandler([this](kv::NodeId peer) {
+    {
+      absl::MutexLock lock(&mu_);
+      if (const auto it = peers_.find(peer); it != peers_.end()) it->second.has_region_now = false;
+    }
+    GiveUp([peer](const auto& call) { return call.to == peer; });
+  });
   Heartbeat();
 }
 
@@ -161,16 +167,8 @@ void Messenger::SetReplicaNodes(std::vector<kv::NodeId> nodes) {
   replica_nodes_ = std::move(nodes);
 }
 
-void Messenger::SetRegion(std::string region) {
-  absl::MutexLock lock(&mu_);
-  region_ = std::move(region);
-}
-
-std::string Messenger::RegionOf(kv::NodeId node) const {
-  absl::MutexLock lock(&mu_);
-  if (node == self_) return region_;
-  const auto peer = peers_.find(node);
-  return peer == peers_.end() ? "" : peer->second.region;
+void Messenger::SendRegionFrame(kv::NodeId to, std::string_view body) {
+  transport_->Send(to, kv::Urgency::kUrgent, NewFrame(kRegion).append(body));
 }
 
 bool Messenger::IsBanned(kv::NodeId peer) const {
@@ -370,6 +368,8 @@ bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
       return OnSnapshotAck(from, body);
     case kReadsFrom:
       return OnReadsFrom(from, body);
+    case kRegion:
+      return OnRegion(from, body);
     case kClosedUpdate:
       if (handlers_.on_closed_update) handlers_.on_closed_update(from, std::string(body));
       return true;
@@ -535,6 +535,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   PeerStatus& peer = peers_[from];
   NoteSign(&peer);
   peer.region = region;
+  peer.has_region_now = true;
   peer.reads_from = kv::Timestamp(reads_from);
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;

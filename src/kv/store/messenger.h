@@ -131,11 +131,13 @@ struct PeerStatus {
   std::optional<cluster::Share> leads;  // as it said last
   bool disk_slow = false;               // it may not persist its vote before an election times out
   int64_t pinged_ns = 0;
-  int64_t missed_ping_ns = 0;  // when one was last found unanswered; 0: never
-  int64_t flaps_until_ns = 0;  // it has fallen silent repeatedly, and is likely to again
-  std::string region;          // empty: it has none, or has not told yet
-  int64_t last_sign_ns = 0;    // of a pong, a report or a reply
-  bool is_given_up = false;    // see Messenger::SetImpatient
+  int64_t missed_ping_ns = 0;         // when one was last found unanswered; 0: never
+  int64_t flaps_until_ns = 0;         // it has fallen silent repeatedly, and is likely to again
+  std::string region;                 // empty: it has none, or has not told yet
+  bool has_region_now = false;        // it has told it since a connection was last lost
+  int64_t ask_region_ns = INT64_MIN;  // not before then
+  int64_t last_sign_ns = 0;           // of a pong, a report or a reply
+  bool is_given_up = false;           // see Messenger::SetImpatient
   // Whether to give it data.
   bool CanTakeWrites() const {
     return alive && !state.disk_full && !state.draining && !state.damaged;
@@ -200,6 +202,9 @@ class Messenger {
   std::map<kv::NodeId, PeerStatus> Peers() const;
   // `node` may be this one. Empty if it has no region, or has not told it yet.
   std::string RegionOf(kv::NodeId node) const;
+  // For rows that are bound to regions. A peer may have restarted elsewhere, so after a lost
+  // connection this is empty, and asks the peer. REQUIRES: cluster format 8.
+  std::string ConfirmedRegionOf(kv::NodeId peer);
   uint64_t malformed_frames() const;
 
  private:
@@ -238,6 +243,8 @@ class Messenger {
   bool OnWorking(std::string_view body);
   bool OnPing(kv::NodeId from, std::string_view body);
   bool OnPong(kv::NodeId from, std::string_view body);
+  void SendRegionFrame(kv::NodeId to, std::string_view body);
+  bool OnRegion(kv::NodeId from, std::string_view body);
   bool OnReadsFrom(kv::NodeId from, std::string_view body);
   bool OnSnapshotChunk(kv::NodeId from, std::string_view body);
   bool OnSnapshotAck(kv::NodeId from, std::string_view body);

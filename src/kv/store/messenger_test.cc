@@ -90,6 +90,22 @@ class MessengerTest : public ::testing::Test {
   bool ended_ = false;
 };
 
+TEST_F(MessengerTest, AsksForAPeersRegionAgainAfterALostConnection) {
+  asks_.messenger.AddPeer(kServes);
+  for (const std::string region : {"eu", "us"}) {
+    serves_.messenger.SetRegion(region);
+    asks_.transport.sent.clear();
+    EXPECT_EQ(asks_.messenger.ConfirmedRegionOf(kServes), "");
+    EXPECT_EQ(asks_.messenger.ConfirmedRegionOf(kServes), "");
+    ASSERT_EQ(asks_.transport.sent.size(), 1U);
+    serves_.transport.Arrive(kAsks, asks_.transport.sent[0]);
+    asks_.transport.Arrive(kServes, serves_.transport.sent.back());
+    EXPECT_EQ(asks_.messenger.ConfirmedRegionOf(kServes), region);
+    asks_.transport.Lose(kServes);
+    asks_.clock.Advance(100'000'000);
+  }
+}
+
 TEST_F(MessengerTest, ExecutesACopyOnce) {
   const std::string frame = Ask();
   serves_.transport.Arrive(kAsks, frame);

@@ -33,7 +33,7 @@ void ReportLostEntries(const range::Replica& leader, const raft::Ready& ready,
 bool StaysInRegions(const StoreParts& parts, const range::RangeDescriptor& descriptor,
                     const raft::Message& message, kv::NodeId to) {
   return descriptor.goal.regions.empty() || message.entries.empty() ||
-         descriptor.MaySendRowsTo(message.to, parts.options.messenger->RegionOf(to));
+         descriptor.MaySendRowsTo(message.to, parts.options.messenger->ConfirmedRegionOf(to));
 }
 
 }  // namespace

@@ -43,10 +43,13 @@ SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marke
 
 void SnapshotExchange::Send(range::Replica* replica, const raft::Message& request, kv::NodeId to) {
   replica->TryWriteDeferred();
+  const range::RangeDescriptor& descriptor = replica->descriptor();
+  const bool stays_in_regions =
+      descriptor.goal.regions.empty() ||
+      descriptor.MaySendRowsTo(request.to, parts_.options.messenger->ConfirmedRegionOf(to));
   // While the engine lacks deferred writes, it holds no state to send. Raft asks again.
   if (!to.valid() || replica->defers_writes() || senders_.StreamsTo(to) >= kStreamsMax ||
-      WillSplitItself(*replica, request.to) ||
-      !replica->descriptor().MaySendRowsTo(request.to, parts_.options.messenger->RegionOf(to))) {
+      WillSplitItself(*replica, request.to) || !stays_in_regions) {
     return replica->Step(SnapshotSenders::StatusOf(request, /*reject=*/true));
   }
   senders_.Start(*replica, request, to, parts_.NowNs(), Window());

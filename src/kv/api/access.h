@@ -107,6 +107,8 @@ struct RangeInfo {
   std::vector<NodeId> non_voters = {};
   // Replicas that a move is adding or removing.
   std::vector<NodeId> learners = {};
+  // The range takes no goal that was read before this time.
+  Timestamp goal_as_of = {};
 };
 
 }  // namespace steno::kv

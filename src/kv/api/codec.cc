@@ -227,7 +227,8 @@ template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, RangeInfo>
 void Fields(A& a, M& m) {
   All(a, m.id, m.span, m.replicas, m.leaseholder, m.bytes, m.generation);
-  if (a.version() >= kGoalVersion) All(a, m.goal, m.replication_factor, m.non_voters, m.learners);
+  if (a.version() < kGoalVersion) return;
+  All(a, m.goal, m.replication_factor, m.non_voters, m.learners, m.goal_as_of);
 }
 
 template <typename A, typename M>

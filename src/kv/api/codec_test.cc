@@ -299,11 +299,13 @@ TEST(Codec, OnlyRangesWithGoalsNeedANewerVersion) {
   EXPECT_EQ(EncodeRange(range)[0], 1);
   range.goal = {.home = "x", .survive = Survive::kRegion, .regions = {"x", "y"}};
   range.non_voters = {NodeId(2)};
+  range.goal_as_of = Timestamp(7);
   BatchResponse decoded;
   const BatchResponse response{.result = std::vector<Reply>{DescribeReply{range}}};
   ASSERT_TRUE(DecodeResponse(EncodeResponse(response), &decoded));
   const RangeInfo& described = std::get<DescribeReply>(decoded.replies()[0]).range;
   EXPECT_EQ(described.goal, range.goal);
+  EXPECT_EQ(described.goal_as_of, range.goal_as_of);
   EXPECT_EQ(described.non_voters, range.non_voters);
   EXPECT_EQ(described.replication_factor, 5U);
 }

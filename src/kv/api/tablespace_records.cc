@@ -1,6 +1,6 @@
 #include "kv/api/tablespace_records.h"
 
-#include <functional>
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -8,7 +8,6 @@
 #include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
-#include "kv/api/placement_records.h"
 
 namespace steno::kv {
 namespace {
@@ -49,23 +48,23 @@ void PutTablespaceRecord(Txn* txn, TablespaceId id, const TablespaceRecord& reco
 Task<KvResult<TablespaceRecords>> ReadTablespaceRecords(Txn* txn) {
   const Key prefix{keys::kSystemPrefix, kTablespaceRecordTag};
   TablespaceRecords records;
-  std::optional<Key> corrupt;
-  std::function<void(KeyView, std::string_view)> add = [&](KeyView key, std::string_view value) {
-    KeyView rest = key.substr(prefix.size());
-    uint64_t id = 0;
-    std::optional<TablespaceRecord> record = DecodeTablespaceRecord(value);
-    if (!DecodeUint64(&rest, &id) || !record.has_value()) {
-      corrupt = Key(key);
-      return;
+  for (Span span{prefix, PrefixEnd(prefix)};;) {
+    CO_ASSIGN_OR_RETURN(ScanPage page, co_await txn->Scan(span, {}));
+    for (size_t i = 0; i < page.rows.rows.size(); ++i) {
+      KeyView rest = page.rows.key(i).substr(prefix.size());
+      uint64_t id = 0;
+      std::optional<TablespaceRecord> record = DecodeTablespaceRecord(page.rows.value(i));
+      if (!DecodeUint64(&rest, &id) || !record.has_value()) {
+        co_return Error{.kind = ErrorKind::kInternal,
+                        .message = "a tablespace's record is corrupt",
+                        .key = Key(page.rows.key(i))};
+      }
+      record->written = page.rows.rows[i].version;
+      records.emplace_hint(records.end(), static_cast<TablespaceId>(id), *std::move(record));
     }
-    records.emplace_hint(records.end(), static_cast<TablespaceId>(id), *std::move(record));
-  };
-  Span span{prefix, PrefixEnd(prefix)};
-  CO_RETURN_IF_ERROR(co_await ScanAll(txn, std::move(span), std::move(add)));
-  if (!corrupt.has_value()) co_return records;
-  co_return Error{.kind = ErrorKind::kInternal,
-                  .message = "a tablespace's record is corrupt",
-                  .key = *std::move(corrupt)};
+    if (!page.resume.has_value()) co_return records;
+    span.start = *std::move(page.resume);
+  }
 }
 
 Task<KvResult<bool>> IsTablespaceDropped(Txn* txn, TablespaceId id) {
@@ -80,6 +79,21 @@ PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id) {
     return found == records.end() ? PlacementGoal() : found->second.goal;
   };
   return own_goal(id).Or(own_goal(kDefaultTablespace));
+}
+
+Timestamp GoalWrittenAt(const TablespaceRecords& records, TablespaceId id) {
+  const auto written = [&records](TablespaceId of) {
+    const auto found = records.find(of);
+    return found == records.end() ? Timestamp() : found->second.written;
+  };
+  return std::max(written(id), written(kDefaultTablespace));
+}
+
+std::optional<TablespaceId> UnrecordedTablespaceOf(const TablespaceRecords& records,
+                                                   const Span& span) {
+  const TablespaceId id = keys::TablespaceOf(span.start);
+  if (id == kDefaultTablespace || records.contains(id)) return std::nullopt;
+  return span.end <= keys::TablespaceSpan(id).end ? std::optional(id) : std::nullopt;
 }
 
 }  // namespace steno::kv

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "kv/api/placement_goal.h"
 #include "kv/api/txn.h"
@@ -14,6 +15,8 @@ struct TablespaceRecord {
   PlacementGoal goal = {};
   // The planner deletes the record once the tablespace's span is cleared.
   bool dropped = false;
+  // The time of its commit. Only ReadTablespaceRecords sets it.
+  Timestamp written = {};
   friend bool operator==(const TablespaceRecord&, const TablespaceRecord&) = default;
 };
 using TablespaceRecords = std::map<TablespaceId, TablespaceRecord>;
@@ -27,5 +30,10 @@ Task<KvResult<bool>> IsTablespaceDropped(Txn* txn, TablespaceId id);
 
 // The tablespace's goal after Or(). One without a record has that of pg_default.
 PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id);
+// When the records that make up that goal were last written.
+Timestamp GoalWrittenAt(const TablespaceRecords& records, TablespaceId id);
+// Returns the named tablespace that has all keys of `span`, if it has no record.
+std::optional<TablespaceId> UnrecordedTablespaceOf(const TablespaceRecords& records,
+                                                   const Span& span);
 
 }  // namespace steno::kv

@@ -29,7 +29,23 @@ std::optional<kv::PlacementGoal> GoalOfSpan(const GoalPolicy& policy, const kv::
   return goal.ForFirstRange();
 }
 
+// Whether the records say less about the range's regions than its descriptor does.
+bool HaveLostRegions(const GoalPolicy& policy, const range::RangeDescriptor& range,
+                     const kv::PlacementGoal& recorded) {
+  if (const auto orphan = policy.OrphanOf(range)) return !policy.empty_orphans.contains(*orphan);
+  const kv::TablespaceId id = kv::keys::TablespaceOf(range.span.start);
+  if (id != kv::kDefaultTablespace && !policy.records.contains(id)) return false;
+  // The same versions of the records would give the same regions.
+  return !range.goal.regions.empty() && recorded.regions != range.goal.regions &&
+         kv::GoalWrittenAt(policy.records, id) <= range.goal_as_of;
+}
+
 }  // namespace
+
+std::optional<kv::TablespaceId> GoalPolicy::OrphanOf(const range::RangeDescriptor& range) const {
+  if (range.goal.regions.empty()) return std::nullopt;
+  return kv::UnrecordedTablespaceOf(records, range.span);
+}
 
 std::vector<kv::Key> GoalPolicy::Boundaries() const {
   std::vector<kv::Key> keys;
@@ -52,6 +68,8 @@ void GoalPolicy::Assign(RangeFacts* range) const {
   if (uses_goals && !read_at.empty() && read_at >= descriptor.goal_as_of) {
     goal = GoalOfSpan(*this, descriptor.span);
   }
+  if (goal.has_value() && HaveLostRegions(*this, descriptor, *goal)) goal = descriptor.goal;
+  range->goal_written = kv::GoalWrittenAt(records, kv::keys::TablespaceOf(descriptor.span.start));
   range->goal_as_of = goal.has_value() ? read_at : kv::Timestamp();
   range->goal = std::move(goal).value_or(descriptor.goal);
 }

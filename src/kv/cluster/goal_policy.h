@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,13 +17,19 @@ struct GoalPolicy {
   std::vector<kv::Key> Boundaries() const;
   // Sets the range's goal. The one in its descriptor stands if that is newer than the records, or
   // if the range has yet to be split.
+  // A recovery may lose records or their last versions, so a range also keeps its regions until a
+  // record is written anew or, without a record, until its tablespace is known to be empty.
   void Assign(RangeFacts* range) const;
+  // Returns the range's tablespace if that has no record, and may have had one with regions.
+  std::optional<kv::TablespaceId> OrphanOf(const range::RangeDescriptor& range) const;
 
   kv::TablespaceRecords records = {};
   // Empty if the records may be long out of date. They then change no goal.
   kv::Timestamp read_at = {};
   // Where range 1 ends once any goal exists.
   kv::Key first_user_key = {};
+  // The results of OrphanOf that are known to have no rows.
+  std::set<kv::TablespaceId> empty_orphans = {};
 };
 
 std::vector<std::string> AllowedLocalities(const kv::PlacementGoal& goal,

@@ -16,10 +16,14 @@ range::RangeDescriptor GoalFieldsFor(Layout* layout, const Layout::Range& range)
   range::RangeDescriptor fields;
   fields.goal = range.facts->goal;
   fields.goal_as_of = range.facts->goal_as_of;
-  for (const range::ReplicaDescriptor& replica : range.descriptor().replicas) {
-    if (!fields.goal.Allows(layout->Find(replica.node)->region)) fields.replicas.push_back(replica);
+  const range::RangeDescriptor& before = range.descriptor();
+  for (const range::ReplicaDescriptor& replica : before.replicas) {
+    const auto& region = layout->Find(replica.node)->region;
+    // A node that has come back in another region with an empty store gets no right to the rows.
+    const bool has_rows_there = before.unplaced || before.MayRunIn(replica, region);
+    if (has_rows_there && !fields.goal.Allows(region)) fields.replicas.push_back(replica);
   }
-  fields.unplaced = range.descriptor().unplaced && !fields.replicas.empty();
+  fields.unplaced = before.unplaced && !fields.replicas.empty();
   return fields;
 }
 
@@ -33,7 +37,10 @@ void PlanGoals(Layout* layout) {
     // Range 1 tells a recovery that the cluster has tablespaces, even if theirs are all lost.
     const bool is_unmarked =
         descriptor.span.start == kv::keys::kGlobalMin && descriptor.goal_as_of.empty();
-    const bool differs = range.facts->goal != descriptor.goal || is_unmarked;
+    // After two changes the goal may be the same again, and an order for the first still arrive.
+    const bool is_unfenced =
+        !descriptor.goal.regions.empty() && descriptor.goal_as_of < range.facts->goal_written;
+    const bool differs = range.facts->goal != descriptor.goal || is_unmarked || is_unfenced;
     if (!differs && !descriptor.unplaced) continue;
     range::RangeDescriptor fields = GoalFieldsFor(layout, range);
     if (!differs && fields.unplaced) continue;

@@ -274,9 +274,10 @@ TEST(GoalPolicy, ARangeKeepsItsGoalUnlessNewerRecordsSpeakOfAllItsKeys) {
   const PlacementGoal old{.regions = {"c"}};
   const kv::Span span = kv::keys::TablespaceSpan(7);
   const kv::Key user = kv::keys::TableSpan(kv::keys::InDefaultTablespace(100)).start;
-  const GoalPolicy policy{.records = {{0, {.goal = defaults}}, {7, {.goal = own}}},
-                          .read_at = kv::Timestamp(5),
-                          .first_user_key = user};
+  const GoalPolicy policy{
+      .records = {{0, {.goal = defaults, .written = kv::Timestamp(5)}}, {7, {.goal = own}}},
+      .read_at = kv::Timestamp(5),
+      .first_user_key = user};
   EXPECT_THAT(policy.Boundaries(), UnorderedElementsAre(user, span.start, span.end));
   const auto assigned = [&](const kv::Span& keys, uint64_t as_of = 4) {
     RangeFacts range;
@@ -294,6 +295,47 @@ TEST(GoalPolicy, ARangeKeepsItsGoalUnlessNewerRecordsSpeakOfAllItsKeys) {
   EXPECT_EQ(assigned({user, span.end}), old);
   EXPECT_EQ(assigned({span.start, kv::keys::kGlobalMax}), old);
   EXPECT_EQ(assigned({kv::keys::kGlobalMin, span.start}), old);
+}
+
+TEST(GoalPolicy, ARangeKeepsItsRegionsIfARecoveryLosesTheirRecord) {
+  const PlacementGoal confined{.regions = {"b"}};
+  RangeFacts range;
+  range.report.descriptor.span = kv::keys::TablespaceSpan(7);
+  range.report.descriptor.goal = confined;
+  range.report.descriptor.goal_as_of = kv::Timestamp(4);
+  GoalPolicy policy{.records = {{0, {.written = kv::Timestamp(8)}}}, .read_at = kv::Timestamp(9)};
+  const auto assigned = [&] {
+    policy.Assign(&range);
+    return range.goal;
+  };
+  EXPECT_EQ(assigned(), confined);
+  policy.empty_orphans = {7};
+  EXPECT_EQ(assigned(), PlacementGoal());
+  policy.records = {{7, {.written = kv::Timestamp(3)}}};
+  EXPECT_EQ(assigned(), confined) << "an earlier version";
+  policy.records[7].written = kv::Timestamp(8);
+  EXPECT_EQ(assigned(), PlacementGoal());
+}
+
+TEST(Goals, AGoalThatReturnsShutsOutTheOneInBetween) {
+  const PlacementGoal goal{.regions = {"a"}};
+  RegionsModel model = SettledOn(goal);
+  RangeFacts& range = model.ranges[0];
+  range::RangeDescriptor late;
+  late.goal_as_of = kv::Timestamp(10);
+  range.goal_written = range.goal_as_of = kv::Timestamp(11);
+  ASSERT_TRUE(model.Run());
+  EXPECT_FALSE(SetGoal(late, &range.report.descriptor));
+}
+
+TEST(Goals, ANewGoalExcusesNoNodeThatHasLeftTheRegions) {
+  RegionsModel model = SettledOn({.regions = {"a"}});
+  model.nodes[2].locality = "region=b";
+  model.Alter(model.ranges.data(), {.home = "a", .regions = {"a"}});
+  const Plan plan = MakePlan(model.Input());
+  ASSERT_EQ(plan.orders.size(), 1U);
+  EXPECT_EQ(plan.orders[0].order.kind, Order::Kind::kSetGoal);
+  EXPECT_THAT(plan.orders[0].order.other.replicas, IsEmpty());
 }
 
 PlacementGoal RandomGoal(size_t regions, Rng* rng) {

@@ -62,6 +62,8 @@ struct RangeFacts {
   // descriptor keeps its goal.
   kv::PlacementGoal goal = {};
   kv::Timestamp goal_as_of = {};
+  // When that goal was last written. Planners that read earlier may have seen another one.
+  kv::Timestamp goal_written = {};
 
   const range::RangeDescriptor& descriptor() const { return report.descriptor; }
 };

@@ -134,6 +134,7 @@ bool RangeDescriptor::MaySendRowsTo(raft::ReplicaId replica_id, std::string_view
 kv::RangeInfo RangeDescriptor::Info(kv::NodeId leaseholder) const {
   kv::RangeInfo info{.id = id, .span = span, .leaseholder = leaseholder, .generation = generation};
   info.goal = goal;
+  info.goal_as_of = goal_as_of;
   info.replication_factor = replication_factor;
   for (const ReplicaDescriptor& replica : replicas) {
     if (replica.is_voter()) {

@@ -21,15 +21,19 @@ Task<kv::KvResult<bool>> HasAnyKey(kv::Txn* txn, kv::Span span) {
 }
 
 // A dropped table that shows no rows may still have old versions, until its own record goes.
-Task<kv::KvResult<bool>> ForgetIfCleared(kv::Db* db, kv::TablespaceId id) {
+Task<kv::KvResult<bool>> IsTablespaceCleared(kv::Txn* txn, kv::TablespaceId id) {
   const kv::Span span = kv::keys::TablespaceSpan(id);
-  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "dropped tablespace"});
   kv::Span to_clear{kv::keys::DroppedSpan(span.start), kv::keys::DroppedSpan(span.end)};
-  CO_ASSIGN_OR_RETURN(const bool awaits_clearing,
-                      co_await HasAnyKey(txn.get(), std::move(to_clear)));
+  CO_ASSIGN_OR_RETURN(const bool awaits_clearing, co_await HasAnyKey(txn, std::move(to_clear)));
   if (awaits_clearing) co_return false;
-  CO_ASSIGN_OR_RETURN(const bool has_rows, co_await HasAnyKey(txn.get(), span));
-  if (has_rows) co_return false;
+  CO_ASSIGN_OR_RETURN(const bool has_rows, co_await HasAnyKey(txn, span));
+  co_return !has_rows;
+}
+
+Task<kv::KvResult<bool>> ForgetIfCleared(kv::Db* db, kv::TablespaceId id) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "dropped tablespace"});
+  CO_ASSIGN_OR_RETURN(const bool is_cleared, co_await IsTablespaceCleared(txn.get(), id));
+  if (!is_cleared) co_return false;
   // A restore may have brought the id back into use.
   CO_ASSIGN_OR_RETURN(const bool is_dropped, co_await kv::IsTablespaceDropped(txn.get(), id));
   if (!is_dropped) co_return false;
@@ -47,6 +51,19 @@ Task<void> ForgetClearedTablespaces(kv::Db* db, std::vector<kv::TablespaceId> dr
     LOG_INFO("planner: a dropped tablespace stays for now tablespace={} reason={}", id,
              forgotten.error().message);
   }
+}
+
+Task<std::set<kv::TablespaceId>> FindClearedTablespaces(kv::Db* db,
+                                                        std::set<kv::TablespaceId> ids) {
+  std::set<kv::TablespaceId> cleared;
+  for (const kv::TablespaceId id : ids) {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
+    const kv::KvResult<bool> is_cleared = co_await IsTablespaceCleared(txn.get(), id);
+    co_await txn->Rollback();
+    // After a failure it is looked at again.
+    if (is_cleared.has_value() && *is_cleared) cleared.insert(id);
+  }
+  co_return cleared;
 }
 
 }  // namespace steno::server

@@ -27,9 +27,11 @@ bool PlacementChores::Start(Executor* executor, PlacementPolicy::Chores chores) 
   }
   const int64_t now_ns = clock_->MonotonicNs();
   absl::MutexLock lock(&mu_);
-  if (!chores.dropped.empty() && now_ns >= forget_at_ns_) {
+  // Each orphan that is left has yet to be looked at, or had rows.
+  std::erase_if(empty_orphans_, [&](kv::TablespaceId id) { return chores.orphans.erase(id) == 0; });
+  if ((!chores.dropped.empty() || !chores.orphans.empty()) && now_ns >= forget_at_ns_) {
     forget_at_ns_ = INT64_MAX;
-    tasks_.Spawn(executor, Forget(std::move(chores.dropped)));
+    tasks_.Spawn(executor, Forget(std::move(chores.dropped), std::move(chores.orphans)));
   }
   std::erase_if(ranges_, [&chores](const auto& entry) {
     return !entry.second.running && !chores.splits.contains(entry.first);
@@ -44,9 +46,17 @@ bool PlacementChores::Start(Executor* executor, PlacementPolicy::Chores chores) 
   return running_ > 0;
 }
 
-Task<void> PlacementChores::Forget(std::vector<kv::TablespaceId> dropped) {
-  co_await ForgetClearedTablespaces(db_, std::move(dropped));
+std::set<kv::TablespaceId> PlacementChores::empty_orphans() const {
   absl::MutexLock lock(&mu_);
+  return empty_orphans_;
+}
+
+Task<void> PlacementChores::Forget(std::vector<kv::TablespaceId> dropped,
+                                   std::set<kv::TablespaceId> orphans) {
+  co_await ForgetClearedTablespaces(db_, std::move(dropped));
+  std::set<kv::TablespaceId> empty = co_await FindClearedTablespaces(db_, std::move(orphans));
+  absl::MutexLock lock(&mu_);
+  empty_orphans_.merge(empty);
   forget_at_ns_ = clock_->MonotonicNs() + kForgetPauseNs;
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -22,6 +23,8 @@ class PlacementChores {
   // Starts the chores, except for ranges that are being split or whose last split failed a short
   // time ago. Returns whether any split is running.
   bool Start(Executor* executor, PlacementPolicy::Chores chores);
+  // Returns the Chores::orphans that were found to have no rows.
+  std::set<kv::TablespaceId> empty_orphans() const;
 
  private:
   struct Splitting {
@@ -31,15 +34,16 @@ class PlacementChores {
   };
 
   Task<void> Split(kv::RangeId range, std::vector<kv::Key> keys);
-  Task<void> Forget(std::vector<kv::TablespaceId> dropped);
+  Task<void> Forget(std::vector<kv::TablespaceId> dropped, std::set<kv::TablespaceId> orphans);
 
   kv::Db* const db_;
   const Clock* const clock_;
-  absl::Mutex mu_;
+  mutable absl::Mutex mu_;
   std::map<kv::RangeId, Splitting> ranges_ ABSL_GUARDED_BY(mu_);
   int running_ ABSL_GUARDED_BY(mu_) = 0;
   // INT64_MAX while dropped tablespaces are being looked at.
   int64_t forget_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  std::set<kv::TablespaceId> empty_orphans_ ABSL_GUARDED_BY(mu_);
   TaskScope tasks_;
 };
 

@@ -271,6 +271,7 @@ Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
     if (!node.lost && !node.leaving) context.localities.push_back(node.locality);
     context.reachable_nodes += node.reachable && !node.leaving ? 1 : 0;
   }
+  term->tablespaces.goals.empty_orphans = chores_.empty_orphans();
   PlacementPolicy::Chores chores = term->policy->Apply(context, term->tablespaces, &term->table);
   const auto range_bytes_max = static_cast<uint64_t>(context_.settings->Get(kv::kRangeMaxSize))
                                << 10;

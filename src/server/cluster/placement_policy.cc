@@ -178,6 +178,14 @@ PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,
     if (!BeginsRange(*table, key)) AddSplitChore(*table, key, &chores);
   }
   if (context.nodes >= kNodesForCatalogRange) required.insert(FirstUserKey());
+  for (const cluster::RangeFacts* range : table->All()) {
+    const auto orphan = tablespaces.goals.OrphanOf(range->descriptor());
+    if (!orphan.has_value()) continue;
+    chores.orphans.insert(*orphan);
+    if (tablespaces.goals.empty_orphans.contains(*orphan)) continue;
+    const kv::Span span = kv::keys::TablespaceSpan(*orphan);
+    required.insert({span.start, span.end});
+  }
   table->ForEach([&](cluster::RangeFacts* range, int64_t known_since_ns) {
     const kv::Key& start = range->descriptor().span.start;
     tablespaces.goals.Assign(range);

@@ -39,6 +39,7 @@ struct PlacementPolicy {
     std::map<kv::RangeId, std::vector<kv::Key>> splits;
     kv::BoundaryRecords obsolete;
     std::vector<kv::TablespaceId> dropped;
+    std::set<kv::TablespaceId> orphans;  // see GoalPolicy::OrphanOf
   };
 
   // Also publishes `factors` if they have changed. `now_ns`: the monotonic time before the read.

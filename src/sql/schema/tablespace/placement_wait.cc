@@ -55,9 +55,14 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
   auto worst = kv::PlacementViolation::Kind::kOutsideRegions;
   for (const kv::RangeInfo& range : ranges) {
     const kv::TablespaceId of = of_all ? kv::keys::TablespaceOf(range.span.start) : id;
-    if (is_dropped(of)) continue;
+    if (is_dropped(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value()) continue;
     ++survey.ranges;
-    const auto violation = kv::FindViolation(kv::EffectiveGoal(records, of), range, localities);
+    auto violation = kv::FindViolation(kv::EffectiveGoal(records, of), range, localities);
+    // An order with an earlier goal may still be on its way.
+    if (!violation.has_value() && !range.goal.regions.empty() &&
+        range.goal_as_of < kv::GoalWrittenAt(records, of)) {
+      violation = kv::PlacementViolation{.text = "its regions are not confirmed yet"};
+    }
     if (!violation.has_value()) continue;
     std::string state = fmt::format("{} {} {} {}", range.id.value(), violation->text,
                                     range.non_voters.size(), range.learners.size());

@@ -133,6 +133,16 @@ TEST_F(ChangesTest, ReadsVersionsInTheCommitThatRemovesAMark) {
   EXPECT_EQ(PlanCatalogCommit(*marked, *catalog_).kept.size(), 1);
 }
 
+TEST_F(ChangesTest, OnlyInheritedRegionsAllowALog) {
+  descriptor_.tablespace = 16400;
+  Tablespaces all;
+  all[kv::kDefaultTablespace].goal.regions = {"eu"};
+  all[16400].goal.home = "eu";
+  EXPECT_FALSE(IsKeptOutOfLog(descriptor_, all));
+  all[16400].goal.regions = {"eu"};
+  EXPECT_TRUE(IsKeptOutOfLog(descriptor_, all));
+}
+
 TEST_F(ChangesTest, TellsARewriteFromTruncate) {
   ++descriptor_.indexes[0].id;
   const auto rewritten = CatalogOf(descriptor_);

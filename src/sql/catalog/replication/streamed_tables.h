@@ -16,13 +16,14 @@ namespace steno::sql {
 inline constexpr DescriptorId kOperationLogId = kComputedIds.first;
 static_assert(kOperationLogId == kv::kOperationLogTable);
 
-// A log holds whole rows, and is in pg_default. So a table that is bound to other regions must not
-// be a streamed table, and slots carry its net effect. `tablespaces` need only have those two.
+// A log holds whole rows, and is in pg_default. So a table whose tablespace has regions of its own
+// must not be a streamed table, and slots carry its net effect. That holds even if pg_default has
+// the same ones: the log may still be moving there, or leave later with its entries.
+// `tablespaces` need only have the table's.
 inline bool IsKeptOutOfLog(const TableDescriptor& table, const Tablespaces& tablespaces) {
   if (table.tablespace == kv::kDefaultTablespace || table.is_partitioned()) return false;
-  return !tablespaces.contains(table.tablespace) ||
-         EffectiveGoal(tablespaces, table.tablespace).regions !=
-             EffectiveGoal(tablespaces, kv::kDefaultTablespace).regions;
+  const auto own = tablespaces.find(table.tablespace);
+  return own == tablespaces.end() || !own->second.goal.regions.empty();
 }
 
 inline kv::Span OperationLogs() {

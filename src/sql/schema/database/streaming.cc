@@ -198,11 +198,8 @@ Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* c
 
 Task<SqlResult<bool>> ReadIsKeptOutOfLog(const TableDescriptor* table, kv::Txn* txn) {
   if (table->tablespace == kv::kDefaultTablespace) co_return false;
-  Tablespaces both;
-  for (const kv::TablespaceId id : {kv::kDefaultTablespace, table->tablespace}) {
-    CO_ASSIGN_OR_RETURN(both[id], co_await ReadTablespace(txn, id));
-  }
-  co_return IsKeptOutOfLog(*table, both);
+  CO_ASSIGN_OR_RETURN(const Tablespace own, co_await ReadTablespace(txn, table->tablespace));
+  co_return IsKeptOutOfLog(*table, {{table->tablespace, own}});
 }
 
 Task<SqlStatus> UnmarkIfKeptOutOfLog(TableDescriptor* table, SchemaContext* context) {
@@ -215,6 +212,7 @@ Task<SqlStatus> UnmarkIfKeptOutOfLog(TableDescriptor* table, SchemaContext* cont
 }
 
 // It takes no table locks, so a writer that is under way fails its commit, as after any new mark.
+// Its commit validates this scan, and a mark's validates the tablespace, so no mark is missed.
 Task<SqlStatus> UnmarkAllKeptOutOfLog(SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto snapshot, co_await context->catalog->LoadSnapshot(context->txn));
   CO_ASSIGN_OR_RETURN(const Tablespaces tablespaces, co_await ReadTablespaces(context->txn));

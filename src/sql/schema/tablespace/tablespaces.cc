@@ -154,7 +154,7 @@ class TablespaceChange {
     }
     if (places_) CO_RETURN_IF_ERROR(co_await (is_default ? CheckAllGoals() : CheckOwnGoal()));
     PutTablespace(context_.txn, stored_);
-    if (stored_.goal.regions == before.goal.regions) co_return SqlStatus();
+    if (is_default || stored_.goal.regions == before.goal.regions) co_return SqlStatus();
     co_return co_await UnmarkAllKeptOutOfLog(&context_);
   }
 

@@ -66,5 +66,21 @@ TEST_F(MovedTables, GiveNoNumberTwice) {
   }
 }
 
+TEST_F(MovedTables, ADeadlockThroughTheSequenceIsFound) {
+  Sql(0, "CREATE TABLE u AS SELECT 0 v");
+  const std::string update = "UPDATE u SET v = v + 1";
+  for (const int n : {0, 1}) Sql(n, "BEGIN ISOLATION LEVEL READ COMMITTED");
+  EXPECT_EQ(Sql(0, "ALTER TABLE t SET TABLESPACE named"), "ALTER TABLE");
+  EXPECT_EQ(Sql(1, update), "UPDATE 1");
+  const auto writer = Start(1, "SELECT nextval('t_id_seq')");
+  const auto mover = Start(0, update);
+  Wait(10 * kNsPerSecond);
+  const bool writer_lost = *writer == "deadlock detected";
+  ASSERT_NE(writer_lost, *mover == "deadlock detected") << *writer << ", " << *mover;
+  Sql(writer_lost ? 1 : 0, "ROLLBACK");
+  Wait(kNsPerSecond);
+  EXPECT_EQ(writer_lost ? *mover : *writer, writer_lost ? "UPDATE 1" : "1");
+}
+
 }  // namespace
 }  // namespace steno::sim

@@ -51,6 +51,22 @@ std::vector<SequenceRun> Cut(std::deque<SequenceRun>* from, int64_t count) {
   return out;
 }
 
+// Fails with kLockNotAvailable instead of waiting for a transaction that moves the sequence. That
+// one may in turn wait for the session's, and no search for deadlocks connects `txn` with it.
+Task<kv::KvResult<kv::GetResult>> GetSequenceValue(SequencePtr sequence, kv::LockStrength lock,
+                                                   kv::Txn* txn) {
+  constexpr kv::GetOptions kShareIfFree{.lock = kv::LockStrength::kShared,
+                                        .wait = kv::WaitPolicy::kError};
+  if (lock != kv::LockStrength::kNone) {
+    auto got =
+        co_await txn->Get(SequenceKey(*sequence), {.lock = lock, .wait = kv::WaitPolicy::kError});
+    if (got.has_value() || got.error().kind != kv::ErrorKind::kLockNotAvailable) co_return got;
+    const auto stays = co_await txn->Get(SequenceMoveKey(*sequence), kShareIfFree);
+    if (!stays.has_value()) co_return stays.error();
+  }
+  co_return co_await txn->Get(SequenceKey(*sequence), {.lock = lock});
+}
+
 }  // namespace
 
 // --- The stored value ---
@@ -61,8 +77,7 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Look(KnownSequence known,
   if (!known.version.empty()) {
     txn->AddGuard({kv::keys::Descriptor(known.sequence->id), known.version});
   }
-  kv::Key key = SequenceKey(*known.sequence);
-  auto got = co_await txn->Get(std::move(key), {.lock = lock});
+  auto got = co_await GetSequenceValue(known.sequence, lock, txn);
   if (!got.has_value()) {
     *failure = got.error();
     co_return std::optional<Stored>();
@@ -95,6 +110,9 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known
       failure = committed.error();
     }
     if (failure->kind == kv::ErrorKind::kGuardFailed) co_return std::optional<Stored>();
+    if (failure->kind == kv::ErrorKind::kLockNotAvailable) {
+      co_return errors::Make(sqlstate::kLockNotAvailable, "the sequence is being moved");
+    }
     if (!co_await retries.After(failure->kind)) co_return FromKvError(*failure);
   }
 }
@@ -295,8 +313,13 @@ Task<SqlResult<T>> SessionSequences::Ask(
       held.set_before.clear();
     }
     held.sequence = known.sequence;
-    CO_ASSIGN_OR_RETURN(std::optional<T> answer, co_await ask(std::move(known)));
-    if (answer.has_value()) co_return *std::move(answer);
+    Sequences::Answer<T> answer = co_await ask(known);
+    if (!answer.has_value()) {
+      if (answer.error().sqlstate != sqlstate::kLockNotAvailable) co_return answer.error();
+      CO_RETURN_IF_ERROR(co_await await_move_(SequenceMoveKey(*known.sequence)));
+    } else if (answer->has_value()) {
+      co_return **std::move(answer);
+    }
     catalog_.Forget(id);
   }
   co_return errors::SerializationFailure("the sequence is being changed");

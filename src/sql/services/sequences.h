@@ -61,7 +61,7 @@ class Sequences {
                      AskLeaseholder ask = nullptr)
       : db_(db), is_remote_(std::move(is_remote)), ask_(std::move(ask)) {}
 
-  // nullopt: the sequence is not as `known` any more.
+  // nullopt: the sequence is not as `known` any more. 55P03: SequenceMoveKey is locked.
   template <typename T>
   using Answer = SqlResult<std::optional<T>>;
   using Runs = std::vector<SequenceRun>;
@@ -146,8 +146,13 @@ class SessionSequences {
   // SequenceCall.
   using Find = std::function<Task<SqlResult<KnownSequence>>(DescriptorId, std::string_view change,
                                                             DescriptorId reader)>;
-  SessionSequences(Sequences* sequences, Catalog* catalog, Find find)
-      : sequences_(*sequences), catalog_(*catalog), find_(std::move(find)) {}
+  // Waits for the lock on a SequenceMoveKey in the session's transaction, so that deadlocks show.
+  using AwaitMove = std::function<Task<SqlStatus>(kv::Key)>;
+  SessionSequences(Sequences* sequences, Catalog* catalog, Find find, AwaitMove await_move)
+      : sequences_(*sequences),
+        catalog_(*catalog),
+        find_(std::move(find)),
+        await_move_(std::move(await_move)) {}
 
   // As HostCallSource::Run.
   Task<SqlStatus> Run(std::span<const SequenceCall> calls,
@@ -202,6 +207,7 @@ class SessionSequences {
   Sequences& sequences_;
   Catalog& catalog_;
   const Find find_;
+  const AwaitMove await_move_;
   std::map<DescriptorId, Held> held_;
   std::map<DescriptorId, std::optional<int64_t>> current_;  // what currval() returns
   std::map<std::pair<DescriptorId, uint32_t>, SequenceValue>

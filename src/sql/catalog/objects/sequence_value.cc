@@ -31,6 +31,10 @@ kv::Key SequenceKey(const SequenceDescriptor& sequence) {
   return kv::keys::IndexPrefix(sequence.key_id(), sequence.value_id);
 }
 
+kv::Key SequenceMoveKey(const SequenceDescriptor& sequence) {
+  return SequenceKey(sequence) + 'm';
+}
+
 std::string EncodeSequenceValue(const SequenceValue& value) {
   ByteWriter w;
   w.U8(kFormatVersion);

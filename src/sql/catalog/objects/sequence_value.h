@@ -37,6 +37,9 @@ struct SequenceRun {
 };
 
 kv::Key SequenceKey(const SequenceDescriptor& sequence);
+// Never has a value. A transaction that moves the sequence locks it before SequenceKey, so others
+// can tell that long wait from the short ones for each other.
+kv::Key SequenceMoveKey(const SequenceDescriptor& sequence);
 std::string EncodeSequenceValue(const SequenceValue& value);
 std::optional<SequenceValue> DecodeSequenceValue(std::string_view bytes);
 inline SequenceValue FirstValueOf(const SequenceDescriptor& sequence) {

@@ -189,9 +189,12 @@ Task<SqlStatus> RestartSequence(SequenceDescriptor* sequence, SchemaContext* con
 Task<SqlStatus> MoveSequence(kv::TablespaceId to, SequenceDescriptor* sequence,
                              SchemaContext* context) {
   if (to == sequence->tablespace || IsTemporary(sequence->id)) co_return SqlStatus();
+  constexpr kv::GetOptions kLockNewest{
+      .lock = kv::LockStrength::kExclusive, .newest = true, .always_locks = true};
+  const auto announced = co_await context->txn->Get(SequenceMoveKey(*sequence), kLockNewest);
+  if (!announced.has_value()) co_return FromKvError(announced.error());
   // The stored value is beyond all numbers that any node may still hand out.
   kv::Key old_key = SequenceKey(*sequence);
-  constexpr kv::GetOptions kLockNewest{.lock = kv::LockStrength::kExclusive, .newest = true};
   const auto stored = co_await context->txn->Get(old_key, kLockNewest);
   if (!stored.has_value()) co_return FromKvError(stored.error());
   // Should the lock get lost, this write fails the commit if the value has advanced.

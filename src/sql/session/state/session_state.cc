@@ -86,11 +86,13 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       notices_(&settings_),
       row_ids_(services->row_ids),
       exec_host_(services, &txn_, &row_ids_),
-      sequences_(services->sequences, services->catalog,
-                 [this](DescriptorId id, std::string_view change, DescriptorId reader) {
-                   const DescriptorId user = reader != 0 ? reader : settings_.user().id;
-                   return FindSequence(&services_, &txn_, database_.id, user, id, change);
-                 }),
+      sequences_(
+          services->sequences, services->catalog,
+          [this](DescriptorId id, std::string_view change, DescriptorId reader) {
+            const DescriptorId user = reader != 0 ? reader : settings_.user().id;
+            return FindSequence(&services_, &txn_, database_.id, user, id, change);
+          },
+          [this](kv::Key key) { return AwaitSequenceMove(&services_, &txn_, std::move(key)); }),
       locks_(
           services->advisory_locks, database_.id, options_.process_id,
           [this](int64_t micros) { return PauseForAdvisoryLock(this, micros); },

@@ -99,4 +99,20 @@ Task<SqlResult<KnownSequence>> FindSequence(const SessionServices* services,
   co_return KnownSequence{sequence, loaded->version};
 }
 
+Task<SqlStatus> AwaitSequenceMove(const SessionServices* services, Transaction* transaction,
+                                  kv::Key key) {
+  constexpr kv::GetOptions kShare{
+      .lock = kv::LockStrength::kShared, .newest = true, .always_locks = true};
+  kv::Txn* txn = transaction->BeginKvIfNeeded();
+  // A reader of the past can take no lock, and so is part of no deadlock.
+  std::unique_ptr<kv::Txn> beside;
+  if (transaction->is_historical()) {
+    beside = services->db->Begin({.label = "sequence"});
+    txn = beside.get();
+  }
+  const auto got = co_await txn->Get(std::move(key), kShare);
+  if (beside != nullptr) co_await beside->Rollback();
+  co_return got.has_value() ? SqlStatus() : FromKvError(got.error());
+}
+
 }  // namespace steno::sql

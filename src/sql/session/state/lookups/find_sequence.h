@@ -12,5 +12,8 @@ Task<SqlResult<KnownSequence>> FindSequence(const SessionServices* services,
                                             Transaction* transaction, DescriptorId database,
                                             DescriptorId user, DescriptorId id,
                                             std::string_view change);
+// Implements SessionSequences::AwaitMove.
+Task<SqlStatus> AwaitSequenceMove(const SessionServices* services, Transaction* transaction,
+                                  kv::Key key);
 
 }  // namespace steno::sql

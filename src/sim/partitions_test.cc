@@ -79,6 +79,33 @@ TEST_F(PartitionsInRegions, ThirtyTwoPartitionsShareARoundTrip) {
   EXPECT_EQ(TripsOf("SELECT sum(id) FROM many", "820"), 2);
 }
 
+TEST_F(PartitionsInRegions, ReadsThatReserveGoTogetherAfterTheFirst) {
+  for (const int n : {1, 2, 3}) {
+    Sql(0,
+        fmt::format("CREATE TABLE s{0} PARTITION OF acct FOR VALUES IN ('s{0}') TABLESPACE r2", n));
+  }
+  Sql(0, "INSERT INTO acct VALUES ('s3', 1, 'm1', 0)");
+  Wait(12 * kNsPerSecond);
+  const std::string update = "UPDATE s3 SET id = id + 1";
+  for (int run = 0; run < 2; ++run) Sql(1, update);
+  Sql(kGateway, "BEGIN");
+  EXPECT_EQ(TripsOf("SELECT count(*) FROM acct", "13"), 2);
+  const auto writer = Start(1, update);
+  Wait(kTripNs);
+  EXPECT_EQ(*writer, "") << "it waits for the reservation";
+  Sql(kGateway, "COMMIT");
+  Wait(kNsPerSecond);
+  EXPECT_EQ(*writer, "UPDATE 1");
+}
+
+TEST_F(PartitionsInRegions, ALargeJoinAtHomeAsksNoOtherRegionForItsClock) {
+  Sql(0, "CREATE TABLE item AS SELECT i % 4 + 1 AS id FROM generate_series(1, 200) i");
+  Sql(0, "ANALYZE");
+  Wait(12 * kNsPerSecond);
+  EXPECT_EQ(TripsOf("SELECT region FROM item LEFT JOIN acct_r1 USING (id)", "r1"), 0);
+  EXPECT_GE(TripsOf("SELECT region FROM item LEFT JOIN acct_r2 USING (id)", "r2"), 2);
+}
+
 TEST_F(PartitionsInRegions, AStatementByKeyGoesToOnePartition) {
   EXPECT_EQ(TripsOf("SELECT mail FROM acct WHERE region = 'r2' AND id = 1", "m1"), 1);
   EXPECT_EQ(TripsOf("SELECT mail FROM acct WHERE region = 'r1' ORDER BY id", "m1"), 0);

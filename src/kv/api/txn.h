@@ -262,7 +262,9 @@ class Txn {
 
   // What is read from now on is what has committed until now. Only READ COMMITTED has more than one
   // view; otherwise this returns the same one.
-  virtual ViewPtr BeginView(ViewTime time) = 0;
+  // With kFixedIfPossible, `only_in` may list the rows that the statement reads. If their home is
+  // this node's region, the view then moves past what is uncertain there, and asks no other region.
+  virtual ViewPtr BeginView(ViewTime time, std::span<const Span> only_in = {}) = 0;
   // Goes back to a view that BeginView has given, for a reader that has begun in it.
   virtual void UseView(ViewPtr view) = 0;
 

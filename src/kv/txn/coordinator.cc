@@ -85,9 +85,9 @@ Task<void> Coordinator::Rollback() {
   co_return;
 }
 
-kv::ViewPtr Coordinator::BeginView(kv::ViewTime time) {
+kv::ViewPtr Coordinator::BeginView(kv::ViewTime time, std::span<const Span> only_in) {
   if (views_.BeginStatement()) sender_.known_guards().EndStatement();
-  if (time == kv::ViewTime::kFixedIfPossible) views_.PreferFixedTime();
+  if (time == kv::ViewTime::kFixedIfPossible) views_.PreferFixedTime(only_in);
   return views_.current();
 }
 
@@ -381,8 +381,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   const PublishedGoals* const homes = txn_.options().follows_failure ? nullptr : context_->goals;
   if (crosses) {
     views_.BeginTime(view.get());
-    co_await MoveAboveClocks(context_->router, context_->background, views_.Meta(*view), view.get(),
-                             spans[0].start, homes);
+    co_await MoveAboveClocks(context_, views_.Meta(*view), view.get(), spans[0].start, homes);
   }
   extras.locks_rows = locks_.LockWithScan(spans, options);
   if (extras.locks_rows != LockStrength::kNone) {
@@ -391,8 +390,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
                       co_await sender_.SendReads(view, requests, extras));
   if (may_be_long && !crosses && GoesOn(replies[0]) &&
-      co_await MoveAboveClocks(context_->router, context_->background, views_.Meta(*view),
-                               view.get(), spans[0].start, homes)) {
+      co_await MoveAboveClocks(context_, views_.Meta(*view), view.get(), spans[0].start, homes)) {
     extras.locks_rows = LockStrength::kNone;
     CO_ASSIGN_OR_RETURN(replies, co_await sender_.SendReads(view, std::move(requests), extras));
   }

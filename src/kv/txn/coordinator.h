@@ -44,7 +44,7 @@ class Coordinator final : public kv::Txn {
   }
   void SetWaitRules(const kv::WaitRules& rules) override { txn_.reservations().SetRules(rules); }
   void HideReads(bool hidden) override { sender_.deferred().Allow(hidden); }
-  kv::ViewPtr BeginView(kv::ViewTime time) override;
+  kv::ViewPtr BeginView(kv::ViewTime time, std::span<const kv::Span> only_in) override;
   void UseView(kv::ViewPtr view) override {
     views_.SetView(std::static_pointer_cast<ReadView>(view));
   }

@@ -514,7 +514,9 @@ class TemporaryTxn final : public kv::Txn {
   void SetWaitRules(const kv::WaitRules& rules) override { txn_->SetWaitRules(rules); }
   void HideReads(bool hidden) override { txn_->HideReads(hidden); }
   void SetLastStep(kv::CommitStep step) override { txn_->SetLastStep(std::move(step)); }
-  kv::ViewPtr BeginView(kv::ViewTime time) override { return txn_->BeginView(time); }
+  kv::ViewPtr BeginView(kv::ViewTime time, std::span<const kv::Span> only_in) override {
+    return txn_->BeginView(time, only_in);
+  }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }
   kv::ReadId last_read() const override { return reads_here_ ? 0 : txn_->last_read(); }
   void Use(kv::ReadId read, kv::UsedPart part) override {

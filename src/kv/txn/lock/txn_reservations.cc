@@ -85,7 +85,7 @@ int64_t TxnReservations::patience_us() const {
   return std::max<int64_t>(0, rules_.patience_us - waited_ns_ / 1000);
 }
 
-TxnReservations::Site* TxnReservations::SiteOf(const Read& read) {
+uint64_t TxnReservations::SiteIdOf(const Read& read) const {
   const bool from_start = rules_.reserves == kv::WaitRules::Reserves::kFromStart;
   const uint64_t index = HashOfIndex(read.key);
   const uint64_t flags = (read.is_scan ? 1U : 0U) | (written_.empty() ? 2U : 0U) |
@@ -95,6 +95,13 @@ TxnReservations::Site* TxnReservations::SiteOf(const Read& read) {
   uint64_t id = Checksum(bytes);
   // The first read tells the kinds of transactions apart.
   if (!sites_.empty() && sites_[0].id != id) id = Checksum(bytes, sites_[0].id);
+  return id;
+}
+
+TxnReservations::Site* TxnReservations::SiteOf(const Read& read) {
+  const bool from_start = rules_.reserves == kv::WaitRules::Reserves::kFromStart;
+  const uint64_t index = HashOfIndex(read.key);
+  const uint64_t id = SiteIdOf(read);
   last_site_ = static_cast<size_t>(std::ranges::find(sites_, id, &Site::id) - sites_.begin());
   if (last_site_ == kSitesMax) return nullptr;
   if (last_site_ == sites_.size()) {
@@ -124,6 +131,25 @@ kv::Queueing TxnReservations::ForRead(const Read& read) {
   queueing.writes = !written_.empty() || site->advice.is_known_to_write;
   queueing.wants_newest = true;
   return queueing;
+}
+
+kv::Queueing TxnReservations::ForReadAhead(const Read& read) const {
+  const bool has_site = ForLocks().takes_part && rules_.reserves != kv::WaitRules::Reserves::kNever;
+  if (!may_reserve_ || !has_site || !read.may_reserve || read.count > kReservedAtOnceMax ||
+      has_changed_reads_ || HasStandingLeases(context_, read.key)) {
+    return {};
+  }
+  const uint64_t id = SiteIdOf(read);
+  const auto site = std::ranges::find(sites_, id, &Site::id);
+  if (site == sites_.end() && sites_.size() == kSitesMax) return {};
+  const bool from_start = rules_.reserves == kv::WaitRules::Reserves::kFromStart;
+  const ContendedSites::Advice advice =
+      site != sites_.end() ? site->advice : context_.contended->Find(id, from_start);
+  if (advice.mode == kv::ReserveMode::kOff) return {};
+  return {.takes_part = true,
+          .reserve = advice.mode,
+          .writes = !written_.empty() || advice.is_known_to_write,
+          .wants_newest = true};
 }
 
 kv::Queueing TxnReservations::ForLocks() const {

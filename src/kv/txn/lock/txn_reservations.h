@@ -34,6 +34,8 @@ class TxnReservations {
   // an exclusive read has to send a ReserveRequest first.
   kv::Queueing ForRead(const Read& read);
   kv::Queueing ForLocks() const;
+  // What ForRead would probably return, but without patience. It changes nothing.
+  kv::Queueing ForReadAhead(const Read& read) const;
   kv::Queueing BeginCommit(const WriteBuffer& writes);
   // The transaction writes the key, or locks it in order to.
   void NoteWrite(kv::KeyView key);
@@ -77,6 +79,7 @@ class TxnReservations {
     kv::Span span;
   };
 
+  uint64_t SiteIdOf(const Read& read) const;
   Site* SiteOf(const Read& read);
   int64_t patience_us() const;
   void NoteActivity(bool sends);

@@ -73,31 +73,16 @@ std::vector<kv::Key> Untold(RangeCache* ranges, const kv::TxnMeta& txn, const Re
   return keys;
 }
 
-}  // namespace
-
-Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta txn, ReadView* view,
-                           kv::Key near, const PublishedGoals* homes) {
+// Sends one request for each list of keys, and moves the view above the clocks in the answers.
+Task<bool> AskClocksAndMove(const TxnContext* context, kv::TxnMeta txn, ReadView* view,
+                            std::vector<std::vector<Span>> asks) {
   const Timestamp from = view->time.read_ts();
-  const bool is_certain = view->time.uncertainty_limit(kv::RangeId()) <= from;
-  if (is_certain || view->asked_clocks) co_return false;
-  const bool is_at_home = homes != nullptr && homes->IsAtHome(near);
-  if (std::exchange(is_at_home ? view->asked_at_home : view->asked_clocks, true)) co_return false;
-  std::vector<kv::Key> keys = Untold(&router->ranges(), txn, view->time);
-  if (is_at_home)
-    std::erase_if(keys, [homes](const kv::Key& key) { return !homes->IsAtHome(key); });
-  if (keys.empty()) co_return false;
-  // The range of `near` begins before it.
-  auto first = std::ranges::upper_bound(keys, near);
-  if (first != keys.begin()) --first;
-  std::ranges::rotate(keys, first);
-  keys.resize(std::min(keys.size(), kAskedMax));
-
   // Nothing changes within one moment: the answers are for the clocks.
-  const auto round = std::make_shared<Round>(keys.size());
+  const auto round = std::make_shared<Round>(asks.size());
   Executor* const executor = co_await CurrentExecutor{};
-  for (kv::Key& key : keys) {
-    kv::BatchRequest ask = Refresh(txn, {Span::Point(std::move(key))}, from, from);
-    background->Start(executor, Ask(router, std::move(ask), round));
+  for (std::vector<Span>& keys : asks) {
+    kv::BatchRequest ask = Refresh(txn, std::move(keys), from, from);
+    context->background->Start(executor, Ask(context->router, std::move(ask), round));
   }
   const TimerId timer = executor->PostAfter(kPatienceNs, [round] { round->EndWaiting(); });
   (void)co_await round->done();
@@ -109,12 +94,82 @@ Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta tx
     to = std::max(to, view->time.uncertainty_limit(range));
   }
   if (to == from) co_return false;
-  if (view->has_reads()) {
-    const kv::BatchRequest same = Refresh(std::move(txn), view->ReadSpans(), from, to);
-    const RoutedResponse response = co_await router->Send(same);
+  kv::RefreshRequest reads{.spans = view->ReadSpans(), .from = from};
+  if (view->has_reads() && !context->guard_holds->DropHeld(&reads, to)) {
+    const kv::BatchRequest same = Refresh(std::move(txn), std::move(reads.spans), from, to);
+    const RoutedResponse response = co_await context->router->Send(same);
     if (!response.ok()) co_return false;
   }
   view->time.MoveTo(to);
+  co_return true;
+}
+
+// Cuts the spans where ranges are believed to end. Returns nothing if there are too many pieces.
+std::vector<Span> PiecesInRanges(RangeCache* ranges, const std::vector<Span>& spans) {
+  constexpr size_t kPiecesMax = 64;
+  std::vector<Span> pieces;
+  for (const Span& span : spans) {
+    for (Span& piece : ranges->Cut(span, kPiecesMax + 1)) pieces.push_back(std::move(piece));
+    if (pieces.size() > kPiecesMax) return {};
+  }
+  return pieces;
+}
+
+// Keys near both ends of the piece, so that a split that the gateway has missed shows.
+std::vector<Span> KeysAtEnds(const Span& piece) {
+  constexpr size_t kPadding = 16;
+  std::vector<Span> keys = {Span::Point(piece.start + '\0')};
+  kv::Key last = piece.end;
+  const auto byte = static_cast<uint8_t>(last.back());
+  last.pop_back();
+  if (byte > 0) last.append(1, static_cast<char>(byte - 1)).append(kPadding, '\xff');
+  if (last > keys[0].start) keys.push_back(Span::Point(std::move(last)));
+  return keys;
+}
+
+}  // namespace
+
+Task<bool> MoveAboveClocks(const TxnContext* context, kv::TxnMeta txn, ReadView* view, kv::Key near,
+                           const PublishedGoals* homes) {
+  const bool is_certain = view->time.uncertainty_limit(kv::RangeId()) <= view->time.read_ts();
+  if (is_certain || view->asked_clocks) co_return false;
+  const bool is_at_home = homes != nullptr && homes->IsAtHome(near);
+  if (std::exchange(is_at_home ? view->asked_at_home : view->asked_clocks, true)) co_return false;
+  std::vector<kv::Key> keys = Untold(&context->router->ranges(), txn, view->time);
+  if (is_at_home)
+    std::erase_if(keys, [homes](const kv::Key& key) { return !homes->IsAtHome(key); });
+  if (keys.empty()) co_return false;
+  // The range of `near` begins before it.
+  auto first = std::ranges::upper_bound(keys, near);
+  if (first != keys.begin()) --first;
+  std::ranges::rotate(keys, first);
+  std::vector<std::vector<Span>> asks(std::min(keys.size(), kAskedMax));
+  for (size_t i = 0; i < asks.size(); ++i) asks[i].push_back(Span::Point(std::move(keys[i])));
+  co_return co_await AskClocksAndMove(context, std::move(txn), view, std::move(asks));
+}
+
+bool AreAtHomeAmongRegions(const TxnContext& context, std::span<const Span> spans) {
+  constexpr int64_t kNearUs = 5'000;
+  if (spans.empty() || context.goals == nullptr || context.goals->empty()) return false;
+  const auto is_at_home = [&](const Span& span) { return context.goals->IsAtHome(span.start); };
+  return std::ranges::all_of(spans, is_at_home) && context.round_trip_us != nullptr &&
+         context.round_trip_us() > kNearUs;
+}
+
+Task<bool> MoveAboveClocksIn(const TxnContext* context, kv::TxnMeta txn, ReadView* view,
+                             std::vector<Span> spans) {
+  RangeCache& ranges = context->router->ranges();
+  std::vector<std::vector<Span>> asks;
+  for (const Span& piece : PiecesInRanges(&ranges, spans)) asks.push_back(KeysAtEnds(piece));
+  if (asks.empty()) co_return false;
+  (void)co_await AskClocksAndMove(context, std::move(txn), view, std::move(asks));
+  // The answers may have told of more ranges.
+  const std::vector<Span> pieces = PiecesInRanges(&ranges, spans);
+  const auto is_certain = [&](const Span& piece) {
+    return view->time.uncertainty_limit(ranges.RangeOf(piece.start)) <= view->time.read_ts();
+  };
+  if (pieces.empty() || !std::ranges::all_of(pieces, is_certain)) co_return false;
+  view->asked_at_home = true;
   co_return true;
 }
 

@@ -14,10 +14,13 @@
 // next attempt asks all.
 #pragma once
 
+#include <span>
+#include <vector>
+
 #include "kv/api/messages.h"
 #include "kv/txn/commit/published_goals.h"
 #include "kv/txn/read/read_view.h"
-#include "kv/txn/router.h"
+#include "kv/txn/txn_context.h"
 #include "runtime/task.h"
 
 namespace steno::txn {
@@ -25,9 +28,15 @@ namespace steno::txn {
 // Whether the view reads at a later time now, at which all that it has read holds, too. Asks once
 // for a view, the ranges that have not told their clocks yet, `near` and those behind it first. It
 // waits for half a second at most, so one that is out of order holds up nobody who needs others.
-// The rest ends in `background`, which the router outlives. `homes`: null to ask all ranges in any
-// case. REQUIRES: the view has begun.
-Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta txn, ReadView* view,
-                           kv::Key near, const PublishedGoals* homes);
+// The rest ends in the background. `homes`: null to ask all ranges in any case.
+// REQUIRES: the view has begun.
+Task<bool> MoveAboveClocks(const TxnContext* context, kv::TxnMeta txn, ReadView* view, kv::Key near,
+                           const PublishedGoals* homes);
+
+// Whether there are spans, their home is this node's region, and some node is far from it.
+bool AreAtHomeAmongRegions(const TxnContext& context, std::span<const kv::Span> spans);
+// Like MoveAboveClocks, for the ranges of `spans`. Returns whether they are certain now.
+Task<bool> MoveAboveClocksIn(const TxnContext* context, kv::TxnMeta txn, ReadView* view,
+                             std::vector<kv::Span> spans);
 
 }  // namespace steno::txn

@@ -9,6 +9,8 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/limits.h"
 #include "kv/api/request_info.h"
+#include "kv/txn/lock/txn_reservations.h"
+#include "kv/txn/long_keys.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {
@@ -38,6 +40,20 @@ kv::KeyView FirstKeyRead(const kv::BatchRequest& batch) {
   return get != nullptr ? get->key : std::get<kv::ScanRequest>(batch.requests[0]).span.start;
 }
 
+TxnReservations::Read ReservedReadOf(const kv::BatchRequest& batch) {
+  const auto is_long = [](const kv::Request& request) {
+    const auto* const one = std::get_if<kv::GetRequest>(&request);
+    return (one != nullptr ? LongBytesOf(one->key)
+                           : LongBytesOf(std::get<kv::ScanRequest>(request).span)) > 0;
+  };
+  const auto* const get = std::get_if<kv::GetRequest>(batch.requests.data());
+  return {.key = FirstKeyRead(batch),
+          .count = batch.requests.size(),
+          .is_scan = get == nullptr,
+          .columns = get != nullptr ? get->columns : kv::kAllColumns,
+          .may_reserve = std::ranges::none_of(batch.requests, is_long)};
+}
+
 // An estimate that is seldom too low.
 int64_t ResponseBytesOf(const kv::BatchRequest& batch) {
   constexpr int64_t kRowBytes = 16 << 10;
@@ -60,7 +76,8 @@ Task<void> SendPrefetch(Router* router, kv::BatchRequest batch, std::optional<Re
 Task<RoutedResponse> AwaitPrefetch(Future<RoutedResponse> prefetched, Router* router,
                                    const kv::BatchRequest* batch, const ReadTime* time) {
   RoutedResponse response = co_await std::move(prefetched);
-  if (response.ok()) co_return response;
+  const bool lacks_reservation = batch->queueing.reserves() && response.response.queued.unreserved;
+  if (response.ok() && !lacks_reservation) co_return response;
   // The reason for the refusal may be gone by now.
   co_return co_await router->Send(*batch, time);
 }
@@ -91,39 +108,54 @@ class ExpectedReads::Group final : public kv::Expectation {
     const int64_t bytes = ResponseBytesOf(batch);
     if (memory_ != nullptr && memory_->used_bytes() + bytes > memory_->limit_bytes() / 2) return;
     Read& read = reads_.emplace_back();
+    read.is_far = !context_->router->IsNear(FirstKeyRead(batch));
     read.batch = std::move(batch);
     read.share.DrawOn(memory_);
     if (!read.share.Add(bytes)) reads_.pop_back();
   }
 
-  // Forgets the read that `batch` repeats. Returns its response if that is of the same timestamp.
+  // Forgets the read that `batch` repeats. Returns its response if that can stand in.
   std::optional<Future<RoutedResponse>> Take(const kv::BatchRequest& batch) {
     const auto read = std::ranges::find_if(
         reads_, [&batch](const Read& one) { return CanStandIn(one.batch, batch); });
     if (read == reads_.end()) return std::nullopt;
     std::optional<Future<RoutedResponse>> response;
-    if (sent_at_ == batch.txn.read_ts) response = std::move(read->response);
+    if (read->Serves(batch.txn.read_ts, batch.queueing)) response = std::move(read->response);
     reads_.erase(read);
     return response;
   }
 
-  // Sends all reads, unless they were sent at that timestamp.
-  void SendAt(kv::TxnMeta txn, const ReadTime* time) {
+  // Sends the reads whose responses would be of use at the timestamp of `next`.
+  void SendBeside(const kv::BatchRequest& next, const ReadTime* time,
+                  TxnReservations* reservations) {
     // The group of a suspended cursor would follow every move of its transaction.
     constexpr int kSendsMax = 8;
-    if (sent_at_ == txn.read_ts || sends_ == kSendsMax) return;
-    ++sends_;
-    sent_at_ = txn.read_ts;
-    txn.can_forward_read_ts = false;
+    if (sends_ == kSendsMax) return;
+    const bool may_reserve = has_reserved_;
+    has_reserved_ = has_reserved_ || next.queueing.reserves();
     std::optional<ReadTime> limits;
-    if (time != nullptr) limits = *time;
+    bool has_sent = false;
     for (Read& read : reads_) {
-      read.batch.txn = txn;
+      // A near one would probably reserve too.
+      if (!read.is_far && next.queueing.reserves()) continue;
+      kv::Queueing queueing;
+      if (read.is_far && has_reserved_)
+        queueing = reservations->ForReadAhead(ReservedReadOf(read.batch));
+      if ((queueing.reserves() && !may_reserve) || read.Serves(next.txn.read_ts, queueing))
+        continue;
+      if (queueing.reserves()) {
+        reservations->NoteEntries(context_->router->ranges().RangeOf(FirstKeyRead(read.batch)));
+      }
+      if (!std::exchange(has_sent, true) && time != nullptr) limits = *time;
+      read.batch.txn = next.txn;
+      read.batch.txn.can_forward_read_ts = false;
+      read.batch.queueing = queueing;
       const Promise<RoutedResponse> response;
       read.response = response.GetFuture();
       context_->background->Spawn(context_->executor,
                                   SendPrefetch(context_->router, read.batch, limits, response));
     }
+    if (has_sent) ++sends_;
   }
 
  private:
@@ -131,13 +163,19 @@ class ExpectedReads::Group final : public kv::Expectation {
     kv::BatchRequest batch;
     std::optional<Future<RoutedResponse>> response;
     MemoryShare share{nullptr};
+    bool is_far = false;
+
+    bool Serves(kv::Timestamp read_ts, const kv::Queueing& wanted) const {
+      return response.has_value() && batch.txn.read_ts == read_ts &&
+             (!wanted.reserves() || batch.queueing.reserve >= wanted.reserve);
+    }
   };
 
   const TxnContext* const context_;
   const ReadTime* const time_;  // only compared
   MemoryPool* const memory_;
   std::list<Read> reads_;
-  kv::Timestamp sent_at_;
+  bool has_reserved_ = false;  // a read that it has seen
   int sends_ = 0;
 };
 
@@ -158,7 +196,7 @@ kv::ExpectationPtr ExpectedReads::Add(const TxnContext* context, const ReadTime*
 }
 
 Task<RoutedResponse> ExpectedReads::Send(Router* router, const kv::BatchRequest& batch,
-                                         const ReadTime* time) {
+                                         const ReadTime* time, TxnReservations* reservations) {
   if (groups_.empty() || !kv::IsPlainRead(batch) || batch.locks_rows != kv::LockStrength::kNone) {
     return router->Send(batch, time);
   }
@@ -167,10 +205,9 @@ Task<RoutedResponse> ExpectedReads::Send(Router* router, const kv::BatchRequest&
     const std::shared_ptr<Group> group = held.lock();
     if (group == nullptr || !group->IsOf(time)) continue;
     if (!response.has_value()) response = group->Take(batch);
-    // The others would probably reserve too, and so could not use their responses.
-    if (!batch.queueing.reserves()) group->SendAt(batch.txn, time);
+    group->SendBeside(batch, time, reservations);
   }
-  if (!response.has_value() || !batch.guards.empty() || batch.queueing.reserves()) {
+  if (!response.has_value() || !batch.guards.empty()) {
     return router->Send(batch, time);
   }
   return AwaitPrefetch(*std::move(response), router, &batch, time);

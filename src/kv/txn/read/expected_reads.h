@@ -2,9 +2,12 @@
 // keeps their responses until they are asked for.
 //
 // They go with a read, not at once, because only then is their timestamp known, and whether such
-// reads reserve (ADR 26). They carry no guard, lock or reservation, and a response stands in only
-// for the same request at the same timestamp of the same view. So one that nobody asks for has no
-// effect on the transaction. Thread-compatible.
+// reads reserve (ADR 26). They carry no guard or lock, and a response stands in only
+// for the same request at the same timestamp of the same view.
+//
+// Reads that reserve go ahead only to other regions, and only once an earlier read has its
+// reservation, so that transactions which read the same partitions queue at the first. They take
+// what is free and never wait; one that gets nothing is sent again in its turn. Thread-compatible.
 #pragma once
 
 #include <memory>
@@ -19,12 +22,13 @@
 
 namespace steno::txn {
 
+class TxnReservations;
 struct TxnContext;
 
 // Sends `batch` in the background. Without a `time`, it has its own uncertainty limit.
 Task<void> SendPrefetch(Router* router, kv::BatchRequest batch, std::optional<ReadTime> time,
                         Promise<RoutedResponse> response);
-// Returns the prefetched response, or sends the batch again if that is a refusal.
+// Returns the prefetched response, or sends the batch again if it was refused or not reserved.
 Task<RoutedResponse> AwaitPrefetch(Future<RoutedResponse> prefetched, Router* router,
                                    const kv::BatchRequest* batch, const ReadTime* time);
 
@@ -38,8 +42,9 @@ class ExpectedReads {
   // is null in a transaction that reads the past. `memory` may be null.
   kv::ExpectationPtr Add(const TxnContext* context, const ReadTime* time, MemoryPool* memory,
                          std::vector<kv::BatchRequest> batches);
-  // Like Router::Send.
-  Task<RoutedResponse> Send(Router* router, const kv::BatchRequest& batch, const ReadTime* time);
+  // Like Router::Send. `reservations` may be null if no read reserves.
+  Task<RoutedResponse> Send(Router* router, const kv::BatchRequest& batch, const ReadTime* time,
+                            TxnReservations* reservations);
   void Clear() { groups_.clear(); }
 
  private:

@@ -109,7 +109,7 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
     batch.requests.emplace_back(kv::GetRequest{.key = guard.key});
   }
   const int64_t sent_ns = context_->clock->clock().MonotonicNs();
-  RoutedResponse routed = co_await expected_.Send(context_->router, batch, nullptr);
+  RoutedResponse routed = co_await expected_.Send(context_->router, batch, nullptr, nullptr);
   costs_.requests += std::max<int64_t>(1, static_cast<int64_t>(routed.clocks.size()));
   costs_.waited_ns += context_->clock->clock().MonotonicNs() - sent_ns;
   if (!routed.ok()) co_return HistoricalError(routed.refusal());

@@ -43,7 +43,9 @@ class HistoricalTxn final : public kv::Txn {
   void HideReads(bool /*hidden*/) override {}
 
   // There is one view, and nothing to validate or to undo.
-  kv::ViewPtr BeginView(kv::ViewTime /*time*/) override { return nullptr; }
+  kv::ViewPtr BeginView(kv::ViewTime /*time*/, std::span<const kv::Span> /*only_in*/) override {
+    return nullptr;
+  }
   void UseView(kv::ViewPtr /*view*/) override {}
   kv::ReadId last_read() const override { return 0; }
   void Use(kv::ReadId /*read*/, kv::UsedPart /*part*/) override {}

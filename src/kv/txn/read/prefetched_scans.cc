@@ -27,13 +27,14 @@ void PrefetchedScans::Start(Router* router, Executor* executor, TaskScope* backg
 }
 
 Task<RoutedResponse> PrefetchedScans::Send(Router* router, const ReadView& view,
-                                           const kv::BatchRequest& batch) {
+                                           const kv::BatchRequest& batch,
+                                           TxnReservations* reservations) {
   const auto scan = std::ranges::find_if(scans_, [&](const Scan& sent) {
     return sent.view == &view && sent.batch.txn.read_ts == batch.txn.read_ts &&
            batch.guards.empty() && sent.batch.program == batch.program &&
            std::ranges::equal(sent.batch.requests, batch.requests, IsSameScan);
   });
-  if (scan == scans_.end()) return expected_.Send(router, batch, &view.time);
+  if (scan == scans_.end()) return expected_.Send(router, batch, &view.time, reservations);
   Future<RoutedResponse> response = std::move(scan->response);
   scans_.erase(scan);
   return AwaitPrefetch(std::move(response), router, &batch, &view.time);

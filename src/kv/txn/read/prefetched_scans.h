@@ -27,7 +27,8 @@ class PrefetchedScans {
              kv::BatchRequest batch);
   // Returns the response to any batch of reads, which it sends unless Start() has. The arguments
   // outlive the task.
-  Task<RoutedResponse> Send(Router* router, const ReadView& view, const kv::BatchRequest& batch);
+  Task<RoutedResponse> Send(Router* router, const ReadView& view, const kv::BatchRequest& batch,
+                            TxnReservations* reservations);
   // Drops those that read in `span`, where rows change without a new timestamp.
   void Drop(const kv::Span& span);
   void Clear() {

@@ -284,7 +284,8 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     if (!locks.empty()) locks_.BeginWait(locks);
     txn_.reservations().BeginRequest(batch.queueing);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
-    RoutedResponse response = co_await views_.prefetched().Send(context_->router, *view, batch);
+    RoutedResponse response =
+        co_await views_.prefetched().Send(context_->router, *view, batch, &txn_.reservations());
     if (auto ended = NoteResponse(batch, locks, sent_ns, &response, &extras.queueing))
       co_return *ended;
     if (UpgradeIfMissing(batch, &response, &extras.queueing)) continue;

@@ -57,6 +57,8 @@ struct ReadView final : kv::View {
   bool prefers_fixed = false;  // see kv::ViewTime
   bool fix_is_due = false;     // that has yet to be tried
   bool is_long = false;        // a scan has read a large page, and has more to read
+  // While fix_is_due: all that will be read, if that is known and at home.
+  std::vector<kv::Span> at_home;
   // Whether a schema change reads in it, and the rows whose reads its commit validates.
   bool defines = false;
   std::vector<kv::Span> validated;

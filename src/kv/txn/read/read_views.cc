@@ -10,6 +10,7 @@
 #include "kv/api/keys.h"
 #include "kv/txn/commit/clock_exchange.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/read/clock_round.h"
 
 namespace steno::txn {
 namespace {
@@ -211,8 +212,15 @@ Task<KvResult<Timestamp>> ReadViews::FixReadTime() {
   co_return view->time.read_ts();
 }
 
-void ReadViews::PreferFixedTime() {
-  if (!std::exchange(view_->prefers_fixed, true)) view_->fix_is_due = !view_->is_fixed;
+void ReadViews::PreferFixedTime(std::span<const Span> only_in) {
+  if (std::exchange(view_->prefers_fixed, true)) {
+    view_->at_home.clear();
+    return;
+  }
+  view_->fix_is_due = !view_->is_fixed;
+  if (!txn_.options().follows_failure && AreAtHomeAmongRegions(*context_, only_in)) {
+    view_->at_home.assign(only_in.begin(), only_in.end());
+  }
 }
 
 Task<void> ReadViews::TryFixTime() {
@@ -220,6 +228,13 @@ Task<void> ReadViews::TryFixTime() {
   view->fix_is_due = false;
   BeginTime(view.get());
   const Timestamp widest = view->time.uncertainty_limit(kv::RangeId());
+  if (!view->at_home.empty() && context_->clock->Now() < widest &&
+      co_await MoveAboveClocksIn(context_, Meta(*view), view.get(),
+                                 std::exchange(view->at_home, {}))) {
+    // All other ranges keep their uncertainty.
+    view->prefers_fixed = false;
+    co_return;
+  }
   std::optional<Timestamp> highest;
   if (context_->clock->Now() < widest) highest = co_await context_->clocks->Highest();
   // Once the uncertainty has passed, no answer is needed.

@@ -82,7 +82,7 @@ class ReadViews {
   Task<kv::KvResult<kv::Timestamp>> FixReadTime();
 
   // Applies kv::ViewTime::kFixedIfPossible to the current view.
-  void PreferFixedTime();
+  void PreferFixedTime(std::span<const kv::Span> only_in);
   // Whether a read has to await TryFixTime first.
   bool fix_is_due() const { return view_->fix_is_due; }
   // The same for a read of one key. Under READ COMMITTED that is mostly a whole statement, which

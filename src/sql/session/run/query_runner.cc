@@ -137,18 +137,27 @@ bool InsertsValuesOnly(const PlannedStatement& plan) {
          std::ranges::none_of(rows, [](const ExprList& row) { return Awaited::By(row).routines; });
 }
 
-// Whether a query may have sent rows of one table, so that it cannot be retried, before it reads
-// another. A smaller one is not worth the round trip that fixes its read time.
-bool MaySendBetweenTables(const PlannedStatement& plan, const std::vector<Datum>& parameters,
-                          SessionCatalog* catalog) {
+// Returns a query's tables if it may have sent rows of one, so that it cannot be retried, before it
+// reads another. A smaller one is not worth the round trip that fixes its read time.
+std::vector<kv::Span> TablesToFixTimeFor(const PlannedStatement& plan,
+                                         const std::vector<Datum>& parameters,
+                                         SessionCatalog* catalog) {
   constexpr double kRowsMin = 64;
-  if (!plan.read_only || plan.root->rows < kRowsMin) return false;
+  if (!plan.read_only || plan.root->rows < kRowsMin) return {};
   const auto is_stored = [](const Dependency& used) {
     return used.kind == Dependency::Kind::kTable && !IsTemporary(used.id);
   };
-  if (std::ranges::count_if(plan.dependencies, is_stored) <= 1) return false;
-  return plan.pruning == nullptr ||
-         std::ranges::count_if(catalog->DependenciesOf(plan, parameters), is_stored) > 1;
+  if (std::ranges::count_if(plan.dependencies, is_stored) <= 1) return {};
+  std::vector<kv::Span> tables;
+  for (const Dependency& used : catalog->DependenciesOf(plan, parameters)) {
+    if (is_stored(used)) tables.push_back(kv::keys::TableSpan(used.key_id()));
+  }
+  if (tables.size() <= 1) tables.clear();
+  return tables;
+}
+
+void FixTimeFor(const std::vector<kv::Span>& tables, Transaction* txn) {
+  if (!tables.empty()) txn->BeginStatement(kv::ViewTime::kFixedIfPossible, tables);
 }
 
 // Whether neither its transaction nor its Bind has decided what the statement sees.
@@ -415,9 +424,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     } else if (!state_.routines().is_running() && (txn_.is_explicit() || !plan->read_only)) {
       kv->SetWaitRules(WaitRulesFor(txn_.is_explicit()));
     }
-    if (ChoosesView(*call, txn_) && !state_.routines().is_running() &&
-        MaySendBetweenTables(*plan, parameters, &catalog_))
-      txn_.BeginStatement(kv::ViewTime::kFixedIfPossible);
+    if (ChoosesView(*call, txn_) && !state_.routines().is_running())
+      FixTimeFor(TablesToFixTimeFor(*plan, parameters, &catalog_), &txn_);
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are undone, also those of the functions that a SELECT calls.
     // Triggers and functions add guards, which may fail after the statement has written.

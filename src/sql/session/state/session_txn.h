@@ -118,8 +118,8 @@ class SessionTxn final : public kv::Txn {
   void SetLastStep(kv::CommitStep step) noexcept override {
     if (!abandoned_) txn_->SetLastStep(std::move(step));
   }
-  kv::ViewPtr BeginView(kv::ViewTime time) noexcept override {
-    return abandoned_ ? nullptr : txn_->BeginView(time);
+  kv::ViewPtr BeginView(kv::ViewTime time, std::span<const kv::Span> only_in) noexcept override {
+    return abandoned_ ? nullptr : txn_->BeginView(time, only_in);
   }
   void UseView(kv::ViewPtr view) noexcept override {
     if (!abandoned_) txn_->UseView(std::move(view));

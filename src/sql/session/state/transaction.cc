@@ -202,9 +202,11 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapsho
   co_return snapshot_;
 }
 
-void Transaction::BeginStatement(kv::ViewTime time) {
+void Transaction::BeginStatement(kv::ViewTime time, std::span<const kv::Span> only_in) {
   if (kv_ == nullptr) return;
-  view_ = kv_->BeginView(read_only() ? kv::ViewTime::kFixedIfPossible : time);
+  // The later statements of a block may read other tables in the same view.
+  if (is_explicit() && !looks_again()) only_in = {};
+  view_ = kv_->BeginView(read_only() ? kv::ViewTime::kFixedIfPossible : time, only_in);
 }
 
 Task<void> Transaction::AlignIsolation() {

@@ -78,7 +78,8 @@ class Transaction {
   kv::Isolation isolation() const { return isolation_; }
   // A statement begins, or begins again. A READ ONLY transaction always prefers a fixed time.
   // REQUIRES: not idle.
-  void BeginStatement(kv::ViewTime time = kv::ViewTime::kMovable);
+  void BeginStatement(kv::ViewTime time = kv::ViewTime::kMovable,
+                      std::span<const kv::Span> only_in = {});
   // The statement reads in its own view again, after others have gone on in theirs.
   void UseView() {
     if (kv_ != nullptr && view_ != nullptr) kv_->UseView(view_);

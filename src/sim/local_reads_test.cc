@@ -90,6 +90,20 @@ TEST_F(LocalReadsInRegions, AStaleReadStaysInItsRegion) {
   for (int n = 0; n < cluster_.size(); ++n) Must(n, read);
   Must(0, "ALTER TABLESPACE reference SET (local_reads = 'stale')");
   MoveApart();
+  // Non-voters do not keep an idle range awake, and its closed timestamp still reaches them.
+  for (int i = 0; i < 30; ++i) {
+    int replicas = 0;
+    for (const int n : cluster_.members()) {
+      for (const store::RangeStatus& status : cluster_.Statuses(n)) {
+        if (status.descriptor.goal.local_reads != kv::LocalReadMode::kStale) continue;
+        ++replicas;
+        ASSERT_TRUE(status.quiescent) << n;
+      }
+    }
+    ASSERT_EQ(replicas, 5);
+    Wait(kTripNs);
+  }
+  Wait(8 * kNsPerSecond);
   for (const int n : {1, 4, 7}) {
     Must(n, "SET steno.max_staleness = '8s'");
     WarmUp(n, read);
@@ -127,7 +141,8 @@ class FreshParents : public ThreeRegionsTest {
   std::string Orphans() {
     return Sql(0, "SELECT count(*) FROM child WHERE p NOT IN (SELECT id FROM parent)");
   }
-  // Neither statement waits for the other, and the first commit succeeds.
+  // Neither statement waits for the other, and the first commit succeeds. The server replays the
+  // second transaction, which then sees the first.
   void Race(const char* child_level, const char* delete_level, int order, bool cascades) {
     SCOPED_TRACE(fmt::format("child {}, delete {}, order {}", child_level, delete_level, order));
     ++id_;
@@ -138,12 +153,10 @@ class FreshParents : public ThreeRegionsTest {
     if (!inserts_first) Insert(child_level);
     if (order < 2) {
       Must(kDeleter, "COMMIT");
-      EXPECT_EQ(StateOf(kChild, "COMMIT"), "40001");
+      EXPECT_EQ(StateOf(kChild, "COMMIT"), "23503");
     } else {
       Must(kChild, "COMMIT");
-      // A replay of the deletion finds the child, and can cascade to it.
-      const std::string deleted = StateOf(kDeleter, "COMMIT");
-      EXPECT_TRUE(deleted == "40001" || (cascades && deleted == "ok")) << deleted;
+      EXPECT_EQ(StateOf(kDeleter, "COMMIT"), cascades ? "ok" : "23503");
     }
     EXPECT_EQ(Orphans(), "0");
   }
@@ -172,7 +185,7 @@ TEST_F(FreshParents, TheOptionMayChangeBetweenTheCheckAndTheCommit) {
   Wait(2 * kNsPerSecond);
   Delete("READ COMMITTED");
   Must(kDeleter, "COMMIT");
-  EXPECT_EQ(StateOf(kChild, "COMMIT"), "40001");
+  EXPECT_EQ(StateOf(kChild, "COMMIT"), "23503");
 
   ++id_;
   Insert("READ COMMITTED");

@@ -14,7 +14,7 @@ bool Core::IsSettled() const {
 bool Core::FollowQuiescent(ReplicaId leader, uint64_t leader_term, uint64_t index) {
   const bool same_log = last_index() == index && last_term() == leader_term;
   if (leading() || term() != leader_term || !same_log || applied_ != index) return false;
-  if (!conf().IsVoter(config_.id)) return false;
+  if (!conf().Contains(config_.id)) return false;
   if (role_ != Role::kFollower || leader_ != leader) BecomeFollower(term(), leader);
   return true;
 }

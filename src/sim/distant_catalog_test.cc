@@ -1,4 +1,5 @@
 // Statements and logins at a gateway that is far from the catalog (ADR 8).
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -32,6 +33,8 @@ class DistantCatalog : public ThreeNodesTest {
     Wait(30 * kNsPerSecond);
     catalog_ = Leaseholder();
     Run(0, ChooseGateway());
+    // A gateway that knows only one range asks for no schema leases.
+    Sql(gateway_, "SELECT count(*) FROM c");
     SetTripMs(100);
   }
 
@@ -49,7 +52,7 @@ class DistantCatalog : public ThreeNodesTest {
   void SetTripMs(int64_t ms) {
     trip_ns_ = ms * kNsPerMs;
     RegionRoundTripsUs trips = {ms * 1000, ms * 1000, ms * 1000};
-    trips.at(static_cast<size_t>(catalog_)) = 0;
+    trips.at(SimCluster::id(catalog_).value() % trips.size()) = 0;
     network_.SetDistances(trips);
     Wait(15 * kNsPerSecond);  // until the nodes have measured it
   }
@@ -201,6 +204,42 @@ TEST_F(DistantCatalog, EveryRevocationHoldsAtOnce) {
     EXPECT_EQ(Await(StartLogin()), revocation.login) << revocation.change << ": " << tag;
     Sql(catalog_, revocation.undo);
     Wait(kUntilLeasedNs);
+  }
+}
+
+TEST_F(DistantCatalog, AnOpenSessionSeesEveryChangeAtOnce) {
+  struct Change {
+    const char* text;
+    const char* result;
+    const char* undo;
+  };
+  const std::vector<Change> changes = {
+      {"REVOKE ALL ON c FROM ann", "permission denied for table c", "GRANT ALL ON c TO ann"},
+      {"REVOKE ALL ON SCHEMA public FROM PUBLIC", "relation \"c\" does not exist",
+       "GRANT USAGE ON SCHEMA public TO PUBLIC"},
+      {"ALTER TABLE c ENABLE ROW LEVEL SECURITY", "SELECT 0",
+       "ALTER TABLE c DISABLE ROW LEVEL SECURITY"},
+      {"CREATE SCHEMA AUTHORIZATION ann; CREATE VIEW ann.c AS SELECT id, 7 AS n FROM public.c;"
+       "GRANT SELECT ON ann.c TO ann",
+       "7", "DROP SCHEMA ann CASCADE"}};
+  cluster_.clock(gateway_).SetSkewUs(-150'000);
+  int texts = 0;
+  for (const Change& change : changes) {
+    for (const bool is_planned_anew : {false, true}) {
+      const auto read = [&] {
+        return AsAnn(
+            absl::StrCat("SELECT n AS n", is_planned_anew ? ++texts : 0, " FROM c", where_));
+      };
+      Reconnect(/*prepared=*/!is_planned_anew);
+      for (const int64_t pause_ns : {kUntilLeasedNs, kNsPerSecond}) {
+        read();
+        Wait(pause_ns);
+      }
+      ASSERT_EQ(read(), "0") << change.text;
+      Sql(catalog_, change.text);
+      EXPECT_THAT(read(), testing::StartsWith(change.result)) << change.text;
+      Sql(catalog_, change.undo);
+    }
   }
 }
 

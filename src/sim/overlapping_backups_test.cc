@@ -14,6 +14,7 @@
 #include "kv/api/versions.h"
 #include "sim/operator.h"
 #include "sim/three_nodes_test_util.h"
+#include "sql/catalog/replication/streamed_tables.h"
 
 namespace steno::sim {
 namespace {
@@ -156,6 +157,32 @@ TEST_F(OverlappingBackups, FrequentOnesLetADroppedTableGo) {
     Wait(4 * kNsPerSecond);
   }
   EXPECT_EQ(CountVersions(cluster_.engine(0), rows), 0);
+}
+
+TEST_F(OverlappingBackups, ReadBehindTheLogsOnlyForATablespaceOfTheirTime) {
+  const auto skip_logs = [](server::BackupService* service, kv::Timestamp after,
+                            rpc::ExportAnswer* answer) -> Task<void> {
+    const rpc::ExportQuery query{
+        .span = {sql::OperationLogs().start, kv::keys::kGlobalMax}, .after = after, .upto = {}};
+    const absl::StatusOr<rpc::ExportAnswer> exported = co_await service->Export(query);
+    EXPECT_TRUE(exported.ok()) << exported.status();
+    if (exported.ok()) *answer = *exported;
+  };
+  rpc::ExportAnswer answer;
+  Run(0, skip_logs(backups(0), kv::Timestamp(), &answer));
+  EXPECT_FALSE(answer.page.resume.has_value());
+  const kv::Timestamp before = answer.upto;
+  ASSERT_EQ(Sql(0, "CREATE TABLESPACE named"), "CREATE TABLESPACE");
+  const std::string oid = Sql(0, "SELECT oid FROM pg_tablespace WHERE spcname = 'named'");
+  const kv::Key start = kv::keys::TablespaceSpan(static_cast<uint32_t>(std::stoul(oid))).start;
+  Run(0, skip_logs(backups(0), kv::Timestamp(), &answer));
+  EXPECT_EQ(answer.page.resume, start);
+  Sql(0, "DROP TABLESPACE named");
+  Wait(20 * kNsPerSecond);
+  Run(0, skip_logs(backups(0), kv::Timestamp(), &answer));
+  EXPECT_FALSE(answer.page.resume.has_value());
+  Run(0, skip_logs(backups(0), before, &answer));
+  EXPECT_EQ(answer.page.resume, start);
 }
 
 // By the record, a backup learns which of its times need entries that are gone.

@@ -9,12 +9,14 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/encoding.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/records.h"
 #include "kv/api/export.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
+#include "kv/api/tablespace_records.h"
 #include "kv/api/txn_retries.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "kv/txn/commit/published_goals.h"
@@ -77,17 +79,48 @@ bool IsRow(kv::KeyView key) {
   return key.starts_with(kv::keys::kTablePrefix) && !coord::AllKeyRows().Contains(key);
 }
 
-// The operation logs serve slots, which are not restored. Cuts *span to its first part without
-// them, and returns where the second part begins, if it has two.
-std::optional<kv::Key> LeaveOutLogs(kv::Span* span) {
-  const kv::Span logs{sql::OperationLogs().start, kv::keys::NamedTablespaces().start};
-  if (span->start >= logs.start) {
-    span->start = std::max(span->start, logs.end);
-    return std::nullopt;
+// Returns the first key of the named tablespaces that have existed between the two times, or the
+// end of all keys. A backup must not depend on the range before it, which may hold only logs.
+Task<kv::KvResult<kv::Key>> FindNamedTablespaces(kv::Exporter* exporter, kv::Timestamp after,
+                                                 kv::Timestamp upto) {
+  kv::Key first = kv::keys::kGlobalMax;
+  const std::set<kv::Timestamp> starts = {kv::Timestamp(), after};
+  for (const kv::Timestamp since : starts) {
+    kv::Span records{kv::TablespaceRecordKey(kv::kDefaultTablespace + 1),
+                     kv::TablespaceRecordKey(UINT32_MAX)};
+    for (;;) {
+      CO_ASSIGN_OR_RETURN(const kv::ExportPage page,
+                          co_await exporter->Export(records, since, upto));
+      kv::VersionReader reader(page.versions);
+      if (kv::KeyVersion version; reader.Next(&version)) {
+        kv::KeyView encoded = version.key.substr(version.key.size() - sizeof(uint64_t));
+        uint64_t id = 0;
+        if (!DecodeUint64(&encoded, &id)) co_return kv::keys::NamedTablespaces().start;
+        first = std::min(first, kv::keys::TablespaceSpan(static_cast<kv::TablespaceId>(id)).start);
+        break;
+      }
+      if (!page.resume.has_value()) break;
+      records.start = *page.resume;
+    }
   }
-  const bool goes_on = span->end > logs.end;
-  span->end = std::min(span->end, logs.start);
-  return goes_on ? std::optional(logs.end) : std::nullopt;
+  co_return first;
+}
+
+// The operation logs serve slots, which are not restored.
+Task<kv::KvResult<kv::ExportPage>> ExportWithoutLogs(kv::Exporter* exporter, kv::Span span,
+                                                     kv::Timestamp after, kv::Timestamp upto) {
+  const kv::Span logs{sql::OperationLogs().start, kv::keys::NamedTablespaces().start};
+  if (span.start >= span.end) co_return kv::ExportPage();
+  if (span.start >= logs.end) co_return co_await exporter->Export(span, after, upto);
+  kv::ExportPage page;
+  if (span.start < logs.start) {
+    const kv::Span before_logs{span.start, std::min(span.end, logs.start)};
+    CO_ASSIGN_OR_RETURN(page, co_await exporter->Export(before_logs, after, upto));
+  }
+  if (page.resume.has_value() || span.end <= logs.end) co_return page;
+  CO_ASSIGN_OR_RETURN(const kv::Key next, co_await FindNamedTablespaces(exporter, after, upto));
+  if (next < span.end) page.resume = next;
+  co_return page;
 }
 
 // The time that the newest finished backup holds, in seconds since 1970, as text.
@@ -335,10 +368,8 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   }
   Touch(answer.upto);
   co_await Hold(answer.upto);
-  const std::optional<kv::Key> behind_logs = LeaveOutLogs(&query.span);
-  if (query.span.start >= query.span.end) co_return answer;
   kv::KvResult<kv::ExportPage> page =
-      co_await exporter_->Export(std::move(query.span), query.after, answer.upto);
+      co_await ExportWithoutLogs(exporter_, std::move(query.span), query.after, answer.upto);
   Touch(answer.upto);
   if (!page.has_value()) co_return ToStatus(page.error());
   // After the read, which may have waited for the recovery.
@@ -346,7 +377,6 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   const kv::KvResult<bool> same_epoch = co_await CheckHistoryEpoch(db_, since);
   if (!same_epoch.has_value()) co_return ToStatus(same_epoch.error());
   answer.page = *std::move(page);
-  if (!answer.page.resume.has_value()) answer.page.resume = behind_logs;
   co_return answer;
 }
 

@@ -7,8 +7,8 @@ if(TARGET steno)
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
     set(python ${Python3_EXECUTABLE})
-    if(stem MATCHES "^test_(audit|new_tables|replication)")
-      set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2
+    if(stem MATCHES "^test_(audit|backup_tablespaces|new_tables|replication)")
+      set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2 and grpc
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
@@ -23,7 +23,8 @@ if(TARGET steno)
 
   # The following assert no duration, rate or stable leader. They start early, so that they run beside
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
-  set(waiting addresses audit backup_store bad_input broken_assumptions certificates connection_flags
+  set(waiting addresses audit backup_store backup_tablespaces bad_input broken_assumptions
+              certificates connection_flags
               cron cron_postgres cron_privileges expiry
               damage disk_hang flag_precedence function_schema
               garbage_collection history ids init login_rules login_tokens logs overload

@@ -157,6 +157,7 @@ absl::StatusOr<ExportAnswer> AdminClient::Export(const ExportQuery& query) {
   request.set_end(query.span.end);
   request.set_after(query.after.raw());
   request.set_upto(query.upto.raw());
+  request.set_knows_tablespaces(true);
   v1::ExportResponse response;
   const grpc::Status status = rep_->stub->Export(&context, request, &response);
   if (!status.ok()) return Explain(status);

@@ -30,14 +30,41 @@ std::vector<std::string> LocalityTexts(const RestoreLocalities& localities) {
   return texts;
 }
 
-Task<sql::SqlResult<RestoreLocalities>> ReadRestoreLocalities(kv::Db* db) {
+bool HoldsAnyOf(kv::NodeId node, const std::vector<kv::RangeInfo>& ranges) {
+  return std::ranges::any_of(ranges, [node](const kv::RangeInfo& range) {
+    const auto is_in = [node](const auto& nodes) { return std::ranges::count(nodes, node) > 0; };
+    return is_in(range.replicas) || is_in(range.non_voters) || is_in(range.learners);
+  });
+}
+
+// A node that leaves counts only while it holds one of `ranges`.
+Task<sql::SqlResult<RestoreLocalities>> ReadRestoreLocalities(kv::Db* db,
+                                                              std::vector<kv::RangeInfo> ranges) {
   const auto records = co_await kv::ReadNodeRecords(db);
   if (!records.has_value()) co_return sql::FromKvError(records.error());
   RestoreLocalities localities;
   for (const auto& [node, record] : *records) {
-    if (record.status == kv::NodeStatus::kActive) localities[node] = record.locality;
+    if (record.status != kv::NodeStatus::kActive && !HoldsAnyOf(node, ranges)) continue;
+    localities[node] = record.locality;
   }
   co_return localities;
+}
+
+// A range whose regions are older than their record may still get an order with an earlier goal,
+// so it is returned without any.
+Task<kv::KvResult<std::vector<kv::RangeInfo>>> ReadConfirmedRanges(kv::Db* db) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "restore", .read_only = true});
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceRecords records,
+                      co_await kv::ReadTablespaceRecords(txn.get()));
+  co_await txn->Rollback();
+  const kv::Span everything{kv::keys::kGlobalMin, kv::keys::kGlobalMax};
+  CO_ASSIGN_OR_RETURN(std::vector<kv::RangeInfo> ranges, co_await db->Ranges(everything));
+  for (kv::RangeInfo& range : ranges) {
+    const kv::TablespaceId id = kv::keys::TablespaceOf(range.span.start);
+    if (range.goal.regions.empty() || range.goal_as_of >= kv::GoalWrittenAt(records, id)) continue;
+    range.goal = {};
+  }
+  co_return ranges;
 }
 
 // The tablespaces whose goals decide where rows in `span` may be.
@@ -94,7 +121,7 @@ Task<sql::SqlStatus> RestoredTablespaces::FindNodes(kv::Db* db) {
   // The cluster is new, and the planner records a node only a moment after it has joined.
   constexpr int kLooksMax = 20;
   for (int look = 1;; ++look) {
-    CO_ASSIGN_OR_RETURN(localities_, co_await ReadRestoreLocalities(db));
+    CO_ASSIGN_OR_RETURN(localities_, co_await ReadRestoreLocalities(db, /*ranges=*/{}));
     const std::vector<std::string> texts = LocalityTexts(localities_);
     const bool lacks_nodes = std::ranges::any_of(all_, [&](const auto& entry) {
       const kv::PlacementGoal goal = sql::EffectiveGoal(all_, entry.first);
@@ -173,11 +200,10 @@ Task<sql::SqlResult<std::optional<std::string>>> RestoredTablespaces::Await(kv::
   constexpr int64_t kUnsafeUsMax = 300'000'000;
   // A node that is down must not keep a cluster from being restored.
   constexpr int64_t kUnfinishedUsMax = 20'000'000;
-  const kv::Span everything{kv::keys::kGlobalMin, kv::keys::kGlobalMax};
   for (const int64_t began_us = db->Now().wall_us();;) {
-    CO_ASSIGN_OR_RETURN(localities_, co_await ReadRestoreLocalities(db));
-    const auto ranges = co_await db->Ranges(everything);
+    const auto ranges = co_await ReadConfirmedRanges(db);
     if (!ranges.has_value()) co_return sql::FromKvError(ranges.error());
+    CO_ASSIGN_OR_RETURN(localities_, co_await ReadRestoreLocalities(db, *ranges));
     const RestorePlacement placement = SurveyRestoredRanges(all_, *ranges, localities_);
     const int64_t now_us = db->Now().wall_us();
     if (placement.unplaced < fewest_unplaced_) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <set>
 #include <utility>
@@ -16,15 +15,20 @@
 namespace steno::sql {
 namespace {
 
-using LocalitiesByNode = std::map<kv::NodeId, std::string>;
-
-Task<kv::KvResult<LocalitiesByNode>> ReadActiveLocalities(kv::Db* db) {
-  CO_ASSIGN_OR_RETURN(const kv::NodeRecords records, co_await kv::ReadNodeRecords(db));
-  LocalitiesByNode localities;
-  for (const auto& [node, record] : records) {
-    if (record.status == kv::NodeStatus::kActive) localities[node] = record.locality;
+// NodeLocations::Check gives no verdict on a node without a record, which must not pass as placed.
+std::optional<kv::PlacementViolation> FindViolationToAwait(const kv::NodeLocations& locations,
+                                                           const kv::PlacementGoal& goal,
+                                                           const kv::RangeInfo& range) {
+  if (goal.empty() && range.goal.empty()) return std::nullopt;
+  for (const std::vector<kv::NodeId>* nodes :
+       {&range.replicas, &range.non_voters, &range.learners}) {
+    for (const kv::NodeId node : *nodes) {
+      if (locations.records().contains(node)) continue;
+      return kv::PlacementViolation{
+          .text = fmt::format("the locality of node {} is not known yet", node.value())};
+    }
   }
-  co_return localities;
+  return locations.Check(goal, range);
 }
 
 struct PlacementSurvey {
@@ -48,7 +52,8 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
   PlacementSurvey survey;
   survey.is_dropped = !of_all && (!records.contains(id) || is_dropped(id));
   if (survey.is_dropped) co_return survey;
-  CO_ASSIGN_OR_RETURN(const LocalitiesByNode localities, co_await ReadActiveLocalities(db));
+  CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
+  const kv::NodeLocations locations(std::move(nodes));
   kv::Span span = {kv::keys::kGlobalMin, kv::keys::kGlobalMax};
   if (!of_all) span = kv::keys::TablespaceSpan(id);
   CO_ASSIGN_OR_RETURN(const std::vector<kv::RangeInfo> ranges, co_await db->Ranges(span));
@@ -57,7 +62,7 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
     const kv::TablespaceId of = of_all ? kv::keys::TablespaceOf(range.span.start) : id;
     if (is_dropped(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value()) continue;
     ++survey.ranges;
-    auto violation = kv::FindViolation(kv::EffectiveGoal(records, of), range, localities);
+    auto violation = FindViolationToAwait(locations, kv::EffectiveGoal(records, of), range);
     // An order with an earlier goal may still be on its way.
     if (!violation.has_value() && !range.goal.regions.empty() &&
         range.goal_as_of < kv::GoalWrittenAt(records, of)) {

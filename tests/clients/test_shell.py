@@ -182,10 +182,15 @@ class ShellTest(unittest.TestCase):
 
     def test_the_database_may_follow_the_value_of_a_flag(self):
         query = "SELECT current_database()"
-        for flags in (["-c", query], ["-f", self.file(query.encode())], ["-c", query, "-v", "a=1"],
-                      ["-c", query, "-P", "null=x"]):
+        for flags in (["-c", query], ["-f", self.file(query.encode())], ["-c", query, "-P", "null=x"]):
             self.prints("template1\n", "-tA", *flags, "template1")
         self.assertEqual(2, self.shell("postgres", "-c", query, "template1").returncode)
+
+    def test_a_last_word_that_can_be_a_value_is_one(self):
+        ran = self.shell("-c", r"\echo :{?a} :{?b}", "-v", "a", "b")
+        self.assertEqual((0, "TRUE TRUE\n"), (ran.returncode, ran.stdout))
+        self.assertIn('"b" is taken as a variable', ran.stderr)
+        self.prints("1\n-2\n", "-AP", "null=x", "tuples_only", "-c", "SELECT 1", "SELECT-2")
 
     def test_a_failed_connect_ends_a_script(self):
         path = self.file(b"\\c no_such_database\nSELECT 1;\n")

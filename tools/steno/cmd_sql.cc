@@ -1,10 +1,13 @@
 // steno sql: the shell.
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <iostream>
 #include <memory>
 
 #include "absl/strings/ascii.h"
+#include "shell/print_settings.h"
 #include "shell/shell.h"
 #include "steno/command.h"
 #include "steno/sql_address.h"
@@ -19,6 +22,7 @@ struct SqlFlags {
   std::vector<std::string> print;
   std::vector<std::string> variables;
   std::vector<std::string> trailing_targets;  // found behind the value of a flag
+  std::string unclear_word;
   std::string format;
   std::string separator;
   bool unaligned = false;
@@ -35,31 +39,57 @@ std::pair<std::string, std::optional<std::string>> SplitSetting(const std::strin
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
-bool MayBeSql(const std::string& text) {
+// What the last of several words behind a flag is.
+enum class LastWord : uint8_t {
+  kValue,
+  kTarget,
+  kUnclear,  // taken as a value, with a warning
+};
+
+LastWord BehindCommand(const std::string& text) {
   constexpr std::string_view kOneWordStatements[] = {"abort",      "analyse", "analyze", "begin",
                                                      "checkpoint", "cluster", "commit",  "end",
                                                      "rollback",   "select",  "vacuum"};
-  return text.empty() || text.find_first_of(" \t\r\n;\\('\"*") != std::string::npos ||
-         std::ranges::count(kOneWordStatements, absl::AsciiStrToLower(text)) > 0;
+  const std::string word = absl::AsciiStrToLower(text.substr(0, text.find_first_of("+-.@~")));
+  const bool may_be_sql = word.empty() ||
+                          text.find_first_of(" \t\r\n;\\('\"*") != std::string::npos ||
+                          std::ranges::count(kOneWordStatements, word) > 0;
+  return may_be_sql ? LastWord::kValue : LastWord::kTarget;
 }
 
-bool MayBeScript(const std::string& path) {
+// An earlier script may write the file.
+LastWord BehindFile(const std::string& path) {
   std::error_code unknown;
-  return path == "-" || path.find('/') != std::string::npos ||
-         (std::filesystem::exists(path, unknown) && !std::filesystem::is_directory(path, unknown));
+  const bool may_be_script =
+      path == "-" || path.find('/') != std::string::npos || path.ends_with(".sql") ||
+      (std::filesystem::exists(path, unknown) && !std::filesystem::is_directory(path, unknown));
+  return may_be_script ? LastWord::kValue : LastWord::kTarget;
 }
 
-bool MayBeAssignment(const std::string& text) {
-  return text.find('=') != std::string::npos;
+// Any name can be that of a variable, which is then set to nothing.
+LastWord BehindVariable(const std::string& text) {
+  return SplitSetting(text).second.has_value() ? LastWord::kValue : LastWord::kUnclear;
+}
+
+LastWord BehindPrintSetting(const std::string& text) {
+  const auto [name, value] = SplitSetting(text);
+  shell::PrintSettings scratch;
+  const bool is_setting = value.has_value() || shell::SetPrint(name, value, &scratch).ok;
+  return is_setting ? LastWord::kValue : LastWord::kTarget;
 }
 
 // A flag whose values go to `take` in the order of the command line. It accepts several, as in
 // `-f *.sql`, but in `-f a.sql shop` the last word is the database, as for psql.
 void AddRepeatedFlag(CLI::App* command, SqlFlags* flags, const char* names, const char* help,
-                     bool (*may_be_value)(const std::string&),
+                     LastWord (*classify)(const std::string&),
                      const std::function<void(const std::string&)>& take) {
-  const auto take_all = [flags, may_be_value, take](std::vector<std::string> values) {
-    if (values.size() > 1 && (shell::IsUrl(values.back()) || !may_be_value(values.back()))) {
+  const auto take_all = [flags, classify, take](std::vector<std::string> values) {
+    LastWord last = LastWord::kValue;
+    if (values.size() > 1) {
+      last = shell::IsUrl(values.back()) ? LastWord::kTarget : classify(values.back());
+    }
+    if (last == LastWord::kUnclear) flags->unclear_word = values.back();
+    if (last == LastWord::kTarget) {
       flags->trailing_targets.push_back(std::move(values.back()));
       values.pop_back();
     }
@@ -82,11 +112,11 @@ void AddInputFlags(CLI::App* command, SqlFlags* flags) {
         [flags, kind](const std::string& text) { flags->options.inputs.push_back({kind, text}); };
   };
   AddRepeatedFlag(command, flags, "-c,--command", "Run this SQL and exit; may be repeated",
-                  MayBeSql, input(shell::ShellInput::Kind::kCommand));
+                  BehindCommand, input(shell::ShellInput::Kind::kCommand));
   AddRepeatedFlag(command, flags, "-f,--file", "Run this file and exit; may be repeated",
-                  MayBeScript, input(shell::ShellInput::Kind::kFile));
+                  BehindFile, input(shell::ShellInput::Kind::kFile));
   AddRepeatedFlag(command, flags, "-v,--set",
-                  "Set a variable as \\set does, NAME=VALUE; may be repeated", MayBeAssignment,
+                  "Set a variable as \\set does, NAME=VALUE; may be repeated", BehindVariable,
                   [flags](const std::string& text) { flags->variables.push_back(text); });
 }
 
@@ -101,7 +131,7 @@ void AddOutputFlags(CLI::App* command, SqlFlags* flags) {
   command->add_flag("-x,--expanded", flags->expanded, "Print one column per line");
   AddRepeatedFlag(command, flags, "-P,--pset",
                   "Set an output option as \\pset does, NAME=VALUE; may be repeated",
-                  MayBeAssignment,
+                  BehindPrintSetting,
                   [flags](const std::string& text) { flags->print.push_back(text); });
   command->add_flag("-q,--quiet", flags->options.quiet,
                     "Print no banner, informational messages or command tags");
@@ -119,6 +149,10 @@ shell::ShellOptions OptionsOf(const SqlFlags& flags) {
     options.connection.url = target;
   } else if (!target.empty()) {
     options.connection.database = target;
+  }
+  if (!flags.unclear_word.empty() && target.empty() && options.connection.database.empty()) {
+    std::cerr << "steno: warning: \"" << flags.unclear_word
+              << "\" is taken as a variable; name a database with --database\n";
   }
   for (const std::string& text : flags.variables) {
     const auto [name, value] = SplitSetting(text);

@@ -1,7 +1,9 @@
 """What the tests of logical replication share: a PostgreSQL, and ways to compare it with Steno."""
 
+import contextlib
 import pathlib
 import select
+import shutil
 import subprocess
 import sys
 import typing
@@ -33,6 +35,31 @@ class Postgres(logic_servers.PostgresServer):
                          "max_logical_replication_workers = 8\nmax_worker_processes = 16\n"
                          "wal_receiver_status_interval = 1s\nmax_replication_slots = 20\n", self.programs)
         self.url = f"postgresql://root@127.0.0.1:{self.port}/defaultdb"
+
+    def back_up(self) -> None:
+        """Copies its files, with the slots."""
+        with self._stopped():
+            subprocess.run(["cp", "-a", self._data, self._directory / "backup"], check=True)
+
+    def restore(self, standby: bool = False) -> None:
+        """Loses what has happened since back_up()."""
+        with self._stopped():
+            shutil.rmtree(self._data)
+            subprocess.run(["cp", "-a", self._directory / "backup", self._data], check=True)
+            if standby:
+                (self._data / "standby.signal").touch()
+
+    def fail_over(self) -> None:
+        """Begins a new timeline, and loses nothing."""
+        with self._stopped():
+            (self._data / "standby.signal").touch()
+        rows(self.url, "SELECT pg_promote()")
+
+    @contextlib.contextmanager
+    def _stopped(self) -> typing.Iterator[None]:
+        self._run("pg_ctl", "-D", self._data, "-m", "immediate", "stop")
+        yield
+        self._run("pg_ctl", "-D", self._data, "-l", self._directory / "log", "-w", "start")
 
 
 def rows(url: str, sql: str) -> list[tuple[typing.Any, ...]]:

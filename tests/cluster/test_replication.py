@@ -275,28 +275,69 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
         r.wait_until_equal(self.pg, self.steno, "later")
 
-    def test_publisher_that_is_behind_in(self) -> None:
-        # Steno's positions are far above PostgreSQL's.
-        first = r.new_database(self.node.url, "first_publisher")
-        for url in (first, self.pg, self.steno):
-            r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
-        for url in (first, self.pg):
-            r.rows(url, "SELECT pg_create_logical_replication_slot('behind', 'pgoutput')")
-        self.addCleanup(r.rows, first, "SELECT pg_drop_replication_slot('behind')")
-        create = "CREATE SUBSCRIPTION behind CONNECTION '{}' PUBLICATION p WITH (create_slot = false{})"
-        r.rows(self.steno, create.format(first, ""))
-        self.addCleanup(r.rows, self.steno, "DROP SUBSCRIPTION behind")
-        r.wait_until_copied(self.steno)
-        r.rows(self.pg, "INSERT INTO t VALUES (1)")
-        r.rows(self.steno, f"ALTER SUBSCRIPTION behind CONNECTION '{self.pg}'")
-        self.wait_for_error("the publisher is behind")
-        c.wait_until(lambda: r.rows(self.steno, "SELECT state FROM steno.subscription_status()")
-                     == [("disabled",)], r.WAIT_S, "the subscription to disable itself")
-        c.wait_until(lambda: self.node.metric("steno_subscriptions_failing") == 1, r.WAIT_S, "the metric")
-        r.rows(self.steno, "ALTER SUBSCRIPTION behind SET (slot_name = NONE)")
-        r.rows(self.steno, "DROP SUBSCRIPTION behind")
-        r.rows(self.steno, create.format(self.pg, ", copy_data = false"))
-        r.wait_until_equal(self.pg, self.steno, "t")
+    def test_another_publisher_in(self) -> None:
+        table = "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t"
+        slot = f"SELECT pg_create_logical_replication_slot('{self.name}', 'pgoutput')"
+        switch = f"ALTER SUBSCRIPTION {self.name} CONNECTION '{{}}'".format
+        r.rows(self.steno, table)
+        with r.Postgres() as other:
+            for url in (self.pg, other.url):
+                r.rows(url, table)
+                r.rows(url, slot)
+            r.rows(other.url, "INSERT INTO t VALUES (-1)")
+            self.advance_log(self.pg, beyond=other.url)
+            r.rows(self.pg, "INSERT INTO t VALUES (1)")
+            r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{self.pg}' PUBLICATION p "
+                               "WITH (create_slot = false)")
+            r.wait_until_equal(self.pg, self.steno, "t")
+            r.rows(self.pg, "INSERT INTO t VALUES (2)")
+            r.wait_until_equal(self.pg, self.steno, "t")
+            self.advance_log(other.url, beyond=self.pg)
+            r.rows(self.steno, switch(other.url))
+            self.wait_for_error("the publisher has another log")
+            # A slot that begins behind the position loses nothing, as after pg_upgrade.
+            r.rows(other.url, f"SELECT pg_drop_replication_slot('{self.name}'); DELETE FROM t; "
+                              "INSERT INTO t VALUES (1), (2)")
+            r.rows(other.url, slot)
+            r.rows(other.url, "INSERT INTO t VALUES (3)")
+            r.wait_until_equal(other.url, self.steno, "t")
+            r.rows(self.steno, f"DROP SUBSCRIPTION {self.name}")
+        r.rows(self.pg, f"SELECT pg_drop_replication_slot('{self.name}')")
+
+    def advance_log(self, url: str, beyond: str) -> None:
+        (end,), = r.rows(beyond, "SELECT pg_current_wal_insert_lsn()")
+        while r.rows(url, f"SELECT pg_current_wal_flush_lsn() <= '{end}'")[0][0]:
+            r.rows(url, "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal()")
+
+    def test_publisher_that_loses_commits_in(self) -> None:
+        alter = f"ALTER SUBSCRIPTION {self.name}"
+        with r.Postgres() as pg:
+            for url in (pg.url, self.steno):
+                r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
+            r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p")
+            self.addCleanup(r.rows, self.steno,
+                            f"{alter} DISABLE; {alter} SET (slot_name = NONE); DROP SUBSCRIPTION {self.name}")
+            r.wait_until_copied(self.steno)
+            r.rows(pg.url, "INSERT INTO t VALUES (1)")
+            r.wait_until_equal(pg.url, self.steno, "t")
+            pg.fail_over()
+            pg.back_up()
+            self.advance_log(pg.url, beyond=pg.url)
+            r.rows(pg.url, "INSERT INTO t VALUES (2)")
+            r.wait_until_equal(pg.url, self.steno, "t")
+            pg.restore()
+            self.wait_for_error("the publisher is behind")
+            c.wait_until(lambda: r.rows(self.steno, "SELECT state FROM steno.subscription_status()")
+                         == [("disabled",)], r.WAIT_S, "the subscription to disable itself")
+            c.wait_until(lambda: self.node.metric("steno_subscriptions_failing") == 1, r.WAIT_S, "the metric")
+            pg.restore(standby=True)
+            r.rows(self.steno, f"{alter} ENABLE")
+            self.wait_for_error("a standby that has not reached")
+            r.rows(pg.url, "SELECT pg_promote()")
+            r.rows(pg.url, "INSERT INTO t VALUES (3)")
+            for _ in range(2):
+                self.advance_log(pg.url, beyond=pg.url)
+            self.wait_for_error("the publisher has another log")
 
     def test_silent_first_host_in(self) -> None:
         self.both("CREATE TABLE t (id int PRIMARY KEY)")

@@ -384,7 +384,7 @@ Task<SqlStatus> AdvanceSubscription(kv::Txn* txn, ReplicationCall call) {
     co_return SubscriptionChanged();
   }
   if (!subscription.has_value()) {
-    PutOrigin(txn, call.subscription, {origin->generation, call.lsn});
+    PutOrigin(txn, call.subscription, {origin->generation, call.lsn, origin->log});
     co_return SqlStatus();
   }
   const auto table = std::ranges::find(subscription->tables, call.table, &Subscription::Table::id);

@@ -8,6 +8,7 @@
 
 #include "absl/strings/numbers.h"
 #include "base/log.h"
+#include "sql/subscriber/publisher_log.h"
 #include "sql/types/errors.h"
 #include "sql/types/lsn.h"
 
@@ -116,6 +117,10 @@ class InitialCopy {
     CO_ASSIGN_OR_RETURN(const size_t lanes, co_await Plan());
     std::function<SqlStatus()> check = [this] { return Check(); };
     CO_ASSIGN_OR_RETURN(const auto exporter, co_await job_.Connect(/*replication=*/true, check));
+    CO_ASSIGN_OR_RETURN(
+        const PublisherLog log,
+        co_await CheckPublisherLog(&job_, &job_.subscription.tables, exporter.get()));
+    CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, log));
     CO_ASSIGN_OR_RETURN(const int64_t idle_us, co_await ReadSlotIdleUsMax(exporter.get()));
     if (idle_us == 0) co_return co_await CopyAtSnapshot(exporter.get(), lanes);
     const Promise<bool> kept;

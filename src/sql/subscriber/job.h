@@ -27,7 +27,7 @@ class SubscriptionJob {
   WorkerProcesses* processes = nullptr;
   TaskScope* scope = nullptr;  // destroyed before `sessions`
   Subscription subscription;
-  Origin origin;  // when the job began
+  Origin origin;  // when the job began; only the worker's own task uses and changes `log`
   std::shared_ptr<const int32_t> process;
 
   void Stop() { stopped_ = true; }

@@ -9,6 +9,7 @@
 #include "sql/replication/slots.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/subscriber/initial_copy.h"
+#include "sql/subscriber/publisher_log.h"
 #include "sql/subscriber/stream_applier.h"
 #include "sql/types/errors.h"
 

@@ -8,9 +8,9 @@
 
 #include "base/log.h"
 #include "sql/changes/replication_protocol.h"
+#include "sql/subscriber/publisher_log.h"
 #include "sql/subscriber/table_mapping.h"
 #include "sql/types/errors.h"
-#include "sql/types/lsn.h"
 
 namespace steno::sql {
 namespace {
@@ -65,24 +65,6 @@ constexpr char kSelectChangingFill[] = R"sql(
          WHERE tgrelid = attrelid AND tgenabled IN ('A', 'R') AND parts[1] = lower(attname)
            AND replace(parts[2], 'new.' || parts[1], '') ~ (clock || '|\m(old|new)\.')))sql";
 
-// PostgreSQL accepts a start beyond the end of its log, and skips all commits up to there. A
-// standby may catch up, and Steno refuses such a start itself.
-Task<SqlStatus> CheckPublisherHasReached(uint64_t position, SourceConnection* source) {
-  std::string query = "SELECT 1 WHERE NOT pg_is_in_recovery() AND version() NOT LIKE '%Steno%'";
-  CO_ASSIGN_OR_RETURN(const SourceRows primary, co_await source->Query(std::move(query)));
-  if (primary.empty()) co_return SqlStatus();
-  query = "IDENTIFY_SYSTEM";
-  CO_ASSIGN_OR_RETURN(const SourceRows identity, co_await source->Query(std::move(query)));
-  CO_ASSIGN_OR_RETURN(const Datum end, ParseLsn(identity.at(0).at(2).value_or("")));
-  if (position <= ToLsn(end)) co_return SqlStatus();
-  co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState, std::string(kPublisherIsBehind))
-      .WithDetail(fmt::format("It is another server, or has lost commits: its log ends before {}.",
-                              LsnToText(position)))
-      .WithHint(
-          "Create the subscription again. If the ends were equal when the publisher's slot began, "
-          "keep the slot, and use create_slot = false and copy_data = false.");
-}
-
 class StreamApplier {
  public:
   StreamApplier(SubscriptionJob* job, std::vector<Subscription::Table> tables,
@@ -121,11 +103,8 @@ class StreamApplier {
   Task<SqlStatus> Start() {
     std::function<SqlStatus()> check = [this] { return job_.CheckStop(); };
     CO_ASSIGN_OR_RETURN(source_, co_await job_.Connect(/*replication=*/true, check));
-    uint64_t reached = applied_;
-    for (const Subscription::Table& table : job_.subscription.tables) {
-      reached = std::max(reached, table.copied_lsn);
-    }
-    CO_RETURN_IF_ERROR(co_await CheckPublisherHasReached(reached, source_.get()));
+    CO_ASSIGN_OR_RETURN(log_, co_await CheckPublisherLog(&job_, &mapping_.tables(), source_.get()));
+    CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, log_));
     std::string names;
     for (const std::string& name : job_.subscription.publications) {
       names += (names.empty() ? "" : ",") + QuotedName(name);
@@ -174,6 +153,8 @@ class StreamApplier {
       CO_RETURN_IF_ERROR(co_await job_.CheckCurrent());
       checked_us_ = now_us;
     }
+    // The format may have been finalized since the start.
+    if (batch_.empty()) CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, log_));
     co_return Reply(now_us);
   }
 
@@ -454,6 +435,7 @@ class StreamApplier {
   TableMapping mapping_;
   LocalSession& session_;
   std::unique_ptr<SourceConnection> source_;
+  PublisherLog log_;
   std::map<uint32_t, Target> targets_;
   const TargetTable* inserts_into_ = nullptr;
   std::vector<RemoteRow> inserts_;   // consecutive ones, which become one statement

@@ -23,6 +23,7 @@ class TableMapping {
   TableMapping(const SubscriptionJob* job, std::vector<Subscription::Table> tables)
       : job_(*job), tables_(std::move(tables)) {}
 
+  const std::vector<Subscription::Table>& tables() const { return tables_; }
   // Returns null if the table awaits REFRESH PUBLICATION. 42P01, 55000.
   Task<SqlResult<const Subscription::Table*>> Find(uint32_t remote_id,
                                                    const RemoteRelation* remote);

@@ -132,7 +132,8 @@ SqlStatus AddReplicationRecord(std::string_view bytes, ReplicationRecords* recor
   } else if (kind == 's') {
     records->subscriptions.push_back(ReadSubscriptionFields(r, oid));
   } else if (kind == 'o') {
-    records->origins[oid] = {ReadPosition(r), ReadPosition(r)};
+    Origin& origin = records->origins[oid] = {ReadPosition(r), ReadPosition(r)};
+    if (!r.AtEnd()) origin.log = {ReadPosition(r), r.Id()};
   } else if (kind == 'e') {
     records->epochs[oid] = kv::Timestamp(ReadPosition(r));
   } else if (kind != 'n') {
@@ -344,6 +345,10 @@ void PutSubscription(kv::Txn* txn, const Subscription& subscription) {
 void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin) {
   RecordWriter w = BeginReplicationRecord('o', oid);
   WritePositions(w, {origin.generation, origin.applied});
+  if (origin.log.system != 0) {
+    WritePositions(w, {origin.log.system});
+    w.Varint(origin.log.timeline);
+  }
   txn->Put(ReplicationKey("origin", oid), w.Take());
 }
 

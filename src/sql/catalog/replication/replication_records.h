@@ -99,9 +99,18 @@ struct Subscription {
   bool skips_replicated = false;  // origin = none; needs format 8
 };
 
+// Whose positions a subscription stores, in the terms of IDENTIFY_SYSTEM. 0: not known.
+struct PublisherLog {
+  uint64_t system = 0;
+  uint32_t timeline = 0;
+
+  bool operator==(const PublisherLog&) const = default;
+};
+
 struct Origin {
   uint64_t generation = 0;  // counts changes of the definition, and fences outdated workers
   uint64_t applied = 0;     // the end of the last source transaction that was applied
+  PublisherLog log = {};    // needs format 8
 };
 
 struct SubscriptionWorker {

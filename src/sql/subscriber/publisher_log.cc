@@ -1,0 +1,143 @@
+#include "sql/subscriber/publisher_log.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "kv/api/cluster_formats.h"
+#include "sql/changes/message_queue.h"
+#include "sql/types/errors.h"
+#include "sql/types/lsn.h"
+
+namespace steno::sql {
+namespace {
+
+struct PublisherState {
+  PublisherLog log;
+  uint64_t end = 0;
+  bool is_standby = false;
+  bool is_steno = false;
+};
+
+Task<SqlResult<PublisherState>> ReadPublisherState(SourceConnection* source) {
+  std::string query = "SELECT pg_is_in_recovery(), version() LIKE '%Steno%'";
+  CO_ASSIGN_OR_RETURN(const SourceRows kind, co_await source->Query(std::move(query)));
+  query = "IDENTIFY_SYSTEM";
+  CO_ASSIGN_OR_RETURN(const SourceRows identity, co_await source->Query(std::move(query)));
+  PublisherState state;
+  if (kind.empty() || kind[0].size() != 2 || identity.empty() || identity[0].size() < 3 ||
+      !absl::SimpleAtoi(identity[0][0].value_or(""), &state.log.system) ||
+      !absl::SimpleAtoi(identity[0][1].value_or(""), &state.log.timeline)) {
+    co_return errors::Make(sqlstate::kProtocolViolation, "the publisher sent an invalid identity");
+  }
+  CO_ASSIGN_OR_RETURN(const Datum end, ParseLsn(identity[0][2].value_or("")));
+  state.end = ToLsn(end);
+  state.is_standby = kind[0][0] == "t";
+  state.is_steno = kind[0][1] == "t";
+  co_return state;
+}
+
+// Returns where a history left `timeline`, or 0 if it was never on it.
+SqlResult<uint64_t> EndOfTimeline(const std::string& history, uint32_t timeline) {
+  for (const absl::string_view line : absl::StrSplit(history, '\n')) {
+    const std::vector<std::string> fields = absl::StrSplit(line, '\t');
+    if (fields.size() < 2 || fields[0] != std::to_string(timeline)) continue;
+    ASSIGN_OR_RETURN(const Datum end, ParseLsn(fields[1]));
+    return ToLsn(end);
+  }
+  return uint64_t{0};
+}
+
+// Returns whether both logs are the same up to `position`, as far as that is known.
+Task<SqlResult<bool>> LogsAgree(PublisherLog stored, PublisherLog seen, uint64_t position,
+                                SourceConnection* source) {
+  if (stored.system == 0) co_return true;
+  if (stored.system != seen.system || stored.timeline > seen.timeline) co_return false;
+  if (stored.timeline == 0 || stored.timeline == seen.timeline) co_return true;
+  std::string query = fmt::format("TIMELINE_HISTORY {}", seen.timeline);
+  CO_ASSIGN_OR_RETURN(const SourceRows file, co_await source->Query(std::move(query)));
+  CO_ASSIGN_OR_RETURN(const uint64_t fork,
+                      EndOfTimeline(file.at(0).at(1).value_or(""), stored.timeline));
+  co_return position <= fork;
+}
+
+// A position of another log is harmless if the slot begins behind it, as after pg_upgrade.
+Task<SqlStatus> CheckSlotBeginsAfter(uint64_t position, std::string slot,
+                                     SourceConnection* source) {
+  std::string query = fmt::format(
+      "SELECT 1 FROM pg_catalog.pg_replication_slots WHERE slot_name = {} AND "
+      "confirmed_flush_lsn >= {}",
+      QuotedText(slot), QuotedText(LsnToText(position)));
+  CO_ASSIGN_OR_RETURN(const SourceRows found, co_await source->Query(std::move(query)));
+  if (!found.empty()) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState, "the publisher has another log")
+      .WithDetail(fmt::format(
+          "It is another server, or has lost commits in a failover. Its commits before {} would be "
+          "skipped.",
+          LsnToText(position)))
+      .WithHint("Connect to the previous publisher, or create the subscription again.");
+}
+
+SqlStatus CheckPublisherHasReached(uint64_t position, const PublisherState& publisher) {
+  // Steno refuses such a start itself.
+  if (position <= publisher.end || publisher.is_steno) return {};
+  // It may catch up, but it may also be promoted before.
+  if (publisher.is_standby) {
+    return errors::Make(
+        sqlstate::kCannotConnectNow,
+        fmt::format("the publisher is a standby that has not reached {}", LsnToText(position)));
+  }
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState, std::string(kPublisherIsBehind))
+      .WithDetail(fmt::format("It is another server, or has lost commits: its log ends before {}.",
+                              LsnToText(position)))
+      .WithHint(
+          "Create the subscription again. If the ends were equal when the publisher's slot began, "
+          "keep the slot, and use create_slot = false and copy_data = false.");
+}
+
+Task<SqlStatus> StorePublisherLogIn(kv::Txn* txn, SubscriptionJob* job, PublisherLog log) {
+  CO_ASSIGN_OR_RETURN(auto origin, co_await LockOrigin(txn, job->subscription.oid));
+  if (!origin.has_value() || origin->generation != job->origin.generation) {
+    job->Stop();
+    co_return job->CheckStop();
+  }
+  origin->log = log;
+  PutOrigin(txn, job->subscription.oid, *origin);
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+Task<SqlResult<PublisherLog>> CheckPublisherLog(const SubscriptionJob* job,
+                                                const std::vector<Subscription::Table>* tables,
+                                                SourceConnection* source) {
+  uint64_t position = job->origin.applied;
+  for (const Subscription::Table& table : *tables) position = std::max(position, table.copied_lsn);
+  CO_ASSIGN_OR_RETURN(PublisherState publisher, co_await ReadPublisherState(source));
+  CO_ASSIGN_OR_RETURN(const bool agree,
+                      co_await LogsAgree(job->origin.log, publisher.log, position, source));
+  if (!agree && position != 0) {
+    CO_RETURN_IF_ERROR(co_await CheckSlotBeginsAfter(position, job->subscription.slot, source));
+  }
+  CO_RETURN_IF_ERROR(CheckPublisherHasReached(position, publisher));
+  // A standby's stream can go on into a new timeline.
+  if (publisher.is_standby) publisher.log.timeline = 0;
+  co_return publisher.log;
+}
+
+Task<SqlStatus> StorePublisherLog(SubscriptionJob* job, PublisherLog log) {
+  const kv::ClusterSettings* const settings = job->env.settings;
+  if (log == job->origin.log ||
+      (settings != nullptr && !kv::HasFormat(*settings, ClusterFormat::kEighth))) {
+    co_return SqlStatus();
+  }
+  TxnStep step = [job, log](kv::Txn* txn) { return StorePublisherLogIn(txn, job, log); };
+  CO_RETURN_IF_ERROR(co_await CommitWithRetries(job->env.db, std::move(step)));
+  job->origin.log = log;
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,27 @@
+// Checks that a subscription's position belongs to the log of the server that it has reached.
+//
+// PostgreSQL accepts any start for a stream, and skips all commits before it.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "sql/subscriber/job.h"
+
+namespace steno::sql {
+
+// The message of an error that must not be retried: once the publisher's log has grown past the
+// subscription's position, nothing shows that the commits in between are skipped.
+inline constexpr std::string_view kPublisherIsBehind = "the publisher is behind the subscription";
+
+// Returns the log of `source`, a replication connection. Fails if the job's origin, or the copy of
+// one of `tables`, would make it skip commits there.
+Task<SqlResult<PublisherLog>> CheckPublisherLog(const SubscriptionJob* job,
+                                                const std::vector<Subscription::Table>* tables,
+                                                SourceConnection* source);
+
+// Makes `log` that of the job's origin. Does nothing until format 8 is finalized.
+// REQUIRES: none of the job's sessions has a transaction.
+Task<SqlStatus> StorePublisherLog(SubscriptionJob* job, PublisherLog log);
+
+}  // namespace steno::sql

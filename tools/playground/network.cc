@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,6 +14,8 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_split.h"
@@ -20,6 +23,8 @@
 
 namespace steno::playground {
 namespace {
+
+constexpr std::chrono::milliseconds kLookAgain{50};
 
 sockaddr_in Loopback(uint16_t port) {
   return {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
@@ -43,36 +48,67 @@ int Listen(uint16_t* port) {
   return listener;
 }
 
-// Returns the name under /proc/PID/fd of the socket that connects `from` with `to`.
-std::string SocketName(uint16_t from, uint16_t to) {
+// Returns the ports of the other end of an accepted socket, as /proc/net/tcp spells them.
+std::string PortsOfCaller(int accepted) {
+  sockaddr_in peer{};
+  sockaddr_in own{};
+  socklen_t size = sizeof peer;
+  getpeername(accepted, reinterpret_cast<sockaddr*>(&peer), &size);
+  getsockname(accepted, reinterpret_cast<sockaddr*>(&own), &size);
+  return fmt::format(":{:04X}:{:04X}", ntohs(peer.sin_port), ntohs(own.sin_port));
+}
+
+// Returns the ports of the `wanted` sockets by their names under /proc/PID/fd.
+std::map<std::string, std::string> NameSockets(std::set<std::string> wanted) {
   constexpr size_t kInodeField = 9;
-  const std::string local = fmt::format(":{:04X}", from);
-  const std::string remote = fmt::format(":{:04X}", to);
+  constexpr size_t kPortSize = 5;
+  std::map<std::string, std::string> named;
   // A reader can miss a line while sockets come and go.
-  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6", "/proc/net/tcp", "/proc/net/tcp6"}) {
+  for (const char* table : {"/proc/net/tcp6", "/proc/net/tcp", "/proc/net/tcp6", "/proc/net/tcp"}) {
     std::ifstream in(table);
-    for (std::string line; std::getline(in, line);) {
-      if (line.find(local) == std::string::npos) continue;
+    for (std::string line; !wanted.empty() && std::getline(in, line);) {
+      // A line begins like "7: 0100007F:A1B2 0100007F:C3D4".
+      const size_t local = line.find(':', line.find(':') + 1);
+      if (local == std::string::npos) continue;
+      const size_t remote = line.find(':', local + 1);
+      if (remote == std::string::npos) continue;
+      const std::string ports = line.substr(local, kPortSize) + line.substr(remote, kPortSize);
+      if (wanted.erase(ports) == 0) continue;
       const std::vector<std::string> fields = absl::StrSplit(line, ' ', absl::SkipEmpty());
-      if (fields.size() > kInodeField && fields[1].ends_with(local) && fields[2].ends_with(remote))
-        return fmt::format("socket:[{}]", fields[kInodeField]);
+      if (fields.size() > kInodeField)
+        named[fmt::format("socket:[{}]", fields[kInodeField])] = ports;
     }
   }
-  return {};
+  return named;
 }
 
-bool HasOpen(pid_t process, const std::string& name) {
+// Removes the sockets of a process from `named`, and returns their ports.
+std::vector<std::string> TakeSocketsOf(pid_t process, std::map<std::string, std::string>* named) {
+  std::vector<std::string> taken;
   std::error_code error;
   std::filesystem::directory_iterator it(fmt::format("/proc/{}/fd", process), error);
-  for (; !error && it != std::filesystem::directory_iterator(); it.increment(error)) {
+  for (; !named->empty() && !error && it != std::filesystem::directory_iterator();
+       it.increment(error)) {
     std::error_code closed;
-    if (std::filesystem::read_symlink(it->path(), closed) == name && !closed) return true;
+    const auto socket = named->extract(std::filesystem::read_symlink(it->path(), closed).native());
+    if (!socket.empty()) taken.push_back(socket.mapped());
   }
-  return false;
+  return taken;
 }
 
-bool WatchSocket(int epoll, int socket, uint32_t events, int64_t name) {
-  epoll_event event{.events = events, .data = {.u64 = static_cast<uint64_t>(name)}};
+// Returns the socket, or -1.
+int ConnectTo(uint16_t port) {
+  const int server = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const sockaddr_in target = Loopback(port);
+  if (connect(server, reinterpret_cast<const sockaddr*>(&target), sizeof target) == 0)
+    return server;
+  close(server);
+  return -1;
+}
+
+bool WatchSocket(int epoll, int socket, int64_t link) {
+  epoll_event event{.events = EPOLLIN | EPOLLOUT | EPOLLET,
+                    .data = {.u64 = static_cast<uint64_t>(link)}};
   return epoll_ctl(epoll, EPOLL_CTL_ADD, socket, &event) == 0;
 }
 
@@ -85,16 +121,27 @@ uint16_t FreePort(uint16_t wanted) {
   return wanted;
 }
 
-Network::Network() : epoll_(epoll_create1(EPOLL_CLOEXEC)), thread_([this] { Run(); }) {}
+Network::Network()
+    : epoll_(epoll_create1(EPOLL_CLOEXEC)),
+      forwarder_([this] { Forward(); }),
+      acceptor_([this] { Accept(); }) {
+  // Nine nodes need over 600 sockets here, and more after a failure. The usual limit is 1024.
+  rlimit files{};
+  if (getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
+}
 
 Network::~Network() {
   stopping_ = true;
-  thread_.join();
+  acceptor_.join();
+  forwarder_.join();
+  absl::MutexLock lock(&mu_);
+  links_.merge(new_links_);
   for (const auto& [id, link] : links_) {
     for (const Side& side : link.sides) close(side.socket);
   }
   close(epoll_);
-  absl::MutexLock lock(&mu_);
   for (const auto& [node, endpoint] : nodes_) close(endpoint.listener);
 }
 
@@ -103,7 +150,7 @@ uint16_t Network::AddNode(int node, uint16_t port) {
   const int listener = Listen(&proxy);
   absl::MutexLock lock(&mu_);
   nodes_[node] = {.listener = listener, .port = port};
-  return WatchSocket(epoll_, listener, EPOLLIN, -node) ? proxy : 0;
+  return epoll_ < 0 || listener < 0 ? 0 : proxy;
 }
 
 void Network::SetProcess(int node, pid_t process) {
@@ -123,51 +170,88 @@ void Network::SetDelayed(bool delayed) {
   reconfigured_ = true;
 }
 
-void Network::Accept(int node) {
-  std::map<int, Endpoint> nodes;
-  {
-    absl::MutexLock lock(&mu_);
-    nodes = nodes_;
+std::map<int, Network::Endpoint> Network::Endpoints() const {
+  absl::MutexLock lock(&mu_);
+  return nodes_;
+}
+
+std::vector<Network::Link> Network::TakeCalls() const {
+  std::vector<pollfd> listeners;
+  for (const auto& [node, endpoint] : Endpoints())
+    listeners.push_back({endpoint.listener, POLLIN, 0});
+  std::vector<Link> calls;
+  if (poll(listeners.data(), listeners.size(), kLookAgain.count()) <= 0) return calls;
+  for (const auto& [node, endpoint] : Endpoints()) {
+    while (true) {
+      const int client = accept4(endpoint.listener, nullptr, nullptr, SOCK_CLOEXEC);
+      if (client < 0) break;
+      // The port of a killed node may belong to another program by now.
+      const int server = endpoint.process == 0 ? -1 : ConnectTo(endpoint.port);
+      if (server < 0) {
+        close(client);
+        continue;
+      }
+      calls.push_back({{{.socket = client}, {.socket = server, .node = node}}});
+    }
   }
-  const Endpoint& endpoint = nodes[node];
-  sockaddr_in peer{};
-  sockaddr_in own{};
-  socklen_t size = sizeof peer;
-  const int client =
-      accept4(endpoint.listener, reinterpret_cast<sockaddr*>(&peer), &size, SOCK_CLOEXEC);
-  if (client < 0) return;
-  getsockname(client, reinterpret_cast<sockaddr*>(&own), &size);
-  const int server = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const sockaddr_in target = Loopback(endpoint.port);
-  // The port of a killed node may belong to another program by now.
-  if (server < 0 || endpoint.process == 0 ||
-      connect(server, reinterpret_cast<const sockaddr*>(&target), sizeof target) != 0) {
-    close(client);
-    close(server);
-    return;
+  return calls;
+}
+
+void Network::FindCallers(std::vector<Link>* calls) const {
+  std::map<std::string, Side*> callers;
+  std::set<std::string> wanted;
+  for (Link& call : *calls) {
+    const std::string ports = PortsOfCaller(call.sides[0].socket);
+    callers[ports] = &call.sides[0];
+    wanted.insert(ports);
   }
-  const int on = 1;
-  for (const int one : {client, server}) setsockopt(one, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  const std::string name = SocketName(ntohs(peer.sin_port), ntohs(own.sin_port));
-  int caller = 0;
-  for (const auto& [other, candidate] : nodes) {
-    if (caller == 0 && HasOpen(candidate.process, name)) caller = other;
+  std::map<std::string, std::string> named = NameSockets(std::move(wanted));
+  for (const auto& [node, endpoint] : Endpoints()) {
+    for (const std::string& ports : TakeSocketsOf(endpoint.process, &named))
+      callers.at(ports)->node = node;
   }
+}
+
+void Network::HandOver(Link link) {
+  absl::MutexLock lock(&mu_);
   const int64_t id = ++last_link_;
-  Link& link =
-      links_[id] = {{{.socket = client, .node = caller}, {.socket = server, .node = node}}};
-  Configure(&link);
-  for (const int one : {client, server}) {
-    if (WatchSocket(epoll_, one, EPOLLIN | EPOLLOUT | EPOLLET, id)) continue;
-    close(client);
-    close(server);
-    links_.erase(id);
-    return;
+  const int on = 1;
+  bool watched = true;
+  for (const Side& side : link.sides) {
+    setsockopt(side.socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    watched = watched && WatchSocket(epoll_, side.socket, id);
+  }
+  if (watched) {
+    new_links_[id] = std::move(link);
+  } else {
+    for (const Side& side : link.sides) close(side.socket);
+  }
+}
+
+// A search of /proc takes tens of milliseconds, and a node whose call goes unanswered calls again.
+// So one search serves all calls that wait, and it holds up no traffic.
+void Network::Accept() {
+  while (!stopping_) {
+    std::vector<Link> calls = TakeCalls();
+    if (calls.empty()) continue;
+    FindCallers(&calls);
+    for (Link& call : calls) HandOver(std::move(call));
+  }
+}
+
+void Network::TakeChanges() {
+  absl::MutexLock lock(&mu_);
+  for (auto& [id, link] : new_links_) Configure(&link);
+  links_.merge(new_links_);
+  if (!std::exchange(reconfigured_, false)) return;
+  for (auto& [id, link] : links_) {
+    Configure(&link);
+    // Events have passed unused while it was cut.
+    due_links_.emplace(Clock::time_point(), id);
   }
 }
 
 void Network::Configure(Link* link) const {
-  absl::MutexLock lock(&mu_);
   const int caller = link->sides[0].node;
   const int called = link->sides[1].node;
   link->cut = nodes_.at(called).isolated || (caller != 0 && nodes_.at(caller).isolated);
@@ -227,8 +311,7 @@ void Network::Serve(int64_t id) {
   }
 }
 
-void Network::Run() {
-  constexpr std::chrono::nanoseconds kLookAgain = std::chrono::milliseconds(50);
+void Network::Forward() {
   std::array<epoll_event, 64> events{};
   while (!stopping_) {
     std::chrono::nanoseconds wait = kLookAgain;
@@ -241,17 +324,9 @@ void Network::Run() {
     const int count = ppoll(&any, 1, &timeout, nullptr) > 0
                           ? epoll_wait(epoll_, events.data(), events.size(), 0)
                           : 0;
-    if (reconfigured_.exchange(false)) {
-      for (auto& [id, link] : links_) {
-        Configure(&link);
-        // Events have passed unused while it was cut.
-        due_links_.emplace(Clock::time_point(), id);
-      }
-    }
-    for (int i = 0; i < count; ++i) {
-      const auto name = static_cast<int64_t>(events[static_cast<size_t>(i)].data.u64);
-      name < 0 ? Accept(static_cast<int>(-name)) : Serve(name);
-    }
+    TakeChanges();
+    for (int i = 0; i < count; ++i)
+      Serve(static_cast<int64_t>(events[static_cast<size_t>(i)].data.u64));
     while (!due_links_.empty() && due_links_.begin()->first <= Clock::now())
       Serve(due_links_.extract(due_links_.begin()).mapped());
   }

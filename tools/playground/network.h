@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -63,9 +64,19 @@ class Network {
     Clock::duration delay{};  // in each direction
   };
 
-  void Run() ABSL_LOCKS_EXCLUDED(mu_);
-  void Accept(int node) ABSL_LOCKS_EXCLUDED(mu_);
-  void Configure(Link* link) const ABSL_LOCKS_EXCLUDED(mu_);
+  std::map<int, Endpoint> Endpoints() const ABSL_LOCKS_EXCLUDED(mu_);
+
+  // The acceptor's loop.
+  void Accept() ABSL_LOCKS_EXCLUDED(mu_);
+  // Waits briefly for calls, and connects each with its node.
+  std::vector<Link> TakeCalls() const ABSL_LOCKS_EXCLUDED(mu_);
+  void FindCallers(std::vector<Link>* calls) const ABSL_LOCKS_EXCLUDED(mu_);
+  void HandOver(Link link) ABSL_LOCKS_EXCLUDED(mu_);
+
+  // The forwarder's loop.
+  void Forward() ABSL_LOCKS_EXCLUDED(mu_);
+  void TakeChanges() ABSL_LOCKS_EXCLUDED(mu_);
+  void Configure(Link* link) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Moves all that can move now, and closes the link once it has ended.
   void Serve(int64_t id);
   // Queues one parcel. Returns when it is due, or nullopt if there is none or no room.
@@ -73,18 +84,19 @@ class Network {
   // Writes what is due. Returns false if the connection has ended.
   static bool Deliver(Side* to);
 
-  // Its events name a link by its id, and a listener by its node, negated.
-  const int epoll_;
+  const int epoll_;  // its events name a link by its id
   mutable absl::Mutex mu_;
   std::map<int, Endpoint> nodes_ ABSL_GUARDED_BY(mu_);
   bool delayed_ ABSL_GUARDED_BY(mu_) = false;
-  std::atomic<bool> reconfigured_ = false;
-  // Only the thread uses these.
+  bool reconfigured_ ABSL_GUARDED_BY(mu_) = false;
+  std::map<int64_t, Link> new_links_ ABSL_GUARDED_BY(mu_);
+  int64_t last_link_ ABSL_GUARDED_BY(mu_) = 0;
+  // Only the forwarder uses these.
   std::map<int64_t, Link> links_;
-  int64_t last_link_ = 0;
   std::multimap<Clock::time_point, int64_t> due_links_;
   std::atomic<bool> stopping_ = false;
-  std::thread thread_;
+  std::thread forwarder_;
+  std::thread acceptor_;
 };
 
 }  // namespace steno::playground

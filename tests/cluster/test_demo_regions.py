@@ -37,6 +37,7 @@ class RegionsDemoTest(DemoCase):
         self.assert_takes(30, rows["write in pg_default"][0])
         self.assert_takes(70, rows["write in pg_default"][2])
 
+        self.expect("there is no region eu_west", "\\demo connect eu_west")
         self.expect("now connected to node \\d+ in eu-west", "\\demo connect eu-west")
         self.expect(r" profiles_eu_west\s", "INSERT INTO profiles (name, currency) VALUES ('Emmy', 'EUR') "
                                             "RETURNING tableoid::regclass;")

@@ -157,6 +157,13 @@ class Demo {
     const std::string object = command.Argument(1);
     if (std::ranges::count(kRegions, object) > 0 && command.arguments.size() == 2)
       return ApplyToRegion(verb, object, session);
+    uint32_t id = 0;
+    const bool takes_node = verb == "kill" || verb == "restart";
+    if (!object.empty() && command.arguments.size() == 2 &&
+        (verb == "connect" || (takes_node && !absl::SimpleAtoi(object, &id)))) {
+      return absl::NotFoundError(fmt::format("there is no region {}; the regions are {}", object,
+                                             fmt::join(kRegions, ", ")));
+    }
     if (verb == "delay" && (object == "on" || object == "off")) {
       cluster_.SetDelayed(object == "on");
       return fmt::format("The delays are {}.\n", object);

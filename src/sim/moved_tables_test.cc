@@ -12,10 +12,21 @@ namespace {
 
 class MovedTables : public ThreeNodesTest {
  protected:
+  explicit MovedTables(int64_t gc_ttl_ms = 500)
+      : ThreeNodesTest({.tuning = {},
+                        .segment_bytes = 1 << 20,
+                        .dropped_rows = {.delay_ns = 10 * kNsPerSecond},
+                        .gc_ttl_ms = gc_ttl_ms}) {}
+
   void SetUp() override {
     ASSERT_EQ(Sql(0, "CREATE TABLESPACE named"), "CREATE TABLESPACE");
     Sql(0, "CREATE TABLE t (id serial PRIMARY KEY, v int)");
   }
+};
+
+class MovedTablesWithHistory : public MovedTables {
+ protected:
+  MovedTablesWithHistory() : MovedTables(/*gc_ttl_ms=*/600'000) {}
 };
 
 TEST_F(MovedTables, AreFoundByPlansOfOtherNodes) {
@@ -33,7 +44,7 @@ TEST_F(MovedTables, AreFoundByPlansOfOtherNodes) {
   EXPECT_EQ(Sql(1, "SELECT v FROM t"), "9");
 }
 
-TEST_F(MovedTables, CanBeReadInThePast) {
+TEST_F(MovedTablesWithHistory, CanBeReadInThePast) {
   Sql(0, "INSERT INTO t VALUES (1, 1)");
   Wait(10 * kNsPerSecond);
   Sql(0, "ALTER TABLE t SET TABLESPACE named");
@@ -75,11 +86,12 @@ TEST_F(MovedTables, ADeadlockThroughTheSequenceIsFound) {
   const auto writer = Start(1, "SELECT nextval('t_id_seq')");
   const auto mover = Start(0, update);
   Wait(10 * kNsPerSecond);
-  const bool writer_lost = *writer == "deadlock detected";
-  ASSERT_NE(writer_lost, *mover == "deadlock detected") << *writer << ", " << *mover;
-  Sql(writer_lost ? 1 : 0, "ROLLBACK");
-  Wait(kNsPerSecond);
-  EXPECT_EQ(writer_lost ? *mover : *writer, writer_lost ? "UPDATE 1" : "1");
+  // The victim is replayed, and then waits for the other one.
+  ASSERT_NE(writer->empty(), mover->empty()) << *writer << ", " << *mover;
+  Sql(writer->empty() ? 0 : 1, "COMMIT");
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(*writer, "1");
+  EXPECT_EQ(*mover, "UPDATE 1");
 }
 
 }  // namespace

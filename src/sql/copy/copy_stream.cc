@@ -33,8 +33,8 @@ Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWr
   std::vector<Row> accepted;
   const OpenWriters::Step write = [&] { return writer->Insert(std::exchange(accepted, {})); };
   const OpenWriters::Buffer buffer(context->writers, write);
-  const bool one_by_one =
-      reader->awaited().routines || triggers->fires_before() || triggers->tests_each_row();
+  // Otherwise, as in PostgreSQL, the condition of an AFTER trigger sees the whole batch.
+  const bool one_by_one = reader->awaited().routines || triggers->fires_before();
   const size_t step = one_by_one ? 1 : rows.size();
   int64_t bytes = 0;
   for (size_t first = 0; first < rows.size(); first += step) {

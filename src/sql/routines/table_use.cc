@@ -23,7 +23,9 @@ bool MayUseTables(const Routine& routine) {
     // An expression may have a FROM clause of its own.
     const bool reads = token.Is("from") && !before.Is("distinct");
     const bool catches = token.Is("when") && before.Is("exception");
-    if (reads || catches || std::ranges::count(kVerbs, token.text) > 0) return true;
+    // Like SET, it must follow the trigger conditions of earlier rows.
+    const bool sets = token.Is("set_config");
+    if (reads || catches || sets || std::ranges::count(kVerbs, token.text) > 0) return true;
   }
   return false;
 }

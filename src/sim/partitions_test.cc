@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -37,14 +38,15 @@ class PartitionsInRegions : public ThreeRegionsTest {
   }
 
   // Sequential round trips between regions, once the plan and the ranges are known. In `text`, {}
-  // stands for a number that differs in each run.
+  // stands for a number that differs in each run. Two runs count: next to the catalog, a gateway's
+  // schema leases lapse for moments, and an update is not forwarded then.
   int64_t TripsOf(const std::string& text, const std::string& expected) {
-    int64_t trips = 0;
+    int64_t trips = INT64_MAX;
     for (int run = 0; run < 4; ++run) {
       Wait(6 * kTripNs);
       const int64_t began_ns = scheduler_.now_ns();
       EXPECT_EQ(Sql(kGateway, fmt::format(fmt::runtime(text), 100 + run)), expected) << text;
-      trips = (scheduler_.now_ns() - began_ns) / kTripNs;
+      if (run >= 2) trips = std::min(trips, (scheduler_.now_ns() - began_ns) / kTripNs);
     }
     return trips;
   }

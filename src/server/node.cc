@@ -192,8 +192,9 @@ std::unique_ptr<Relay> Node::MakeRelay() {
       .executor = seams_.store_executor,
       .clock = seams_.clock,
       .peers = [this] { return PeerIds(); },
-      .is_allowed =
-          [this] { return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kEighth); }});
+      .is_allowed = [this] { return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kEighth); },
+      .region_of = [this](kv::NodeId node) { return messenger_->RegionOf(node); },
+      .on_detour = [this](kv::NodeId peer, kv::NodeId via) { messenger_->SetDetour(peer, via); }});
 }
 
 size_t Node::relayed_peers() const {

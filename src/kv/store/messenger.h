@@ -136,6 +136,7 @@ struct PeerStatus {
   std::string region;                 // empty: it has none, or has not told yet
   bool has_region_now = false;        // it has told it since a connection was last lost
   int64_t ask_region_ns = INT64_MIN;  // not before then
+  kv::NodeId via;                     // the node that forwards frames to it, if any
   int64_t last_sign_ns = 0;           // of a pong, a report or a reply
   bool is_given_up = false;           // see Messenger::SetImpatient
   // Whether to give it data.
@@ -182,6 +183,8 @@ class Messenger {
 
   // This node's region, which it tells its peers.
   void SetRegion(std::string region);
+  // From now on the transport reaches `peer` through `via`; directly if that is invalid.
+  void SetDetour(kv::NodeId peer, kv::NodeId via);
   // Whether calls to a peer that misses a ping end at once.
   void SetImpatient(bool impatient) { impatient_ = impatient; }
 
@@ -205,6 +208,8 @@ class Messenger {
   // For rows that are bound to regions. A peer may have restarted elsewhere, so after a lost
   // connection this is empty, and asks the peer. REQUIRES: cluster format 8.
   std::string ConfirmedRegionOf(kv::NodeId peer);
+  // Whether frames to `peer` pass through a node outside the goal's regions.
+  bool DetoursOutside(const kv::PlacementGoal& goal, kv::NodeId peer);
   uint64_t malformed_frames() const;
 
  private:

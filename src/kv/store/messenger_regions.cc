@@ -34,6 +34,23 @@ std::string Messenger::ConfirmedRegionOf(kv::NodeId peer) {
   return "";
 }
 
+void Messenger::SetDetour(kv::NodeId peer, kv::NodeId via) {
+  absl::MutexLock lock(&mu_);
+  const auto found =
+      via.valid() && !IsBanned(peer) ? peers_.try_emplace(peer).first : peers_.find(peer);
+  if (found != peers_.end()) found->second.via = via;
+}
+
+bool Messenger::DetoursOutside(const kv::PlacementGoal& goal, kv::NodeId peer) {
+  if (goal.regions.empty()) return false;
+  kv::NodeId via;
+  {
+    absl::MutexLock lock(&mu_);
+    if (const auto found = peers_.find(peer); found != peers_.end()) via = found->second.via;
+  }
+  return via.valid() && !goal.Allows(ConfirmedRegionOf(via));
+}
+
 bool Messenger::OnRegion(kv::NodeId from, std::string_view body) {
   if (body.empty()) {
     ByteWriter w;

@@ -1,6 +1,7 @@
 #include "server/cluster/relay.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/bytes.h"
 #include "base/log.h"
@@ -18,6 +19,8 @@ constexpr int64_t kLinkReportIntervalNs = 1'000'000'000;
 // Shorter than kLinkBrokenNs, so that no node offers a detour to one that has stopped.
 constexpr int64_t kLinkFreshNs = 1'500'000'000;
 constexpr int64_t kLinkBrokenNs = 2'500'000'000;
+// Log entries that are about to leave were checked against their regions without a new detour.
+constexpr int64_t kDetourNoticeNs = 200'000'000;
 
 ByteWriter NewRelayFrame(uint8_t kind) {
   ByteWriter w;
@@ -34,6 +37,16 @@ bool ReadRelayedNode(ByteReader* in, kv::NodeId* node) {
 }
 
 }  // namespace
+
+std::string_view WithoutDetour(std::string_view frame) {
+  ByteReader in(frame);
+  uint8_t version = 0;
+  uint8_t kind = 0;
+  uint8_t urgency = 0;
+  kv::NodeId other;
+  if (!in.U8(&version) || !in.U8(&kind) || !ReadRelayedNode(&in, &other)) return frame;
+  return kind == kForwardedFrame || (kind == kForwardFrame && in.U8(&urgency)) ? in.rest() : frame;
+}
 
 void Relay::SetHandler(Handler handler) {
   handler_ = std::move(handler);
@@ -54,9 +67,16 @@ kv::NodeId Relay::DetourTo(kv::NodeId peer) const {
   return link == links_.end() ? kv::NodeId() : link->second.via;
 }
 
+bool Relay::DetourTakesBulk(kv::NodeId peer) const {
+  absl::MutexLock lock(&mu_);
+  const auto link = links_.find(peer);
+  return link != links_.end() && context_.clock->MonotonicNs() >= link->second.bulk_from_ns;
+}
+
 bool Relay::Send(kv::NodeId to, kv::Urgency urgency, std::string frame) {
   const kv::NodeId via = DetourTo(to);
   if (!via.valid()) return context_.transport->Send(to, urgency, std::move(frame));
+  if (urgency == kv::Urgency::kBulk && !DetourTakesBulk(to)) return false;
   ByteWriter w = NewRelayFrame(kForwardFrame);
   w.Varint(to.value());
   w.U8(static_cast<uint8_t>(urgency));
@@ -153,11 +173,20 @@ void Relay::OnLost(kv::NodeId peer) {
   Reroute();
 }
 
+bool Relay::IsInThirdRegion(kv::NodeId via, kv::NodeId to) const {
+  const std::string region = context_.region_of(via);
+  return region != context_.region_of(context_.self) && region != context_.region_of(to);
+}
+
 kv::NodeId Relay::FindDetour(kv::NodeId to, kv::NodeId current, int64_t now_ns) const {
+  const auto rank = [&](kv::NodeId via) {
+    return std::pair(!IsInThirdRegion(via, to), via == current);
+  };
   kv::NodeId found;
   for (const auto& [peer, link] : links_) {
     const bool works = link.is_up && now_ns - link.confirmed_ns <= kLinkBrokenNs;
-    if (works && link.reaches.contains(to) && (!found.valid() || peer == current)) found = peer;
+    if (!works || !link.reaches.contains(to)) continue;
+    if (!found.valid() || rank(peer) > rank(found)) found = peer;
   }
   return found;
 }
@@ -174,8 +203,10 @@ void Relay::Reroute() {
       detours += via.valid() ? 1 : 0;
       const kv::NodeId before = std::exchange(link.via, via);
       if (via == before) continue;
+      context_.on_detour(peer, via);
       if (is_broken && before.valid()) lost.push_back(peer);
       if (via.valid()) {
+        link.bulk_from_ns = now_ns + (IsInThirdRegion(via, peer) ? kDetourNoticeNs : 0);
         LOG_WARN("relay: a link is broken, frames take a detour peer=n{} via=n{}", peer.value(),
                  via.value());
       } else {

@@ -5,7 +5,8 @@
 // Once a second each node tells every peer, always directly, whom it hears, and which of those hear
 // it too. A link is broken if the peer has not confirmed for a while that it hears this node, so
 // both ends notice a link that works one way only. Everything above this layer, Raft included, sees
-// a peer that is merely farther away. A frame takes one detour at most.
+// a peer that is merely farther away. A frame takes one detour at most, within the regions of its
+// two ends if it can.
 //
 // Nodes of release 0.4 know none of these frames, so they are sent only from cluster format 8 on.
 // Thread-safe.
@@ -31,6 +32,9 @@
 
 namespace steno::server {
 
+// The frame inside one that is on a detour; any other frame as it is.
+std::string_view WithoutDetour(std::string_view frame);
+
 class Relay final : public kv::Transport {
  public:
   // The pointers outlive the relay.
@@ -42,6 +46,9 @@ class Relay final : public kv::Transport {
     std::function<std::vector<kv::NodeId>()> peers;
     // Whether this node knows that all nodes understand the relay's frames.
     std::function<bool()> is_allowed;
+    // These two must not call the relay. `via` is invalid when the detour ends.
+    std::function<std::string(kv::NodeId node)> region_of;
+    std::function<void(kv::NodeId peer, kv::NodeId via)> on_detour;
   };
 
   explicit Relay(Context context) : context_(std::move(context)) {}
@@ -63,6 +70,7 @@ class Relay final : public kv::Transport {
     bool is_up = false;            // confirmed, and no connection was lost since
     std::set<kv::NodeId> reaches;  // in both directions, by its last report
     kv::NodeId via;                // none: frames go directly
+    int64_t bulk_from_ns = 0;      // the detour takes no bulk frames before then
   };
 
   void Tick() ABSL_LOCKS_EXCLUDED(mu_);
@@ -75,7 +83,9 @@ class Relay final : public kv::Transport {
   void Reroute() ABSL_LOCKS_EXCLUDED(mu_);
   kv::NodeId FindDetour(kv::NodeId to, kv::NodeId current, int64_t now_ns) const
       ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  bool IsInThirdRegion(kv::NodeId via, kv::NodeId to) const;
   kv::NodeId DetourTo(kv::NodeId peer) const ABSL_LOCKS_EXCLUDED(mu_);
+  bool DetourTakesBulk(kv::NodeId peer) const ABSL_LOCKS_EXCLUDED(mu_);
 
   const Context context_;
   Handler handler_;

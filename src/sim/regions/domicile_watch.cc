@@ -12,6 +12,7 @@
 #include "kv/storage/mvcc_key.h"
 #include "kv/storage/snapshot.h"
 #include "kv/store/messenger.h"
+#include "server/cluster/relay.h"
 
 namespace steno::sim {
 namespace {
@@ -34,7 +35,8 @@ std::optional<kv::Key> FirstStoredKey(const storage::Engine& engine, const kv::S
 }  // namespace
 
 void DomicileWatch::ObserveNetwork() {
-  network_->Observe([this](kv::NodeId to, std::string_view frame) { OnFrame(to, frame); });
+  network_->Observe(
+      [this](kv::NodeId to, std::string_view frame) { OnFrame(to, server::WithoutDetour(frame)); });
 }
 
 void DomicileWatch::Confine(kv::TablespaceId tablespace, Regions regions) {

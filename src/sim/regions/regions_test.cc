@@ -232,6 +232,39 @@ TEST_F(ConfinedRows, NoneIsWrittenOutsideOnceTheRegionsAreNarrowed) {
   checks_.watch().LookAtEngines();
 }
 
+// The leaseholder is cut off from both followers, so that only node 2 can relay.
+TEST_F(ConfinedRows, TheyTakeNoDetourOutside) {
+  Wait(5 * kNsPerSecond);
+  const kv::RangeInfo range = RangeOf(eu_);
+  for (const kv::NodeId node : range.replicas) {
+    if (node == range.leaseholder) continue;
+    network_.Cut(node, range.leaseholder);
+    network_.Cut(range.leaseholder, node);
+  }
+  Wait(6 * kNsPerSecond);
+  EXPECT_EQ(cluster_.node(SimCluster::machine(range.leaseholder)).relayed_peers(), 2U);
+  for (const int n : cluster_.members()) Must(n, "UPDATE t SET n = n + 1 WHERE id = 1");
+  EXPECT_NE(RangeOf(eu_).leaseholder, range.leaseholder);
+  network_.MendAll();
+  EXPECT_THAT(Convergence(&scheduler_, &cluster_).WaitForPlacement(), testing::IsEmpty());
+}
+
+TEST_F(ConfinedRows, TheyTakeADetourInside) {
+  // Node 2 has a lower id than node 3, and could relay too.
+  network_.Cut(SimCluster::id(0), SimCluster::id(1));
+  network_.Cut(SimCluster::id(1), SimCluster::id(0));
+  Wait(6 * kNsPerSecond);
+  Must(0, "UPDATE t SET n = 1");
+  Wait(2 * kNsPerSecond);
+  std::set<uint64_t> applied;
+  for (const int n : {0, 1, 3}) {
+    for (const store::RangeStatus& status : cluster_.Statuses(n)) {
+      if (status.range == RangeOf(eu_).id) applied.insert(status.applied);
+    }
+  }
+  EXPECT_THAT(applied, testing::SizeIs(1));
+}
+
 TEST_F(ConfinedRows, TheWatchFindsThemOutside) {
   Must(0, "ALTER TABLESPACE eu SET (regions = 'r0,r1')");
   Must(0, "UPDATE t SET n = 1");

@@ -29,11 +29,18 @@ void ReportLostEntries(const range::Replica& leader, const raft::Ready& ready,
   }
 }
 
-// The node may have been restarted in another region, with a store that it has emptied.
 bool StaysInRegions(const StoreParts& parts, const range::RangeDescriptor& descriptor,
                     const raft::Message& message, kv::NodeId to) {
-  return descriptor.goal.regions.empty() || message.entries.empty() ||
-         descriptor.MaySendRowsTo(message.to, parts.options.messenger->ConfirmedRegionOf(to));
+  if (descriptor.goal.regions.empty()) return true;
+  Messenger& messenger = *parts.options.messenger;
+  if (messenger.DetoursOutside(descriptor.goal, to)) {
+    // Votes and answers would keep a leader that cannot commit. Its heartbeats still go, because
+    // they wake the quiescent followers that must replace it.
+    return raft::FromLeader(message.type) && message.entries.empty();
+  }
+  // The node may have been restarted in another region, with a store that it has emptied.
+  return message.entries.empty() ||
+         descriptor.MaySendRowsTo(message.to, messenger.ConfirmedRegionOf(to));
 }
 
 }  // namespace

@@ -33,6 +33,13 @@ bool MayOverlapOnDisk(const ReplicaSet& replicas, kv::RangeId range, const kv::S
   });
 }
 
+bool MaySendSnapshot(Messenger* messenger, const range::RangeDescriptor& descriptor,
+                     raft::ReplicaId replica, kv::NodeId to) {
+  return descriptor.goal.regions.empty() ||
+         (descriptor.MaySendRowsTo(replica, messenger->ConfirmedRegionOf(to)) &&
+          !messenger->DetoursOutside(descriptor.goal, to));
+}
+
 }  // namespace
 
 SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marker, Rng rng)
@@ -43,10 +50,8 @@ SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marke
 
 void SnapshotExchange::Send(range::Replica* replica, const raft::Message& request, kv::NodeId to) {
   replica->TryWriteDeferred();
-  const range::RangeDescriptor& descriptor = replica->descriptor();
   const bool stays_in_regions =
-      descriptor.goal.regions.empty() ||
-      descriptor.MaySendRowsTo(request.to, parts_.options.messenger->ConfirmedRegionOf(to));
+      MaySendSnapshot(parts_.options.messenger, replica->descriptor(), request.to, to);
   // While the engine lacks deferred writes, it holds no state to send. Raft asks again.
   if (!to.valid() || replica->defers_writes() || senders_.StreamsTo(to) >= kStreamsMax ||
       WillSplitItself(*replica, request.to) || !stays_in_regions) {
@@ -81,7 +86,15 @@ bool SnapshotExchange::WillSplitItself(const range::Replica& leader, raft::Repli
 
 void SnapshotExchange::OnAck(kv::NodeId from, const SnapshotAck& ack) {
   range::Replica* const replica = parts_.replicas.Find(ack.range);
-  auto status = senders_.OnAck(from, ack, parts_.NowNs());
+  // An ack lets more chunks go. Since the first one, the goal or the way may have changed.
+  SnapshotAck counted = ack;
+  if (replica != nullptr && !replica->descriptor().goal.regions.empty()) {
+    const range::ReplicaDescriptor* const receiver = replica->descriptor().FindNode(from);
+    counted.accepted =
+        ack.accepted && receiver != nullptr &&
+        MaySendSnapshot(parts_.options.messenger, replica->descriptor(), receiver->id, from);
+  }
+  auto status = senders_.OnAck(from, counted, parts_.NowNs());
   if (replica != nullptr && status.has_value()) replica->Step(*std::move(status));
 }
 

@@ -102,10 +102,18 @@ struct EvaluationTable {
   }
 };
 
+// A sequence's value is no row: its key is a bare index prefix. A recovery must advance it to end.
 bool AddsRows(const kv::Request& request) {
-  return std::holds_alternative<kv::CommitRequest>(request) ||
-         std::holds_alternative<kv::StageRequest>(request) ||
-         std::holds_alternative<kv::BulkWriteRequest>(request);
+  const auto is_row = [](const kv::Write& write) {
+    return kv::keys::IndexPrefixOf(write.key).size() < write.key.size();
+  };
+  if (const auto* commit = std::get_if<kv::CommitRequest>(&request)) {
+    return std::ranges::any_of(commit->writes, is_row);
+  }
+  if (const auto* stage = std::get_if<kv::StageRequest>(&request)) {
+    return std::ranges::any_of(stage->writes, is_row);
+  }
+  return std::holds_alternative<kv::BulkWriteRequest>(request);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "kv/store/policies/placement_agent.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "base/log.h"
@@ -30,6 +31,15 @@ bool HasFlushedDescriptor(const storage::Engine& engine, const range::RangeDescr
   const auto read =
       engine.GetFlushed(storage::Cf::kLocal, kv::keys::RangeDescriptor(descriptor.id));
   return read.ok() && *read == descriptor.Encode();
+}
+
+// A node checks its region against these when it starts, before it replays its log.
+bool HasFlushedRegions(const storage::Engine& engine, const range::RangeDescriptor& descriptor) {
+  const auto read =
+      engine.GetFlushed(storage::Cf::kLocal, kv::keys::RangeDescriptor(descriptor.id));
+  if (!read.ok() || !read->has_value()) return false;
+  const std::optional<range::RangeDescriptor> flushed = range::RangeDescriptor::Decode(**read);
+  return flushed.has_value() && flushed->goal.regions == descriptor.goal.regions;
 }
 
 kv::NodeId PartnerOf(const cluster::Order& order, const StoreOptions& options) {
@@ -110,7 +120,10 @@ void PlacementAgent::AddReplicas(cluster::StoreReport* report) {
   const std::vector<range::Replica*>& all = parts_.replicas.all();
   for (size_t i = 0; i < std::min(all.size(), kHeldInTurn); ++i) {
     const range::Replica& replica = *all[next_held_++ % all.size()];
-    if (replica.initialized()) report->held.push_back(HeldOf(replica));
+    if (!replica.initialized()) continue;
+    report->held.push_back(HeldOf(replica));
+    const bool is_confined = !replica.descriptor().goal.regions.empty();
+    if (is_confined && !HasFlushedRegions(*parts_.options.engine, replica.descriptor())) flush_();
   }
   report->replicas = static_cast<uint32_t>(all.size());
 }

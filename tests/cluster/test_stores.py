@@ -115,11 +115,12 @@ class StoresTest(unittest.TestCase):
             self.node.sql(definition)
 
     def test_tables_move_to_a_tablespace_after_finalizing(self) -> None:
+        self.node.environment["STENO_REGION"] = "eu"
         self.check_opens_whole("format6.tar.xz")
         self.node.sql("ALTER TABLE account SET TABLESPACE named")  # is ignored
         subprocess.run([c.binary(), "cluster", "finalize", "--insecure", f"--host={self.node.rpc}"],
                        capture_output=True, timeout=60, check=True)
-        self.node.sql("CREATE TABLESPACE named")
+        self.node.sql("CREATE TABLESPACE named WITH (home = 'eu')")
         self.node.sql("ALTER TABLE ALL IN TABLESPACE pg_default SET TABLESPACE named")
         self.assertEqual("named", self.node.sql(
             "SELECT DISTINCT tablespace FROM pg_tables WHERE schemaname = 'public'"))

@@ -10,6 +10,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "kv/api/tablespace_records.h"
+#include "sql/expr/function_host.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -121,6 +122,10 @@ constexpr char kPlannerGoesOn[] =
 
 Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context) {
   constexpr int kLooksMax = 50;
+  // A node tells the planner its --region only once it knows that the cluster is finalized.
+  constexpr int kLooksForRegionsMax = 30;
+  const bool expects_regions =
+      !context->eval->session->setting("steno.region").value_or("").empty();
   constexpr int64_t kPauseUs = 100'000;
   const kv::Span first_key = {kv::keys::kGlobalMin, kv::keys::kGlobalMin + '\0'};
   const auto first = co_await context->db->Ranges(first_key);
@@ -129,15 +134,17 @@ Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context
     const auto records = co_await kv::ReadNodeRecords(context->db);
     if (!records.has_value()) co_return FromKvError(records.error());
     const auto is_recorded = [&records](kv::NodeId node) { return records->contains(node); };
-    if (look < kLooksMax && !std::ranges::all_of(first->front().replicas, is_recorded)) {
-      CO_RETURN_IF_ERROR(co_await context->host->Pause(kPauseUs));
-      continue;
-    }
     std::vector<std::string> localities;
     for (const auto& [node, record] : *records) {
       if (record.status == kv::NodeStatus::kActive) localities.push_back(record.locality);
     }
-    co_return localities;
+    const auto lacks_region = [](const std::string& tiers) { return kv::RegionOf(tiers).empty(); };
+    const bool awaits_record =
+        look < kLooksMax && !std::ranges::all_of(first->front().replicas, is_recorded);
+    const bool awaits_region = expects_regions && look < kLooksForRegionsMax &&
+                               std::ranges::any_of(localities, lacks_region);
+    if (!awaits_record && !awaits_region) co_return localities;
+    CO_RETURN_IF_ERROR(co_await context->host->Pause(kPauseUs));
   }
 }
 

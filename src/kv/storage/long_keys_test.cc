@@ -71,7 +71,7 @@ TEST(LongKeys, BoundOneFileHoweverOftenTheyAreFlushed) {
   for (const Cf cf : {Cf::kData, Cf::kLocal}) {
     MemoryDisk disk;
     auto engine = RocksEngine::Open(
-        {.dir = "/s", .memory_disk = &disk, .long_keys_bytes = 9 * kBoundKeyBytes});
+        {.dir = "/s", .memory_disk = &disk, .long_keys_bytes = 21 * kBoundKeyBytes});
     ASSERT_TRUE(engine.ok()) << engine.status();
     for (int i = 0; i < 20; ++i) {
       FlushLongKey(engine->get(), cf, i);

@@ -118,8 +118,9 @@ void EncloseLongKeys(WriteBatch* batch) {
 }
 
 int64_t LongFileBounds::MemoryBytes(rocksdb::DB* db) {
-  // In the file's metadata, the old and the new version of the tree, and a compaction's inputs.
-  constexpr int64_t kCopies = 4;
+  // Four in the files' metadata, the versions of the tree and a compaction's inputs. The rest is
+  // for the bounds of its outputs, which are more, and which the manifest's record copies again.
+  constexpr int64_t kCopies = 10;
   if (stale_.exchange(false)) {
     std::vector<rocksdb::LiveFileMetaData> files;
     db->GetLiveFilesMetaData(&files);

@@ -81,6 +81,14 @@ TEST_F(ReadOnlyTxn, KeepsItsSnapshotWithANodeDownIfItLocksItsTables) {
   ExpectSnapshot();
 }
 
+TEST_F(ReadOnlyTxn, AStaleQueryThatCannotReadTheCatalogReportsItsTimeout) {
+  Sql(2, "SET steno.max_staleness = '1s'");
+  Sql(2, "SET statement_timeout = '1s'");
+  for (const int n : {0, 1}) cluster_.Crash(n, CrashKind::kProcess);
+  Wait(5 * kNsPerSecond);
+  EXPECT_EQ(Sql(2, "SELECT sum(n) FROM a"), "canceling statement due to statement timeout");
+}
+
 TEST_F(ReadOnlyTxn, DoesNotWaitForTheClockOffset) {
   const int64_t began_ns = scheduler_.now_ns();
   EXPECT_EQ(Sql(2, "BEGIN READ ONLY; SELECT sum(n) FROM a; COMMIT"), "0");

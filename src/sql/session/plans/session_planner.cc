@@ -265,6 +265,10 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
 Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(PreparedStatement* statement,
                                                    const std::vector<Datum>* parameters) {
   const SqlStatus planned = co_await EnsurePlan(statement);
+  // It is not retried, so its client would get the error that only asks for a retry.
+  if (!planned.has_value() && planned.error().sqlstate == sqlstate::kQueryCanceled) {
+    co_return planned.error();
+  }
   // A stale catalog may lack what the statement needs, and then nobody knows whether it writes.
   if (!planned.has_value() || statement->plan->has_side_effects) {
     CO_RETURN_IF_ERROR(txn_.RequireFresh());

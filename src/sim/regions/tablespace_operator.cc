@@ -144,6 +144,10 @@ Task<SqlAnswer> TablespaceOperator::Try(SqlConnection* sql, std::string text) {
   if (answer.has_value()) co_return answer;
   const sql::SqlError& error = answer.error();
   ++cluster_->counters()["tablespaces: sqlstate " + error.sqlstate];
+  // A move fills every index, also the unique one that sql_index is still building over duplicates.
+  if (error.sqlstate == sql::sqlstate::kUniqueViolation && text.starts_with("ALTER TABLE items ")) {
+    co_return answer;
+  }
   if (!FaultsCanCause(error.sqlstate) && std::ranges::count(kRefusals, error.sqlstate) == 0) {
     on_violation_(fmt::format("{}: unexpected error {}: {}", text, error.sqlstate, error.message));
   }

@@ -173,6 +173,8 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     if (settled) {
       const kv::Timestamp as_of = txn->read_timestamp();
       Remember(view->scope(), name.first, {*loaded.relation, loaded.version, loaded.access}, as_of);
+    } else if (!changed && view->reads_anew()) {
+      if (const auto gone = Cached(view->scope(), name)) Forget(IdOf(gone->relation));
     }
     view->Provide(name, std::move(loaded));
   }

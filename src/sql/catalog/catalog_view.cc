@@ -174,6 +174,14 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
   const PastAccess* const past = AccessOf(IdOf(relation)).past.get();
   if (past == nullptr || roles->IsSuperuser(scope_.user)) {
     if (may_use(*roles, SchemaOf(relation))) return true;
+    // No guard proves a cached relation that is skipped, and another schema may have the name by
+    // now. A new read of the name comes with a guard for its schema.
+    for (const auto& [name, loaded] : by_name_) {
+      if (!loaded.cached || IdOf(*loaded.relation) != IdOf(relation)) continue;
+      reads_anew_ = true;
+      needed_names_.insert(name);
+      return NeedsLoading();
+    }
     // After a GRANT it would hide what the search path finds next.
     UseRolesVersion(catalog_records::kRoleAdditionsId, roles->stored().extended_at);
     return false;

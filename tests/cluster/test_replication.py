@@ -315,8 +315,8 @@ class ReplicationTest(unittest.TestCase):
             for url in (pg.url, self.steno):
                 r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
             r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p")
-            self.addCleanup(r.rows, self.steno,
-                            f"{alter} DISABLE; {alter} SET (slot_name = NONE); DROP SUBSCRIPTION {self.name}")
+            self.addCleanup(r.rows, self.steno, f"DROP SUBSCRIPTION {self.name}")
+            self.addCleanup(r.rows, self.steno, f"{alter} DISABLE; {alter} SET (slot_name = NONE)")
             r.wait_until_copied(self.steno)
             r.rows(pg.url, "INSERT INTO t VALUES (1)")
             r.wait_until_equal(pg.url, self.steno, "t")

@@ -16,7 +16,7 @@ PLAN_NODES = [
     "Update", "Delete", "Merge", *(f"{node} ({kind})" for node, kinds in _JOINS.items() for kind in kinds),
     "lookup join", "top-N sort", "backward scan", "first row of each key", "partition scan", "init plan",
     "grouping", "upsert", "spill", "primary index", "plain index", "partial index", "expression index",
-    "covering index", "gin index",
+    "covering index", "gin index", "lookup in partitions",
 ]
 METRICS = {"pushdown": "steno_pushdown_pages_total", "forwarded update": "steno_forwarded_updates_total",
            "quick write": "steno_sql_quick_writes_total"}

@@ -52,9 +52,8 @@ class RegionsDemoTest(DemoCase):
         self.expect("Region eu-west is dead[\\s\\S]*now connected", "\\demo kill eu-west")
         self.expect("INSERT 0 1", "INSERT INTO customers VALUES (6, 'Grace', 'Arlington');")
         self.expect(moving.format(6))
-        rows = self.latencies()
-        self.assertEqual(["unavailable"] * 3, rows["read a profile of eu-west"])
-        self.assertRegex(rows["write a local profile"][0], " ms$")
+        self.assertEqual(["unavailable"] * 3, self.latencies()["read a profile of eu-west"])
+        self.expect("UPDATE 1", "UPDATE profiles SET logins = 0 WHERE region = 'us-east';")
         self.expect("no node is up in eu-west", "\\demo connect eu-west")
 
         self.expect("Region eu-west is running", "\\demo restart eu-west")

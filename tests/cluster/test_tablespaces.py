@@ -137,5 +137,53 @@ class TablespacesTest(unittest.TestCase):
                       "CREATE TABLE early (id int) TABLESPACE stuck")
 
 
+class ConfinedStoreTest(unittest.TestCase):
+    """Each test begins with one node in the region a, which has a confined table."""
+
+    def setUp(self):
+        self.cluster = self.enterContext(c.Cluster(nodes=4))
+        self.first = self.cluster.nodes[0]
+        for node in self.cluster.nodes:
+            node.join = self.first.rpc
+        self.first.start("--region=a")
+        c.wait_until(lambda: self.steno(self.first, "init").returncode == 0, c.START_TIMEOUT_S, "init")
+        self.cluster.wait_serving(self.first)
+        self.first.sql("CREATE TABLESPACE inside WITH (regions = 'a')")
+        self.first.sql("CREATE TABLE t (id serial PRIMARY KEY) TABLESPACE inside")
+
+    def steno(self, node, *arguments):
+        return subprocess.run([c.binary(), *arguments, "--insecure", f"--host={node.rpc}"],
+                              capture_output=True, text=True, timeout=90)
+
+    def join(self, node, region):
+        node.start(f"--region={region}")
+        self.cluster.wait_serving(node)
+
+    def test_it_starts_in_no_other_region(self):
+        c.wait_until(lambda: any(self.first.store.rglob("*.sst")), 30, "a flush")
+        self.first.stop()
+        self.first.start("--region=b")
+        self.assertEqual(1, self.first.wait())
+        self.assertIn("must stay in a", self.first.log_text())
+        self.join(self.first, "a")
+
+    def test_a_recovery_ends_without_its_region(self):
+        _, survivor, other, successor = self.cluster.nodes
+        self.join(survivor, "b")
+        self.join(other, "b")
+        voters = "SELECT cardinality(voters) FROM steno.ranges WHERE range_id = 1"
+        c.wait_until(lambda: survivor.sql(voters) == "3", c.START_TIMEOUT_S, "three voters")
+        self.first.kill()
+        applied = self.steno(survivor, "debug", "recover", "--apply")
+        self.assertEqual(0, applied.returncode, applied.stdout + applied.stderr)
+        with self.assertRaises(c.SqlError):
+            survivor.sql("SET statement_timeout = '1s'; INSERT INTO t VALUES (1)")
+        successor.join = survivor.rpc
+        self.join(successor, "a")
+        violation = "SELECT violation LIKE 'too few%' FROM steno.ranges WHERE tablespace = 'inside'"
+        c.wait_until(lambda: survivor.sql(violation) == "t", c.START_TIMEOUT_S, "a move into a")
+        self.assertGreater(int(survivor.sql("INSERT INTO t DEFAULT VALUES RETURNING id")), 1000)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -135,6 +135,7 @@ class Demo {
     std::erase_if(nodes,
                   [&](const DemoNode& node) { return node.id == 0 || node.region != region; });
     std::vector<uint32_t> ids;
+    ids.reserve(nodes.size());
     for (const DemoNode& node : nodes) ids.push_back(node.id);
     if (verb == "kill") {
       RETURN_IF_ERROR(cluster_.Kill(ids));

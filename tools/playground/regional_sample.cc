@@ -114,6 +114,7 @@ std::vector<std::string> LatenciesFrom(const LocalCluster* cluster, std::string_
 absl::Status CreateRegionalSample(const LocalCluster& cluster) {
   // Each statement waits for replicas to move, so they run side by side.
   std::vector<std::future<absl::Status>> created;
+  created.reserve(std::size(kSampleTablespaces));
   for (const char* sql : kSampleTablespaces) {
     created.push_back(std::async(std::launch::async,
                                  [&cluster, sql] { return RunSampleStatement(cluster, sql); }));
@@ -132,6 +133,7 @@ std::string MeasureLatencies(const LocalCluster& cluster) {
     out += fmt::format("{:>13}", region);
   }
   std::vector<std::vector<std::string>> columns;
+  columns.reserve(measuring.size());
   for (auto& column : measuring) columns.push_back(column.get());
   for (size_t row = 0; row < kLatencyProbes.size(); ++row) {
     out += fmt::format("\n{:<25}", kLatencyProbes[row].name);

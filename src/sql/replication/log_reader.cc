@@ -23,6 +23,14 @@ std::unique_ptr<kv::Txn> BeginLogRead(kv::Db* db, kv::Timestamp at) {
   return db->Begin({.label = "change stream", .read_only = true, .as_of = at});
 }
 
+// For a read that began at the present. If its node then stood still for longer than steno.gc_ttl,
+// that time has been collected. The log has not, so this must not make a slot count as lost.
+SqlError RetryIfCollected(SqlError error) {
+  if (error.sqlstate != kHistoryGoneState) return error;
+  return errors::Make("40001", "reading the change stream was held up for longer than steno.gc_ttl")
+      .WithHint("Nothing is lost. Read the slot again.");
+}
+
 Task<SqlStatus> ScanAt(kv::Db* db, kv::Span span, kv::Timestamp at, RowVisitor visit) {
   const std::unique_ptr<kv::Txn> txn = BeginLogRead(db, at);
   const auto read = co_await kv::ScanAll(txn.get(), std::move(span), std::move(visit));
@@ -35,7 +43,7 @@ Task<SqlResult<LogState>> ReadStateReaching(kv::Db* db, DescriptorId database, k
   const std::unique_ptr<kv::Txn> txn = BeginLogRead(db, at);
   const auto state = co_await GetLogState(txn.get(), database, /*lock=*/false);
   co_await txn->Rollback();
-  CO_RETURN_IF_ERROR(state);
+  if (!state.has_value()) co_return RetryIfCollected(state.error());
   if (state->has_value() && (*state)->released <= after) co_return **state;
   co_return FeedError({.kind = kv::ErrorKind::kHistoryGone,
                        .message = "the operation log does not reach back so far"});
@@ -108,7 +116,7 @@ Task<SqlResult<kv::ChangePage>> LogScanner::Read(kv::Span span, bool resumes, kv
   const std::unique_ptr<kv::Txn> txn = BeginLogRead(db_, now);
   const auto scanned = co_await txn->Scan(span, kv::ScanOptions());
   co_await txn->Rollback();
-  if (!scanned.has_value()) co_return FromKvError(scanned.error());
+  if (!scanned.has_value()) co_return RetryIfCollected(FromKvError(scanned.error()));
   kv::Key first_unread = scanned->resume.value_or(span.end);
   for (size_t i = 0; i < scanned->rows.rows.size(); ++i) {
     const kv::Timestamp commit = scanned->rows.rows[i].version;
@@ -150,8 +158,10 @@ Task<SqlResult<std::vector<kv::Change>>> ReadCatalogVersions(kv::Db* db, kv::Tim
 Task<SqlResult<std::vector<kv::Change>>> ReadCatalogUndo(kv::Db* db, DescriptorId database,
                                                          kv::Timestamp after, kv::Timestamp upto) {
   CO_ASSIGN_OR_RETURN(const LogState state, co_await ReadStateReaching(db, database, after, upto));
-  CO_ASSIGN_OR_RETURN(std::vector<kv::Change> changes,
-                      co_await ReadCatalogVersions(db, std::max(after, state.archived), upto));
+  // If these are gone without a copy, the next maintenance raises `released`.
+  auto versions = co_await ReadCatalogVersions(db, std::max(after, state.archived), upto);
+  if (!versions.has_value()) co_return RetryIfCollected(versions.error());
+  std::vector<kv::Change> changes = *std::move(versions);
   kv::Span copies{CatalogUndoPrefix(database, after.Next()),
                   CatalogUndoPrefix(database, upto.Next())};
   RowVisitor add = [&changes, prefix = copies.start.size()](kv::KeyView key,
@@ -161,7 +171,8 @@ Task<SqlResult<std::vector<kv::Change>>> ReadCatalogUndo(kv::Db* db, DescriptorI
     CHECK(DecodeUint64(&key, &commit));
     changes.push_back({kv::Key(key), kv::Timestamp(commit), std::string(value), {}});
   };
-  CO_RETURN_IF_ERROR(co_await ScanAt(db, std::move(copies), upto, std::move(add)));
+  const SqlStatus scanned = co_await ScanAt(db, std::move(copies), upto, std::move(add));
+  if (!scanned.has_value()) co_return RetryIfCollected(scanned.error());
   std::ranges::sort(changes, {}, &kv::Change::ts);
   co_return changes;
 }
@@ -171,9 +182,10 @@ Task<SqlResult<CatalogEntries>> ReadCatalogAt(kv::Db* db, DescriptorId database,
   if (entries.has_value() || entries.error().sqlstate != kHistoryGoneState) co_return entries;
   const kv::Timestamp now = db->Now();
   CO_ASSIGN_OR_RETURN(const auto undo, co_await ReadCatalogUndo(db, database, at, now));
-  CO_ASSIGN_OR_RETURN(CatalogEntries undone, co_await ScanCatalog(db, now));
+  SqlResult<CatalogEntries> undone = co_await ScanCatalog(db, now);
+  if (!undone.has_value()) co_return RetryIfCollected(undone.error());
   for (size_t i = undo.size(); i-- > 0;) {
-    SetCatalogEntry(undo[i].key, undo[i].old_value.value_or(""), &undone);
+    SetCatalogEntry(undo[i].key, undo[i].old_value.value_or(""), &*undone);
   }
   co_return undone;
 }

@@ -198,11 +198,13 @@ class ShellTest(unittest.TestCase):
         self.assertEqual((3, ""), (ran.returncode, ran.stdout))
 
     def test_an_interrupt_ends_a_script(self):
-        path = self.file(b"DO $$BEGIN RAISE NOTICE 'runs'; PERFORM pg_sleep(30); END$$;\nSELECT 1;")
+        path = self.file(b"SELECT pg_sleep(30) AS interrupted;\nSELECT 1;")
+        sleeps = ("SELECT count(*) FROM pg_stat_activity WHERE state = 'active'"
+                  " AND query LIKE 'SELECT pg_sleep(30) AS interrupted%'")
         with subprocess.Popen(command("-v", "ON_ERROR_STOP=off", "-f", path), text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
-            assert process.stderr is not None
-            self.assertIn("runs", process.stderr.readline())
+            c.wait_until(lambda: self.shell("-At", "-c", sleeps).stdout == "1\n", 20,
+                         "the script's first statement")
             process.send_signal(signal.SIGINT)
             out, _ = process.communicate(timeout=60)
         self.assertEqual(3, process.returncode)

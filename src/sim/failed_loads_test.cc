@@ -110,7 +110,7 @@ TEST_F(FailedLoads, IncludeARestoreOnceTheClusterIsUsed) {
 }
 
 TEST_F(FailedLoads, IncludeTheRowsOfARestoreInOtherTablespaces) {
-  // The ids begin anew in each tablespace.
+  // The ids restart in each tablespace.
   static constexpr sql::TableKeyId kTables[] = {{16400, kRestoredTable},
                                                 {16401, kRestoredTable - 1}};
   const auto interrupted = [](server::BackupService* backups) -> Task<void> {

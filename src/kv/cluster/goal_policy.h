@@ -18,7 +18,7 @@ struct GoalPolicy {
   // Sets the range's goal. The one in its descriptor stands if that is newer than the records, or
   // if the range has yet to be split.
   // A recovery may lose records or their last versions, so a range also keeps its regions until a
-  // record is written anew or, without a record, until its tablespace is known to be empty.
+  // record is rewritten or, without a record, until its tablespace is known to be empty.
   void Assign(RangeFacts* range) const;
   // Returns the range's tablespace if that has no record, and may have had one with regions.
   std::optional<kv::TablespaceId> OrphanOf(const range::RangeDescriptor& range) const;

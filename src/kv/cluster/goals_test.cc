@@ -377,7 +377,7 @@ TEST(Goals, AnyClusterComesToRestAndMeetsEveryMeetableGoal) {
         if (rng.Chance(2, 3)) goal = RandomGoal(sizes.size(), &rng);
         model.Alter(&range, goal);
       }
-      // The first goals are replaced while their moves are under way.
+      // The first goals are replaced while their moves are in progress.
       const bool rests = model.Run(phase == 0 ? 5 : 2000, /*failure_percent=*/20);
       if (phase == 0) continue;
       ASSERT_TRUE(rests);

@@ -68,12 +68,12 @@ struct RangeDescriptor {
   // Its tablespace's goal, after Or(), and when the planner read that. No older goal replaces it.
   kv::PlacementGoal goal = {};
   kv::Timestamp goal_as_of = {};
-  // A recovery has made it anew without knowing its goal, so it takes no rows until it is placed.
+  // A recovery has recreated it without knowing its goal, so it takes no rows until it is placed.
   bool unplaced = false;
 
   const ReplicaDescriptor* Find(raft::ReplicaId id) const;
   const ReplicaDescriptor* FindNode(kv::NodeId node) const;
-  // The first arriving replica, so null unless a move is under way. It skips non-voters.
+  // The first arriving replica, so null unless a move is in progress. It skips non-voters.
   const ReplicaDescriptor* FindLearner() const;
   bool MayRunIn(const ReplicaDescriptor& replica, std::string_view region) const {
     return replica.outside || goal.Allows(region);

@@ -17,7 +17,7 @@ using StayingNodes = std::map<kv::NodeId, std::string>;
 // Whether the goal's regions have too few nodes for the range. It then keeps voters on nodes that
 // are lost, leaving or outside.
 bool LacksNodes(const range::RangeDescriptor& descriptor, const StayingNodes& nodes);
-// Whether the range has all the voters that it can get, and no change is under way. `holders` have
+// Whether the range has all the voters that it can get, and no change is running. `holders` have
 // a replica with this descriptor.
 bool HasItsReplicas(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& holders,
                     const StayingNodes& nodes);

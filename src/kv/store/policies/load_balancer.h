@@ -57,7 +57,7 @@ class LoadBalancer {
  private:
   bool HasOtherLeaders() const;
   std::optional<cluster::Gateway> GatewayOf(kv::RangeId range) const;
-  // The ranges that could be transferred. Nothing while a transfer is under way.
+  // The ranges that could be transferred. Nothing while a transfer is in progress.
   std::optional<std::vector<cluster::LedRange>> LedRanges(absl::FunctionRef<void(kv::RangeId)> sync,
                                                           range::LeaseNodeLookup node_of);
   // Transfers the ranges, and counts that for the next choice.

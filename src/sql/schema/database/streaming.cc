@@ -211,7 +211,7 @@ Task<SqlStatus> UnmarkIfKeptOutOfLog(TableDescriptor* table, SchemaContext* cont
   co_return SqlStatus();
 }
 
-// It takes no table locks, so a writer that is under way fails its commit, as after any new mark.
+// It takes no table locks, so a concurrent writer fails its commit, as after any new mark.
 // Its commit validates this scan, and a mark's validates the tablespace, so no mark is missed.
 Task<SqlStatus> UnmarkAllKeptOutOfLog(SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto snapshot, co_await context->catalog->LoadSnapshot(context->txn));

@@ -124,9 +124,34 @@ std::vector<Scenario> SpecialScenarios() {
   };
 }
 
+// The routes "record last", and "exact" if it travels with its checks.
+std::vector<Scenario> RouteScenarios() {
+  return {
+      {.name = "record last",
+       .txns = {{{0, 1}, kX | kY, 1, 1}, {{1, 0}, kX | kY, 1, 2}},
+       .parallel = true,
+       .lease_changes = 1,
+       .record_last = true},
+      {.name = "record last, old requests",
+       .txns = {{{0}, kX | kY, 1, 1}, {{1}, 0, 1, 3}},
+       .parallel = true,
+       .recoverers = 2,
+       .expiry = true,
+       .gives_up = true,
+       .late_intents = true,
+       .record_last = true},
+      {.name = "checks in one proposal",
+       .txns = {{.reads = {0, 1}, .writes = kX, .checks_with = 0}, {{0}, kY | kZ, 1, 3}},
+       .parallel = true,
+       .single = true,
+       .expiry = true},
+  };
+}
+
 std::vector<Scenario> AllScenarios() {
   std::vector<Scenario> all = Scenarios();
   for (Scenario& scenario : SpecialScenarios()) all.push_back(std::move(scenario));
+  for (Scenario& scenario : RouteScenarios()) all.push_back(std::move(scenario));
   return all;
 }
 
@@ -204,6 +229,14 @@ const Mistake kMistakes[] = {
     {"reads look past what has not committed", &Rules::only_committed, "two writers"},
     {"an intent settled in passing leaves no trace", &Rules::leaves_trace, "two writers"},
     {"one range's clock stands for others", &Rules::narrow_by_range, "clocks"},
+    {"a deciding record goes with the intents", &Rules::record_follows_intents, "record last"},
+    {"a late record follows an unrecorded abort", &Rules::tombstone, "record last"},
+    {"one proposal does not wait for its checks", &Rules::checks_gate_single,
+     "checks in one proposal"},
+    {"one proposal ignores an aborted record", &Rules::abort_refuses_single,
+     "checks in one proposal"},
+    {"one proposal's failed check is told at once", &Rules::failed_check_asks,
+     "checks in one proposal"},
 };
 
 // Transactions lock row a, read one, write one.

@@ -41,7 +41,7 @@ void CommitModel::Emit(Step step, const State& state, Successors* out) const {
 void CommitModel::Forget(State* state, int i) const {
   TxnState& txn = state->txns[i];
   const bool final = txn.record == Record::kCommitted || txn.record == Record::kAborted;
-  if (txn.expired || (final && rules.keep_until_expired)) {
+  if (txn.expired || (final && rules.keep_until_expired && rules.abort_refuses_single)) {
     txn.stage_sent = 0;
     txn.finalize_sent = txn.abort_sent = 0;
   }
@@ -258,7 +258,7 @@ void CommitModel::Refresh(const State& state, int i, Successors* out) const {
 
 void CommitModel::Send(State* state, int i) const {
   TxnState& txn = state->txns[i];
-  txn.stage_sent |= Bit(txn.ts);
+  if (!scenario.record_last || !rules.record_follows_intents) txn.stage_sent |= Bit(txn.ts);
   txn.phase = Phase::kWriting;
   txn.stage_confirmed = txn.refused = txn.floor = 0;
   if (rules.rewrite_all) txn.standing = 0;
@@ -270,7 +270,7 @@ void CommitModel::Send(State* state, int i) const {
 // be told at once. Otherwise one of them still might, until the record says that it has failed.
 void CommitModel::Fail(State* state, int i, bool refused) const {
   TxnState& txn = state->txns[i];
-  txn.abort_sent = !OneProposal(*state, i);
+  txn.abort_sent = !OneProposal(*state, i) || !refused;
   if (!rules.record_resolves) txn.aborted = true;
   txn.phase = Phase::kDeciding;
   if (!refused && rules.record_tells_failure) return;
@@ -283,6 +283,11 @@ void CommitModel::Commit(const State& state, int i, Successors* out) const {
   const TxnState& now = state.txns[i];
   if (now.phase == Phase::kDone) return;
   if (now.commits) Learn(state, i, out);
+  if (scenario.record_last && now.phase == Phase::kWriting && now.standing == PlanOf(i).writes) {
+    State next = state;
+    next.txns[i].stage_sent |= Bit(now.ts);
+    Emit({"sends its record", i, -1, now.ts}, next, out);
+  }
   if (now.phase == Phase::kWriting && now.stage_confirmed && now.standing == PlanOf(i).writes) {
     State next = state;
     TxnState& txn = next.txns[i];
@@ -489,7 +494,9 @@ void CommitModel::Single(const State& state, int i, int ts, Successors* out) con
   State next = state;
   TxnState& txn = next.txns[i];
   if (TornBySplit(state, i)) return;  // refused as misrouted, whenever it comes
-  if (txn.expired || txn.record != Record::kNone) return;
+  const bool ignores_abort = txn.record == Record::kAborted && !rules.abort_refuses_single;
+  if (txn.expired || (txn.record != Record::kNone && !ignores_abort)) return;
+  if (ts == txn.checks_at && txn.unchecked != 0 && rules.checks_gate_single) return;
   int at_ts = ts;
   for (int at = 0; at < kKeysMax; ++at) {
     if (!Has(PlanOf(i).writes, at)) continue;

@@ -62,6 +62,10 @@ struct Rules {
   bool only_committed = true;         // ... but looks past those whose transactions have committed
   bool leaves_trace = true;     // who settles an intent in passing leaves what recovery counts
   bool narrow_by_range = true;  // a range's clock narrows the uncertainty in that range alone
+
+  bool record_follows_intents = true;  // a record that decides alone is staged after all intents
+  bool checks_gate_single = true;      // one proposal waits for the checks that travel with it
+  bool abort_refuses_single = true;    // ... and an aborted record refuses it
 };
 
 struct Plan {
@@ -69,7 +73,7 @@ struct Plan {
   int writes = 0;          // set of keys; the record is at the lowest
   int from = 1, to = 1;    // read timestamps to try
   bool ahead = false;      // with clocks: the gateway's is ahead by max_offset
-  int checks_with = -1;    // it stages later, and its checks travel with this key's intent
+  int checks_with = -1;    // it stages later, and its checks travel with this key's write
 };
 
 struct Scenario {
@@ -88,6 +92,7 @@ struct Scenario {
   bool hot = false;           // all keys are read all the time, at any time
   int max_offset = 0;         // above 0: with clocks, and reads that are uncertain
   int now_max = 0;
+  bool record_last = false;  // the record is staged in a second round, and decides without probes
 };
 
 enum class Phase : uint8_t { kIdle, kReading, kRefreshing, kWriting, kDeciding, kDone };

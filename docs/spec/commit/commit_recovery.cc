@@ -17,6 +17,7 @@ void CommitModel::Recover(const State& state, Successors* out) const {
     State next = state;
     next.recoverers[0].txn = i + 1;
     next.recoverers[0].ts = txn.record_ts;
+    if (scenario.record_last) next.recoverers[0].standing = PlanOf(i).writes;
     Emit({"somebody begins to recover", i, -1, txn.record_ts}, next, out);
   }
   for (int r = 0; r < 2; ++r) {
@@ -81,7 +82,7 @@ bool CommitModel::Settle(State* state) const {
         for (int at = 0; at < kKeysMax; ++at) {
           if (Has(PlanOf(i).writes, at)) all = all && Counts(*state, i, at, txn.record_ts);
         }
-        if (all) {
+        if (all || scenario.record_last) {
           SetCommitted(&txn, txn.record_ts);
         } else {
           txn.record = Record::kAborted;

@@ -13,5 +13,7 @@ endfunction()
 steno_model(commit_model commit/check.cc commit/commit_model.cc commit/commit_judge.cc
             commit/commit_recovery.cc commit/lock_model.cc)
 steno_model(early_answer_model early_answers/check.cc)
+steno_model(forwarded_update_model forwarded_update/check.cc)
+steno_model(large_commit_model large_commit/check.cc)
 steno_model(quiescence_model quiescence/check.cc quiescence/quiescence_model.cc)
 steno_model(read_lease_model read_leases/check.cc read_leases/read_lease_model.cc)

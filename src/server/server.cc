@@ -388,7 +388,8 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   node_ = std::make_unique<Node>(std::move(node), MakeSeams());
   monitor_->Attach(node_.get());
   node_->Start({});
-  RETURN_IF_ERROR(ResumeAdoptions(node_.get(), options_.store_dir, &tasks_, executor_.get()));
+  ASSIGN_OR_RETURN(auto adoptions, ResumeAdoptions(node_.get(), {options_.store_dir}));
+  for (Task<void>& adoption : adoptions) tasks_.Spawn(executor_.get(), std::move(adoption));
   tasks_.Spawn(executor_.get(), monitor_->Run());
   tasks_.Spawn(executor_.get(), monitor_->RecordStatements());
   tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));

@@ -165,7 +165,7 @@ void Server::Impl::HandleRecover(rpc::RecoverStep step, std::function<void(absl:
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
   auto forget = [this](kv::NodeId node) { membership_->Decommission(node); };
-  tasks_.Spawn(executor_.get(), RunRecoverStep(node_.get(), options_.store_dir, std::move(step),
+  tasks_.Spawn(executor_.get(), RunRecoverStep(node_.get(), {options_.store_dir}, std::move(step),
                                                forget, std::move(done)));
 }
 

@@ -34,14 +34,14 @@ bool HasIdCounters(const range::RangeDescriptor& descriptor) {
 }
 
 // A file that stays only makes the next start skip ids again.
-void RemoveAdoptionFile(const std::string& path) {
-  const absl::Status removed = storage::PosixFileSystem()->Remove(path);
+void RemoveAdoptionFile(storage::FileSystem* files, const std::string& path) {
+  const absl::Status removed = files->Remove(path);
   if (removed.ok() || absl::IsNotFound(removed)) return;
   LOG_WARN("recovery: cannot remove a file error={}", removed.ToString());
 }
 
 Task<void> FinishAdoption(Node* node, range::RangeDescriptor descriptor, kv::Timestamp adopted_at,
-                          std::string path) {
+                          storage::FileSystem* files, std::string path) {
   if (HasIdCounters(descriptor)) {
     co_await SkipUntilDone(node->db(), SkipCounters);
     node->front().set_refuses_ids(false);
@@ -49,18 +49,18 @@ Task<void> FinishAdoption(Node* node, range::RangeDescriptor descriptor, kv::Tim
   const bool has_revisions = descriptor.span.Contains(coord::RevisionsKey());
   if (has_revisions) co_await SkipUntilDone(node->db(), SkipLostRevisions);
   co_await FinishRecoveryAfterAdoption(node->db(), adopted_at);
-  RemoveAdoptionFile(path);
+  RemoveAdoptionFile(files, path);
 }
 
 // Clients can reach the range as soon as it is adopted, and must not get ids from its old counters.
-Task<void> AdoptRange(Node* node, std::string store_dir, range::RangeDescriptor descriptor,
+Task<void> AdoptRange(Node* node, StoreDirectory directory, range::RangeDescriptor descriptor,
                       std::function<void(absl::Status)> done) {
-  std::string path = absl::StrCat(store_dir, "/", kAdoptionFilePrefix, descriptor.id.value(), "-",
-                                  descriptor.generation);
+  std::string path = absl::StrCat(directory.path, "/", kAdoptionFilePrefix, descriptor.id.value(),
+                                  "-", descriptor.generation);
   ByteWriter content;
   content.U64(node->db()->Now().raw());
   content.String(descriptor.Encode());
-  if (absl::Status written = storage::ReplaceFile(storage::PosixFileSystem(), path, content.str());
+  if (absl::Status written = storage::ReplaceFile(directory.files, path, content.str());
       !written.ok()) {
     done(std::move(written));
     co_return;
@@ -73,12 +73,13 @@ Task<void> AdoptRange(Node* node, std::string store_dir, range::RangeDescriptor 
   const kv::Timestamp adopted_at = node->db()->Now();
   if (!status.ok()) {
     if (HasIdCounters(descriptor)) node->front().set_refuses_ids(false);
-    RemoveAdoptionFile(path);
+    RemoveAdoptionFile(directory.files, path);
   }
   // What follows may need ranges that the command has yet to recover.
   done(status);
-  if (status.ok())
-    co_await FinishAdoption(node, std::move(descriptor), adopted_at, std::move(path));
+  if (!status.ok()) co_return;
+  co_await FinishAdoption(node, std::move(descriptor), adopted_at, directory.files,
+                          std::move(path));
 }
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
@@ -110,7 +111,7 @@ Task<void> SetDecommissioning(Node* node, kv::NodeId target, bool cancel,
   }
 }
 
-Task<void> RunRecoverStep(Node* node, std::string store_dir, rpc::RecoverStep step,
+Task<void> RunRecoverStep(Node* node, StoreDirectory directory, rpc::RecoverStep step,
                           std::function<void(kv::NodeId)> forget,
                           std::function<void(absl::Status)> done) {
   if (step.commit_range.valid()) {
@@ -120,19 +121,20 @@ Task<void> RunRecoverStep(Node* node, std::string store_dir, rpc::RecoverStep st
         co_await RemoveLostNodes(node, std::move(step.lost_nodes), std::move(forget));
     done(removed.has_value() ? absl::OkStatus() : absl::UnavailableError(removed.error().message));
   } else if (auto descriptor = range::RangeDescriptor::Decode(step.adopt)) {
-    co_await AdoptRange(node, std::move(store_dir), *std::move(descriptor), std::move(done));
+    co_await AdoptRange(node, std::move(directory), *std::move(descriptor), std::move(done));
   } else {
     done(absl::InvalidArgumentError("the descriptor cannot be decoded"));
   }
 }
 
-absl::Status ResumeAdoptions(Node* node, const std::string& store_dir, TaskScope* tasks,
-                             Executor* executor) {
-  storage::FileSystem* const files = storage::PosixFileSystem();
-  ASSIGN_OR_RETURN(const std::vector<std::string> names, files->List(store_dir));
+absl::StatusOr<std::vector<Task<void>>> ResumeAdoptions(Node* node,
+                                                        const StoreDirectory& directory) {
+  storage::FileSystem* const files = directory.files;
+  std::vector<Task<void>> tasks;
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, files->List(directory.path));
   for (const std::string& name : names) {
     if (!name.starts_with(kAdoptionFilePrefix) || name.ends_with(".new")) continue;
-    std::string path = absl::StrCat(store_dir, "/", name);
+    std::string path = absl::StrCat(directory.path, "/", name);
     ASSIGN_OR_RETURN(const auto file, files->Open(path, storage::OpenMode::kExisting));
     ASSIGN_OR_RETURN(const uint64_t size, file->Size());
     ASSIGN_OR_RETURN(const std::string bytes, file->ReadAt(0, size));
@@ -144,10 +146,10 @@ absl::Status ResumeAdoptions(Node* node, const std::string& store_dir, TaskScope
                           : std::nullopt;
     if (!descriptor.has_value()) return absl::DataLossError(absl::StrCat(path, " is damaged"));
     if (HasIdCounters(*descriptor)) node->front().set_refuses_ids(true);
-    tasks->Spawn(executor, FinishAdoption(node, *std::move(descriptor), kv::Timestamp(adopted_at),
-                                          std::move(path)));
+    tasks.push_back(FinishAdoption(node, *std::move(descriptor), kv::Timestamp(adopted_at), files,
+                                   std::move(path)));
   }
-  return absl::OkStatus();
+  return tasks;
 }
 
 }  // namespace steno::server

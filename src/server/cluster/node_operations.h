@@ -3,8 +3,10 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "kv/storage/file.h"
 #include "net/rpc/rpc.h"
 #include "server/node.h"
 
@@ -14,14 +16,19 @@ namespace steno::server {
 Task<void> SetDecommissioning(Node* node, kv::NodeId target, bool cancel,
                               std::function<void(absl::Status)> done);
 
+struct StoreDirectory {
+  std::string path;
+  storage::FileSystem* files = storage::PosixFileSystem();
+};
+
 // `forget` takes a node out of the gossip, which is all there is before cluster format 6.
-Task<void> RunRecoverStep(Node* node, std::string store_dir, rpc::RecoverStep step,
+Task<void> RunRecoverStep(Node* node, StoreDirectory directory, rpc::RecoverStep step,
                           std::function<void(kv::NodeId)> forget,
                           std::function<void(absl::Status)> done);
 
-// An adoption leaves a file in the store's directory until the lost ids are skipped. This goes on
-// with those that a crash has interrupted. Call it before the node takes clients.
-absl::Status ResumeAdoptions(Node* node, const std::string& store_dir, TaskScope* tasks,
-                             Executor* executor);
+// An adoption leaves a file in the store's directory until the lost ids are skipped. Returns a task
+// for each that a crash has interrupted. Call it before the node takes clients.
+absl::StatusOr<std::vector<Task<void>>> ResumeAdoptions(Node* node,
+                                                        const StoreDirectory& directory);
 
 }  // namespace steno::server

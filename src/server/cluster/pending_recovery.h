@@ -5,9 +5,10 @@
 // step deletes the key. If that step does not come, the node that has adopted a range last does its
 // work, or any node that starts.
 //
-// `db` outlives the tasks.
+// `db` and `leases` outlive the tasks.
 #pragma once
 
+#include "coord/leases.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
@@ -18,11 +19,11 @@ inline kv::Key PendingRecoveryKey() {
   return kv::keys::Setting("pending_recovery");
 }
 
-// Skips the lost ids, and begins a history epoch.
-Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db);
+// Skips the lost ids, releases all named locks, and begins a history epoch.
+Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db, coord::Leases* leases);
 
 // These two retry until the recovery is finished, or another adoption has taken it over.
-Task<void> FinishRecoveryAfterAdoption(kv::Db* db, kv::Timestamp adopted);
-Task<void> ResumePendingRecovery(kv::Db* db);
+Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Leases* leases, kv::Timestamp adopted);
+Task<void> ResumePendingRecovery(kv::Db* db, coord::Leases* leases);
 
 }  // namespace steno::server

@@ -280,27 +280,25 @@ class RestoreTest(unittest.TestCase):
 
 
 class RecoveryTest(unittest.TestCase):
-    def test_ids_that_the_survivor_has_missed_are_skipped(self):
+    def recover_without(self, definitions, tables, missed):
+        """Returns the survivor of range 1, which was down during `missed(node)`. The tables lose nothing."""
         cluster = self.enterContext(c.Cluster(nodes=4))
         cluster.start()
-        cluster.sql("CREATE TABLE log (line text) WITH (num_replicas = 4)")
-        cluster.sql("CREATE TABLE kept (id int) WITH (num_replicas = 4); CREATE SEQUENCE s")
+        cluster.sql(definitions)
+        for table in tables:
+            cluster.sql(f"ALTER TABLE {table} SET (num_replicas = 4)")
 
         def replicas(of=""):
             first = cluster.sql(f"SHOW RANGES {of}").splitlines()[0]
             return [cluster.node(int(n)) for n in first.split("|")[-1].strip("{}").split(",")]
 
-        tables = ["", "FROM TABLE log", "FROM TABLE kept"]
-        c.wait_until(lambda: [len(replicas(of)) for of in tables] == [3, 4, 4] and cluster.whole(),
-                     TIMEOUT_S, "the replicas are placed")
+        c.wait_until(lambda: all(len(replicas(f"FROM TABLE {table}")) == 4 for table in tables)
+                     and len(replicas()) == 3 and cluster.whole(), TIMEOUT_S, "the replicas are placed")
         behind, *lost = replicas()
         [spare] = set(cluster.nodes) - {behind, *lost}
         behind.kill()
         c.wait_until(lambda: spare.serves(), TIMEOUT_S, "the others go on")
-        spare.sql("INSERT INTO log SELECT 'old' FROM generate_series(1, 3000)")
-        spare.sql("INSERT INTO kept VALUES (1); CREATE INDEX lost ON kept (id)")
-        value = int(spare.sql("SELECT nextval('s')"))
-        token = int(spare.sql("SELECT steno.lock('job')"))
+        missed(spare)
         for node in lost:
             node.kill()
         behind.start()
@@ -310,6 +308,48 @@ class RecoveryTest(unittest.TestCase):
         applied = steno(spare, "debug", "recover", "--apply")
         self.assertEqual(0, applied.returncode, applied.stdout + applied.stderr)
         cluster.wait_serving(behind)
+        return behind
+
+    def test_a_released_lock_stays_released(self):
+        node = self.recover_without(
+            "SET steno.keep_locks = on; SELECT steno.lock('job', ttl => '10 min');"
+            "CREATE TABLE held AS SELECT token FROM steno.locks", [],
+            lambda node: node.sql("SELECT steno.break_lock('job', token) FROM held"))
+        with self.assertRaisesRegex(c.SqlError, "ST001"):
+            node.sql(f"SET steno.fence = 'job:{int(node.sql('TABLE held'))}'; DELETE FROM held")
+
+    def test_new_labels_and_fields_take_over_no_lost_ones(self):
+        changes = {"s": "ALTER TYPE state ADD VALUE '{}'", "a": "ALTER TYPE address ADD ATTRIBUTE {} text",
+                   "p": "ALTER TABLE person ADD {} text"}
+
+        def missed(node):
+            node.sql(";".join(change.format("lost") for change in changes.values()))
+            node.sql("""INSERT INTO t VALUES ('lost', '{"(Oslo,1234)"}', '(Ada,1234)')""")
+
+        node = self.recover_without(
+            "CREATE TYPE state AS ENUM ('new'); CREATE TYPE address AS (city text);"
+            "CREATE TABLE person (name text); CREATE TABLE t (s state, a address[], p person)", ["t"], missed)
+        for column, change in changes.items():
+            with self.subTest(change), self.assertRaisesRegex(c.SqlError, f'column "{column}" of table "t"'):
+                node.sql(change.format("later"))
+        node.sql("UPDATE t SET s = 'new', a = ARRAY[ROW(a[1].city)::address], p = ROW((p).name) "
+                 "WHERE s <> ALL (enum_range(s))")
+        node.sql(";".join(change.format("later") for change in changes.values()))
+        self.assertEqual("new|Oslo||Ada|", node.sql("SELECT s, (a[1]).*, (p).* FROM t"))
+
+    def test_ids_that_the_survivor_has_missed_are_skipped(self):
+        value = token = 0
+
+        def missed(node):
+            nonlocal value, token
+            node.sql("INSERT INTO log SELECT 'old' FROM generate_series(1, 3000)")
+            node.sql("INSERT INTO kept VALUES (1); CREATE INDEX lost ON kept (id)")
+            value = int(node.sql("SELECT nextval('s')"))
+            token = int(node.sql("SELECT steno.lock('job')"))
+
+        behind = self.recover_without(
+            "CREATE TABLE log (line text); CREATE TABLE kept (id int); CREATE SEQUENCE s",
+            ["log", "kept"], missed)
         behind.sql("INSERT INTO log SELECT 'new' FROM generate_series(1, 500)")
         self.assertEqual("new|500\nold|3000", behind.sql(LINES))
         self.assertGreater(int(behind.sql("SELECT steno.lock('job')")), token)

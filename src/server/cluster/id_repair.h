@@ -9,6 +9,8 @@
 //     fencing tokens
 //   index ids of a table   restored with the table       above all its rows
 //   column ids of a table  restored with the table       skip ahead
+//   labels and fields      restored with the type        refused while rows have lost ones
+//     of a type                                          (sql::CheckNoLostMembers)
 //   values of a sequence   restored with the sequence    skip ahead             sql::Sequences
 //   recovered ranges                                     kv/cluster/recovery.h
 //

@@ -6,6 +6,7 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/temporary.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/table/field_users.h"
 #include "sql/schema/table/stored_fields.h"
@@ -81,6 +82,9 @@ Task<SqlStatus> CheckRowTypes(SchemaContext* context) {
           fmt::format("composite type {} cannot be made a member of itself", now->name));
     }
     CO_RETURN_IF_ERROR(co_await CheckUsersOf(before, now, relation, context));
+    if (now->fields.size() > before->fields.size() && !IsTemporary(id)) {
+      CO_RETURN_IF_ERROR(co_await CheckNoLostMembers(before, context));
+    }
   }
   co_return SqlStatus();
 }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "kv/api/history_epoch.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/field_layout.h"
@@ -116,7 +117,49 @@ Task<SqlStatus> RewriteFieldHolder(TablePtr before, const FieldHolders* holders,
   co_return SqlStatus();
 }
 
+bool HasLostMember(const Datum& value, TypeId type, const FieldHolders& holders) {
+  const TypeDescriptor* const own = holders.Find(type);
+  if (own == nullptr || value.is_null()) return false;
+  if (IsEnum(type)) return LabelAt(own->labels, value.as_string()) == nullptr;
+  if (!IsComposite(type)) {
+    return std::ranges::any_of(value.as_array().elements, [&](const Datum& element) {
+      return HasLostMember(element, ElementOf(type), holders);
+    });
+  }
+  const std::vector<Datum>& fields = value.as_record().values;
+  for (size_t i = 0; i < std::min(fields.size(), own->fields.size()); ++i) {
+    if (HasLostMember(fields[i], own->fields[i].type.id, holders)) return true;
+  }
+  return fields.size() > own->fields.size();
+}
+
 }  // namespace
+
+Task<SqlStatus> CheckNoLostMembers(TypePtr type, SchemaContext* context) {
+  const kv::KvResult<kv::Timestamp> recovered = co_await kv::ReadHistoryEpoch(context->txn);
+  if (!recovered.has_value()) co_return FromKvError(recovered.error());
+  if (recovered->empty()) co_return SqlStatus();
+  FieldHolders holders;
+  CO_RETURN_IF_ERROR(co_await AddFieldHolders(type, &holders, context));
+  for (const auto& [id, relation] : holders.relations) {
+    const TablePtr table = AsTable(relation);
+    if (table == nullptr) continue;
+    std::function<SqlStatus(Row)> check = [&](Row row) -> SqlStatus {
+      for (size_t i = 0; i < table->columns.size(); ++i) {
+        if (!HasLostMember(row[i], table->columns[i].type.id, holders)) continue;
+        return errors::Make(
+                   sqlstate::kDataCorrupted,
+                   fmt::format(R"(column "{}" of table "{}" has values that do not fit type "{}")",
+                               table->columns[i].name, table->name, type->name))
+            .WithDetail("A recovery has lost the label or field that they use.")
+            .WithHint("Replace these values first.");
+      }
+      return {};
+    };
+    CO_RETURN_IF_ERROR(co_await ForEachRow(table.get(), context, std::move(check)));
+  }
+  co_return SqlStatus();
+}
 
 Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaContext* context) {
   const auto dropped = std::ranges::find(type->fields, field, &TypeField::name);

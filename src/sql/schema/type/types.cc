@@ -153,6 +153,8 @@ Task<SqlResult<std::string>> AlterEnum(const ast::AlterEnumStatement* alter,
   if (alter->new_label.has_value()) {
     CO_RETURN_IF_ERROR(RenameLabel(*alter, &type));
   } else {
+    TypePtr stored = std::make_shared<const TypeDescriptor>(before);
+    CO_RETURN_IF_ERROR(co_await CheckNoLostMembers(std::move(stored), context));
     CO_RETURN_IF_ERROR(AddLabel(*alter, &type, context));
   }
   if (type != before) PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
@@ -310,6 +312,10 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
                                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockComposite(alter->name, context));
   const TypeDescriptor before = type;
+  if (std::ranges::count(alter->actions, AlterAction::Type::kAddColumn, &AlterAction::type) > 0) {
+    TypePtr stored = std::make_shared<const TypeDescriptor>(before);
+    CO_RETURN_IF_ERROR(co_await CheckNoLostMembers(std::move(stored), context));
+  }
   for (const AlterAction& action : alter->actions) {
     if (action.type == AlterAction::Type::kAddColumn) continue;
     const bool drops = action.type == AlterAction::Type::kDropColumn;

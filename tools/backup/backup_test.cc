@@ -20,6 +20,7 @@
 #include "backup/take.h"
 #include "base/rng.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/services/dropped_rows.h"
@@ -196,7 +197,8 @@ class BackupTest : public testing::Test {
   }
 
   // What a new cluster would get.
-  absl::StatusOr<std::map<kv::Key, std::string>> Restore(std::optional<int64_t> at) {
+  absl::StatusOr<std::map<kv::Key, std::string>> Restore(std::optional<int64_t> at,
+                                                         const RestoreOptions& options = {}) {
     const auto finished = ReadManifests(place_.get(), true, &damaged_);
     if (!finished.ok()) return finished.status();
     std::optional<kv::Timestamp> time;
@@ -216,7 +218,7 @@ class BackupTest : public testing::Test {
           }
           return absl::OkStatus();
         },
-        [](int64_t) {});
+        [](int64_t) {}, options);
     if (!status.ok()) return status;
     EXPECT_TRUE(ended);
     return state;
@@ -233,6 +235,14 @@ class BackupTest : public testing::Test {
   std::vector<std::string> damaged_;  // manifests that were read
   size_t largest_message_ = 0;        // of a restore
 };
+
+TEST_F(BackupTest, SendsNothingToNodesThatCannotReadItsFormat) {
+  cluster_.Put(kv::keys::Setting(kv::kFormat.name), 10, "8");
+  ASSERT_TRUE(Take(50, false).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(Restore(std::nullopt, {.format_max = 7}).status()));
+  EXPECT_EQ(largest_message_, 0U);
+  EXPECT_TRUE(Restore(std::nullopt, {.format_max = 8}).ok());
+}
 
 TEST_F(BackupTest, RestoresAsManyKeysAsThereAre) {
   const kv::Key keys = kv::keys::TableSpan(sql::KeysTable()->key_id()).start;

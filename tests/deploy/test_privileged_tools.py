@@ -15,6 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cluster"))
 
 import cluster as c  # noqa: E402
+import replication  # noqa: E402
 from test_console import PAGES, Browser  # noqa: E402
 
 SOURCES = ("src/console", "tools/shell", "tools/steno", "tools/backup", "tools/import", "tools/migrate")
@@ -62,7 +63,10 @@ class PrivilegedTools(unittest.TestCase):
         return f"postgresql://{user}@127.0.0.1:{self.node.sql_port}/{database}?sslmode=disable"
 
     def connect(self, database, user="root"):
-        connection = self.enterContext(contextlib.closing(psycopg2.connect(self.url(database, user))))
+        return self.connect_to(self.url(database, user), user)
+
+    def connect_to(self, url, user):
+        connection = self.enterContext(contextlib.closing(psycopg2.connect(url, user=user)))
         connection.autocommit = True
         cursor = connection.cursor()
 
@@ -92,9 +96,10 @@ class PrivilegedTools(unittest.TestCase):
     def set_traps(self, alice):
         text = "".join(path.read_text() for folder in SOURCES for path in (ROOT / folder).glob("*.cc"))
         called = set(re.findall(r"(?<![\w.:>])([a-z_]+)\(", text))
+        built_in = self.connect("defaultdb")(
+            "SELECT DISTINCT proname, oidvectortypes(proargtypes) FROM pg_proc WHERE pronamespace = 11")
         statements = [f'CREATE FUNCTION public."{name}"({arguments}) RETURNS text {TRAP}'
-                      for name, arguments in alice("SELECT DISTINCT proname, oidvectortypes(proargtypes) "
-                                                   "FROM pg_proc WHERE pronamespace = 11")
+                      for name, arguments in built_in
                       if name in called and name not in ("date", "text", "name")]
         # Overloads that fit better than the built-in functions.
         statements += [f"CREATE FUNCTION public.{signature} RETURNS text {TRAP}" for signature in (
@@ -146,6 +151,25 @@ class PrivilegedTools(unittest.TestCase):
         for path in (*PAGES, f"/data?table={table}", "/statements?plan=1&dbid=1"):
             page = browser.ask(path + ("&" if "?" in path else "?") + "database=shop")[1]
             self.assertEqual([], re.findall('<p class="bad">.*', page), path)
+
+    def test_migration_and_restore_among_shadowed_names(self) -> None:
+        postgres = self.enterContext(replication.Postgres())
+        source = replication.new_database(postgres.url, "moved")
+        replication.rows(source, "CREATE ROLE alice LOGIN; ALTER DATABASE moved OWNER TO alice")
+        there, here = self.connect_to(source, "alice"), self.database_of_alice("moved")
+        there(SHOP)
+        # The migration copies them, except for the operators that Steno refuses.
+        self.set_traps(there)
+        there("DROP SCHEMA steno CASCADE")  # neither command can copy it: see docs/plan.md
+        for alice in (there, here):
+            alice("ALTER DATABASE moved SET search_path = public, pg_catalog")
+        for flags in (["--skip-unsupported"], ["--cutover", "--fall-back"], ["--switch-back"]):
+            self.steno("migrate", f"--from={source}", f"--url={self.url('moved')}", *flags)
+        self.back_up("moved")("moved", "--database=moved", "--as=moved_again")
+        self.assertEqual([(1, "sad")], self.connect("moved_again")("TABLE t"))
+        for url in (source, self.url("moved")):
+            with self.assertRaisesRegex(psycopg2.Error, "trapped"):
+                self.connect_to(url, "alice")("SELECT current_database()")
 
     def test_the_shell_follows_the_users_path(self) -> None:
         self.database_of_alice("paths")("CREATE SCHEMA s; CREATE TYPE s.e AS ENUM (); CREATE TABLE t (a s.e)")

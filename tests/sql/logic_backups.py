@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import re
 import subprocess
 import tempfile
 from collections.abc import Callable
@@ -14,6 +15,10 @@ _RELATIONS = """SELECT format('%I.%I', nspname, relname), relkind FROM pg_class 
 _DEFINITIONS = """SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indexrelid >= 16384
     UNION ALL SELECT oid::regprocedure::text FROM pg_proc WHERE oid >= 16384
     UNION ALL SELECT oid::regtype::text FROM pg_type WHERE oid >= 16384 AND typtype IN ('d', 'e')"""
+# The restore of a database or table goes through SQL, which may refuse it. The manual lists these causes.
+_REFUSALS = {
+    "an old row violates a constraint": r"violates (check|foreign key) constraint",
+}
 
 Rows = dict[str, list[str]]  # by table
 
@@ -53,6 +58,13 @@ def _compare(what: str, original: Rows, copy: Rows) -> None:
     for name in sorted(original.keys() | copy.keys()):
         if original.get(name) != copy.get(name):
             raise Difference(f"{what}: {name} has {copy.get(name)} instead of {original.get(name)}"[:2000])
+
+
+def _why_refused(restore: subprocess.CompletedProcess[str]) -> str:
+    for cause, pattern in _REFUSALS.items():
+        if re.search(pattern, restore.stderr):
+            return cause
+    raise Difference(restore.stderr)
 
 
 class RestorePoint:
@@ -97,17 +109,16 @@ class RestorePoint:
     def _restore(self, into: logic_servers.StenoServer, *flags: str) -> subprocess.CompletedProcess[str]:
         return into.command("restore", f"--from={self._directory.name}", f"--at={self._time} UTC", *flags)
 
-    # The restore of a part goes through SQL, which may refuse it, as for a check that old rows violate.
     def _check_database(self, copy: logic_servers.StenoServer) -> str:
-        if self._restore(copy, "--database=defaultdb", "--as=restored").returncode:
-            return "databases refused"
+        if (ran := self._restore(copy, "--database=defaultdb", "--as=restored")).returncode:
+            return f"databases refused, as {_why_refused(ran)}"
         with _connect(copy.port, "restored") as connection:
             _compare("the database", self._tables, _tables_of(connection))
         return "databases restored"
 
     def _check_table(self, copy: logic_servers.StenoServer, connection: wire.Connection, table: str) -> str:
-        if self._restore(copy, f"--table={table}", "--as=public.restored").returncode:
-            return "tables refused"
+        if (ran := self._restore(copy, f"--table={table}", "--as=public.restored")).returncode:
+            return f"tables refused, as {_why_refused(ran)}"
         _compare("the table", {table: self._tables[table]}, {table: _rows_of(connection, "public.restored")})
         return "tables restored"
 

@@ -125,7 +125,12 @@ kv::PlacementGoal PublishedGoals::GoalOf(kv::KeyView key) const {
 kv::Survive PublishedGoals::SurviveOf(kv::KeyView key) const {
   if (empty()) return kv::Survive::kUnset;
   absl::ReaderMutexLock lock(&mu_);
-  return Find(key).survive;
+  constexpr size_t kRegionsToSurviveOne = 3;
+  const kv::PlacementGoal& goal = Find(key);
+  // Every tablespace needs range 1, so its regions make none weaker than another.
+  const bool can_fail_alone =
+      goal.regions.size() < kRegionsToSurviveOne && goal.regions != first_range_goal_.regions;
+  return can_fail_alone ? kv::Survive::kZone : goal.survive;
 }
 
 kv::LocalReadMode PublishedGoals::LocalReadsOf(kv::KeyView key) const {

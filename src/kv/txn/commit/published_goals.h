@@ -40,8 +40,9 @@ class PublishedGoals {
   bool empty() const { return empty_.load(std::memory_order_relaxed); }
   // With the defaults of pg_default. A tablespace that is not published yet gets another one's.
   kv::PlacementGoal GoalOf(kv::KeyView key) const;
-  // Parts of GoalOf that copy nothing.
+  // The option, or kZone if the tablespace's own `regions` are too few to survive the loss of one.
   kv::Survive SurviveOf(kv::KeyView key) const;
+  // Unlike GoalOf, it copies nothing.
   kv::LocalReadMode LocalReadsOf(kv::KeyView key) const;
   // Whether the key's home is this node's region.
   bool IsAtHome(kv::KeyView key) const;

@@ -92,6 +92,16 @@ TEST_F(PublishedGoalsTest, ARecordGoesWhereMostIsSurvived) {
   EXPECT_TRUE(anchor.mixes_factors());
 }
 
+TEST_F(PublishedGoalsTest, FewRegionsOfItsOwnSurviveOnlyAZone) {
+  records_[0].goal = {.regions = {"east"}};
+  records_[100].goal = {.regions = {"north", "west"}};
+  records_[200].goal = {.regions = {"east", "north", "west"}};
+  Publish();
+  EXPECT_EQ(goals_.SurviveOf(KeyInTablespace(0)), kv::Survive::kUnset);
+  EXPECT_EQ(goals_.SurviveOf(KeyInTablespace(100)), kv::Survive::kZone);
+  EXPECT_EQ(goals_.SurviveOf(KeyInTablespace(200)), kv::Survive::kUnset);
+}
+
 // Range 2 is in another home. The scan crosses two ranges at home.
 Task<void> ScanAtHome(StoreGateways* all) {
   kv::Db* const db = &all->db(2);

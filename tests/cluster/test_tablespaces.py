@@ -167,13 +167,36 @@ class ConfinedStoreTest(unittest.TestCase):
         self.assertIn("must stay in a", self.first.log_text())
         self.join(self.first, "a")
 
-    def test_a_recovery_ends_without_its_region(self):
-        _, survivor, other, successor = self.cluster.nodes
+    def lose_the_region(self) -> None:
+        _, survivor, other, _ = self.cluster.nodes
         self.join(survivor, "b")
         self.join(other, "b")
-        voters = "SELECT cardinality(voters) FROM steno.ranges WHERE range_id = 1"
+        voters = "SELECT min(cardinality(voters)) FROM steno.ranges WHERE tablespace = 'pg_default'"
         c.wait_until(lambda: survivor.sql(voters) == "3", c.START_TIMEOUT_S, "three voters")
         self.first.kill()
+        self.cluster.wait_serving(survivor)
+
+    def test_other_tables_are_streamed_without_its_region(self) -> None:
+        survivor = self.cluster.nodes[1]
+
+        def succeeds(node: c.Node, database: str, sql: str) -> None:
+            url = f"{node.url}&dbname={database}&replication=database"
+            done = subprocess.run([c.postgres_program("psql"), "-X", "-d", url, "-c", sql],
+                                  capture_output=True, text=True, timeout=90)
+            with self.subTest(sql):
+                self.assertEqual(0, done.returncode, done.stderr)
+
+        self.first.sql("SELECT pg_create_logical_replication_slot('confined', 'test_decoding')")
+        self.first.sql("CREATE DATABASE other")
+        succeeds(self.first, "other", "CREATE TABLE unpublished (id int) TABLESPACE inside")
+        self.lose_the_region()
+        succeeds(survivor, "defaultdb", "IDENTIFY_SYSTEM")
+        succeeds(survivor, "other", "CREATE_REPLICATION_SLOT published LOGICAL pgoutput")
+        succeeds(survivor, "other", "SELECT pg_current_wal_lsn()")
+
+    def test_a_recovery_ends_without_its_region(self):
+        _, survivor, _, successor = self.cluster.nodes
+        self.lose_the_region()
         applied = self.steno(survivor, "debug", "recover", "--apply")
         self.assertEqual(0, applied.returncode, applied.stdout + applied.stderr)
         with self.assertRaises(c.SqlError):

@@ -32,6 +32,21 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> CloseCatalog(Replication
   co_return snapshot;
 }
 
+// By database.
+Task<SqlResult<std::map<DescriptorId, Capture>>> ReadCapturesOfSlots(kv::Db* db) {
+  CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(db));
+  std::map<DescriptorId, Capture> captures;
+  for (const Slot& slot : records.slots) {
+    if (!slot.lost) captures[slot.database] = std::max(captures[slot.database], slot.capture());
+  }
+  co_return captures;
+}
+
+bool IsStreamedFromVersions(const Mismarked& tables, DescriptorId id) {
+  return std::ranges::binary_search(tables.unmarked, id) ||
+         std::ranges::binary_search(tables.kept_out, id);
+}
+
 }  // namespace
 
 Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans) {
@@ -71,31 +86,47 @@ Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
   if (at_once.has_value() || at_once.error().sqlstate != sqlstate::kCannotConnectNow) {
     co_return at_once;
   }
-  // The unavailable range may be that of a dropped table, or of another database.
+  // The unavailable range may be that of a dropped or unpublished table, or of another database.
+  CO_ASSIGN_OR_RETURN(const auto captures, co_await ReadCapturesOfSlots(env.db));
+  const Capture capture = captures.contains(database) ? captures.at(database) : Capture::kAllTables;
+  const Mismarked mismarked = MismarkedTables(*snapshot, database, capture);
   tables.clear();
-  for (const TableKeyId id : ids) tables.push_back(kv::keys::TableSpan(id));
+  for (const TablePtr& table : snapshot->tables) {
+    if (!ids.contains(table->key_id())) continue;
+    if (table->streamed || IsStreamedFromVersions(mismarked, table->id))
+      tables.push_back(kv::keys::TableSpan(table->key_id()));
+  }
   co_return co_await ClosePast(env.db, std::move(tables));
 }
 
-Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env) {
-  CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(env.db));
-  std::map<DescriptorId, Capture> captures;
-  for (const Slot& slot : records.slots) {
-    if (!slot.lost) captures[slot.database] = std::max(captures[slot.database], slot.capture());
-  }
+Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env, DescriptorId own_database) {
+  CO_ASSIGN_OR_RETURN(const auto captures, co_await ReadCapturesOfSlots(env.db));
   if (captures.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const auto snapshot, co_await CloseCatalog(env));
   std::vector<kv::Span> spans;
   for (const auto& [database, capture] : captures) {
     spans.push_back(LogChunks(database));
-    const Mismarked tables = MismarkedTables(*snapshot, database, capture);
+    Mismarked tables = MismarkedTables(*snapshot, database, capture);
+    if (database != own_database) tables.kept_out.clear();
     for (const TablePtr& table : snapshot->tables) {
-      if (std::ranges::binary_search(tables.unmarked, table->id) ||
-          std::ranges::binary_search(tables.kept_out, table->id))
+      if (IsStreamedFromVersions(tables, table->id))
         spans.push_back(kv::keys::TableSpan(table->key_id()));
     }
   }
   co_return co_await ClosePast(env.db, std::move(spans));
+}
+
+Task<SqlResult<uint64_t>> SafeStartPosition(ReplicationEnv env, DescriptorId database) {
+  uint64_t position = env.db->Now().raw();
+  const SqlStatus closed = co_await ClosePastOfSlots(env, database);
+  if (closed.has_value()) co_return position;
+  if (closed.error().sqlstate != sqlstate::kCannotConnectNow) co_return closed.error();
+  // Subscribers ask whenever they connect, and their own tables may be available.
+  CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(env.db));
+  for (const Slot& slot : records.slots) {
+    if (!slot.lost) position = std::min(position, slot.confirmed);
+  }
+  co_return position;
 }
 
 bool ChangesPublications(const kv::Txn& txn) {

@@ -6,6 +6,7 @@
 // Each function closes all time up to its call.
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "sql/replication/environment.h"
@@ -13,11 +14,16 @@
 namespace steno::sql {
 
 Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans);
-// Closes the catalog, and the tables and the operation log of `database`.
+// Closes the catalog, and the tables and the operation log of `database`. A table that none of its
+// slots can stream may be unavailable.
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database);
 // Closes what the slots of all databases read, and nothing if there is no slot. For a position that
-// is given to a client, which may start a stream there after further commits.
-Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env);
+// is given to a client, which may start a stream there after further commits. Tables with regions
+// of their own are closed only in `own_database`, so that a lost region stops no other database.
+Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env, DescriptorId own_database);
+// Returns a position from which a stream misses no later commit: the present or, while a table that
+// has to be closed is unavailable, one that all slots have passed.
+Task<SqlResult<uint64_t>> SafeStartPosition(ReplicationEnv env, DescriptorId database);
 
 bool ChangesPublications(const kv::Txn& txn);
 // Closes the databases that have slots, after such a transaction has committed. It is too late to

@@ -199,11 +199,11 @@ Task<SqlStatus> ReplicationSession::RunCommand(std::string text, ReplicationClie
   std::string_view tag;
   if (command.kind == Kind::kIdentifySystem) {
     tag = "IDENTIFY_SYSTEM";
+    CO_ASSIGN_OR_RETURN(const uint64_t position,
+                        co_await SafeStartPosition(env_, host_.session->database_id()));
     std::vector<std::string> names = {"systemid", "timeline", "xlogpos", "dbname"};
-    std::vector<std::optional<std::string>> values = {std::to_string(env_.system_id), "1",
-                                                      LsnToText(env_.db->Now().raw()),
-                                                      host_.session->database()};
-    CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_));
+    std::vector<std::optional<std::string>> values = {
+        std::to_string(env_.system_id), "1", LsnToText(position), host_.session->database()};
     status = co_await client->SendRow(std::move(names), std::move(values));
   } else if (command.kind == Kind::kCreateSlot) {
     tag = "CREATE_REPLICATION_SLOT";
@@ -288,7 +288,7 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
   if (call.kind == CallKind::kControlSystem || call.kind == CallKind::kControlCheckpoint) {
     const kv::Timestamp now = env_.db->Now();
     if (call.kind == CallKind::kControlCheckpoint) {
-      CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_));
+      CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_, host_.session->database_id()));
     }
     co_return std::vector<Row>(1, ControlRow(call.kind, env_, now));
   }
@@ -354,7 +354,7 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const Replicat
     const auto committed = co_await txn->Commit();
     if (!committed.has_value()) co_return FromKvError(committed.error());
     position = committed->Next();
-    CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_));
+    CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_, database));
   }
   co_return std::vector<Row>(1, Row(1, FromLsn(position.raw())));
 }

@@ -194,6 +194,12 @@ class ConfinedStoreTest(unittest.TestCase):
         succeeds(survivor, "other", "CREATE_REPLICATION_SLOT published LOGICAL pgoutput")
         succeeds(survivor, "other", "SELECT pg_current_wal_lsn()")
 
+    def test_an_unavailable_sequence_is_not_shown_as_unused(self) -> None:
+        self.first.sql("INSERT INTO t DEFAULT VALUES")
+        self.lose_the_region()
+        with self.assertRaisesRegex(c.SqlError, "57P03"):
+            self.cluster.nodes[1].sql("SELECT last_value FROM pg_sequences")
+
     def test_a_recovery_ends_without_its_region(self):
         _, survivor, _, successor = self.cluster.nodes
         self.lose_the_region()

@@ -66,21 +66,26 @@ class VirtualScanCursor : public Cursor {
     if (!shown || context_->host_calls == nullptr || context_->snapshot == nullptr) {
       co_return SqlStatus();
     }
-    std::vector<HostCall> calls;
     for (const SequencePtr& sequence : context_->snapshot->sequences) {
-      calls.emplace_back(
-          SequenceCall{.kind = SequenceCall::Kind::kReadCalled, .sequence = sequence->id});
-      calls.emplace_back(
-          SequenceCall{.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id});
+      if (sequence->database_id != context_->database_id) continue;
+      const SqlStatus read = co_await ReadLastValue(sequence->id);
+      // One that the user may not read has none, like one that was dropped meanwhile.
+      if (!read.has_value() && read.error().sqlstate != sqlstate::kInsufficientPrivilege &&
+          read.error().sqlstate != sqlstate::kUndefinedTable) {
+        co_return read;
+      }
     }
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> ReadLastValue(DescriptorId sequence) {
+    std::vector<HostCall> calls;
+    calls.emplace_back(SequenceCall{.kind = SequenceCall::Kind::kReadCalled, .sequence = sequence});
+    calls.emplace_back(SequenceCall{.kind = SequenceCall::Kind::kReadValue, .sequence = sequence});
     std::vector<SqlResult<int64_t>> answers;
-    SqlStatus run = co_await context_->host_calls->Run(calls, &answers);
-    CO_RETURN_IF_ERROR(run);
-    for (size_t i = 0; i < answers.size(); i += 2) {
-      // One that was dropped meanwhile has none.
-      const bool called = answers[i].has_value() && *answers[i] != 0 && answers[i + 1].has_value();
-      if (called) last_values_[std::get<SequenceCall>(calls[i]).sequence] = *answers[i + 1];
-    }
+    CO_RETURN_IF_ERROR(co_await context_->host_calls->Run(calls, &answers));
+    for (const SqlResult<int64_t>& answer : answers) CO_RETURN_IF_ERROR(answer);
+    if (*answers[0] != 0) last_values_[sequence] = *answers[1];
     co_return SqlStatus();
   }
 

@@ -74,6 +74,14 @@ class TablespacesTest(unittest.TestCase):
         self.assertIn("42501", self.client.run("ALTER TABLESPACE bound RESET (regions)"))
         self.succeeds("RESET ROLE", "DROP TABLE inside", "DROP TABLESPACE bound")
 
+    def test_its_size_needs_a_privilege(self) -> None:
+        size = "SELECT pg_tablespace_size('sized')"
+        self.succeeds("CREATE TABLESPACE sized", "CREATE ROLE curious", size, "SET ROLE curious",
+                      "SELECT pg_tablespace_size('pg_default')")
+        self.assertIn("42501", self.client.run(size))
+        self.assertIn("42501", self.client.run("SELECT pg_tablespace_size(oid) FROM pg_tablespace"))
+        self.succeeds("RESET ROLE", "GRANT CREATE ON TABLESPACE sized TO curious", "SET ROLE curious", size)
+
     def test_drop_waits_for_a_new_table(self):
         states = []
 

@@ -73,6 +73,19 @@ Datum TablespaceSize(CallFrame& f) {
   for (const auto& [oid, tablespace] : f.context.session->server().tablespaces) {
     if (is(tablespace.name, oid)) return Datum::Int(static_cast<int64_t>(tablespace.bytes));
   }
+  // The view omits those that the user may not see.
+  SystemCatalog::PrivilegeQuestion question;
+  question.kind = 't';
+  question.object = by_name ? f.arg(0).as_string() : "";
+  question.oid = by_name ? 0 : static_cast<uint32_t>(f.arg(0).as_int());
+  question.privileges = "CREATE";
+  if (f.context.catalog != nullptr) {
+    const auto held = f.context.catalog->HasPrivilege(question);
+    if (held.has_value() && held->has_value()) {
+      const std::string name = by_name ? question.object : std::to_string(question.oid);
+      return f.Fail(errors::InsufficientPrivilege("permission denied for tablespace " + name));
+    }
+  }
   return by_name ? f.Fail(errors::UndefinedObject("tablespace", f.arg(0).as_string()))
                  : Datum::Null();
 }

@@ -39,6 +39,17 @@ void SumSizes(const CatalogSnapshot& catalog, ServerView* view) {
   }
 }
 
+// Every role may see the size of pg_default, and of its database's tablespace.
+void HideTablespaceSizes(const CatalogSnapshot& catalog, DescriptorId user, DescriptorId database,
+                         ServerView* view) {
+  if (catalog.roles->Inherits(user, kReadAllStatsRole)) return;
+  for (const auto& [id, tablespace] : catalog.tablespaces) {
+    if (id == kv::kDefaultTablespace || id == TablespaceOfDatabase(catalog, database)) continue;
+    const auto held = catalog.roles->HeldBy(user, tablespace->owner, tablespace->privileges());
+    if ((held.granted & privilege::kCreate) == 0) view->tablespaces.erase(tablespace->oid());
+  }
+}
+
 }  // namespace
 
 Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
@@ -89,7 +100,11 @@ Task<void> ServerInspector::AskNodes(ServerTopics topics) {
   }
   std::vector<uint32_t> silent;
   view_ = co_await services_.cluster_view->Look(std::move(question), &silent);
-  if (sizes) SumSizes(*catalog->snapshot, &view_);
+  if (sizes) {
+    SumSizes(*catalog->snapshot, &view_);
+    HideTablespaceSizes(*catalog->snapshot, state_.settings().user().id, state_.database().id,
+                        &view_);
+  }
   // What tables take is told by whoever leads them now.
   if ((topics & ~kTablesTopic) == 0) co_return;
   // Functions cannot wait: whose sessions he may end, they ask of what is known here.

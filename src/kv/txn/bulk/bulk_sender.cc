@@ -33,13 +33,28 @@ std::vector<kv::Write> WritesOf(const kv::SortedRows& rows) {
   return writes;
 }
 
+// The commit must not expect a key that was locked while absent to be absent still.
+void ForgetHeld(const kv::SortedRows& rows, HeldKeys* held) {
+  const auto first = held->keys().lower_bound(kv::Key(rows.first()));
+  if (first == held->keys().end() || first->first > rows.last()) return;
+  kv::SortedRows::Reader reader(rows);
+  kv::KeyView key;
+  std::string_view value;
+  while (reader.Next(&key, &value)) held->Reduce(kv::Key(key), /*modes=*/0);
+}
+
 }  // namespace
 
 Task<KvResult<bool>> BulkSender::BulkWrite(kv::SortedRows rows, bool must_be_absent) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (rows.empty()) co_return co_await txn_.ChunkArrived();
   locks_.rows().Clear();
-  if (txn_.is_weak()) txn_.bulk().NoteOwn(rows);
+  if (txn_.is_weak()) {
+    txn_.bulk().NoteOwn(rows);
+    ForgetHeld(rows, &locks_.held());
+    // The rows get the time of the current view, and constraints have to see them.
+    views_.RenewChecks();
+  }
   co_await SplitAhead(context_->loads, &rows);
   const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
   // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.

@@ -18,7 +18,7 @@ namespace {
 
 using kv::LockWait;
 
-// Transactions that one search looks at.
+// Transactions that one search with reservations looks at.
 constexpr size_t kReachedMax = 100;
 
 // As a range says it of a circle of its own.
@@ -127,17 +127,31 @@ class DeadlockWatch::Search {
 
   Task<std::vector<LockWait>> FindCircle(kv::TxnId txn, std::vector<kv::Key> keys) {
     reached_.insert(txn);
-    next_.emplace_back(txn, std::move(keys));
-    while (!next_.empty() && reached_.size() <= kReachedMax) {
-      const auto [waiter, wanted] = std::move(next_.front());
-      next_.pop_front();
-      const std::vector<kv::Key> places = router_->ranges().OneInEachRange(wanted);
-      for (const kv::Key& place : places) co_await AskRange(waiter, place);
+    co_await AskRanges(txn, std::move(keys));
+    for (; !next_.empty() && !IsOver(txn); next_.pop_front()) {
+      const kv::TxnId blocker = next_.front();
+      kv::WantsRequest question;
+      if (with_reservations_) question.inquiry = kv::Inquiry::kStatus;
+      std::optional<kv::WantsReply> wants =
+          co_await router_->AskGateway(blocker, {}, std::move(question));
+      if (!wants.has_value() || wants->keys.empty()) continue;
+      co_await AskRanges(blocker, std::move(wants->keys));
     }
     co_return CircleThrough(txn, waits_);
   }
 
  private:
+  // A wait for a reservation ends by itself, so only that search may give up.
+  bool IsOver(const kv::TxnId& txn) const {
+    if (with_reservations_) return reached_.size() > kReachedMax;
+    return blockers_.contains(txn);
+  }
+
+  Task<void> AskRanges(kv::TxnId waiter, std::vector<kv::Key> wanted) {
+    const std::vector<kv::Key> places = router_->ranges().OneInEachRange(wanted);
+    for (const kv::Key& place : places) co_await AskRange(waiter, place);
+  }
+
   Task<void> AskRange(kv::TxnId waiter, kv::Key place) {
     kv::Request request = kv::WaitsRequest{std::move(place), with_reservations_};
     const std::optional<kv::Reply> reply =
@@ -148,13 +162,8 @@ class DeadlockWatch::Search {
     for (const LockWait& wait : there->waits) {
       const bool waits_here = std::ranges::any_of(
           there->waits, [&wait](const LockWait& other) { return other.waiter == wait.blocker; });
-      if (waits_here || !reached_.insert(wait.blocker).second) continue;
-      kv::WantsRequest question;
-      if (with_reservations_) question.inquiry = kv::Inquiry::kStatus;
-      std::optional<kv::WantsReply> wants =
-          co_await router_->AskGateway(wait.blocker, {}, std::move(question));
-      if (!wants.has_value() || wants->keys.empty()) continue;
-      next_.emplace_back(wait.blocker, std::move(wants->keys));
+      blockers_.insert(wait.blocker);
+      if (!waits_here && reached_.insert(wait.blocker).second) next_.push_back(wait.blocker);
     }
   }
 
@@ -163,7 +172,8 @@ class DeadlockWatch::Search {
   const bool with_reservations_;
   std::vector<LockWait> waits_;
   std::set<kv::TxnId> reached_;
-  std::deque<std::pair<kv::TxnId, std::vector<kv::Key>>> next_;
+  std::set<kv::TxnId> blockers_;  // of all waits_
+  std::deque<kv::TxnId> next_;
 };
 
 Task<std::vector<LockWait>> DeadlockWatch::FindCycleWithReservations(kv::TxnId txn, kv::Key key) {

@@ -88,6 +88,27 @@ TEST(DeadlockWatch, EndsATransactionThatTakesAllItsLocksAtOnce) {
   EXPECT_NE(a == "locked", b == "locked") << a << " " << b;
 }
 
+Task<void> ShareThenLock(kv::Db* db, int* done) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "sharer"});
+  EXPECT_TRUE((co_await txn->Get("a", {.lock = kv::LockStrength::kShared})).has_value());
+  co_await Sleep(200 * kNsPerMs);
+  EXPECT_TRUE((co_await txn->Get("z", {.lock = kv::LockStrength::kShared})).has_value());
+  co_await txn->Rollback();
+  ++*done;
+}
+
+TEST(DeadlockWatch, EndsATransactionThatWaitsForManyHolders) {
+  constexpr int kHolders = 120;
+  StoreGateways gateways("m");
+  int done = 0;
+  for (int i = 0; i < kHolders; ++i) gateways.Spawn(ShareThenLock(&gateways.db(11), &done));
+  gateways.time().Run(100);
+  std::string last;
+  gateways.Spawn(LockBoth(&gateways.db(12), "B", {"z", "a"}, &last));
+  ASSERT_TRUE(gateways.time().RunUntil(1'000, [&] { return done == kHolders; }));
+  EXPECT_TRUE(last.starts_with("deadlock: ")) << last;
+}
+
 // Who queues for a row without holding another costs no search.
 TEST(DeadlockWatch, LeavesAloneWhoWaitsWithoutACircle) {
   StoreGateways gateways("m");

@@ -1,4 +1,4 @@
-"""A write that the server has run again does not commit after its session has lost an advisory lock."""
+"""An advisory lock makes a transaction fail only if it is lost, or part of a deadlock."""
 
 import concurrent.futures
 import sys
@@ -49,6 +49,19 @@ class AdvisoryLossTest(unittest.TestCase):
                 own.resume()
             concurrent.futures.wait([writing], 60)
             self.assertEqual("", other.sql("TABLE work"))
+
+    def test_renewal_during_a_commit(self) -> None:
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            cluster.sql("CREATE TABLE t (v int)")
+            with c.Client(cluster.nodes[0]) as holder, c.Client(cluster.nodes[0]) as reader:
+                holder.run("SELECT pg_advisory_lock(1)")
+                # Each commit waits a second for a reservation, and the node renews its locks every four.
+                for i in range(5):
+                    reader.run(f"CREATE TABLE t{i} (v int); BEGIN; INSERT INTO t VALUES (0); TABLE t{i}")
+                    self.assertEqual("", holder.run("BEGIN ISOLATION LEVEL READ COMMITTED; SAVEPOINT s;"
+                                                    f"INSERT INTO t{i} VALUES (1); COMMIT"))
+                    reader.run("ROLLBACK")
 
 
 if __name__ == "__main__":

@@ -258,8 +258,13 @@ Task<void> AdvisoryLocks::Release(AdvisoryLock lock, int32_t process, bool share
 }
 
 Task<SqlStatus> AdvisoryLocks::GuardCommit(kv::Txn* txn, uint64_t member) {
-  // A locking read sees what has come since the transaction began, as the record may have. With
-  // `newest`, its renewals do not move the snapshot of the weaker levels.
+  // Only the record's presence counts, because the node may renew it during the commit.
+  const std::vector<kv::Key> keys(1, MemberKey(member));
+  const auto seen = co_await txn->MultiGet(keys, {.only_presence = true, .newest = true});
+  if (!seen.has_value()) co_return FromKvError(seen.error());
+  if (seen->front().value.has_value()) co_return SqlStatus();
+  // The record may be newer than a SERIALIZABLE snapshot, which a locking read moves past it.
+  txn->Use(txn->last_read(), {.last = {}, .unused = keys});
   const auto record =
       co_await txn->Get(MemberKey(member),
                         {.lock = kv::LockStrength::kShared, .only_presence = true, .newest = true});

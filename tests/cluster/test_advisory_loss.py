@@ -63,6 +63,17 @@ class AdvisoryLossTest(unittest.TestCase):
                                                     f"INSERT INTO t{i} VALUES (1); COMMIT"))
                     reader.run("ROLLBACK")
 
+    def test_many_holders_of_a_shared_lock(self) -> None:
+        with c.Cluster(nodes=3) as cluster, concurrent.futures.ThreadPoolExecutor(45) as pool:
+            cluster.start()
+
+            def take_often(node: c.Node) -> None:
+                connection = wire.Connection(node.sql_port, "root", "defaultdb")
+                self.addCleanup(connection.close)
+                for _ in range(4):
+                    self.assertIsNone(connection.simple("SELECT pg_advisory_xact_lock_shared(1)").error)
+            list(pool.map(take_often, cluster.nodes * 15))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -28,6 +28,11 @@ SqlError LocksLost() {
       .WithDetail("This node could not be reached for too long.");
 }
 
+// All holders of a shared lock change its record, so they queue instead of failing each other.
+kv::GetOptions OptionsOfChange(bool shared) {
+  return {.lock = shared ? kv::LockStrength::kExclusive : kv::LockStrength::kNone};
+}
+
 // A record that cannot be read is logged, and holds nobody up.
 AdvisoryHolders HoldersIn(const kv::GetResult& record) {
   if (!record.value.has_value()) return {};
@@ -163,7 +168,7 @@ Task<kv::KvResult<bool>> AdvisoryLocks::TryTake(Hold hold, uint64_t member) {
   const AdvisoryHolder wanted{member, hold.process, hold.shared};
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "advisory lock"});
   const int64_t now = db_->Now().wall_us();
-  const auto record = co_await txn->Get(AdvisoryLockKey(hold.lock), {});
+  const auto record = co_await txn->Get(AdvisoryLockKey(hold.lock), OptionsOfChange(hold.shared));
   if (!record.has_value()) co_return record.error();
   const AdvisoryHolders holders = HoldersIn(*record);
   AdvisoryHolders left;
@@ -224,7 +229,7 @@ bool AdvisoryLocks::IsToRelease(const Hold& hold, uint64_t ticket) const {
 Task<bool> AdvisoryLocks::TryRelease(Hold hold, std::optional<uint64_t> ticket) {
   const AdvisoryHolder holder{member(), hold.process, hold.shared};
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "advisory lock"});
-  const auto record = co_await txn->Get(AdvisoryLockKey(hold.lock), {});
+  const auto record = co_await txn->Get(AdvisoryLockKey(hold.lock), OptionsOfChange(hold.shared));
   if (!record.has_value()) co_return false;
   AdvisoryHolders holders = HoldersIn(*record);
   bool is_taken_again = false;

@@ -74,6 +74,17 @@ class AdvisoryLossTest(unittest.TestCase):
                     self.assertIsNone(connection.simple("SELECT pg_advisory_xact_lock_shared(1)").error)
             list(pool.map(take_often, cluster.nodes * 15))
 
+    def test_deadlock_with_an_index_build(self) -> None:
+        with c.Cluster(nodes=1) as cluster, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            cluster.start()
+            cluster.sql("CREATE TABLE t (v int); ALTER DATABASE defaultdb SET statement_timeout = '30s'")
+            with c.Client(cluster.nodes[0]) as builder, c.Client(cluster.nodes[0]) as writer:
+                builder.run("SELECT pg_advisory_lock(1)")
+                writer.run("BEGIN; INSERT INTO t VALUES (1)")
+                waiting = pool.submit(writer.run, "SELECT pg_advisory_lock(1)")
+                self.assertEqual("", builder.run("CREATE INDEX CONCURRENTLY ON t (v)"))
+                self.assertIn("40P01", waiting.result())
+
 
 if __name__ == "__main__":
     unittest.main()

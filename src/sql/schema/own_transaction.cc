@@ -1,10 +1,13 @@
 #include "sql/schema/own_transaction.h"
 
+#include <fmt/format.h>
+
 #include <memory>
 #include <utility>
 
 #include "base/status_macros.h"
 #include "sql/catalog/sql_retries.h"
+#include "sql/expr/function_host.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
@@ -13,6 +16,10 @@ namespace steno::sql {
 Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking locking) {
   CO_RETURN_IF_ERROR(context->host->CheckCancel());
   kv::TxnOptions options;
+  // The label makes its waits the session's, for pg_locks and for deadlocks with advisory locks.
+  if (const FunctionHost* const session = context->eval->session) {
+    options.label = fmt::format("schema change (pid {})", session->process_id());
+  }
   options.background = true;
   options.memory = context->memory;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;

@@ -74,7 +74,7 @@ bool IsSpare(size_t place, const kv::GetOptions& options) {
 }  // namespace
 
 Coordinator::Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions options)
-    : context_(context), txn_(context, id, std::move(options)) {}
+    : txn_(context, id, std::move(options)) {}
 
 Coordinator::~Coordinator() {
   if (!txn_.ended()) txn_.LetGo();
@@ -111,6 +111,7 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   }
   // A deletion looks for rows that refer to the key next, which it may have waited for.
   if (options.lock == LockStrength::kKeyExclusive && options.newest) views_.RenewChecks();
+  if (options.newest && !get->value.has_value()) gaps_.NoteFreed(key, get->version);
   const bool may_change = options.locks_only_absence && get->value.has_value();
   if (txn_.is_weak() && options.lock != LockStrength::kNone && !key_share && !may_change) {
     // A read that began below the limit may have a view of its own, which no commit validates.
@@ -150,6 +151,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   if (views_.fix_is_due_for_key()) co_await views_.TryFixTime();
+  if (!gaps_.empty()) CO_RETURN_IF_ERROR(co_await gaps_.BeforeGets(std::vector(1, key), options));
   options = locks_.WithRoomForPresence(locks_.Limited(options, {&key, 1}), 1);
   locks_.LogLock(key, options);
   CO_RETURN_IF_ERROR(locks_.Charge(options));
@@ -160,7 +162,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   }
   const bool may_reserve = MayReserveIn(*views_.current(), LongBytesOf(key), &reserved_keys_);
   const kv::Queueing queueing = QueueingOfGets(&txn_, may_reserve, key, 1, options, columns);
-  const bool recurs = ReadsUnderLease(*context_, *views_.current(), options);
+  const bool recurs = ReadsUnderLease(*txn_.context(), *views_.current(), options);
   if (options.lock == LockStrength::kNone) {
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
@@ -196,7 +198,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
 
 std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
                                         std::span<const kv::Guard> guards, std::string* value) {
-  if (sender_.deferred().is_due()) return std::nullopt;
+  if (sender_.deferred().is_due() || !gaps_.empty()) return std::nullopt;
   if (views_.fix_is_due_for_key() && !views_.TryFixTimeAlone()) return std::nullopt;
   kv::LocalValue found{.bytes = value};
   columns = ColumnsRead(txn_, {.columns = columns});
@@ -211,7 +213,8 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   if (views_.fix_is_due()) co_await views_.TryFixTime();
-  if (options.locks_max > 0) LimitSpares(*context_, &keys, &options);
+  if (!gaps_.empty()) CO_RETURN_IF_ERROR(co_await gaps_.BeforeGets(keys, options));
+  if (options.locks_max > 0) LimitSpares(*txn_.context(), &keys, &options);
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && locks_.AssumeAbsent(keys)) co_return results;
   if (locks_.MayOmitRowLocks(keys, options)) options.lock = LockStrength::kNone;
@@ -261,14 +264,14 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
   const kv::ColumnMask columns = ColumnsRead(txn_, options);
   view->recent.AddKeys(columns);
   const bool is_limited = options.bytes_max > 0 && asked.size() > 1 &&
-                          context_->features->Has(kv::Feature::kShortCommits);
+                          txn_.context()->features->Has(kv::Feature::kShortCommits);
   int64_t bytes_left = options.bytes_max;
-  for (size_t begin = 0; begin < asked.size(); begin += context_->thresholds.batch_keys) {
+  for (size_t begin = 0; begin < asked.size(); begin += txn_.context()->thresholds.batch_keys) {
     if (is_limited && bytes_left <= 0) {
       for (size_t i = begin; i < asked.size(); ++i) (*results)[asked[i]].skipped = true;
       break;
     }
-    const size_t end = std::min(begin + context_->thresholds.batch_keys, asked.size());
+    const size_t end = std::min(begin + txn_.context()->thresholds.batch_keys, asked.size());
     std::vector<kv::Request> requests;
     size_t long_bytes = 0;
     for (size_t i = begin; i < end; ++i) {
@@ -285,7 +288,7 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
                                      .locks_max = options.locks_max,
                                      .queueing = queueing,
                                      .locks_only_absence = options.locks_only_absence,
-                                     .recurs = ReadsUnderLease(*context_, *view, options)});
+                                     .recurs = ReadsUnderLease(*txn_.context(), *view, options)});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     if (options.locks_max > 0) results->resize(replies.size());
     for (size_t i = begin; i < begin + replies.size(); ++i) {
@@ -318,7 +321,8 @@ void Coordinator::PrefetchScan(std::vector<Span> spans, kv::ScanOptions options)
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   if (txn_.bulk().IsSendingTo(requests)) return;
   views_.prefetched().Start(
-      context_->router, context_->executor, context_->background, *views_.current(),
+      txn_.context()->router, txn_.context()->executor, txn_.context()->background,
+      *views_.current(),
       {{}, views_.Meta(), {}, std::move(requests), ProgramFor(txn_, spans, options)});
 }
 
@@ -335,10 +339,10 @@ kv::ExpectationPtr Coordinator::Expect(std::vector<kv::ExpectedRead> reads) {
     std::erase_if(read.keys, [&](const Key& key) {
       return txn_.writes().Find(key, read.get.snapshot) != nullptr;
     });
-    batches.push_back(BatchOfGets(*context_, std::move(read.keys), ColumnsRead(txn_, read.get),
-                                  read.get.bytes_max));
+    batches.push_back(BatchOfGets(*txn_.context(), std::move(read.keys),
+                                  ColumnsRead(txn_, read.get), read.get.bytes_max));
   }
-  return views_.prefetched().expected().Add(context_, &views_.current()->time,
+  return views_.prefetched().expected().Add(txn_.context(), &views_.current()->time,
                                             txn_.options().memory, std::move(batches));
 }
 
@@ -354,6 +358,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   if (views_.fix_is_due()) co_await views_.TryFixTime();
+  if (!gaps_.empty()) CO_RETURN_IF_ERROR(co_await gaps_.BeforeScans(spans, options));
   const auto count = static_cast<int64_t>(spans.size());
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
@@ -375,13 +380,14 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await views_.ViewForChecks());
   }
-  RangeCache& ranges = context_->router->ranges();
+  RangeCache& ranges = txn_.context()->router->ranges();
   const bool may_be_long = is_whole && view == views_.current() && !ranges.has_one();
   const bool crosses = may_be_long && !ranges.Apart(spans[0].start, spans).empty();
-  const PublishedGoals* const homes = txn_.options().follows_failure ? nullptr : context_->goals;
+  const PublishedGoals* const homes =
+      txn_.options().follows_failure ? nullptr : txn_.context()->goals;
   if (crosses) {
     views_.BeginTime(view.get());
-    co_await MoveAboveClocks(context_, views_.Meta(*view), view.get(), spans[0].start, homes);
+    co_await MoveAboveClocks(txn_.context(), views_.Meta(*view), view.get(), spans[0].start, homes);
   }
   extras.locks_rows = locks_.LockWithScan(spans, options);
   if (extras.locks_rows != LockStrength::kNone) {
@@ -390,7 +396,8 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
                       co_await sender_.SendReads(view, requests, extras));
   if (may_be_long && !crosses && GoesOn(replies[0]) &&
-      co_await MoveAboveClocks(context_, views_.Meta(*view), view.get(), spans[0].start, homes)) {
+      co_await MoveAboveClocks(txn_.context(), views_.Meta(*view), view.get(), spans[0].start,
+                               homes)) {
     extras.locks_rows = LockStrength::kNone;
     CO_ASSIGN_OR_RETURN(replies, co_await sender_.SendReads(view, std::move(requests), extras));
   }

@@ -2,6 +2,7 @@
 // notes what was read. The rest is done by its parts, each of which uses only those below it:
 //
 //   Committer                 validates and commits
+//   SnapshotGaps              what a REPEATABLE READ snapshot cannot show
 //   ReadSender, BulkSender    send reads, and writes outside of the commit
 //   TxnLocks                  row and table locks
 //   ReadViews                 read timestamps and refreshes
@@ -15,6 +16,7 @@
 
 #include "kv/api/txn.h"
 #include "kv/txn/commit/committer.h"
+#include "kv/txn/read/snapshot_gaps.h"
 
 namespace steno::txn {
 
@@ -33,14 +35,14 @@ class Coordinator final : public kv::Txn {
                                                           kv::ScanOptions options) override;
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override;
   kv::ExpectationPtr Expect(std::vector<kv::ExpectedRead> reads) override;
-  bool IsNear(kv::KeyView key) const override { return context_->router->IsNear(key); }
+  bool IsNear(kv::KeyView key) const override { return txn_.context()->router->IsNear(key); }
   bool MayForwardUpdate(kv::KeyView key) const override { return committer_.MayForwardUpdate(key); }
   Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key,
                                                                std::string program) override {
     return committer_.ForwardUpdate(std::move(key), std::move(program));
   }
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
-    return context_->router->ranges().Cut(std::move(span), parts);
+    return txn_.context()->router->ranges().Cut(std::move(span), parts);
   }
   void SetWaitRules(const kv::WaitRules& rules) override { txn_.reservations().SetRules(rules); }
   void HideReads(bool hidden) override { sender_.deferred().Allow(hidden); }
@@ -50,7 +52,10 @@ class Coordinator final : public kv::Txn {
   }
   kv::ReadId last_read() const override { return views_.last_read(); }
   void Use(kv::ReadId read, kv::UsedPart part) override { views_.Use(read, std::move(part)); }
-  void AddGuard(kv::Guard guard) override { sender_.AddGuard(std::move(guard)); }
+  void AddGuard(kv::Guard guard) override {
+    gaps_.NoteGuard(guard);
+    sender_.AddGuard(std::move(guard));
+  }
   void RelyOnGuards() override { sender_.RelyOnGuards(); }
 
   void Put(kv::Key key, std::string value) override;
@@ -105,13 +110,13 @@ class Coordinator final : public kv::Txn {
                                     kv::GetOptions options, bool at_once,
                                     std::vector<kv::GetResult>* results);
 
-  const TxnContext* const context_;
   LongKeyAllowance reserved_keys_;
   TxnState txn_;
   ReadViews views_{&txn_};
   TxnLocks locks_{&txn_, &views_};
   ReadSender sender_{&txn_, &views_, &locks_};
   BulkSender bulk_sender_{&txn_, &views_, &locks_};
+  SnapshotGaps gaps_{&txn_, &views_, &sender_};
   Committer committer_{&txn_, &views_, &locks_, &sender_, &bulk_sender_};
 };
 

@@ -189,6 +189,9 @@ enum class ViewTime : uint8_t {
   // uncertain, which costs a round trip to all nodes, so no write makes it fail later. It stays
   // movable if a node does not answer, or if something that it has read has changed.
   kFixedIfPossible,
+  // Others read at the view's present time. If it has to move on, a read of rows that have changed
+  // since fails with kRetry. REQUIRES: the level is not READ COMMITTED.
+  kExported,
 };
 
 // The locks that a transaction had at some moment.

@@ -88,6 +88,7 @@ Task<void> Coordinator::Rollback() {
 kv::ViewPtr Coordinator::BeginView(kv::ViewTime time, std::span<const Span> only_in) {
   if (views_.BeginStatement()) sender_.known_guards().EndStatement();
   if (time == kv::ViewTime::kFixedIfPossible) views_.PreferFixedTime(only_in);
+  if (time == kv::ViewTime::kExported) views_.current()->NoteExport();
   return views_.current();
 }
 

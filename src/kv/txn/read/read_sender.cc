@@ -7,6 +7,8 @@
 
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
+#include "kv/api/keys.h"
+#include "kv/api/lock_modes.h"
 #include "kv/api/request_info.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/lock/deadlock_watch.h"
@@ -86,6 +88,29 @@ bool AnswersAll(const kv::BatchRequest& batch, size_t replies) {
   if (kv::IsForwardedUpdate(batch)) return replies == 1;
   if (replies >= batch.requests.size()) return replies == batch.requests.size();
   return batch.locks_max > 0 && replies >= batch.locks_max;
+}
+
+// Returns the parts of tables that the replies show.
+std::vector<kv::Span> RowsShownBy(const std::vector<kv::Request>& requests,
+                                  const std::vector<Reply>& replies) {
+  std::vector<kv::Span> spans;
+  for (size_t i = 0; i < replies.size(); ++i) {
+    const auto* const get = std::get_if<kv::GetRequest>(&requests[i]);
+    const auto* const row = std::get_if<kv::GetReply>(&replies[i]);
+    const auto* const scan = std::get_if<kv::ScanRequest>(&requests[i]);
+    const auto* const page = std::get_if<kv::ScanReply>(&replies[i]);
+    if (get != nullptr && row != nullptr && !row->skipped && !kv::IsOfTable(get->lock)) {
+      spans.push_back(kv::Span::Point(get->key));
+    } else if (scan != nullptr && page != nullptr) {
+      kv::Span& span = spans.emplace_back(scan->span);
+      if (page->resume.has_value()) (scan->reverse ? span.start : span.end) = *page->resume;
+    }
+  }
+  SpanSet rows(std::ssize(spans));
+  for (const kv::Span& span : spans) {
+    if (span.start.starts_with(kv::keys::kTablePrefix)) rows.Add(span);
+  }
+  return rows.ToSpans();
 }
 
 // The gets of a batch that are answered by "skipped" and not sent again.
@@ -171,6 +196,12 @@ Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::Batch
   }
   AbsorbReply(view.get(), *routed, batch.guards);
   locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view, locks_only_absence);
+  if (!view->is_past_export()) co_return true;
+  kv::RefreshRequest shown{.spans = RowsShownBy(batch.requests, routed->response.replies()),
+                           .from = view->exported_at};
+  if (shown.spans.empty()) co_return true;
+  const KvResult<bool> same = co_await views_.Refresh(std::move(shown), view->time.read_ts());
+  if (!same.has_value()) co_return txn_.Fail(same.error());
   co_return true;
 }
 
@@ -364,6 +395,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
   const bool can = context_->local != nullptr && !txn_.bulk().is_sending() &&
                    txn_.writes().Find(key) == nullptr && !txn_.CheckUsable();
   if (!can || MustReserveApart(queueing) || EarliestCommit().has_value()) return false;
+  if (views_.current()->is_past_export()) return false;
   const auto here = FindLocal(*context_, key, &views_.current()->time);
   if (!here.has_value()) return false;
   views_.BeginTime();

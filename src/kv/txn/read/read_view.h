@@ -5,6 +5,7 @@
 // too: they concern what is there now. Thread-compatible.
 #pragma once
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -29,6 +30,8 @@ struct ReadView final : kv::View {
   void AddKey(kv::Key key, kv::ColumnMask columns) {
     column_reads.Add(std::move(key), columns, &reads);
   }
+  void NoteExport() { exported_at = std::min(exported_at, time.read_ts()); }
+  bool is_past_export() const { return exported_at < time.read_ts(); }
   bool has_reads() const { return !reads.empty() || !column_reads.empty() || !recent.empty(); }
   // In these two all columns of every key count.
   std::vector<kv::Span> ReadSpans() const {
@@ -62,6 +65,7 @@ struct ReadView final : kv::View {
   // Whether a schema change reads in it, and the rows whose reads its commit validates.
   bool defines = false;
   std::vector<kv::Span> validated;
+  kv::Timestamp exported_at = kv::Timestamp::Max();  // see kv::ViewTime
   OpenReads::Pin pin;
   ReadTime time;
   SpanSet reads;

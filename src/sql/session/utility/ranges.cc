@@ -204,14 +204,74 @@ Task<SqlResult<kv::Key>> SplitKey(const ast::ExprList* point, Place place, Sessi
   co_return key;
 }
 
-// The keys that the statement asks for, if the user may know what is in them.
-Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show,
-                                     const LoadedCatalog* loaded, SessionState* state) {
+using ShownTables = std::map<DescriptorId, TablePtr>;
+
+// The spans that store its rows or entries, sorted. Without any partition, its own empty span.
+std::vector<kv::Span> StoredSpansOf(const Place& root, const ShownTables& tables) {
+  std::vector<kv::Span> spans;
+  for (std::vector<Place> open = {root}; !open.empty();) {
+    const Place place = std::move(open.back());
+    open.pop_back();
+    if (!place.table->is_partitioned()) spans.push_back(place.span());
+    for (const Partition& partition : place.table->partitioning.partitions) {
+      const auto child = tables.find(partition.id);
+      if (child == tables.end()) continue;
+      for (const IndexDescriptor& index : child->second->indexes) {
+        if (place.whole_table ? &index == &child->second->primary()
+                              : index.inherited_from == place.index->oid) {
+          open.push_back(
+              {.table = child->second, .index = &index, .whole_table = place.whole_table});
+        }
+      }
+    }
+  }
+  if (spans.empty()) spans.push_back(root.span());
+  std::ranges::sort(spans, {}, &kv::Span::start);
+  return spans;
+}
+
+struct ShownRange {
+  kv::RangeInfo range;
+  // From the start of the first span that it overlaps to the end of the last.
+  kv::Span asked;
+};
+
+// A range that holds several of the sorted spans is returned once.
+Task<SqlResult<std::vector<ShownRange>>> RangesToShow(std::vector<kv::Span> spans,
+                                                      SessionState* state) {
+  std::vector<ShownRange> shown;
+  for (const kv::Span& span : spans) {
+    kv::Span rest = span;
+    if (!shown.empty() && shown.back().range.span.end > span.start) {
+      shown.back().asked.end = span.end;
+      rest.start = shown.back().range.span.end;
+      if (rest.start >= rest.end) continue;
+    }
+    CO_RETURN_IF_ERROR(state->CheckGoOn());
+    const auto ranges = co_await state->services().db->Ranges(rest);
+    if (!ranges.has_value()) {
+      SqlError error = FromKvError(ranges.error());
+      if (ranges.error().kind == kv::ErrorKind::kUnavailable) {
+        error.hint = "The view steno.ranges also lists ranges that are unavailable.";
+      }
+      co_return error;
+    }
+    for (const kv::RangeInfo& range : *ranges) shown.push_back({range, span});
+  }
+  co_return shown;
+}
+
+// The keys that the statement asks for, if the user may know what is in them. As in a query, the
+// privileges on a partitioned table cover its partitions.
+Task<SqlResult<std::vector<kv::Span>>> SpansToShow(const ast::ShowRangesStatement* show,
+                                                   const ShownTables* tables,
+                                                   const LoadedCatalog* loaded,
+                                                   SessionState* state) {
   if (show->name.name.empty()) {
     SqlStatus allowed = co_await state->identity().CheckSuperuser(
         "must be superuser or have privileges of pg_monitor to see all ranges", kMonitorRole);
     CO_RETURN_IF_ERROR(allowed);
-    co_return kv::Span{kv::keys::kGlobalMin, kv::keys::kGlobalMax};
+    co_return std::vector<kv::Span>(1, kv::Span{kv::keys::kGlobalMin, kv::keys::kGlobalMax});
   }
   CO_ASSIGN_OR_RETURN(const Place place, FindPlace(show->name, show->object, state, *loaded));
   // Borders are values of rows.
@@ -232,7 +292,7 @@ Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show,
         kMonitorRole);
     CO_RETURN_IF_ERROR(allowed);
   }
-  co_return place.span();
+  co_return StoredSpansOf(place, *tables);
 }
 
 Datum NodeArray(std::vector<kv::NodeId> nodes) {
@@ -352,15 +412,14 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
 Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const StatementCall* call,
                               SessionState* state, SessionCatalog* catalog) {
   CO_ASSIGN_OR_RETURN(const LoadedCatalogPtr loaded, co_await catalog->LoadNames());
-  CO_ASSIGN_OR_RETURN(const kv::Span span, co_await SpanToShow(show, loaded.get(), state));
-  const auto ranges = co_await state->services().db->Ranges(span);
-  if (!ranges.has_value()) co_return FromKvError(ranges.error());
+  ShownTables tables;
+  for (const TablePtr& table : loaded->snapshot->tables) tables[table->id] = table;
+  CO_ASSIGN_OR_RETURN(auto spans, co_await SpansToShow(show, &tables, loaded.get(), state));
+  CO_ASSIGN_OR_RETURN(const auto ranges, co_await RangesToShow(std::move(spans), state));
   PlacementColumns placement;
   if (show->verbose) {
     CO_ASSIGN_OR_RETURN(placement, co_await LoadPlacementColumns(loaded->snapshot.get(), state));
   }
-  std::map<DescriptorId, TablePtr> tables;
-  for (const TablePtr& table : loaded->snapshot->tables) tables[table->id] = table;
   const NamedTableById find = [&](DescriptorId id) -> std::optional<NamedTable> {
     const auto it = tables.find(id);
     if (it == tables.end()) return std::nullopt;
@@ -369,7 +428,7 @@ Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const Statem
   };
   // NULL where the range goes on beyond what was asked for: its border is a value of another
   // table's rows, which the user may not be allowed to read.
-  const auto border = [&](const kv::Key& key) {
+  const auto border = [&](const kv::Key& key, const kv::Span& span) {
     const bool none = key <= span.start || key >= span.end;
     return none ? Datum::Null() : Datum::String(BorderName(key, find, state->format()));
   };
@@ -379,10 +438,10 @@ Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const Statem
   for (const ResultColumn& column : columns) types.push_back(column.type);
   call->out->OnColumns(columns);
   Batch batch(types);
-  for (const kv::RangeInfo& range : *ranges) {
+  for (const auto& [range, span] : ranges) {
     Row row = {Number(range.id.value()),
-               border(range.span.start),
-               border(range.span.end),
+               border(range.span.start, span),
+               border(range.span.end, span),
                Datum::Int(range.bytes),
                range.leaseholder.valid() ? Number(range.leaseholder.value()) : Datum::Null(),
                NodeArray(range.replicas)};

@@ -183,6 +183,18 @@ TEST(Goals, ARepairLeavesTheHomeAndComesBack) {
   EXPECT_THAT(model.ByRegion(model.First().replicas), ElementsAre(Pair("a", 3)));
 }
 
+TEST(Goals, AVoterThatIsDownMovesOnlyForAGoalAndDelaysNone) {
+  for (const uint32_t down : {1U, 4U}) {
+    RegionsModel model = SettledOn({.home = "a"});
+    model.Lose(down);
+    model.nodes[down - 1].lost = false;
+    EXPECT_THAT(MakePlan(model.Input()).orders, IsEmpty());
+    model.Alter(model.ranges.data(), {.home = "a", .survive = Survive::kZone});
+    ASSERT_TRUE(model.Run());
+    EXPECT_EQ(model.Violation(model.ranges[0]), "");
+  }
+}
+
 TEST(Goals, NoRepairLeavesTheRegions) {
   RegionsModel model = SettledOn({.regions = {"a"}});
   model.nodes[1].leaving = true;

@@ -182,6 +182,10 @@ int64_t Layout::Spread(const Range& range, const Node* node, const Node* without
   return sum;
 }
 
+bool Layout::IsGainForGoal(int64_t gain) {
+  return gain > kHomeWorth / 2;
+}
+
 // Picks nodes greedily, each the best beside the earlier ones.
 int64_t Layout::BestSpread(const Range& range) {
   Range ideal{.facts = range.facts};

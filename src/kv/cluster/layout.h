@@ -95,6 +95,8 @@ class Layout {
   int64_t SpreadGain(const Range& range, const Node* from, const Node* to) const {
     return Spread(range, to, from) - Spread(range, from, from);
   }
+  // Whether such a gain is for an option of the goal, and not only for distance.
+  static bool IsGainForGoal(int64_t gain);
   // Whether no set of as many eligible nodes is placed better.
   bool IsBestSpread(const Range& range);
 

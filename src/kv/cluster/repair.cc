@@ -222,14 +222,27 @@ std::optional<int64_t> RepairMargin(const Layout::Range& range) {
   return sound - (std::ssize(range.voters) / 2 + 1);
 }
 
-void ImproveSpread(Layout* layout, Layout::Range* range) {
-  std::tuple<int64_t, int64_t> best;
+// Whether the range would be stable if its voters that are down came back.
+bool IsStableExceptForDownVoters(const Layout::Range& range) {
+  Layout::Range rest = range;
+  rest.voters.clear();
+  for (Layout::Node* node : range.voters) {
+    const bool is_down = !node->facts.reachable && range.Lags(node);
+    if (!is_down || !range.MayHold(node)) rest.voters.push_back(node);
+  }
+  return range.voters.size() <= range.facts->factor && rest.IsStable();
+}
+
+// A voter that is down moves first, since that also makes the range safer.
+void ImproveSpread(Layout* layout, Layout::Range* range, bool only_for_goal) {
+  std::tuple<bool, int64_t, int64_t> best;
   std::pair<Layout::Node*, Layout::Node*> move;
   for (Layout::Node& to : layout->nodes()) {
     if (!to.HasRoom() || !range->MayAdd(&to)) continue;
     for (Layout::Node* from : range->voters) {
       const int64_t gain = layout->SpreadGain(*range, from, &to);
-      const std::tuple rank(gain, from->total[kCount] - to.total[kCount]);
+      if (only_for_goal && !Layout::IsGainForGoal(gain)) continue;
+      const std::tuple rank(range->Lags(from), gain, from->total[kCount] - to.total[kCount]);
       if (gain <= 0 || (move.first != nullptr && rank <= best)) continue;
       best = rank;
       move = {from, &to};
@@ -281,9 +294,14 @@ void PlanRepairs(Layout* layout) {
 
 void PlanSpread(Layout* layout) {
   for (Layout::Range& range : layout->ranges()) {
-    if (!range.IsStable() || layout->IsBestSpread(range)) continue;
+    // Distance can wait for a node that is down. A goal cannot, because a statement waits for it.
+    const bool is_stable = range.IsStable();
+    const bool may_improve = is_stable
+                                 ? !layout->IsBestSpread(range)
+                                 : !range.goal().empty() && IsStableExceptForDownVoters(range);
+    if (!may_improve) continue;
     if (!AnyHasRoom(layout)) return;
-    ImproveSpread(layout, &range);
+    ImproveSpread(layout, &range, /*only_for_goal=*/!is_stable);
   }
 }
 

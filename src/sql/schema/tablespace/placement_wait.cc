@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 #include <utility>
@@ -15,6 +16,14 @@
 
 namespace steno::sql {
 namespace {
+
+std::vector<std::string> ActiveLocalities(const kv::NodeRecords& records) {
+  std::vector<std::string> localities;
+  for (const auto& [node, record] : records) {
+    if (record.status == kv::NodeStatus::kActive) localities.push_back(record.locality);
+  }
+  return localities;
+}
 
 // NodeLocations::Check gives no verdict on a node without a record, which must not pass as placed.
 std::optional<kv::PlacementViolation> FindViolationToAwait(const kv::NodeLocations& locations,
@@ -32,6 +41,45 @@ std::optional<kv::PlacementViolation> FindViolationToAwait(const kv::NodeLocatio
   return locations.Check(goal, range);
 }
 
+// Whether the nodes could meet the range's goal, but not with its number of voters.
+bool FactorRulesOutGoal(const kv::NodeLocations& locations, const kv::RangeInfo& range) {
+  if (range.replication_factor == 0) return false;
+  const kv::PlacementGoal& goal = range.goal;
+  const std::vector<std::string> localities = ActiveLocalities(locations.records());
+  if (kv::WhyUnmeetable(goal, localities).has_value()) return false;
+  const size_t voters = std::min<size_t>(range.replication_factor, localities.size());
+  const bool of_zone = goal.survive == kv::Survive::kZone;
+  std::map<std::string_view, size_t> in_domain;
+  size_t usable = 0;
+  for (const std::string& locality : localities) {
+    const std::string_view region = kv::RegionOf(locality);
+    if (!goal.Allows(region) || (of_zone && !goal.home.empty() && region != goal.home)) continue;
+    const std::string_view domain = kv::FailureDomainOf(locality, goal.survive);
+    const size_t lost_together = of_zone && domain.empty() ? 1 : ++in_domain[domain];
+    if (goal.survive == kv::Survive::kUnset || 2 * lost_together < voters) ++usable;
+  }
+  return usable < voters;
+}
+
+// For pg_default, all ranges outside the tablespaces in `skipped`.
+Task<kv::KvResult<std::vector<kv::RangeInfo>>> RangesToSurvey(kv::Db* db, kv::TablespaceId id,
+                                                              std::set<kv::TablespaceId> skipped) {
+  if (id != kv::kDefaultTablespace) co_return co_await db->Ranges(kv::keys::TablespaceSpan(id));
+  std::vector<kv::Span> spans(1, kv::Span{kv::keys::kGlobalMin, kv::keys::kGlobalMax});
+  for (const kv::TablespaceId other : skipped) {
+    const kv::Span gap = kv::keys::TablespaceSpan(other);
+    spans.back().end = gap.start;
+    spans.push_back({gap.end, kv::keys::kGlobalMax});
+  }
+  std::vector<kv::RangeInfo> all;
+  for (const kv::Span& span : spans) {
+    if (span.start == span.end) continue;
+    CO_ASSIGN_OR_RETURN(const std::vector<kv::RangeInfo> ranges, co_await db->Ranges(span));
+    all.insert(all.end(), ranges.begin(), ranges.end());
+  }
+  co_return all;
+}
+
 struct PlacementSurvey {
   bool is_dropped = false;
   size_t ranges = 0;
@@ -39,31 +87,38 @@ struct PlacementSurvey {
   std::vector<std::string> pending;
   // The most serious violation, as a sentence; none if all ranges are placed.
   std::optional<std::string> reason;
+  // A violation that no move can end, because of a table's num_replicas.
+  std::optional<std::string> lasting;
 };
 
-Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id) {
+Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id,
+                                                 std::set<kv::TablespaceId> skipped) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
   CO_ASSIGN_OR_RETURN(const kv::TablespaceRecords records,
                       co_await kv::ReadTablespaceRecords(txn.get()));
   co_await txn->Rollback();
-  const auto is_dropped = [&records](kv::TablespaceId of) {
-    return records.contains(of) && records.at(of).dropped;
-  };
+  for (const auto& [of, record] : records) {
+    if (record.dropped) skipped.insert(of);
+  }
   const bool of_all = id == kv::kDefaultTablespace;
   PlacementSurvey survey;
-  survey.is_dropped = !of_all && (!records.contains(id) || is_dropped(id));
+  survey.is_dropped = !of_all && (!records.contains(id) || records.at(id).dropped);
   if (survey.is_dropped) co_return survey;
   CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
   const kv::NodeLocations locations(std::move(nodes));
-  kv::Span span = {kv::keys::kGlobalMin, kv::keys::kGlobalMax};
-  if (!of_all) span = kv::keys::TablespaceSpan(id);
-  CO_ASSIGN_OR_RETURN(const std::vector<kv::RangeInfo> ranges, co_await db->Ranges(span));
+  CO_ASSIGN_OR_RETURN(const auto ranges, co_await RangesToSurvey(db, id, skipped));
   auto worst = kv::PlacementViolation::Kind::kOutsideRegions;
   for (const kv::RangeInfo& range : ranges) {
     const kv::TablespaceId of = of_all ? kv::keys::TablespaceOf(range.span.start) : id;
-    if (is_dropped(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value()) continue;
+    if (skipped.contains(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value())
+      continue;
     ++survey.ranges;
     auto violation = FindViolationToAwait(locations, kv::EffectiveGoal(records, of), range);
+    if (violation.has_value() && violation->kind > kv::PlacementViolation::Kind::kPending &&
+        FactorRulesOutGoal(locations, range)) {
+      survey.lasting = fmt::format("Range {}: {}.", range.id.value(), violation->text);
+      violation.reset();
+    }
     // An order with an earlier goal may still be on its way.
     if (!violation.has_value() && !range.goal.regions.empty() &&
         range.goal_as_of < kv::GoalWrittenAt(records, of)) {
@@ -82,8 +137,9 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
 }
 
 // Ranges that do not answer may come back, so that is only a reason to wait.
-Task<SqlResult<PlacementSurvey>> SurveyPlacement(kv::Db* db, kv::TablespaceId id) {
-  kv::KvResult<PlacementSurvey> survey = co_await SurveyRanges(db, id);
+Task<SqlResult<PlacementSurvey>> SurveyPlacement(kv::Db* db, kv::TablespaceId id,
+                                                 std::set<kv::TablespaceId> skipped) {
+  kv::KvResult<PlacementSurvey> survey = co_await SurveyRanges(db, id, std::move(skipped));
   if (!survey.has_value()) {
     const kv::Error& error = survey.error();
     if (error.kind != kv::ErrorKind::kUnavailable && error.kind != kv::ErrorKind::kRetry) {
@@ -116,7 +172,15 @@ class PlacementProgress {
 
 constexpr char kPlannerGoesOn[] =
     "The options have been stored, and the cluster keeps working toward them. To wait again, set "
-    "one of them again with ALTER TABLESPACE.";
+    "them again with ALTER TABLESPACE.";
+
+void WarnOfLastingViolation(const PlacementSurvey& survey, SchemaContext* context) {
+  if (!survey.lasting.has_value()) return;
+  context->notice("WARNING",
+                  errors::Make("01000", "a table cannot meet the placement with its num_replicas")
+                      .WithDetail(*survey.lasting)
+                      .WithHint("Find it with SHOW RANGES VERBOSE, and reset its num_replicas."));
+}
 
 }  // namespace
 
@@ -134,10 +198,7 @@ Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context
     const auto records = co_await kv::ReadNodeRecords(context->db);
     if (!records.has_value()) co_return FromKvError(records.error());
     const auto is_recorded = [&records](kv::NodeId node) { return records->contains(node); };
-    std::vector<std::string> localities;
-    for (const auto& [node, record] : *records) {
-      if (record.status == kv::NodeStatus::kActive) localities.push_back(record.locality);
-    }
+    std::vector<std::string> localities = ActiveLocalities(*records);
     const auto lacks_region = [](const std::string& tiers) { return kv::RegionOf(tiers).empty(); };
     const bool awaits_record =
         look < kLooksMax && !std::ranges::all_of(first->front().replicas, is_recorded);
@@ -149,11 +210,13 @@ Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context
 }
 
 Task<SqlResult<std::optional<std::string>>> WhyNotPlaced(kv::Db* db, kv::TablespaceId id) {
-  CO_ASSIGN_OR_RETURN(const PlacementSurvey survey, co_await SurveyPlacement(db, id));
+  CO_ASSIGN_OR_RETURN(const PlacementSurvey survey,
+                      co_await SurveyPlacement(db, id, /*skipped=*/{}));
   co_return survey.reason;
 }
 
-Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name, SchemaContext* context) {
+Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name,
+                               std::set<kv::TablespaceId> unaffected, SchemaContext* context) {
   constexpr int64_t kFirstPauseUs = 20'000;
   constexpr int64_t kPauseMaxUs = 1'000'000;
   constexpr int64_t kReportEveryUs = 5'000'000;
@@ -162,8 +225,12 @@ Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name, SchemaCont
   int64_t progressed_us = began_us;
   int64_t reported_us = began_us;
   for (PlacementProgress progress;;) {
-    CO_ASSIGN_OR_RETURN(const PlacementSurvey survey, co_await SurveyPlacement(context->db, id));
-    if (!survey.reason.has_value()) co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(const PlacementSurvey survey,
+                        co_await SurveyPlacement(context->db, id, unaffected));
+    if (!survey.reason.has_value()) {
+      WarnOfLastingViolation(survey, context);
+      co_return SqlStatus();
+    }
     const std::string reason = *survey.reason;
     const int64_t now_us = context->db->Now().wall_us();
     if (progress.IsMadeIn(survey)) progressed_us = now_us;

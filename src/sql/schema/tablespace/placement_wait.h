@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,11 +15,14 @@ namespace steno::sql {
 Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context);
 
 // Returns how a range of the tablespace differs from its present goal, or nullopt if none does.
+// A range whose num_replicas rules out the goal only has to be inside its regions.
 // The answer for pg_default covers all tablespaces, since they inherit its options.
 Task<SqlResult<std::optional<std::string>>> WhyNotPlaced(kv::Db* db, kv::TablespaceId id);
 
 // Waits until that is nullopt, and reports progress to the client. 57014; 55000 after
 // steno.placement_timeout without progress. The planner goes on after either.
-Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name, SchemaContext* context);
+// It does not inspect the tablespaces in `unaffected`, which may be unavailable.
+Task<SqlStatus> AwaitPlacement(kv::TablespaceId id, std::string name,
+                               std::set<kv::TablespaceId> unaffected, SchemaContext* context);
 
 }  // namespace steno::sql

@@ -45,6 +45,18 @@ bool NamesPlacementOption(const ast::TablespaceStatement& statement) {
   return std::ranges::any_of(statement.options, IsPlacementOption, &ast::Option::name);
 }
 
+// Whether `other` inherits an option that the statement on pg_default names. The value need not
+// change, since a repeated statement waits again.
+bool InheritsNamedOption(const Tablespace& other, const ast::TablespaceStatement& statement,
+                         const kv::PlacementGoal& defaults) {
+  return std::ranges::any_of(statement.options, [&](const ast::Option& option) {
+    if (option.name == "home" && !other.goal.Allows(defaults.home)) return false;
+    Tablespace without = other;
+    ResetTablespaceOption(option.name, &without);
+    return IsPlacementOption(option.name) && without.goal == other.goal;
+  });
+}
+
 void NoteWhatHasNoEffect(const ast::TablespaceStatement& statement, SchemaContext* context) {
   if (!statement.location.value_or("").empty()) {
     context->notice("NOTICE", errors::Make("00000", "LOCATION has no effect in Steno"));
@@ -115,7 +127,7 @@ class TablespaceChange {
     // Without a goal of its own, its span is where pg_default's tables are.
     if (!places_) co_return SqlStatus();
     WarnOfEmptyRegions(stored_.goal, localities_, &context_);
-    CO_RETURN_IF_ERROR(co_await AwaitPlacement(stored_.id, stored_.name, &context_));
+    CO_RETURN_IF_ERROR(co_await AwaitPlacement(stored_.id, stored_.name, unaffected_, &context_));
     if (stored_.placed) co_return SqlStatus();
     SchemaStep mark = [this] { return MarkPlaced(); };
     co_return co_await CommitAtLast(std::move(mark), {}, &context_);
@@ -168,9 +180,12 @@ class TablespaceChange {
   Task<SqlStatus> CheckAllGoals() {
     CO_RETURN_IF_ERROR(CheckGoalCanBeMet(stored_.name, stored_.goal, localities_));
     CO_ASSIGN_OR_RETURN(const Tablespaces all, co_await ReadTablespaces(context_.txn));
+    unaffected_.clear();
     for (const auto& [id, other] : all) {
+      if (id == kv::kDefaultTablespace) continue;
+      if (!InheritsNamedOption(other, statement_, stored_.goal)) unaffected_.insert(id);
       const kv::PlacementGoal goal = other.goal.Or(stored_.goal);
-      if (id == kv::kDefaultTablespace || goal == EffectiveGoal(all, id)) continue;
+      if (goal == EffectiveGoal(all, id)) continue;
       CO_RETURN_IF_ERROR(CheckGoalCanBeMet(other.name, goal, localities_));
     }
     co_return SqlStatus();
@@ -191,6 +206,7 @@ class TablespaceChange {
   const bool places_;
   std::vector<std::string> localities_;
   Tablespace stored_;
+  std::set<kv::TablespaceId> unaffected_;  // by a change of pg_default
 };
 
 Task<ResolvedObject> ResolveTablespaceObject(const ObjectCommand* command, const ObjectRef* ref,

@@ -77,8 +77,7 @@ std::string RemedyForViolation(const ClusterHealth& health, const kv::PlacementG
   });
   if (lacks_node) return "It may need a node that is down. Restart or replace that node";
   return "Replicas and leases move by themselves. If this lasts, check the disk space of the "
-         "nodes, "
-         "and that there are enough of them for num_replicas";
+         "nodes, and reset any num_replicas that is too low or too high for the options";
 }
 
 // The nodes that cannot give up their voter, because too few others run in the range's regions.

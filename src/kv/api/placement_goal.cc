@@ -71,8 +71,11 @@ std::optional<PlacementViolation> FindWeakQuorum(const PlacementGoal& goal, cons
     return PlacementViolation{ViolationKind::kTooFewVoters,
                               absl::StrCat("it has ", voters, " of ", wanted, " voters")};
   }
-  // A table whose num_replicas is lower has given up surviving anything.
-  if (goal.survive == Survive::kUnset || factor < kVotersToSurvive) return std::nullopt;
+  if (goal.survive == Survive::kUnset) return std::nullopt;
+  if (factor < kVotersToSurvive) {
+    return PlacementViolation{ViolationKind::kNotSurvivable,
+                              absl::StrCat("num_replicas = ", factor, " survives no failure")};
+  }
   std::map<std::string_view, size_t> held;
   for (const NodeId node : range.replicas) {
     const std::string_view domain = FailureDomainOf(LocalityOfNode(node, localities), goal.survive);

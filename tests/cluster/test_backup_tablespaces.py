@@ -82,12 +82,29 @@ class BackupTablespacesTest(unittest.TestCase):
         self.assertEqual("bound pg_default{home='us'}", copy.sql(SPACES))
         self.assertEqual("1", copy.sql("TABLE moved"))
 
-    def test_an_earlier_time_and_parts_of_the_backup(self):
+    def test_an_earlier_time_and_a_tablespace_without_its_regions(self):
         copy = self.new_cluster("us")
         self.assertIn('tablespace "gone" is not met', self.restore(copy, f"--at={self.early}"))
         self.assertEqual("bound gone{home='eu'} pg_default", copy.sql(SPACES))
         self.assertEqual(["gone", "1"], [copy.sql(WHERE.format("moved")), copy.sql("TABLE moved")])
 
+        for part in ("--table=split", "--database=tenant"):
+            self.assertIn("were confined to eu", self.restore(copy, part, code=1))
+
+    def test_rows_of_a_confined_default_tablespace_stay_confined(self) -> None:
+        copy = self.new_cluster("eu")
+        self.place = str(copy.directory / "backups")
+        copy.sql("ALTER TABLESPACE pg_default SET (regions = 'eu')")
+        copy.sql("CREATE TABLE plain (id int)")
+        steno(copy.nodes[0], "backup", f"--to={self.place}")
+        self.restore(copy, "--table=plain", "--as=same")
+        copy.sql("ALTER TABLESPACE pg_default SET (regions = 'eu,us')")
+        self.assertIn("were confined to eu", self.restore(copy, "--table=plain", "--as=wider", code=1))
+        self.restore(copy, "--table=plain", "--as=wider", "--ignore-placement")
+
+    def test_parts_of_the_backup(self) -> None:
+        copy = self.new_cluster("eu")
+        copy.sql("CREATE TABLESPACE bound WITH (home = 'eu', regions = 'eu')")
         self.assertIn("but had (regions='eu')", self.restore(copy, "--table=split"))
         self.assertEqual(["bound", "-"], [copy.sql(WHERE.format(name)) for name in ("inside", "outside")])
         self.assertEqual("2", copy.sql("SELECT count(*) FROM split"))

@@ -9,6 +9,7 @@
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/subquery_search.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/planned_writers.h"
 #include "sql/exec/write/quick_write.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/types/errors.h"
@@ -114,6 +115,9 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
   OpenCtes(*plan, context);
   std::unique_ptr<ChangeQueue> changes = MakeChangeQueue(*plan, *context);
   context->changes = changes.get();
+  PlannedWriters planned;
+  const bool calls_first = plan->calls_routines && !plan->init_plans.empty();
+  if (calls_first) planned.Register(*plan->root, context->writers);
   for (const InitPlan& init : plan->init_plans) {
     SqlResult<Datum> value = co_await RunInitPlan(init, context);
     if (value.has_value()) {
@@ -125,7 +129,7 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
     }
   }
   if (changes != nullptr) co_return MakeWithChanges(*plan, std::move(changes), context);
-  const bool may_be_quick = !plan->read_only && !IsWrapped(*context);
+  const bool may_be_quick = !plan->read_only && !calls_first && !IsWrapped(*context);
   CursorPtr quick = may_be_quick ? MakeQuickWrite(*plan->root, context) : nullptr;
   co_return quick != nullptr ? std::move(quick) : OpenNode(*plan->root, context);
 }

@@ -12,6 +12,9 @@ OpenWriters::Writer::Writer(OpenWriters* all, DescriptorId table, const Partitio
                             Step publish)
     : all_(all), table_(table), tree_(tree), publish_(std::move(publish)) {
   if (all_ == nullptr) return;
+  disturbed_ = std::ranges::any_of(all_->writers_, [table](const Writer* other) {
+    return other->publish_ == nullptr && other->table_ == table && other->disturbed_;
+  });
   all_->writers_.push_back(this);
   serial_ = ++all_->last_serial_;
 }
@@ -57,6 +60,7 @@ Task<SqlStatus> OpenWriters::Flush() {
 
 Task<SqlStatus> OpenWriters::Publish(std::span<const Dependency> used) {
   for (Writer* const writer : writers_) {
+    if (writer->publish_ == nullptr) continue;
     if (std::ranges::count(used, writer->table_, &Dependency::id) == 0) continue;
     SqlStatus sent = co_await writer->publish_();
     CO_RETURN_IF_ERROR(sent);

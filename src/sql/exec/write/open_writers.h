@@ -30,7 +30,8 @@ class OpenWriters {
   class Writer {
    public:
     // `publish` makes the rows readable that wait for a bulk write.
-    // `tree` is the table's, or null.
+    // `tree` is the table's, or null. Without `publish` it stands for a writer that is yet to
+    // be opened, and passes disturbed() on to it (planned_writers.h).
     Writer(OpenWriters* all, DescriptorId table, const PartitionTree* tree, Step publish);
     ~Writer();
     Writer(const Writer&) = delete;

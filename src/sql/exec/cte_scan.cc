@@ -8,16 +8,19 @@
 #include "sql/exec/buffers/spilled_batches.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/exec/write/planned_writers.h"
 
 namespace steno::sql {
 
 class CteBuffer {
  public:
-  CteBuffer(const CtePlan* cte, ExecContext* context)
+  CteBuffer(const CtePlan* cte, bool calls_routines, ExecContext* context)
       : plan_(*cte->plan),
         changes_(cte->changes),
         renewed_by_(cte->renewed_by),
-        context_(*context) {}
+        context_(*context) {
+    if (changes_ && calls_routines) planned_.Register(plan_, context->writers);
+  }
 
   // Gets batch number `index`, where it is not here yet; those before it are. False: there is none.
   // `wanted`: as of Cursor::Want.
@@ -27,6 +30,7 @@ class CteBuffer {
     // Opened this late, so that a chain of expressions, each reading the one before, is no deep
     // call.
     if (cursor_ == nullptr) cursor_ = OpenNode(plan_, &context_);
+    planned_.Clear();
     Batch batch;
     cursor_->Want(wanted);
     SqlResult<bool> more = co_await cursor_->Next(&batch);
@@ -93,6 +97,7 @@ class CteBuffer {
   const bool changes_;
   const int renewed_by_;
   ExecContext& context_;
+  PlannedWriters planned_;
   CursorPtr cursor_;
   std::vector<Batch> batches_;               // the first ones
   std::unique_ptr<SpilledBatches> spilled_;  // those behind them
@@ -130,7 +135,8 @@ void OpenCtes(const PlannedStatement& plan, ExecContext* context) {
   context->shared.ctes.clear();
   for (const CtePlan& cte : plan.ctes) {
     context->shared.ctes.push_back(
-        cte.plan == nullptr ? nullptr : std::make_shared<CteBuffer>(&cte, context));
+        cte.plan == nullptr ? nullptr
+                            : std::make_shared<CteBuffer>(&cte, plan.calls_routines, context));
   }
 }
 

@@ -6,9 +6,11 @@
 #include <tuple>
 #include <utility>
 
+#include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/temporary.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/row_writer.h"
@@ -224,6 +226,31 @@ Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table
     }
   }
   co_return SqlStatus();
+}
+
+// An action reads and writes the table by the plan's definition, which a function of the statement
+// may have replaced since.
+Task<SqlStatus> CheckNotAltered(const TableDescriptor* planned, ExecContext* context) {
+  if (planned->tree != nullptr) {
+    for (const PartitionTree::Leaf& leaf : planned->tree->leaves()) {
+      CO_RETURN_IF_ERROR(co_await CheckNotAltered(leaf.table.get(), context));
+    }
+    co_return SqlStatus();
+  }
+  const kv::Key key = kv::keys::Descriptor(planned->id);
+  if (!IsTemporary(planned->id) && !context->txn->HasBufferedWriteIn({key, key + '\0'})) {
+    co_return SqlStatus();
+  }
+  CO_ASSIGN_OR_RETURN(const auto stored,
+                      co_await Catalog::ReadDescriptor(context->txn, planned->id, /*lock=*/false));
+  const auto* const now = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr;
+  if (now == nullptr || now->version == planned->version ||
+      (now->columns == planned->columns && now->indexes == planned->indexes &&
+       now->constraints == planned->constraints)) {
+    co_return SqlStatus();
+  }
+  co_return errors::Make("55006", "cannot apply a foreign key of \"" + planned->name +
+                                      "\" because the same statement has altered that table");
 }
 
 // Which of the keys the parent has.
@@ -519,6 +546,7 @@ Task<SqlStatus> ReferenceKeeper::Follow(std::vector<Left> left) {
   const ForeignKey* const key = &keys_->keys[left[0].key];
   const bool removed = left[0].removed;
   const char action = removed ? key->constraint.on_delete : key->constraint.on_update;
+  CO_RETURN_IF_ERROR(co_await CheckNotAltered(key->child.get(), &context_));
   RowBuffer children(RowStorageOf(context_));
   for (Left& one : left) CO_RETURN_IF_ERROR(co_await FindChildren(std::move(one), &children));
   // An action fires statement triggers even if it finds no row.

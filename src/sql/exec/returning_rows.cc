@@ -4,13 +4,14 @@
 #include <utility>
 
 #include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {
 
 bool ReturningRows::ReadsSession(const ExprList& exprs) {
   const auto reads = [](const Expr& e) {
-    if (e.kind != ExprKind::kFunction) return false;
+    if (e.kind != ExprKind::kFunction) return IsVolatileRoutineCall(e);
     const std::string_view name = e.function->name;
     return name == "currval" || name == "lastval" || name == "current_setting";
   };

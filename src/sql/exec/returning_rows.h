@@ -27,7 +27,8 @@ class ReturningRows {
 
   // Whether there is a RETURNING.
   bool wanted() const { return wanted_; }
-  // Whether it reads sequences or settings, which it must see as its own row has left them.
+  // Whether it reads sequences or settings, or calls a volatile function. It must see the session
+  // as its own row has left it.
   bool reads_session() const { return reads_session_; }
   bool empty() const { return results_.empty() && rows_.empty(); }
   // REQUIRES: wanted(). `row`: what the expressions are over.

@@ -9,6 +9,7 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/sliced_input.h"
 #include "sql/exec/write/assigned_rows.h"
 #include "sql/exec/write/change_queue.h"
 #include "sql/exec/write/key_presence.h"
@@ -22,12 +23,20 @@ namespace {
 
 using Action = MergeNode::Action;
 
+ExprList ConditionsOf(const MergeNode& node) {
+  ExprList conditions;
+  for (const MergeNode::When& when : node.whens) {
+    if (when.condition != nullptr) conditions.push_back(when.condition);
+  }
+  return conditions;
+}
+
 class MergeCursor : public Cursor {
  public:
   MergeCursor(const MergeNode& node, ExecContext* context)
       : node_(node),
         context_(context),
-        input_(OpenNode(*node.inputs[0], context)),
+        input_(OpenBefore(ConditionsOf(node), *node.inputs[0], context)),
         width_(node.table->columns.size()),
         key_(static_cast<size_t>(RowKeyOrdinals(*node.table)[0])),
         writer_(node.table, &node.rules, node.foreign_keys, context),
@@ -45,16 +54,14 @@ class MergeCursor : public Cursor {
       triggers_[event] = std::make_unique<RowTriggers>(node.table, event, assigned, context, &due_);
       one_by_one_ = one_by_one_ || !triggers_[event]->idle();
     }
-    ExprList conditions;
     for (const MergeNode::When& when : node.whens) {
-      if (when.condition != nullptr) conditions.push_back(when.condition);
       ExprList values;
       for (const Assignment& a : when.values) values.push_back(a.value);
       awaited_.push_back(Awaited::By(values));
       awaited_.back().routines = awaited_.back().routines || writer_.calls();
       one_by_one_ = one_by_one_ || awaited_.back().routines;
     }
-    conditions_ = Awaited::By(conditions);
+    conditions_ = Awaited::By(ConditionsOf(node));
   }
 
   Task<SqlResult<bool>> Next(Batch* out) override {
@@ -96,11 +103,14 @@ class MergeCursor : public Cursor {
     const bool updates =
         std::ranges::count(node_.whens, Action::kUpdate, &MergeNode::When::action) > 0;
     if (!updates) pending_.NoteDeletionsLocked();
+    // A volatile function in a condition sees what the earlier rows have changed.
+    const bool in_turn = std::ranges::any_of(
+        ConditionsOf(node_), [](const ExprPtr& e) { return CallsVolatileRoutine(*e); });
     Batch batch;
     RowBuffer gathered(RowStorageOf(*context_));  // each row ends with the number of its WHEN
     for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      SqlResult<bool> more = co_await input_->Next(&batch);
+      SqlResult<bool> more = co_await input_.Next(in_turn ? 1 : kBatchRows, &batch);
       CO_RETURN_IF_ERROR(more);
       if (!*more) break;
       Chosen chosen;
@@ -114,7 +124,7 @@ class MergeCursor : public Cursor {
         auto got = co_await GetPresence(context_->txn, std::move(changed), options);
         if (!got.has_value()) co_return FromKvError(got.error());
       }
-      if (!one_by_one_) {
+      if (!one_by_one_ && !in_turn) {
         CO_RETURN_IF_ERROR(co_await KeepTogether(std::move(chosen)));
         continue;
       }
@@ -122,7 +132,16 @@ class MergeCursor : public Cursor {
         row.push_back(Datum::Int(static_cast<int64_t>(number)));
         CO_RETURN_IF_ERROR(gathered.Add(std::move(row)));
       }
+      if (in_turn) CO_RETURN_IF_ERROR(co_await KeepEach(gathered.Release()));
     }
+    CO_RETURN_IF_ERROR(co_await KeepEach(std::move(gathered)));
+    if (context_->changes != nullptr) CO_RETURN_IF_ERROR(co_await pending_.Announce());
+    ChangeQueue::Step write = [this] { return pending_.Write(); };
+    ChangeQueue::Step finish = [this] { return Finish(); };
+    co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
+  }
+
+  Task<SqlStatus> KeepEach(RowBuffer gathered) {
     for (size_t i = 0; i < gathered.size(); ++i) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       std::vector<Row> one(1);
@@ -133,10 +152,7 @@ class MergeCursor : public Cursor {
       CO_RETURN_IF_ERROR(kept);
       CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
     }
-    if (context_->changes != nullptr) CO_RETURN_IF_ERROR(co_await pending_.Announce());
-    ChangeQueue::Step write = [this] { return pending_.Write(); };
-    ChangeQueue::Step finish = [this] { return Finish(); };
-    co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
+    co_return SqlStatus();
   }
 
   // Gives each row to the first WHEN that wants it. *changed: the keys of rows that are to be
@@ -276,7 +292,7 @@ class MergeCursor : public Cursor {
 
   const MergeNode& node_;
   ExecContext* const context_;
-  const CursorPtr input_;
+  SlicedInput input_;
   const size_t width_;  // of the table's rows
   const size_t key_;    // a column of the table that is NULL only where no row matched
   RowWriter writer_;

@@ -14,6 +14,7 @@
 #include "sql/exec/write/assigned_rows.h"
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/rule_calls.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/plan/scan_spans.h"
 
 namespace steno::sql {
@@ -47,6 +48,7 @@ bool IsQuickUpdate(const UpdateFields& update) {
   const auto& [table, assignments, rules, foreign_keys, rows_locked, returning, has_returning] =
       update;
   if (!rows_locked || !TakesQuickWrites(*table) || RulesCallRoutines(rules)) return false;
+  if (CallsRoutines(returning)) return false;
   ExprList values;
   values.reserve(assignments.size());
   for (const auto& [ordinal, value] : assignments) values.push_back(value);

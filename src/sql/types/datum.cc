@@ -1,8 +1,11 @@
 #include "sql/types/datum.h"
 
+#include <algorithm>
 #include <new>
 
+#include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
+#include "sql/types/limits.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/numeric/numeric_internal.h"
 #include "sql/types/values.h"
@@ -15,6 +18,40 @@ struct Boxed : internal::HeapObject {
   explicit Boxed(T v) : value(std::move(v)) {}
   T value;
 };
+
+// Printing, comparing and freeing a value recurse into it. A loop such as r := ROW(r, r) needs
+// hardly any memory to make that overflow the stack, or take for ever.
+struct Nesting {
+  int64_t values = 0;  // at all levels; a shared one counts each time
+  int depth = 1;
+};
+
+template <typename T>
+struct BoxedContainer : Boxed<T> {
+  BoxedContainer(T v, Nesting inside) : Boxed<T>(std::move(v)), nesting(inside) {}
+  const Nesting nesting;
+};
+
+// `object_of` returns the heap object of a part.
+template <typename ObjectOf>
+Nesting CheckedNesting(const std::vector<Datum>& parts, ObjectOf object_of) {
+  Nesting all{.values = std::ssize(parts)};
+  for (const Datum& part : parts) {
+    const bool is_array = part.kind() == Datum::Kind::kArray;
+    if (!is_array && part.kind() != Datum::Kind::kRecord) continue;
+    const internal::HeapObject* const object = object_of(part);
+    const Nesting inner = is_array
+                              ? static_cast<const BoxedContainer<ArrayValue>*>(object)->nesting
+                              : static_cast<const BoxedContainer<RecordValue>*>(object)->nesting;
+    all.values += inner.values;
+    all.depth = std::max(all.depth, inner.depth + 1);
+  }
+  if (all.depth > kExpressionDepthMax) AbortStatement(errors::StatementTooComplex());
+  if (all.values > kArrayElementsMax) {
+    AbortStatement(errors::Make("54000", "a row or array contains too many values"));
+  }
+  return all;
+}
 
 template <typename T>
 const T& Unbox(const internal::HeapObject* object) {
@@ -73,12 +110,17 @@ Datum Datum::FromUuid(const Uuid& v) {
   return Datum(Kind::kUuid, new Boxed<Uuid>(v));
 }
 Datum Datum::FromArray(ArrayValue v) {
-  const auto* const boxed = new Boxed<ArrayValue>(std::move(v));
+  const Nesting nesting =
+      IsRowType(v.element)
+          ? CheckedNesting(v.elements, [](const Datum& part) { return part.object_; })
+          : Nesting{.values = std::ssize(v.elements)};
+  const auto* const boxed = new BoxedContainer<ArrayValue>(std::move(v), nesting);
   CountValue(boxed->value.elements.size() * sizeof(Datum), 1);
   return Datum(Kind::kArray, boxed);
 }
 Datum Datum::FromRecord(RecordValue v) {
-  return Datum(Kind::kRecord, new Boxed<RecordValue>(std::move(v)));
+  const Nesting nesting = CheckedNesting(v.values, [](const Datum& part) { return part.object_; });
+  return Datum(Kind::kRecord, new BoxedContainer<RecordValue>(std::move(v), nesting));
 }
 
 const Interval& Datum::as_interval() const {
@@ -128,10 +170,10 @@ void Datum::Destroy() {
       return;
     case Kind::kArray:
       CountValue(as_array().elements.size() * sizeof(Datum), -1);
-      delete static_cast<const Boxed<ArrayValue>*>(object_);
+      delete static_cast<const BoxedContainer<ArrayValue>*>(object_);
       return;
     case Kind::kRecord:
-      delete static_cast<const Boxed<RecordValue>*>(object_);
+      delete static_cast<const BoxedContainer<RecordValue>*>(object_);
       return;
   }
   CHECK(false) << "no heap object";

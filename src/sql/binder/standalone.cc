@@ -166,6 +166,13 @@ SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDe
   return ReadCheck(&context, constraint.check_expr, table);
 }
 
+SqlResult<ExprPtr> CheckWithCallsOf(const ConstraintDescriptor& constraint,
+                                    const TableDescriptor& table, CatalogView* view) {
+  BindContext context = ContextOfStored(view);
+  context.may_inline = false;
+  return ReadCheck(&context, constraint.check_expr, table);
+}
+
 StoredSql StoredText(const ExprPtr& e) {
   ExprPrinter printer({});
   printer.Print(*Rewrite(e, WithRowConstructors), /*implicit=*/false);

@@ -51,6 +51,10 @@ SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table
 SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDescriptor& table,
                            CatalogView* view);
 
+// The same, with SQL functions called instead of inlined.
+SqlResult<ExprPtr> CheckWithCallsOf(const ConstraintDescriptor& constraint,
+                                    const TableDescriptor& table, CatalogView* view);
+
 // What the column at `ordinal` holds once its type is `type`, over full rows of the table as it is:
 // `expr` (USING), or where that is null the column itself, cast by assignment. 42804 where only an
 // explicit cast leads there.

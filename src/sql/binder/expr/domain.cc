@@ -150,6 +150,11 @@ ExprPtr CheckedEarly(ExprPtr value, ExprPtr checked, const FormatSettings& setti
   return EvaluateConstant(*checked, eval).has_value() ? value : checked;
 }
 
+// Inside of such a CASE, VALUE would be taken for the operand.
+bool HasCaseWithOperand(const Expr& check) {
+  return AnyNode(check, [](const Expr& node) { return node.kind == ExprKind::kCase && node.flag; });
+}
+
 std::string NameOfCast(const TypeDescriptor& domain) {
   return TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
 }
@@ -179,10 +184,7 @@ SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings
     value->name = "VALUE";
     return value;
   }));
-  // Inside of it VALUE would be taken for the operand.
-  const bool has_operand =
-      AnyNode(*bound, [](const Expr& node) { return node.kind == ExprKind::kCase && node.flag; });
-  if (!has_operand) return {};
+  if (!HasCaseWithOperand(*bound)) return {};
   return errors::FeatureNotSupported(
       "CASE with an operand in the check of a domain is not supported");
 }
@@ -191,7 +193,10 @@ SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescrip
                                  int ordinal, CatalogView* view) {
   ConstraintDescriptor stored;
   stored.check_expr = check.expr;
-  ASSIGN_OR_RETURN(const ExprPtr bound, CheckOf(stored, ValueTable(domain.base), view));
+  ASSIGN_OR_RETURN(ExprPtr bound, CheckOf(stored, ValueTable(domain.base), view));
+  if (HasCaseWithOperand(*bound)) {
+    ASSIGN_OR_RETURN(bound, CheckWithCallsOf(stored, ValueTable(domain.base), view));
+  }
   return RemapColumns(bound, [&](int) { return ordinal; });
 }
 

@@ -123,6 +123,24 @@ SqlStatus NoteRowTypeField(const BindContext& context, const Expr& row, const as
   return {};
 }
 
+// Returns the fields of the record that a user's function returns; none if they are not known.
+// Calls of a polymorphic function differ in them.
+SqlResult<std::vector<RoutineField>> FieldsOfCall(const BindContext& context, const Expr& call) {
+  const auto latest = context.routine_results.find(call.routine.oid);
+  if (latest == context.routine_results.end()) return std::vector<RoutineField>();
+  if (call.routine.descriptor < kFirstUserId) return latest->second.fields;
+  ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(call.routine.descriptor));
+  const Routine& routine = *all->Find(call.routine.oid);
+  if (routine.result_row_of != 0) {
+    ASSIGN_OR_RETURN(const Relation relation, context.view->FindRelation(routine.result_row_of));
+    return FieldsOf(relation);
+  }
+  ASSIGN_OR_RETURN(RoutineResult result,
+                   ResultOf(WithResultTypes(routine, call.args).value_or(routine), context.view));
+  if (!result.is_row) result.fields.clear();
+  return std::move(result.fields);
+}
+
 }  // namespace
 
 void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
@@ -134,7 +152,10 @@ void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
       fields.push_back({FieldName(*row, i), row->args[i]->type});
     }
   } else if (IsRoutineCall(e)) {
-    for (const RoutineField& field : context->routine_results.at(e.routine.oid).fields) {
+    // Binding the call has loaded what this needs.
+    const auto returned = FieldsOfCall(*context, e);
+    if (!returned.has_value()) return;
+    for (const RoutineField& field : *returned) {
       fields.push_back({field.name, field.type});
     }
   } else if (e.kind == ExprKind::kFunction) {
@@ -344,7 +365,8 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
     return out;
   }
   if (IsRoutineCall(*value)) {
-    for (const RoutineField& field : context_.routine_results.at(value->routine.oid).fields) {
+    ASSIGN_OR_RETURN(const auto returned, FieldsOfCall(context_, *value));
+    for (const RoutineField& field : returned) {
       out.push_back({field.name, FieldNode(value, out.size(), field.name, field.type, position)});
     }
     if (!out.empty()) return out;

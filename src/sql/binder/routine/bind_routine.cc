@@ -12,10 +12,12 @@
 #include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/range_constructor.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/routine/fold_arguments.h"
 #include "sql/binder/routine/inline_routine.h"
 #include "sql/binder/routine/reserved_calls.h"
 #include "sql/binder/routine/routine_access.h"
 #include "sql/binder/routine/routine_result.h"
+#include "sql/binder/standalone.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/parse_stored.h"
@@ -59,6 +61,7 @@ struct Candidate {
   std::vector<TypeId> types;   // that they are to have
   bool expands = false;        // the last arguments are elements of the last parameter's array
   int row_distance = 0;        // see AddRowDistances
+  int domain_distance = 0;     // see AddDomainDistances
 
   ChosenRoutine chosen() const { return {all, *routine, types}; }
 };
@@ -95,9 +98,6 @@ bool Fits(const RoutineCallText& call, size_t count, Candidate* out) {
 
 // It added all functions of catalog/objects/builtin_routines.h.
 constexpr ClusterFormat kBuiltinRoutinesFormat = ClusterFormat::kBoundRoutines;
-
-// Ends the name in kByIdSchema of a support function that its aggregate's owner may execute.
-constexpr std::string_view kGrantedSuffix = " granted";
 
 bool IsGranted(const RoutineCallText& call) {
   return call.name.size() == 2 && call.name[0] == kByIdSchema &&
@@ -247,7 +247,12 @@ SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const StoredSql& text, Type t
   const Unnoted unnoted(&context_);
   ASSIGN_OR_RETURN(ExprPtr value, binder.Bind(*parsed));
   if (IsNullConstant(*value)) return MakeNull(Type{type.id});
-  return TryCoerce(context_, std::move(value), Type{type.id}, CastContext::kAssignment, true);
+  ASSIGN_OR_RETURN(ExprPtr coerced,
+                   TryCoerce(context_, value, Type{type.id}, CastContext::kAssignment, true));
+  if (coerced != nullptr) return coerced;
+  // The other arguments decide the type of a polymorphic parameter.
+  return errors::DatatypeMismatch("a default of type " + FormatType(value->type) +
+                                  " does not fit a parameter of type " + FormatType(type));
 }
 
 namespace {
@@ -272,18 +277,50 @@ SqlStatus AddRowDistances(size_t i, TypeId type,
   return {};
 }
 
+// Returns 0 for a value of a base type, and nullopt if the expression does not show its domain.
+std::optional<DescriptorId> DomainOfArgument(const BindContext& context, const ast::Expr& written,
+                                             const Expr& arg) {
+  if (written.kind == ast::ExprKind::kTypeCast) {
+    TypePtr domain;
+    if (!BindType(ast::As<ast::TypeCast>(written).type, context.view, &domain).has_value()) {
+      return std::nullopt;
+    }
+    return domain == nullptr ? 0 : domain->id;
+  }
+  if (arg.kind == ExprKind::kColumn) return context.columns.Get(arg.index).domain;
+  if (arg.kind == ExprKind::kConstant || arg.kind == ExprKind::kFunction) return 0;
+  return std::nullopt;
+}
+
+// A parameter of a domain has the domain's base type. Adds to each candidate, for each argument:
+// 0 for the argument's own domain, 1 for the base type, else 2.
+void AddDomainDistances(const BindContext& context, const RoutineCallText& call,
+                        const ExprList& args, std::vector<Candidate>* candidates) {
+  if (candidates->size() < 2 || call.written == nullptr) return;
+  for (size_t i = 0; i < std::min(args.size(), call.written->args.size()); ++i) {
+    const auto given = DomainOfArgument(context, *call.written->args[i].value, *args[i]);
+    if (!given.has_value()) continue;
+    for (Candidate& candidate : *candidates) {
+      const Routine::Parameter& parameter = *candidate.inputs[candidate.places[i]];
+      if (parameter.type.id == TypeId::kRecord || parameter.row_of == *given) continue;
+      candidate.domain_distance += parameter.row_of == 0 ? 1 : 2;
+    }
+  }
+}
+
 // Keeps one of the candidates that take the same types: a built-in one, then the one whose rows fit
-// best, then one without VARIADIC or defaults, and then the first schema's.
+// and domains fit best, then the first schema's, and then one without VARIADIC or defaults.
 void DropHidden(std::vector<Candidate>* candidates) {
-  const auto rank = [](const Candidate& c) {
-    return std::tuple(c.all->id >= kFirstUserId, c.row_distance, c.expands, c.inputs.size());
+  const auto rank = [](const Candidate& c, bool in_later_schema) {
+    return std::tuple(c.all->id >= kFirstUserId, c.row_distance, c.domain_distance, in_later_schema,
+                      c.expands, c.inputs.size());
   };
   std::vector<Candidate> kept;
   for (Candidate& candidate : *candidates) {
     const auto same = std::ranges::find(kept, candidate.types, &Candidate::types);
     if (same == kept.end()) {
       kept.push_back(std::move(candidate));
-    } else if (rank(candidate) < rank(*same)) {
+    } else if (rank(candidate, candidate.all->id != same->all->id) < rank(*same, false)) {
       *same = std::move(candidate);
     }
   }
@@ -425,6 +462,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     RETURN_IF_ERROR(AddRowDistances(i, args[i]->type.id, FieldsOf(args[i], call.position),
                                     context_.view, &candidates));
   }
+  AddDomainDistances(context_, call, args, &candidates);
   DropHidden(&candidates);
   std::vector<TypeId> types;
   for (const ExprPtr& arg : args) types.push_back(arg->type.id);
@@ -518,32 +556,6 @@ SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
 
 namespace {
 
-// Returns the name to call an aggregate's support function by; empty if there is none. Its caller
-// needs EXECUTE only if the aggregate's owner lacks it.
-SqlResult<std::string> SupportName(const BindContext& context, const StoredSql& stored,
-                                   DescriptorId owner) {
-  std::string name = ToParsable(stored);
-  for (const Reference& used : stored.References()) {
-    // This also invalidates the plan if the function is replaced.
-    ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(used.id));
-    const Routine* const routine = all == nullptr ? nullptr : all->Find(used.part);
-    if (routine == nullptr) continue;
-    const SqlStatus allowed = CheckMayExecute(context.view, owner, *all, routine->oid);
-    if (!allowed.has_value() && IsNeedsLoading(allowed.error())) return allowed.error();
-    if (allowed.has_value()) name.insert(name.rfind('"'), kGrantedSuffix);
-  }
-  return name;
-}
-
-// "SELECT f($1, $2)" for so many parameters, and then the text of further arguments.
-ExprPtr QueryCalling(const std::string& function, size_t parameters, const std::string& more) {
-  const Type text{TypeId::kText};
-  if (function.empty()) return MakeNull(text);
-  std::string query = "SELECT " + function + "(";
-  for (size_t i = 1; i <= parameters; ++i) query += (i > 1 ? ", $" : "$") + std::to_string(i);
-  return MakeConstant(text, Datum::String(query + more + ")"));
-}
-
 // The user-defined aggregates that a call may mean. Beside a `built_in` one that fits, these
 // count: those that hide it, and an exact match if the built-in one is none.
 SqlResult<std::vector<Candidate>> AggregatesFor(const RoutineCallText& call,
@@ -562,31 +574,6 @@ SqlResult<std::vector<Candidate>> AggregatesFor(const RoutineCallText& call,
     if (counts) aggregates.push_back(std::move(one));
   }
   return aggregates;
-}
-
-// The arguments of kFoldCall; the rows are left open.
-SqlResult<ExprList> FoldArguments(BindContext& context, const Routine& routine,
-                                  const std::vector<TypeId>& types, TypeId state) {
-  const Routine::Aggregate& aggregate = *routine.aggregate;
-  ASSIGN_OR_RETURN(const std::string step,
-                   SupportName(context, aggregate.step.name, routine.owner));
-  ASSIGN_OR_RETURN(const std::string finish,
-                   SupportName(context, aggregate.finish.name, routine.owner));
-  ExprPtr first = MakeNull(Type{state});
-  if (aggregate.initial.has_value()) {
-    first = MakeConstant(Type{TypeId::kUnknown}, Datum::String(*aggregate.initial));
-    ASSIGN_OR_RETURN(first, CoerceArgument(context, std::move(first), state));
-  }
-  std::string extra;
-  for (size_t i = 0; aggregate.finish_takes_arguments && i < types.size(); ++i) {
-    extra += ", NULL::" + ToParsable(StoredSql::Name(FormatType(types[i])));
-  }
-  return ExprList{QueryCalling(step, types.size() + 1, ""),
-                  QueryCalling(finish, 1, extra),
-                  MakeBool(aggregate.step.strict),
-                  MakeBool(aggregate.finish.strict),
-                  std::move(first),
-                  nullptr};
 }
 
 }  // namespace
@@ -678,6 +665,9 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
   if (inlined != nullptr) return inlined;
   const std::optional<Routine> concrete = WithResultTypes(routine, args);
   ASSIGN_OR_RETURN(RoutineResult result, ResultOf(concrete.value_or(routine), context_.view));
+  if (routine.result.id == TypeId::kRecord && routine.result_row_of != 0) {
+    RETURN_IF_ERROR(context_.view->FindRelation(routine.result_row_of));  // for KeepRowShape
+  }
   std::string name = QuoteIdentifier(RoutineName(*all));
   if (context_.mode.prints()) name = RoutineMarker({all->id, routine.oid}, name);
   const CalledRoutine called{

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "sql/binder/routine/check_routine.h"
 #include "sql/binder/routine/routine_result.h"
@@ -45,7 +46,7 @@ SqlResult<RoutineTypeFound> TypeOf(const ast::RoutineType& written, CatalogView*
     ASSIGN_OR_RETURN(const Relation relation,
                      view->FindRelation("", schema, names[names.size() - 2]));
     for (const RoutineField& field : FieldsOf(relation)) {
-      if (field.name == names.back()) return RoutineTypeFound{Uncollated(field.type)};
+      if (field.name == names.back()) return RoutineTypeFound{Type{Uncollated(field.type.id)}};
     }
     return errors::UndefinedColumnOfRelation(names.back(), NameOf(relation));
   }
@@ -317,6 +318,31 @@ SqlStatus CheckReplacement(const RoutineDescriptor& all, const Routine& before,
   return {};
 }
 
+// Views, defaults and indexes have stored the types and positions of the columns that they read.
+Task<SqlStatus> CheckOutputsStay(const RoutineDescriptor* all, const Routine* before,
+                                 const Routine* now, SchemaContext* context) {
+  const auto outputs_of = [](const Routine& routine) {
+    std::vector<std::tuple<std::string, TypeId, DescriptorId>> outputs;
+    for (const Routine::Parameter& one : routine.parameters) {
+      if (IsOutput(one)) outputs.emplace_back(one.name, one.type.id, one.row_of);
+    }
+    return outputs;
+  };
+  const auto old_outputs = outputs_of(*before);
+  const auto new_outputs = outputs_of(*now);
+  if (old_outputs.size() < 2 ||
+      std::ranges::mismatch(old_outputs, new_outputs).in1 == old_outputs.end()) {
+    co_return SqlStatus();
+  }
+  CO_ASSIGN_OR_RETURN(const auto users, co_await DependentsOf(context->txn, all->id));
+  if (std::ranges::count(users, before->oid, &DependencyEntry::object_part) == 0) {
+    co_return SqlStatus();
+  }
+  co_return Wrong("cannot change return type of existing function")
+      .WithDetail("Other objects depend on its output parameters.")
+      .WithHint(fmt::format("Use DROP FUNCTION {} first.", SignatureOf(*all, *before)));
+}
+
 // What others may do with it by the owner's default privileges.
 Task<SqlStatus> PutAccess(DescriptorId id, const Routine* routine, DescriptorId schema,
                           SchemaContext* context) {
@@ -393,6 +419,7 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
       co_return errors::InsufficientPrivilege("must be owner of function " + create->name.name);
     }
     CO_RETURN_IF_ERROR(CheckReplacement(all, *before, routine));
+    CO_RETURN_IF_ERROR(co_await CheckOutputsStay(&all, &*before, &routine, context));
     routine.oid = before->oid;
     routine.owner = before->owner;
     NoteObjects({ObjectOfRoutine(all, routine)}, /*dropped=*/false, context);

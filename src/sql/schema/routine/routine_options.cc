@@ -1,4 +1,5 @@
 // What CREATE and ALTER FUNCTION set.
+#include "absl/strings/match.h"
 #include "sql/expr/function_host.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/routine/routine_body.h"
@@ -49,8 +50,9 @@ SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine,
       routine->settings.clear();
       return {};
     }
-    std::erase_if(routine->settings,
-                  [&](const auto& setting) { return setting.first == option.list[0]; });
+    std::erase_if(routine->settings, [&](const auto& setting) {
+      return absl::EqualsIgnoreCase(setting.first, option.list[0]);
+    });
     if (option.list.size() > 1) routine->settings.emplace_back(option.list[0], option.list[1]);
     if (option.text != "current") return {};
     const auto value = context.eval->session->setting(option.list[0]);

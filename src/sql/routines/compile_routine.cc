@@ -265,7 +265,7 @@ Task<SqlResult<bool>> RoutineRunner::NeedsPresent(DescriptorId id, DescriptorId 
 }
 
 Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId oid,
-                                                 TablePtr of_trigger) {
+                                                 TablePtr of_trigger, DescriptorId trigger) {
   CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded, co_await Load(id, oid));
   const RoutinePtr all = AsRoutine(*loaded.relation);
   const Routine* const routine = all->Find(oid);
@@ -274,7 +274,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
   }
   const DescriptorId caller = state_.settings().user().id;
   const DescriptorId user = routine->security_definer ? routine->owner : caller;
-  const Key key(oid, of_trigger == nullptr ? 0 : of_trigger->id, user, state_.function_path());
+  const Key key(oid, trigger, user, state_.function_path());
   const auto known = compiled_.find(key);
   if (known != compiled_.end() && (known->second->all == all || *known->second->all == *all)) {
     const CompiledPtr compiled = known->second;

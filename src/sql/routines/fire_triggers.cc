@@ -137,8 +137,9 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
 Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDescriptor* trigger,
                                            const Row* old_row, const Row* new_row,
                                            const TransitionTables* tables, TriggerParts parts) {
-  CO_ASSIGN_OR_RETURN(const CompiledPtr compiled,
-                      co_await Find(trigger->function, trigger->function_oid, change.table));
+  CO_ASSIGN_OR_RETURN(
+      const CompiledPtr compiled,
+      co_await Find(trigger->function, trigger->function_oid, change.table, trigger->oid));
   const TableShape& shape = ShapeOf(change.table);
   Frame frame;
   frame.function = &compiled->function;

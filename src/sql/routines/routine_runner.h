@@ -143,7 +143,8 @@ class RoutineRunner final : public SessionRoutines {
   Task<SqlResult<CatalogView::Loaded>> Load(DescriptorId all, DescriptorId oid);
   // Whether the function must not run at the time of a historical transaction.
   Task<SqlResult<bool>> NeedsPresent(DescriptorId all, DescriptorId oid);
-  Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger);
+  Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger,
+                                    DescriptorId trigger = 0);
   Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
   CompiledPtr Guarded(CompiledPtr compiled);
   Task<SqlResult<bool>> IsCurrent(const CompiledRoutine* compiled);
@@ -186,7 +187,7 @@ class RoutineRunner final : public SessionRoutines {
   Subtransactions subtransactions_;
   RoutineCursors cursors_;
   SchemaChecks checks_;
-  // By the function's OID, the table of a trigger, whose privileges count, and the search_path of
+  // By the function's OID, that of its trigger, whose privileges count, and the search_path of
   // the function that calls it, if that has its own.
   using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::optional<FunctionPath>>;
   std::map<Key, CompiledPtr> compiled_;

@@ -40,7 +40,12 @@ Value Slot::Whole() const {
 
 SqlResult<Datum> Convert(const Value& value, Type type, const FormatSettings& settings) {
   if (value.value.is_null()) return Datum::Null();
-  if (IsPolymorphic(type.id)) return value.value;
+  // A polymorphic result keeps its declared type only if it stands for a record.
+  if (IsPolymorphic(type.id)) {
+    if (IsRowType(value.type.id)) return value.value;
+    return errors::DatatypeMismatch("cannot use a value of type " + FormatType(value.type) +
+                                    " as a record");
+  }
   const EvaluationScope scope;
   if (value.type.id == type.id || type.id == TypeId::kInvalid) {
     return ApplyTypmod(type, value.value, CastContext::kAssignment);

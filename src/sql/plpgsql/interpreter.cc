@@ -61,6 +61,12 @@ bool IsStringLiteral(std::string_view text) {
   return text.starts_with('\'') && text.find('\'', 1) == text.size() - 1;
 }
 
+SqlStatus CheckIsRow(const Value& returned) {
+  if (returned.value.is_null() || IsRowType(returned.type.id)) return {};
+  return errors::DatatypeMismatch(
+      "cannot return non-composite value from function returning composite type");
+}
+
 }  // namespace
 
 std::string Interpreter::Where() const {
@@ -346,6 +352,8 @@ Task<SqlResult<Rows>> Interpreter::RowsOf(const Statement* s, int64_t most) {
                            "query string argument of EXECUTE is null");
   }
   CO_ASSIGN_OR_RETURN(std::vector<Value> arguments, co_await Arguments(&s->arguments));
+  // As in PostgreSQL, parameters have the default collation.
+  for (Value& argument : arguments) argument.type = Uncollated(argument.type);
   co_return co_await host_.RunText(std::move(text), std::move(arguments), most);
 }
 
@@ -421,11 +429,7 @@ Task<SqlStatus> Interpreter::RunReturn(const Statement* s) {
     value_.type = result_.type;
     co_return SqlStatus();
   }
-  if (!value_.value.is_null() && !IsRowType(value_.type.id)) {
-    co_return errors::DatatypeMismatch(
-        "cannot return non-composite value from function returning composite type");
-  }
-  co_return SqlStatus();
+  co_return CheckIsRow(value_);
 }
 
 Task<SqlStatus> Interpreter::AddValue(Value value) {
@@ -436,7 +440,10 @@ Task<SqlStatus> Interpreter::AddValue(Value value) {
     CO_ASSIGN_OR_RETURN(Datum converted, Convert(value, result_.type, host_.settings()));
     co_return rows_.Add(Row{std::move(converted)});
   }
-  if (result_.row == nullptr) co_return rows_.Add(Row{std::move(value.value)});
+  if (result_.row == nullptr) {
+    CO_RETURN_IF_ERROR(CheckIsRow(value));
+    co_return rows_.Add(Row{std::move(value.value)});
+  }
   Slot row;
   row.is_row = row.declared = true;
   row.shape = result_.row;
@@ -468,7 +475,9 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
   SqlError mismatch =
       errors::DatatypeMismatch("structure of query does not match function result type");
   for (size_t i = 0; !any && i < std::min(types.size(), wanted.size()); ++i) {
-    if (types[i].id == wanted[i].id) continue;
+    if (Uncollated(types[i].id) == Uncollated(wanted[i].id)) continue;
+    // A parameter for a table's rows has the type record.
+    if (IsComposite(types[i].id) && wanted[i].id == TypeId::kRecord) continue;
     // In release 0.3 a cursor variable has the type text.
     if (types[i].id == kRefcursorType && wanted[i].id == TypeId::kText) continue;
     mismatch.detail = fmt::format("Returned type {} does not match expected type {} in column {}.",

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "sql/plpgsql/assign_part.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/plpgsql/parser.h"
@@ -60,7 +61,9 @@ Task<SqlStatus> Interpreter::Declare(const Statement* s) {
   for (const int number : s->variables) {
     const Variable* const variable = &VariableOf(number);
     phase_ = "during statement block local variable initialization";
-    if (variable->like >= 0) {
+    // In t%ROWTYPE, only a variable t with declared fields hides the table.
+    if (variable->like >= 0 &&
+        (SlotOf(variable->like).declared || !absl::EndsWithIgnoreCase(variable->type, "rowtype"))) {
       Slot same = SlotOf(variable->like);
       same.value = Datum::Null();
       same.values.clear();

@@ -97,6 +97,12 @@ CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args,
   return known;
 }
 
+static SqlResult<Slot> SlotWithFields(Type type, CatalogView* view) {
+  if (!IsComposite(type.id)) return SlotFor(type, {});
+  ASSIGN_OR_RETURN(const TypePtr own, view->FindType(static_cast<DescriptorId>(EnumOf(type.id))));
+  return SlotFor(type, own == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(own)));
+}
+
 SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_row,
                            CatalogView* view) {
   const ast::Names& names = name.names;
@@ -106,23 +112,15 @@ SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_ro
     const std::string schema = n > 2 ? names[n - 3] : "";
     ASSIGN_OR_RETURN(const Relation relation, view->FindRelation("", schema, names[n - 2]));
     for (const RoutineField& field : FieldsOf(relation)) {
-      if (field.name == names.back()) return SlotFor(field.type, {});
+      if (field.name == names.back()) return SlotWithFields(field.type, view);
     }
     return errors::UndefinedColumnOfRelation(names.back(), NameOf(relation));
   }
   TypePtr domain;
   SqlResult<Type> type = errors::UndefinedType(names.back());
   if (!of_row) type = BindType(name, view, &domain, RowTypes::kInArrays);
-  if (type.has_value() && IsComposite(type->id)) {
-    ASSIGN_OR_RETURN(const TypePtr own,
-                     view->FindType(static_cast<DescriptorId>(EnumOf(type->id))));
-    Slot slot =
-        SlotFor(*type, own == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(own)));
-    slot.domain = domain == nullptr ? 0 : domain->id;
-    return slot;
-  }
   if (type.has_value()) {
-    Slot slot = SlotFor(*type, {});
+    ASSIGN_OR_RETURN(Slot slot, SlotWithFields(*type, view));
     slot.domain = domain == nullptr ? 0 : domain->id;
     return slot;
   }
@@ -188,10 +186,7 @@ SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::s
     const auto number = static_cast<int>(function.variables.size());
     function.variables.push_back({.name = parameter.name});
     if (IsInput(routine, parameter)) function.numbered->push_back(number);
-    const bool is_hidden =
-        !IsInput(routine, parameter) &&
-        std::ranges::count(routine.parameters, parameter.name, &Routine::Parameter::name) > 1;
-    if (parameter.name.empty() || is_hidden) continue;
+    if (parameter.name.empty() || !IsInput(routine, parameter)) continue;
     function.scopes[0].names.emplace_back(parameter.name, number);
   }
   function.found = static_cast<int>(function.variables.size());

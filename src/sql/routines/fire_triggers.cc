@@ -218,6 +218,8 @@ Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* o
     if (!IsFired(trigger, change, timing, /*each_row=*/true, state_.settings())) continue;
     CO_ASSIGN_OR_RETURN(const Value value,
                         co_await Fire(change, &trigger, old_row, new_row, nullptr));
+    // The row of a table without columns looks like NULL.
+    if (value.shape != nullptr && value.shape->types.empty()) continue;
     if (value.value.is_null()) co_return false;
     if (!IsRowType(value.type.id)) {
       co_return errors::DatatypeMismatch("cannot return non-composite value from a trigger");

@@ -130,6 +130,12 @@ std::string RoutineRunner::OuterContext() const {
   return context;
 }
 
+// Whether the only column of a SQL function's query is its result row, and not that row's field.
+static bool IsWholeResult(const plpgsql::RowShape& query, const plpgsql::ResultSpec& result) {
+  if (query.types.size() != 1 || !IsRowType(query.types[0].id)) return false;
+  return result.row == nullptr || result.row->types != query.types;
+}
+
 // A function in SQL: its last statement gives what it gives.
 static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, RoutineCall* host,
                                      RowBuffer* out, bool* has_null_rows) {
@@ -153,9 +159,15 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
     }
     rows = *std::move(given);
   }
-  if (result->is_void) co_return SqlStatus();
-  const bool whole =
-      rows.shape != nullptr && rows.shape->types.size() == 1 && IsRowType(rows.shape->types[0].id);
+  if (result->is_void || rows.rows.empty()) co_return SqlStatus();
+  const bool whole = IsWholeResult(*rows.shape, *result);
+  // The body is not always checked when it is created, and its tables may have lost columns since.
+  const size_t needed = compiled->gives.is_row ? result->out.size() : 1;
+  if (!whole && rows.shape->types.size() < needed) {
+    co_return errors::Make("42P13", "return type mismatch in function declared to return " +
+                                        FormatType(result->type.id))
+        .WithDetail("Final statement returns too few columns.");
+  }
   *out = RowBuffer(host->row_storage());
   for (size_t i = 0; i < rows.rows.size(); ++i) {
     CO_ASSIGN_OR_RETURN(Row row, rows.rows.Take(i));
@@ -168,9 +180,8 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
       continue;
     }
     if (!compiled->gives.is_row) {
-      const Type type = IsPolymorphic(result->type.id) ? rows.shape->types[0] : result->type;
-      CO_ASSIGN_OR_RETURN(Datum value,
-                          plpgsql::Convert({rows.shape->types[0], row[0]}, type, host->settings()));
+      CO_ASSIGN_OR_RETURN(Datum value, plpgsql::Convert({rows.shape->types[0], row[0]},
+                                                        result->type, host->settings()));
 
       CO_RETURN_IF_ERROR(out->Add(Row{std::move(value)}));
       continue;
@@ -235,6 +246,30 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(out->value), host.settings()));
   CO_RETURN_IF_ERROR(out->rows.Add(std::move(slot.values)));
   co_return SqlStatus();
+}
+
+// Callers read an output parameter of a table's row type by that table's columns. But it has the
+// type record, so a query may have returned any row for it.
+static SqlStatus ConvertRowOutputs(const CompiledRoutine& compiled, const FormatSettings& settings,
+                                   RowStorage storage, RowBuffer* rows) {
+  const std::vector<int>& outputs = compiled.result.out;
+  const auto is_row = [&](int place) {
+    return compiled.parameters[static_cast<size_t>(place)].row_of != 0;
+  };
+  if (std::ranges::none_of(outputs, is_row)) return {};
+  RowBuffer converted(storage);
+  for (size_t i = 0; i < rows->size(); ++i) {
+    ASSIGN_OR_RETURN(Row row, rows->Take(i));
+    for (size_t column = 0; column < row.size(); ++column) {
+      if (!is_row(outputs[column])) continue;
+      Slot slot = compiled.parameters[static_cast<size_t>(outputs[column])];
+      RETURN_IF_ERROR(plpgsql::Assign(&slot, {slot.type, std::move(row[column])}, settings));
+      row[column] = slot.Whole().value;
+    }
+    RETURN_IF_ERROR(converted.Add(std::move(row)));
+  }
+  *rows = std::move(converted);
+  return {};
 }
 
 static bool ReturnsDomain(const CompiledRoutine& compiled) {
@@ -379,7 +414,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
     Slot& slot = frame.slots[i];
     const bool output = !IsInput(routine, routine.parameters[i]);
     if (IsPolymorphic(slot.type.id)) {
-      const Type type = output ? call->type : call->args[next]->type;
+      const Type type{output ? call->type.id : call->args[next]->type.id};
       slot = SlotFor(type, CompositeFields(type, state_.format()));
     }
     slot.Collate(frame.collation);
@@ -400,6 +435,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
   out.may_commit = may_commit;
   SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
   CO_RETURN_IF_ERROR(run);
+  CO_RETURN_IF_ERROR(ConvertRowOutputs(**compiled, state_.format(), row_storage(), &out.rows));
   co_return out;
 }
 
@@ -453,7 +489,7 @@ Task<SqlResult<RowBuffer>> RoutineRunner::CallRows(const Expr* call, std::vector
   if (out.rows.empty() && !compiled->result.returns_set) {
     if (compiled->result.is_void) {
       CO_RETURN_IF_ERROR(out.rows.Add(Row(1)));
-    } else if (as_columns && !is_open) {
+    } else if (as_columns) {
       CO_RETURN_IF_ERROR(out.rows.Add(Row(shape == nullptr ? 1 : shape->types.size())));
     }
   }

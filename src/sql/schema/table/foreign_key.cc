@@ -125,22 +125,35 @@ bool IsForeign(const KeyConstraint& constraint) {
   return constraint.kind == KeyConstraint::Kind::kForeignKey;
 }
 
-// Whether the schema has that name; empty: no name was given.
+// Whether the schema has that name.
 Task<SqlResult<bool>> IsIn(std::string schema, DescriptorId id, SchemaContext* context) {
-  if (schema.empty() || (schema == "public" && id == kPublicSchemaId)) co_return true;
+  if (schema == "public" && id == kPublicSchemaId) co_return true;
   CO_ASSIGN_OR_RETURN(const auto entry,
                       co_await Catalog::FindEntry(context->txn, context->scope.database_id,
                                                   std::move(schema), /*lock=*/false));
   co_return entry.has_value() && entry->id == id;
 }
 
+// Whether the name stands for the table, which need not be in the catalog or on the search path.
+Task<SqlResult<bool>> IsOwnName(const ast::QualifiedName* name, const TableDescriptor* table,
+                                SchemaContext* context) {
+  if (name->name != table->name) co_return false;
+  if (!name->schema.empty()) co_return co_await IsIn(name->schema, table->schema_id, context);
+  CO_ASSIGN_OR_RETURN(const auto other, co_await FindRelation(*name, context));
+  if (!other.has_value()) co_return true;
+  for (const std::string& schema : context->scope.search_path) {
+    CO_ASSIGN_OR_RETURN(const bool has_own, co_await IsIn(schema, table->schema_id, context));
+    CO_ASSIGN_OR_RETURN(const bool has_other, co_await IsIn(schema, other->schema_id, context));
+    if (has_own || has_other) co_return has_own;
+  }
+  co_return false;
+}
+
 // The parent that a name stands for; the table itself where it is still being made.
 Task<SqlResult<TableDescriptor>> FindParent(ast::QualifiedName name, const TableDescriptor* table,
                                             SchemaContext* context) {
-  if (name.name == table->name) {
-    CO_ASSIGN_OR_RETURN(const bool itself, co_await IsIn(name.schema, table->schema_id, context));
-    if (itself) co_return *table;
-  }
+  CO_ASSIGN_OR_RETURN(const bool itself, co_await IsOwnName(&name, table, context));
+  if (itself) co_return *table;
   CO_ASSIGN_OR_RETURN(const auto entry, co_await FindRelation(name, context));
   if (!entry.has_value()) co_return errors::UndefinedTable(Dotted(name));
   TablePtr found;

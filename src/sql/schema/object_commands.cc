@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/temporary.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/event/ddl_effects.h"
@@ -155,6 +156,11 @@ Task<SqlStatus> ApplyCommand(const ObjectCommand* command, CatalogObjects object
       co_return co_await operations.rename(object, argument, context);
     case Verb::kSetSchema:
       if (operations.set_schema == nullptr) break;
+      // An object's id decides whether it lives in a session, and a move keeps the id.
+      if (IsTemporary(object.address.id) != (argument == kTemporarySchema)) {
+        co_return errors::FeatureNotSupported(
+            "cannot move objects into or out of temporary schemas");
+      }
       co_return co_await operations.set_schema(object, argument, context);
     case Verb::kSetOwner: {
       if (operations.set_owner == nullptr) break;

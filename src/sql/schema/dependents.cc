@@ -316,10 +316,7 @@ class Dropping {
       drop.name = ColumnName(*table, entry.dependent_part);
       drop.behavior = ast::DropBehavior::kCascade;
       // Partitions depend on the type themselves, but a key cannot lose a column.
-      if (table->is_partitioned() && table->partition_of == 0) {
-        SqlStatus free = co_await CheckPartitionAction(&drop, /*only=*/false, table, &context_);
-        CO_RETURN_IF_ERROR(free);
-      }
+      CO_RETURN_IF_ERROR(co_await CheckNotInPartitionKey(&drop, table, &context_));
       co_return co_await DropColumn(&drop, table, &context_);
     }
     if (entry.kind == DependencyKind::kDefault) {

@@ -7,6 +7,7 @@
 #include "sql/schema/ddl_table.h"
 #include "sql/schema/index/online_index.h"
 #include "sql/schema/own_transaction.h"
+#include "sql/schema/table/partitions.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
@@ -94,6 +95,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   if (!changes_roles && context->txn->HasBufferedWriteIn(CatalogSpan())) {
     CO_RETURN_IF_ERROR(co_await DependOnUsedRoles(context));
   }
+  CO_RETURN_IF_ERROR(co_await CheckPartitionColumns(context));
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));

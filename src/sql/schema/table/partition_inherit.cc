@@ -172,11 +172,12 @@ class Heir {
   Task<SqlStatus> TakeNotNull() {
     for (size_t i = 0; i < table_.columns.size(); ++i) {
       ColumnDescriptor& column = table_.columns[i];
-      if (column.hidden || column.not_null || !parent_.FindColumn(column.name)->not_null) continue;
+      const ColumnDescriptor* const above = parent_.FindColumn(column.name);
+      if (column.hidden || column.not_null || above == nullptr || !above->not_null) continue;
       SqlStatus full = co_await CheckNoNulls(&table_, static_cast<int>(i), &context_);
       CO_RETURN_IF_ERROR(full);
       column.not_null = true;
-      column.not_null_name = parent_.FindColumn(column.name)->not_null_name;
+      column.not_null_name = above->not_null_name;
     }
     co_return SqlStatus();
   }
@@ -467,6 +468,11 @@ Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,
     CO_RETURN_IF_ERROR(CheckActionOnPartition(*action, parent));
   }
   if (type != Type::kDropColumn && type != Type::kAlterType) co_return SqlStatus();
+  co_return co_await CheckNotInPartitionKey(action, table, context);
+}
+
+Task<SqlStatus> CheckNotInPartitionKey(const AlterAction* action, const TableDescriptor* table,
+                                       SchemaContext* context) {
   SqlStatus free = co_await RefuseKeyColumn(action, table, context);
   CO_RETURN_IF_ERROR(free);
   const PartitionChange check = [&](const TableDescriptor*, TableDescriptor* below) {

@@ -10,6 +10,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/partition_writer.h"
 #include "sql/schema/database/cron_extension.h"
+#include "sql/schema/routine/routines.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/types/errors.h"
 
@@ -188,7 +189,48 @@ void RemovePartition(DescriptorId id, TableDescriptor* parent) {
   std::erase_if(parent->partitioning.partitions, [&](const Partition& p) { return p.id == id; });
 }
 
+// Fails if `other` has a column that the statement has dropped from `table`.
+SqlStatus CheckDroppedInBoth(const TableDescriptor& table, const TableDescriptor& other,
+                             const SchemaContext& context) {
+  const auto row_type = context.row_types.find(table.id);
+  if (row_type == context.row_types.end()) return {};
+  for (const TypeField& before : row_type->second->fields) {
+    if (table.FindColumn(before.name) != nullptr || other.FindColumn(before.name) == nullptr)
+      continue;
+    return errors::Make(sqlstate::kInvalidTableDefinition,
+                        fmt::format(R"(cannot drop column "{}" from "{}" while "{}" keeps it)",
+                                    before.name, table.name, other.name))
+        .WithHint("Drop the column from the partitioned table first, or detach the partition.");
+  }
+  return {};
+}
+
 }  // namespace
+
+Task<SqlStatus> CheckPartitionColumns(SchemaContext* context) {
+  std::set<DescriptorId> parents;
+  for (const auto& [id, before] : context->row_types) {
+    const auto found = context->relations.find(id);
+    const TablePtr table = found == context->relations.end() ? nullptr : AsTable(found->second);
+    const auto is_kept = [&](const TypeField& field) {
+      return table->FindColumn(field.name) != nullptr;
+    };
+    if (table == nullptr || std::ranges::all_of(before->fields, is_kept)) continue;
+    if (table->is_partitioned()) parents.insert(id);
+    if (table->partition_of != 0) parents.insert(table->partition_of);
+  }
+  for (const DescriptorId id : parents) {
+    CO_ASSIGN_OR_RETURN(const auto relation, co_await LockIfThere(id, context));
+    if (!relation.has_value()) continue;
+    const TablePtr parent = AsTable(*relation);
+    for (const Partition& partition : parent->partitioning.partitions) {
+      CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(partition.id, context));
+      CO_RETURN_IF_ERROR(CheckDroppedInBoth(table, *parent, *context));
+      CO_RETURN_IF_ERROR(CheckDroppedInBoth(*parent, table, *context));
+    }
+  }
+  co_return SqlStatus();
+}
 
 Task<SqlResult<TablePtr>> LoadPartitions(TablePtr table, SchemaContext* context) {
   if (!table->is_partitioned()) co_return table;

@@ -40,6 +40,9 @@ Task<SqlStatus> LeaveParent(TablePtr table, SchemaContext* context);
 // The ids of the tables whose foreign keys refer to the table or to one above it.
 Task<SqlResult<std::vector<DescriptorId>>> TablesReferringTo(TableDescriptor table,
                                                              SchemaContext* context);
+// 42P16 if the statement has cascaded to a column of a partition and not of its parent, or the
+// reverse. Their generation expressions and collations can depend on different objects.
+Task<SqlStatus> CheckPartitionColumns(SchemaContext* context);
 // WithPartitions (binder/partitions.h), as the transaction has written the tables so far.
 Task<SqlResult<TablePtr>> LoadPartitions(TablePtr table, SchemaContext* context);
 
@@ -55,6 +58,9 @@ Task<SqlStatus> SyncPartitions(DescriptorId parent, SchemaContext* context,
 // Refuses an action that would make a table differ from its parent or its partitions.
 Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,
                                      const TableDescriptor* table, SchemaContext* context);
+// 42P16 if the action's column is in the partition key of the table, or of one below it.
+Task<SqlStatus> CheckNotInPartitionKey(const AlterAction* action, const TableDescriptor* table,
+                                       SchemaContext* context);
 // ALTER INDEX .. ATTACH PARTITION.
 Task<SqlStatus> AttachIndex(const AlterAction* action, FoundEntry parent, SchemaContext* context);
 

@@ -216,17 +216,22 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   std::string name = constraint->name;
   bool nulls_not_distinct = constraint->nulls_not_distinct;
   std::vector<uint32_t> included;
+  DescriptorId inherited_from = 0;
   if (!constraint->using_index.empty()) {
     CO_ASSIGN_OR_RETURN(const IndexDescriptor* given, IndexForKey(constraint->using_index, *table));
     const ast::ConstraintAttributes& attributes = constraint->attributes;
-    if (!primary && !attributes.deferrable && !attributes.initially_deferred) {
-      co_return co_await AdoptIndex(constraint, *given, table, context);
+    const bool defers = attributes.deferrable || attributes.initially_deferred;
+    if (!primary && !defers) co_return co_await AdoptIndex(constraint, *given, table, context);
+    inherited_from = given->inherited_from;
+    if (inherited_from != 0 && (defers || given->partial())) {
+      co_return Unsupported("a key that differs from the attached index that it replaces");
     }
     nulls_not_distinct = !primary && given->nulls_not_distinct;
     if (name.empty()) name = given->name;
     included = given->included;
     columns = TakeIndex(*given, table, context);
-    if (attributes.deferrable || attributes.initially_deferred) {
+    DropUnusedComputed(table);
+    if (defers) {
       // No foreign key can refer to a deferrable key.
       const std::string what = "index " + constraint->using_index;
       CO_RETURN_IF_ERROR(co_await DropReferencesWithoutIndex(
@@ -236,6 +241,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   const TableDescriptor before = *table;
   CO_ASSIGN_OR_RETURN(IndexDescriptor index, IndexOver(*table, columns, primary));
   index.included = std::move(included);
+  index.inherited_from = inherited_from;
   CO_RETURN_IF_ERROR(Include(constraint->include, *table, &index));
   ConstraintDescriptor made = KeyConstraintOf(*constraint, &index);
   index.nulls_not_distinct = nulls_not_distinct;
@@ -370,6 +376,15 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
     co_return SkipOrFail(NoSuchConstraint(*table, action->name), action->if_exists, context);
   }
   const ConstraintDescriptor constraint = *found;
+  // A partition's own key may also serve a plain unique index of its parent.
+  const IndexDescriptor* const of_key = table->FindIndex(constraint.index_id);
+  if (constraint.inherited_from == 0 && of_key != nullptr && of_key->inherited_from != 0) {
+    co_return errors::Make(
+        sqlstate::kDependentObjectsStillExist,
+        fmt::format(
+            "cannot drop constraint {} because an index of the partitioned table requires it",
+            constraint.name));
+  }
   if (constraint.inherited_from != 0) {
     co_return errors::Make(sqlstate::kInvalidTableDefinition,
                            fmt::format("cannot drop inherited constraint \"{}\" of relation \"{}\"",

@@ -63,6 +63,7 @@ bool CanAttach(const TableDescriptor& parent, const IndexDescriptor& of_parent,
                const TableDescriptor& table, const IndexDescriptor& index) {
   const ConstraintDescriptor* const wanted = ConstraintOfIndex(parent, of_parent);
   const ConstraintDescriptor* const key = ConstraintOfIndex(table, index);
+  if (key != nullptr && key->kind == ConstraintDescriptor::Kind::kExclusion) return false;
   const bool complete = index.state == ElementState::kPublic || table.is_partitioned();
   // USING INDEX can give a key an operator class, which a partition's key cannot declare.
   const bool with_classes = wanted == nullptr;
@@ -146,6 +147,12 @@ class Heir {
  private:
   Task<SqlStatus> DropOrphans() {
     std::erase_if(table_.triggers, [&](const auto& t) { return IsOrphan(t, parent_.triggers); });
+    std::vector<std::string> indexes;
+    for (IndexDescriptor& index : table_.indexes) {
+      if (!IsOrphan(index, parent_.indexes)) continue;
+      index.inherited_from = 0;
+      indexes.push_back(index.name);
+    }
     std::vector<AlterAction> drops;
     for (ConstraintDescriptor& constraint : table_.constraints) {
       if (!IsOrphan(constraint, parent_.constraints)) continue;
@@ -156,14 +163,15 @@ class Heir {
       SqlStatus dropped = co_await DropConstraint(&drop, &table_, &context_);
       CO_RETURN_IF_ERROR(dropped);
     }
-    for (const IndexDescriptor& index : std::vector(table_.indexes)) {
-      if (!IsOrphan(index, parent_.indexes)) continue;
+    for (const std::string& name : indexes) {
+      const IndexDescriptor* const index = table_.FindIndex(std::string_view(name));
+      if (index == nullptr) continue;  // it went with its constraint
       AlterAction drop;
-      const ConstraintDescriptor* const key = ConstraintOfIndex(table_, index);
+      const ConstraintDescriptor* const key = ConstraintOfIndex(table_, *index);
       if (key != nullptr) drop.name = key->name;
       SqlStatus dropped =
           co_await (key != nullptr ? DropConstraint(&drop, &table_, &context_)
-                                   : DropIndex(index.name, drop.behavior, &table_, &context_));
+                                   : DropIndex(name, drop.behavior, &table_, &context_));
       CO_RETURN_IF_ERROR(dropped);
     }
     co_return SqlStatus();

@@ -215,7 +215,7 @@ Task<SqlStatus> RunStep(std::vector<const AlterAction*> step, TableDescriptor* t
 }
 
 // Changes the columns of the partitions likewise; SyncPartitions sees to all else.
-Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescriptor* table,
+Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, TableDescriptor* table,
                          SchemaContext* context) {
   const AlterAction::Type type = step[0]->type;
   const bool of_column = type <= AlterAction::Type::kDropExpression;
@@ -232,7 +232,13 @@ Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescri
     if (has) co_return SqlStatus();
     co_return co_await AddInheritedColumn(*parent->FindColumn(name), below, context);
   };
-  co_return co_await ChangePartitions(table, &change, context);
+  if (type != AlterAction::Type::kDropColumn || !table->is_partitioned())
+    co_return co_await ChangePartitions(table, &change, context);
+  // What goes with a partition's column, such as a foreign key to the table, changes the table too.
+  PutTable(*table, context);
+  CO_RETURN_IF_ERROR(co_await ChangePartitions(table, &change, context));
+  CO_ASSIGN_OR_RETURN(*table, co_await LockTable(table->id, context));
+  co_return SqlStatus();
 }
 
 // Checks the foreign keys that refer to the step's columns, if the table is partitioned.
@@ -281,8 +287,9 @@ Task<SqlStatus> CheckRowTypesSoFar(const TableDescriptor* table, SchemaContext* 
   co_return checked;
 }
 
-// Removes the partitions' copies of dropped constraints, which their rewrite would check.
-Task<SqlStatus> DropConstraintsBelow(TableDescriptor* table, SchemaContext* context) {
+// A rewrite would check the partitions' copies of dropped constraints, and a foreign key to the
+// table itself needs their copies of an added key.
+Task<SqlStatus> SyncPartitionsSoFar(TableDescriptor* table, SchemaContext* context) {
   PutTable(*table, context);
   CO_RETURN_IF_ERROR(co_await SyncPartitions(table->id, context));
   CO_ASSIGN_OR_RETURN(*table, co_await LockTable(table->id, context));
@@ -315,8 +322,11 @@ Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescripto
     if (pass == Pass::kAddColumns && std::exchange(has_dropped, false)) {
       CO_RETURN_IF_ERROR(co_await CheckRowTypesSoFar(table, context));
     }
-    if (RewritesRows(pass) && table->is_partitioned() && PassOf(*actions[0]) == Pass::kDrop) {
-      CO_RETURN_IF_ERROR(co_await DropConstraintsBelow(table, context));
+    const bool needs_sync = RewritesRows(pass) ? PassOf(*actions[0]) == Pass::kDrop
+                                               : i > 0 && actions[i]->constraint.type ==
+                                                              ast::Constraint::Type::kForeignKey;
+    if (needs_sync && table->is_partitioned()) {
+      CO_RETURN_IF_ERROR(co_await SyncPartitionsSoFar(table, context));
     }
     const uint32_t old_primary = table->primary().id;
     done = co_await RunStep(step, table, context);

@@ -203,6 +203,9 @@ class Dropping {
     co_return parts;
   }
 
+  // From now on, the open table is changed in the catalog like any other.
+  void StoreOpenTable() { PutTable(*std::exchange(open_, nullptr), &context_); }
+
   Task<SqlStatus> Remove(std::vector<Part> parts) {
     for (const Part& part : parts) {
       if (GoesWhole(part.entry)) continue;
@@ -424,7 +427,7 @@ class Dropping {
     co_return SqlStatus();
   }
 
-  TableDescriptor* const open_;
+  TableDescriptor* open_;
   SchemaContext& context_;
   std::map<DescriptorId, Relation> going_;
   std::vector<DescriptorId> order_;
@@ -509,7 +512,14 @@ Task<SqlStatus> Drop(std::vector<Relation> relations, std::string what, ast::Dro
   }
   told.insert(told.end(), parts.begin(), parts.end());
   CO_RETURN_IF_ERROR(CheckBehavior(told, what, behavior, context));
-  co_return co_await dropping.Remove(std::move(parts));
+  if (open == nullptr || parts.empty()) co_return co_await dropping.Remove(std::move(parts));
+  // A cascade can come back to the open table, for example through a function to its trigger.
+  dropping.StoreOpenTable();
+  CO_RETURN_IF_ERROR(co_await dropping.Remove(std::move(parts)));
+  CO_ASSIGN_OR_RETURN(const auto left, co_await LockIfThere(open->id, context));
+  if (!left.has_value()) co_return Unsupported("a cascade that drops the table being altered");
+  *open = *AsTable(*left);
+  co_return SqlStatus();
 }
 
 // Returns whether the view's GROUP BY relies on the table's primary key.

@@ -44,6 +44,22 @@ SqlStatus Decode(const TableDescriptor& table, const RowReader& reader, const kv
   return errors::DataCorrupted("a row of table \"" + table.name + "\" cannot be read");
 }
 
+// 55006 if the functions that `scan` calls alter the table. The statement would overwrite their
+// descriptor with its own copy, and keep the names and dependencies that they wrote.
+Task<SqlStatus> RunWithoutNestedDdl(const TableDescriptor* table, Task<SqlStatus> scan,
+                                    kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const auto before,
+                      co_await Catalog::ReadDescriptor(txn, table->id, /*lock=*/false));
+  CO_RETURN_IF_ERROR(co_await scan);
+  CO_ASSIGN_OR_RETURN(const auto after,
+                      co_await Catalog::ReadDescriptor(txn, table->id, /*lock=*/false));
+  if (before == after) co_return SqlStatus();
+  co_return errors::Make(
+      sqlstate::kObjectInUse,
+      fmt::format("a function cannot alter \"{}\" while its rows are being rewritten or checked",
+                  table->name));
+}
+
 Task<SqlStatus> ComputeAndFill(std::span<Row> rows, IndexExpressions* expressions,
                                BulkWriter* filler) {
   while (!rows.empty()) {
@@ -105,9 +121,10 @@ Task<SqlStatus> ForEachRow(const TableDescriptor* table, SchemaContext* context,
   co_return co_await ForEachPage(table, context, std::move(visit_all));
 }
 
-Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* to,
-                            std::vector<uint32_t> index_ids, std::function<SqlStatus(Row*)> map,
-                            SchemaContext* context, bool calls) {
+static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableDescriptor* to,
+                                       std::vector<uint32_t> index_ids,
+                                       std::function<SqlStatus(Row*)> map, SchemaContext* context,
+                                       bool calls) {
   const RowReader reader(from, &from->primary(), AllOrdinals(*from));
   std::vector<const IndexDescriptor*> indexes;
   for (uint32_t id : index_ids) indexes.push_back(to->FindIndex(id));
@@ -158,6 +175,15 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
     }
   }
   co_return co_await filler.Finish();
+}
+
+Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* to,
+                            std::vector<uint32_t> index_ids, std::function<SqlStatus(Row*)> map,
+                            SchemaContext* context, bool calls) {
+  Task<SqlStatus> scan =
+      ScanIntoIndexes(from, to, std::move(index_ids), std::move(map), context, calls);
+  if (!calls && std::ranges::none_of(to->columns, &ColumnDescriptor::only_in_indexes)) return scan;
+  return RunWithoutNestedDdl(from, std::move(scan), context->txn);
 }
 
 SqlError ContainsNulls(const TableDescriptor& table, const ColumnDescriptor& column) {
@@ -211,7 +237,9 @@ Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprPtr condition,
     }
     co_return SqlStatus();
   };
-  co_return co_await ForEachPage(table, context, std::move(visit));
+  Task<SqlStatus> scan = ForEachPage(table, context, std::move(visit));
+  if (!calls) co_return co_await scan;
+  co_return co_await RunWithoutNestedDdl(table, std::move(scan), context->txn);
 }
 
 Task<SqlStatus> BindAndTestRows(const TableDescriptor* table, const ConstraintDescriptor* check,

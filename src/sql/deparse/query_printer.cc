@@ -414,7 +414,11 @@ void QueryPrinter::Tail(const ast::Query& query) {
     Clause(" OFFSET ", 0);
     Written(*query.offset, false);
   }
-  if (query.limit != nullptr) {
+  if (query.with_ties) {
+    Clause(" FETCH FIRST (", 0);
+    query.limit != nullptr ? Written(*query.limit, false) : Add("1");
+    out_ += ") ROWS WITH TIES";
+  } else if (query.limit != nullptr) {
     Clause(" LIMIT ", 0);
     Written(*query.limit, false);
   }

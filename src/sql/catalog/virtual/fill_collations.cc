@@ -90,8 +90,11 @@ std::span<const NamedFiller> CollationFillers() {
   return kCollationFillers;
 }
 
-DescriptorId CollationOidOf(const CatalogSnapshot& snapshot, TypeId type, DescriptorId declared) {
-  if (declared != 0) return declared;
+DescriptorId CollationOidOf(const VirtualContext& context, TypeId type, DescriptorId declared) {
+  return declared != 0 ? declared : CollationOidOf(context.snapshot, type, context.database_id);
+}
+
+DescriptorId CollationOidOf(const CatalogSnapshot& snapshot, TypeId type, DescriptorId database) {
   if (type == TypeId::kName) return kCCollationOid;
   if (!IsCollated(type)) {
     const TypeInfo* const info = FindType(type);
@@ -99,13 +102,12 @@ DescriptorId CollationOidOf(const CatalogSnapshot& snapshot, TypeId type, Descri
         info != nullptr && info->category == TypeCategory::kString && type != TypeId::kChar;
     return text ? kDefaultCollationOid : 0;
   }
-  // The first one that has the rules.
   const Collation rules = CollationOf(type);
   const auto all = NamedCollations();
   const auto known = std::ranges::find(all, rules, &NamedCollation::rules);
   if (known != all.end()) return known->oid;
   for (const CollationPtr& own : snapshot.collations) {
-    if (own->rules == rules) return own->id;
+    if (own->rules == rules && (database == 0 || own->database_id == database)) return own->id;
   }
   return kDefaultCollationOid;
 }

@@ -18,7 +18,7 @@ void EmitPartitionedTable(const VirtualContext& context, const TableDescriptor& 
     numbers.push_back(column.hidden ? 0 : id);
     classes.push_back(
         OperatorClassFor(kIndexMethods[by.strategy == 'h' ? 1 : 0].oid, "", column.type.id));
-    collations.push_back(CollationOidOf(context.snapshot, column.type.id, column.collation));
+    collations.push_back(CollationOidOf(context, column.type.id, column.collation));
     if (column.hidden)
       expressions += (expressions.empty() ? "" : ", ") + column.default_expr.bytes();
   }

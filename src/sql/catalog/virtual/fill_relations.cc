@@ -297,7 +297,7 @@ void EmitAttribute(const VirtualContext& context, RowMaker& row, DescriptorId re
       .Bool("attislocal", !inherited)
       .Int("attinhcount", inherited ? 1 : 0)
       .Set("attacl", std::move(acl))
-      .Int("attcollation", CollationOidOf(context.snapshot, column.type.id, column.collation))
+      .Int("attcollation", CollationOidOf(context, column.type.id, column.collation))
       .Emit();
 }
 
@@ -433,7 +433,7 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
         keys.push_back(column.only_in_indexes() ? 0 : part.column_id);
         classes.push_back(
             OperatorClassFor(MethodOf(index).oid, part.operator_class, column.type.id));
-        collations.push_back(CollationOidOf(context.snapshot, column.type.id, column.collation));
+        collations.push_back(CollationOidOf(context, column.type.id, column.collation));
         if (column.only_in_indexes()) {
           expressions +=
               (expressions.empty() ? "" : ", ") + TextInTable(column.default_expr, table);

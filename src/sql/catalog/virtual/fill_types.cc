@@ -62,7 +62,7 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       .Char("typstorage", info.storage)
       .Int("typtypmod", type.is_domain() && type.base_domain == 0 ? type.base.typmod : -1)
       .Int("typcollation",
-           type.is_domain() ? CollationOidOf(context.snapshot, type.base.id) : DescriptorId{0});
+           type.is_domain() ? CollationOidOf(context, type.base.id) : DescriptorId{0});
   if (type.is_domain()) {
     const TypeId base = type.base_domain != 0 ? TypeId{type.base_domain} : type.base.id;
     row.Int("typbasetype", static_cast<int64_t>(Uncollated(base)))
@@ -157,7 +157,7 @@ void FillType(const VirtualContext& context, RowMaker& row) {
         .Char("typalign", type.align)
         .Char("typstorage", type.storage)
         .Int("typtypmod", -1)
-        .Int("typcollation", CollationOidOf(context.snapshot, type.id))
+        .Int("typcollation", CollationOidOf(context, type.id))
         .Emit();
   }
 }
@@ -293,7 +293,7 @@ void FillRange(const VirtualContext& context, RowMaker& row) {
     row.Int("rngtypid", static_cast<uint32_t>(range))
         .Int("rngsubtype", static_cast<uint32_t>(bound))
         .Int("rngmultitypid", static_cast<uint32_t>(MultirangeOf(range)))
-        .Int("rngcollation", CollationOidOf(context.snapshot, bound, collation))
+        .Int("rngcollation", CollationOidOf(context, bound, collation))
         .Int("rngsubopc", OperatorClassFor(kIndexMethods[0].oid, "", bound))
         .Int("rngcanonical", 0)
         .Int("rngsubdiff", OidOfStoredFunction(difference, std::vector{bound, bound}))

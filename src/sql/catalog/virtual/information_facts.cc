@@ -67,8 +67,8 @@ void SetTypeFacts(const VirtualContext& context, Type type, DescriptorId domain,
 
 void SetCollation(const VirtualContext& context, TypeId type, DescriptorId declared,
                   RowMaker& row) {
-  const DescriptorId oid = CollationOidOf(context.snapshot, type, declared);
-  const auto name = oid == 0 || oid == CollationOidOf(context.snapshot, TypeId::kText)
+  const DescriptorId oid = CollationOidOf(context, type, declared);
+  const auto name = oid == 0 || oid == CollationOidOf(context, TypeId::kText)
                         ? std::nullopt
                         : CollationNameOf(context.snapshot, oid);
   if (!name.has_value()) return;

@@ -96,8 +96,10 @@ void ForEachType(const VirtualContext& context,
                  const std::function<void(const TypeDescriptor&)>& fn);
 
 // pg_attribute.attcollation: that of the type where none is declared; 0: it has none.
+DescriptorId CollationOidOf(const VirtualContext& context, TypeId type, DescriptorId declared = 0);
+// The first collation of the database that has the type's rules. Database 0: of any.
 DescriptorId CollationOidOf(const CatalogSnapshot& snapshot, TypeId type,
-                            DescriptorId declared = 0);
+                            DescriptorId database = 0);
 // Its schema and its name; nullopt: there is none.
 std::optional<std::pair<std::string, std::string>> CollationNameOf(const CatalogSnapshot& snapshot,
                                                                    DescriptorId oid);

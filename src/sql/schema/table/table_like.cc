@@ -117,6 +117,7 @@ Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement
         column.id = pattern.table.next_column_id++;
         column.name = from.name;
         column.type = from.type;
+        column.domain = from.domain;
       }
     } else {
       co_return errors::WrongObjectType(NameOf(*relation), "a table or view")

@@ -336,12 +336,13 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
     done = Switch(*statement, *relation, roles->IsSuperuser(context->scope.user), context);
   }
   const TablePtr table = AsTable(*relation);
-  if (done.has_value() && table != nullptr && table->is_partitioned()) {
-    done = co_await (statement->op == TriggerOp::kEnable
-                         ? SwitchInPartitions(statement, table->id, context)
-                         : SyncPartitions(table->id, context));
-  }
   CO_RETURN_IF_ERROR(done);
+  if (table == nullptr || !table->is_partitioned()) co_return tag;
+  const bool creates = statement->op == TriggerOp::kCreate;
+  if (creates) CO_RETURN_IF_ERROR(co_await SyncPartitions(table->id, context));
+  // Replacing a trigger also enables it.
+  if (!creates || (statement->or_replace && statement->each_row))
+    CO_RETURN_IF_ERROR(co_await SwitchInPartitions(statement, table->id, context));
   co_return tag;
 }
 

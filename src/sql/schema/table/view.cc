@@ -19,6 +19,7 @@
 #include "sql/schema/table/table_options.h"
 #include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
+#include "sql/types/io.h"
 #include "sql/types/limits.h"
 
 namespace steno::sql {
@@ -49,8 +50,9 @@ SqlResult<ViewDescriptor::Check> CheckOptionOf(const ast::CreateViewStatement& c
 
 bool HasOption(const ast::CreateViewStatement& create, std::string_view name) {
   return std::ranges::any_of(create.options, [name](const ast::Option& option) {
-    constexpr std::string_view kOff[] = {"false", "f", "off", "no", "n", "0"};
-    return option.name == name && std::ranges::count(kOff, option.text) == 0;
+    const SqlResult<Datum> value =
+        TextIn(Type{TypeId::kBool}, option.text, FormatSettings::Default());
+    return option.name == name && (!value.has_value() || value->as_bool());
   });
 }
 

@@ -321,7 +321,8 @@ Task<SqlResult<std::optional<SequenceDescriptor>>> SequenceFor(const ast::Column
     sequence.name = options.name.back();
     auto taken = co_await Catalog::FindEntry(context->txn, table->schema_id, sequence.name, true);
     CO_RETURN_IF_ERROR(taken);
-    if (taken->has_value()) co_return errors::DuplicateTable(sequence.name);
+    if (taken->has_value() || std::ranges::count(*names, sequence.name) > 0)
+      co_return errors::DuplicateTable(sequence.name);
   } else {
     NameParts parts = {table->name, definition->name, "seq"};
     CO_ASSIGN_OR_RETURN(sequence.name,

@@ -85,6 +85,12 @@ bool MayRound(const ForeignKey& key) {
   });
 }
 
+bool HasGeneratedColumn(const ForeignKey& key) {
+  return std::ranges::any_of(key.child_ordinals, [&](int ordinal) {
+    return key.child->columns[static_cast<size_t>(ordinal)].computed;
+  });
+}
+
 // Converts numeric values for the child's integer columns. Returns false if no integer equals one.
 bool ToChildTypes(const ForeignKey& key, Row* values) {
   for (size_t i = 0; i < values->size(); ++i) {
@@ -533,8 +539,10 @@ Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
       CO_RETURN_IF_ERROR(co_await ReadChildren(key, key->child.get(), values, std::move(now),
                                                removes, &context_, children));
     }
-    // The default, or a rounded new key, may be the very key that has left.
-    const bool may_stay = action == 'd' || (action == 'c' && !left.removed && MayRound(*key));
+    // The default, a rounded new key or a generated value may be the very key that has left.
+    const bool cascades = action == 'c' && !left.removed;
+    const bool may_stay = action == 'd' || (cascades && MayRound(*key)) ||
+                          ((cascades || action == 'n') && HasGeneratedColumn(*key));
     if (action == 'a' || (may_stay && children->size() > before)) {
       CO_RETURN_IF_ERROR(AddCheck(left.key, std::move(values), /*parent_left=*/true));
     }

@@ -2,6 +2,7 @@
 // as far as the first of them has come; each goes through the buffer at its own pace, and anew
 // where it is opened again. What there is no memory for is kept on disk.
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sql/exec/buffers/row_storage.h"
@@ -27,6 +28,7 @@ class CteBuffer {
   Task<SqlResult<bool>> Fetch(size_t index, int64_t wanted) {
     if (index < size()) co_return true;
     if (ended_) co_return false;
+    if (error_.has_value()) co_return *error_;
     // Opened this late, so that a chain of expressions, each reading the one before, is no deep
     // call.
     if (cursor_ == nullptr) cursor_ = OpenNode(plan_, &context_);
@@ -34,7 +36,7 @@ class CteBuffer {
     Batch batch;
     cursor_->Want(wanted);
     SqlResult<bool> more = co_await cursor_->Next(&batch);
-    CO_RETURN_IF_ERROR(more);
+    if (!more.has_value()) co_return error_.emplace(std::move(more).error());
     ended_ = !*more;
     if (ended_) {
       // What it changes is still to be written.
@@ -60,6 +62,7 @@ class CteBuffer {
     spilled_ = nullptr;
     context_.memory.Release(std::exchange(bytes_, 0));
     ended_ = false;
+    error_.reset();
   }
   // Columns of a batch. REQUIRES: Fetch has got it.
   SqlResult<Batch> Get(size_t index, const std::vector<int>& ordinals) const {
@@ -103,6 +106,8 @@ class CteBuffer {
   std::unique_ptr<SpilledBatches> spilled_;  // those behind them
   int64_t bytes_ = 0;                        // of batches_
   bool ended_ = false;
+  // An init plan postpones its error, so other readers must not resume the failed cursor.
+  std::optional<SqlError> error_;
 };
 
 namespace {

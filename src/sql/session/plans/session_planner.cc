@@ -280,6 +280,11 @@ Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(PreparedStatement* statement,
   if (!is_custom) co_return statement->plan;
   SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, parameters);
   CO_RETURN_IF_ERROR(plan);
+  // Only the custom plan's schema versions are checked, but the generic one describes the rows.
+  if (!CheckSameColumns(ColumnsOf(**plan), ColumnsOf(*statement->plan)).has_value()) {
+    statement->plan = nullptr;
+    co_return co_await PlanToRun(statement, parameters);
+  }
   statement->for_values.Compare(**plan, *statement->plan);
   co_return plan;
 }

@@ -8,6 +8,7 @@
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/function.h"
+#include "sql/expr/substitution.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {
@@ -56,7 +57,10 @@ class ProjectCursor : public Cursor {
   void WantTop(const TopRows& top) override {
     if (!MaySkipRows(node_)) return;
     TopRows below = top;
-    for (AggregateOrder& key : below.keys) key.expr = OverInputOf(node_, key.expr);
+    for (AggregateOrder& key : below.keys) {
+      key.expr = OverInputOf(node_, key.expr);
+      if (ExceedsSubstitutionLimit(*key.expr)) return;
+    }
     input_.WantTop(below);
   }
 

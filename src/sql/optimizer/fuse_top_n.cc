@@ -3,6 +3,7 @@
 
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/function.h"
+#include "sql/expr/substitution.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {
@@ -10,16 +11,16 @@ namespace {
 
 // Replaces the columns of `e` by what the projections from `node` down compute them from.
 ExprPtr ThroughProjections(ExprPtr e, const LogicalNode* node) {
-  // Nested projections can double its size at each level.
-  constexpr int kLevelsMax = 6;
-  for (int level = 0; level < kLevelsMax; ++level, node = node->inputs[0].get()) {
+  for (;; node = node->inputs[0].get()) {
     if (node->kind == LogicalKind::kWindow || node->kind == LogicalKind::kSort) continue;
     if (node->kind != LogicalKind::kProject) break;
-    e = Rewrite(e, [node](const ExprPtr& part) -> ExprPtr {
+    ExprPtr below = Rewrite(e, [node](const ExprPtr& part) -> ExprPtr {
       const auto at = std::ranges::find(node->columns, part->index);
       if (part->kind != ExprKind::kColumn || at == node->columns.end()) return nullptr;
       return As<LogicalProject>(*node).exprs[static_cast<size_t>(at - node->columns.begin())];
     });
+    if (ExceedsSubstitutionLimit(*below)) break;
+    e = std::move(below);
   }
   return e;
 }

@@ -5,6 +5,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/substitution.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
@@ -25,10 +26,6 @@ bool Avoids(const Expr& e, const IdSet& ids) {
   return !AnyNode(
       e, [&](const Expr& n) { return n.kind == ExprKind::kColumn && ids.contains(n.index); });
 }
-
-// Expressions of more nodes are not put into others: through a chain of queries that each use a
-// column twice they would double with every one.
-constexpr size_t kSubstitutedNodesMax = 1000;
 
 // The number of nodes, as a tree, once `e`'s columns are replaced; counts no further than the
 // limit.

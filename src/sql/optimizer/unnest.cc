@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/expr/function.h"
+#include "sql/expr/substitution.h"
 #include "sql/optimizer/correlation.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/rules.h"
@@ -60,12 +61,14 @@ LogicalPtr* StripTop(LogicalPtr* node, bool exists, ExprPtr* value) {
         });
         if (!steady) return node;
         if (!exists) {
-          *value = Rewrite(*value, [&](const ExprPtr& n) -> ExprPtr {
+          ExprPtr below = Rewrite(*value, [&](const ExprPtr& n) -> ExprPtr {
             const auto at = std::ranges::find(project.columns, n->index);
             const bool mine = n->kind == ExprKind::kColumn && at != project.columns.end();
             return mine ? project.exprs[static_cast<size_t>(at - project.columns.begin())]
                         : nullptr;
           });
+          if (ExceedsSubstitutionLimit(*below)) return node;
+          *value = std::move(below);
         }
         break;
       }

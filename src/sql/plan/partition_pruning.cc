@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/substitution.h"
 #include "sql/plan/scan_spans.h"
 
 namespace steno::sql {
@@ -83,6 +84,7 @@ ExprList ValuesInSlot(const PhysicalNode& node, int slot) {
     values.push_back(Rewrite(projected, [&input](const ExprPtr& e) {
       return e->kind == ExprKind::kColumn ? input : nullptr;
     }));
+    if (ExceedsSubstitutionLimit(*values.back())) return {};
   }
   return values;
 }

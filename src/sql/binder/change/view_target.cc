@@ -129,6 +129,9 @@ class LevelBinder {
       ExprPtr over_table = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
         return node->kind == ExprKind::kColumn ? columns.at(node->index)->value : nullptr;
       });
+      // It doubles with each view that uses a column twice.
+      constexpr size_t kNodesMax = 200'000;
+      if (CountNodes(*over_table, kNodesMax) > kNodesMax) return errors::StatementTooComplex();
       return &context == &alone ? over_table : Opaque(std::move(over_table));
     }
     // The query for each row runs with the privileges of the session's role.

@@ -33,12 +33,12 @@ ExprPtr OrElse(ExprPtr value, int64_t otherwise) {
   return out;
 }
 
-// Only what LIMIT refuses: a negative number.
-ExprPtr IfNegative(const ExprPtr& limit) {
+// LIMIT refuses a negative number, and 0 must not return the ties of rows that OFFSET skips.
+ExprPtr UnlessPositive(const ExprPtr& limit) {
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kCase;
   out->type = kInt8;
-  out->args = {Apply("<", limit, MakeConstant(kInt8, Datum::Int(0)), TypeId::kBool), limit,
+  out->args = {Apply("<=", limit, MakeConstant(kInt8, Datum::Int(0)), TypeId::kBool), limit,
                MakeNull(kInt8)};
   return out;
 }
@@ -71,7 +71,7 @@ SqlStatus AddLimitWithTies(BindContext* context, ExprPtr limit, ExprPtr offset, 
 
   auto rest = std::make_unique<LogicalLimit>();
   rest->columns = filter->columns;
-  rest->limit = IfNegative(limit);
+  rest->limit = UnlessPositive(limit);
   rest->offset = std::move(offset);
   rest->inputs.push_back(std::move(filter));
   auto project = std::make_unique<LogicalProject>();

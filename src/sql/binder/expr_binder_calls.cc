@@ -141,6 +141,14 @@ const PendingAggregate* FindCall(const Pending& pending, const AggregateCall& ca
   return it == pending.aggregates.end() ? nullptr : &*it;
 }
 
+// Some system columns are bound as constants, but still decide which query an aggregate belongs to.
+AggregateCall WithSystemRows(AggregateCall call, const BindContext& context, size_t from) {
+  for (const ColumnId first : std::span(context.reads.system_rows).subspan(from)) {
+    call.args.push_back(context.columns.Ref(first));
+  }
+  return call;
+}
+
 // ORDER BY in the call, or the keys of WITHIN GROUP, which are its last arguments.
 SqlStatus AddOrder(BindContext& context, const ast::FunctionCall& e,
                    const std::function<SqlResult<ExprPtr>(const ast::Expr&)>& bind,
@@ -327,6 +335,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   inner_options.allow_aggregates = false;
   inner_options.allow_sets = false;
   inner_options.windows = Options::Windows::kInAggregate;
+  const size_t system_rows_before = context_.reads.system_rows.size();
   Pending nested;
   ExprBinder inner(&context_, scope_, queries_, &nested, inner_options);
   const auto bind_inner = [&](const ast::Expr& arg) -> SqlResult<ExprPtr> {
@@ -374,7 +383,8 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   }
   RETURN_IF_ERROR(AddOrder(context_, e, bind_inner, &call));
   if (!e.distinct && !fold) RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &call.args));
-  ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(call, nested, e.position));
+  const AggregateCall over = WithSystemRows(call, context_, system_rows_before);
+  ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(over, nested, e.position));
   if (!home->options_.allow_aggregates) {
     return errors::Make(sqlstate::kGroupingError, "aggregate functions are not allowed in " +
                                                       Plural(home->options_.construct))
@@ -436,8 +446,9 @@ SqlResult<ExprBinder*> ExprBinder::HomeOf(const AggregateCall& call, const Pendi
   const auto owns = [&](const Scope& scope) {
     return std::ranges::any_of(scope.columns(),
                                [&](const ScopeColumn& c) { return used.contains(c.id); }) ||
-           std::ranges::any_of(scope.tables(),
-                               [&](const ScopeTable& t) { return used.contains(t.present); });
+           std::ranges::any_of(scope.tables(), [&](const ScopeTable& t) {
+             return used.contains(t.present) || (t.stored != nullptr && used.contains(t.first));
+           });
   };
   const Scope* home = scope_;
   while (home != nullptr && !owns(*home)) home = home->parent();

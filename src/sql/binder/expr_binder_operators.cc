@@ -11,6 +11,7 @@
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"
@@ -30,6 +31,21 @@ SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::
         CheckNewSyntax(context.view, call->function->added_in, "operator " + std::string(name)));
   }
   return call;
+}
+
+bool IsRowConstructor(const ast::Expr& e) {
+  return e.kind == ast::ExprKind::kRow && !IsRowList(ast::As<ast::RowExpr>(e));
+}
+
+SqlResult<ExprPtr> RecordOfFields(BindContext& context, ExprList fields, int position) {
+  auto row = std::make_shared<Expr>();
+  row->kind = ExprKind::kRow;
+  row->type = Type{TypeId::kRecord};
+  row->position = position;
+  for (ExprPtr& field : fields) {
+    ASSIGN_OR_RETURN(row->args.emplace_back(), LeaveOpen(context, std::move(field)));
+  }
+  return ExprPtr(std::move(row));
 }
 
 // Returns the name by which the fields of two rows are compared.
@@ -175,8 +191,27 @@ SqlResult<ExprPtr> ExprBinder::CompareRows(std::string_view op, const ExprList& 
 }
 
 SqlResult<ExprPtr> ExprBinder::BindIsDistinct(const ast::IsDistinct& e) {
-  ASSIGN_OR_RETURN(ExprPtr left, Bind(*e.left));
-  ASSIGN_OR_RETURN(ExprPtr right, Bind(*e.right));
+  ExprPtr left;
+  ExprPtr right;
+  if (IsRowConstructor(*e.left) && IsRowConstructor(*e.right)) {
+    ASSIGN_OR_RETURN(ExprList a, BindFields(ast::As<ast::RowExpr>(*e.left)));
+    ASSIGN_OR_RETURN(ExprList b, BindFields(ast::As<ast::RowExpr>(*e.right)));
+    // Records compare by the types of the left one, so each pair gets the types of its operator.
+    for (size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
+      if (a[i]->type.id == b[i]->type.id || IsRowType(a[i]->type.id)) continue;
+      SqlResult<ExprPtr> pair = MakeComparison(ExprKind::kFunction, "=", a[i], b[i], e.position);
+      if (!pair.has_value() && IsNeedsLoading(pair.error())) return pair;
+      // Such a pair fails only if a comparison reaches it, and stored SQL may rely on that.
+      if (!pair.has_value()) continue;
+      a[i] = (*pair)->args[0];
+      b[i] = (*pair)->args[1];
+    }
+    ASSIGN_OR_RETURN(left, RecordOfFields(context_, std::move(a), e.left->position));
+    ASSIGN_OR_RETURN(right, RecordOfFields(context_, std::move(b), e.right->position));
+  } else {
+    ASSIGN_OR_RETURN(left, Bind(*e.left));
+    ASSIGN_OR_RETURN(right, Bind(*e.right));
+  }
   ASSIGN_OR_RETURN(ExprPtr own,
                    UserOperator(&context_, this, "=", e.position).IsDistinct({left, right}));
   if (own != nullptr) return e.negated ? MakeNot(std::move(own)) : own;
@@ -207,9 +242,19 @@ SqlResult<ExprPtr> ExprBinder::BindLike(const ast::LikeExpr& e) {
 }
 
 SqlResult<ExprPtr> ExprBinder::BindBetween(const ast::BetweenExpr& e) {
-  ASSIGN_OR_RETURN(const ExprPtr operand, Bind(*e.operand));
-  ASSIGN_OR_RETURN(const ExprPtr low, Bind(*e.low));
-  ASSIGN_OR_RETURN(const ExprPtr high, Bind(*e.high));
+  // Row constructors compare field by field: unlike in records, NULL is unknown.
+  const bool rows =
+      IsRowConstructor(*e.operand) && IsRowConstructor(*e.low) && IsRowConstructor(*e.high);
+  const auto bind = [&](const ast::Expr& side) -> SqlResult<ExprPtr> {
+    if (!rows) return Bind(side);
+    auto row = std::make_shared<Expr>();
+    row->kind = ExprKind::kRow;
+    ASSIGN_OR_RETURN(row->args, BindFields(ast::As<ast::RowExpr>(side)));
+    return ExprPtr(std::move(row));
+  };
+  ASSIGN_OR_RETURN(const ExprPtr operand, bind(*e.operand));
+  ASSIGN_OR_RETURN(const ExprPtr low, bind(*e.low));
+  ASSIGN_OR_RETURN(const ExprPtr high, bind(*e.high));
   RETURN_IF_ERROR(CheckCopies(*operand, e.symmetric ? 3 : 1));
   if (e.symmetric) {
     RETURN_IF_ERROR(CheckCopies(*low, 1));
@@ -226,6 +271,10 @@ SqlResult<ExprPtr> ExprBinder::BindBetween(const ast::BetweenExpr& e) {
     return ExprPtr(std::move(copy));
   };
   const auto compare = [&](const char* op, const ExprPtr& bound) {
+    if (rows) {
+      return CompareRows(op, Rewrite(operand, decided)->args, Rewrite(bound, decided)->args,
+                         e.position);
+    }
     return MakeOperator(op, decided(operand), decided(bound), e.position);
   };
   const auto between = [&](const ExprPtr& from, const ExprPtr& to) -> SqlResult<ExprPtr> {

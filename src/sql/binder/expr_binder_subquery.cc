@@ -193,7 +193,12 @@ SqlResult<ExprPtr> ExprBinder::CompareWithRows(const ast::SubqueryExpr& e, ExprL
     ExprList pair = {args[i], context_.columns.Ref(columns[i])};
     RETURN_IF_ERROR(CheckBuiltinComparison(e, pair, &context_, this));
     const std::array<TypeId, 2> types = {pair[0]->type.id, pair[1]->type.id};
-    RETURN_IF_ERROR(WithPosition(ResolveOperatorCall("=", types), e.position));
+    ASSIGN_OR_RETURN(const ResolvedCall equal,
+                     WithPosition(ResolveOperatorCall("=", types), e.position));
+    // The common type can differ from the operator's: real and integer compare as float8.
+    for (size_t side = 0; side < 2 && !IsRowType(equal.params[0]) && types[0] != types[1]; ++side) {
+      ASSIGN_OR_RETURN(pair[side], CoerceArgument(context_, pair[side], equal.params[side]));
+    }
     ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &pair, "IN"));
     if (!IsComparable(type.id)) {
       return Unsupported("this comparison of a row with a subquery is", e.position);

@@ -33,6 +33,11 @@ SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::
   return call;
 }
 
+// A `name` cannot carry a collation.
+void CompareNamesAsText(Collation rules, ResolvedCall* call) {
+  if (!ComparesBytes(rules)) std::ranges::replace(call->params, TypeId::kName, TypeId::kText);
+}
+
 bool IsRowConstructor(const ast::Expr& e) {
   return e.kind == ast::ExprKind::kRow && !IsRowList(ast::As<ast::RowExpr>(e));
 }
@@ -78,6 +83,7 @@ SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op
   ASSIGN_OR_RETURN(ResolvedCall call, ResolveBuiltinOperator(context_, op, types, position));
   ExprList args = {std::move(left), std::move(right)};
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
+  CompareNamesAsText(rules, &call);
   for (size_t i = 0; i < args.size(); ++i) {
     ASSIGN_OR_RETURN(args[i], CoerceArgument(context_, std::move(args[i]), call.params[i]));
   }
@@ -402,6 +408,7 @@ SqlResult<ExprPtr> ExprBinder::MakeQuantified(std::string_view op, ExprPtr left,
   ASSIGN_OR_RETURN(ResolvedCall call, ResolveBuiltinOperator(context_, op, types, position));
   ExprList sides = {left, array};
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(sides));
+  CompareNamesAsText(rules, &call);
   if (call.result != TypeId::kBool) {
     return errors::Make(sqlstate::kWrongObjectType,
                         "op ANY/ALL (array) requires operator to yield "

@@ -11,6 +11,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/values.h"
 
@@ -24,6 +25,17 @@ bool Same(TypeId element, const Datum& a, const Datum& b) {
   return Compare(element, a, b) == 0;
 }
 
+// Returns argument `i`, an array, with the element type that compares by the call's collation.
+Datum CollatedArray(const CallFrame& f, size_t i) {
+  const TypeId element = f.arg(i).as_array().element;
+  if (!IsCollatable(element)) return f.arg(i);
+  const Collation rules = CollationOf(f.arg_type(i).id);
+  if (rules == CollationOf(element)) return f.arg(i);
+  ArrayValue array = f.arg(i).as_array();
+  array.element = WithCollation(element, rules);
+  return Datum::FromArray(std::move(array));
+}
+
 // array_position(array, element [, first subscript])
 Datum ArrayPosition(CallFrame& f) {
   if (f.arg(0).is_null()) return Datum::Null();
@@ -31,7 +43,8 @@ Datum ArrayPosition(CallFrame& f) {
     return f.Fail(errors::NullNotAllowed("initial position must not be null"));
   }
   const int64_t first = f.size > 2 ? f.arg(2).as_int() : std::numeric_limits<int64_t>::min();
-  const ArrayValue& array = f.arg(0).as_array();
+  const Datum collated = CollatedArray(f, 0);
+  const ArrayValue& array = collated.as_array();
   if (array.dimensions.size() > 1) {
     return f.Fail(errors::FeatureNotSupported(
         "searching for elements in multidimensional arrays is not supported"));
@@ -85,15 +98,15 @@ Datum ArrayCat(CallFrame& f) {
 }
 Datum ArrayRemove(CallFrame& f) {
   if (f.arg(0).is_null()) return Datum::Null();
-  return Give(f, kernels::ArrayRemove(f.arg(0), f.arg(1)));
+  return Give(f, kernels::ArrayRemove(CollatedArray(f, 0), f.arg(1)));
 }
 Datum ArrayReplace(CallFrame& f) {
   if (f.arg(0).is_null()) return Datum::Null();
-  return Give(f, kernels::ArrayReplace(f.arg(0), f.arg(1), f.arg(2)));
+  return Give(f, kernels::ArrayReplace(CollatedArray(f, 0), f.arg(1), f.arg(2)));
 }
 Datum ArrayPositions(CallFrame& f) {
   if (f.arg(0).is_null()) return Datum::Null();
-  return Give(f, kernels::ArrayPositions(f.arg(0), f.arg(1)));
+  return Give(f, kernels::ArrayPositions(CollatedArray(f, 0), f.arg(1)));
 }
 
 // array_fill(value, lengths [, first subscripts])
@@ -107,7 +120,8 @@ Datum ArrayFill(CallFrame& f) {
 
 // width_bucket(value, ascending first values of the buckets)
 Datum WidthBucket(CallFrame& f) {
-  const ArrayValue& array = f.arg(1).as_array();
+  const Datum collated = CollatedArray(f, 1);
+  const ArrayValue& array = collated.as_array();
   if (array.dimensions.size() > 1) {
     return f.Fail(
         errors::Make(sqlstate::kArraySubscriptError, "thresholds must be one-dimensional array"));
@@ -128,22 +142,24 @@ bool ContainsElement(const ArrayValue& array, const Datum& v) {
   });
 }
 Datum ArrayContains(CallFrame& f) {
-  const ArrayValue& whole = f.arg(0).as_array();
+  const Datum whole = CollatedArray(f, 0);
   const auto& part = f.arg(1).as_array().elements;
-  return Datum::Bool(std::all_of(part.begin(), part.end(),
-                                 [&](const Datum& v) { return ContainsElement(whole, v); }));
+  return Datum::Bool(std::all_of(part.begin(), part.end(), [&](const Datum& v) {
+    return ContainsElement(whole.as_array(), v);
+  }));
 }
 Datum ArrayContained(CallFrame& f) {
-  const ArrayValue& whole = f.arg(1).as_array();
+  const Datum whole = CollatedArray(f, 1);
   const auto& part = f.arg(0).as_array().elements;
-  return Datum::Bool(std::all_of(part.begin(), part.end(),
-                                 [&](const Datum& v) { return ContainsElement(whole, v); }));
+  return Datum::Bool(std::all_of(part.begin(), part.end(), [&](const Datum& v) {
+    return ContainsElement(whole.as_array(), v);
+  }));
 }
 Datum ArrayOverlap(CallFrame& f) {
-  const ArrayValue& a = f.arg(0).as_array();
+  const Datum a = CollatedArray(f, 0);
   const auto& b = f.arg(1).as_array().elements;
-  return Datum::Bool(
-      std::any_of(b.begin(), b.end(), [&](const Datum& v) { return ContainsElement(a, v); }));
+  return Datum::Bool(std::any_of(b.begin(), b.end(),
+                                 [&](const Datum& v) { return ContainsElement(a.as_array(), v); }));
 }
 
 // array_to_string(array, delimiter [, null text])

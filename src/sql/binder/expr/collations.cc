@@ -79,6 +79,18 @@ std::string_view TextOperatorOf(const FunctionDef& function) {
   return found == std::end(kComparisons) ? std::string_view() : found->second;
 }
 
+bool ComparesElements(const FunctionDef& function) {
+  constexpr std::string_view kNames[] = {"@>",
+                                         "<@",
+                                         "&&",
+                                         "array_position",
+                                         "array_positions",
+                                         "array_remove",
+                                         "array_replace",
+                                         "width_bucket"};
+  return std::ranges::count(kNames, function.name) != 0;
+}
+
 // Whether the function takes the collation from the types of its arguments.
 bool ReadsRules(const FunctionDef& function) {
   constexpr std::string_view kNames[] = {"lower", "upper", "initcap", "text_larger",
@@ -115,13 +127,14 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
       args->size() == 2 && of_texts ? FindCollatedOperator(TextOperatorOf(function)) : nullptr;
   if (comparison != nullptr) {
     if (rules == kOpenCollation) return OpenCollation("string comparison");
-    // "C" is how texts compare anyway.
-    const Collation by = rules == kCCollation ? Collation::kDefault : rules;
+    // "C" is how texts compare anyway, but an array can remember the collation of its elements.
+    const bool is_plain = rules == kCCollation && !IsTrueArray(args->front()->type.id);
+    const Collation by = is_plain ? Collation::kDefault : rules;
     for (ExprPtr& arg : *args) arg = WithRules(arg, by);
     if (by != Collation::kDefault) call->function = comparison;
     return {};
   }
-  if (ReadsRules(function)) {
+  if (ReadsRules(function) || (ComparesElements(function) && rules != kOpenCollation)) {
     if (rules == kOpenCollation) return OpenCollation(std::string(function.name) + "() function");
     for (ExprPtr& arg : *args) arg = WithRules(arg, rules);
   }

@@ -6,6 +6,14 @@
 
 namespace steno::sql {
 
+// The lists have no order between them, so an option removes the earlier ones that it overrides.
+static void AddLikeOption(bool includes, std::string what, ast::TableLike* like) {
+  std::erase_if(includes ? like->excluding : like->including,
+                [&what](const std::string& earlier) { return what == "all" || earlier == what; });
+  if (includes) std::erase(like->excluding, "all");
+  (includes ? like->including : like->excluding).push_back(std::move(what));
+}
+
 ast::StatementPtr TreeBuilder::CreateTable(P::CreateTableContext* c, ast::Persistence persistence) {
   auto node = MakeNode<ast::CreateTableStatement>(0);
   node->persistence = persistence;
@@ -43,10 +51,8 @@ ast::StatementPtr TreeBuilder::CreateTable(P::CreateTableContext* c, ast::Persis
       ast::TableLike like;
       like.table = Qualified(element->other);
       like.columns_before = node->columns.size();
-      for (auto* option : element->likes) {
-        ast::Names& list = Is(option->including, P::K_INCLUDING) ? like.including : like.excluding;
-        list.push_back(Word(option->what));
-      }
+      for (auto* option : element->likes)
+        AddLikeOption(Is(option->including, P::K_INCLUDING), Word(option->what), &like);
       node->likes.push_back(std::move(like));
     }
   }

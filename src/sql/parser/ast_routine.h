@@ -128,6 +128,7 @@ struct TriggerStatement final : StatementNode<StatementKind::kTrigger> {
   std::string new_name;    // kRename
   std::string state;       // kEnable: "enable", "disable", "enable always", "enable replica"
   bool only_user = false;  // kEnable: USER, which leaves foreign keys alone
+  bool only = false;       // kEnable: ONLY, which leaves partitions alone
   std::optional<std::string> text;  // kComment
   DropBehavior behavior = DropBehavior::kDefault;
 };

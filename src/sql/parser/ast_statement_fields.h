@@ -366,7 +366,7 @@ void Fields(const TriggerStatement& n, V&& v) {
   Fields(n.attributes, v);
   v("old", n.old_table), v("new", n.new_table), v("each-row", n.each_row);
   v("function", n.function), v("arguments", n.arguments), v("to", n.new_name);
-  v("only-user", n.only_user);
+  v("only-user", n.only_user), v("only", n.only);
   v("state", n.state), v("text", n.text), v("behavior", n.behavior), v("when", n.when);
 }
 template <typename V>

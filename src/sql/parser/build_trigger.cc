@@ -69,6 +69,7 @@ ast::StatementPtr TreeBuilder::EnableTrigger(P::EnableTriggerContext* c) {
   auto node = MakeNode<ast::TriggerStatement>(0);
   node->op = ast::TriggerStatement::Op::kEnable;
   node->if_exists = c->exists != nullptr;
+  node->only = c->only != nullptr;
   node->table = Qualified(change->table);
   node->state = Text(change->verb);
   if (change->firing != nullptr) {

@@ -279,6 +279,7 @@ void SqlPrinter::Node(const ast::TriggerStatement& n) {
     case Op::kEnable:
       out_ += "ALTER TABLE ";
       AddIf(n.if_exists, "IF EXISTS ");
+      AddIf(n.only, "ONLY ");
       Name(n.table);
       Add(" ", Upper(n.state), " TRIGGER ");
       if (n.name.empty()) {

@@ -337,7 +337,7 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
   }
   const TablePtr table = AsTable(*relation);
   CO_RETURN_IF_ERROR(done);
-  if (table == nullptr || !table->is_partitioned()) co_return tag;
+  if (table == nullptr || !table->is_partitioned() || statement->only) co_return tag;
   const bool creates = statement->op == TriggerOp::kCreate;
   if (creates) CO_RETURN_IF_ERROR(co_await SyncPartitions(table->id, context));
   // Replacing a trigger also enables it.

@@ -148,7 +148,7 @@ COMMENT ON TRIGGER t IS 'x'
 parse
 ALTER TABLE IF EXISTS ONLY s.t * ENABLE REPLICA TRIGGER USER; ALTER TABLE user DISABLE TRIGGER "all"
 ----
-trigger op=enable if-exists table=s.t function= only-user state='enable replica'
+trigger op=enable if-exists table=s.t function= only-user only state='enable replica'
 trigger op=enable name='all' table="user" function= state='disable'
 
 parse

@@ -1,7 +1,10 @@
 """Without a quorum there is an error in bounded time; with it back, service, without a hand."""
 
+import threading
 import time
 import unittest
+
+import psycopg2
 
 import cluster as c
 
@@ -54,6 +57,32 @@ class QuorumLossTest(unittest.TestCase):
         self.cluster.nodes[2].start()
         self.cluster.wait_serving(self.cluster.nodes[2])
         self.assertEqual("30", self.cluster.nodes[2].sql("SELECT v FROM t WHERE id = 3"))
+
+    def test_a_cancelled_commit_leaves_its_session_alone(self) -> None:
+        c.wait_until(self.cluster.whole, c.START_TIMEOUT_S, "three replicas")
+        gateway = self.cluster.node(c.wait_until(self.cluster.leader, c.START_TIMEOUT_S, "a lease"))
+        others = [node for node in self.cluster.nodes if node is not gateway]
+        connection = psycopg2.connect(gateway.url)
+        self.addCleanup(connection.close)
+        cursor = connection.cursor()
+        cursor.execute("CREATE TEMP TABLE kept (a int)")
+        connection.commit()
+        cursor.execute("INSERT INTO t VALUES (2, 20); INSERT INTO kept VALUES (1)")
+        for node in others:
+            node.pause()
+        cancel = threading.Timer(0.5, connection.cancel)
+        cancel.start()
+        with self.assertRaises(psycopg2.OperationalError):
+            connection.commit()
+        cancel.join()
+        # The commit ends in the middle of the session's next transaction.
+        cursor.execute("DISCARD TEMP")
+        for node in others:
+            node.resume()
+        self.assert_recovers()
+        connection.rollback()
+        cursor.execute("TABLE kept")
+        self.assertEqual([], cursor.fetchall())
 
     def test_two_of_three_paused(self):
         for node in self.cluster.nodes[1:]:

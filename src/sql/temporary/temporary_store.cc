@@ -592,19 +592,9 @@ class TemporaryTxn final : public kv::Txn {
     txn_->Release(savepoint);
     store_.Release(savepoint);
   }
-  Task<kv::KvResult<kv::Timestamp>> Commit() override {
-    auto committed = co_await txn_->Commit();
-    if (committed.has_value()) {
-      store_.Commit();
-    } else {
-      store_.Rollback();
-    }
-    co_return committed;
-  }
-  Task<void> Rollback() override {
-    store_.Rollback();
-    return txn_->Rollback();
-  }
+  // These may outlast the session, so it commits or rolls back the store itself.
+  Task<kv::KvResult<kv::Timestamp>> Commit() override { return txn_->Commit(); }
+  Task<void> Rollback() override { return txn_->Rollback(); }
   kv::Timestamp read_timestamp() const override { return txn_->read_timestamp(); }
   const kv::TxnId& id() const override { return txn_->id(); }
   kv::TxnCosts costs() const override { return txn_->costs(); }

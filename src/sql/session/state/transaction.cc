@@ -177,6 +177,7 @@ kv::Txn* Transaction::KvAt(kv::Timestamp at) {
 }
 
 void Transaction::DropKv() {
+  parts_.temporary->Rollback();  // a commit has left nothing to undo
   past_kvs_.clear();
   undoable_.EndKvTransaction();
   other_time_ = {};
@@ -270,6 +271,7 @@ Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
   const bool publishes = changes_.changed && ChangesPublications(*kv_);
   kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
   if (committed.has_value()) {
+    parts_.temporary->Commit();
     if (publishes) co_await CloseAfterPublishing(ReplicationEnvOf(*services_));
     if (waits) co_await services_->db->AwaitClocksPast(*committed);
   } else if (NeedsPresent(is_stale_, committed.error().kind)) {

@@ -248,6 +248,13 @@ class MessagesTest(unittest.TestCase):
         for body, state in (("SELEC 1", "42601"), ("SELECT nope", "42703"), ("SELECT 2", "42P05")):
             self.assertEqual(state, self.a.simple(f"PREPARE twice AS {body}").error["C"])
 
+    def test_an_advisory_call_does_not_undo_the_rest_of_its_message(self) -> None:
+        self.a.simple("CREATE TEMP TABLE left_over (a int)")
+        self.a.simple("SELECT pg_advisory_unlock_all(); DISCARD TEMP")
+        self.assertEqual([[None]], self.a.simple("SELECT to_regclass('left_over')").rows)
+        self.a.simple("BEGIN; SELECT pg_advisory_unlock_all(); DECLARE c CURSOR FOR SELECT 1")
+        self.assertEqual([["1"]], self.a.simple("FETCH c").rows)
+
     def test_a_setting_of_ones_own_stays_known(self):
         for given in ("SET own.a = '1'; RESET own.a", "BEGIN; SET LOCAL own.a = '2'; COMMIT",
                       "BEGIN; SET own.b = '1'; ROLLBACK", "RESET own.c", "DISCARD ALL"):

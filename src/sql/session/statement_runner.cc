@@ -141,8 +141,10 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
     co_await txn_.AlignIsolation();
   }
   // A statement that has waited for a lock should see what the last holder has committed.
-  if (txn_.effects().irreversible() && *outcome == ExecuteOutcome::kComplete)
+  if (txn_.effects().irreversible() && *outcome == ExecuteOutcome::kComplete &&
+      !std::get<Portals*>(parts_)->HasCursorsOfTransaction()) {
     co_await txn_.DropUnusedKv();
+  }
   scope.Succeed(state_.Now());
   // Plans take more memory than trees, and a long string keeps its statements for a retry.
   if (call.simple) call.statement->plan = nullptr;

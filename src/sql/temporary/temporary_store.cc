@@ -79,7 +79,8 @@ TemporaryStore::~TemporaryStore() = default;
 
 int64_t TemporaryStore::pending_bytes() const {
   const int64_t of_rows = row_writes_ == 0 ? 0 : row_writes_ + rows_->uncharged_bytes();
-  return bytes_ + undo_bytes_ - charged_bytes_ + of_rows;
+  // A deleted entry only moves its bytes to the undo log, but has to count as a write.
+  return bytes_ + undo_bytes_ + std::ssize(undo_) - charged_bytes_ + of_rows;
 }
 
 size_t TemporaryStore::DepthOf(kv::SavepointToken snapshot) const {

@@ -124,6 +124,11 @@ void Portals::Add(Portal portal) {
   portals_.insert_or_assign(std::move(name), std::move(portal));
 }
 
+bool Portals::HasCursorsOfTransaction() const {
+  return std::ranges::any_of(
+      portals_, [](const auto& entry) { return entry.second.is_cursor && !entry.second.held; });
+}
+
 void Portals::CloseCursors() {
   std::erase_if(portals_,
                 [](const auto& entry) { return entry.second.is_cursor && !entry.second.active(); });

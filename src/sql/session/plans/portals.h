@@ -139,6 +139,8 @@ class Portals {
   void Add(Portal portal);
   void Erase(const std::string& name) { portals_.erase(name); }
   void Clear() { portals_.clear(); }
+  // Whether the end of the KV transaction would close a cursor.
+  bool HasCursorsOfTransaction() const;
   // CLOSE ALL.
   void CloseCursors();
   // `now`: the creation time of portals that are not cursors.

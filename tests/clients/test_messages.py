@@ -197,6 +197,22 @@ class MessagesTest(unittest.TestCase):
         self.assertEqual([("D", ["2020-01-01 00:00:00+00"]), ("D", ["Asia/Tokyo"]),
                           ("D", ["2020-01-01 09:00:00+09"])], self.answers("D"))
 
+    def test_a_row_that_cannot_be_encoded_fails_its_transaction(self) -> None:
+        self.table()
+        self.a.simple("SET client_encoding = LATIN1; SELECT FROM set_config('m.euro', chr(8364), false)")
+        insert = "INSERT INTO m VALUES (1) RETURNING chr(8364)"
+        for send, in_block in itertools.product((self.a.simple, self.a.extended), (False, True)):
+            with self.subTest(send=send.__name__, in_block=in_block):
+                if in_block:
+                    self.a.simple("BEGIN")
+                error = send(insert).error
+                self.a.simple("COMMIT")
+                self.assertEqual([], self.run_sql("DELETE FROM m RETURNING a"))
+                self.assertEqual("22P05", error["C"])
+        for sql in ("SHOW m.euro; SET m.a = 1", "SET m.a = 1; SHOW m.euro", "SHOW m.euro; BEGIN",
+                    "SHOW m.euro; COPY m TO STDOUT"):
+            self.assertEqual("22P05", self.a.simple(sql).error["C"], sql)
+
     def test_explain_takes_parameters(self):
         self.table()
         result = self.a.extended("EXPLAIN SELECT * FROM m WHERE a = $1", parameters=("1",))

@@ -107,7 +107,7 @@ Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, Expr
   RowTriggers triggers(plan->insert->table, 'i', {}, context);
   SqlStatus fired = co_await triggers.Begin();
   CO_RETURN_IF_ERROR(fired);
-  co_await client->PassThrough();
+  if (!co_await client->PassThrough()) co_return ClientGone();
   CopyDescription description;
   description.columns = static_cast<int>(plan->ordinals.size());
   if (format.binary) description.format = WireFormat::kBinary;
@@ -135,7 +135,7 @@ Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, Expr
 
 Task<SqlResult<int64_t>> CopyOut(CopySource source, CopyFormat format, ResultBuffer* client,
                                  Activity* activity) {
-  co_await client->PassThrough();
+  if (!co_await client->PassThrough()) co_return ClientGone();
   CopyDescription description;
   description.columns = static_cast<int>(source.columns.size());
   if (format.binary) description.format = WireFormat::kBinary;

@@ -60,6 +60,7 @@ class ResultBuffer final : public ResultSink {
     pass_through_ = false;
     sent_ = false;
   }
+  bool passes_through() const { return pass_through_; }
   // Whether the client got anything since Retain.
   bool sent() const { return sent_; }
   // Whether it is time to Flush. What is not rows can only be taken in, and may go beyond.

@@ -169,7 +169,7 @@ Task<SqlStatus> SessionImpl::RunStatements(std::vector<PreparedPtr> statements, 
     // No retry goes back beyond this point.
     if (i > 0 && (txn.state() == TxnState::kIdle ||
                   (txn.is_explicit() && txn.answered().data_statements == 0))) {
-      co_await out->Flush();
+      if (!co_await out->Flush()) co_return ClientGone();
       out->Retain();
     }
     StartStatementTimeout();
@@ -182,7 +182,8 @@ Task<SqlStatus> SessionImpl::RunStatements(std::vector<PreparedPtr> statements, 
                        .only_queries_follow = i >= final_queries};
     CO_RETURN_IF_ERROR(co_await driver_.Run(std::move(call)));
     const bool is_last = i + 1 == statements.size();
-    if (txn.is_explicit() || (out->full() && !is_last)) co_await out->Flush();
+    const bool sends = txn.is_explicit() || (out->full() && !is_last);
+    if (sends && !co_await out->Flush()) co_return ClientGone();
   }
   if (txn.state() == TxnState::kIdle || txn.is_explicit()) co_return SqlStatus();
   co_return co_await driver_.Commit(out);
@@ -359,7 +360,7 @@ Task<Outcome> SessionImpl::Execute(std::string portal, int64_t max_rows, ResultS
     state_.deadline().Stop();
     driver_.ResultsSent();
     const bool open = co_await out.Flush();
-    if (!outcome.has_value()) co_await txn.Fail();
+    if (!outcome.has_value() || !open) co_await txn.Fail();
     if (outcome.has_value() && !open) co_return ClientGone();
   }
   if (tag.has_value()) pending_ = PendingTag{*std::move(tag), sink, source};

@@ -86,7 +86,8 @@ Task<Outcome> StatementRunner::AuditAndDispatch(StatementRow row, const Statemen
 }
 
 Task<Outcome> StatementRunner::CheckAndDispatch(StatementRow row, const StatementCall* call) {
-  if (row.Has(statement_rule::kFlushes)) co_await call->out->PassThrough();
+  if (row.Has(statement_rule::kFlushes) && !co_await call->out->PassThrough())
+    co_return ClientGone();
   CO_RETURN_IF_ERROR(CheckRules(row, *call));
   co_return co_await row.handler(call, &parts_, row.tag);
 }
@@ -106,7 +107,7 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
     }
   }
   // Rows that wait are printed with the settings that they were made under.
-  if (!state_.format_is_current()) co_await call.out->Flush();
+  if (!state_.format_is_current() && !co_await call.out->Flush()) co_return ClientGone();
   state_.client_format().Hold(false);
   state_.RefreshFormat();
   state_.client_format().Hold(call.out->has_rows());

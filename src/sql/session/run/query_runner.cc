@@ -14,6 +14,7 @@
 #include "sql/session/retry/retry_policy.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/client_values.h"
 
 namespace steno::sql {
 namespace {
@@ -191,6 +192,20 @@ SqlStatus CheckReadOnly(const Transaction& txn, const PlannedStatement& plan) {
   return errors::ReadOnlyTransaction(ChangesRows(plan) ? VerbOf(plan) : "SELECT FOR UPDATE");
 }
 
+// Rows that are held back are encoded only after the commit, when it is too late to fail.
+SqlStatus CheckEncodable(const Batch& batch, const FormatSettings& settings) {
+  if (settings.client_encoding == nullptr) return {};
+  std::string text;
+  for (size_t c = 0; c < batch.columns(); ++c) {
+    for (size_t row = 0; row < batch.rows(); ++row) {
+      if (batch.Get(c, row).is_null()) continue;
+      text.clear();
+      RETURN_IF_ERROR(AppendClientText(batch.column(c).type(), batch.Get(c, row), settings, &text));
+    }
+  }
+  return {};
+}
+
 // For pg_sleep().
 Task<SqlStatus> PauseAsleep(SessionState* state, int64_t micros) {
   const WaitScope wait(&state->activity(), Activity::Wait::kSleep);
@@ -317,6 +332,8 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
     given += static_cast<int64_t>(batch.rows());
     if (call->totals != nullptr && txn_.is_explicit()) {
       call->totals->checksum.Add(batch, state_.format());
+    } else if (call->totals != nullptr && !call->out->passes_through()) {
+      CO_RETURN_IF_ERROR(CheckEncodable(batch, state_.client_format().settings()));
     }
     if (!co_await call->out->TakeRows(std::move(batch))) {
       execution->Fail();

@@ -230,7 +230,7 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
   if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
   if (!fetch->move && !cursor.statement->types.empty())
     CO_RETURN_IF_ERROR(co_await CheckCursorTypes(&cursor, state, catalog));
-  co_await call->out->PassThrough();
+  if (!co_await call->out->PassThrough()) co_return ClientGone();
   if (!fetch->move) call->out->OnColumns(cursor.columns());
   std::optional<PortalRun> run;
   if (cursor.execution != nullptr) {

@@ -29,10 +29,10 @@ Task<SqlStatus> SendTexts(const StatementCall* call, std::vector<std::vector<std
     }
     batch.AppendRow(std::move(row));
     if (!batch.full()) continue;
-    if (!co_await call->out->OnRows(batch)) break;
+    if (!co_await call->out->OnRows(batch)) co_return ClientGone();
     batch.Clear();
   }
-  if (!batch.empty()) co_await call->out->OnRows(batch);
+  if (!batch.empty() && !co_await call->out->OnRows(batch)) co_return ClientGone();
   co_return SqlStatus();
 }
 

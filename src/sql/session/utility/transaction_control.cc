@@ -88,7 +88,7 @@ Task<SqlStatus> ApplyModes(const ast::TransactionModes* modes, SessionState* sta
 
 Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const StatementCall* call,
                          SessionState* state) {
-  co_await call->out->Flush();
+  if (!co_await call->out->Flush()) co_return ClientGone();
   if (state->txn().is_explicit()) {
     state->notices().Send(call->out, "WARNING",
                           errors::Make(sqlstate::kActiveSqlTransaction,

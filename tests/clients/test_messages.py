@@ -234,6 +234,29 @@ class MessagesTest(unittest.TestCase):
         self.assertEqual([], self.a.simple("FETCH c").rows)
         self.a.simple("ROLLBACK")
 
+    def test_execute_and_fetch_share_a_position(self) -> None:
+        query = "SELECT * FROM generate_series(1, 4)"
+        for declare in (f"DECLARE c SCROLL CURSOR FOR {query}", f"DECLARE c CURSOR FOR {query}",
+                        f"DO $$ DECLARE c refcursor := 'c'; BEGIN OPEN c SCROLL FOR {query}; END $$"):
+            with self.subTest(declare):
+                self.a.simple(f"ROLLBACK; BEGIN; {declare}; FETCH c")
+                self.a.execute("c", 1)
+                self.execute("FETCH RELATIVE 0 c")
+                self.a.execute("c")
+                self.execute("FETCH FIRST c")
+                self.a.sync()
+                self.assertEqual([("D", [n]) for n in "22341"], self.answers("DE"))
+
+    def test_current_of_follows_execute(self) -> None:
+        self.table()
+        self.a.simple("BEGIN; INSERT INTO m VALUES (1), (2), (3), (4)")
+        self.execute("SELECT a FROM m ORDER BY a FOR UPDATE", "p", 1)
+        self.execute("FETCH p")
+        self.a.execute("p", 1)
+        self.execute("DELETE FROM m WHERE CURRENT OF p RETURNING a")
+        self.a.sync()
+        self.assertEqual([("D", [n]) for n in "1233"], self.answers("DE"))
+
     def test_a_cursor_in_a_string_of_statements(self):
         self.a.query("DECLARE c CURSOR FOR SELECT 1; FETCH c; FETCH c")
         self.assertEqual([("C", "DECLARE CURSOR"), ("D", ["1"]), ("C", "FETCH 1"),

@@ -119,7 +119,6 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
     co_await txn_.AlignIsolation();
   }
   if (call.portal != nullptr) CO_RETURN_IF_ERROR(call.portal->CheckRunnable());
-  if (call.is_cursor()) call.portal->current = Batch();
   txn_.BeginStatement();
   if (call.portal != nullptr) txn_.EndInner(call.portal->view);
   call.may_commit = IsOutsideBlock(call, txn_) && txn_.answered().statements == 0;

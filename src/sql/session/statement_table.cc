@@ -244,7 +244,7 @@ StatementRow RowOf(const ast::Statement& statement) {
 }
 
 StatementRow RowOf(const StatementCall& call) {
-  if (call.is_cursor()) return {Call<RunPlanned>, "SELECT", kMayBeQuery};
+  if (call.is_cursor()) return {Call<RunCursor>, "SELECT", kMayBeQuery};
   return RowOf(*call.tree());
 }
 

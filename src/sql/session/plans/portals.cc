@@ -47,6 +47,16 @@ Batch Portal::WithoutKeys(Batch batch) const {
   return shown;
 }
 
+void Portal::MoveToLastRow(const Batch& batch) {
+  std::vector<Type> types;
+  types.reserve(batch.columns());
+  for (size_t c = 0; c < batch.columns(); ++c) types.push_back(batch.column(c).type());
+  current = Batch(types);
+  Row row;
+  for (size_t c = 0; c < batch.columns(); ++c) row.push_back(batch.Get(c, batch.rows() - 1));
+  current.AppendRow(std::move(row));
+}
+
 void Portal::TakeContextOf(const SessionState& state) {
   const size_t savepoints = context.savepoints;
   context = CurrentContext(state);

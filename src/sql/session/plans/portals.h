@@ -75,6 +75,8 @@ struct Portal {
   }
   // Returns rows of a cursor without the keys that it keeps for WHERE CURRENT OF.
   Batch WithoutKeys(Batch batch) const;
+  // Sets `current`. REQUIRES: the batch is not empty.
+  void MoveToLastRow(const Batch& batch);
   bool returns_rows() const {
     return named_columns.has_value() ? !named_columns->empty() : statement->returns_rows;
   }

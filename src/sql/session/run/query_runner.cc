@@ -41,9 +41,7 @@ std::string_view VerbOf(const PlannedStatement& plan) {
 }
 
 std::string TagOf(const PreparedStatement& statement, const PlannedStatement& plan, int64_t rows) {
-  // Cursors have a plan alone.
-  const ast::Statement* const tree = statement.statement();
-  if (tree != nullptr && tree->kind == ast::StatementKind::kCall) return "CALL";
+  if (statement.statement()->kind == ast::StatementKind::kCall) return "CALL";
   std::string tag(plan.tag == StatementTag::kInsert ? "INSERT 0" : VerbOf(plan));
   return tag.append(" ").append(std::to_string(rows));
 }
@@ -120,6 +118,7 @@ void KeepInPortal(const PlanPtr& plan, ExecuteOutcome outcome, std::unique_ptr<E
   portal->plan = plan;
   portal->view = nullptr;
   portal->ended = outcome == ExecuteOutcome::kComplete;
+  if (portal->ended) portal->current = Batch();
   if (!portal->ended) portal->execution = std::move(execution);
 }
 
@@ -328,7 +327,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
     announced = true;
     if (!*more) break;
     if (!plan.returns_rows) continue;
-    if (call->is_cursor()) batch = call->portal->WithoutKeys(std::move(batch));
+    if (call->totals != nullptr && call->max_rows > 0) call->portal->MoveToLastRow(batch);
     given += static_cast<int64_t>(batch.rows());
     if (call->totals != nullptr && txn_.is_explicit()) {
       call->totals->checksum.Add(batch, state_.format());
@@ -372,6 +371,7 @@ Task<Outcome> QueryRunner::Resume(const StatementCall* call) {
   if (outcome.has_value() && *outcome == ExecuteOutcome::kComplete) {
     portal->execution.reset();
     portal->ended = true;
+    portal->current = Batch();
   }
   co_return outcome;
 }

@@ -31,9 +31,9 @@ struct StatementCall {
   bool may_commit = false;           // no transaction block or other statement is around it
 
   const ast::Statement* tree() const { return statement->statement(); }
-  // A cursor has a plan, but no syntax tree.
-  bool is_cursor() const { return tree() == nullptr && statement->plan != nullptr; }
-  bool is_empty() const { return tree() == nullptr && statement->plan == nullptr; }
+  // A cursor returns rows, but has no syntax tree.
+  bool is_cursor() const { return tree() == nullptr && statement->returns_rows; }
+  bool is_empty() const { return tree() == nullptr && !statement->returns_rows; }
   // Whether the client's message ends the implicit transaction.
   bool is_last_message() const { return simple || out->IsBeforeSync(); }
 };

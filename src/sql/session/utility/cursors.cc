@@ -33,17 +33,6 @@ SqlStatus CheckMayFetch(const Portal& cursor, const Settings& settings) {
       "cannot fetch from another role's cursor within security-restricted operation");
 }
 
-Batch LastRow(const Batch& batch) {
-  std::vector<Type> types;
-  types.reserve(batch.columns());
-  for (size_t c = 0; c < batch.columns(); ++c) types.push_back(batch.column(c).type());
-  Batch last(types);
-  Row row;
-  for (size_t c = 0; c < batch.columns(); ++c) row.push_back(batch.Get(c, batch.rows() - 1));
-  last.AppendRow(std::move(row));
-  return last;
-}
-
 // A cursor that streams a large result must not keep it.
 SqlStatus AddToHistory(const Batch& batch, Portal* cursor) {
   constexpr int64_t kHistoryBytesMax = 1 << 20;
@@ -149,7 +138,7 @@ Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cur
       break;
     }
     const auto rows = static_cast<int64_t>(batch.rows());
-    cursor->current = LastRow(batch);
+    cursor->MoveToLastRow(batch);
     CO_RETURN_IF_ERROR(AddToHistory(batch, cursor));
     if (passed >= skipped) given += rows;
     if (passed >= skipped && !fetch->move &&
@@ -160,6 +149,28 @@ Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cur
     passed += rows;
     cursor->rows += rows;
   }
+  co_return given;
+}
+
+// Returns the number of rows. REQUIRES: the cursor is active, and can move in that direction.
+Task<SqlResult<int64_t>> Fetch(const ast::FetchStatement* fetch, Portal* cursor, ResultBuffer* out,
+                               SessionState* state, SessionCatalog* catalog) {
+  if (!fetch->move && !cursor->statement->types.empty())
+    CO_RETURN_IF_ERROR(co_await CheckCursorTypes(cursor, state, catalog));
+  if (!co_await out->PassThrough()) co_return ClientGone();
+  if (!fetch->move) out->OnColumns(cursor->columns());
+  std::optional<PortalRun> run;
+  if (cursor->execution != nullptr) {
+    run.emplace(state, cursor);
+    CO_RETURN_IF_ERROR(co_await run->Begin(ContextScope::Trigger::kRequest));
+  }
+  int64_t given = 0;
+  if (cursor->scroll.has_value()) {
+    CO_ASSIGN_OR_RETURN(given, co_await FetchScrolled(fetch, cursor, out));
+  } else {
+    CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, cursor, out));
+  }
+  if (run.has_value()) CO_RETURN_IF_ERROR(co_await cursor->execution->Suspend(run->snapshot()));
   co_return given;
 }
 
@@ -228,23 +239,20 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
     CO_RETURN_IF_ERROR(BeginScrolling(&cursor));
   const auto active = cursor.Activate();
   if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
-  if (!fetch->move && !cursor.statement->types.empty())
-    CO_RETURN_IF_ERROR(co_await CheckCursorTypes(&cursor, state, catalog));
-  if (!co_await call->out->PassThrough()) co_return ClientGone();
-  if (!fetch->move) call->out->OnColumns(cursor.columns());
-  std::optional<PortalRun> run;
-  if (cursor.execution != nullptr) {
-    run.emplace(state, &cursor);
-    CO_RETURN_IF_ERROR(co_await run->Begin(ContextScope::Trigger::kRequest));
-  }
-  int64_t given = 0;
-  if (cursor.scroll.has_value()) {
-    CO_ASSIGN_OR_RETURN(given, co_await FetchScrolled(fetch, &cursor, call->out));
-  } else {
-    CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, &cursor, call->out));
-  }
-  if (run.has_value()) CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(run->snapshot()));
+  CO_ASSIGN_OR_RETURN(const int64_t given,
+                      co_await Fetch(fetch, &cursor, call->out, state, catalog));
   call->out->OnComplete(fmt::format("{} {}", fetch->move ? "MOVE" : "FETCH", given));
+  co_return ExecuteOutcome::kComplete;
+}
+
+Task<Outcome> RunCursor(const ast::Statement* tree, const StatementCall* call, SessionState* state,
+                        SessionCatalog* catalog) {
+  ast::FetchStatement fetch;
+  fetch.count = call->max_rows == 0 ? ast::FetchStatement::kAll : call->max_rows;
+  CO_ASSIGN_OR_RETURN(const int64_t given,
+                      co_await Fetch(&fetch, call->portal, call->out, state, catalog));
+  if (given == fetch.count) co_return ExecuteOutcome::kSuspended;
+  call->out->OnComplete(fmt::format("SELECT {}", given));
   co_return ExecuteOutcome::kComplete;
 }
 

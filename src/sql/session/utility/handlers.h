@@ -86,6 +86,9 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
                            Portals* portals, QueryRunner* queries);
 Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* call,
                        SessionState* state, SessionCatalog* catalog, Portals* portals);
+// The protocol's Execute message for a cursor, which has no `tree`.
+Task<Outcome> RunCursor(const ast::Statement* tree, const StatementCall* call, SessionState* state,
+                        SessionCatalog* catalog);
 SqlStatus RunCloseCursor(const ast::CloseCursorStatement* close, const StatementCall* call,
                          Portals* portals);
 

@@ -264,6 +264,14 @@ class MessagesTest(unittest.TestCase):
         self.assertEqual("34000", self.a.simple("FETCH c").error["C"])
         self.assertEqual("25P01", self.a.simple("DECLARE c CURSOR FOR SELECT 1").error["C"])
 
+    def test_a_cursor_does_not_see_the_changes_of_a_later_query(self) -> None:
+        self.table()
+        change = "WITH added AS (INSERT INTO m VALUES (1)) SELECT 1"
+        for sql in f"COPY ({change}) TO STDOUT", f"CREATE TEMP TABLE filled AS {change}":
+            with self.subTest(sql):
+                result = self.a.simple(f"BEGIN; DECLARE c CURSOR FOR TABLE m; {sql}; FETCH c; ROLLBACK")
+                self.assertEqual((None, []), (result.error, result.rows))
+
     def test_execute_goes_on_without_its_name(self):
         self.a.simple("PREPARE z AS SELECT generate_series(1, 3)")
         self.execute("EXECUTE z", "p", 1)

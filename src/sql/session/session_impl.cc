@@ -61,7 +61,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       host_(&state_, &statements_, &portals_, &inspector_),
       queries_(&state_, &catalog_, &planner_, &portals_, &inspector_, &monitor_,
                monitor_.auditor()),
-      sources_(&state_, &catalog_, &planner_, &statements_, &queries_),
+      sources_(&state_, &catalog_, &planner_, &statements_, &portals_, &queries_),
       committer_(&state_, &portals_),
       runner_(Parts(), &monitor_),
       routines_(&state_, &catalog_, &planner_, &committer_, &runner_, monitor_.auditor(),

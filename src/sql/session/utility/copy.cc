@@ -185,8 +185,7 @@ Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* cal
                       co_await PlanCopyTo(copy, &source.relation, state, catalog));
   for (const OutputColumn& column : plan->columns) source.columns.push_back(column.name);
   CO_RETURN_IF_ERROR(PlaceForced(*copy, source.columns, &format));
-  if (plan->tag != StatementTag::kSelect)
-    CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
+  CO_RETURN_IF_ERROR(co_await portals->FinishBefore(plan.get(), call->portal));
   const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
   CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution, co_await queries->Open(plan, {}));
   source.settings = &state->format();

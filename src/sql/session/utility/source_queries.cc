@@ -121,6 +121,7 @@ Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
   CO_RETURN_IF_ERROR(bound);
   // The only checks are those of domains, which the NULLs of an outer join need not pass.
   target.insert->rules.checks.clear();
+  CO_RETURN_IF_ERROR(co_await portals_.FinishBefore(source.plan.get(), call->portal));
   const StatementSnapshot snapshot(&state_.txn(), source.plan->needs_snapshot);
   CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution,
                       co_await queries_.Open(source.plan, std::move(source.parameters)));

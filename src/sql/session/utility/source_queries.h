@@ -12,11 +12,12 @@ class SourceQueries {
  public:
   // All outlive it.
   SourceQueries(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
-                const PreparedStatements* statements, QueryRunner* queries)
+                const PreparedStatements* statements, Portals* portals, QueryRunner* queries)
       : state_(*state),
         catalog_(*catalog),
         planner_(*planner),
         statements_(*statements),
+        portals_(*portals),
         queries_(*queries) {}
 
   // SchemaHost::DescribeQuery and InsertQuery. `call` is that of the DDL statement.
@@ -36,6 +37,7 @@ class SourceQueries {
   SessionCatalog& catalog_;
   SessionPlanner& planner_;
   const PreparedStatements& statements_;
+  Portals& portals_;
   QueryRunner& queries_;
 };
 

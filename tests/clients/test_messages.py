@@ -118,6 +118,13 @@ class MessagesTest(unittest.TestCase):
         self.assertEqual("SELECT 0", self.a.simple("SELECT a FROM m").tag)
         self.run_sql("INSERT INTO m VALUES (1)")
 
+    def test_a_pipeline_does_not_roll_back_discard_all(self) -> None:
+        self.a.simple("SET m.tenant = 'earlier'")
+        for sql in "DISCARD ALL", "BEGIN", "ROLLBACK", "SHOW m.tenant":
+            self.execute(sql)
+        self.a.sync()
+        self.assertEqual([("D", [""])], self.answers("DE"))
+
     def test_names_that_are_no_text(self):
         refused = [("E", "22021")]
         for send in (lambda: self.a.parse("SELECT 1", name=b"\xff"), lambda: self.a.bind(name=b"\xff"),

@@ -410,13 +410,16 @@ Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuf
                      .max_rows = returns_rows ? max_rows : 0,
                      .simple = false,
                      .only_queries_follow = out->IsBeforeSync()};
+  // As in PostgreSQL, the rest of a pipeline cannot roll back a statement such as DISCARD ALL.
+  const bool commits_at_once = !call.is_empty() && state_.txn().answered().statements == 0 &&
+                               RowOf(call).Has(statement_rule::kOutsideBlock);
   Outcome outcome = co_await driver_.Run(std::move(call));
   if (Portal* const ran = portals_.Find(name)) {
     ran->spent = !outcome.has_value() || (*outcome == ExecuteOutcome::kComplete && !returns_rows);
   }
   // While its rows and notices are held back, it can be retried if the commit fails.
-  if (outcome.has_value() && out->IsBeforeSync() && state_.txn().state() == TxnState::kImplicit &&
-      driver_.WouldRetryCommit(*out)) {
+  if (outcome.has_value() && state_.txn().state() == TxnState::kImplicit &&
+      (commits_at_once || (out->IsBeforeSync() && driver_.WouldRetryCommit(*out)))) {
     CO_RETURN_IF_ERROR(co_await driver_.Commit(out));
   }
   co_return outcome;

@@ -212,6 +212,15 @@ class Replays:
         self.commit_by_replay()
         self.assertGreater(self.run_sql("SELECT nextval('s')"), taken)
 
+    def test_numbers_from_before_a_setval_do_not_follow_it(self) -> None:
+        self.behind_a_writer("""DO $$ BEGIN
+            PERFORM nextval('s') FROM hot WHERE v = 0;
+            PERFORM setval('s', 1000);
+            INSERT INTO log VALUES (1, nextval('s'));
+            UPDATE hot SET v = v + 1;
+            END $$""")
+        self.assertEqual(["1001"], self.log())
+
     def test_a_failed_replay_gives_no_number_twice(self):
         self.run_sql("ALTER SEQUENCE s CACHE 10", "BEGIN", "SELECT v FROM hot", "SELECT nextval('s')")
         self.other.execute("UPDATE hot SET v = v + 1")

@@ -26,6 +26,11 @@ int64_t CountOf(const std::deque<SequenceRun>& runs) {
   return count;
 }
 
+// An empty run in Held::again stands for a setval() between the numbers.
+bool IsSetMark(const SequenceRun& run) {
+  return run.count == 0;
+}
+
 // What needs no round.
 template <typename T>
 Task<Sequences::Answer<T>> Given(SqlResult<T> value) {
@@ -350,6 +355,7 @@ Task<SqlStatus> SessionSequences::Reserve(DescriptorId id, int64_t count, Descri
 
 SqlResult<int64_t> SessionSequences::Next(DescriptorId id) {
   Held& held = held_[id];
+  while (!held.again.empty() && IsSetMark(held.again.front())) held.again.pop_front();
   const std::vector<SequenceRun> taken = Cut(held.again.empty() ? &held.ready : &held.again, 1);
   if (taken.empty()) return SequenceEnds(*held.sequence);
   const SequenceRun& one = taken[0];
@@ -384,6 +390,10 @@ Task<SqlResult<int64_t>> SessionSequences::Set(SequenceCall call) {
   Held& held = held_[id];
   if (done) {
     held.set_before.pop_front();
+    // This attempt may have drawn fewer numbers before the call. The others must not follow it.
+    while (std::ranges::count_if(held.again, IsSetMark) > std::ssize(held.set_before)) {
+      held.again.erase(held.again.begin(), std::ranges::find_if(held.again, IsSetMark) + 1);
+    }
   } else {
     held.ready.clear();
     held.again.clear();
@@ -480,11 +490,8 @@ void SessionSequences::Rewind(size_t mark) {
   for (; log_.size() > mark; log_.pop_back()) {
     const Step& step = log_.back();
     Held& held = held_[step.sequence];
-    if (step.set.has_value()) {
-      held.set_before.push_front(*step.set);
-    } else {
-      held.again.push_front(step.given);
-    }
+    if (step.set.has_value()) held.set_before.push_front(*step.set);
+    held.again.push_front(step.given);
     current_[step.sequence] = step.current_before;
     held.logged.reset();
     last_ = step.last_before;

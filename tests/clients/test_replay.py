@@ -184,6 +184,15 @@ class Replays:
             self.behind_a_writer("SELECT v FROM (SELECT change('FETCH c') AS p OFFSET 0) l "
                                  "JOIN hot ON id = p FOR UPDATE OF hot")
 
+    def test_a_retry_within_a_function_rewinds_its_cursors(self) -> None:
+        self.run_sql("CREATE FUNCTION take(c refcursor, OUT n int) LANGUAGE plpgsql AS "
+                     "$$ BEGIN FETCH c INTO n; END $$", "BEGIN ISOLATION LEVEL READ COMMITTED")
+        self.behind_a_writer("""DO $$ DECLARE c refcursor; BEGIN
+            OPEN c FOR SELECT generate_series(100, 109);
+            INSERT INTO hot SELECT id, take(c) FROM hot ON CONFLICT (id) DO UPDATE SET v = excluded.v;
+            END $$""")
+        self.assertEqual(100, self.run_sql("SELECT v FROM hot"))
+
     def test_a_commit_is_not_replayed_without_its_settings(self):
         self.conn.execute("SET app.tenant = 'before'")
         self.conn.execute("SET app.tenant = 'inside'; BEGIN")

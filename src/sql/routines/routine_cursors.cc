@@ -123,6 +123,22 @@ void RoutineCursors::AfterEndInProcedure(bool committed) {
   });
 }
 
+CursorPositions RoutineCursors::Save() const {
+  CursorPositions saved;
+  for (const auto& [name, cursor] : running_.open) saved[name] = {cursor.owner, cursor.at};
+  return saved;
+}
+
+bool RoutineCursors::Restore(const CursorPositions& saved) {
+  for (const auto& [name, position] : saved) {
+    const auto cursor = running_.open.find(name);
+    if (cursor == running_.open.end() || cursor->second.owner != position.owner) return false;
+  }
+  std::erase_if(running_.open, [&](const auto& entry) { return !saved.contains(entry.first); });
+  for (auto& [name, cursor] : running_.open) cursor.at = saved.at(name).at;
+  return true;
+}
+
 void RoutineCursors::Hide() {
   hidden_.push_back(std::exchange(running_.open, {}));
 }

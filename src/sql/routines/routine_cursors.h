@@ -41,6 +41,9 @@ class RoutineCursors {
   // Returns true, once, if a rollback has closed that cursor. Earlier releases keep it open, so an
   // exception handler may still try to close it.
   bool ForgetRolledBack(const std::string& name) { return rolled_back_.erase(name) > 0; }
+  // See SessionRoutines::SaveCursors.
+  CursorPositions Save() const;
+  bool Restore(const CursorPositions& saved);
   // See SessionRoutines::HideCursors.
   void Hide();
   void Show();

@@ -110,6 +110,8 @@ class RoutineRunner final : public SessionRoutines {
   }
   void AfterRelease() override { cursors_.AfterRelease(); }
   void AfterRollbackTo(size_t level) override { cursors_.AfterRollbackTo(level); }
+  CursorPositions SaveCursors() const override { return cursors_.Save(); }
+  bool RestoreCursors(const CursorPositions& saved) override { return cursors_.Restore(saved); }
   void HideCursors() override { cursors_.Hide(); }
   void ShowCursors() override { cursors_.Show(); }
   bool is_running() const override { return depth_ > 0; }

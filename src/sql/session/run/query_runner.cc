@@ -451,6 +451,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const kv::SavepointToken before = undoes ? kv->CreateSavepoint() : 0;
     const ResultBuffer::Mark output = call->out->mark();
     const UndoableState::Checkpoint checkpoint = txn_.undoable().Save();
+    const CursorPositions cursors = state_.routines().SaveCursors();
     const int64_t inner_before = txn_.inner_statements();
 
     kv->HideReads(ChangesRows(*plan) && !plan->returns_rows && !state_.routines().is_running());
@@ -475,6 +476,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
                            .statement_results_sent = call->out->SentSince(output),
                            .statement_retries = retries};
     if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;
+    if (!state_.routines().RestoreCursors(cursors)) co_return outcome;
     call->out->CutBack(output);
     txn_.undoable().Restore(checkpoint);
     state_.RefreshFormat();

@@ -1,9 +1,20 @@
 #pragma once
 
+#include <cstdint>
+#include <map>
+#include <string>
+
 #include "sql/exec/calls/routines.h"
 #include "sql/optimizer/planner.h"
 
 namespace steno::sql {
+
+// See plpgsql::OpenCursor.
+struct CursorPosition {
+  const void* owner = nullptr;
+  int64_t at = 0;
+};
+using CursorPositions = std::map<std::string, CursorPosition>;
 
 // What a session needs of the runner of its functions, procedures and triggers (sql/routines).
 class SessionRoutines : public RoutineHost {
@@ -22,6 +33,10 @@ class SessionRoutines : public RoutineHost {
   // As those of Portals, for the cursors of running functions.
   virtual void AfterRelease() = 0;
   virtual void AfterRollbackTo(size_t level) = 0;
+  // For the retry of a function's statement. RestoreCursors closes those that were opened since. It
+  // changes nothing and returns false if one has been closed.
+  virtual CursorPositions SaveCursors() const = 0;
+  virtual bool RestoreCursors(const CursorPositions& saved) = 0;
   // Between these two, the cursors that running functions have opened so far cannot be named.
   virtual void HideCursors() = 0;
   virtual void ShowCursors() = 0;

@@ -59,6 +59,23 @@ TablePtr FindPartitioned(const PlannedStatement& plan, const std::string& name) 
   return nullptr;
 }
 
+// Whether an output column can be a key of the table's row that the query locks, if it locks any.
+bool MayBeOfLockedRow(const PhysicalNode& node, int slot, DescriptorId table) {
+  if (node.kind == PhysicalKind::kLimit) return MayBeOfLockedRow(*node.inputs[0], slot, table);
+  if (node.kind == PhysicalKind::kProject) {
+    const Expr& value = *As<ProjectNode>(node).exprs[static_cast<size_t>(slot)];
+    return value.kind != ExprKind::kColumn || MayBeOfLockedRow(*node.inputs[0], value.index, table);
+  }
+  if (node.kind != PhysicalKind::kLockRows) return true;
+  bool locks_table = false;
+  for (const LockRowsNode::Target& target : As<LockRowsNode>(node).targets) {
+    if (target.table->id != table) continue;
+    if (std::ranges::count(target.key_slots, slot) > 0) return true;
+    locks_table = true;
+  }
+  return !locks_table;
+}
+
 // Returns the values that the key columns have in the table's row that the cursor is on.
 SqlResult<Row> KeyAtCursor(const Portal& cursor, const std::string& name,
                            const TableDescriptor& table, const std::vector<int>& ordinals) {
@@ -69,11 +86,14 @@ SqlResult<Row> KeyAtCursor(const Portal& cursor, const std::string& name,
   Row key;
   for (const int ordinal : ordinals) {
     const auto number = static_cast<int>(table.columns[static_cast<size_t>(ordinal)].id);
+    // A self-join has the column of several rows.
+    const auto is_key = [&](size_t i) {
+      return columns[i].table == table.id && columns[i].column_number == number &&
+             MayBeOfLockedRow(*cursor.plan->root, static_cast<int>(i), table.id);
+    };
     // The keys that DECLARE has added come last.
     size_t end = columns.size();
-    while (end > 0 &&
-           (columns[end - 1].table != table.id || columns[end - 1].column_number != number))
-      --end;
+    while (end > 0 && !is_key(end - 1)) --end;
     if (end == 0) {
       return errors::FeatureNotSupported(
                  "WHERE CURRENT OF is supported for cursors with the table's primary key among "

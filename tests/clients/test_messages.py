@@ -184,6 +184,15 @@ class MessagesTest(unittest.TestCase):
 
     # --- Values and rows by the settings and the catalog of their time.
 
+    def test_a_default_does_not_take_the_temporary_sequence_of_another_session(self) -> None:
+        self.table()
+        self.a.simple("CREATE TEMP SEQUENCE mine; ALTER TABLE m ALTER a SET DEFAULT nextval('mine')")
+        self.addCleanup(self.a.simple, "DROP TABLE m")
+        other = messages.connect(self)
+        other.simple("CREATE TEMP SEQUENCE unrelated")
+        self.assertIsNotNone(other.simple("INSERT INTO m DEFAULT VALUES").error)
+        self.assertIsNone(self.a.simple("INSERT INTO m DEFAULT VALUES").error)
+
     def test_names_of_tables_are_those_of_now(self):
         self.table()
         for _ in range(2):

@@ -100,7 +100,13 @@ bool SessionSchemaHost::HasDeferredChecks(DescriptorId table) {
 SqlResult<kv::Db*> SessionSchemaHost::BeginTemporary() {
   // A view becomes temporary by what it reads, which the statement table cannot know.
   RETURN_IF_ERROR(CheckMayCreateTemporary(state_.settings()));
-  state_.temporary().Open(state_.database().id);
+  if (TemporaryStore& store = state_.temporary(); !store.is_open()) {
+    store.Open(state_.database().id);
+    // A permanent default or trigger may have the id of another session's temporary object. It
+    // should find nothing here, and not an unrelated object.
+    constexpr int64_t kSkippedIdsMax = 1 << 22;
+    store.AllocateIds(static_cast<uint32_t>(state_.rng().Between(0, kSkippedIdsMax)));
+  }
   creates_temporary_ = true;
   return static_cast<kv::Db*>(&temporary_db_);
 }

@@ -139,6 +139,11 @@ class MessagesTest(unittest.TestCase):
     # Its rows are read when the transaction commits, which then fails.
     FAILS_LATE = "DECLARE c CURSOR WITH HOLD FOR SELECT 1 / (a - 3) FROM generate_series(1, 3) a"
 
+    def test_begin_keeps_the_level_of_its_implicit_transaction(self) -> None:
+        self.a.simple("SET default_transaction_isolation = 'read committed'")
+        self.a.simple("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; BEGIN")
+        self.assertEqual([["serializable"]], self.a.simple("SHOW transaction_isolation").rows)
+
     def test_the_last_tag_waits_for_the_commit(self):
         self.table()
         before = ("C", "DECLARE CURSOR")

@@ -97,8 +97,11 @@ Task<SqlStatus> RunBegin(const ast::TransactionStatement* begin, const Statement
     state->txn().MakeExplicit();
     Settings& settings = state->settings();
     const std::string level = *settings.Show("default_transaction_isolation");
+    const std::string before = *settings.Show("transaction_isolation");
+    // An earlier SET TRANSACTION may have named a stricter level. The names sort by strictness.
+    const bool weakens = settings.IsLocal("transaction_isolation") && level < before;
     // Setting it counts as naming it.
-    if (settings.Show("transaction_isolation") != level && !HasQueried(state)) {
+    if (before != level && !weakens && !HasQueried(state)) {
       CO_RETURN_IF_ERROR(settings.Set("transaction_isolation", level, true));
     }
   }

@@ -211,6 +211,11 @@ class MessagesTest(unittest.TestCase):
         b.simple("PREPARE named (regclass) AS SELECT $1::oid")
         self.assertEqual(oid, b.simple("EXECUTE named ('m')").rows)
 
+    def test_rows_print_by_the_names_of_their_statement(self) -> None:
+        self.table()
+        self.a.query("SELECT 'm'::regclass; ALTER TABLE m RENAME TO m2; SELECT 'm2'::regclass; DROP TABLE m2")
+        self.assertEqual([("D", ["m"]), ("D", ["m2"])], self.answers("DE"))
+
     def test_rows_print_by_the_settings_of_their_statement(self):
         self.a.query("SELECT '2020-01-01 00:00Z'::timestamptz;"
                      "SELECT set_config('TimeZone', 'Asia/Tokyo', false);"

@@ -127,6 +127,17 @@ bool ResultBuffer::has_rows() const {
       events_, [](const Event& event) { return std::holds_alternative<Batch>(event); });
 }
 
+bool ResultBuffer::PrintsByCatalog() const {
+  for (const Event& event : events_) {
+    const auto* const batch = std::get_if<Batch>(&event);
+    for (size_t c = 0; batch != nullptr && c < batch->columns(); ++c) {
+      const TypeId type = batch->column(c).type().id;
+      if (IsOwnType(type) || IsReg(type) || IsReg(ElementOf(type))) return true;
+    }
+  }
+  return false;
+}
+
 bool ResultBuffer::CutBack(const Mark& mark) {
   if (SentSince(mark)) return false;
   events_.erase(events_.begin() + static_cast<ptrdiff_t>(mark.events), events_.end());

@@ -85,6 +85,8 @@ class ResultBuffer final : public ResultSink {
   uint64_t TakeNoticeSum() { return std::exchange(notice_sum_, 0); }
   bool empty() const { return events_.empty(); }
   bool has_rows() const;
+  // Whether the text of the kept rows depends on the catalog, as that of enums and regclass does.
+  bool PrintsByCatalog() const;
   // The tag that everything kept ends with, if it does.
   std::optional<std::string> TakeLastTag();
 

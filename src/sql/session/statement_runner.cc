@@ -17,6 +17,12 @@ std::string NameInErrors(const StatementRow& row, const ast::Statement& statemen
   return std::string(row.name.empty() ? row.tag : row.name);
 }
 
+bool MayRename(const StatementCall& call) {
+  const ast::Statement* const tree = call.tree();
+  return tree != nullptr &&
+         (IsSchemaStatement(tree->kind) || tree->kind == ast::StatementKind::kDo);
+}
+
 // Whether restricted code is running for one of Steno's tools. A subscription creates nothing.
 bool IsRestrictedByTool(const SessionState& state) {
   const Settings& settings = state.settings();
@@ -106,8 +112,10 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
       co_return state_.ErrorForClient(roles.error());
     }
   }
-  // Rows that wait are printed with the settings that they were made under.
-  if (!state_.format_is_current() && !co_await call.out->Flush()) co_return ClientGone();
+  // Rows that wait are printed with the settings and names that they were made under.
+  const bool sends =
+      !state_.format_is_current() || (MayRename(call) && call.out->PrintsByCatalog());
+  if (sends && !co_await call.out->Flush()) co_return ClientGone();
   state_.client_format().Hold(false);
   state_.RefreshFormat();
   state_.client_format().Hold(call.out->has_rows());

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -34,27 +35,29 @@ Target TargetOf(ast::Statement& statement) {
   return {};
 }
 
-TablePtr FindScan(const PhysicalNode& node, const std::string& name) {
-  if (node.kind == PhysicalKind::kScan && As<ScanNode>(node).table->name == name) {
+using IsTarget = std::function<bool(const TableDescriptor&)>;
+
+TablePtr FindScan(const PhysicalNode& node, const IsTarget& is_target) {
+  if (node.kind == PhysicalKind::kScan && is_target(*As<ScanNode>(node).table)) {
     return As<ScanNode>(node).table;
   }
   if (node.kind == PhysicalKind::kLookupJoin) {
     const TablePtr& table = As<LookupJoinNode>(node).table;
-    if (table->name == name && table->tree == nullptr) return table;
+    if (is_target(*table) && table->tree == nullptr) return table;
   }
   for (const PhysicalPtr& input : node.inputs) {
-    if (TablePtr found = FindScan(*input, name)) return found;
+    if (TablePtr found = FindScan(*input, is_target)) return found;
   }
   return nullptr;
 }
 
-// The partitioned table that the cursor reads, if `name` is that table or one below it.
-TablePtr FindPartitioned(const PlannedStatement& plan, const std::string& name) {
-  const auto has_name = [&](const PartitionTree::Node& node) { return node.table->name == name; };
+// The partitioned table that the cursor reads, if the target is that table or one below it.
+TablePtr FindPartitioned(const PlannedStatement& plan, const IsTarget& is_target) {
+  const auto matches = [&](const PartitionTree::Node& node) { return is_target(*node.table); };
   for (const Relation& relation : plan.reads.relations) {
     TablePtr table = AsTable(relation);
     if (table == nullptr || table->tree == nullptr) continue;
-    if (std::ranges::any_of(table->tree->nodes(), has_name)) return table;
+    if (std::ranges::any_of(table->tree->nodes(), matches)) return table;
   }
   return nullptr;
 }
@@ -113,7 +116,7 @@ struct RowAtCursor {
 };
 
 SqlResult<RowAtCursor> RowInPartitions(const Portal& cursor, const std::string& name,
-                                       const TableDescriptor& root, const std::string& target) {
+                                       const TableDescriptor& root, const IsTarget& is_target) {
   const PartitionTree& tree = *root.tree;
   const std::vector<int> tableoid = {static_cast<int>(tree.tableoid())};
   ASSIGN_OR_RETURN(const Row id, KeyAtCursor(cursor, name, root, tableoid));
@@ -127,25 +130,31 @@ SqlResult<RowAtCursor> RowInPartitions(const Portal& cursor, const std::string& 
   DescriptorId above = leaf->table->id;
   for (auto node = tree.nodes().rbegin(); node != tree.nodes().rend(); ++node) {
     if (node->table->id != above) continue;
-    row.is_in_target = row.is_in_target || node->table->name == target;
+    row.is_in_target = row.is_in_target || is_target(*node->table);
     above = node->table->partition_of;
   }
   return row;
 }
 
 SqlResult<RowAtCursor> FindRowAtCursor(const Portal& cursor, const std::string& name,
-                                       const std::string& target) {
-  const TablePtr table = FindScan(*cursor.plan->root, target);
+                                       const Relation& target) {
+  // Tables of several schemas may have the target's name.
+  IsTarget is_target = [&](const TableDescriptor& one) { return one.id == IdOf(target); };
+  if (FindScan(*cursor.plan->root, is_target) == nullptr &&
+      FindPartitioned(*cursor.plan, is_target) == nullptr) {
+    is_target = [&](const TableDescriptor& one) { return one.name == NameOf(target); };
+  }
+  const TablePtr table = FindScan(*cursor.plan->root, is_target);
   const auto is_its_column = [&](const OutputColumn& column) { return column.table == table->id; };
   if (table == nullptr || std::ranges::none_of(cursor.plan->columns, is_its_column)) {
-    if (const TablePtr root = FindPartitioned(*cursor.plan, target)) {
-      return RowInPartitions(cursor, name, *root, target);
+    if (const TablePtr root = FindPartitioned(*cursor.plan, is_target)) {
+      return RowInPartitions(cursor, name, *root, is_target);
     }
   }
   if (table == nullptr) {
-    return errors::Make(
-        sqlstate::kInvalidCursorState,
-        fmt::format("cursor \"{}\" is not a simply updatable scan of table \"{}\"", name, target));
+    return errors::Make(sqlstate::kInvalidCursorState,
+                        fmt::format("cursor \"{}\" is not a simply updatable scan of table \"{}\"",
+                                    name, NameOf(target)));
   }
   ASSIGN_OR_RETURN(Row key, KeyAtCursor(cursor, name, *table, RowKeyOrdinals(*table)));
   return RowAtCursor{.table = table, .key = std::move(key)};
@@ -174,12 +183,17 @@ ast::ExprPtr CurrentRow::Equal(const std::string& table, std::string column, Exp
 }
 
 SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& statement,
-                                                     const Portal& cursor, const RowMoves& moves) {
+                                                     const Portal& cursor, const RowMoves& moves,
+                                                     CatalogView* view) {
+  values_.clear();
   const std::string name = *CursorOf(statement);
   // A copy of the tree, to be changed.
   ASSIGN_OR_RETURN(rewritten_, Parse(ToSql(statement), TextOrigin::kInternal));
   const Target target = TargetOf(*rewritten_[0].statement);
-  ASSIGN_OR_RETURN(RowAtCursor row, FindRowAtCursor(cursor, name, target.table->name));
+  const ast::QualifiedName& named = *target.table;
+  ASSIGN_OR_RETURN(const Relation relation,
+                   view->FindRelation(named.catalog, named.schema, named.name));
+  ASSIGN_OR_RETURN(RowAtCursor row, FindRowAtCursor(cursor, name, relation));
   table_ = row.table;
   const TablePtr& table = row.table;
   Row& key = row.key;

@@ -22,10 +22,10 @@ class CurrentRow final : public VariableNames {
   // `variables`: those of the statement's function, or null. They outlive it.
   explicit CurrentRow(VariableNames* variables) : variables_(variables) {}
 
-  // Returns the statement with the condition; it lives as long as this. 0A000 unless the primary
+  // Returns the statement with the condition; a later call replaces it. 0A000 unless the primary
   // key is among the cursor's columns. 24000.
   SqlResult<const ast::Statement*> Rewrite(const ast::Statement& statement, const Portal& cursor,
-                                           const RowMoves& moves);
+                                           const RowMoves& moves, CatalogView* view);
 
   // 24000 if the table's rows were replaced after the cursor had read them. Called after Rewrite.
   SqlStatus CheckSameRows(CatalogView* view) const;

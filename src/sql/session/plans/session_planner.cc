@@ -227,15 +227,19 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   // Parse begins the KV transaction, if it has to read the catalog.
   if (tells) txn_.ExpectQuery(statement->statement()->kind == ast::StatementKind::kSelect);
   CurrentRow current_row(statement->variables);
+  const Portal* cursor = nullptr;
   if (const std::string* const name = CursorOf(*tree)) {
-    const Portal* const cursor = portals_.Find(*name);
+    cursor = portals_.Find(*name);
     if (cursor == nullptr || cursor->plan == nullptr) co_return errors::UndefinedCursor(*name);
-    CO_ASSIGN_OR_RETURN(tree, current_row.Rewrite(*tree, *cursor, txn_.writers().moves()));
     options.variables = &current_row;
   }
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    ASSIGN_OR_RETURN(plan, PlanTree(*tree, options, view));
-    return options.variables == &current_row ? current_row.CheckSameRows(view) : SqlStatus();
+    const ast::Statement* planned = tree;
+    if (cursor != nullptr) {
+      ASSIGN_OR_RETURN(planned, current_row.Rewrite(*tree, *cursor, txn_.writers().moves(), view));
+    }
+    ASSIGN_OR_RETURN(plan, PlanTree(*planned, options, view));
+    return cursor != nullptr ? current_row.CheckSameRows(view) : SqlStatus();
   };
   const bool explains = statement->statement()->kind == ast::StatementKind::kExplain;
   std::function<bool()> is_told = [&] { return tells && (plan->returns_rows || explains); };

@@ -328,6 +328,13 @@ class MessagesTest(unittest.TestCase):
         self.a.simple("BEGIN; SELECT pg_advisory_unlock_all(); DECLARE c CURSOR FOR SELECT 1")
         self.assertEqual([["1"]], self.a.simple("FETCH c").rows)
 
+    def test_an_advisory_call_does_not_end_an_exported_snapshot(self) -> None:
+        self.table()
+        self.a.simple("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_advisory_unlock_all();"
+                      "SELECT pg_export_snapshot()")
+        self.run_sql("INSERT INTO m VALUES (1)")
+        self.assertEqual([["0"]], self.a.simple("SELECT count(*) FROM m").rows)
+
     def test_a_setting_of_ones_own_stays_known(self):
         for given in ("SET own.a = '1'; RESET own.a", "BEGIN; SET LOCAL own.a = '2'; COMMIT",
                       "BEGIN; SET own.b = '1'; ROLLBACK", "RESET own.c", "DISCARD ALL"):

@@ -92,6 +92,7 @@ Task<SqlResult<int64_t>> SessionCalls::Answer(const ExportSnapshotCall* /*call*/
   const kv::KvResult<kv::Timestamp> at = co_await transaction_->BeginKvIfNeeded()->FixReadTime();
   if (!at.has_value()) co_return FromKvError(at.error());
   if (!transaction_->looks_again()) transaction_->kv()->BeginView(kv::ViewTime::kExported, {});
+  transaction_->snapshots().is_exported = true;
   co_return static_cast<int64_t>(at->raw());
 }
 

@@ -185,6 +185,7 @@ void Transaction::DropKv() {
   parts_.table_uses->End();
   view_ = nullptr;
   snapshot_ = nullptr;
+  snapshots_.is_exported = false;
   kv_.reset();
 }
 
@@ -258,7 +259,7 @@ Task<void> Transaction::Restart() {
 
 Task<void> Transaction::DropUnusedKv() {
   const bool unused = kv_ != nullptr && answered_.data_statements == 0 && !kv_->has_read() &&
-                      kv_->buffered_bytes() == 0 && savepoints_.empty();
+                      kv_->buffered_bytes() == 0 && savepoints_.empty() && !snapshots_.is_exported;
   if (!unused) co_return;
   before_end_(Ends::kKvTransaction);
   co_await kv_->Rollback();

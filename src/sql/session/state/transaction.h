@@ -105,6 +105,7 @@ class Transaction {
     kv::SavepointToken current = 0;  // of the running statement; 0: none
     int open = 0;                    // also counts those of its callers
     bool keeps_view = false;         // the statement is one of a STABLE or IMMUTABLE function
+    bool is_exported = false;        // by pg_export_snapshot()
   };
   Snapshots& snapshots() { return snapshots_; }
   // Makes this a historical transaction. 25001 if it has run a query or has savepoints.

@@ -82,6 +82,14 @@ class TablespacesTest(unittest.TestCase):
         self.assertIn("42501", self.client.run("SELECT pg_tablespace_size(oid) FROM pg_tablespace"))
         self.succeeds("RESET ROLE", "GRANT CREATE ON TABLESPACE sized TO curious", "SET ROLE curious", size)
 
+    def test_the_size_of_a_database_needs_a_privilege_too(self) -> None:
+        size = "SELECT pg_database_size('weighed')"
+        self.succeeds("CREATE DATABASE weighed", "CREATE ROLE nosy", "SET ROLE nosy", size, "RESET ROLE",
+                      "REVOKE CONNECT ON DATABASE weighed FROM PUBLIC", "SET ROLE nosy")
+        self.assertIn("42501", self.client.run(size))
+        self.succeeds("RESET ROLE", "GRANT pg_monitor TO nosy", "SET ROLE nosy",
+                      "SELECT pg_database_size(oid) FROM pg_database")
+
     def test_drop_waits_for_a_new_table(self):
         states = []
 

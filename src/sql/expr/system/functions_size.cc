@@ -1,6 +1,8 @@
 // How much room things take: about, as the nodes that have them tell.
+#include <optional>
 #include <string>
 
+#include "base/status_macros.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/server_view.h"
 #include "sql/types/errors.h"
@@ -50,6 +52,20 @@ Datum ValueSize(CallFrame& f) {
   return Datum::Int(static_cast<int64_t>(bytes.size() + (bytes.size() > kShortMax ? 4 : 1)));
 }
 
+SqlStatus CheckMaySeeDatabaseSize(const SystemCatalog& catalog, uint32_t database) {
+  SystemCatalog::PrivilegeQuestion question;
+  question.kind = 'd';
+  question.oid = database;
+  question.privileges = "CONNECT";
+  ASSIGN_OR_RETURN(const std::optional<bool> connects, catalog.HasPrivilege(question));
+  if (connects.value_or(false)) return {};
+  const uint32_t monitors = catalog.RoleOid("pg_read_all_stats").value_or(0);
+  ASSIGN_OR_RETURN(const bool is_monitor, catalog.HasRole(std::nullopt, monitors, "USAGE"));
+  if (is_monitor) return {};
+  return errors::InsufficientPrivilege("permission denied for database " +
+                                       catalog.DatabaseName(database).value_or(""));
+}
+
 Datum DatabaseSize(CallFrame& f) {
   const bool by_name = f.arg_type(0).id == kName;
   for (const auto& [oid, bytes] : f.context.session->server().database_bytes) {
@@ -57,7 +73,9 @@ Datum DatabaseSize(CallFrame& f) {
                            ? f.context.catalog != nullptr && f.context.catalog->DatabaseName(oid) ==
                                                                  std::string(f.arg(0).as_string())
                            : oid == static_cast<uint32_t>(f.arg(0).as_int());
-    if (meant) return Datum::Int(static_cast<int64_t>(bytes));
+    if (!meant || f.context.catalog == nullptr) continue;
+    const SqlStatus allowed = CheckMaySeeDatabaseSize(*f.context.catalog, oid);
+    return allowed.has_value() ? Datum::Int(static_cast<int64_t>(bytes)) : f.Fail(allowed.error());
   }
   if (by_name) return f.Fail(errors::UndefinedDatabase(std::string(f.arg(0).as_string())));
   return Datum::Null();

@@ -41,7 +41,7 @@ class RegionsDemoTest(DemoCase):
         self.expect("now connected to node \\d+ in eu-west", "\\demo connect eu-west")
         self.expect(r" profiles_eu_west\s", "INSERT INTO profiles (name, currency) VALUES ('Emmy', 'EUR') "
                                             "RETURNING tableoid::regclass;")
-        self.expect(r"\(1 row\)", "SHOW RANGES FROM TABLE profiles_eu_west;")
+        self.expect(r"\(1 row\)", "SHOW RANGES FROM TABLE profiles_eu_west VERBOSE;")
         self.expect("cannot be met", "ALTER TABLESPACE eu_west SET (survive = 'region');")
 
         self.expect(moving.format(9), "\\demo load on")

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "sql/binder/change_binder.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/place_ctes.h"
-#include "sql/binder/query/effects.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/parser/table_names.h"
@@ -31,6 +31,17 @@ bool IsVolatile(const LogicalNode& root) {
     bool found = false;
     ForEachExpr(node, [&](const ExprPtr& e) {
       found = found || (e != nullptr && VolatilityOf(*e) == Volatility::kVolatile);
+    });
+    return found;
+  });
+}
+
+// Unlike IsVolatile, it trusts how user-defined functions are declared.
+bool CallsVolatileFunction(const LogicalNode& root) {
+  return AnyInTree(root, [](const LogicalNode& node) {
+    bool found = false;
+    ForEachExpr(node, [&](const ExprPtr& e) {
+      found = found || (e != nullptr && AnyNode(*e, IsVolatileCall));
     });
     return found;
   });
@@ -205,7 +216,7 @@ SqlStatus QueryBinder::BindDefinition(Cte* cte) {
   if (!changes && (!FreeColumns(*query.plan).empty() || ReadsWorkTable(*query.plan))) {
     if (TreeHeight(*query.plan) > kExpressionDepthMax) return errors::StatementTooComplex();
     // Its reference may be in a subquery that runs many times for each outer row.
-    if (HasEffects(*query.plan) && !ReadsWorkTable(*query.plan)) {
+    if (CallsVolatileFunction(*query.plan) && !ReadsWorkTable(*query.plan)) {
       query.plan = KeptForOuterRow(std::move(query.plan), definition.name);
     }
     cte->plan = std::move(query.plan);

@@ -326,24 +326,14 @@ class InsertBinder {
       ASSIGN_OR_RETURN(ExprList full, FullRow({}));
       values->rows.push_back(std::move(full));
     }
-    if (pending.sets.empty() && pending.subqueries.empty()) return LogicalPtr(std::move(values));
-    if (!pending.sets.empty()) {
-      RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
-                                     "a set-returning function in VALUES"));
-    }
+    if (pending.sets.empty()) return LogicalPtr(std::move(values));
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
+                                   "a set-returning function in VALUES"));
     // A single row is evaluated like a select list.
     auto project = std::make_unique<LogicalProject>();
     project->columns = std::exchange(values->columns, {});
     project->exprs = std::exchange(values->rows[0], {});
-    LogicalPtr* const input = &project->inputs.emplace_back(std::move(values));
-    for (const PendingSet& set : pending.sets) {
-      RETURN_IF_ERROR(queries_.Attach(&pending, input, {set.call}));
-    }
-    ProjectSets(pending.sets, input);
-    std::vector<ExprPtr*> slots;
-    slots.reserve(project->exprs.size());
-    for (ExprPtr& e : project->exprs) slots.push_back(&e);
-    RETURN_IF_ERROR(queries_.AttachWithConditions(&pending, input, slots));
+    ProjectSets(pending.sets, &project->inputs.emplace_back(std::move(values)));
     return LogicalPtr(std::move(project));
   }
 

@@ -13,7 +13,6 @@
 #include "sql/binder/locking.h"
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/cursor_keys.h"
-#include "sql/binder/query/effects.h"
 #include "sql/binder/query/grouping_sets.h"
 #include "sql/binder/query/item_domain.h"
 #include "sql/binder/query/same_item.h"
@@ -24,7 +23,6 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
-#include "sql/binder/stored/row_query.h"
 #include "sql/expr/collate.h"
 #include "sql/parser/ast_print.h"
 
@@ -65,7 +63,7 @@ class SelectBinder {
     RETURN_IF_ERROR(AddDistinctAndSort());
     AddLock();
     if (tail_ != nullptr) RETURN_IF_ERROR(queries_.AddLimit(*tail_, from_.scope, &plan_));
-    RETURN_IF_ERROR(Trim());
+    Trim();
     return BoundQuery{std::move(plan_), std::move(names_)};
   }
 
@@ -243,6 +241,19 @@ class SelectBinder {
   // The key is not bound, so none of the names in it are noted.
   void NoteKey(const ast::Expr& e, size_t item) const {
     if (context_.names != nullptr) context_.names->keys.push_back({&select_, tail_, &e, item});
+  }
+
+  void NoteLockedTables() const {
+    if (context_.names == nullptr || tail_ == nullptr) return;
+    const std::vector<ScopeColumn>& columns = from_.scope.columns();
+    for (const ast::LockingClause& clause : tail_->locking) {
+      for (const ast::QualifiedName& table : clause.of) {
+        const auto column = std::ranges::find(columns, table.name, &ScopeColumn::table);
+        if (column == columns.end() || !column->source.by_own_name) continue;
+        context_.names->others.push_back(
+            {&table.name, {Reference::Kind::kOwnName, column->source.relation}});
+      }
+    }
   }
 
   SqlStatus BindDistinctOn() {
@@ -480,15 +491,11 @@ class SelectBinder {
   // result, and only for its rows.
   bool IsPostponed(size_t item) const {
     if (UsesSets(*items_[item], postponed_sets_, pending_)) return true;
-    if (std::ranges::count(late_items_, &items_[item]) > 0) return true;
-    return MayFollowSort(item) && VolatilityOf(*items_[item]) == Volatility::kVolatile;
-  }
-
-  bool MayFollowSort(size_t item) const {
     const auto is_key = [item](const SortRequest& key) {
       return key.expr == nullptr && key.item == item;
     };
     return !order_by_.empty() && select_.distinct != ast::Select::Distinct::kDistinct &&
+           VolatilityOf(*items_[item]) == Volatility::kVolatile &&
            std::ranges::none_of(order_by_, is_key) && std::ranges::none_of(distinct_on_, is_key);
   }
 
@@ -497,9 +504,7 @@ class SelectBinder {
     std::vector<ExprPtr*> slots;
     bool calls_after_sort = false;
     for (size_t i = 0; i < items_.size(); ++i) {
-      const bool is_late = MayFollowSort(i) && tail_->limit != nullptr &&
-                           HasSubqueryWithEffects(*items_[i], pending_);
-      (is_late ? late_items_ : slots).push_back(&items_[i]);
+      slots.push_back(&items_[i]);
       calls_after_sort |= IsPostponed(i) && AnyNode(*items_[i], IsVolatileCall);
     }
     for (auto* list : {&distinct_on_, &order_by_}) {
@@ -533,7 +538,7 @@ class SelectBinder {
         output_.push_back(add(items_[i], names_[i], written_items_[i]));
         continue;
       }
-      needed_later.merge(ColumnsUsedBy(*items_[i], pending_));
+      CollectColumns(*items_[i], &needed_later);
       output_.push_back(AddItemColumn(&context_, written_items_[i], *items_[i], names_[i]));
     }
     // A key of DISTINCT ON that ORDER BY has too is one column.
@@ -628,7 +633,7 @@ class SelectBinder {
     }
     context_.traits.read_only = false;
     ASSIGN_OR_RETURN(locks_, sql::BindLocking(locking_, select_.from, from_));
-    NoteLockedTables(tail_, from_.scope, context_.names);
+    NoteLockedTables();
     // Locks are for who may change some column at least, and of rows that he may change.
     for (const LogicalLock::Target& target : locks_) {
       for (RelationUse& use : context_.access.uses) {
@@ -651,9 +656,8 @@ class SelectBinder {
   }
 
   // Leaves the select list alone.
-  SqlStatus Trim() {
-    if (plan_->columns == output_) return {};
-    RETURN_IF_ERROR(queries_.AttachWithConditions(&pending_, &plan_, late_items_));
+  void Trim() {
+    if (plan_->columns == output_) return;
     auto project = std::make_unique<LogicalProject>();
     project->columns = output_;
     for (size_t i = 0; i < output_.size(); ++i) {
@@ -661,7 +665,6 @@ class SelectBinder {
     }
     project->inputs.push_back(std::move(plan_));
     plan_ = std::move(project);
-    return {};
   }
 
   QueryBinder& queries_;
@@ -675,7 +678,6 @@ class SelectBinder {
   Pending pending_;
   LogicalPtr plan_;
   ExprList items_;
-  std::vector<ExprPtr*> late_items_;                  // of items_: their subqueries run after LIMIT
   std::map<size_t, const ast::Expr*> written_items_;  // by position; not those of `*`
   std::vector<std::string> names_;
   ExprPtr having_;

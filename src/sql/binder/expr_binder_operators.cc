@@ -319,12 +319,8 @@ SqlResult<ExprPtr> ExprBinder::BindInList(const ast::InList& e) {
   ASSIGN_OR_RETURN(ExprList items, BindAll(e.list));
   // Two and more members without columns are one array, of a type that the operand has a say in.
   // Each other one is compared by itself, in the types of that comparison.
-  const auto has_column = [this](const ExprPtr& item) {
-    return AnyNode(*item, [this](const Expr& n) {
-      if (n.kind != ExprKind::kColumn) return false;
-      const auto subquery = pending_->subqueries.find(n.index);
-      return subquery == pending_->subqueries.end() || !FreeColumns(*subquery->second.plan).empty();
-    });
+  const auto has_column = [](const ExprPtr& item) {
+    return AnyNode(*item, [](const Expr& n) { return n.kind == ExprKind::kColumn; });
   };
   ExprList members;
   ExprList alone;

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
-#include "sql/binder/query/effects.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/expr/function.h"
@@ -35,25 +35,13 @@ ApplyNode::Mode ModeOf(SubqueryType type) {
   return ApplyNode::Mode::kScalar;
 }
 
-// Returns a scan of `plan` as a CTE, which runs at its first read and only once in the statement.
-LogicalPtr AsLazyCte(LogicalPtr plan, BindContext* context) {
-  auto scan = std::make_unique<LogicalCteScan>();
-  scan->cte = context->subplans.ctes.size();
-  scan->alias = "subquery";
-  scan->ordinals = {0};
-  scan->columns = {context->columns.Add(ColumnInfo(context->columns.Get(plan->columns[0])))};
-  LogicalCte& cte = context->subplans.ctes.emplace_back();
-  cte.name = scan->alias;
-  cte.columns = plan->columns;
-  cte.keep = true;
-  cte.plan = std::move(plan);
-  return scan;
-}
-
-bool HasLazyCte(const Pending& pending) {
-  return std::ranges::any_of(pending.subqueries, [](const auto& entry) {
-    return entry.second.plan->kind == LogicalKind::kCteScan;
+bool HasEffects(const LogicalNode& node) {
+  bool found = false;
+  ForEachExpr(node, [&](const ExprPtr& e) {
+    found = found || (e != nullptr && AnyNode(*e, IsVolatileCall));
   });
+  return found ||
+         std::ranges::any_of(node.inputs, [](const LogicalPtr& in) { return HasEffects(*in); });
 }
 
 // Includes the hidden columns that system columns are computed from.
@@ -81,25 +69,15 @@ void MarkSearched(const Expr& subquery, BindContext* context) {
 }  // namespace
 
 ExprPtr ExprBinder::PlaceSubquery(LogicalPtr plan, ApplyNode::Mode mode, Type type, int position) {
-  // An init plan runs even if no row takes its branch. One with effects becomes a column instead,
-  // which a guard can skip (branch_guard.h). So do later ones, which may depend on the effects.
-  const std::string_view construct = options_.construct;
-  const bool is_value = mode != ApplyNode::Mode::kExists;
-  const bool is_only_new_row = construct == "VALUES" && options_.allow_sets;
-  const bool in_result = construct == "SELECT" || construct == "UPDATE";
-  const bool in_branch =
-      branch_depth_ > 0 && (in_result || construct == "WHERE" || is_only_new_row);
-  // The rows of IN can spill only in an init plan.
-  const bool is_scalar_result = in_result && mode == ApplyNode::Mode::kScalar;
-  const bool has_place = context_.places.empty() && (in_branch || is_scalar_result);
-  const bool follows_effects = (in_result || is_only_new_row) && HasLazyCte(*pending_);
-  const bool is_correlated = !FreeColumns(*plan).empty();
-  if (!is_correlated && !follows_effects && !(has_place && HasEffects(*plan))) {
+  // An init plan runs whether its branch is taken or not. One with effects becomes a column
+  // instead, which a guard can skip (branch_guard.h), and which also runs only once.
+  const bool may_wait = branch_depth_ > 0 && context_.places.empty() &&
+                        (options_.construct == "SELECT" || options_.construct == "WHERE");
+  if (FreeColumns(*plan).empty() && !(may_wait && HasEffects(*plan))) {
     const int param = context_.subplans.exec_params++;
     context_.subplans.init_plans.push_back({std::move(plan), mode, param});
     return MakeExecParam(param, type);
   }
-  if (!is_correlated && is_value) plan = AsLazyCte(std::move(plan), &context_);
   const ColumnId id = context_.columns.Add({.name = "(SubPlan)", .table = {}, .type = type});
   pending_->subqueries[id] = {std::move(plan), mode};
   auto ref = std::make_shared<Expr>(*context_.columns.Ref(id));

@@ -255,16 +255,4 @@ SqlResult<std::vector<LogicalLock::Target>> BindLocking(
   return targets;
 }
 
-void NoteLockedTables(const ast::Query* query, const Scope& scope, NameLog* names) {
-  if (names == nullptr || query == nullptr) return;
-  const std::vector<ScopeColumn>& columns = scope.columns();
-  for (const ast::LockingClause& clause : query->locking) {
-    for (const ast::QualifiedName& table : clause.of) {
-      const auto column = std::ranges::find(columns, table.name, &ScopeColumn::table);
-      if (column == columns.end() || !column->source.by_own_name) continue;
-      names->others.push_back({&table.name, {Reference::Kind::kOwnName, column->source.relation}});
-    }
-  }
-}
-
 }  // namespace steno::sql

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/name_log.h"
 #include "sql/parser/ast.h"
 #include "sql/plan/logical.h"
 #include "sql/types/sql_error.h"
@@ -32,8 +31,5 @@ std::string NameOf(ast::LockingClause::Strength strength);
 SqlResult<std::vector<LogicalLock::Target>> BindLocking(
     const std::vector<ast::LockingClause>& clauses, const std::vector<ast::TableRefPtr>& refs,
     const BoundFrom& from);
-
-// Logs the tables that FOR UPDATE OF names without an alias. Both pointers may be null.
-void NoteLockedTables(const ast::Query* query, const Scope& scope, NameLog* names);
 
 }  // namespace steno::sql

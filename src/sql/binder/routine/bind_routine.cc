@@ -287,7 +287,11 @@ std::optional<DescriptorId> DomainOfArgument(const BindContext& context, const a
     }
     return domain == nullptr ? 0 : domain->id;
   }
-  if (arg.kind == ExprKind::kColumn) return context.columns.Get(arg.index).domain;
+  if (arg.kind == ExprKind::kColumn) {
+    // A computed column, such as one of VALUES or unnest(), may have lost its domain.
+    const ColumnInfo& column = context.columns.Get(arg.index);
+    if (column.domain != 0 || column.table_id != 0) return column.domain;
+  }
   if (arg.kind == ExprKind::kConstant || arg.kind == ExprKind::kFunction) return 0;
   return std::nullopt;
 }

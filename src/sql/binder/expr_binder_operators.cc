@@ -276,12 +276,18 @@ SqlResult<ExprPtr> ExprBinder::BindBetween(const ast::BetweenExpr& e) {
     copy->type = type;
     return ExprPtr(std::move(copy));
   };
-  const auto compare = [&](const char* op, const ExprPtr& bound) {
-    if (rows) {
-      return CompareRows(op, Rewrite(operand, decided)->args, Rewrite(bound, decided)->args,
-                         e.position);
-    }
-    return MakeOperator(op, decided(operand), decided(bound), e.position);
+  const auto compare = [&](const char* op, const ExprPtr& bound) -> SqlResult<ExprPtr> {
+    if (!rows) return MakeOperator(op, decided(operand), decided(bound), e.position);
+    const ExprList a = Rewrite(operand, decided)->args;
+    const ExprList b = Rewrite(bound, decided)->args;
+    SqlResult<ExprPtr> by_fields = CompareRows(op, a, b, e.position);
+    if (by_fields.has_value() || IsNeedsLoading(by_fields.error())) return by_fields;
+    const auto type_of = [](const ExprPtr& field) { return field->type.id; };
+    if (!std::ranges::equal(a, b, {}, type_of, type_of)) return by_fields;
+    // Records need no operator for their fields, and stored SQL may rely on that.
+    ASSIGN_OR_RETURN(ExprPtr left, RecordOfFields(context_, a, e.position));
+    ASSIGN_OR_RETURN(ExprPtr right, RecordOfFields(context_, b, e.position));
+    return MakeOperator(op, std::move(left), std::move(right), e.position);
   };
   const auto between = [&](const ExprPtr& from, const ExprPtr& to) -> SqlResult<ExprPtr> {
     ASSIGN_OR_RETURN(ExprPtr above, compare(e.negated ? "<" : ">=", from));

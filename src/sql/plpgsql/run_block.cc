@@ -62,8 +62,14 @@ Task<SqlStatus> Interpreter::Declare(const Statement* s) {
     const Variable* const variable = &VariableOf(number);
     phase_ = "during statement block local variable initialization";
     // In t%ROWTYPE, only a variable t with declared fields hides the table.
-    if (variable->like >= 0 &&
-        (SlotOf(variable->like).declared || !absl::EndsWithIgnoreCase(variable->type, "rowtype"))) {
+    bool copies = variable->like >= 0;
+    if (copies && !SlotOf(variable->like).declared &&
+        absl::EndsWithIgnoreCase(variable->type, "rowtype")) {
+      const SqlResult<Slot> of_table = co_await host_.Declare(variable);
+      copies = !of_table.has_value() && of_table.error().sqlstate == sqlstate::kUndefinedTable;
+      if (!copies) CO_RETURN_IF_ERROR(of_table);
+    }
+    if (copies) {
       Slot same = SlotOf(variable->like);
       same.value = Datum::Null();
       same.values.clear();

@@ -145,6 +145,11 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   frame.function = &compiled->function;
   frame.slots = compiled->parameters;
   for (const auto& [place, row] : {std::pair(kNew, new_row), std::pair(kOld, old_row)}) {
+    // Without columns, only the shape tells a row from a missing one.
+    if (row == nullptr && shape.ordinals.empty()) {
+      frame.slots[place].shape = nullptr;
+      frame.slots[place].declared = false;
+    }
     if (row == nullptr) continue;
     for (const size_t ordinal : shape.ordinals) {
       // PostgreSQL computes a virtual column only when a query reads it.

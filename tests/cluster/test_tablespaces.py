@@ -192,6 +192,20 @@ class ConfinedStoreTest(unittest.TestCase):
         self.first.kill()
         self.cluster.wait_serving(survivor)
 
+    def test_a_position_from_another_database_precedes_later_commits(self) -> None:
+        self.first.sql("CREATE DATABASE other")
+        self.first.sql("CREATE TABLE plain (id int) TABLESPACE inside")
+        self.first.sql("SELECT pg_create_logical_replication_slot('s', 'test_decoding')")
+        with c.Client(self.first) as writer, c.Client(self.first) as asker:
+            asker.run("\\connect other")
+            for _ in range(3):
+                writer.run("BEGIN; SELECT FROM plain; INSERT INTO plain VALUES (1)")
+                position = asker.run("SELECT pg_current_wal_lsn()")
+                writer.run("COMMIT")
+                writer.run(f"SELECT pg_replication_slot_advance('s', '{position}')")
+                changes = writer.run("SELECT data FROM pg_logical_slot_get_changes('s', NULL, NULL)")
+                self.assertIn("INSERT", changes)
+
     def test_other_tables_are_streamed_without_its_region(self) -> None:
         survivor = self.cluster.nodes[1]
 

@@ -104,16 +104,29 @@ Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env, DescriptorId own_database) 
   if (captures.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const auto snapshot, co_await CloseCatalog(env));
   std::vector<kv::Span> spans;
+  std::map<kv::TablespaceId, std::vector<kv::Span>> confined_elsewhere;
   for (const auto& [database, capture] : captures) {
     spans.push_back(LogChunks(database));
-    Mismarked tables = MismarkedTables(*snapshot, database, capture);
-    if (database != own_database) tables.kept_out.clear();
+    const Mismarked tables = MismarkedTables(*snapshot, database, capture);
     for (const TablePtr& table : snapshot->tables) {
-      if (IsStreamedFromVersions(tables, table->id))
-        spans.push_back(kv::keys::TableSpan(table->key_id()));
+      if (!IsStreamedFromVersions(tables, table->id)) continue;
+      kv::Span span = kv::keys::TableSpan(table->key_id());
+      if (database != own_database && std::ranges::binary_search(tables.kept_out, table->id)) {
+        confined_elsewhere[table->tablespace].push_back(std::move(span));
+      } else {
+        spans.push_back(std::move(span));
+      }
     }
   }
-  co_return co_await ClosePast(env.db, std::move(spans));
+  CO_RETURN_IF_ERROR(co_await ClosePast(env.db, std::move(spans)));
+  // A lost region must not stop other databases. Each of its tablespaces costs one timeout.
+  for (auto& [tablespace, confined] : confined_elsewhere) {
+    const SqlStatus closed = co_await ClosePast(env.db, std::move(confined));
+    if (!closed.has_value() && closed.error().sqlstate != sqlstate::kCannotConnectNow) {
+      co_return closed;
+    }
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlResult<uint64_t>> SafeStartPosition(ReplicationEnv env, DescriptorId database) {

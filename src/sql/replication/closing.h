@@ -18,8 +18,8 @@ Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans);
 // slots can stream may be unavailable.
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database);
 // Closes what the slots of all databases read, and nothing if there is no slot. For a position that
-// is given to a client, which may start a stream there after further commits. Tables with regions
-// of their own are closed only in `own_database`, so that a lost region stops no other database.
+// is given to a client, which may start a stream there after further commits. Outside of
+// `own_database`, it skips tables that are confined to regions while these are unavailable.
 Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env, DescriptorId own_database);
 // Returns a position from which a stream misses no later commit: the present or, while a table that
 // has to be closed is unavailable, one that all slots have passed.

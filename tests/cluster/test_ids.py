@@ -336,6 +336,10 @@ class RecoveryTest(unittest.TestCase):
                  "WHERE s <> ALL (enum_range(s))")
         node.sql(";".join(change.format("later") for change in changes.values()))
         self.assertEqual("new|Oslo||Ada|", node.sql("SELECT s, (a[1]).*, (p).* FROM t"))
+        with c.Client(node) as migration:
+            migration.run("BEGIN; SAVEPOINT prevents_replay;" + changes["s"].format("beside a writer"))
+            node.sql("INSERT INTO t VALUES ('new')")
+            self.assertEqual("", migration.run("COMMIT"))
 
     def test_ids_that_the_survivor_has_missed_are_skipped(self):
         value = token = 0

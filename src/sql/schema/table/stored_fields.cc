@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -27,6 +28,7 @@ struct FieldHolders {
   std::map<DescriptorId, TypePtr> types;  // that type, and those that contain it
   std::map<DescriptorId, Relation> relations;
   std::optional<Relation> obstacle;
+  bool locks = true;  // whether the relations are locked as they are found
 
   // Returns null unless the type, or its element type, is among `types`.
   const TypeDescriptor* Find(TypeId type) const {
@@ -36,17 +38,36 @@ struct FieldHolders {
   }
 };
 
+TypePtr TypeOfFieldHolder(const Relation& holder) {
+  return AsType(holder) != nullptr ? AsType(holder) : RowTypeOf(holder);
+}
+
+Task<SqlResult<std::optional<Relation>>> ReadFieldHolder(DescriptorId id, bool locks,
+                                                         SchemaContext* context) {
+  if (locks) {
+    CO_ASSIGN_OR_RETURN(Relation locked, co_await LockRelation(id, context));
+    co_return std::optional<Relation>(std::move(locked));
+  }
+  CO_ASSIGN_OR_RETURN(auto stored,
+                      co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/false));
+  if (!stored.has_value()) co_return std::optional<Relation>();
+  co_return RelationOf(*std::move(stored));
+}
+
 Task<SqlStatus> AddFieldHolders(TypePtr type, FieldHolders* holders, SchemaContext* context) {
   if (type == nullptr || !holders->types.emplace(type->id, type).second) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const auto users, co_await DependentsOf(context->txn, type->id));
   for (const DependencyEntry& user : users) {
     using enum DependencyKind;
     if (user.kind == kSignature || user.kind == kTypedTable) continue;
-    CO_ASSIGN_OR_RETURN(const Relation other, co_await LockRelation(user.dependent, context));
+    CO_ASSIGN_OR_RETURN(const auto found,
+                        co_await ReadFieldHolder(user.dependent, holders->locks, context));
+    if (!found.has_value()) continue;
+    const Relation& other = *found;
     if (user.kind == kView || user.kind == kPolicy) holders->obstacle = other;
     if (!HasValuesOfType(other, user)) continue;
     holders->relations.emplace(user.dependent, other);
-    TypePtr around = AsType(other) != nullptr ? AsType(other) : RowTypeOf(other);
+    TypePtr around = TypeOfFieldHolder(other);
     CO_RETURN_IF_ERROR(co_await AddFieldHolders(std::move(around), holders, context));
   }
   co_return SqlStatus();
@@ -133,13 +154,9 @@ bool HasLostMember(const Datum& value, TypeId type, const FieldHolders& holders)
   return fields.size() > own->fields.size();
 }
 
-}  // namespace
-
-Task<SqlStatus> CheckNoLostMembers(TypePtr type, SchemaContext* context) {
-  const kv::KvResult<kv::Timestamp> recovered = co_await kv::ReadHistoryEpoch(context->txn);
-  if (!recovered.has_value()) co_return FromKvError(recovered.error());
-  if (recovered->empty()) co_return SqlStatus();
+Task<SqlStatus> CheckStoredMembers(TypePtr type, bool locks, SchemaContext* context) {
   FieldHolders holders;
+  holders.locks = locks;
   CO_RETURN_IF_ERROR(co_await AddFieldHolders(type, &holders, context));
   for (const auto& [id, relation] : holders.relations) {
     const TablePtr table = AsTable(relation);
@@ -159,6 +176,36 @@ Task<SqlStatus> CheckNoLostMembers(TypePtr type, SchemaContext* context) {
     CO_RETURN_IF_ERROR(co_await ForEachRow(table.get(), context, std::move(check)));
   }
   co_return SqlStatus();
+}
+
+// Reads the type again, because the statement's transaction may have created or changed it.
+Task<SqlStatus> CheckMembersInSnapshot(DescriptorId type, SchemaContext* context) {
+  const kv::KvResult<kv::Timestamp> fixed = co_await context->txn->FixReadTime();
+  if (!fixed.has_value()) co_return FromKvError(fixed.error());
+  const DescriptorId table = RelationOfRowType(type);
+  const DescriptorId id = table != 0 ? table : type;
+  CO_ASSIGN_OR_RETURN(const auto found, co_await ReadFieldHolder(id, /*locks=*/false, context));
+  if (!found.has_value()) co_return SqlStatus();
+  TypePtr committed = TypeOfFieldHolder(*found);
+  co_return co_await CheckStoredMembers(std::move(committed), /*locks=*/false, context);
+}
+
+}  // namespace
+
+Task<SqlStatus> CheckNoLostMembers(TypePtr type, SchemaContext* context) {
+  const kv::KvResult<kv::Timestamp> recovered = co_await kv::ReadHistoryEpoch(context->txn);
+  if (!recovered.has_value()) co_return FromKvError(recovered.error());
+  if (recovered->empty()) co_return SqlStatus();
+  // Writers can only copy a lost member, so a snapshot without any need not keep them off.
+  const std::unique_ptr<kv::Txn> snapshot =
+      context->db->Begin({.label = "lost members", .read_only = true});
+  kv::Txn* const own = std::exchange(context->txn, snapshot.get());
+  const SqlStatus fits = co_await CheckMembersInSnapshot(type->id, context);
+  context->txn = own;
+  co_await snapshot->Rollback();
+  if (fits.has_value() || fits.error().sqlstate != sqlstate::kDataCorrupted) co_return fits;
+  // The statement's transaction may have replaced those values.
+  co_return co_await CheckStoredMembers(std::move(type), /*locks=*/true, context);
 }
 
 Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaContext* context) {

@@ -7,9 +7,9 @@
 
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/buffers/spilled_batches.h"
+#include "sql/exec/calls/planned_writers.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/change_queue.h"
-#include "sql/exec/write/planned_writers.h"
 
 namespace steno::sql {
 

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "sql/exec/buffers/row_storage.h"
+#include "sql/exec/calls/planned_writers.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/paced.h"
@@ -9,7 +10,6 @@
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/subquery_search.h"
 #include "sql/exec/write/change_queue.h"
-#include "sql/exec/write/planned_writers.h"
 #include "sql/exec/write/quick_write.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/types/errors.h"

@@ -8,8 +8,8 @@
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/function.h"
-#include "sql/expr/substitution.h"
 #include "sql/expr/wide_values.h"
+#include "sql/plan/substitution.h"
 
 namespace steno::sql {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/function.h"
-#include "sql/expr/substitution.h"
 #include "sql/optimizer/rules.h"
+#include "sql/plan/substitution.h"
 
 namespace steno::sql {
 namespace {

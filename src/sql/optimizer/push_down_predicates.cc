@@ -5,10 +5,10 @@
 #include "sql/expr/function.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/substitution.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
+#include "sql/plan/substitution.h"
 #include "sql/types/identical.h"
 #include "sql/types/text/collation.h"
 

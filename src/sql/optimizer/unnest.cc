@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "sql/expr/function.h"
-#include "sql/expr/substitution.h"
 #include "sql/optimizer/correlation.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/rules.h"
+#include "sql/plan/substitution.h"
 
 namespace steno::sql {
 namespace {

@@ -8,8 +8,8 @@
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/substitution.h"
 #include "sql/plan/scan_spans.h"
+#include "sql/plan/substitution.h"
 
 namespace steno::sql {
 namespace {

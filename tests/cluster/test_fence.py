@@ -218,5 +218,16 @@ class ManualTest(unittest.TestCase):
         self.assertEqual("old", new.sql(previous))
 
 
+class ExporterTest(unittest.TestCase):
+    def test_it_writes_under_a_lock_that_is_newer_than_its_snapshot(self) -> None:
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            cluster.sql("CREATE TABLE t (v int)")
+            with c.Client(cluster.nodes[0]) as exporter:
+                exporter.run("BEGIN; SELECT pg_export_snapshot(); SAVEPOINT prevents_replay")
+                exporter.run("SELECT steno.lock('job')")
+                self.assertEqual("", exporter.run("INSERT INTO t VALUES (1); COMMIT"))
+
+
 if __name__ == "__main__":
     unittest.main()

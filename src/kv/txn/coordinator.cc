@@ -186,8 +186,10 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(&views_, &locks_, options));
   }
-  const ReadExtras extras{
-      .queueing = queueing, .locks_only_absence = options.locks_only_absence, .recurs = recurs};
+  const ReadExtras extras{.queueing = queueing,
+                          .locks_only_absence = options.locks_only_absence,
+                          .recurs = recurs,
+                          .is_check = options.newest || options.only_presence};
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
                       co_await sender_.SendReads(view, std::move(requests), extras));
   bool counts = false;
@@ -289,7 +291,8 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
                                      .locks_max = options.locks_max,
                                      .queueing = queueing,
                                      .locks_only_absence = options.locks_only_absence,
-                                     .recurs = ReadsUnderLease(*txn_.context(), *view, options)});
+                                     .recurs = ReadsUnderLease(*txn_.context(), *view, options),
+                                     .is_check = options.newest || options.only_presence});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     if (options.locks_max > 0) results->resize(replies.size());
     for (size_t i = begin; i < begin + replies.size(); ++i) {

@@ -159,8 +159,7 @@ Task<KvResult<bool>> ReadSender::AcceptLockedRow(const kv::BatchRequest& batch,
   guards_.clear();
   relied_.clear();
   locks_.NoteAnswer();
-  CO_RETURN_IF_ERROR(
-      co_await AcceptReplies(views_.current(), batch, routed, /*locks_only_absence=*/false));
+  CO_RETURN_IF_ERROR(co_await AcceptReplies(views_.current(), batch, routed, ReadExtras()));
   if (known_guards_.until() >= views_.current()->time.read_ts()) co_return true;
   co_return co_await CheckKnownGuards();
 }
@@ -186,7 +185,7 @@ bool ReadSender::MaySkip(const ReadView& view, const RoutedResponse& routed,
 }
 
 Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
-                                               RoutedResponse* routed, bool locks_only_absence) {
+                                               RoutedResponse* routed, const ReadExtras& extras) {
   const Timestamp read_ts = routed->response.read_ts;
   if (with_lock_.TakeAnswer(batch, &routed->response)) co_await with_lock_.Move(view, read_ts);
   if (!AnswersAll(batch, routed->response.replies().size()))
@@ -195,8 +194,9 @@ Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::Batch
     CO_RETURN_IF_ERROR(co_await deferred_.MoveTo(view, read_ts));
   }
   AbsorbReply(view.get(), *routed, batch.guards);
-  locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view, locks_only_absence);
-  if (!view->is_past_export()) co_return true;
+  locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view,
+                        extras.locks_only_absence);
+  if (!view->is_past_export() || extras.is_check) co_return true;
   kv::RefreshRequest shown{.spans = RowsShownBy(batch.requests, routed->response.replies()),
                            .from = view->exported_at};
   if (shown.spans.empty()) co_return true;
@@ -321,8 +321,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       co_return *ended;
     if (UpgradeIfMissing(batch, &response, &extras.queueing)) continue;
     if (response.ok()) {
-      const auto accepted =
-          co_await AcceptReplies(view, batch, &response, extras.locks_only_absence);
+      const auto accepted = co_await AcceptReplies(view, batch, &response, extras);
       if (!accepted.has_value()) co_return keep_and_fail(accepted.error());
       if (extras.recurs) context_->guard_holds->Remember(requests, response.response.replies());
       if (known_guards_.until() < view->time.read_ts())

@@ -37,6 +37,7 @@ struct ReadExtras {
   kv::Queueing queueing = {};
   bool locks_only_absence = false;  // see kv::GetOptions; it is not sent
   bool recurs = false;              // likewise, and the catalog is far
+  bool is_check = false;            // of a fence or a constraint, which no exported snapshot binds
 };
 
 class ReadSender {
@@ -94,7 +95,7 @@ class ReadSender {
 
   // Takes in a response with replies, and moves the view to the time that they were read at.
   Task<kv::KvResult<bool>> AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
-                                         RoutedResponse* routed, bool locks_only_absence);
+                                         RoutedResponse* routed, const ReadExtras& extras);
   void AbsorbReply(ReadView* view, const RoutedResponse& routed,
                    const std::vector<kv::Guard>& guards);
   // Handles a refusal by one of *guards that has to hold only in the view. Returns true if the read

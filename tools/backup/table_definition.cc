@@ -271,7 +271,9 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
   // A domain brings its own.
   if (column.collation != 0 || (column.domain == 0 && sql::IsCollated(column.type.id)) ||
       OverridesCollationOfDomain(column, *catalog_)) {
-    const sql::DescriptorId oid = sql::CollationOidOf(*catalog_, column.type.id, column.collation);
+    const sql::DescriptorId oid =
+        column.collation != 0 ? column.collation
+                              : sql::CollationOidOf(*catalog_, column.type.id, table_->database_id);
     if (const auto name = sql::CollationNameOf(*catalog_, oid)) {
       out += " COLLATE " + QuoteIdentifier(name->first) + "." + QuoteIdentifier(name->second);
     }

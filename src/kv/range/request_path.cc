@@ -9,9 +9,9 @@
 #include "kv/api/request_info.h"
 #include "kv/range/declare.h"
 #include "kv/range/leases/check_read.h"
-#include "kv/range/leases/read_leases.h"
 #include "kv/range/stall.h"
 #include "kv/range/to_refusal.h"
+#include "kv/range/write_delays.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
@@ -20,9 +20,6 @@ namespace {
 // Resumed requests that run before other work gets the strand.
 constexpr int kResumedMax = 32;
 constexpr int64_t kResumedNsMax = 5'000'000;
-// After this wait, a range may have one large write in flight beyond the store's budget. Ranges
-// that are busy or have lost their quorum could otherwise starve it.
-constexpr int64_t kThrottledNsMax = 500'000'000;
 constexpr char kStalled[] = "a majority of the range's replicas takes no writes";
 
 // See lease.h.
@@ -213,46 +210,21 @@ bool RequestPath::WaitsForReservations(PendingRequest* pending) {
 }
 
 // Returns true if the request was parked.
-bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
-  if (!kv::InfoOf(pending->first()).writes) {
-    // A write is likely to follow, and the recall need not delay it.
-    const auto* get = std::get_if<kv::GetRequest>(&pending->first());
-    const kv::LockStrength lock = get != nullptr ? get->lock : kv::LockStrength::kNone;
-    if (lock == kv::LockStrength::kExclusive || lock == kv::LockStrength::kKeyExclusive) {
-      parts_.lease.read_leases().RecallFor(pending->request);
-    }
+bool RequestPath::WaitsToWrite(PendingRequest* pending) {
+  const auto has_large_write = [this] {
+    return std::ranges::any_of(requests_,
+                               [](const auto& one) { return one.second->charge.has_value(); });
+  };
+  if (!WaitsForReadLeases(parts_, *pending) && !WaitsForBudget(parts_, pending, has_large_write)) {
     return false;
   }
-  if (parts_.lease.read_leases().RecallFor(pending->request)) return false;
-  ParkUntilTick(pending);
-  return true;
-}
-
-// Returns true if the request was parked. Otherwise charges it.
-bool RequestPath::WaitsForBudget(PendingRequest* pending) {
-  const std::shared_ptr<ProposalBudget>& budget = parts_.options.proposal_budget;
-  const uint64_t cost = budget == nullptr ? 0 : budget->CostOf(pending->first());
-  if (cost == 0) return false;
-  const int64_t now_ns = parts_.NowNs();
-  const auto is_charged = [](const auto& entry) { return entry.second->charge.has_value(); };
-  const bool starves = now_ns - pending->throttled_ns.value_or(now_ns) >= kThrottledNsMax &&
-                       std::ranges::none_of(requests_, is_charged);
-  // More large writes would turn a backlog into a write stall, which also stops the small ones.
-  if (starves || !(budget->is_used_up() || parts_.options.engine->HasBacklog())) {
-    pending->charge.emplace(budget, cost);
-    return false;
-  }
-  if (!pending->throttled_ns.has_value()) {
-    pending->throttled_ns = now_ns;
-    ++parts_.stats.throttled_writes;
-  }
-  ParkUntilTick(pending);
-  return true;
-}
-
-// Waking the empty key ends the wait earlier.
-void RequestPath::ParkUntilTick(PendingRequest* pending) {
   parts_.concurrency.Finish(pending->id);
+  ParkUntilTick(pending);
+  return true;
+}
+
+// Waking the empty key ends the wait earlier. REQUIRES: the request holds no latches.
+void RequestPath::ParkUntilTick(PendingRequest* pending) {
   pending->look_again_ns = parts_.NowNs();
   parked_.Park(kv::Key(), Take(pending->id));
   DrainResumed();
@@ -283,7 +255,7 @@ void RequestPath::Evaluate(PendingRequest* pending) {
     gate_.LookAhead(pending);
     if (!parts_.state.intents().empty() && WaitsForIntent(pending)) return;
     if (WaitsForReservations(pending)) return;
-    if (WaitsForReadLeases(pending) || WaitsForBudget(pending)) return;
+    if (WaitsToWrite(pending)) return;
     if (std::holds_alternative<kv::SplitRequest>(pending->first())) return EvaluateSplit(pending);
     if (kv::InfoOf(pending->first()).writes) {
       parts_.concurrency.SetLowWater(parts_.host().ClosedTime());

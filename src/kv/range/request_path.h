@@ -84,8 +84,7 @@ class RequestPath {
   void HandleOutcome(RequestId id, concurrency::SequenceResult outcome);
   bool WaitsForIntent(PendingRequest* pending);
   bool WaitsForReservations(PendingRequest* pending);
-  bool WaitsForReadLeases(PendingRequest* pending);
-  bool WaitsForBudget(PendingRequest* pending);
+  bool WaitsToWrite(PendingRequest* pending);
   void ParkUntilTick(PendingRequest* pending);
   void Evaluate(PendingRequest* pending);
   void EvaluateLater(PendingRequest* pending);

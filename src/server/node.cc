@@ -315,6 +315,9 @@ store::StoreOptions Node::MakeStoreOptions() {
     db_->SettleLeftBehind(std::move(intents));
   };
   store.on_intent_met = [this](const kv::IntentMet& met) { db_->OnIntentMet(met); };
+  store.recall_gap = [this](kv::GapId gap, absl::AnyInvocable<void(std::vector<kv::Key>)> done) {
+    db_->RecallGap(gap, std::move(done));
+  };
   store.examine_wait = [this](kv::WaitExam exam, absl::AnyInvocable<void(kv::WaitVerdict)> done) {
     db_->ExamineWait(std::move(exam), std::move(done));
   };

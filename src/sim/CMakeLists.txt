@@ -1,4 +1,4 @@
-steno_module(NAME sim SUBDIRS regions COLD LABEL sim DEPS steno_server TEST_DEPS steno_testing)
+steno_module(NAME sim SUBDIRS regions writes COLD LABEL sim DEPS steno_server TEST_DEPS steno_testing)
 # The seeds are a test of their own, so that they run beside the others and can be left out.
 set_tests_properties(sim PROPERTIES ENVIRONMENT GTEST_FILTER=-SimSeeds.*)
 add_test(NAME sim_seeds COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test> --gtest_filter=SimSeeds.*

@@ -455,6 +455,8 @@ void SimCluster::CollectStats(int n) {
     counters_["deadlocks"] += status.stats.deadlocks;
     counters_["lock waits"] += status.stats.lock_waits;
     counters_["writes throttled"] += status.stats.throttled_writes;
+    counters_["gap locks"] += status.stats.gap_locks;
+    counters_["gap locks: keys recalled"] += status.stats.recalled_gap_keys;
     counters_["reservation waits"] += status.stats.reservation_waits;
     for (size_t i = 0; i < concurrency::kReservationEvents.size(); ++i) {
       counters_[fmt::format("reservations: {}", concurrency::kReservationEvents[i])] +=

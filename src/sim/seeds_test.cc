@@ -176,6 +176,15 @@ TEST(SimSeeds, ConflictsByColumn) {
   }
 }
 
+TEST(SimSeeds, RunsOfInserts) {
+  const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(31001, 12, faults, {"sql_runs"}, &counted), 0);
+  EXPECT_GE(counted["sql_runs: duplicates refused"], 50U);
+  EXPECT_GE(counted["gap locks"], 100U);
+  EXPECT_GE(counted["gap locks: keys recalled"], 20U);
+}
+
 TEST(SimSeeds, JobQueues) {
   const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
   Counters counted;

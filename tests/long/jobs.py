@@ -14,6 +14,7 @@ JOBS = [
     Job("simulator", _SIM + " --seed={seed} --seeds=100", share=4),
     Job("held_faults", _SIM + " --hold-faults --seed={seed} --seeds=100"),
     Job("table_locks", _SIM + " --workload=sql_table_lock --seed={seed} --seeds=50"),
+    Job("gap_locks", _SIM + " --workload=sql_runs --seed={seed} --seeds=50"),
     Job("incidents",
         "STENO_INCIDENT_SEED={seed} build/release/src/sim/sim_test --gtest_filter='Seeds/Incidents.*'"),
     Job("contexts", "tests/sql/logic --sample=100 --pairs --seed={seed}", share=2),

@@ -25,7 +25,7 @@ enum class Feature : uint8_t {
   kSpareLocks,      // BatchRequest::locks_max
   kReservingReads,  // BatchRequest::queueing, and inquiries about reservations
   kVoterPairs,      // two voters join or leave a range in one change
-  kFewerTrips,      // commits in node batches; BatchRequest::refreshes and companions
+  kFewerTrips,      // commits in node batches; BatchRequest::refreshes and companions; gap locks
   kPlacementGoals,  // tablespace records; goals and non-voters in range descriptors
 };
 

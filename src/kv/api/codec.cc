@@ -23,6 +23,8 @@ constexpr uint8_t kReservingVersion = 5;
 constexpr uint8_t kOverloadVersion = 6;
 // Also has the fields of RangeInfo that came with Feature::kPlacementGoals.
 constexpr uint8_t kGoalVersion = 7;
+// Also has the fields for gap locks.
+constexpr uint8_t kGapVersion = 8;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
@@ -53,7 +55,7 @@ class Encoder {
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    version_ = Tag(kGoalVersion + 1);
+    version_ = Tag(kGapVersion + 1);
     ok_ = version_ >= kVersion;
   }
 
@@ -196,7 +198,6 @@ void LateFields(A& a, M& m) {
   }
 }
 
-STENO_FIELDS(GetReply, m.value, m.version, m.skipped)
 STENO_FIELDS(ScanReply::Row, m.key_offset, m.key_size, m.value_offset, m.value_size, m.version)
 STENO_FIELDS(CommitReply, m.commit_ts)
 STENO_FIELDS(DescribeReply, m.range)
@@ -222,6 +223,13 @@ STENO_FIELDS(NoPlace, m.key, m.floor)
 STENO_FIELDS(IntentInWay, m.key, m.txn, m.ts, m.owner, m.yield)
 STENO_FIELDS(AwaitedEntry, m.range, m.replica, m.term, m.index)
 #undef STENO_FIELDS
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, GetReply>
+void Fields(A& a, M& m) {
+  All(a, m.value, m.version, m.skipped);
+  if (a.version() >= kGapVersion) Put(a, m.gap);
+}
 
 template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, RangeInfo>
@@ -263,6 +271,7 @@ template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, WantsRequest>
 void Fields(A& a, M& m) {
   if (a.version() >= kReservingVersion) All(a, m.inquiry, m.key, m.reads);
+  if (a.version() >= kGapVersion) Put(a, m.gap);
 }
 
 template <typename A, typename M>
@@ -295,6 +304,7 @@ template <typename A, typename M>
 void Fields(A& a, M& m) {
   All(a, m.key, m.lock, m.wait);
   if (a.version() >= kColumnsVersion) Put(a, m.columns);
+  if (a.version() >= kGapVersion) All(a, m.gap.number, m.gap.prefix);
 }
 
 template <typename A, typename M>
@@ -380,6 +390,8 @@ template <>
 constexpr size_t kEnumCount<TxnStatus> = 4;
 template <>
 constexpr size_t kEnumCount<WaitKind> = 5;
+template <>
+constexpr size_t kEnumCount<GapExtent> = 3;
 
 // --- encoding ---
 template <typename T>
@@ -496,6 +508,20 @@ bool TellsOfReservations(const BatchResponse& response) {
          });
 }
 
+bool ConcernsGap(const BatchRequest& batch) {
+  if (batch.requests.empty()) return false;
+  if (const auto* get = std::get_if<GetRequest>(batch.requests.data())) return get->gap.number != 0;
+  const auto* wants = std::get_if<WantsRequest>(batch.requests.data());
+  return wants != nullptr && wants->gap != 0;
+}
+
+bool GrantsGap(const BatchResponse& response) {
+  const auto* replies = std::get_if<std::vector<Reply>>(&response.result);
+  if (replies == nullptr || replies->empty()) return false;
+  const auto* get = std::get_if<GetReply>(replies->data());
+  return get != nullptr && get->gap != GapExtent::kNone;
+}
+
 bool HasGoalFields(const RangeInfo& range) {
   return !range.goal.empty() || !range.non_voters.empty();
 }
@@ -537,6 +563,7 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
+  if (ConcernsGap(request)) return Encode(request, kGapVersion);
   if (request.queueing.takes_part || !request.refreshes.empty() || !request.companions.empty() ||
       std::ranges::any_of(request.requests, ConcernsReservations)) {
     return Encode(request, kReservingVersion);
@@ -556,6 +583,7 @@ bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
 std::string EncodeResponse(const BatchResponse& response) {
   const auto* unavailable = std::get_if<Unavailable>(std::get_if<Refusal>(&response.result));
   if (unavailable != nullptr && unavailable->overloaded) return Encode(response, kOverloadVersion);
+  if (GrantsGap(response)) return Encode(response, kGapVersion);
   if (TellsOfGoals(response)) return Encode(response, kGoalVersion);
   if (RefusesSomeHolds(response)) return Encode(response, kOverloadVersion);
   if (TellsOfReservations(response)) return Encode(response, kReservingVersion);

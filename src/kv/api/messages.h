@@ -30,6 +30,7 @@
 
 #include "kv/api/access.h"
 #include "kv/api/columns.h"
+#include "kv/api/gap_lock.h"
 #include "kv/api/reservations.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/api/types.h"
@@ -65,6 +66,7 @@ struct GetRequest {
   WaitPolicy wait = WaitPolicy::kBlock;
   // What the reader relies on; the reply has the whole value. Feature::kColumnReads.
   ColumnMask columns = kAllColumns;
+  GapWish gap = {};  // only in the first request of a batch
 };
 
 struct ScanRequest {
@@ -302,6 +304,8 @@ struct WantsRequest {
   Inquiry inquiry = Inquiry::kLocks;
   Key key = {};
   std::vector<Span> reads = {};  // with kOvertaken: what that commit has read
+  // If not 0, it only recalls this gap lock, and the reply has the keys that were used there.
+  uint32_t gap = 0;
 };
 
 using Request =
@@ -368,6 +372,7 @@ struct GetReply {
   std::optional<std::string> value;
   Timestamp version;     // of the value, or of the tombstone; zero if there never was one
   bool skipped = false;  // by WaitPolicy::kSkip or BatchRequest::value_bytes_max
+  GapExtent gap = GapExtent::kNone;  // what was granted of GetRequest::gap
 };
 
 struct CommitReply {

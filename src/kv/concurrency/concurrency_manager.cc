@@ -7,6 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "kv/api/limits.h"
+#include "kv/api/lock_modes.h"
+#include "kv/concurrency/gap_table.h"
 #include "kv/concurrency/latch_manager.h"
 #include "kv/concurrency/lock_table.h"
 #include "kv/concurrency/reservation_table.h"
@@ -57,6 +59,7 @@ struct ConcurrencyManager::State {
   const ConcurrencyOptions options;
   LatchManager latches;
   LockTable locks;
+  GapTable gaps{&locks, options.txn_silence_ms* kNsPerMs};
   absl::flat_hash_map<RequestId, std::unique_ptr<Pending>> pending;
   int64_t now_ns = 0;  // the highest heard of
 
@@ -185,6 +188,7 @@ std::vector<Resumed> ConcurrencyManager::TakeResumed() {
 }
 
 void ConcurrencyManager::FinishTxn(const TxnId& txn) {
+  state_->gaps.FinishTxn(txn);
   state_->locks.FinishTxn(txn, &state_->effects);
   Drain();
 }
@@ -200,6 +204,7 @@ void ConcurrencyManager::Unlock(const TxnId& txn, const kv::UnlockRequest& reque
     if (modes == 0) {
       s.locks.StopWaiting(txn, key, &s.effects);
     } else {
+      if ((modes & kv::SetOf(LockStrength::kExclusive)) != 0) s.gaps.Unlock(txn, key);
       s.locks.Unlock(txn, key, static_cast<kv::LockSet>(modes), &s.effects);
     }
   }
@@ -230,6 +235,10 @@ void ConcurrencyManager::AddExclusiveLockers(const Span& span, std::vector<TxnId
   state_->locks.AddExclusiveLockers(span, txns);
 }
 
+GapTable& ConcurrencyManager::gaps() {
+  return state_->gaps;
+}
+
 bool ConcurrencyManager::HoldsUp(KeyView key, Timestamp ts) const {
   return state_->latches.HoldsUp(key, ts);
 }
@@ -238,6 +247,7 @@ void ConcurrencyManager::Tick(int64_t now_ns) {
   State& s = *state_;
   s.now_ns = std::max(s.now_ns, now_ns);
   s.locks.Tick(s.now_ns, &s.effects);
+  s.gaps.Tick(s.now_ns, &s.effects);
   Drain();
 }
 
@@ -246,6 +256,7 @@ void ConcurrencyManager::Clear() {
   for (RequestId id : s.locks.Clear()) s.resumed.push_back({id, Refused(LeaseLost{})});
   for (RequestId id : s.latches.ClearWaiting()) s.resumed.push_back({id, Refused(LeaseLost{})});
   s.pending.clear();
+  s.gaps.Clear();
 }
 
 void ConcurrencyManager::RefuseWaiting(const char* reason) {
@@ -260,6 +271,7 @@ void ConcurrencyManager::RefuseWaiting(const char* reason) {
 }
 
 void ConcurrencyManager::LetGoFrom(KeyView from) {
+  state_->gaps.LetGoFrom(from);
   state_->locks.LetGoFrom(from, &state_->effects);
   Drain();
 }

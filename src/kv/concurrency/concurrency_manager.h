@@ -63,6 +63,7 @@
 
 namespace steno::concurrency {
 
+class GapTable;
 class LatchManager;
 class LockTable;
 class ReservationTable;
@@ -162,6 +163,8 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
   TimestampCache& timestamps() { return *timestamps_; }
   // Nothing in this class looks at it (reservation_table.h).
   ReservationTable& reservations() { return *reservations_; }
+  // Gaps end with their transaction's locks. The caller keeps out the requests that they block.
+  GapTable& gaps();
   // Adds who holds or awaits an exclusive row lock in the span, as LockTable finds them.
   void AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const;
 

@@ -18,6 +18,9 @@ const char* Name(LockStrength strength) {
   return strength == LockStrength::kExclusive ? "exclusive" : "shared";
 }
 
+// The table is not ordered, so a search for a span looks at each key.
+constexpr size_t kSearchedKeysMax = 4096;
+
 // The strongest alone where it is a row, all of a table.
 std::vector<LockStrength> StrengthsOf(kv::LockSet held) {
   using enum LockStrength;
@@ -179,6 +182,17 @@ LockTable::Result LockTable::Acquire(RequestId request, const TxnId& txn, std::s
   Dequeue(waiter);
   EraseIfIdle(owner);
   return deadlock;
+}
+
+void LockTable::Adopt(const TxnId& txn, std::string_view label, KeyView key, int64_t now_ns) {
+  if (IsAborted(txn)) return;
+  CHECK(!IsHeldByOther(txn, key));
+  Hold(GetKey(key), GetTxn(txn, label, now_ns), LockStrength::kExclusive);
+}
+
+void LockTable::Abort(const TxnId& txn, int64_t now_ns, Effects* effects) {
+  FinishTxn(txn, effects);
+  RememberAborted(txn, now_ns);
 }
 
 void LockTable::GrantQueue(KeyLocks* key, Effects* effects) {
@@ -350,8 +364,22 @@ bool LockTable::IsHeldByOther(const TxnId& txn, KeyView key) const {
                              [&txn](const LockHolder& holder) { return holder.txn->id != txn; });
 }
 
+bool LockTable::MayHaveOtherIn(const TxnId& txn, const Span& span) const {
+  const auto is_inside = [&span](const KeyLocks* key) { return span.Contains(key->key); };
+  // By transaction, so that the many locks of a long run of inserts cost that run nothing.
+  size_t searched = 0;
+  for (const auto& [id, other] : txns_) {
+    if (id == txn) continue;
+    searched += other->held.size() + other->waits.size();
+    if (searched > kSearchedKeysMax || std::ranges::any_of(other->held, is_inside) ||
+        std::ranges::any_of(other->waits, is_inside, &LockWaiter::key)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 void LockTable::AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const {
-  constexpr size_t kSearchedKeysMax = 4096;
   constexpr kv::LockSet kWriting = kv::SetOf(LockStrength::kExclusive, LockStrength::kKeyExclusive);
   const auto add = [txns](const KeyLocks& key) {
     for (const LockHolder& holder : key.holders) {

@@ -71,6 +71,11 @@ class LockTable {
   // REQUIRES: the request does not wait here. `effects`: of ending silent holders.
   Result Acquire(RequestId request, const TxnId& txn, std::string_view label, const LockSpec& lock,
                  int64_t now_ns, Effects* effects);
+  // Adds an exclusive lock that was promised, even beyond the limit, unless the transaction is
+  // aborted. REQUIRES: no other transaction holds or awaits the key.
+  void Adopt(const TxnId& txn, std::string_view label, KeyView key, int64_t now_ns);
+  // Ends the transaction as if it were silent.
+  void Abort(const TxnId& txn, int64_t now_ns, Effects* effects);
   // The request waits no more. False if it did not.
   bool CancelWait(RequestId request, Effects* effects);
   // Ends the transaction: its locks, its waits, and the memory of its being aborted.
@@ -99,6 +104,10 @@ class LockTable {
   // Adds who holds or awaits an exclusive row lock in the span. For more than one key it has to
   // look at all locks, so it adds nobody if there are very many.
   void AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const;
+  // Whether another transaction holds or awaits a lock in the span, or there are too many to tell.
+  bool MayHaveOtherIn(const TxnId& txn, const Span& span) const;
+  // Whether it holds or awaits any lock.
+  bool Knows(const TxnId& txn) const { return txns_.contains(txn); }
   bool IsAborted(const TxnId& txn) const { return aborted_.contains(txn); }
 
   int64_t locks() const { return locks_; }

@@ -159,7 +159,7 @@ void Replica::OnReadLease(kv::NodeId from, const ReadLeaseMessage& message) {
   ReadLeases& leases = lease_.read_leases();
   leases.OnMessage(from, message, requests_.IsEvaluatingWrite());
   if (message.kind != ReadLeaseMessage::Kind::kRelease || leases.has_holders()) return;
-  requests_.OnReadLeasesReleased();
+  requests_.OnRecalled();
   ContinueTransfer();
 }
 

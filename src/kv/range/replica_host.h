@@ -79,6 +79,9 @@ class ReplicaHost {
   // Asks gateways about a wait for reservations. Calls `done` as RunLater would, or never.
   using OnVerdict = absl::AnyInvocable<void(const kv::WaitVerdict&)>;
   virtual void ExamineWait(kv::WaitExam /*exam*/, OnVerdict /*done*/) {}
+  // Asks a gateway which keys of a gap lock it has used. Calls `done` in the same way.
+  using OnRecalled = absl::AnyInvocable<void(const std::vector<kv::Key>&)>;
+  virtual void RecallGap(const kv::GapId& /*gap*/, OnRecalled /*done*/) {}
   // The store's closed timestamp: no write that starts now may get a timestamp at or below it.
   virtual kv::Timestamp ClosedTime() { return {}; }
   // Up to which time this replica has all writes, if it has applied the log up to `applied`.

@@ -31,6 +31,8 @@ struct ReplicaStats {
   uint64_t lock_waits = 0;
   uint64_t reservation_waits = 0;
   concurrency::ReservationCounts reservation_events = {};
+  uint64_t gap_locks = 0;
+  uint64_t recalled_gap_keys = 0;
   uint64_t throttled_writes = 0;
   uint64_t read_lease_recalls = 0;
   uint64_t applied_entries = 0;

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/request_info.h"
+#include "kv/concurrency/gap_table.h"
 #include "kv/range/declare.h"
 #include "kv/range/leases/check_read.h"
 #include "kv/range/stall.h"
@@ -41,7 +42,8 @@ RequestPath::RequestPath(const ReplicaParts& parts, Proposer* proposer)
       proposer_(proposer),
       evaluator_(parts),
       follower_reads_(parts),
-      gate_(parts, &evaluator_, [this] { DrainResumed(); }) {}
+      gate_(parts, &evaluator_, [this] { DrainResumed(); }),
+      gaps_(parts, &evaluator_, &requests_, [this] { OnRecalled(); }) {}
 
 void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
   if (const char* why = Malformed(request)) {
@@ -91,8 +93,9 @@ void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
   if (AnswerWithoutLatches(added)) return;
   if (auto refusal = gate_.WhyNotLockAtOnce(added)) return Respond(id, *std::move(refusal));
   if (gate_.WaitsToLock(&added)) return DrainResumed();
-  HandleOutcome(id, parts_.concurrency.Sequence(
-                        id, Declare(added.request, parts_.lease.answered_early()), parts_.NowNs()));
+  concurrency::RequestSpec spec = Declare(added.request, parts_.lease.answered_early());
+  if (gaps_.Waits(added.request, spec)) return ParkUntilTick(&added);
+  HandleOutcome(id, parts_.concurrency.Sequence(id, std::move(spec), parts_.NowNs()));
   DrainResumed();
 }
 
@@ -230,7 +233,7 @@ void RequestPath::ParkUntilTick(PendingRequest* pending) {
   DrainResumed();
 }
 
-void RequestPath::OnReadLeasesReleased() {
+void RequestPath::OnRecalled() {
   parked_.Wake(kv::Key());
   DrainResumed();
 }
@@ -305,6 +308,8 @@ void RequestPath::FinishReads(PendingRequest* pending) {
   if (refusal) return Finish(pending->id, *std::move(refusal));
   std::vector<kv::Reply> replies = reads.TakeReplies();
   if (gate_.WaitsWithPages(pending, replies)) return parts_.concurrency.Finish(pending->id);
+  // New gaps could starve a request that waits for a recall, such as a split.
+  if (!parked_.has_parked_at({}) && !parked_.has_woken()) gaps_.TryGrant(*pending, &replies);
   Finish(pending->id, std::move(replies));
 }
 
@@ -419,6 +424,7 @@ void RequestPath::ReleaseAfterWrite(const PendingRequest& pending) {
     for (auto write = stage->writes.rbegin(); write != stage->writes.rend(); ++write) {
       parts_.concurrency.LetGo(txn, write->key);
     }
+    parts_.concurrency.gaps().FinishTxn(txn);
     gate_.table().NoteWrites(stage->writes);
     ReleaseReservations(txn);  // the next reader waits for the intents instead
   } else if (const auto* commit = std::get_if<kv::CommitRequest>(&pending.first())) {
@@ -535,6 +541,7 @@ void RequestPath::Tick(int64_t now_ns) {
   if (CannotCommit(parts_)) EndWaits();
   parts_.concurrency.Tick(now_ns);
   gate_.Tick(now_ns);
+  gaps_.SendRecalls(now_ns);
   if (parked_.has_parked() || !parts_.state.intents().empty()) WakeDue(now_ns);
   DrainResumed();
 }

@@ -31,6 +31,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "kv/range/apply/proposer.h"
 #include "kv/range/eval/evaluator.h"
+#include "kv/range/gap_gate.h"
 #include "kv/range/leases/follower_reads.h"
 #include "kv/range/pending_request.h"
 #include "kv/range/reservation_gate.h"
@@ -52,7 +53,8 @@ class RequestPath {
   // Makes the requests that wait for an intent at `key`, or for any intent, look again.
   void WakeAt(const kv::Key& key) { parked_.Wake(key); }
   void WakeAll() { WakeDue(INT64_MAX); }
-  void OnReadLeasesReleased();
+  // Resumes the requests that wait for read leases or gap locks.
+  void OnRecalled();
   bool waits_for_intents() const { return parked_.has_parked(); }
   // Answers the requests whose commands are among `entries`, which were just applied.
   void CompleteProposals(std::span<const raft::Entry> entries);
@@ -123,6 +125,7 @@ class RequestPath {
   absl::flat_hash_map<RequestId, std::unique_ptr<PendingRequest>> requests_;
   ParkedRequests parked_;
   ReservationGate gate_;                    // its waiters are in requests_
+  GapGate gaps_;                            // its waiters are parked
   std::map<uint64_t, Proposal> proposals_;  // by log index
   // Admitted or refused after a wait. Those from next_resumed_ on have yet to continue.
   std::vector<concurrency::Resumed> resumed_;

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "kv/api/keys.h"
+#include "kv/concurrency/gap_table.h"
 #include "kv/range/eval/column_conflicts.h"
 
 namespace steno::range {
@@ -74,6 +75,7 @@ bool TryReserve(const ReplicaParts& parts, const kv::TxnId& txn, kv::KeyView key
   claim.items.push_back({kv::Span::Point(kv::Key(key)), columns});
   // Waiters need the general path, which also resumes those that a new claim wakes.
   if (table.has_waiters() || !LockersIn(parts, claim.kind, claim.items).empty()) return false;
+  if (parts.concurrency.gaps().IsHeldByOther(txn, claim.items[0].span)) return false;
   return !table.WouldWait(claim) && table.Admit(std::move(claim), parts.NowNs()).has_value();
 }
 

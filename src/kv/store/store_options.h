@@ -96,6 +96,8 @@ struct StoreOptions {
   std::function<void(const kv::IntentMet&)> on_intent_met;
   // Asks gateways about a wait for reservations. Must not block. If empty, waits last longer.
   std::function<void(kv::WaitExam, absl::AnyInvocable<void(kv::WaitVerdict)>)> examine_wait;
+  // Recalls a gap lock. Must not block. If empty, no gateway seems to answer.
+  std::function<void(kv::GapId, absl::AnyInvocable<void(std::vector<kv::Key>)>)> recall_gap;
   // If null, every write changes all columns of its key.
   kv::ColumnComparer compare_columns = nullptr;
 };

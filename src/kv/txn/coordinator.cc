@@ -292,7 +292,8 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
                                      .queueing = queueing,
                                      .locks_only_absence = options.locks_only_absence,
                                      .recurs = ReadsUnderLease(*txn_.context(), *view, options),
-                                     .is_check = options.newest || options.only_presence});
+                                     .is_check = options.newest || options.only_presence,
+                                     .is_insert = locks_.IsInsert(asked.size(), options)});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     if (options.locks_max > 0) results->resize(replies.size());
     for (size_t i = begin; i < begin + replies.size(); ++i) {

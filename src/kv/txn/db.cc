@@ -44,6 +44,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                     .round_trip_to_us = options.round_trip_to_us}),
       open_reads_(clock),
       reservers_(router, &clock->clock(), executor, &background_),
+      gap_locks_(&clock->clock(), options.thresholds.batch_keys),
       commit_news_(router, executor, &background_, options.features),
       settle_together_(router, &clock->clock(), executor, &background_, options.features),
       clock_exchange_(router, clock, executor, &background_, options.peers,
@@ -67,6 +68,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .loads = &loads_,
                .contended = &contended_,
                .reservers = &reservers_,
+               .gap_locks = &gap_locks_,
                .features = options.features,
                .overflow = options.overflow,
                .thresholds = options.thresholds,
@@ -135,7 +137,9 @@ std::optional<kv::BatchResponse> GatewayDb::Answer(const kv::BatchRequest& reque
   kv::BatchResponse response;
   const kv::TxnId& txn = request.txn.id;
   kv::WantsReply wants{deadlocks_.Wants(txn), open_commits_.Has(txn)};
-  if (question->inquiry != kv::Inquiry::kLocks) {
+  if (question->gap != 0) {
+    wants.keys = gap_locks_.Recall({txn, question->gap});
+  } else if (question->inquiry != kv::Inquiry::kLocks) {
     reservers_.Answer(request.txn, *question, &wants);
   } else if (wants.keys.empty() && txn != kNoTxn) {
     // It may have committed, and somebody has met what is left of that.
@@ -168,6 +172,15 @@ void GatewayDb::ExamineWait(kv::WaitExam exam, absl::AnyInvocable<void(kv::WaitV
   background_.Spawn(
       context_.executor,
       examine(Examine(context_.router, &deadlocks_, std::move(exam)), std::move(done)));
+}
+
+void GatewayDb::RecallGap(kv::GapId gap, absl::AnyInvocable<void(std::vector<kv::Key>)> done) {
+  const auto recall = [](Router* router, kv::GapId id, decltype(done) answer) -> Task<void> {
+    kv::WantsRequest request{.gap = id.number};
+    auto reply = co_await router->AskGateway(id.txn, {}, std::move(request));
+    if (reply.has_value()) answer(std::move(reply->keys));
+  };
+  background_.Spawn(context_.executor, recall(context_.router, gap, std::move(done)));
 }
 
 void GatewayDb::SettleLeftBehind(std::vector<kv::IntentInWay> intents) {

@@ -7,7 +7,6 @@
 // Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -26,6 +25,7 @@
 #include "kv/txn/commit/open_commits.h"
 #include "kv/txn/commit/settle_together.h"
 #include "kv/txn/lock/deadlock_watch.h"
+#include "kv/txn/lock/gap_locks.h"
 #include "kv/txn/lock/open_reservers.h"
 #include "kv/txn/txn_context.h"
 
@@ -91,6 +91,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   void OnIntentMet(const kv::IntentMet& met);
   // Answers a range's questions about a wait for reservations. Does not block.
   void ExamineWait(kv::WaitExam exam, absl::AnyInvocable<void(kv::WaitVerdict)> done);
+  // Calls `done` with the used keys of any gateway's gap lock, if that answers. Does not block.
+  void RecallGap(kv::GapId gap, absl::AnyInvocable<void(std::vector<kv::Key>)> done);
   // The node is about to end: what it commits is settled at once.
   void Drain() { settle_together_.HurryOnly(); }
   // The answer to what other gateways ask this one; nothing: the request is for a range.
@@ -117,6 +119,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   OpenCommits open_commits_;
   ContendedSites contended_;
   OpenReservers reservers_;
+  GapLocks gap_locks_;
   CommitNews commit_news_;
   CommitRouteCounts commit_routes_;
   SettleTogether settle_together_;

@@ -22,7 +22,7 @@ struct Thresholds {
   size_t chunk_keys = 4096;
   // A transaction record lists this many keys one by one. Beyond that, neighbors form spans.
   size_t record_spans = 1024;
-  // Keys in one request of a MultiGet.
+  // Keys in one request of a MultiGet, and in the answer to the recall of a gap lock.
   size_t batch_keys = 1024;
   // See kTxnReadSpansMax.
   int64_t read_spans = kTxnReadSpansMax;

@@ -23,6 +23,7 @@ class ClockExchange;
 class CommitNews;
 class CommitRouteCounts;
 class DeadlockWatch;
+class GapLocks;
 class LoadSplitter;
 class OpenCommits;
 class OpenReservers;
@@ -44,6 +45,7 @@ struct TxnContext {
   LoadSplitter* loads = nullptr;
   ContendedSites* contended = nullptr;
   OpenReservers* reservers = nullptr;
+  GapLocks* gap_locks = nullptr;
   const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;

@@ -61,15 +61,25 @@ void StoreHost::OnIntentMet(const kv::IntentMet& met) {
   if (options().on_intent_met) options().on_intent_met(met);
 }
 
+// Returns a callback for any thread, which runs `done` on the replica's shard.
+template <typename T>
+static absl::AnyInvocable<void(T)> PostedTo(RaftScheduler* scheduler, ReplicaHandle replica,
+                                            absl::AnyInvocable<void(const T&)> done) {
+  return [scheduler, replica, done = std::move(done)](T result) mutable {
+    scheduler->Post(
+        replica, [done = std::move(done), result = std::move(result)]() mutable { done(result); });
+  };
+}
+
 void StoreHost::ExamineWait(kv::WaitExam exam, OnVerdict done) {
   if (!options().examine_wait) return;
-  options().examine_wait(
-      std::move(exam), [scheduler = &services_.scheduler, replica = replica_,
-                        done = std::move(done)](kv::WaitVerdict verdict) mutable {
-        scheduler->Post(replica, [done = std::move(done), verdict = std::move(verdict)]() mutable {
-          done(verdict);
-        });
-      });
+  options().examine_wait(std::move(exam),
+                         PostedTo(&services_.scheduler, replica_, std::move(done)));
+}
+
+void StoreHost::RecallGap(const kv::GapId& gap, OnRecalled done) {
+  if (!options().recall_gap) return;
+  options().recall_gap(gap, PostedTo(&services_.scheduler, replica_, std::move(done)));
 }
 
 bool StoreHost::MayLead(kv::NodeId node) {

@@ -69,6 +69,7 @@ class StoreHost final : public range::ReplicaHost {
   void OnLeftBehind(std::vector<kv::IntentInWay> intents) override;
   void OnIntentMet(const kv::IntentMet& met) override;
   void ExamineWait(kv::WaitExam exam, OnVerdict done) override;
+  void RecallGap(const kv::GapId& gap, OnRecalled done) override;
   kv::Timestamp ClosedTime() override { return services_.followers.closer.closed(); }
   kv::Timestamp ClosedTimeAt(uint64_t applied) override {
     return services_.followers.closer.ClosedAt(replica_.range, applied);

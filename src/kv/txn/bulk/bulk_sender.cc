@@ -48,7 +48,7 @@ void ForgetHeld(const kv::SortedRows& rows, HeldKeys* held) {
 Task<KvResult<bool>> BulkSender::BulkWrite(kv::SortedRows rows, bool must_be_absent) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (rows.empty()) co_return co_await txn_.ChunkArrived();
-  locks_.rows().Clear();
+  locks_.ForgetRows();
   // An exporter must not take its own rows for changes since its snapshot.
   if (txn_.is_weak() || views_.current()->is_past_export()) txn_.bulk().NoteOwn(rows);
   if (txn_.is_weak()) {
@@ -109,7 +109,7 @@ Task<KvResult<bool>> BulkSender::SendAlone(kv::Request request) {
 Task<KvResult<bool>> BulkSender::ClearSpan(kv::Span span) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
-  locks_.rows().Clear();
+  locks_.ForgetRows();
   views_.prefetched().Drop(span);
   kv::Request request = kv::ClearSpanRequest{.span = std::move(span)};
   co_return co_await SendAlone(std::move(request));

@@ -322,7 +322,7 @@ Task<KvResult<bool>> Committer::ProveLocks() {
 }
 
 Task<bool> Committer::LockAgain(kv::BatchRequest* batch) {
-  locks_.rows().Clear();
+  locks_.ForgetRows();
   const ReadViewPtr now = views_.NewView();
   Timestamp since;
   // A copy: reads add the guards that they prove.

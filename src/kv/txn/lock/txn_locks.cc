@@ -195,6 +195,11 @@ bool TxnLocks::MayLockAtOnce(const std::vector<kv::Key>& keys,
          std::ranges::none_of(keys, [this](const kv::Key& key) { return log_.Has(key); });
 }
 
+bool TxnLocks::IsInsert(size_t keys, const kv::GetOptions& options) const {
+  return keys == 1 && options.lock == LockStrength::kExclusive && options.newest &&
+         options.wait == kv::WaitPolicy::kBlock && !options.always_locks && !held_.full();
+}
+
 LockStrength TxnLocks::LockWithScan(const std::vector<kv::Span>& spans,
                                     const kv::ScanOptions& options) const {
   // Own writes could push a locked row off the page.
@@ -291,7 +296,7 @@ void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesI
   (void)memory_.Resize(log_.charge() + present_charge_);
   unlogged_.TakeUnused(tables, &keys);
   if (keys.empty() || !txn_.may_hold_locks()) return;
-  locked_rows_.Clear();
+  ForgetRows();
   const Promise<bool> done;
   releases_.push_back(done.GetFuture());
   context_->background->Start(context_->executor,

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "kv/txn/lock/held_keys.h"
+#include "kv/txn/lock/insert_runs.h"
 #include "kv/txn/lock/lock_log.h"
 #include "kv/txn/lock/locked_rows.h"
 #include "kv/txn/lock/unlogged_locks.h"
@@ -40,6 +41,8 @@ class TxnLocks {
   bool AssumeAbsent(const std::vector<kv::Key>& keys);
   // Whether the locks are worth asking for in all of their ranges at once. Before LogLock.
   bool MayLockAtOnce(const std::vector<kv::Key>& keys, const kv::GetOptions& options) const;
+  // Whether this is the lock of one key that is probably new, which a gap lock could cover.
+  bool IsInsert(size_t keys, const kv::GetOptions& options) const;
   // Returns kv::BatchRequest::locks_rows for a scan.
   kv::LockStrength LockWithScan(const std::vector<kv::Span>& spans,
                                 const kv::ScanOptions& options) const;
@@ -66,7 +69,13 @@ class TxnLocks {
                       bool locks_only_absence);
   // Takes the answer to locks_rows off the replies, and keeps the rows if they were locked.
   void KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response);
-  LockedRows& rows() { return locked_rows_; }
+  const LockedRows& rows() const { return locked_rows_; }
+  InsertRuns& runs() { return runs_; }
+  // From now on, no read is answered from the locks that were taken so far.
+  void ForgetRows() {
+    locked_rows_.Clear();
+    runs_.CloseGaps();
+  }
 
   // --- For the commit ---
   HeldKeys& held() { return held_; }
@@ -104,6 +113,7 @@ class TxnLocks {
   HeldKeys held_;
   MemoryShare memory_;
   LockedRows locked_rows_;
+  InsertRuns runs_{&txn_};
   LockLog log_;
   UnloggedLocks unlogged_;
   bool answered_ = false;  // an answer has come to a request for locks

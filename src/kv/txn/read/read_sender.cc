@@ -196,6 +196,10 @@ Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::Batch
   AbsorbReply(view.get(), *routed, batch.guards);
   locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view,
                         extras.locks_only_absence);
+  const auto* const row = std::get_if<kv::GetReply>(routed->response.replies().data());
+  if (extras.is_insert && row != nullptr) {
+    locks_.runs().OnReply(std::get<kv::GetRequest>(batch.requests[0]), *row, read_ts);
+  }
   if (!view->is_past_export() || extras.is_check) co_return true;
   kv::RefreshRequest shown{.spans = RowsShownBy(batch.requests, routed->response.replies()),
                            .from = view->exported_at};
@@ -243,7 +247,7 @@ Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Gua
   if (too_late) return txn_.Fail(ReliedGuardFailed(failed->key));
   guards_.clear();
   // An index build may have written locked keys in bulk before it changed the schema.
-  locks_.rows().Clear();
+  locks_.ForgetRows();
   return txn_.Fail(ToError(refusal));
 }
 
@@ -275,6 +279,11 @@ std::optional<std::vector<Reply>> ReadSender::AnswerHere(const ReadView& view,
                                                          const ReadExtras& extras) {
   const Timestamp read_ts = view.time.read_ts();
   auto known = locks_.rows().Answer(requests, read_ts, !txn_.is_weak());
+  if (!known.has_value() && extras.is_insert &&
+      locks_.runs().TryLock(std::get<kv::GetRequest>(requests[0]).key, read_ts)) {
+    known = std::vector<Reply>(1, kv::GetReply());
+    locks_.KeepLockedRows(requests, *known, view, extras.locks_only_absence);
+  }
   if (known.has_value() || !extras.recurs) return known;
   known = context_->guard_holds->Answer(requests, read_ts);
   if (!known.has_value()) return std::nullopt;
@@ -298,6 +307,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   if (MustReserveApart(extras.queueing)) co_await ReserveApart(&requests);
   // Pending guards go with the next request, as after a read of the write buffer.
   if (auto known = AnswerHere(*view, requests, extras)) co_return *std::move(known);
+  if (extras.is_insert) locks_.runs().Prepare(&std::get<kv::GetRequest>(requests[0]));
   std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
@@ -371,6 +381,7 @@ Task<kv::KvResult<std::vector<kv::Reply>>> ReadSender::LockAtOnce(ReadViewPtr vi
   kv::KvResult<std::vector<kv::Reply>> tried = co_await SendReads(view, std::move(tries), extras);
   if (tried.has_value() || tried.error().kind != kv::ErrorKind::kLockNotAvailable) co_return tried;
   // To wait for one key while holding a later one could deadlock with the same request of another.
+  locks_.runs().CloseGaps();
   co_await locks_.Unlock(std::move(keys));
   co_return co_await SendReads(view, std::move(requests), extras);
 }

@@ -38,6 +38,7 @@ struct ReadExtras {
   bool locks_only_absence = false;  // see kv::GetOptions; it is not sent
   bool recurs = false;              // likewise, and the catalog is far
   bool is_check = false;            // of a fence or a constraint, which no exported snapshot binds
+  bool is_insert = false;           // see TxnLocks::IsInsert
 };
 
 class ReadSender {

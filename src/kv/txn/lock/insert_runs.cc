@@ -1,0 +1,68 @@
+#include "kv/txn/lock/insert_runs.h"
+
+#include <algorithm>
+
+#include "kv/api/cluster_features.h"
+#include "kv/api/keys.h"
+#include "kv/txn/lock/gap_locks.h"
+
+namespace steno::txn {
+namespace {
+
+// The copies of these keys are not charged to the transaction's memory.
+constexpr size_t kGapKeyBytesMax = 128;
+
+}  // namespace
+
+InsertRuns::~InsertRuns() {
+  if (wishes_ > 0) context_->gap_locks->Forget(txn_.id());
+}
+
+bool InsertRuns::TryLock(const kv::Key& key, kv::Timestamp read_ts) {
+  const auto run = runs_.find(kv::keys::IndexPrefixOf(key));
+  if (run == runs_.end() || key.size() > kGapKeyBytesMax) return false;
+  const std::optional<Gap>& gap = run->second.gap;
+  if (!gap.has_value() || !gap->span.Contains(key)) return false;
+  // The refresh that has moved the transaction did not cover the gap. At the weaker levels the
+  // commit validates the key whatever the time.
+  if (!txn_.is_weak() && gap->read_ts != read_ts) return false;
+  return context_->gap_locks->TryUse({txn_.id(), gap->number}, key);
+}
+
+void InsertRuns::Prepare(kv::GetRequest* get) {
+  const kv::Key& key = get->key;
+  // A chunk of its own could arrive inside the gap.
+  if (key.size() > kGapKeyBytesMax || !key.starts_with(kv::keys::kTablePrefix) ||
+      txn_.bulk().is_sending() || !context_->node.valid() ||
+      !context_->router->ranges().FindServedApart(context_->node, key).has_value() ||
+      !context_->features->Has(kv::Feature::kFewerTrips)) {
+    return;
+  }
+  const kv::KeyView index = kv::keys::IndexPrefixOf(key);
+  Run& run = runs_.try_emplace(kv::Key(index), Run{key, UINT32_MAX}).first->second;
+  if (run.last != key) {
+    const auto shared = std::ranges::mismatch(key, run.last).in1 - key.begin();
+    run.last = key;
+    run.prefix = std::min(run.prefix, static_cast<uint32_t>(shared));
+    context_->gap_locks->NoteRun(index, run.prefix);
+  }
+  const auto prefix = context_->gap_locks->TryAdd({txn_.id(), wishes_ + 1}, index);
+  if (prefix.has_value()) get->gap = {++wishes_, *prefix};
+}
+
+void InsertRuns::OnReply(const kv::GetRequest& get, const kv::GetReply& reply,
+                         kv::Timestamp read_ts) {
+  if (get.gap.number == 0) return;
+  if (reply.gap == kv::GapExtent::kNone) {
+    context_->gap_locks->OnRefused({txn_.id(), get.gap.number});
+    return;
+  }
+  runs_.at(kv::Key(kv::keys::IndexPrefixOf(get.key))).gap =
+      Gap{get.gap.number, kv::GapSpan(get.key, get.gap, reply.gap), read_ts};
+}
+
+void InsertRuns::CloseGaps() {
+  for (auto& [index, run] : runs_) run.gap.reset();
+}
+
+}  // namespace steno::txn

@@ -1,0 +1,112 @@
+// Gap locks save the round trips of a run of inserts, and change nothing that clients see (ADR 34).
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "sim/writes/remote_writes_test_util.h"
+
+namespace steno::sim {
+namespace {
+
+// Each test begins while a transaction has inserted (5, 1) with a gap, and (5, 2) inside it.
+class RunOfInserts : public RemoteWrites, public testing::WithParamInterface<const char*> {
+ protected:
+  RunOfInserts() {
+    Sql(near_, "CREATE TABLE l (id int, n int, PRIMARY KEY (id, n))");
+    Sql(near_, "INSERT INTO l VALUES (7, 3)");
+    Sql(far_, "BEGIN; " + Insert(1, 1) + Insert(1, 2) + Insert(1, 3) + "COMMIT");
+    Begin(far_);
+    EXPECT_EQ(Sql(far_, Insert(5, 1)), kInserted);
+    EXPECT_EQ(TripsOf(far_, Insert(5, 2), kInserted), 0);
+  }
+
+  static std::string Insert(int id, int n) {
+    return absl::StrCat("INSERT INTO l VALUES (", id, ", ", n, ");");
+  }
+  void Begin(int node) { Sql(node, absl::StrCat("BEGIN ISOLATION LEVEL ", GetParam())); }
+  void ExpectWaitForDuplicate(const std::string& statement) {
+    const Pending other = Start(near_, statement);
+    Wait(10 * kTripNs);
+    EXPECT_EQ(*other, "");
+    EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+    EXPECT_EQ(Await(other), "23505");
+  }
+
+  static constexpr char kInserted[] = "INSERT 0 1";
+  const int near_ = Leaseholder();
+  const int far_ = Follower();
+};
+
+TEST_P(RunOfInserts, TakesOneRoundTripInAnyOrder) {
+  for (const int n : {9, 0, 4}) EXPECT_EQ(TripsOf(far_, Insert(5, n), kInserted), 0);
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+  EXPECT_EQ(Sql(near_, "SELECT count(*) FROM l WHERE id = 5"), "5|SELECT 1");
+}
+
+TEST_P(RunOfInserts, MeetsItsOwnRow) {
+  EXPECT_EQ(Sql(far_, Insert(5, 2)), "23505");
+}
+
+TEST_P(RunOfInserts, MeetsAStoredRow) {
+  for (const int n : {1, 2}) EXPECT_EQ(Sql(far_, Insert(7, n)), kInserted);
+  EXPECT_EQ(Sql(far_, Insert(7, 3)), "23505");
+}
+
+TEST_P(RunOfInserts, MakesALockOfAUsedKeyWait) {
+  Begin(near_);
+  ExpectWaitForDuplicate(Insert(5, 2));
+}
+
+// A single INSERT commits without asking for its lock.
+TEST_P(RunOfInserts, MakesACommitOfAUsedKeyWait) {
+  ExpectWaitForDuplicate(Insert(5, 2));
+}
+
+TEST_P(RunOfInserts, KeepsItsLocksBeyondTheLifeOfTheGap) {
+  Wait(10 * kNsPerSecond);
+  ExpectWaitForDuplicate(Insert(5, 2));
+}
+
+TEST_P(RunOfInserts, LetsOthersTakeAnUnusedKey) {
+  EXPECT_LE(TripsOf(near_, Insert(5, 3), kInserted), 2);
+  EXPECT_EQ(Sql(far_, Insert(5, 3)), "23505");
+}
+
+TEST_P(RunOfInserts, WaitsForAnEarlierLock) {
+  Begin(near_);
+  Sql(near_, Insert(9, 2));
+  EXPECT_EQ(Sql(far_, Insert(9, 1)), kInserted);
+  const Pending own = Start(far_, Insert(9, 2));
+  Wait(10 * kTripNs);
+  EXPECT_EQ(*own, "");
+  Sql(near_, "ROLLBACK");
+  EXPECT_EQ(Await(own), kInserted);
+}
+
+TEST_P(RunOfInserts, ReleasesWhatASavepointUndoes) {
+  Sql(far_, "SAVEPOINT s;" + Insert(5, 3) + Insert(5, 4) + "ROLLBACK TO s;" + Insert(5, 4));
+  EXPECT_LE(TripsOf(near_, Insert(5, 3), kInserted), 2);
+  ExpectWaitForDuplicate(Insert(5, 4));
+}
+
+TEST_P(RunOfInserts, TakesPartInDeadlockDetection) {
+  Begin(near_);
+  Sql(near_, Insert(9, 1));
+  const Pending own = Start(far_, Insert(9, 1));
+  Wait(2 * kTripNs);
+  EXPECT_EQ(Sql(near_, Insert(5, 2)), "40P01");
+  Sql(near_, "ROLLBACK");
+  EXPECT_EQ(Await(own), kInserted);
+}
+
+TEST_P(RunOfInserts, EndsWithItsGateway) {
+  cluster_.Crash(far_, CrashKind::kProcess);
+  EXPECT_LE(TripsOf(near_, Insert(5, 2), kInserted) * kTripNs, 6 * kNsPerSecond);
+}
+
+INSTANTIATE_TEST_SUITE_P(Levels, RunOfInserts,
+                         testing::Values("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"));
+
+}  // namespace
+}  // namespace steno::sim

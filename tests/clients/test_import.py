@@ -83,6 +83,17 @@ class ImportTest(unittest.TestCase):
         self.assertEqual(self.sql("SELECT lon, low + 1, debt, fee FROM t"),
                          "-74.01|-2.5|12.50-|-5\n-118.24|5.5|300.00-|-7\n")
 
+    def append(self, columns: str, text: str, *flags: str) -> str:
+        """Returns the rows of a new table after `text` is appended to it."""
+        self.sql(f"DROP TABLE IF EXISTS t; CREATE TABLE t ({columns})")
+        self.run_import("-", "--table=t", "--append", *flags, stdin=text.encode())
+        return self.sql("SELECT t FROM t ORDER BY t::text")
+
+    def test_the_closest_name_wins(self) -> None:
+        self.assertEqual("(,1,,2)\n", self.append('id int, _id int, "a $" int, "a %" int', "_id,A %\n1,2\n"))
+        _, err = self.run_import("-", "--table=t", "--append", stdin=b"a\n1\n", exit_code=1)
+        self.assertIn("several columns", err)
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "sql/parser/parser.h"
 #include "tabular/names.h"
 #include "tabular/reading.h"
@@ -147,6 +148,27 @@ std::vector<Column> ColumnsOf(const Survey& survey) {
   return columns;
 }
 
+// Higher is closer; 0 is no match.
+int NameSimilarity(const Column& column, const std::string& name) {
+  if (name == column.called) return 4;
+  if (absl::EqualsIgnoreCase(name, column.called)) return 3;
+  if (name == column.name) return 2;
+  return MakeName(name) == column.name ? 1 : 0;
+}
+
+std::vector<const ExistingColumn*> ClosestByName(const Column& column,
+                                                 const std::vector<ExistingColumn>& existing) {
+  std::vector<const ExistingColumn*> closest;
+  int best = 1;
+  for (const ExistingColumn& one : existing) {
+    const int similarity = NameSimilarity(column, one.name);
+    if (similarity < best) continue;
+    if (std::exchange(best, similarity) < similarity) closest.clear();
+    closest.push_back(&one);
+  }
+  return closest;
+}
+
 }  // namespace
 
 bool HoldsNumbers(const Column& column) {
@@ -199,15 +221,23 @@ std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,
   Proposer proposer(survey, options);
   const bool named = std::any_of(survey.names.begin(), survey.names.end(),
                                  [](const std::string& name) { return !name.empty(); });
+  proposal->remarks.clear();
   for (Column& column : proposal->columns) {
-    const auto is_same = [&](const ExistingColumn& one) {
-      return one.name == column.called || MakeName(one.name) == column.name;
-    };
-    auto found = std::find_if(existing.begin(), existing.end(), is_same);
-    if (!named)
-      found = existing.begin() + static_cast<int64_t>(std::min(column.field, existing.size()));
-    if (found == existing.end()) {
-      return fmt::format("table \"{}\" has no column for \"{}\"", proposal->table, column.called);
+    std::vector<const ExistingColumn*> matches;
+    if (named) {
+      matches = ClosestByName(column, existing);
+    } else if (column.field < existing.size()) {
+      matches = {&existing[column.field]};
+    }
+    if (matches.size() != 1) {
+      return fmt::format("table \"{}\" has {} for \"{}\"", proposal->table,
+                         matches.empty() ? "no column" : "several columns", column.called);
+    }
+    const ExistingColumn* const found = matches[0];
+    if (named && MakeName(found->name) != MakeName(column.called)) {
+      proposal->remarks.push_back(
+          fmt::format("column \"{}\" is loaded into \"{}\" because of its position", column.called,
+                      found->name));
     }
     column.name = found->name;
     column.type = found->type;

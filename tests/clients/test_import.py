@@ -94,6 +94,17 @@ class ImportTest(unittest.TestCase):
         _, err = self.run_import("-", "--table=t", "--append", stdin=b"a\n1\n", exit_code=1)
         self.assertIn("several columns", err)
 
+    def test_values_for_domains_enums_and_json(self) -> None:
+        self.addCleanup(self.sql, "DROP SCHEMA own CASCADE")
+        self.sql("""CREATE SCHEMA own; CREATE DOMAIN own.d AS date; CREATE DOMAIN own.n AS numeric;
+            CREATE DOMAIN own.nn AS own.n; CREATE DOMAIN own.s AS text; CREATE TYPE own.e AS ENUM ('none')""")
+        self.assertEqual('(2024-04-03,1234,NA,none)\n(2024-12-31,7,"",)\n', self.append(
+            "d own.d, n own.nn, s own.s, e own.e", 'd;n;s;e\n03/04/2024;1.234;NA;none\n31/12/2024;7;"";n/a\n',
+            "--dates=day-first", "--decimal=comma"))
+        self.assertEqual("({none})\n", self.append("a own.e[]", "a\n{none}\n"))
+        self.append("a jsonb, b jsonb, c json", '{"a": "1", "b": 1, "c": "x"}')
+        self.assertEqual('"1"|1|"x"\n', self.sql("TABLE t"))
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

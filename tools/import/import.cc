@@ -55,6 +55,10 @@ std::filesystem::path UncompressedName(const std::string& file) {
   return path.extension() == ".gz" ? path.stem() : path;
 }
 
+sql::Type ParseType(const std::string& oid, const std::string& modifier) {
+  return {static_cast<sql::TypeId>(std::stoll(oid)), std::stoi(modifier)};
+}
+
 // Adds up to positions, from which CopyProgress wants the differences.
 class Progress {
  public:
@@ -93,6 +97,7 @@ class Importer {
   }
   int Decide(const std::vector<tabular::Question>& questions);
   std::string FindTable();
+  std::string ResolveType(tabular::ExistingColumn* column);
   std::string CopyStatement() const;
   // Sends the rows, unless one is refused that is not kept elsewhere. Whether all is well.
   bool SendRows();
@@ -182,10 +187,29 @@ std::string Importer::FindTable() {
       "WHERE attrelid = {} AND attnum > 0 AND NOT attisdropped ORDER BY attnum",
       oid);
   if (!connection_.Select(query, &columns, &error)) return error;
-  const auto number = [](const std::optional<std::string>& text) { return std::stoll(*text); };
   for (const auto& row : columns.rows) {
-    existing_.push_back(
-        {*row[0], {static_cast<sql::TypeId>(number(row[1])), static_cast<int>(number(row[2]))}});
+    existing_.push_back({*row[0], ParseType(*row[1], *row[2])});
+    error = ResolveType(&existing_.back());
+    if (!error.empty()) return error;
+  }
+  return {};
+}
+
+// Replaces a domain by its base type, and reads the labels of an enum.
+std::string Importer::ResolveType(tabular::ExistingColumn* column) {
+  while (sql::IsOwnType(column->type.id)) {
+    shell::Table found;
+    std::string error;
+    const std::string query = fmt::format(
+        "SELECT typbasetype, typtypmod, enumlabel FROM pg_catalog.pg_type t "
+        "LEFT JOIN pg_catalog.pg_enum ON enumtypid = t.oid WHERE t.oid = {}",
+        static_cast<uint32_t>(column->type.id));
+    if (!connection_.Select(query, &found, &error)) return error;
+    for (const auto& row : found.rows) {
+      if (row[2].has_value()) column->enum_labels.push_back(*row[2]);
+    }
+    if (found.rows.empty() || found.rows[0][0] == "0") break;
+    column->type = ParseType(*found.rows[0][0], *found.rows[0][1]);
   }
   return {};
 }

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "sql/types/io.h"
+#include "sql/types/json/json.h"
 #include "tabular/number.h"
 
 namespace steno::tabular {
@@ -63,17 +65,29 @@ std::string Shown(const Column& column, const sql::Datum& datum, const std::stri
   return datum.as_bool() ? "true" : "false";
 }
 
+// In a JSON column, a JSON file's string stays a string, unless it holds an object or an array.
+bool StaysJsonString(const Column& column, const Field& field) {
+  const std::string_view text = TrimValue(field.text);
+  return (column.type.id == sql::TypeId::kJson || column.type.id == sql::TypeId::kJsonb) &&
+         field.kind == Field::Kind::kQuoted && !text.starts_with('{') && !text.starts_with('[');
+}
+
 // Sets *value to the field as SQL writes it. What is wrong with it, or empty.
-std::string Convert(const Column& column, const Field& field, int64_t line, Rewrites* rewrites,
-                    std::string* value) {
+std::string Convert(const Column& column, const Field& field, bool from_json, int64_t line,
+                    Rewrites* rewrites, std::string* value) {
   const std::string_view text = TrimValue(field.text);
   std::optional<std::string> read;
   if (HoldsNumbers(column)) {
     read = NumberFor(column, field.kind == Field::Kind::kNumber ? '.' : column.decimal, text);
   } else if (HoldsMoments(column)) {
     read = MomentFor(column, text);
+  } else if (from_json && StaysJsonString(column, field)) {
+    sql::AppendJsonString(field.text, &read.emplace());
   } else {
     read = HoldsText(column) ? field.text : std::string(text);
+  }
+  if (!column.enum_labels.empty() && std::ranges::count(column.enum_labels, text) == 0) {
+    return fmt::format("\"{}\" is not a label of its enum", field.text);
   }
   if (!read.has_value()) {
     return fmt::format("\"{}\" is no {}", field.text, sql::FormatType(column.type));
@@ -81,7 +95,7 @@ std::string Convert(const Column& column, const Field& field, int64_t line, Rewr
   *value = std::move(*read);
   // The server would say the same, and end the whole load.
   const bool any_text = column.type.id == sql::TypeId::kText;
-  if (any_text || sql::FindType(column.type.id) == nullptr) {
+  if (any_text || sql::IsOwnType(column.type.id) || sql::FindType(column.type.id) == nullptr) {
     rewrites->Compare(column, field, *value, line);
     return {};
   }
@@ -96,7 +110,7 @@ bool IsMissing(const Column& column, const Field& field) {
   if (field.kind == Field::Kind::kMissing) return true;
   if (HoldsText(column)) return false;  // "" is an empty text, as in PostgreSQL's CSV
   const std::string_view text = TrimValue(field.text);
-  return text.empty() || MeansMissing(text);
+  return (text.empty() || MeansMissing(text)) && std::ranges::count(column.enum_labels, text) == 0;
 }
 
 }  // namespace
@@ -118,8 +132,8 @@ std::string AppendRow(const Row& row, const Proposal& proposal, size_t width, Re
       *out += "\\N";
       continue;
     }
-    const std::string problem =
-        Convert(column, row.fields[column.field], row.line, rewrites, &value);
+    const std::string problem = Convert(column, row.fields[column.field], /*from_json=*/width == 0,
+                                        row.line, rewrites, &value);
     if (!problem.empty()) {
       out->resize(before);
       return fmt::format("column \"{}\": {}", column.called, problem);

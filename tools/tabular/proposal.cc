@@ -241,6 +241,7 @@ std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,
     }
     column.name = found->name;
     column.type = found->type;
+    column.enum_labels = found->enum_labels;
     const ColumnFacts& facts = survey.columns[column.field];
     if (HoldsNumbers(column)) proposer.SetDecimal(facts, &column);
     if (HoldsMoments(column)) proposer.SetDates(facts, &column);

@@ -28,6 +28,7 @@ struct Column {
   DateOrder dates = DateOrder::kDayFirst;
   std::string unit;         // beside each number
   std::string common_unit;  // below the name, for all of them
+  std::vector<std::string> enum_labels = {};
 };
 
 // Whether its values are read as numbers, and as dates and times; all others go as they are.
@@ -58,7 +59,8 @@ std::string ProposeTable(const Survey& survey, const ProposalOptions& options, P
 // A column of a table that exists.
 struct ExistingColumn {
   std::string name;
-  sql::Type type;
+  sql::Type type;  // for a domain, its base type
+  std::vector<std::string> enum_labels = {};
 };
 // Matches columns by name, or by place where the file has no names. The error, or empty.
 std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,

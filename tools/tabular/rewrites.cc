@@ -18,7 +18,8 @@ void Rewrites::Compare(const Column& column, const Field& field,
       is_text ? "--verbatim keeps it"
               : fmt::format("--text={}{} keeps it", column.name, by_reader ? " --verbatim" : "");
   if (appends_ && column.type.id != sql::TypeId::kText) {
-    remedy = "the column's type is " + sql::FormatType(column.type);
+    remedy = "the column's type is " +
+             (sql::IsOwnType(column.type.id) ? "user-defined" : sql::FormatType(column.type));
   }
   examples_[key] =
       fmt::format("line {}, column \"{}\": {} is stored as {}; {}", line, column.called,

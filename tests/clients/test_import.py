@@ -105,6 +105,16 @@ class ImportTest(unittest.TestCase):
         self.append("a jsonb, b jsonb, c json", '{"a": "1", "b": 1, "c": "x"}')
         self.assertEqual('"1"|1|"x"\n', self.sql("TABLE t"))
 
+    def test_no_data_is_taken_for_a_margin(self) -> None:
+        for columns, text, rows, *flags in (
+                ("a text, b text, n int", "a,b,n\nx,y,1\nz,w,2\nTotal,3\n", "(x,y,1) (z,w,2)", "--total=on",
+                 "--skip-errors=bad.csv"),
+                ("zip text", "zip\n02134\n10001\n94105\n", "(02134) (10001) (94105)"),
+                ("a int, b int", "a\tb\n\\N\t\\N\n1\t2\n3\t4\n", "(,) (1,2) (3,4)"),
+                ("id serial, r text DEFAULT 'EU', n int", "NULL,NA,5\nNULL,NA,5\n", "(1,NA,5) (2,NA,5)")):
+            with self.subTest(text):
+                self.assertCountEqual(rows.split(), self.append(columns, text, *flags).split())
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

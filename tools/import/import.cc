@@ -160,6 +160,7 @@ int Importer::LookAtSource() {
     if (const int code = Decide({*survey_.question}); code != 0) return code;
   }
   if (survey_.units_line != 0) Remark(fmt::format("units in line {}", survey_.units_line));
+  if (survey_.total_line != 0) Remark(fmt::format("totals in line {}", survey_.total_line));
   return survey_.rows == 0 ? Fail("there are no rows in it") : 0;
 }
 

@@ -134,18 +134,29 @@ std::string NoColumn(std::string_view flag, std::string_view name,
   return fmt::format("--{}={}: there is no such column; there are {}", flag, name, known);
 }
 
+// Whether the column has no name, and no value but for words such as NA.
+bool MayBeFiller(const Survey& survey, size_t field) {
+  return survey.names[field].empty() && survey.columns[field].values() == 0;
+}
+
 // Columns that have neither a name nor a value come from separators at the ends of lines.
 std::vector<Column> ColumnsOf(const Survey& survey) {
   const std::vector<std::string> names = MakeNames(survey.names);
   std::vector<Column> columns;
   for (size_t i = 0; i < survey.columns.size(); ++i) {
-    if (survey.names[i].empty() && survey.columns[i].values() == 0) continue;
+    if (MayBeFiller(survey, i) && survey.columns[i].word_for_missing().line == 0) continue;
     Column column{.field = i, .name = names[i], .called = survey.names[i], .unit = {}};
     if (column.called.empty()) column.called = names[i];
     if (i < survey.units.size()) column.common_unit = survey.units[i];
     columns.push_back(std::move(column));
   }
   return columns;
+}
+
+bool HoldsWords(const ExistingColumn& column) {
+  const sql::TypeInfo* const type = sql::FindType(column.type.id);
+  return !column.enum_labels.empty() ||
+         (type != nullptr && type->category == sql::TypeCategory::kString);
 }
 
 // Higher is closer; 0 is no match.
@@ -222,6 +233,10 @@ std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,
   const bool named = std::any_of(survey.names.begin(), survey.names.end(),
                                  [](const std::string& name) { return !name.empty(); });
   proposal->remarks.clear();
+  std::erase_if(proposal->columns, [&](const Column& column) {
+    return MayBeFiller(survey, column.field) &&
+           (named || column.field >= existing.size() || !HoldsWords(existing[column.field]));
+  });
   for (Column& column : proposal->columns) {
     std::vector<const ExistingColumn*> matches;
     if (named) {

@@ -33,8 +33,10 @@ void Unescape(std::string_view text, std::string* out) {
 }  // namespace
 
 bool IsBlank(const Row& row) {
-  const auto has_value = [](const Field& field) { return !field.text.empty(); };
-  if (row.fields.size() == 1 && row.fields[0].text.starts_with("```")) return true;
+  const auto has_value = [](const Field& field) {
+    return !field.text.empty() || !Trim(field.raw).empty();
+  };
+  if (row.fields.size() == 1 && Trim(row.fields[0].raw).starts_with("```")) return true;
   return std::none_of(row.fields.begin(), row.fields.end(), has_value);
 }
 

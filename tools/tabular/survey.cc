@@ -17,7 +17,8 @@ constexpr Way kTypedWays[] = {Way::kPointNumber, Way::kCommaNumber, Way::kDayFir
 // The rows at the ends, where those stand that are no data.
 struct Ends {
   Row first;
-  Row last;
+  Row last;               // of the right width
+  int64_t last_line = 0;  // of the last row of any width
 };
 
 Survey Read(const Source& source, const std::function<void(size_t)>& on_position, Ends* ends) {
@@ -31,6 +32,7 @@ Survey Read(const Source& source, const std::function<void(size_t)>& on_position
     if (source.is_json() && row.fields.size() > survey.columns.size()) {
       survey.columns.resize(row.fields.size());
     }
+    ends->last_line = row.line;
     // Rows of another width are bad ones, which say nothing of the columns.
     if (row.fields.size() != survey.columns.size()) continue;
     for (size_t i = 0; i < row.fields.size(); ++i) survey.columns[i].Add(row.fields[i], row.line);
@@ -60,6 +62,13 @@ std::string UnitIn(const Field& field) {
   return std::string(text);
 }
 
+// Whether the text is a code or an amount, such as 02134, A100 or <5, and not m2 or 1000 t.
+bool IsValueRatherThanUnit(const std::string& text) {
+  const auto digits = static_cast<size_t>(std::ranges::count_if(text, absl::ascii_isdigit));
+  if (std::ranges::none_of(text, absl::ascii_isalpha)) return digits > 0;
+  return digits * 2 > text.size() && text.find(' ') == std::string::npos;
+}
+
 // The units in `row`, by column; none where it is no row of units.
 std::vector<std::string> FindUnits(const Survey& survey, const Row& row) {
   constexpr int64_t kRowsMin = 3;
@@ -70,6 +79,13 @@ std::vector<std::string> FindUnits(const Survey& survey, const Row& row) {
     if (units.back().empty()) continue;
     if (!IsAloneIn(survey.columns[i], row.line)) return {};
   }
+  const auto is_unit = [](const std::string& text) {
+    return !text.empty() && !IsValueRatherThanUnit(text);
+  };
+  const auto is_dash = [](const Field& field) { return field.text.starts_with('-'); };
+  const bool has_only_dashes =
+      std::ranges::any_of(row.fields, is_dash) && std::ranges::all_of(units, &std::string::empty);
+  if (!has_only_dashes && std::ranges::none_of(units, is_unit)) return {};
   return units;
 }
 
@@ -101,6 +117,13 @@ const Field* FindTotal(const Survey& survey, const Row& row) {
   return differs ? sum : nullptr;
 }
 
+// A totals row may have too few fields itself, or be followed by a footnote that has.
+int64_t LineOfTotal(const Survey& survey, const Ends& ends) {
+  const bool is_total = FindTotal(survey, ends.last) != nullptr ||
+                        std::ranges::any_of(ends.last.fields, IsWordForTotal, &Field::text);
+  return is_total ? ends.last.line : ends.last_line;
+}
+
 Question AskForTotal(const Field& sum, int64_t line) {
   return {.flag = "total",
           .example = sum.text,
@@ -127,8 +150,10 @@ Survey LookAtRows(Source* source, std::optional<bool> has_total,
   const Field* const sum = has_total.has_value() ? nullptr : FindTotal(survey, ends.last);
   if (sum != nullptr) survey.question = AskForTotal(*sum, ends.last.line);
   if (has_total.value_or(false)) {
-    source->Ignore(ends.last.line);
+    const int64_t total_line = LineOfTotal(survey, ends);
+    source->Ignore(total_line);
     survey = Read(*source, on_position, &ends);
+    survey.total_line = total_line;
   }
   survey.units_line = units_line;
   survey.units = std::move(units);

@@ -27,6 +27,7 @@ struct Survey {
   std::string error;
   int64_t units_line = 0;          // 0: there is no row of units
   std::vector<std::string> units;  // by column; empty ones where there are none
+  int64_t total_line = 0;          // 0: no totals row is skipped
   // Set where the last row may be a sum.
   std::optional<Question> question;
 };

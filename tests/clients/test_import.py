@@ -115,6 +115,9 @@ class ImportTest(unittest.TestCase):
             with self.subTest(text):
                 self.assertCountEqual(rows.split(), self.append(columns, text, *flags).split())
 
+    def test_a_decimal_point_is_no_unit(self) -> None:
+        self.assertEqual("(0.50)\n(0.75)\n", self.append("price numeric", "price\n$.50\n$.75\n"))
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

@@ -178,8 +178,9 @@ CodeShape ShapeOf(std::string_view text) {
 
 std::optional<Measure> SplitUnit(std::string_view text) {
   constexpr size_t kUnitBytesMax = 8;
-  const auto* const first = std::find_if(text.begin(), text.end(), IsDigit);
+  const auto* first = std::find_if(text.begin(), text.end(), IsDigit);
   if (first == text.end()) return std::nullopt;
+  if (first != text.begin() && (first[-1] == '.' || first[-1] == ',')) --first;  // $.50
   const auto* const last = std::find_if(text.rbegin(), text.rend(), IsDigit).base();
   std::string_view before(text.begin(), static_cast<size_t>(first - text.begin()));
   std::string_view behind(last, static_cast<size_t>(text.end() - last));

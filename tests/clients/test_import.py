@@ -118,6 +118,10 @@ class ImportTest(unittest.TestCase):
     def test_a_decimal_point_is_no_unit(self) -> None:
         self.assertEqual("(0.50)\n(0.75)\n", self.append("price numeric", "price\n$.50\n$.75\n"))
 
+    def test_quotes_beside_escapes_are_reported(self) -> None:
+        self.write("t.tsv", 'id\ttitle\n1\t\\N\n2\t"Heroes"\n')
+        self.assertIn("quotes around a field are removed", self.run_import("t.tsv")[1])
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

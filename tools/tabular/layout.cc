@@ -256,6 +256,11 @@ bool HasCopyEscapes(std::string_view text) {
   return has_null;
 }
 
+bool HasQuotedTabField(std::string_view text) {
+  return text.starts_with('"') || text.find("\t\"") != std::string_view::npos ||
+         text.find("\n\"") != std::string_view::npos;
+}
+
 // Finds a header whose width differs from that of most rows, because these omit their empty last
 // fields or end with a separator. `first` is the first row of the usual width.
 std::optional<size_t> FindRaggedHeader(const std::vector<Row>& rows, size_t first, char separator) {
@@ -375,6 +380,11 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   std::vector<Row> rows = ReadSample(text, layout.dialect);
   layout.dialect.verbatim = verbatim;
   layout.dialect.escapes = !verbatim && layout.dialect.separator == '\t' && HasCopyEscapes(text);
+  if (layout.dialect.escapes && HasQuotedTabField(text)) {
+    layout.remarks.emplace_back(
+        "quotes around a field are removed; if they are data, as in COPY's text format, load the "
+        "file with \\copy in steno sql");
+  }
   if (told.has_value() && !rows.empty()) {
     rows.erase(rows.begin());
     layout.skipped = 1;

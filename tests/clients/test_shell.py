@@ -247,6 +247,15 @@ class ShellTest(unittest.TestCase):
             ran = self.shell("-v", "ON_ERROR_STOP=off", "-f", f"{directory}/a.sql")
         self.assertIn("ERROR:  22012: division by zero", ran.stdout)
 
+    def test_an_unclosed_comment_is_an_error(self):
+        ran = self.shell(stdin="/* run after schema/*.sql */\nSELECT 1;\n")
+        self.assertEqual(3, ran.returncode)
+        self.assertIn("unterminated", ran.stderr)
+
+    def test_quit_ends_only_its_file(self):
+        script = self.file(b"\\q\nSELECT 0;\n")
+        self.prints("1\n", "-tA", "-f", script, "-f", "-", stdin=f"\\i {script}\nSELECT 1;\n\\q\nSELECT 2;\n")
+
     def test_definitions(self):
         self.addCleanup(self.shell, "-c", "DROP SCHEMA defs CASCADE")
         self.prints("", "-q", "-c", """CREATE SCHEMA defs; CREATE TYPE defs.mood AS ENUM ('ok', 'sad');

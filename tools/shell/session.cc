@@ -114,8 +114,8 @@ bool ShellSession::RunLines(LineSource* in, const std::string& source) {
     }
   }
   if (!stopped && !in->ok()) stopped = !Fail("the input could not be read to its end");
-  // The last statement of a script needs no semicolon.
-  if (!stopped && !quit_ && splitter.has_pending()) {
+  // The last statement of a script needs no semicolon. The server reports an unclosed comment.
+  if (!stopped && !quit_ && (splitter.has_pending() || splitter.prompt() == '*')) {
     run({Piece::Kind::kStatement, splitter.pending()});
   }
   if (!stopped && !quit_ && !conditionals_.empty()) {
@@ -141,6 +141,7 @@ bool ShellSession::Include(const std::string& path) {
   StreamLines lines(&file);
   const bool ok = RunLines(&lines, path);
   --include_depth_;
+  quit_ = false;  // as in psql, \q ends only its own file
   return ok;
 }
 

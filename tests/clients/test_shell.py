@@ -256,6 +256,14 @@ class ShellTest(unittest.TestCase):
         script = self.file(b"\\q\nSELECT 0;\n")
         self.prints("1\n", "-tA", "-f", script, "-f", "-", stdin=f"\\i {script}\nSELECT 1;\n\\q\nSELECT 2;\n")
 
+    def test_which_statement_is_repeated(self):
+        self.prints("1\n", "-tA", stdin="SELECT 1;\n/* SELECT 2 */ \\g\n")
+        self.prints("1\n2\n", "-tA", stdin="SELECT 1;\n\\e\nSELECT 2\n\\e\n;\n", PSQL_EDITOR="true")
+        self.prints("1\n1\n", "-tA", stdin="SELECT 1;\n\\e\n", PSQL_EDITOR="touch")
+        self.prints("a|integer\n2\n1\n", "-tA",
+                    stdin="SELECT 1 AS a \\gdesc\n\\copy (SELECT 2) to stdout\n\\g\n")
+        self.prints("1\nSELECT 1\n", "-tA", stdin="SELECT 'SELECT 1' \\gexec\n\\g\n")
+
     def test_definitions(self):
         self.addCleanup(self.shell, "-c", "DROP SCHEMA defs CASCADE")
         self.prints("", "-q", "-c", """CREATE SCHEMA defs; CREATE TYPE defs.mood AS ENUM ('ok', 'sad');

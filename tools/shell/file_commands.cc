@@ -31,7 +31,11 @@ bool SendResultsTo(const CommandCall& call) {
 
 bool Copy(const CommandCall& call) {
   const CopyCommand copy = ParseCopy(call.command.rest);
-  return copy.error.empty() ? call.session->RunCopy(copy) : call.session->Fail(copy.error);
+  if (!copy.error.empty()) return call.session->Fail(copy.error);
+  const std::string typed = call.session->last_sql();
+  const bool ok = call.session->RunCopy(copy);
+  call.session->set_last_sql(typed);
+  return ok;
 }
 
 // -n as the first argument: no newline.

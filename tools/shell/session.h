@@ -78,6 +78,7 @@ class ShellSession {
   const std::string& last_error() const { return last_error_; }
   // The statement before the one that is being typed.
   const std::string& last_sql() const { return last_sql_; }
+  void set_last_sql(std::string sql) { last_sql_ = std::move(sql); }
   void set_timing(bool on) { timing_ = on; }
   bool timing() const { return timing_; }
   void Quit() { quit_ = true; }

@@ -8,9 +8,11 @@
 #include <cmath>
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 
+#include "absl/cleanup/cleanup.h"
 #include "shell/commands.h"
 #include "shell/session.h"
 
@@ -19,7 +21,7 @@ namespace {
 
 // What is typed, which is used up; else what was sent last, as psql does.
 std::string TakeStatement(const CommandCall& call) {
-  const bool typed = call.splitter->has_pending();
+  const bool typed = !call.splitter->pending().empty();
   const std::string pending = call.splitter->TakePending();
   return typed ? pending : call.session->last_sql();
 }
@@ -80,6 +82,7 @@ bool RunCells(const CommandCall& call) {
   bool all = true;
   for (const std::string& statement : statements) {
     all = call.session->RunSql(statement) && all;
+    call.session->set_last_sql(sql);
     const bool stops = !all && call.session->variables().IsOn("ON_ERROR_STOP");
     if (stops || CancelOnInterrupt::fired()) return false;
   }
@@ -112,6 +115,7 @@ bool SetFromRow(const CommandCall& call) {
 bool DescribeResult(const CommandCall& call) {
   PGconn* const conn = call.session->connection().raw();
   const std::string sql = TakeStatement(call);
+  const absl::Cleanup remembers = [&] { call.session->set_last_sql(sql); };
   Result result(PQprepare(conn, "", sql.c_str(), 0, nullptr));
   if (PQresultStatus(result.get()) == PGRES_COMMAND_OK) {
     result.reset(PQdescribePrepared(conn, ""));
@@ -181,9 +185,19 @@ std::string EditorCommand() {
   return "vi";
 }
 
+// Changes when the file is saved. A missing file has a value of its own.
+std::pair<std::filesystem::file_time_type, uintmax_t> FileVersion(const std::string& path) {
+  std::error_code missing;
+  return {std::filesystem::last_write_time(path, missing),
+          std::filesystem::file_size(path, missing)};
+}
+
+enum class IfUnsaved { kKeep, kDiscard };
+
 // \e [FILE]: edits FILE, or the statement in a file that goes. What comes back is read as if it was
 // typed, so that it runs if it ends with a semicolon.
-bool EditFile(const CommandCall& call, std::string path, const std::string& statement) {
+bool EditFile(const CommandCall& call, std::string path, const std::string& statement,
+              IfUnsaved if_unsaved) {
   const bool temporary = path.empty();
   if (temporary) {
     const char* const directory = std::getenv("TMPDIR");
@@ -193,7 +207,13 @@ bool EditFile(const CommandCall& call, std::string path, const std::string& stat
     if (file < 0) return call.session->Fail(fmt::format("{}: cannot be written", path));
     close(file);
     std::ofstream(path) << statement << "\n";
+    // A quick editor could save within the resolution of the file's time.
+    std::error_code error;
+    std::filesystem::last_write_time(path, FileVersion(path).first - std::chrono::seconds(2),
+                                     error);
+    if (error) return call.session->Fail(fmt::format("{}: {}", path, error.message()));
   }
+  const auto version = FileVersion(path);
   std::string quoted = path;
   for (size_t at = 0; (at = quoted.find('\'', at)) != std::string::npos; at += 4) {
     quoted.replace(at, 1, "'\\''");
@@ -201,10 +221,12 @@ bool EditFile(const CommandCall& call, std::string path, const std::string& stat
   const int status = std::system(fmt::format("{} '{}'", EditorCommand(), quoted).c_str());
   std::ifstream file(path);
   std::string text(std::istreambuf_iterator<char>(file), {});
+  const bool saved = FileVersion(path) != version;
   if (temporary) unlink(path.c_str());
   if (status != 0) return call.session->Fail(fmt::format("\\e: \"{}\" failed", EditorCommand()));
   while (text.ends_with('\n')) text.pop_back();
   if (!temporary) call.splitter->TakePending();
+  if (!saved && if_unsaved == IfUnsaved::kDiscard) return true;
   if (call.session->interactive()) call.session->Remark(text);
   call.splitter->Insert(text);
   return true;
@@ -212,7 +234,9 @@ bool EditFile(const CommandCall& call, std::string path, const std::string& stat
 
 bool Edit(const CommandCall& call) {
   const std::string path = call.command.Argument(0);
-  return EditFile(call, path, path.empty() ? TakeStatement(call) : "");
+  const bool is_typed = path.empty() && call.splitter->has_pending();
+  return EditFile(call, path, path.empty() ? TakeStatement(call) : "",
+                  is_typed ? IfUnsaved::kKeep : IfUnsaved::kDiscard);
 }
 
 bool PrintPending(const CommandCall& call) {
@@ -245,7 +269,7 @@ constexpr CommandEntry kStatementCommands[] = {
 
 bool EditStatement(const CommandCall& call, const std::string& text) {
   call.splitter->TakePending();
-  return EditFile(call, "", text);
+  return EditFile(call, "", text, IfUnsaved::kKeep);
 }
 
 std::span<const CommandEntry> StatementCommands() {

@@ -264,6 +264,9 @@ class ShellTest(unittest.TestCase):
                     stdin="SELECT 1 AS a \\gdesc\n\\copy (SELECT 2) to stdout\n\\g\n")
         self.prints("1\nSELECT 1\n", "-tA", stdin="SELECT 'SELECT 1' \\gexec\n\\g\n")
 
+    def test_escapes_in_arguments(self):
+        self.prints("\\x0d01314178\n", "-tA", stdin="\\set a '\\r\\0011\\x41\\x'\nSELECT :'a'::bytea;\n")
+
     def test_definitions(self):
         self.addCleanup(self.shell, "-c", "DROP SCHEMA defs CASCADE")
         self.prints("", "-q", "-c", """CREATE SCHEMA defs; CREATE TYPE defs.mood AS ENUM ('ok', 'sad');

@@ -3,6 +3,7 @@
 #include <absl/strings/ascii.h>
 
 #include <cctype>
+#include <charconv>
 #include <utility>
 
 namespace steno::shell {
@@ -12,6 +13,23 @@ std::string_view Trim(std::string_view text) {
   while (!text.empty() && absl::ascii_isspace(text.front())) text.remove_prefix(1);
   while (!text.empty() && absl::ascii_isspace(text.back())) text.remove_suffix(1);
   return text;
+}
+
+// Takes what follows a backslash off the front of *in, which is not empty.
+char TakeEscape(std::string_view* in) {
+  const char first = in->front();
+  const bool is_hex = first == 'x';
+  const std::string_view digits = is_hex ? in->substr(1, 2) : in->substr(0, 3);
+  unsigned code = 0;
+  const auto [end, error] =
+      std::from_chars(digits.data(), digits.data() + digits.size(), code, is_hex ? 16 : 8);
+  if (error == std::errc()) {
+    in->remove_prefix(static_cast<size_t>(end - in->data()));
+    return static_cast<char>(code);
+  }
+  in->remove_prefix(1);
+  const size_t letter = std::string_view("bfnrt").find(first);
+  return letter == std::string_view::npos ? first : "\b\f\n\r\t"[letter];
 }
 
 // Takes 'a string' off the front of *in, with escapes where `escapes`.
@@ -26,9 +44,7 @@ std::string TakeQuoted(std::string_view* in, bool escapes) {
       in->remove_prefix(1);
       out.push_back('\'');
     } else if (c == '\\' && escapes && !in->empty()) {
-      const char escaped = in->front();
-      in->remove_prefix(1);
-      out.push_back(escaped == 'n' ? '\n' : escaped == 't' ? '\t' : escaped);
+      out.push_back(TakeEscape(in));
     } else {
       out.push_back(c);
     }

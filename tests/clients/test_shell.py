@@ -267,6 +267,20 @@ class ShellTest(unittest.TestCase):
     def test_escapes_in_arguments(self):
         self.prints("\\x0d01314178\n", "-tA", stdin="\\set a '\\r\\0011\\x41\\x'\nSELECT :'a'::bytea;\n")
 
+    def test_definitions_of_partitions(self):
+        self.addCleanup(self.shell, "-c", "DROP SCHEMA parts CASCADE", "-c", "DROP TABLESPACE near")
+        self.prints("", "-q", "-c", "CREATE TABLESPACE near", "-c", """CREATE SCHEMA parts;
+            CREATE COLLATION parts.c (provider = icu, locale = 'de');
+            CREATE TABLE parts.p (a int PRIMARY KEY, b text COLLATE parts.c) PARTITION BY LIST (a);
+            CREATE TABLE parts.q PARTITION OF parts.p FOR VALUES IN (1)
+              WITH (fillfactor = 70) TABLESPACE near;
+            CREATE INDEX ON parts.p (b); ALTER TABLE parts.q REPLICA IDENTITY FULL""")
+        show = "\\ddl parts.p\n\\ddl parts.q\n"
+        ddl = self.shell(stdin=show).stdout
+        for part in ("PARTITION BY LIST", "FOR VALUES IN (1)", "TABLESPACE near", "fillfactor", "FULL"):
+            self.assertIn(part, ddl)
+        self.prints(ddl, "-q", stdin=f"DROP TABLE parts.p;\n{ddl}{show}")
+
     def test_definitions(self):
         self.addCleanup(self.shell, "-c", "DROP SCHEMA defs CASCADE")
         self.prints("", "-q", "-c", """CREATE SCHEMA defs; CREATE TYPE defs.mood AS ENUM ('ok', 'sad');

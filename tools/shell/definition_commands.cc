@@ -13,7 +13,9 @@ namespace {
 constexpr std::string_view kTableParts[] = {
     R"(SELECT quote_ident(a.attname) || ' ' || format_type(a.atttypid, a.atttypmod)
   || CASE WHEN a.attcollation <> t.typcollation
-     THEN ' COLLATE ' || quote_ident(l.collname) ELSE '' END
+     THEN ' COLLATE ' || coalesce((SELECT quote_ident(nspname) || '.' FROM pg_namespace n
+       WHERE n.oid = l.collnamespace AND nspname <> 'pg_catalog'), '') || quote_ident(l.collname)
+     ELSE '' END
   || CASE WHEN a.attidentity <> '' THEN
        ' GENERATED ' || CASE a.attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END
        || ' AS IDENTITY' || coalesce((SELECT format(
@@ -53,7 +55,16 @@ FROM pg_constraint WHERE conrelid = {0} AND NOT convalidated ORDER BY 1)",
     R"(SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = {0} AND indexrelid NOT IN
   (SELECT conindid FROM pg_constraint WHERE conrelid = {0} AND contype <> 'f') ORDER BY 1)",
     R"(SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgrelid = {0} AND NOT tgisinternal
-ORDER BY tgname)",
+  AND tgparentid = 0 ORDER BY tgname)",
+    R"(SELECT format('ALTER TABLE %s ATTACH PARTITION %s %s', inhparent::regclass, {1},
+  pg_get_expr(relpartbound, c.oid))
+FROM pg_class c JOIN pg_inherits ON inhrelid = c.oid WHERE c.oid = {0} AND relispartition)",
+    R"(SELECT format('ALTER TABLE %s REPLICA IDENTITY %s', {1},
+  CASE t.relreplident WHEN 'f' THEN 'FULL'
+    ELSE coalesce('USING INDEX ' || quote_ident(i.relname), 'NOTHING') END)
+FROM pg_class t LEFT JOIN pg_index ON indrelid = t.oid AND indisreplident
+  LEFT JOIN pg_class i ON i.oid = indexrelid
+WHERE t.oid = {0} AND t.relkind IN ('r', 'p') AND t.relreplident <> 'd')",
     R"(SELECT format('ALTER TABLE %s %s TRIGGER %I', {1}, CASE tgenabled WHEN 'D' THEN 'DISABLE'
   WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, tgname)
 FROM pg_trigger WHERE tgrelid = {0} AND NOT tgisinternal AND tgenabled <> 'O' ORDER BY 1)",
@@ -99,13 +110,14 @@ class DefinitionReader {
     std::string out;
     if (kind_ == "v" || kind_ == "m") {
       out = fmt::format("CREATE {}VIEW {};\n", kind_ == "m" ? "MATERIALIZED " : "", ViewBody());
-    } else if (kind_ == "r") {
+    } else if (kind_ == "r" || kind_ == "p") {
       for (const std::string& statement : Lines(kOwnedSequences)) out += statement + ";\n";
       std::vector<std::string> parts;
       for (const std::string_view query : kTableParts) {
         for (std::string& part : Lines(query)) parts.push_back(std::move(part));
       }
-      out += fmt::format("CREATE TABLE {} (\n  {}\n);\n", name_, fmt::join(parts, ",\n  "));
+      out += fmt::format("CREATE TABLE {} (\n  {}\n){};\n", name_, fmt::join(parts, ",\n  "),
+                         options_);
     } else if (error_.empty()) {
       error_ = fmt::format("{} is not a table or view", name_);
     }
@@ -140,11 +152,14 @@ class DefinitionReader {
     return lines;
   }
   void FindRelation() {
-    const Table found = Select(
-        fmt::format("SELECT c.oid, format('%I.%I', n.nspname, c.relname), c.relkind, "
-                    "' WITH (' || array_to_string(c.reloptions, ', ') || ')' FROM pg_class c "
-                    "JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = {}",
-                    WantedOid("regclass")));
+    const Table found =
+        Select(fmt::format("SELECT c.oid, format('%I.%I', n.nspname, c.relname), c.relkind, "
+                           "concat(' PARTITION BY ' || pg_get_partkeydef(c.oid), "
+                           "' WITH (' || array_to_string(c.reloptions, ', ') || ')', "
+                           "' TABLESPACE ' || quote_ident(s.spcname)) FROM pg_class c "
+                           "LEFT JOIN pg_tablespace s ON s.oid = c.reltablespace "
+                           "JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = {}",
+                           WantedOid("regclass")));
     name_ = wanted_;
     if (found.rows.empty()) return;
     oid_ = found.rows[0][0].value_or("");

@@ -101,7 +101,12 @@ absl::Status DropTables(const Scenario& scenario, Session& session) {
   if (found->count() == 0) return absl::OkStatus();
   std::string names = schema + ".loaded";
   for (const Table& table : scenario.tables()) names += fmt::format(", {}.{}", schema, table.name);
-  RETURN_IF_ERROR(session.Run("DROP TABLE IF EXISTS " + names).status());
+  // Without the table `loaded`, the schema is an application's.
+  ASSIGN_OR_RETURN(const Rows marker,
+                   session.Query("SELECT 1 FROM pg_catalog.pg_tables "
+                                 "WHERE schemaname = $1 AND tablename = 'loaded'",
+                                 {schema}));
+  if (marker.count() > 0) RETURN_IF_ERROR(session.Run("DROP TABLE IF EXISTS " + names).status());
   return session.Run("DROP SCHEMA " + schema).status();
 }
 
@@ -116,11 +121,12 @@ absl::Status CreateTables(const Scenario& scenario, const std::vector<std::strin
       return absl::NotFoundError(fmt::format("there is no tablespace {}", name));
   }
   RETURN_IF_ERROR(session.Run(fmt::format("CREATE SCHEMA {}", scenario.name())).status());
+  RETURN_IF_ERROR(session.Run("CREATE TABLE loaded (size bigint PRIMARY KEY)").status());
   for (const Table& table : scenario.tables()) {
     for (const std::string& statement : CreateStatements(table, scenario.size(), tablespaces))
       RETURN_IF_ERROR(session.Run(statement).status());
   }
-  return session.Run("CREATE TABLE loaded (size bigint PRIMARY KEY)").status();
+  return absl::OkStatus();
 }
 
 absl::Status LoadRows(const Scenario& scenario, const SessionOptions& options, int connections) {

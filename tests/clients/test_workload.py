@@ -103,6 +103,13 @@ class WorkloadTest(unittest.TestCase):
         self.workload("init", "kv", "--rows=10", "--drop")
         self.sql("DROP SCHEMA kv CASCADE")
 
+    def test_an_applications_tables_are_not_dropped(self) -> None:
+        self.addCleanup(self.sql, "DROP SCHEMA bank CASCADE")
+        self.sql("DROP SCHEMA IF EXISTS bank CASCADE")
+        self.sql("CREATE SCHEMA bank; CREATE TABLE bank.accounts (iban text)")
+        self.workload("init", "bank", "--drop", exit_code=1)
+        self.sql("SELECT iban FROM bank.accounts")
+
     def test_wrong_use(self) -> None:
         for arguments, text in ((["run", "kv", "--output=a.pdf"], "ends in none of"),
                                 (["run", "kv", "--think-time"], "only tpcc"),

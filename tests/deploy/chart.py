@@ -99,12 +99,12 @@ class Chart:
         self.helm = helm
         self.release = release
 
-    def run(self, command: str, values: manifests.Object) -> "subprocess.CompletedProcess[str]":
+    def run(self, command: str, values: manifests.Object, *flags: str) -> "subprocess.CompletedProcess[str]":
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump(values, file)
             file.flush()
             name = [self.release, f"--kube-version={OLDEST_KUBERNETES}"] if command == "template" else []
-            return subprocess.run([self.helm, command, *name, CHART, "--values", file.name],
+            return subprocess.run([self.helm, command, *name, CHART, "--values", file.name, *flags],
                                   capture_output=True, text=True)
 
     def render(self, values: manifests.Object) -> str:

@@ -44,6 +44,10 @@ class Values(unittest.TestCase):
                             ("ON", "false"), ("TEXT", "1e+06")]:
             self.assertIn({"name": f"STENO_{name}", "value": value}, found)
 
+    def test_an_upgrade_creates_a_cluster_only_if_all_pods_answer(self):
+        done = chart.Chart(programs.find("helm")).run("template", {**INSECURE, "nodes": 3}, "--is-upgrade")
+        self.assertIn("--nodes=5,", done.stdout)
+
     def test_region(self):
         found = pod_spec(render({**INSECURE, "region": "1"}))["containers"][0]["env"]
         self.assertIn({"name": "STENO_REGION", "value": "1"}, found)

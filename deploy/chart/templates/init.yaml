@@ -12,7 +12,12 @@ containers:
   - name: init
     image: {{ .Values.image }}
     # Volumes may take minutes before the first node starts.
-    args: [init, --if-needed, --wait=1800, --nodes={{ .Values.nodes }}, "--host={{ .Release.Name }}:26257"]
+    {{- /*
+    The pods that an upgrade adds can be a majority, and would create a second cluster while the old
+    ones are down. So an upgrade needs an answer from all N pods, which are a majority of 2N - 1.
+    */}}
+    {{- $nodes := ternary (sub (mul 2 .Values.nodes) 1) .Values.nodes .Release.IsUpgrade }}
+    args: [init, --if-needed, --wait=1800, --nodes={{ $nodes }}, "--host={{ .Release.Name }}:26257"]
     env:
       {{- include "steno.trust" . | nindent 6 }}
       {{- if eq (toString .Values.defaults) "postgres" }}

@@ -453,6 +453,15 @@ class ReplicationTest(unittest.TestCase):
         r.wait_until_equal(self.pg, self.steno, published)
         self.assertEqual([("local",)], r.rows(self.steno, "SELECT note FROM t"))
 
+    def test_trigger_suppresses_an_update_beside_an_identity_in(self) -> None:
+        self.follow("CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, v int)")
+        r.rows(self.steno, """
+            CREATE FUNCTION veto() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+            CREATE TRIGGER veto BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION veto();
+            ALTER TABLE t ENABLE REPLICA TRIGGER veto""")
+        r.rows(self.pg, "INSERT INTO t (v) VALUES (5); UPDATE t SET v = 1")
+        self.assertEqual(["(1,5)"], c.wait_until(lambda: r.contents(self.steno, "t"), r.WAIT_S, "the row"))
+
     def test_deferrable_constraints_in(self) -> None:
         self.follow("""CREATE TABLE t (id int PRIMARY KEY, pos int UNIQUE DEFERRABLE);
                        CREATE TABLE parts (pos int UNIQUE DEFERRABLE) PARTITION BY RANGE (pos);

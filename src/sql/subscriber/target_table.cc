@@ -333,6 +333,14 @@ SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
 SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
                                                const RemoteRow& new_row) const {
   ASSIGN_OR_RETURN(BoundStatement replace, Delete(old_row));
+  // An UPDATE also counts no row if a trigger has suppressed it.
+  std::vector<std::string> changes;
+  for (const size_t i : assigned_) {
+    if (!columns_[i].fixed) continue;
+    changes.push_back(columns_[i].name + " IS DISTINCT FROM " +
+                      AddParameter(columns_[i].type, new_row[i].text, &replace));
+  }
+  replace.sql += fmt::format(" AND ({})", absl::StrJoin(changes, " OR "));
   std::vector<std::string> names = local_columns_;
   std::vector<std::string> values = local_columns_;
   for (const size_t i : assigned_) {

@@ -49,7 +49,8 @@ class TargetTable {
   SqlResult<BoundStatement> Delete(const RemoteRow& old_row) const;
   // The statement finds no row if a fixed column changes.
   SqlResult<BoundStatement> Update(const RemoteRow& old_row, const RemoteRow& new_row) const;
-  // Deletes the row and inserts it again. It keeps the values that the publisher does not send.
+  // Deletes the row and inserts it again if a fixed column changes. It keeps the values that the
+  // publisher does not send. REQUIRES: has_fixed_column().
   SqlResult<BoundStatement> Replace(const RemoteRow& old_row, const RemoteRow& new_row) const;
   // True if a local key has further columns, in which the publisher's rows have known values.
   bool can_tell_foreign_rows() const { return !own_values_.empty(); }

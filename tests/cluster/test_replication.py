@@ -339,6 +339,32 @@ class ReplicationTest(unittest.TestCase):
                 self.advance_log(pg.url, beyond=pg.url)
             self.wait_for_error("the publisher has another log")
 
+    @requires(r.POSTGRES_18, "PostgreSQL 18")
+    def test_failover_after_a_promotion_within_the_stream_in(self) -> None:
+        alter = f"ALTER SUBSCRIPTION {self.name}"
+        with r.Postgres(18) as pg:
+            for url in (pg.url, self.steno):
+                r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
+            r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p "
+                               "WITH (enabled = false, copy_data = false)")
+            r.rows(pg.url, "SET synchronous_commit = on; INSERT INTO t VALUES (1)")
+            pg.back_up()
+            pg.restore(standby=True)
+            r.rows(self.steno, f"{alter} ENABLE")
+            self.addCleanup(r.rows, self.steno, f"{alter} DISABLE")
+            r.wait_until_equal(pg.url, self.steno, "t")
+            r.rows(pg.url, "SELECT pg_promote()")
+            self.advance_log(pg.url, beyond=pg.url)
+            r.rows(pg.url, "INSERT INTO t VALUES (2)")
+            r.wait_until_equal(pg.url, self.steno, "t")
+            r.rows(self.steno, f"{alter} DISABLE")
+            pg.restore()
+            r.rows(pg.url, "INSERT INTO t VALUES (3)")
+            for _ in range(3):
+                self.advance_log(pg.url, beyond=pg.url)
+            r.rows(self.steno, f"{alter} ENABLE")
+            self.wait_for_error("the publisher has another log")
+
     def test_silent_first_host_in(self) -> None:
         self.both("CREATE TABLE t (id int PRIMARY KEY)")
         r.rows(self.pg, "INSERT INTO t VALUES (1)")

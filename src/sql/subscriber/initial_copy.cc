@@ -118,9 +118,8 @@ class InitialCopy {
     std::function<SqlStatus()> check = [this] { return Check(); };
     CO_ASSIGN_OR_RETURN(const auto exporter, co_await job_.Connect(/*replication=*/true, check));
     CO_ASSIGN_OR_RETURN(
-        const PublisherLog log,
-        co_await CheckPublisherLog(&job_, &job_.subscription.tables, exporter.get()));
-    CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, log));
+        publisher_, co_await CheckPublisherLog(&job_, &job_.subscription.tables, exporter.get()));
+    CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, publisher_.log));
     CO_ASSIGN_OR_RETURN(const int64_t idle_us, co_await ReadSlotIdleUsMax(exporter.get()));
     if (idle_us == 0) co_return co_await CopyAtSnapshot(exporter.get(), lanes);
     const Promise<bool> kept;
@@ -138,6 +137,7 @@ class InitialCopy {
         job_.status().lease.token);
     CO_ASSIGN_OR_RETURN(const SourceRows slot, co_await exporter->Query(std::move(create)));
     CO_ASSIGN_OR_RETURN(const Datum position, ParseLsn(slot.at(0).at(1).value_or("")));
+    CO_RETURN_IF_ERROR(co_await CheckSameTimeline(&publisher_));
     lsn_ = ToLsn(position);
     snapshot_ = slot.at(0).at(2).value_or("");
     std::vector<Promise<bool>> ended(lanes);
@@ -347,6 +347,7 @@ class InitialCopy {
   }
 
   SubscriptionJob& job_;
+  CheckedLog publisher_;
   uint64_t lsn_ = 0;
   std::string snapshot_;
   std::atomic<bool> copy_ended_ = false;

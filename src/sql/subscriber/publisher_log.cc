@@ -7,6 +7,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "base/log.h"
 #include "kv/api/cluster_formats.h"
 #include "sql/changes/message_queue.h"
 #include "sql/types/errors.h"
@@ -98,6 +99,19 @@ SqlStatus CheckPublisherHasReached(uint64_t position, const PublisherState& publ
           "keep the slot, and use create_slot = false and copy_data = false.");
 }
 
+// The subscription's connection string may name several servers.
+Task<SqlResult<std::unique_ptr<SourceConnection>>> ConnectToSameServer(const SubscriptionJob* job,
+                                                                       SourceConnection* source) {
+  std::function<SqlStatus()> check = [job] { return job->CheckStop(); };
+  CO_ASSIGN_OR_RETURN(auto second, co_await job->Connect(/*replication=*/true, check));
+  const std::string query = "SELECT pg_postmaster_start_time()";
+  CO_ASSIGN_OR_RETURN(const SourceRows expected, co_await source->Query(query));
+  CO_ASSIGN_OR_RETURN(const SourceRows found, co_await second->Query(query));
+  if (found == expected) co_return std::move(second);
+  co_return errors::Make(sqlstate::kConnectionFailure,
+                         "a second connection reached another server");
+}
+
 Task<SqlStatus> StorePublisherLogIn(kv::Txn* txn, SubscriptionJob* job, PublisherLog log) {
   CO_ASSIGN_OR_RETURN(auto origin, co_await LockOrigin(txn, job->subscription.oid));
   if (!origin.has_value() || origin->generation != job->origin.generation) {
@@ -111,21 +125,39 @@ Task<SqlStatus> StorePublisherLogIn(kv::Txn* txn, SubscriptionJob* job, Publishe
 
 }  // namespace
 
-Task<SqlResult<PublisherLog>> CheckPublisherLog(const SubscriptionJob* job,
-                                                const std::vector<Subscription::Table>* tables,
-                                                SourceConnection* source) {
+Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
+                                              const std::vector<Subscription::Table>* tables,
+                                              SourceConnection* source) {
   uint64_t position = job->origin.applied;
   for (const Subscription::Table& table : *tables) position = std::max(position, table.copied_lsn);
-  CO_ASSIGN_OR_RETURN(PublisherState publisher, co_await ReadPublisherState(source));
+  CO_ASSIGN_OR_RETURN(const PublisherState publisher, co_await ReadPublisherState(source));
   CO_ASSIGN_OR_RETURN(const bool agree,
                       co_await LogsAgree(job->origin.log, publisher.log, position, source));
   if (!agree && position != 0) {
     CO_RETURN_IF_ERROR(co_await CheckSlotBeginsAfter(position, job->subscription.slot, source));
   }
   CO_RETURN_IF_ERROR(CheckPublisherHasReached(position, publisher));
-  // A standby's stream can go on into a new timeline.
-  if (publisher.is_standby) publisher.log.timeline = 0;
-  co_return publisher.log;
+  CheckedLog checked{.log = publisher.log};
+  if (!publisher.is_standby) co_return std::move(checked);
+  auto second = co_await ConnectToSameServer(job, source);
+  if (second.has_value()) {
+    checked.standby = *std::move(second);
+  } else {
+    // A subscription must work with a single WAL sender.
+    CO_RETURN_IF_ERROR(job->CheckStop());
+    LOG_WARN("subscriber: cannot follow a standby's timeline subscription={} error={}",
+             job->subscription.name, second.error().message);
+    checked.log.timeline = 0;
+  }
+  co_return std::move(checked);
+}
+
+Task<SqlStatus> CheckSameTimeline(const CheckedLog* checked) {
+  if (checked->standby == nullptr) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const PublisherState now,
+                      co_await ReadPublisherState(checked->standby.get()));
+  if (now.log == checked->log) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kConnectionFailure, "the publisher has begun a new timeline");
 }
 
 Task<SqlStatus> StorePublisherLog(SubscriptionJob* job, PublisherLog log) {

@@ -3,6 +3,7 @@
 // PostgreSQL accepts any start for a stream, and skips all commits before it.
 #pragma once
 
+#include <memory>
 #include <string_view>
 #include <vector>
 
@@ -14,11 +15,21 @@ namespace steno::sql {
 // subscription's position, nothing shows that the commits in between are skipped.
 inline constexpr std::string_view kPublisherIsBehind = "the publisher is behind the subscription";
 
+struct CheckedLog {
+  PublisherLog log;
+  // A second connection if the publisher is a standby, whose stream can go on into a new timeline
+  // without a sign.
+  std::unique_ptr<SourceConnection> standby = nullptr;
+};
+
 // Returns the log of `source`, a replication connection. Fails if the job's origin, or the copy of
 // one of `tables`, would make it skip commits there.
-Task<SqlResult<PublisherLog>> CheckPublisherLog(const SubscriptionJob* job,
-                                                const std::vector<Subscription::Table>* tables,
-                                                SourceConnection* source);
+Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
+                                              const std::vector<Subscription::Table>* tables,
+                                              SourceConnection* source);
+
+// Fails with 08006 if a position that was received before the call may belong to another timeline.
+Task<SqlStatus> CheckSameTimeline(const CheckedLog* checked);
 
 // Makes `log` that of the job's origin. Does nothing until format 8 is finalized.
 // REQUIRES: none of the job's sessions has a transaction.

@@ -103,8 +103,9 @@ class StreamApplier {
   Task<SqlStatus> Start() {
     std::function<SqlStatus()> check = [this] { return job_.CheckStop(); };
     CO_ASSIGN_OR_RETURN(source_, co_await job_.Connect(/*replication=*/true, check));
-    CO_ASSIGN_OR_RETURN(log_, co_await CheckPublisherLog(&job_, &mapping_.tables(), source_.get()));
-    CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, log_));
+    CO_ASSIGN_OR_RETURN(publisher_,
+                        co_await CheckPublisherLog(&job_, &mapping_.tables(), source_.get()));
+    CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, publisher_.log));
     std::string names;
     for (const std::string& name : job_.subscription.publications) {
       names += (names.empty() ? "" : ",") + QuotedName(name);
@@ -154,7 +155,7 @@ class StreamApplier {
       checked_us_ = now_us;
     }
     // The format may have been finalized since the start.
-    if (batch_.empty()) CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, log_));
+    if (batch_.empty()) CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, publisher_.log));
     co_return Reply(now_us);
   }
 
@@ -420,6 +421,7 @@ class StreamApplier {
   Task<SqlStatus> CommitBatch() {
     const SqlStatus unchanged = co_await mapping_.CheckUnchanged(std::exchange(written_, {}));
     CO_RETURN_IF_ERROR(unchanged);
+    CO_RETURN_IF_ERROR(co_await CheckSameTimeline(&publisher_));
     SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
     if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
     // A deferred constraint fails only here, and SKIP needs to know the transaction.
@@ -435,7 +437,7 @@ class StreamApplier {
   TableMapping mapping_;
   LocalSession& session_;
   std::unique_ptr<SourceConnection> source_;
-  PublisherLog log_;
+  CheckedLog publisher_;
   std::map<uint32_t, Target> targets_;
   const TargetTable* inserts_into_ = nullptr;
   std::vector<RemoteRow> inserts_;   // consecutive ones, which become one statement

@@ -133,6 +133,16 @@ class FallBackTest(MigrationTest):
         r.rows(self.pg, "INSERT INTO log VALUES ('late')")
         self.migrate(0, "--switch-back")
 
+    def test_views_are_refreshed_with_the_settings_of_the_source(self) -> None:
+        r.rows(self.pg, f"""ALTER DATABASE {self.name} SET TimeZone = 'Asia/Tokyo';
+            ALTER DATABASE {self.name} SET DateStyle = German;
+            CREATE MATERIALIZED VIEW days AS SELECT timestamptz '2020-01-01 20:00+00'::date::text""")
+        self.migrate(0)
+        self.migrate(0, "--cutover", "--fall-back")
+        self.migrate(0, "--switch-back")
+        for url in (self.steno, self.pg):
+            self.assertEqual([("02.01.2020",)], r.rows(url, "TABLE days"))
+
     def test_read_only_source_follows(self) -> None:
         for setting in ("quote_all_identifiers = on", "standard_conforming_strings = off"):
             r.rows(self.pg, f"ALTER DATABASE {self.name} SET {setting}")

@@ -169,8 +169,8 @@ absl::Status Cutover::Run() {
   RETURN_IF_ERROR(SyncLargeObjects(large_objects_));
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences(source_, target_));
-  ASSIGN_OR_RETURN(const std::string path, source_.InheritedPath());
-  RETURN_IF_ERROR(RefreshViews(source_, target_, path));
+  ASSIGN_OR_RETURN(const Rows settings, ReadClientSettings(source_, options_.from));
+  RETURN_IF_ERROR(RefreshViews(source_, target_, settings));
   RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects_));
   return CheckNoWriter();
 }

@@ -131,18 +131,50 @@ absl::Status CopySequences(Database& from, Database& to) {
   return absl::OkStatus();
 }
 
-absl::Status RefreshViews(Database& from, Database& to, const std::string& path) {
+absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url) {
+  // In the command's own sessions, even RESET gives the settings of tools.
+  shell::ConnectionOptions options;
+  options.url = source.ConnectionString(url, /*with_password=*/true);
+  options.program = "steno migrate";
+  shell::Connection client(shell::Connection::Use::kUser);
+  const std::string error = client.Open(options);
+  if (!error.empty()) return absl::UnavailableError(error);
+  Rows settings;
+  for (const std::string name :
+       {"search_path", "TimeZone", "DateStyle", "IntervalStyle", "extra_float_digits",
+        "bytea_output", "default_text_search_config"}) {
+    const shell::Result shown(PQexec(client.raw(), ("SHOW " + name).c_str()));
+    if (PQntuples(shown.get()) != 1) return absl::UnavailableError(PQerrorMessage(client.raw()));
+    settings.push_back({name, PQgetvalue(shown.get(), 0, 0)});
+  }
+  return settings;
+}
+
+absl::Status RefreshViews(Database& from, Database& to, const Rows& settings) {
   // They were created in the order of their dependencies.
   constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
   ASSIGN_OR_RETURN(auto views, to.Column(kViews + std::string(" ORDER BY pg_class.oid")));
   ASSIGN_OR_RETURN(const auto populated, from.Column(kViews + std::string(" AND relispopulated")));
   std::erase_if(views,
                 [&](const std::string& view) { return std::ranges::count(populated, view) == 0; });
-  // Functions may name tables without their schemas, and policies apply to a view's owner.
-  RETURN_IF_ERROR(to.Run("SET row_security = on; SELECT set_config('search_path', " +
-                         to.Literal(path) + ", false)"));
+  if (views.empty()) return absl::OkStatus();
+  // Policies apply to a view's owner.
+  RETURN_IF_ERROR(to.Run("SET row_security = on"));
+  std::string undo = "SET row_security = off;";
+  for (const auto& setting : settings) {
+    const auto set_to = [&](const std::string& value) {
+      return fmt::format("SELECT pg_catalog.set_config('{}', {}, false);", setting[0],
+                         to.Literal(value));
+    };
+    ASSIGN_OR_RETURN(const std::string before, to.Value("SHOW " + setting[0]));
+    undo += set_to(before);
+    if (const absl::Status set = to.Run(set_to(setting[1])); !set.ok()) {
+      fmt::print("Materialized views are refreshed without the source's {}: {}\n", setting[0],
+                 std::string(set.message()));
+    }
+  }
   absl::Status status = RefreshInWorkingOrder(to, views);
-  status.Update(to.Run("SET row_security = off; SET search_path = ''"));
+  status.Update(to.Run(undo));
   return status;
 }
 

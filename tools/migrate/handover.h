@@ -35,7 +35,10 @@ bool IsUnchanged(std::string_view whose, std::string_view since,
 
 // Sets the sequences that both ends have.
 absl::Status CopySequences(Database& from, Database& to);
-// Refreshes the materialized views of `to` that have rows in `from`, with the search `path`.
-absl::Status RefreshViews(Database& from, Database& to, const std::string& path);
+// Returns the names and values of the settings that affect the results of the source's clients.
+// `url` is that of `source`.
+absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url);
+// Refreshes the materialized views of `to` that have rows in `from`, under the `settings`.
+absl::Status RefreshViews(Database& from, Database& to, const Rows& settings);
 
 }  // namespace steno::migrate

@@ -54,8 +54,8 @@ class ReverseCutover {
     ASSIGN_OR_RETURN(const LargeObjects large_objects, ListLargeObjects(target_));
     RETURN_IF_ERROR(ReplaceLargeObjects(large_objects));
     RETURN_IF_ERROR(CopySequences(target_, source_));
-    ASSIGN_OR_RETURN(const std::string path, source_.InheritedPath());
-    RETURN_IF_ERROR(RefreshViews(target_, source_, path));
+    ASSIGN_OR_RETURN(const Rows settings, ReadClientSettings(source_, options_.from));
+    RETURN_IF_ERROR(RefreshViews(target_, source_, settings));
     return CheckNoWriter(large_objects);
   }
 

@@ -47,7 +47,7 @@ absl::Status Cutover::Refusal(std::string_view reason, std::string_view advice) 
       "{0}, and Steno no longer follows the source: an interrupted cutover has disabled the "
       "subscription, and may have dropped its slot. {1}. To start over instead, run DROP "
       "SUBSCRIPTION {2} in Steno and DROP PUBLICATION {2} at the source, and migrate into an empty "
-      "database",
+      "database. If the application already writes to Steno, only drop what is left of those two",
       reason, advice, publication_.name()));
 }
 

@@ -61,7 +61,11 @@ class Migration {
     }
     ASSIGN_OR_RETURN(const bool published, publication_.Load());
     if (status.empty() && options_.cutover) {
-      if (publication_.state().phase == Phase::kVerified) return Complete();
+      if (publication_.state().phase == Phase::kVerified) {
+        if (options_.fall_back) RETURN_IF_ERROR(CheckFallBack());
+        RETURN_IF_ERROR(CutOver(/*is_following=*/false));
+        return Complete();
+      }
       ASSIGN_OR_RETURN(const bool is_followed, fall_back_.HasSubscription());
       return absl::FailedPreconditionError(
           is_followed ? "no migration is running: the cutover is over, and the source follows Steno"
@@ -362,8 +366,6 @@ class Migration {
     // The slot of an earlier attempt may hold changes that came from the source. A new one begins
     // before the comparison, so each write to Steno is either compared or streamed.
     RETURN_IF_ERROR(fall_back_.Remove());
-    publication_.state().has_fall_back = false;
-    RETURN_IF_ERROR(publication_.Save());
     absl::Status status = options_.fall_back ? fall_back_.Publish() : absl::OkStatus();
     if (status.ok()) status = cutover.Run();
     if (status.ok() && options_.fall_back) status = fall_back_.Record(cutover.large_objects());
@@ -372,19 +374,13 @@ class Migration {
       status.Update(fall_back_.Remove());
       return status;
     }
-    publication_.state().has_fall_back = options_.fall_back;
     RETURN_IF_ERROR(SetPhase(Phase::kVerified));
     return target_.Run("DROP SUBSCRIPTION IF EXISTS " + name_);
   }
 
   // REQUIRES: Steno's subscription is gone, so nothing that the source applies can come back.
   absl::Status Complete() {
-    if (options_.fall_back && !publication_.state().has_fall_back) {
-      return absl::FailedPreconditionError(
-          "an earlier cutover has ended the subscription without preparing a fall-back. Run "
-          "without --fall-back to finish it");
-    }
-    RETURN_IF_ERROR(options_.fall_back ? fall_back_.Start() : fall_back_.Remove());
+    if (options_.fall_back) RETURN_IF_ERROR(fall_back_.Start());
     RETURN_IF_ERROR(publication_.Drop());
     fmt::print("The migration is complete. Point the application at Steno.\n");
     if (options_.fall_back) fall_back_.PrintAdvice();

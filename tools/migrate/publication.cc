@@ -29,7 +29,6 @@ std::string MigrationState::Encode() const {
                            : phase == Phase::kVerified  ? "verified"
                                                         : "following";
   std::string more = has_large_objects ? "large objects\n" : "";
-  if (has_fall_back) more += "fall-back\n";
   if (!shared_large_objects.empty()) more += "shared " + shared_large_objects + "\n";
   return fmt::format("{}\nschema {}\ndeferred {}\ntarget {}\n{}{}{}", name, fmt::join(schema, " "),
                      fmt::join(deferred, " "), fmt::join(target, " "), more, kLeftOutHeading,
@@ -46,7 +45,6 @@ MigrationState MigrationState::Decode(const std::string& comment) {
     if (line == "subscribing") state.phase = Phase::kSubscribing;
     if (line == "verified") state.phase = Phase::kVerified;
     if (line == "large objects") state.has_large_objects = true;
-    if (line == "fall-back") state.has_fall_back = true;
     const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipEmpty());
     if (line.starts_with("schema ")) state.schema.insert(words.begin() + 1, words.end());
     if (line.starts_with("deferred ")) state.deferred.insert(words.begin() + 1, words.end());

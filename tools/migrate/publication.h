@@ -22,8 +22,6 @@ struct MigrationState {
   std::set<std::string> target;
   // A cutover has begun to copy large objects, so the target's are copies of the source's.
   bool has_large_objects = false;
-  // The cutover that has verified the ends has also prepared a fall-back.
-  bool has_fall_back = false;
   // The fingerprint of the large objects that both ends had when a fall-back began.
   std::string shared_large_objects;
   // The tables that the user agreed to leave out, each followed by a newline.

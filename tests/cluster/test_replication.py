@@ -1019,6 +1019,14 @@ class ReplicationTest(unittest.TestCase):
                            CREATE ROLE heir; ALTER MATERIALIZED VIEW m OWNER TO heir""")
         self.assertIn("GRANT SELECT ON public.t TO heir", self.migrate(0, "--check"))
 
+    def test_migrate_keeps_an_unvalidated_constraint_after_a_rename(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t ADD CHECK (id > 0) NOT VALID")
+        self.migrate(0)
+        self.both("ALTER TABLE t RENAME id TO n")
+        self.migrate(0, "--cutover", "--accept-schema-changes")
+        with self.assertRaisesRegex(psycopg2.Error, "t_id_check"):
+            r.rows(self.steno, "INSERT INTO t VALUES (0)")
+
     def test_migrate_a_table_without_columns(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (); ALTER TABLE t REPLICA IDENTITY FULL;"
                         "INSERT INTO t SELECT FROM generate_series(1, 3)")

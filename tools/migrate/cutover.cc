@@ -76,11 +76,21 @@ absl::StatusOr<bool> Cutover::CompareTables() {
 }
 
 absl::Status Cutover::AddDeferred(const std::vector<std::string>& statements) {
-  for (const std::string& statement : statements) {
-    if (!publication_.state().deferred.contains(FingerprintOf(statement))) continue;
+  const MigrationState& state = publication_.state();
+  std::vector<std::string> others = statements;
+  const std::vector<std::string> unvalidated = TakeUnvalidated(&others);
+  std::set<std::string> changed = state.deferred;
+  for (const std::string& statement : unvalidated) changed.erase(FingerprintOf(statement));
+  for (const std::string& statement : unvalidated) {
+    const std::string fingerprint = FingerprintOf(statement);
+    const bool is_deferred = state.deferred.contains(fingerprint);
+    // A new statement may be a deferred one whose table or column was renamed.
+    if (!is_deferred && (changed.empty() || state.schema.contains(fingerprint))) continue;
     absl::Status added = target_.Run(statement);
     // An earlier attempt may have added it.
-    if (!added.ok() && !absl::IsAlreadyExists(added)) return added;
+    if (added.ok() || absl::IsAlreadyExists(added)) continue;
+    if (is_deferred || absl::IsAborted(added) || absl::IsUnavailable(added)) return added;
+    fmt::print("This is left out ({}): {}\n", std::string(added.message()), statement);
   }
   return absl::OkStatus();
 }

@@ -819,6 +819,15 @@ class ReplicationTest(unittest.TestCase):
                       "has_table_privilege(r, 'mine', 'SELECT') FROM unnest(ARRAY['web', 'other']) r"):
             self.assertEqual(r.rows(self.pg, query), r.rows(self.steno, query), query)
 
+    def test_migrate_makes_nobody_a_member_of_a_stronger_role(self) -> None:
+        r.rows(self.steno, "CREATE ROLE chief SUPERUSER; CREATE ROLE staff IN ROLE chief")
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); CREATE ROLE staff;"
+                        "CREATE ROLE intern IN ROLE staff")
+        self.addCleanup(r.rows, self.pg, "DROP ROLE staff, intern")
+        self.assertRegex(self.migrate(1), r"intern in role staff\s+In Steno it gives SUPERUSER")
+        r.rows(self.steno, "DROP ROLE chief")
+        self.migrate(0, "--check")
+
     def test_migrate_report(self) -> None:
         r.rows(self.pg, "CREATE ROLE mover LOGIN REPLICATION IN ROLE pg_read_all_data "
                         f"PASSWORD 'md5{'0' * 32}'")

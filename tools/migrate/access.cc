@@ -39,6 +39,18 @@ constexpr char kMemberships[] = R"(
       FROM pg_auth_members a JOIN pg_roles r ON r.oid = roleid JOIN pg_roles m ON m.oid = member
      WHERE m.rolname !~ '^pg_' GROUP BY r.rolname, m.rolname, m.rolinherit ORDER BY 1)";
 
+// A role, and an attribute or a predefined role that its members can get through it.
+constexpr char kPowersOfRoles[] = R"(
+    WITH RECURSIVE reach(name, id) AS (
+      SELECT rolname, oid FROM pg_roles WHERE rolname !~ '^pg_'
+      UNION SELECT name, roleid FROM reach JOIN pg_auth_members ON member = id)
+    SELECT DISTINCT name, power FROM reach JOIN pg_roles r ON r.oid = id, unnest(ARRAY[
+             CASE WHEN rolsuper THEN 'SUPERUSER' END, CASE WHEN rolcreaterole THEN 'CREATEROLE' END,
+             CASE WHEN rolreplication THEN 'REPLICATION' END,
+             CASE WHEN rolbypassrls THEN 'BYPASSRLS' END,
+             CASE WHEN rolname ~ '^pg_' THEN rolname::text END]) power
+     WHERE power IS NOT NULL ORDER BY 1, 2)";
+
 // {0} is the target database's name, as a literal.
 constexpr char kDatabaseAccess[] = R"(
     WITH d AS (SELECT * FROM pg_database WHERE datname = current_database())
@@ -264,6 +276,27 @@ absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Databas
   for (const auto& row : here) {
     if (!objects.contains(row[0]) || allowed.contains(row)) continue;
     findings.push_back({row[0], "In Steno it " + row[1] + ", unlike at the source"});
+  }
+  return findings;
+}
+
+absl::StatusOr<std::vector<Finding>> FindWidenedMemberships(Database& source, Database& target) {
+  ASSIGN_OR_RETURN(const Rows there, source.Select(kPowersOfRoles));
+  ASSIGN_OR_RETURN(const Rows here, target.Select(kPowersOfRoles));
+  std::map<std::string, std::set<std::string>> held;  // at either end
+  for (const auto& row : there) held[row[0]].insert(row[1]);
+  for (const auto& row : here) held[row[0]].insert(row[1]);
+  ASSIGN_OR_RETURN(const Rows memberships,
+                   source.Select("SELECT DISTINCT pg_get_userbyid(member), pg_get_userbyid(roleid) "
+                                 "FROM pg_auth_members ORDER BY 1, 2"));
+  std::vector<Finding> findings;
+  for (const auto& row : memberships) {
+    const std::set<std::string>& own = held[row[0]];
+    for (const std::string& power : held[row[1]]) {
+      if (own.contains(power) || own.contains("SUPERUSER")) continue;
+      findings.push_back({fmt::format("the membership of {} in role {}", row[0], row[1]),
+                          "In Steno it gives " + power + ", unlike at the source"});
+    }
   }
   return findings;
 }

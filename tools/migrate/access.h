@@ -23,6 +23,9 @@ absl::StatusOr<std::vector<Finding>> FindMissingRoles(Database& source, Database
 // Returns what the target allows and the source does not, on the objects that both have. This
 // catches a skipped statement that would have changed an owner or revoked a privilege.
 absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target);
+// Returns the source's memberships that would give more in the target, where a role of the same
+// name has further powers. REQUIRES: the plan has not run.
+absl::StatusOr<std::vector<Finding>> FindWidenedMemberships(Database& source, Database& target);
 // Returns lines that change if the owner, privileges or settings of the source database do.
 absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source);
 // Returns lines that change if the target's objects or privileges do. Unlike pg_dump, it sees the

@@ -191,6 +191,7 @@ class Migration {
     for (const std::string& line : database)
       publication_.state().schema.insert(FingerprintOf(line));
     ASSIGN_OR_RETURN(const AccessPlan access, PlanAccess(source_, target_));
+    ASSIGN_OR_RETURN(auto widened, FindWidenedMemberships(source_, target_));
     RETURN_IF_ERROR(target_.Run("BEGIN"));
     ASSIGN_OR_RETURN(const auto unsupported, LoadAll(access.statements, statements));
     PrintFindings("These fail:", unsupported);
@@ -201,7 +202,8 @@ class Migration {
     ASSIGN_OR_RETURN(auto omitted, FindDatabaseSettings(source_));
     omitted.insert(omitted.end(), access.omitted.begin(), access.omitted.end());
     PrintFindings("These are not copied:", omitted);
-    ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
+    ASSIGN_OR_RETURN(const auto objects, FindWidenedAccess(source_, target_));
+    widened.insert(widened.end(), objects.begin(), objects.end());
     PrintFindings("These would allow more than at the source:", widened);
     if (!problems.empty() || !identities.empty()) {
       return absl::FailedPreconditionError("the source is not ready");

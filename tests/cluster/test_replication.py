@@ -502,6 +502,23 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "UPDATE t SET pos = 3 WHERE id = 1")
         self.assertIn("Key (pos)=(3)", self.wait_for_error("the transaction that commits at"))
 
+    def test_expressions_run_as_the_owner_of_the_table_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.steno, """
+            CREATE ROLE tenant; CREATE TABLE log (op text, who text, rows int);
+            CREATE FUNCTION caller() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN current_user; END';
+            ALTER TABLE t OWNER TO tenant, ADD a text DEFAULT current_user, ADD b text DEFAULT caller();
+            CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN
+              INSERT INTO public.log SELECT tg_op, current_user, count(*) FROM public.t; RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER late AFTER INSERT ON t INITIALLY DEFERRED
+              FOR EACH ROW EXECUTE FUNCTION note();
+            CREATE TRIGGER wipe AFTER TRUNCATE ON t WHEN (current_user = 'tenant') EXECUTE FUNCTION note();
+            ALTER TABLE t ENABLE REPLICA TRIGGER late; ALTER TABLE t ENABLE REPLICA TRIGGER wipe""")
+        r.rows(self.pg, "TRUNCATE t; INSERT INTO t VALUES (1), (2)")
+        self.assertEqual(["(1,tenant,tenant)", "(2,tenant,tenant)"],
+                         c.wait_until(lambda: r.contents(self.steno, "t"), r.WAIT_S, "the rows"))
+        self.assertEqual(["(INSERT,root,2)"] * 2 + ["(TRUNCATE,root,0)"], r.contents(self.steno, "log"))
+
     def test_error_names_the_row_in(self) -> None:
         self.follow("CREATE TABLE t (id int PRIMARY KEY, v int)")
         r.rows(self.steno, "ALTER TABLE t ALTER v TYPE smallint")

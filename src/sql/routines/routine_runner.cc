@@ -433,6 +433,14 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
   found.type = Type{TypeId::kBool};
   Output out;
   out.may_commit = may_commit;
+  // What a subscription calls for a table's owner must leave the session as it is.
+  std::optional<ActingRole> restricted;
+  if (Settings& settings = state_.settings();
+      state_.options().subscription != SubscriptionWork::kNone && !is_running() &&
+      !settings.user().superuser) {
+    restricted.emplace(&settings,
+                       Settings::Actor{settings.user(), settings.user_name(), /*restricted=*/true});
+  }
   SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
   CO_RETURN_IF_ERROR(run);
   CO_RETURN_IF_ERROR(ConvertRowOutputs(**compiled, state_.format(), row_storage(), &out.rows));

@@ -13,6 +13,7 @@
 #include "sql/services/statistics.h"
 #include "sql/session/retry/retry_policy.h"
 #include "sql/session/state/statement_snapshot.h"
+#include "sql/settings/acting_role.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/client_values.h"
 
@@ -53,24 +54,56 @@ bool WritesUnread(const PlannedStatement& plan) {
          As<InsertNode>(*plan.root).table->HasHiddenKey();
 }
 
-// The table that the statement changes; null: none.
-TablePtr TableChangedBy(const PlannedStatement& plan) {
-  switch (plan.root->kind) {
+// The table that the node changes; null: none.
+TablePtr TableChangedBy(const PhysicalNode& node) {
+  switch (node.kind) {
     case PhysicalKind::kInsert:
-      return As<InsertNode>(*plan.root).table;
+      return As<InsertNode>(node).table;
     case PhysicalKind::kUpdate:
-      return As<UpdateNode>(*plan.root).table;
+      return As<UpdateNode>(node).table;
     case PhysicalKind::kDelete:
-      return As<DeleteNode>(*plan.root).table;
+      return As<DeleteNode>(node).table;
     case PhysicalKind::kMerge:
-      return As<MergeNode>(*plan.root).table;
+      return As<MergeNode>(node).table;
     default:
       return nullptr;
   }
 }
 
+// A subscription plans a change as a superuser, but the table's owner has chosen its defaults and
+// checks. Returns the role to evaluate them as, or nullopt if that is the current one.
+std::optional<DescriptorId> OwnerToApplyAs(const PlannedStatement& plan, SessionState* state) {
+  if (state->options().subscription == SubscriptionWork::kNone || state->routines().is_running()) {
+    return std::nullopt;
+  }
+  TablePtr table = TableChangedBy(*plan.root);
+  for (const CtePlan& cte : plan.ctes) {
+    if (table == nullptr && cte.changes) table = TableChangedBy(*cte.plan);
+  }
+  if (table == nullptr || table->owner == state->settings().user().id) return std::nullopt;
+  return table->owner;
+}
+
+// Not a restricted operation, which cannot defer triggers. RoutineRunner restricts the functions.
+Task<Outcome> ApplyAs(DescriptorId owner, Task<Outcome> change, SessionState* state) {
+  CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state->identity().FindActor(owner));
+  if (actor.role.superuser) co_return co_await change;
+  Settings& settings = state->settings();
+  const size_t mark = settings.Mark();
+  const ActingRole acting(&settings, std::move(actor));
+  Outcome outcome = co_await change;
+  settings.RollbackTo(mark);
+  state->RefreshFormat();
+  co_return outcome;
+}
+
+Task<Outcome> Confined(Task<Outcome> run, const PlannedStatement& plan, SessionState* state) {
+  const std::optional<DescriptorId> owner = OwnerToApplyAs(plan, state);
+  return owner.has_value() ? ApplyAs(*owner, std::move(run), state) : std::move(run);
+}
+
 TablePtr TableWhoseRowsAreLocked(const PlannedStatement& plan) {
-  return plan.tag == StatementTag::kInsert ? nullptr : TableChangedBy(plan);
+  return plan.tag == StatementTag::kInsert ? nullptr : TableChangedBy(*plan.root);
 }
 
 bool MayLoadInBulk(const PlannedStatement& plan) {
@@ -345,8 +378,8 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
   }
   if (call->portal != nullptr) call->portal->rows += given;
   // RETURNING with subqueries is a query over the change, and gives a row for each that it changes.
-  const bool counts_changes =
-      plan.tag != StatementTag::kSelect && (!plan.returns_rows || TableChangedBy(plan) != nullptr);
+  const bool counts_changes = plan.tag != StatementTag::kSelect &&
+                              (!plan.returns_rows || TableChangedBy(*plan.root) != nullptr);
   const int64_t rows = counts_changes ? execution->affected_rows() : given;
   auditor_.NoteRows(rows);
   const std::string tag = TagOf(*call->statement, plan, rows);
@@ -455,7 +488,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const int64_t inner_before = txn_.inner_statements();
 
     kv->HideReads(ChangesRows(*plan) && !plan->returns_rows && !state_.routines().is_running());
-    Outcome outcome = co_await Execute(call, plan, std::move(parameters));
+    Outcome outcome = co_await Confined(Execute(call, plan, std::move(parameters)), *plan, &state_);
     kv->HideReads(false);
 
     const FailureKind failure = FailureOf(outcome, *kv);

@@ -732,14 +732,15 @@ class ReplicationTest(unittest.TestCase):
         c.wait_until(lambda: r.contents(self.steno, "(SELECT part, v FROM t)")
                      == ["(1,1.50)", "(2,7.00)", "(2,7.00)"], r.WAIT_S, "one row of the publisher")
 
-    def change_during_copy(self, url: str, sql: str) -> None:
+    def change_during_copy(self, url: str, sql: str, partitions: str = "") -> None:
         """Runs `sql` after the copy has its snapshot, and before it comes to the table b."""
-        self.both("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int REFERENCES a, v int)")
+        self.both("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int REFERENCES a, v int)"
+                  + partitions)
         r.rows(self.pg, "INSERT INTO a VALUES (1); INSERT INTO b VALUES (1, 1)")
         blocker = psycopg2.connect(self.steno)
         self.addCleanup(blocker.close)
         blocker.cursor().execute("LOCK a")
-        self.subscribe(self.pg, self.steno, "FOR TABLE a, b")
+        self.subscribe(self.pg, self.steno, "FOR TABLE a, b WITH (publish_via_partition_root)")
         c.wait_until(lambda: r.rows(self.pg, "SELECT 1 FROM pg_stat_activity WHERE query LIKE 'COPY%\"a\"%' "
                                              "AND datname = current_database()"), r.WAIT_S, "the copy of a")
         r.rows(url, sql)
@@ -748,6 +749,12 @@ class ReplicationTest(unittest.TestCase):
 
     def test_rewrite_at_the_publisher_during_the_copy_in(self) -> None:
         self.change_during_copy(self.pg, "ALTER TABLE b ALTER v TYPE bigint")
+        self.assertEqual(["(1,1)"], r.contents(self.steno, "b"))
+
+    def test_replaced_partition_during_the_copy_in(self) -> None:
+        self.change_during_copy(
+            self.pg, "CREATE TABLE b2 AS TABLE b1; DROP TABLE b1; ALTER TABLE b ATTACH PARTITION b2 DEFAULT",
+            partitions="PARTITION BY LIST (v); CREATE TABLE b1 PARTITION OF b DEFAULT")
         self.assertEqual(["(1,1)"], r.contents(self.steno, "b"))
 
     def test_replaced_table_during_the_copy_in(self) -> None:

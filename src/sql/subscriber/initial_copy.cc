@@ -75,6 +75,14 @@ Task<SqlStatus> CheckSourceUnchanged(const Subscription::Table* entry, bool part
       "c.oid = {} AND (nspname <> {} OR relname <> {}))",
       partitioned ? "SELECT relid FROM pg_partition_tree(" + table + ")" : table, table,
       QuotedText(entry->schema), QuotedText(entry->name));
+  if (partitioned) {
+    // A partition that has taken the place of another looks empty too. The column for a pending
+    // detach exists from PostgreSQL 14 on.
+    query += fmt::format(
+        " UNION ALL SELECT 1 FROM pg_inherits i WHERE inhparent IN ({0}) AND inhrelid NOT IN ({0}) "
+        "AND (to_jsonb(i) ->> 'inhdetachpending')::bool IS NOT TRUE",
+        "SELECT relid FROM pg_partition_tree(" + table + ")");
+  }
   CO_ASSIGN_OR_RETURN(const SourceRows changed, co_await source->Query(std::move(query)));
   if (changed.empty()) co_return SqlStatus();
   co_return errors::Make(sqlstate::kSerializationFailure,

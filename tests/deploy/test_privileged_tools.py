@@ -374,6 +374,16 @@ class PrivilegedTools(unittest.TestCase):
             "SELECT rolsuper, (SELECT count(*) FROM pg_indexes WHERE tablename = 'again') "
             "FROM pg_roles WHERE rolname = 'alice'"))
 
+    def test_a_tool_schedules_no_job(self) -> None:
+        root = self.connect("defaultdb")
+        root("CREATE EXTENSION pg_cron")
+        self.addCleanup(root, "DROP EXTENSION pg_cron")
+        options = "-c steno.run_as_owner=on"
+        tool = self.connect_to(psycopg2.extensions.make_dsn(self.url("defaultdb"), options=options), "root")
+        for call in ("schedule('0 0 1 1 *', 'SELECT')", "alter_job(1, command => 'SELECT')"):
+            with self.assertRaisesRegex(psycopg2.Error, "while steno.run_as_owner is on"):
+                tool(f"SELECT cron.{call}")
+
     def test_a_subscription_runs_functions_as_their_owner(self) -> None:
         source, alice = self.database_of_alice("source"), self.database_of_alice("target")
         source("CREATE TABLE t (i int PRIMARY KEY); INSERT INTO t VALUES (1)")

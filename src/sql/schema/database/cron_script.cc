@@ -114,6 +114,11 @@ CREATE FUNCTION cron.check_job_owner(caller oid, named_role text, named_database
 DECLARE
   found_role record;
 BEGIN
+  -- The call may come from another role's expression, which a superuser is evaluating.
+  IF current_setting('steno.run_as_owner') = 'on' THEN
+    RAISE insufficient_privilege USING MESSAGE =
+      'cannot schedule or alter a job while steno.run_as_owner is on';
+  END IF;
   SELECT r.oid, r.rolname, r.rolsuper, r.rolcanlogin INTO STRICT found_role
     FROM pg_roles r WHERE r.oid = caller;
   IF named_role IS NOT NULL THEN

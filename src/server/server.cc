@@ -406,7 +406,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
        .cluster = identity.cluster_id,
        .memory_bytes = memory_.total,
        .is_healthy = [this] { return CheckHealth().ok(); }});
-  tasks_.Spawn(executor_.get(), ResumePendingRecovery(node_->db(), &node_->coordination().leases));
+  tasks_.Spawn(executor_.get(), ResumePendingRecovery(node_->db(), &node_->coordination()));
   sessions_.Set(node_->sessions());
   rpc::NodeAddress self{.node = identity.node,
                         .rpc = advertised_.rpc,

@@ -43,7 +43,7 @@ class SimRecovery final : public cluster::RecoveryHost {
     auto adoptions = server::ResumeAdoptions(&node, DirectoryOf(n));
     CHECK(adoptions.ok()) << adoptions.status();
     for (Task<void>& adoption : *adoptions) cluster_->SpawnClient(n, std::move(adoption));
-    cluster_->SpawnClient(n, server::ResumePendingRecovery(node.db(), &node.coordination().leases));
+    cluster_->SpawnClient(n, server::ResumePendingRecovery(node.db(), &node.coordination()));
   }
 
  private:

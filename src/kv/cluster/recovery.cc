@@ -11,8 +11,6 @@
 namespace steno::cluster {
 namespace {
 
-// More changes than a survivor can have missed.
-constexpr uint64_t kUnseenChanges = 1000;
 // The cluster's counter of range ids never gets here.
 constexpr uint64_t kRecoveredRangeIdMin = uint64_t{1} << 40;
 

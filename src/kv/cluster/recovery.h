@@ -15,6 +15,9 @@
 
 namespace steno::cluster {
 
+// More changes than a survivor can have missed. A recovery skips as many generations.
+inline constexpr uint64_t kUnseenChanges = 1000;
+
 struct SurvivingReplica {
   kv::NodeId node;
   range::RangeDescriptor descriptor;

@@ -48,7 +48,7 @@ Task<void> FinishAdoption(Node* node, range::RangeDescriptor descriptor, kv::Tim
   }
   const bool has_revisions = descriptor.span.Contains(coord::RevisionsKey());
   if (has_revisions) co_await SkipUntilDone(node->db(), SkipLostRevisions);
-  co_await FinishRecoveryAfterAdoption(node->db(), &node->coordination().leases, adopted_at);
+  co_await FinishRecoveryAfterAdoption(node->db(), &node->coordination(), adopted_at);
   RemoveAdoptionFile(files, path);
 }
 
@@ -84,7 +84,7 @@ Task<void> AdoptRange(Node* node, StoreDirectory directory, range::RangeDescript
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
                                          std::function<void(kv::NodeId)> forget) {
-  CO_RETURN_IF_ERROR(co_await FinishRecovery(node->db(), &node->coordination().leases));
+  CO_RETURN_IF_ERROR(co_await FinishRecovery(node->db(), &node->coordination()));
   // A node that was restarted without a quorum learns the cluster's format only now.
   while (!node->registry().knows_format()) co_await Sleep(kRecoveryPollNs);
   for (const kv::NodeId id : lost) {

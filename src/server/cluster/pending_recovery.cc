@@ -5,7 +5,6 @@
 #include <functional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/strings/numbers.h"
 #include "base/log.h"
@@ -14,6 +13,7 @@
 #include "kv/api/txn_retries.h"
 #include "server/cluster/history_epoch.h"
 #include "server/cluster/id_repair.h"
+#include "server/cluster/lease_repair.h"
 #include "sql/cron/installation.h"
 
 namespace steno::server {
@@ -69,38 +69,29 @@ Task<kv::KvResult<bool>> RecordRecovery(kv::Timestamp began, kv::Timestamp seen,
   co_return true;
 }
 
-// If the release of a lock was lost, the token of its former holder would pass the fence again.
-Task<coord::KeysResult<bool>> ReleaseNamedLocks(coord::Leases* leases) {
-  CO_ASSIGN_OR_RETURN(const std::vector<int64_t> all, co_await leases->List());
-  for (const int64_t lease : all) {
-    if (coord::OwnerOfLease(lease) != coord::LeaseOwner::kSqlLock) continue;
-    const coord::KeysResult<bool> ended = co_await leases->End(lease);
-    // A lease that the recovery has left in part must not keep it from finishing.
-    if (!ended.has_value() && ended.error().problem != coord::Problem::kDamaged) co_return ended;
-  }
-  co_return true;
-}
-
-Task<kv::KvResult<bool>> SkipIdsAndRecord(kv::Db* db, coord::Leases* leases, kv::Timestamp seen) {
+Task<kv::KvResult<bool>> SkipIdsAndRecord(kv::Db* db, coord::Coordination* coordination,
+                                          kv::Timestamp seen) {
   const kv::Timestamp began = db->Now();
   CO_RETURN_IF_ERROR(co_await SkipLostIds(db));
-  if (const auto released = co_await ReleaseNamedLocks(leases); !released.has_value()) {
+  if (const auto released = co_await RevokeOutdatedLeases(coordination); !released.has_value()) {
     co_return kv::Error{.kind = kv::ErrorKind::kUnavailable, .message = released.error().message};
   }
   co_return co_await ChangePendingRecovery(db, std::bind_front(RecordRecovery, began, seen));
 }
 
-Task<kv::KvResult<bool>> FinishIfPending(kv::Db* db, coord::Leases* leases, kv::Timestamp adopted) {
+Task<kv::KvResult<bool>> FinishIfPending(kv::Db* db, coord::Coordination* coordination,
+                                         kv::Timestamp adopted) {
   CO_ASSIGN_OR_RETURN(const kv::Timestamp pending, co_await ReadPendingRecovery(db));
   if (pending != adopted) co_return true;
   LOG_INFO("recovery: finishing without the command");
-  co_return co_await SkipIdsAndRecord(db, leases, pending);
+  co_return co_await SkipIdsAndRecord(db, coordination, pending);
 }
 
-Task<void> WaitAndFinishRecovery(kv::Db* db, coord::Leases* leases, kv::Timestamp adopted) {
+Task<void> WaitAndFinishRecovery(kv::Db* db, coord::Coordination* coordination,
+                                 kv::Timestamp adopted) {
   for (;;) {
     co_await Sleep(kPendingRecoveryWaitNs);
-    const kv::KvResult<bool> finished = co_await FinishIfPending(db, leases, adopted);
+    const kv::KvResult<bool> finished = co_await FinishIfPending(db, coordination, adopted);
     if (finished.has_value()) co_return;
     LOG_WARN("recovery: cannot finish yet error={}", finished.error().message);
   }
@@ -108,12 +99,13 @@ Task<void> WaitAndFinishRecovery(kv::Db* db, coord::Leases* leases, kv::Timestam
 
 }  // namespace
 
-Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db, coord::Leases* leases) {
+Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db, coord::Coordination* coordination) {
   CO_ASSIGN_OR_RETURN(const kv::Timestamp pending, co_await ReadPendingRecovery(db));
-  co_return co_await SkipIdsAndRecord(db, leases, pending);
+  co_return co_await SkipIdsAndRecord(db, coordination, pending);
 }
 
-Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Leases* leases, kv::Timestamp adopted) {
+Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Coordination* coordination,
+                                       kv::Timestamp adopted) {
   for (;;) {
     const kv::KvResult<bool> recorded =
         co_await ChangePendingRecovery(db, std::bind_front(RecordAdoption, adopted));
@@ -121,16 +113,16 @@ Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Leases* leases, kv::Ti
     LOG_WARN("recovery: cannot record the adoption yet error={}", recorded.error().message);
     co_await Sleep(kPendingRecoveryWaitNs);
   }
-  co_await WaitAndFinishRecovery(db, leases, adopted);
+  co_await WaitAndFinishRecovery(db, coordination, adopted);
 }
 
-Task<void> ResumePendingRecovery(kv::Db* db, coord::Leases* leases) {
+Task<void> ResumePendingRecovery(kv::Db* db, coord::Coordination* coordination) {
   for (;;) {
     co_await Sleep(kPendingRecoveryWaitNs);
     // Failures are normal while the cluster starts.
     const kv::KvResult<kv::Timestamp> pending = co_await ReadPendingRecovery(db);
     if (!pending.has_value()) continue;
-    if (!pending->empty()) co_await WaitAndFinishRecovery(db, leases, *pending);
+    if (!pending->empty()) co_await WaitAndFinishRecovery(db, coordination, *pending);
     co_return;
   }
 }

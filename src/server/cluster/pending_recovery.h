@@ -5,10 +5,10 @@
 // step deletes the key. If that step does not come, the node that has adopted a range last does its
 // work, or any node that starts.
 //
-// `db` and `leases` outlive the tasks.
+// `db` and `coordination` outlive the tasks.
 #pragma once
 
-#include "coord/leases.h"
+#include "coord/coordination.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
@@ -19,11 +19,12 @@ inline kv::Key PendingRecoveryKey() {
   return kv::keys::Setting("pending_recovery");
 }
 
-// Skips the lost ids, releases all named locks, and begins a history epoch.
-Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db, coord::Leases* leases);
+// Skips the lost ids, revokes outdated leases, and begins a history epoch.
+Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db, coord::Coordination* coordination);
 
 // These two retry until the recovery is finished, or another adoption has taken it over.
-Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Leases* leases, kv::Timestamp adopted);
-Task<void> ResumePendingRecovery(kv::Db* db, coord::Leases* leases);
+Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Coordination* coordination,
+                                       kv::Timestamp adopted);
+Task<void> ResumePendingRecovery(kv::Db* db, coord::Coordination* coordination);
 
 }  // namespace steno::server

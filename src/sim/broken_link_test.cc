@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <string>
 
 #include "base/cluster_format.h"
 #include "sim/three_nodes_test_util.h"
@@ -78,6 +79,37 @@ TEST_F(BrokenLink, IsNotAssumedIfANodeReturns) {
     }
   }
 }
+
+// The parameter says whether the leaseholder cannot send, or cannot receive.
+class OneWayNode : public BrokenLink, public testing::WithParamInterface<bool> {
+ protected:
+  // In virtual time.
+  static constexpr int64_t kStallNsMax = 5 * kNsPerSecond;
+
+  void CutLeaseholder() {
+    for (const int n : cluster_.members()) GetParam() ? Cut(leaseholder_, n) : Cut(n, leaseholder_);
+  }
+};
+
+TEST_P(OneWayNode, StallsAClientOnceForAllItsRanges) {
+  Sql(0, "CREATE TABLE r (id int PRIMARY KEY, n int); INSERT INTO r SELECT generate_series(0, 8)");
+  Sql(0, "ALTER TABLE r SPLIT AT VALUES (1), (2), (3), (4), (5), (6), (7), (8)");
+  Wait(30 * kNsPerSecond);
+  const auto update_each = [this] {
+    for (int id = 0; id <= 8; ++id) {
+      EXPECT_EQ(Sql(gateway_, "UPDATE r SET n = 1 WHERE id = " + std::to_string(id)), "UPDATE 1");
+    }
+  };
+  update_each();
+  CutLeaseholder();
+  const int64_t began_ns = scheduler_.now_ns();
+  update_each();
+  EXPECT_LT(scheduler_.now_ns() - began_ns, kStallNsMax);
+  network_.MendAll();
+  ExpectAllNodesServe(0);
+}
+
+INSTANTIATE_TEST_SUITE_P(Both, OneWayNode, testing::Bool());
 
 class BrokenLinkBeforeFormat8 : public BrokenLink {
  protected:

@@ -95,6 +95,7 @@ kv::ClusterFormat HighestFormatOf(uint8_t abilities) {
 // A single silence, as for a restart, is not flapping.
 void NotePing(int64_t now_ns, PeerStatus* peer) {
   constexpr int64_t kFlappingNs = 30'000'000'000;
+  ++peer->unanswered_pings;
   const int64_t previous_ns = std::exchange(peer->pinged_ns, now_ns);
   if (peer->last_heard_ns == 0 || peer->last_heard_ns >= previous_ns) return;
   const int64_t missed_ns = std::exchange(peer->missed_ping_ns, now_ns);
@@ -268,7 +269,7 @@ void Messenger::SendCalls() {
   }
   const kv::SendTogether together;
   for (UnsentCall& call : calls) {
-    if (IsGivenUp(call.to) || !SendSmallFirst(call.to, std::move(call.frame))) {
+    if (!AdmitCall(call.to) || !SendSmallFirst(call.to, std::move(call.frame))) {
       EndCall(call.id, Refused("the node is not reachable"));
     }
   }
@@ -447,9 +448,12 @@ bool Messenger::OnResponse(kv::NodeId from, std::string_view body) {
   if (absl::Status status = clock_->Update(kv::Timestamp(now)); !status.ok()) {
     response.result = kv::Refusal(kv::Ambiguous{"clock: " + std::string(status.message())});
   }
-  if (impatient_) {
+  {
     absl::MutexLock lock(&mu_);
-    if (const auto peer = peers_.find(from); peer != peers_.end()) NoteSign(&peer->second);
+    if (const auto peer = peers_.find(from); peer != peers_.end()) {
+      peer->second.unanswered_pings = 0;
+      if (impatient_) NoteSign(&peer->second);
+    }
   }
   EndCall(id, std::move(response));
   return true;
@@ -497,6 +501,7 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
   peer.last_heard_ns = now_ns;
+  peer.unanswered_pings = 0;
   NoteSign(&peer);
   peer.state = DecodeState(state);
   peer.reads_bundles = (state & kReadsBundles) != 0;
@@ -585,10 +590,7 @@ void Messenger::Heartbeat() {
     absl::MutexLock lock(&mu_);
     for (auto& [peer, status] : peers_) {
       NotePing(now_ns, &status);
-      ByteWriter w(NewFrame(kPing));
-      w.U64(static_cast<uint64_t>(now_ns));
-      w.U64(clock_->Latest().raw());
-      frames.emplace_back(peer, w.Take());
+      frames.emplace_back(peer, PingFrame(now_ns));
       if (reads_from.empty()) continue;
       ByteWriter reads(NewFrame(kReadsFrom));
       reads.U64(reads_from.raw());
@@ -613,50 +615,18 @@ void Messenger::Heartbeat() {
     transport_->Send(peer, kv::Urgency::kUrgent, std::move(frame));
   }
   GiveUp([now_ns](const auto& call) { return now_ns - call.last_sign_ns >= kSilenceNs; });
+  GiveUpUnresponsivePeers();
   if (impatient_) {
     executor_->PostAfter(kPongPatienceNs, [this, now_ns] { GiveUpSilentPeers(now_ns); });
   }
   executor_->PostAfter(kPingIntervalNs, [this] { Heartbeat(); });
 }
 
-void Messenger::NoteSign(PeerStatus* peer) const {
-  peer->last_sign_ns = clock_->clock().MonotonicNs();
-  peer->is_given_up = false;
-}
-
-bool Messenger::IsGivenUp(kv::NodeId peer) const {
-  if (!impatient_) return false;
-  absl::MutexLock lock(&mu_);
-  const auto found = peers_.find(peer);
-  return found != peers_.end() && found->second.is_given_up;
-}
-
-void Messenger::GiveUpSilentPeers(int64_t pinged_ns) {
-  std::vector<kv::NodeId> silent;
-  {
-    absl::MutexLock lock(&mu_);
-    for (auto& [peer, status] : peers_) {
-      if (status.pinged_ns != pinged_ns || status.last_sign_ns >= pinged_ns) continue;
-      status.is_given_up = true;
-      silent.push_back(peer);
-    }
-  }
-  if (silent.empty()) return;
-  GiveUp([&silent](const auto& call) { return std::ranges::count(silent, call.to) > 0; });
-}
-
-void Messenger::GiveUp(absl::FunctionRef<bool(const PendingCall&)> hopeless) {
-  // By id, so that a simulated run repeats.
-  std::map<uint64_t, Promise<CallResult>> given_up;
-  {
-    absl::MutexLock lock(&mu_);
-    absl::erase_if(calls_, [&](const auto& call) {
-      if (!hopeless(call.second)) return false;
-      given_up.emplace(call.first, call.second.promise);
-      return true;
-    });
-  }
-  for (const auto& [id, promise] : given_up) promise.Set(std::nullopt);
+std::string Messenger::PingFrame(int64_t now_ns) const {
+  ByteWriter w(NewFrame(kPing));
+  w.U64(static_cast<uint64_t>(now_ns));
+  w.U64(clock_->Latest().raw());
+  return w.Take();
 }
 
 std::map<kv::NodeId, PeerStatus> Messenger::Peers() const {

@@ -10,6 +10,8 @@
 // kSilenceNs, or whose peer the transport has lost, is given up with nullopt: no answer, nothing
 // known about its effect. A lost region may close no connection, so with SetImpatient a peer is
 // also given up if it leaves a ping unanswered for kPongPatienceNs, until it is heard again.
+// In any case a peer that has answered nothing for two pings is unresponsive: its calls end, and
+// new ones are refused until it answers. Otherwise each range that it led would cost another wait.
 //
 // Every request and response carries its sender's hybrid time, which the receiver's clock takes in.
 // A node whose own clock is bad tells no time (zero): a little too much of it would be taken in.
@@ -110,6 +112,8 @@ struct MessengerHandlers {
   std::function<void(kv::NodeId from, std::string update)> on_closed_update;
   // See read_lease_broker.h. May be empty.
   std::function<void(kv::NodeId from, std::string message)> on_read_lease;
+  // Called once a second for an unresponsive peer. May be empty.
+  std::function<void(kv::NodeId peer)> on_unresponsive;
   // This node's state, for its pings. May be empty.
   std::function<NodeState()> own_state;
   // No transaction of this node reads below it, now or later. May be empty.
@@ -139,6 +143,10 @@ struct PeerStatus {
   kv::NodeId via;                     // the node that forwards frames to it, if any
   int64_t last_sign_ns = 0;           // of a pong, a report or a reply
   bool is_given_up = false;           // see Messenger::SetImpatient
+  int64_t unanswered_pings = 0;       // sent since its last pong or reply
+  int64_t probe_ns = INT64_MIN;       // no extra ping before then
+  // The last ping may still be in flight. Pings are counted, because this node may have paused.
+  bool IsUnresponsive() const { return unanswered_pings > 2; }
   // Whether to give it data.
   bool CanTakeWrites() const {
     return alive && !state.disk_full && !state.draining && !state.damaged;
@@ -255,7 +263,10 @@ class Messenger {
   bool OnSnapshotAck(kv::NodeId from, std::string_view body);
   void Heartbeat();
   void NoteSign(PeerStatus* peer) const;
-  bool IsGivenUp(kv::NodeId peer) const;
+  std::string PingFrame(int64_t now_ns) const;
+  // Pings a peer for which it returns false, so that the caller's retry finds it if it is back.
+  bool AdmitCall(kv::NodeId peer);
+  void GiveUpUnresponsivePeers();
   void GiveUpSilentPeers(int64_t pinged_ns);
   void GiveUp(absl::FunctionRef<bool(const PendingCall&)> hopeless);
 

@@ -77,16 +77,20 @@ void Inquiries::SetHandler(Handler handler) {
   });
 }
 
+void Inquiries::GiveUp(kv::NodeId peer) {
+  std::vector<uint64_t> hopeless;
+  {
+    absl::MutexLock lock(&mu_);
+    for (const auto& [id, asked] : asked_) {
+      if (asked.node == peer) hopeless.push_back(id);
+    }
+  }
+  for (const uint64_t id : hopeless) End(id, std::nullopt);
+}
+
 void Inquiries::SetLostHandler(LostHandler handler) {
   transport_->SetLostHandler([this, handler = std::move(handler)](kv::NodeId peer) {
-    std::vector<uint64_t> hopeless;
-    {
-      absl::MutexLock lock(&mu_);
-      for (const auto& [id, asked] : asked_) {
-        if (asked.node == peer) hopeless.push_back(id);
-      }
-    }
-    for (const uint64_t id : hopeless) End(id, std::nullopt);
+    GiveUp(peer);
     handler(peer);
   });
 }

@@ -42,6 +42,8 @@ class Inquiries final : public kv::Transport {
   // `unsent`: what it gives where the question did not go out.
   Future<Answer> Ask(kv::NodeId to, std::string_view question, int64_t patience_ns = kPatienceNs,
                      Answer unsent = std::nullopt) ABSL_LOCKS_EXCLUDED(mu_);
+  // Ends the open questions to `peer` without an answer.
+  void GiveUp(kv::NodeId peer) ABSL_LOCKS_EXCLUDED(mu_);
 
   void SetHandler(Handler handler) override;
   void SetLostHandler(LostHandler handler) override;

@@ -46,6 +46,7 @@ struct ClusterOptions {
                           .keep_log_bytes_max = 32 << 10,
                           .keep_live_log_bytes_max = 64 << 10,
                           .home_stable_ns = 5'000'000'000,
+                          .impairment_samples = 6,
                           .gc = {.trigger = {.versions = 20, .share = 0},
                                  .piece_versions = 20,
                                  .piece_keys = 20,

@@ -65,7 +65,8 @@ constexpr uint8_t kTraces = 8;
 constexpr uint8_t kPlacement = 16;
 constexpr uint8_t kBoundRoutines = 32;
 // In the same byte, because that of a pong is full.
-constexpr uint8_t kDiskSlow = 64;
+constexpr uint8_t kDeclinesLeases = 64;
+constexpr uint8_t kStrained = 128;
 // What a range counts for in the sum that stands there for what the sender leads.
 constexpr uint64_t kRangeBurden = 100;
 
@@ -95,6 +96,10 @@ kv::ClusterFormat HighestFormatOf(uint8_t abilities) {
 // A single silence, as for a restart, is not flapping.
 void NotePing(int64_t now_ns, PeerStatus* peer) {
   constexpr int64_t kFlappingNs = 30'000'000'000;
+  const bool was_timely = std::exchange(peer->has_timely_pong, false);
+  if (peer->last_heard_ns != 0 && peer->unanswered_pings <= 1) {
+    peer->late_pongs = peer->late_pongs << 1 | (was_timely ? 0 : 1);
+  }
   ++peer->unanswered_pings;
   const int64_t previous_ns = std::exchange(peer->pinged_ns, now_ns);
   if (peer->last_heard_ns == 0 || peer->last_heard_ns >= previous_ns) return;
@@ -102,6 +107,16 @@ void NotePing(int64_t now_ns, PeerStatus* peer) {
   if (missed_ns != 0 && peer->last_heard_ns >= missed_ns && now_ns - missed_ns < kFlappingNs) {
     peer->flaps_until_ns = now_ns + kFlappingNs;
   }
+}
+
+void NoteRoundTrip(int64_t rtt_us, PeerStatus* peer) {
+  // TCP turns a lost packet into a delay of at least its retransmission timeout.
+  constexpr int64_t kRetransmissionUs = 200'000;
+  // So that a longer route becomes the usual one.
+  constexpr int64_t kRiseUs = 2'000;
+  const int64_t usual_us = peer->usual_round_trip_us.value_or(rtt_us);
+  if (rtt_us < usual_us + kRetransmissionUs) peer->has_timely_pong = true;
+  peer->usual_round_trip_us = std::min(rtt_us, usual_us + kRiseUs);
 }
 
 bool IsFrameOf(Kind kind, std::string_view frame) {
@@ -502,6 +517,7 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   PeerStatus& peer = peers_[from];
   peer.last_heard_ns = now_ns;
   peer.unanswered_pings = 0;
+  NoteRoundTrip(rtt_us, &peer);
   NoteSign(&peer);
   peer.state = DecodeState(state);
   peer.reads_bundles = (state & kReadsBundles) != 0;
@@ -546,7 +562,8 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
   peer.reads_commit_news = (abilities & kCommitNews) != 0;
   peer.reads_newest_format = format == static_cast<uint64_t>(kNewestFormat);
-  peer.disk_slow = (abilities & kDiskSlow) != 0;
+  peer.declines_leases = (abilities & kDeclinesLeases) != 0;
+  peer.strained = (abilities & kStrained) != 0;
   if (has_burden && burden >= load) {
     peer.leads = {.ranges = static_cast<uint32_t>((burden - load) / kRangeBurden),
                   .load = static_cast<uint32_t>(load)};
@@ -595,7 +612,7 @@ void Messenger::Heartbeat() {
       ByteWriter reads(NewFrame(kReadsFrom));
       reads.U64(reads_from.raw());
       reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement | kBoundRoutines |
-               (state.disk_slow ? kDiskSlow : 0));
+               (state.declines_leases ? kDeclinesLeases : 0) | (state.strained ? kStrained : 0));
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
       reads.Varint(static_cast<uint64_t>(kNewestFormat));

@@ -93,7 +93,12 @@ struct NodeState {
   bool damaged = false;    // data is lost on its disk; see damage_watch.h
   bool clock_bad = false;  // cannot be relied on, or not yet after a restart
   cluster::Share leads;    // told by ReadsFrom
-  bool disk_slow = false;  // told by ReadsFrom
+  // These two are told by ReadsFrom too; see PeerStatus.
+  bool declines_leases = false;
+  bool strained = false;
+  // These two are only for operators; see policies/impairment.h.
+  bool disk_slow = false;
+  std::vector<kv::NodeId> lossy_peers = {};
   friend bool operator==(const NodeState&, const NodeState&) = default;
 };
 
@@ -133,7 +138,13 @@ struct PeerStatus {
   bool reads_commit_news = false;       // CommittedRequest
   bool reads_newest_format = false;     // of kv/api/cluster_formats.h
   std::optional<cluster::Share> leads;  // as it said last
-  bool disk_slow = false;               // it may not persist its vote before an election times out
+  // It sheds its leases, or may not persist its vote before an election times out.
+  bool declines_leases = false;
+  bool strained = false;  // see Impairment::is_strained
+  // A bit for each ping, the newest lowest: its pong was late or lost. An outage counts once.
+  uint64_t late_pongs = 0;
+  bool has_timely_pong = false;  // for the last ping
+  std::optional<int64_t> usual_round_trip_us;
   int64_t pinged_ns = 0;
   int64_t missed_ping_ns = 0;         // when one was last found unanswered; 0: never
   int64_t flaps_until_ns = 0;         // it has fallen silent repeatedly, and is likely to again

@@ -308,7 +308,10 @@ void Store::Maintain() {
   for (const auto& [range, measure] : measures) Visit(range, measure);
   lifecycle_.DeleteRemains();
   const auto sync = [this](kv::RangeId range) { quiescer_.Sync(&replicas_.RecordOf(range)); };
-  balancer_.ReturnLeases(sync, [this](kv::RangeId id) { quiescer_.Wake(&replicas_.RecordOf(id)); });
+  const auto wake = [this](kv::RangeId range) { quiescer_.Wake(&replicas_.RecordOf(range)); };
+  balancer_.ReturnLeases(sync, wake);
+  health_.PollImpairment();
+  balancer_.ShedLeases(sync, wake);
   balancer_.SpreadLeaders(sync);
 }
 

@@ -37,14 +37,16 @@ class HeldRunner : public BlockingRunner {
       if (*held_) return Run(std::move(blocking), std::move(done));
       blocking();
       // Others see what it did before its caller hears of it.
-      time_->At(life_, kMs, std::move(done));
+      time_->At(life_, delay_ms_ * kMs, std::move(done));
     });
   }
+  void set_delay_ms(int64_t ms) { delay_ms_ = ms; }
 
  private:
   VirtualTime* const time_;
   const VirtualTime::Life life_;
   const bool* const held_;
+  int64_t delay_ms_ = 1;
 };
 
 struct GroupOptions {
@@ -95,6 +97,7 @@ class StoreGroup {
   void HoldApplier(int n, bool held) { nodes_.at(n)->applier_held = held; }
   // While held, nothing gets into the node's log.
   void HoldLog(int n, bool held) { nodes_.at(n)->log_held = held; }
+  void SetLogDelay(int n, int64_t ms) { nodes_.at(n)->life->log_writer->set_delay_ms(ms); }
   // What the disk has left; the reserve is kReserveBytes.
   static constexpr int64_t kReserveBytes = 1000;
   void SetFreeBytes(int n, int64_t bytes) { nodes_.at(n)->free_bytes = bytes; }

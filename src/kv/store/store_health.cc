@@ -140,6 +140,25 @@ size_t StoreHealth::CountPeersWithLostEntries() const {
   return count;
 }
 
+bool StoreHealth::IsLogSlow() const {
+  // Two such writes in a row, the one in progress and that of a vote, take an election timeout.
+  constexpr int64_t kSlowLogWriteNs = 375'000'000;
+  return clock_bound_.WriteLatencyNs() > kSlowLogWriteNs;
+}
+
+void StoreHealth::PollImpairment() {
+  constexpr int64_t kImpairedWriteNs = 200'000'000;
+  const bool shed = impairment_.sheds_leases();
+  impairment_.Sample(clock_bound_.WriteLatencyNs() > kImpairedWriteNs, options_.messenger->Peers());
+  if (impairment_.sheds_leases() == shed) return;
+  if (shed) {
+    LOG_INFO("store: the node takes leases again");
+  } else {
+    LOG_WARN("store: the node sheds its leases, because its {}",
+             impairment_.has_slow_disk() ? "disk is slow" : "links are lossy");
+  }
+}
+
 void StoreHealth::PollDiskSpace() {
   if (!disk_space_.Poll()) return;
   LOG_WARN("store: {} free_bytes={}",

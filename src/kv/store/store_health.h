@@ -10,6 +10,7 @@
 #include "kv/store/clock_bound.h"
 #include "kv/store/damage_watch.h"
 #include "kv/store/disk_space.h"
+#include "kv/store/policies/impairment.h"
 #include "kv/store/replicas/replica_set.h"
 #include "kv/store/store_options.h"
 
@@ -34,6 +35,11 @@ class StoreHealth {
   void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();
+  // Whether the log's latest write was too slow for an election.
+  bool IsLogSlow() const;
+  // About once a second.
+  void PollImpairment();
+  const Impairment& impairment() const { return impairment_; }
 
   // `peer` has lost Raft entries that it had acknowledged. These two are thread-safe.
   void NoteLostEntries(kv::NodeId peer) ABSL_LOCKS_EXCLUDED(mu_);
@@ -57,6 +63,7 @@ class StoreHealth {
   ClockBound clock_bound_;
   DiskSpace disk_space_;
   DamageWatch damage_watch_;
+  Impairment impairment_{options_.tuning.impairment_samples};
   // Whether no range here has another voter. Kept up to date only while the data is suspect.
   bool has_only_copy_ = false;
   // Whether this node is the only voter of the first range, so that it may have no peer to ask.

@@ -14,8 +14,6 @@ constexpr int64_t kBusyPeriodNsMax = 2'000'000'000;
 constexpr int64_t kCalmPeriodPerReplicaNs = 5'000'000;
 // Until a follower's silence, or its return, shows in all views.
 constexpr int64_t kCalmAfterNs = 5'000'000'000;
-// Two such writes in a row, the one in progress and that of a vote, take an election timeout.
-constexpr int64_t kSlowLogWriteNs = 375'000'000;
 
 }  // namespace
 
@@ -69,7 +67,11 @@ void Survey::Tick(const ClusterView& cluster) {
   if (IsDue(cluster)) Pass(cluster);
   StoreHealth& health = parts_.health;
   state_.disk_full = health.disk_space().full();
-  state_.disk_slow = health.clock_bound().WriteLatencyNs() > kSlowLogWriteNs;
+  const Impairment& impairment = health.impairment();
+  state_.declines_leases = health.IsLogSlow() || impairment.sheds_leases();
+  state_.strained = impairment.is_strained();
+  state_.disk_slow = impairment.has_slow_disk();
+  state_.lossy_peers = impairment.lossy_peers();
   state_.draining = health.draining();
   state_.damaged = health.damage_watch().damaged();
   state_.clock_bad = !health.CheckServing().ok();

@@ -50,6 +50,8 @@ struct Tuning {
   int64_t quiesce_after_ns = 1'000'000'000;
   // How long a voter that has failed must be current before a lease returns home to it.
   int64_t home_stable_ns = 60'000'000'000;
+  // Over how many seconds a node judges its disk and links (policies/impairment.h); 1 to 64.
+  int impairment_samples = 32;
   // See range::ReadLeases. A node asks for one if it reads the range so often in a second.
   int64_t read_lease_quiet_ns = range::kReadLeaseQuietNs;
   int64_t read_lease_reads_min = 16;

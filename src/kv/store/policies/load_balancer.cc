@@ -35,7 +35,7 @@ constexpr uint32_t kRequestsToStay = 3;
 // A node with a full disk could lead, but would refuse writes and give the lease back.
 // One with a slow disk would leave the range without a leader until another node is elected.
 bool WantsLeases(const PeerStatus& peer) {
-  return peer.MayLead() && peer.CanTakeWrites() && !peer.disk_slow;
+  return peer.MayLead() && peer.CanTakeWrites() && !peer.declines_leases;
 }
 
 bool IsCommit(const kv::Request& request) {
@@ -50,8 +50,12 @@ class WillingNodes {
     const int64_t now_ns = parts.NowNs();
     nodes_[parts.options.node].region = kv::RegionOf(parts.options.locality);
     for (const auto& [peer, status] : peers_) {
-      // Each of its silences would cost the ranges that it leads a failover.
-      const bool is_willing = WantsLeases(status) && now_ns >= status.flaps_until_ns;
+      // Each of its silences would cost the ranges that it leads a failover. To a node with lossy
+      // links all peers seem to flap, so it relies on their own reports.
+      const bool is_steady = parts.health.impairment().sheds_leases()
+                                 ? IsUnstrained(status)
+                                 : now_ns >= status.flaps_until_ns;
+      const bool is_willing = WantsLeases(status) && is_steady;
       nodes_[peer] = {.may_lead = is_willing, .takes_writes = is_willing, .region = status.region};
     }
   }
@@ -77,6 +81,15 @@ class WillingNodes {
 // A transfer would restart the snapshot of a move.
 bool MayTransferFreely(range::Replica* replica, const range::RangeView& view) {
   return replica->ServesNow() && !view.joint && replica->descriptor().FindLearner() == nullptr;
+}
+
+// Returns the target that leads the fewest ranges, and counts one more for it.
+kv::NodeId AssignToLeastBusy(const std::vector<kv::NodeId>& targets,
+                             std::map<kv::NodeId, cluster::Share>* shares) {
+  const kv::NodeId to =
+      std::ranges::min(targets, {}, [shares](kv::NodeId node) { return (*shares)[node].ranges; });
+  ++(*shares)[to].ranges;
+  return to;
 }
 
 }  // namespace
@@ -200,14 +213,33 @@ void LoadBalancer::ReturnLeases(absl::FunctionRef<void(kv::RangeId)> sync,
     const std::vector<kv::NodeId> targets = home_leases_.Observe(view, now_ns, *nodes);
     if (targets.empty() || transfers == kHandOversMax) continue;
     if (view.transfers_leadership || !MayTransferFreely(replica, view)) continue;
-    const kv::NodeId to =
-        std::ranges::min(targets, {}, [&shares](kv::NodeId node) { return shares[node].ranges; });
+    const kv::NodeId to = AssignToLeastBusy(targets, &shares);
     // The transfer needs ticks if it has to recall read leases.
     wake(range);
     replica->GiveLeadershipAway(range::TransferReason::kReturnHome, to);
     home_leases_.NoteTransfer(range, now_ns);
-    ++shares[to].ranges;
     ++transfers;
+  }
+  if (transfers > 0) PauseTransfers();
+}
+
+void LoadBalancer::ShedLeases(absl::FunctionRef<void(kv::RangeId)> sync,
+                              absl::FunctionRef<void(kv::RangeId)> wake) {
+  const int64_t now_ns = parts_.NowNs();
+  if (!parts_.health.impairment().sheds_leases() || now_ns < next_transfer_ns_) return;
+  const WillingNodes nodes(parts_);
+  std::map<kv::NodeId, cluster::Share> shares = nodes.Shares();
+  size_t transfers = 0;
+  for (range::Replica* replica : parts_.replicas.all()) {
+    sync(replica->range());
+    const range::RangeView view = replica->View();
+    if (view.transfers_leadership || !MayTransferFreely(replica, view)) continue;
+    const auto targets = range::LeaseTargets(view, range::TransferReason::kBalance, now_ns, nodes);
+    if (targets.empty()) continue;
+    wake(replica->range());
+    replica->GiveLeadershipAway(range::TransferReason::kBalance,
+                                AssignToLeastBusy(targets, &shares));
+    if (++transfers == kHandOversMax) break;
   }
   if (transfers > 0) PauseTransfers();
 }

@@ -39,7 +39,7 @@ class LoadBalancer {
   std::vector<kv::RangeId> RangesInUse();
 
   // About once a second: Tick() for each range that this node serves, Forget() for the others, and
-  // then ReturnLeases() and SpreadLeaders().
+  // then ReturnLeases(), ShedLeases() and SpreadLeaders().
   void Tick(const range::Replica& replica);
   void Forget(kv::RangeId range);
   // Call it before the range's replica is removed.
@@ -49,6 +49,9 @@ class LoadBalancer {
   // Transfers leases to their homes. `wake` ends the quiescence of a replica.
   void ReturnLeases(absl::FunctionRef<void(kv::RangeId)> sync,
                     absl::FunctionRef<void(kv::RangeId)> wake);
+  // Transfers leases to sound nodes if this one is impaired (impairment.h). None leaves its home.
+  void ShedLeases(absl::FunctionRef<void(kv::RangeId)> sync,
+                  absl::FunctionRef<void(kv::RangeId)> wake);
   // Pauses transfers, because what this node leads has just changed.
   void PauseTransfers();
   // Transfers leadership to a node that has space, if this node's disk is full.

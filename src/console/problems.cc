@@ -200,6 +200,15 @@ void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int6
         "Schedules follow that time, and no node can join. Correct the clock, "
         "or if it is correct, run steno debug resume-time");
   }
+  if (node.Get("steno_store_disk_slow") > 0) {
+    add(Severity::kWarning, "has a slow disk", "Check the disk, and what else uses it");
+  }
+  if (const double peers = node.Get("steno_peers_lossy"); peers > 0) {
+    add(Severity::kWarning,
+        fmt::format("has a lossy or congested link to node {:.0f}{}",
+                    node.Get("steno_peers_lossy_first_id"), peers > 1 ? " and others" : ""),
+        "Check the network and the load at both ends. To see all such links: steno node status");
+  }
   if (node.Get("steno_peers_relayed") > 0) {
     add(Severity::kWarning, "reaches another node only through a third one",
         "Its log names the peer. Repair the network between the two");

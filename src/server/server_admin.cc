@@ -229,6 +229,11 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
   }
   report.not_serving = StoreFault();
   if (report.not_serving.empty()) report.not_serving = std::string(node_->CheckHealth().message());
+  const store::NodeState state = node_->store().state();
+  if (state.disk_slow) report.warnings.emplace_back("has a slow disk");
+  for (const kv::NodeId peer : state.lossy_peers) {
+    report.warnings.push_back(absl::StrCat("has a lossy or congested link to node ", peer.value()));
+  }
   report.locality = options_.locality;
   report.has_planner = node_->registry().enabled();
   const kv::NodeRecords records = node_->registry().records().value_or(kv::NodeRecords());

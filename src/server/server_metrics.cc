@@ -292,6 +292,15 @@ struct NodeGauge {
 constexpr NodeGauge kProblemGauges[] = {
     {"steno_store_damaged", "1 if data is lost on the node's disk, and not yet replaced.",
      [](Node& node) { return node.store().state().damaged ? 1.0 : 0.0; }},
+    {"steno_store_disk_slow", "1 if most recent writes of the Raft log have taken over 200 ms.",
+     [](Node& node) { return node.store().state().disk_slow ? 1.0 : 0.0; }},
+    {"steno_peers_lossy", "Running peers whose answers to pings are often late or lost.",
+     [](Node& node) { return static_cast<double>(node.store().state().lossy_peers.size()); }},
+    {"steno_peers_lossy_first_id", "The lowest node id among steno_peers_lossy, or 0.",
+     [](Node& node) {
+       const std::vector<kv::NodeId> peers = node.store().state().lossy_peers;
+       return peers.empty() ? 0.0 : static_cast<double>(peers[0].value());
+     }},
     {"steno_peers_relayed", "Peers that the node reaches only through a third node.",
      [](Node& node) { return static_cast<double>(node.relayed_peers()); }},
     {"steno_peers_lost_entries",

@@ -103,6 +103,16 @@ void WarnOfOpenPorts(const ClusterView& cluster) {
       open.c_str());
 }
 
+// These leave the exit code alone, because scripts wait for it before they restart such a node.
+void PrintNodeWarnings(const ClusterView& cluster) {
+  for (const NodeView& node : cluster.nodes) {
+    if (!node.report.ok()) continue;
+    for (const std::string& warning : node.report->warnings) {
+      std::printf("Warning: node %u %s\n", node.node.value(), warning.c_str());
+    }
+  }
+}
+
 int Status(const HostFlags& flags, bool lists_ranges) {
   auto cluster = AskCluster(flags.host, flags.certificates());
   if (!cluster.ok()) return Fail(flags, cluster.status());
@@ -125,6 +135,7 @@ int Status(const HostFlags& flags, bool lists_ranges) {
     }
   }
   if (flags.insecure) WarnOfOpenPorts(*cluster);
+  PrintNodeWarnings(*cluster);
   for (const std::string& problem : problems) std::printf("! %s\n", problem.c_str());
   return problems.empty() ? 0 : kExitFailed;
 }

@@ -30,6 +30,7 @@ void ToProto(const StatusReport& from, v1::StatusResponse* to) {
   to->set_locality(from.locality);
   to->set_has_planner(from.has_planner);
   for (kv::NodeId node : from.decommissioning) to->add_decommissioning(node.value());
+  for (const std::string& warning : from.warnings) to->add_warnings(warning);
   for (const PeerReport& peer : from.peers) {
     v1::PeerStatus* out = to->add_peers();
     ToProto(peer.address, out->mutable_address());
@@ -69,6 +70,7 @@ StatusReport FromProto(const v1::StatusResponse& from) {
   to.locality = from.locality();
   to.has_planner = from.has_planner();
   for (uint32_t node : from.decommissioning()) to.decommissioning.emplace_back(node);
+  to.warnings.assign(from.warnings().begin(), from.warnings().end());
   for (const v1::PeerStatus& peer : from.peers()) {
     to.peers.push_back({.address = FromProto(peer.address()),
                         .alive = peer.alive(),

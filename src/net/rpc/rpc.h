@@ -141,6 +141,7 @@ struct StatusReport {
   std::string locality;
   bool has_planner = false;
   std::vector<kv::NodeId> decommissioning;
+  std::vector<std::string> warnings;
 };
 // One step of `steno debug recover`; see rpc.proto.
 struct RecoverStep {

@@ -119,7 +119,13 @@ absl::StatusOr<std::optional<kv::Key>> FirstPresent(const storage::Reader& reade
 absl::StatusOr<GarbageResult> CollectGarbage(const storage::Reader& reader,
                                              storage::WriteBatch* batch, const kv::Span& span,
                                              const GarbageOptions& options) {
+  // A removal repeats its key, and the batch becomes one Raft command.
+  constexpr size_t kRemovalBytesMax = 1 << 20;
+  const size_t bytes_max = batch->bytes() + kRemovalBytesMax;
   GarbageResult result;
+  const auto is_full = [&] {
+    return result.removed_versions >= options.max_versions || batch->bytes() >= bytes_max;
+  };
   const auto remove = [&](KeyView key, Timestamp ts, size_t bytes) {
     batch->Delete(Cf::kData, storage::EncodeMvccKey(key, ts));
     ++result.removed_versions;
@@ -138,11 +144,11 @@ absl::StatusOr<GarbageResult> CollectGarbage(const storage::Reader& reader,
     const bool deleted = IsTombstone(cursor.bytes());
     const Timestamp shadow = cursor.ts();
     for (cursor.NextVersion(); cursor.OnVersion(); cursor.NextVersion()) {
-      if (result.removed_versions >= options.max_versions) break;
+      if (is_full()) break;
       remove(cursor.key(), cursor.ts(), cursor.bytes().size());
     }
     // The tombstone goes last: before, it would bare what it hides.
-    if (deleted && !cursor.OnVersion() && result.removed_versions < options.max_versions) {
+    if (deleted && !cursor.OnVersion() && !is_full()) {
       remove(cursor.key(), shadow, 1);
     } else if (deleted || cursor.OnVersion()) {
       result.resume = kv::Key(cursor.key());

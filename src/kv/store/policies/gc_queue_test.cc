@@ -91,6 +91,21 @@ TEST(GcQueue, RemovesWhatIsOldOnEveryReplica) {
   EXPECT_EQ(group.Status(leader)->last_index, last_index);
 }
 
+TEST(GcQueue, RemovesLongKeysInCommandsThatFitIntoAFrame) {
+  GroupOptions options = Collecting(3);
+  options.tuning.gc.piece_versions = GcOptions().piece_versions;
+  StoreGroup group(options);
+  ASSERT_TRUE(group.WaitForVoters(3));
+  for (int n = 1; n <= 3; ++n) group.LimitFrames(n, 2 << 20);
+  // So that all versions become garbage at once.
+  group.SetReadsFrom(1, group.Now(1));
+  for (int i = 0; i < 30; ++i) ASSERT_TRUE(group.Put(std::string(100 << 10, 'k'), "v"));
+  group.time().Run(2 * kTtlMs);
+  group.SetReadsFrom(1, std::nullopt);
+  group.time().Run(kSoonMs);
+  for (int n = 1; n <= 3; ++n) EXPECT_EQ(Versions(group.engine(n)), 2) << n;
+}
+
 TEST(GcQueue, ASplitDividesTheEstimate) {
   GroupOptions options = Collecting(1);
   options.gc_ttl_ms = 100 * kTtlMs;

@@ -117,21 +117,25 @@ void EncloseLongKeys(WriteBatch* batch) {
   }
 }
 
+void LongFileBounds::Count(rocksdb::DB* db) {
+  absl::MutexLock lock(&count_mu_);
+  std::vector<rocksdb::LiveFileMetaData> files;
+  db->GetLiveFilesMetaData(&files);
+  int64_t sum = 0;
+  for (const rocksdb::LiveFileMetaData& file : files) {
+    for (const size_t size : {file.smallestkey.size(), file.largestkey.size()}) {
+      if (size > kPlainKeyBytesMax) sum += static_cast<int64_t>(size);
+    }
+  }
+  bytes_ = sum;
+  has_counted_ = true;
+}
+
 int64_t LongFileBounds::MemoryBytes(rocksdb::DB* db) {
   // Four in the files' metadata, the versions of the tree and a compaction's inputs. The rest is
   // for the bounds of its outputs, which are more, and which the manifest's record copies again.
   constexpr int64_t kCopies = 10;
-  if (stale_.exchange(false)) {
-    std::vector<rocksdb::LiveFileMetaData> files;
-    db->GetLiveFilesMetaData(&files);
-    int64_t sum = 0;
-    for (const rocksdb::LiveFileMetaData& file : files) {
-      for (const size_t size : {file.smallestkey.size(), file.largestkey.size()}) {
-        if (size > kPlainKeyBytesMax) sum += static_cast<int64_t>(size);
-      }
-    }
-    bytes_ = sum;
-  }
+  if (!has_counted_) Count(db);
   return kCopies * bytes_;
 }
 

@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/synchronization/mutex.h"
 #include "kv/storage/write_batch.h"
 
 namespace steno::storage {
@@ -39,16 +40,20 @@ class LongFileBounds final : public rocksdb::EventListener {
   // Returns what RocksDB's copies of them take during a compaction.
   int64_t MemoryBytes(rocksdb::DB* db);
 
-  void OnFlushCompleted(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { stale_ = true; }
-  void OnCompactionCompleted(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
-    stale_ = true;
+  // Flushed files have short bounds.
+  void OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) override {
+    Count(db);
   }
-  void OnExternalFileIngested(rocksdb::DB*, const rocksdb::ExternalFileIngestionInfo&) override {
-    stale_ = true;
+  void OnExternalFileIngested(rocksdb::DB* db, const rocksdb::ExternalFileIngestionInfo&) override {
+    Count(db);
   }
 
  private:
-  std::atomic<bool> stale_ = true;
+  // It visits all files, so it runs on the thread that has changed them.
+  void Count(rocksdb::DB* db);
+
+  absl::Mutex count_mu_;  // keeps an older count from replacing a newer one
+  std::atomic<bool> has_counted_ = false;
   std::atomic<int64_t> bytes_ = 0;
 };
 

@@ -545,6 +545,8 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   if (lead_end_us > static_cast<uint64_t>(hlc::LeadingClock::kEndUsMax)) return false;
   std::string_view region;
   if (!in.empty() && !in.String(&region)) return false;
+  uint8_t long_keys_full = 0;
+  if (!in.empty() && !in.U8(&long_keys_full)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
@@ -555,6 +557,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   NoteFormat(from, static_cast<int64_t>(format));
   PeerStatus& peer = peers_[from];
   NoteSign(&peer);
+  peer.long_keys_full = long_keys_full != 0;
   peer.region = region;
   peer.has_region_now = true;
   peer.reads_from = kv::Timestamp(reads_from);
@@ -618,7 +621,8 @@ void Messenger::Heartbeat() {
       reads.Varint(static_cast<uint64_t>(kNewestFormat));
       reads.Varint(static_cast<uint64_t>(clock_->max_offset_us()));
       reads.Varint(static_cast<uint64_t>(clock_->clock().end_us()));
-      if (!region_.empty()) reads.String(region_);
+      reads.String(region_);
+      reads.U8(state.long_keys_full ? 1 : 0);
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

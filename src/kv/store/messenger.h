@@ -93,7 +93,8 @@ struct NodeState {
   bool damaged = false;    // data is lost on its disk; see damage_watch.h
   bool clock_bad = false;  // cannot be relied on, or not yet after a restart
   cluster::Share leads;    // told by ReadsFrom
-  // These two are told by ReadsFrom too; see PeerStatus.
+  // These three are told by ReadsFrom too; see PeerStatus.
+  bool long_keys_full = false;
   bool declines_leases = false;
   bool strained = false;
   // These two are only for operators; see policies/impairment.h.
@@ -138,6 +139,7 @@ struct PeerStatus {
   bool reads_commit_news = false;       // CommittedRequest
   bool reads_newest_format = false;     // of kv/api/cluster_formats.h
   std::optional<cluster::Share> leads;  // as it said last
+  bool long_keys_full = false;          // see storage::Engine::TakesLongKeys
   // It sheds its leases, or may not persist its vote before an election times out.
   bool declines_leases = false;
   bool strained = false;  // see Impairment::is_strained

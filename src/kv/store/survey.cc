@@ -72,6 +72,7 @@ void Survey::Tick(const ClusterView& cluster) {
   state_.strained = impairment.is_strained();
   state_.disk_slow = impairment.has_slow_disk();
   state_.lossy_peers = impairment.lossy_peers();
+  state_.long_keys_full = !parts_.options.engine->TakesLongKeys();
   state_.draining = health.draining();
   state_.damaged = health.damage_watch().damaged();
   state_.clock_bad = !health.CheckServing().ok();

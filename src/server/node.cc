@@ -384,6 +384,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
     if (auto own = db_->Answer(request)) return done(*std::move(own));
     front_->Execute(std::move(request), std::move(done), from);
   };
+  handlers.on_unresponsive = [this](kv::NodeId peer) { inquiries_.GiveUp(peer); };
   handlers.on_raft = [this](kv::NodeId from, std::vector<store::RaftMessage> messages) {
     store_->OnRaft(from, std::move(messages));
   };

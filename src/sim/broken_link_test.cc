@@ -109,6 +109,26 @@ TEST_P(OneWayNode, StallsAClientOnceForAllItsRanges) {
   ExpectAllNodesServe(0);
 }
 
+TEST_P(OneWayNode, StallsAForwardedEtcdWriteNoLonger) {
+  const auto put = [this] {
+    coord::TxnOp txn;
+    txn.success.emplace_back(coord::PutOp{.key = "/k", .value = "v"});
+    bool done = false;
+    cluster_.node(gateway_).coordination().Submit(txn, [&done](const auto& answer) {
+      EXPECT_TRUE(answer.has_value());
+      done = true;
+    });
+    while (!done) scheduler_.RunNext();
+  };
+  put();
+  Wait(100 * kNsPerMs);
+  CutLeaseholder();
+  const int64_t began_ns = scheduler_.now_ns();
+  put();
+  EXPECT_LT(scheduler_.now_ns() - began_ns, kStallNsMax);
+  EXPECT_EQ(Sql(gateway_, "SELECT version FROM steno.kv"), "2");
+}
+
 INSTANTIATE_TEST_SUITE_P(Both, OneWayNode, testing::Bool());
 
 class BrokenLinkBeforeFormat8 : public BrokenLink {

@@ -100,6 +100,8 @@ class ReplicaHost {
   virtual std::string RegionOf(kv::NodeId node) = 0;
   // Whether `node` is another one that is known to have disk space and to take writes.
   virtual bool TakesWrites(kv::NodeId /*node*/) { return false; }
+  // Whether `node` is another one that runs, and has no memory left for long keys.
+  virtual bool RefusesLongKeys(kv::NodeId /*node*/) { return false; }
 };
 
 }  // namespace steno::range

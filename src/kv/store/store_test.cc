@@ -309,16 +309,20 @@ TEST(Store, WhereAllDisksAreFullTheLeaderStaysAndRefusesCommands) {
   ASSERT_TRUE(PutMany(&group, 5, 10));
 }
 
-TEST(Store, RefusesLongKeysBeyondTheirMemoryButDeletesThem) {
-  StoreGroup group({.nodes = 1});
+// The last node runs out of memory, and the first one leads.
+void ExpectLongKeysRefusedButDeleted(int nodes) {
+  StoreGroup group({.nodes = nodes});
+  ASSERT_TRUE(group.WaitForVoters(nodes));
   ASSERT_TRUE(group.Put("a", "1"));
   const std::string long_key(300 << 10, 'z');
   ASSERT_TRUE(group.Put(long_key, "1"));
   // Until a compaction has made it the last key of a file.
   for (int i = 0; i < 9; ++i) {
     ASSERT_TRUE(group.Put("a", "2"));
-    ASSERT_TRUE(group.FlushEngine(1).ok());
+    group.time().Run(500);
+    ASSERT_TRUE(group.FlushEngine(nodes).ok());
   }
+  group.time().Run(1'100);
   kv::CommitRequest commit{.writes = {{long_key + "2", "2"}}};
   commit.expires_at = kv::Timestamp::FromWall(group.time().clock().WallUs()).Plus(60'000'000);
   const auto refused = group.Execute(1, {9, 9}, commit);
@@ -328,6 +332,14 @@ TEST(Store, RefusesLongKeysBeyondTheirMemoryButDeletesThem) {
   commit.writes = {{long_key, std::nullopt}};
   const auto deleted = group.Execute(1, {9, 10}, commit);
   EXPECT_TRUE(deleted.has_value() && deleted->ok());
+}
+
+TEST(Store, RefusesLongKeysBeyondTheirMemoryButDeletesThem) {
+  ExpectLongKeysRefusedButDeleted(1);
+}
+
+TEST(Store, RefusesLongKeysBeyondTheMemoryOfAFollower) {
+  ExpectLongKeysRefusedButDeleted(3);
 }
 
 TEST(Store, AFollowerWithoutSpaceLetsAppendsFallAndCatchesUpLater) {

@@ -186,10 +186,15 @@ bool Evaluator::ContinueReads(const PendingRequest& pending, ReadBatch* reads) {
 
 std::optional<kv::Refusal> Evaluator::CheckSpace(const PendingRequest& pending) const {
   if (!pending.has_writes()) return std::nullopt;
-  if (AddsLongKeys(pending.first()) && !parts_.options.engine->TakesLongKeys()) {
+  const RangeDescriptor& descriptor = parts_.state.descriptor();
+  // A follower has to apply whatever commits.
+  const auto refuses = [this](const ReplicaDescriptor& other) {
+    return parts_.host().RefusesLongKeys(other.node);
+  };
+  if (AddsLongKeys(pending.first()) && (!parts_.options.engine->TakesLongKeys() ||
+                                        std::ranges::any_of(descriptor.replicas, refuses))) {
     return kv::DiskFull{kv::kNoMemoryForStoredKeys};
   }
-  const RangeDescriptor& descriptor = parts_.state.descriptor();
   if (descriptor.unplaced && AddsRows(pending.first())) {
     return kv::Unavailable{"the range was recovered, and is not within its regions yet"};
   }

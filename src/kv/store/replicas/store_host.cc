@@ -94,4 +94,10 @@ bool StoreHost::TakesWrites(kv::NodeId node) {
   return it != peers.end() && it->second.CanTakeWrites();
 }
 
+bool StoreHost::RefusesLongKeys(kv::NodeId node) {
+  const std::map<kv::NodeId, PeerStatus> peers = options().messenger->Peers();
+  const auto it = peers.find(node);
+  return it != peers.end() && it->second.alive && it->second.long_keys_full;
+}
+
 }  // namespace steno::store

@@ -86,6 +86,7 @@ class StoreHost final : public range::ReplicaHost {
   bool MayLead(kv::NodeId node) override;
   std::string RegionOf(kv::NodeId node) override { return options().messenger->RegionOf(node); }
   bool TakesWrites(kv::NodeId node) override;
+  bool RefusesLongKeys(kv::NodeId node) override;
 
  private:
   void RunOn(BlockingRunner* runner, Work blocking, Work done);

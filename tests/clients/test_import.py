@@ -118,6 +118,9 @@ class ImportTest(unittest.TestCase):
     def test_a_decimal_point_is_no_unit(self) -> None:
         self.assertEqual("(0.50)\n(0.75)\n", self.append("price numeric", "price\n$.50\n$.75\n"))
 
+    def test_the_point_of_an_abbreviation_is_not_decimal(self) -> None:
+        self.assertEqual("(50)\n(75)\n", self.append("price numeric", "price\nруб.50\nруб.75\n"))
+
     def test_quotes_beside_escapes_are_reported(self) -> None:
         self.write("t.tsv", 'id\ttitle\n1\t\\N\n2\t"Heroes"\n')
         self.assertIn("quotes around a field are removed", self.run_import("t.tsv")[1])

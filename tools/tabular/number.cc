@@ -111,6 +111,18 @@ bool IsNotANumber(std::string_view text) {
          text == "-Infinity" || text == "-infinity" || text == "inf" || text == "-inf";
 }
 
+// Whether a point after the text abbreviates a word, as in руб.50, unlike in $.50.
+bool EndsWithNonAsciiLetter(std::string_view text) {
+  constexpr uint32_t kBahtSign = 0xE3F;
+  uint32_t last = 0;
+  while (!text.empty()) {
+    const std::string_view character = utf8::FirstCharacter(text);
+    last = character.size() == 1 ? 0 : utf8::Decode(character);
+    text.remove_prefix(character.size());
+  }
+  return last >= 0xC0 && last < 0x2000 && last != kBahtSign;
+}
+
 }  // namespace
 
 std::optional<Number> ReadNumber(std::string_view text, char decimal) {
@@ -180,7 +192,8 @@ std::optional<Measure> SplitUnit(std::string_view text) {
   constexpr size_t kUnitBytesMax = 8;
   const auto* first = std::find_if(text.begin(), text.end(), IsDigit);
   if (first == text.end()) return std::nullopt;
-  if (first != text.begin() && (first[-1] == '.' || first[-1] == ',')) --first;  // $.50
+  const bool follows_point = first != text.begin() && (first[-1] == '.' || first[-1] == ',');
+  if (follows_point && !EndsWithNonAsciiLetter(std::string_view(text.begin(), first - 1))) --first;
   const auto* const last = std::find_if(text.rbegin(), text.rend(), IsDigit).base();
   std::string_view before(text.begin(), static_cast<size_t>(first - text.begin()));
   std::string_view behind(last, static_cast<size_t>(text.end() - last));

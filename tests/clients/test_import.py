@@ -121,6 +121,9 @@ class ImportTest(unittest.TestCase):
     def test_the_point_of_an_abbreviation_is_not_decimal(self) -> None:
         self.assertEqual("(50)\n(75)\n", self.append("price numeric", "price\nруб.50\nруб.75\n"))
 
+    def test_a_repeated_name_is_appended(self) -> None:
+        self.assertEqual("(1,2,3)\n", self.append("id int, n int, n_2 int", "Id,N,N\n1,2,3\n", "--header=on"))
+
     def test_quotes_beside_escapes_are_reported(self) -> None:
         self.write("t.tsv", 'id\ttitle\n1\t\\N\n2\t"Heroes"\n')
         self.assertIn("quotes around a field are removed", self.run_import("t.tsv")[1])

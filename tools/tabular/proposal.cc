@@ -159,20 +159,21 @@ bool HoldsWords(const ExistingColumn& column) {
          (type != nullptr && type->category == sql::TypeCategory::kString);
 }
 
-// Higher is closer; 0 is no match.
-int NameSimilarity(const Column& column, const std::string& name) {
+// Higher is closer; 0 is no match. `is_taken`: an earlier field is loaded into `name`.
+int NameSimilarity(const Column& column, const std::string& name, bool is_taken) {
   if (name == column.called) return 4;
-  if (absl::EqualsIgnoreCase(name, column.called)) return 3;
+  if (!is_taken && absl::EqualsIgnoreCase(name, column.called)) return 3;
   if (name == column.name) return 2;
   return MakeName(name) == column.name ? 1 : 0;
 }
 
 std::vector<const ExistingColumn*> ClosestByName(const Column& column,
-                                                 const std::vector<ExistingColumn>& existing) {
+                                                 const std::vector<ExistingColumn>& existing,
+                                                 const std::set<std::string>& taken) {
   std::vector<const ExistingColumn*> closest;
   int best = 1;
   for (const ExistingColumn& one : existing) {
-    const int similarity = NameSimilarity(column, one.name);
+    const int similarity = NameSimilarity(column, one.name, taken.contains(one.name));
     if (similarity < best) continue;
     if (std::exchange(best, similarity) < similarity) closest.clear();
     closest.push_back(&one);
@@ -237,10 +238,11 @@ std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,
     return MayBeFiller(survey, column.field) &&
            (named || column.field >= existing.size() || !HoldsWords(existing[column.field]));
   });
+  std::set<std::string> taken;
   for (Column& column : proposal->columns) {
     std::vector<const ExistingColumn*> matches;
     if (named) {
-      matches = ClosestByName(column, existing);
+      matches = ClosestByName(column, existing, taken);
     } else if (column.field < existing.size()) {
       matches = {&existing[column.field]};
     }
@@ -254,6 +256,7 @@ std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,
           fmt::format("column \"{}\" is loaded into \"{}\" because of its position", column.called,
                       found->name));
     }
+    taken.insert(found->name);
     column.name = found->name;
     column.type = found->type;
     column.enum_labels = found->enum_labels;

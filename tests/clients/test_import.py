@@ -124,6 +124,13 @@ class ImportTest(unittest.TestCase):
     def test_a_repeated_name_is_appended(self) -> None:
         self.assertEqual("(1,2,3)\n", self.append("id int, n int, n_2 int", "Id,N,N\n1,2,3\n", "--header=on"))
 
+    def test_thousands_are_a_unit(self) -> None:
+        self.assertEqual("(x,1)\n(y,5)\n", self.append("a text, n int", "a,n\n,$000\nx,1\ny,5\n"))
+
+    def test_totals_above_a_footnote(self) -> None:
+        self.assertEqual("(x,1)\n(y,5)\n", self.append(
+            "a text, n int", "a,n\nx,1\ny,5\nAll,6\nSource: census\n", "--total=on", "--skip-errors=bad.csv"))
+
     def test_quotes_beside_escapes_are_reported(self) -> None:
         self.write("t.tsv", 'id\ttitle\n1\t\\N\n2\t"Heroes"\n')
         self.assertIn("quotes around a field are removed", self.run_import("t.tsv")[1])

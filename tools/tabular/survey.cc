@@ -14,11 +14,25 @@ namespace {
 constexpr Way kTypedWays[] = {Way::kPointNumber, Way::kCommaNumber, Way::kDayFirst,
                               Way::kMonthFirst, Way::kTime};
 
+bool IsWordForTotal(std::string_view text) {
+  constexpr std::string_view kWords[] = {
+      "total",       "totals", "grand total", "subtotal",      "sum",    "summe", "gesamt",
+      "gesamtsumme", "somme",  "totaal",      "total general", "totale", "somma", "suma",
+      "soma",        "razem",  "celkem",      "итого",         "Итого",  "всего", "Всего",
+      "summa",       "合计",   "总计",        "合計",          "합계"};
+  text = TrimValue(text);
+  if (text.ends_with(':')) text.remove_suffix(1);
+  std::string word(text);
+  absl::AsciiStrToLower(&word);
+  return std::ranges::find(kWords, word) != std::end(kWords);
+}
+
 // The rows at the ends, where those stand that are no data.
 struct Ends {
   Row first;
-  Row last;               // of the right width
-  int64_t last_line = 0;  // of the last row of any width
+  Row last;                        // of the right width
+  int64_t last_line = 0;           // of the last row of any width
+  bool may_end_with_note = false;  // that row is a single field that names no total
 };
 
 Survey Read(const Source& source, const std::function<void(size_t)>& on_position, Ends* ends) {
@@ -34,7 +48,11 @@ Survey Read(const Source& source, const std::function<void(size_t)>& on_position
     }
     ends->last_line = row.line;
     // Rows of another width are bad ones, which say nothing of the columns.
-    if (row.fields.size() != survey.columns.size()) continue;
+    if (row.fields.size() != survey.columns.size()) {
+      ends->may_end_with_note =
+          row.fields.size() == 1 && !IsWordForTotal(row.source.substr(0, row.source.find(' ')));
+      continue;
+    }
     for (size_t i = 0; i < row.fields.size(); ++i) survey.columns[i].Add(row.fields[i], row.line);
     if (survey.rows == 0) ends->first = row;
     std::swap(ends->last, row);
@@ -65,6 +83,11 @@ std::string UnitIn(const Field& field) {
 // Whether the text is a code or an amount, such as 02134, A100 or <5, and not m2 or 1000 t.
 bool IsValueRatherThanUnit(const std::string& text) {
   const auto digits = static_cast<size_t>(std::ranges::count_if(text, absl::ascii_isdigit));
+  // Thousands: $000, '000 or 000s.
+  if (digits == 3 && text.size() > 3 && text.find("000") != std::string::npos &&
+      !absl::ascii_isalpha(text[0])) {
+    return false;
+  }
   if (std::ranges::none_of(text, absl::ascii_isalpha)) return digits > 0;
   return digits * 2 > text.size() && text.find(' ') == std::string::npos;
 }
@@ -89,19 +112,6 @@ std::vector<std::string> FindUnits(const Survey& survey, const Row& row) {
   return units;
 }
 
-bool IsWordForTotal(std::string_view text) {
-  constexpr std::string_view kWords[] = {
-      "total",       "totals", "grand total", "subtotal",      "sum",    "summe", "gesamt",
-      "gesamtsumme", "somme",  "totaal",      "total general", "totale", "somma", "suma",
-      "soma",        "razem",  "celkem",      "итого",         "Итого",  "всего", "Всего",
-      "summa",       "合计",   "总计",        "合計",          "합계"};
-  text = TrimValue(text);
-  if (text.ends_with(':')) text.remove_suffix(1);
-  std::string word(text);
-  absl::AsciiStrToLower(&word);
-  return std::ranges::find(kWords, word) != std::end(kWords);
-}
-
 // The value in `row` that makes it look like a sum of the rows above: a number that is one, in a
 // row that says so, or lacks what all others have.
 const Field* FindTotal(const Survey& survey, const Row& row) {
@@ -119,6 +129,10 @@ const Field* FindTotal(const Survey& survey, const Row& row) {
 
 // A totals row may have too few fields itself, or be followed by a footnote that has.
 int64_t LineOfTotal(const Survey& survey, const Ends& ends) {
+  // The first column has the label, or ids, of which 3 is the sum of 1 and 2.
+  for (size_t i = 1; ends.may_end_with_note && i < survey.columns.size(); ++i) {
+    if (survey.columns[i].ends_with_sum(ends.last.line)) return ends.last.line;
+  }
   const bool is_total = FindTotal(survey, ends.last) != nullptr ||
                         std::ranges::any_of(ends.last.fields, IsWordForTotal, &Field::text);
   return is_total ? ends.last.line : ends.last_line;

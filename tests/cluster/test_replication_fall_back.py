@@ -191,6 +191,24 @@ class FallBackTest(MigrationTest):
         self.assertTrue(r.rows(self.steno, "SELECT 1 FROM pg_publication"))
         self.check_there_and_back()
 
+    def test_steno_is_written_after_a_failed_last_step(self) -> None:
+        self.migrate(0)
+        r.rows(self.pg, """
+            CREATE FUNCTION fail() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''held''; END';
+            CREATE EVENT TRIGGER fail ON ddl_command_start WHEN TAG IN ('DROP PUBLICATION')
+              EXECUTE FUNCTION fail();
+            ALTER EVENT TRIGGER fail ENABLE ALWAYS""")
+        cutover = ("--cutover", "--fall-back", "--accept-schema-changes")
+        self.assertIn("held", self.migrate(1, *cutover))
+        r.rows(self.pg, "DROP FUNCTION fail CASCADE")
+        r.rows(self.steno, "INSERT INTO t (v) VALUES ('c'); SELECT lo_from_bytea(70003, 'new')")
+        r.wait_until_equal(self.steno, self.pg, "t")
+        self.assertIn("large object 70003", self.migrate(1, *cutover))
+        r.rows(self.steno, "SELECT lo_unlink(70003)")
+        self.migrate(0, *cutover)
+        r.rows(self.steno, "INSERT INTO t (v) VALUES ('d')")
+        self.migrate(0, "--switch-back")
+
     def test_accepted_schema_changes_lose_nothing(self) -> None:
         accept = "--accept-schema-changes"
         self.migrate(0)

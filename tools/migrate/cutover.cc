@@ -178,7 +178,7 @@ absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(large_objects_, ListLargeObjects(source_));
   RETURN_IF_ERROR(SyncLargeObjects(large_objects_));
   RETURN_IF_ERROR(AddDeferred(statements));
-  RETURN_IF_ERROR(CopySequences(source_, target_));
+  RETURN_IF_ERROR(CopySequences(source_, target_, /*only_forward=*/!is_following_));
   ASSIGN_OR_RETURN(const Rows settings, ReadClientSettings(source_, options_.from));
   RETURN_IF_ERROR(RefreshViews(source_, target_, settings));
   RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects_));

@@ -119,11 +119,20 @@ bool IsUnchanged(std::string_view whose, std::string_view since,
   return changes.empty();
 }
 
-absl::Status CopySequences(Database& from, Database& to) {
+absl::Status CopySequences(Database& from, Database& to, bool only_forward) {
   ASSIGN_OR_RETURN(const auto sequences, PairSequences(from, to));
   for (const auto& [sequence, original] : sequences) {
     ASSIGN_OR_RETURN(const Rows state,
                      from.Select("SELECT last_value, is_called FROM " + original));
+    if (only_forward) {
+      ASSIGN_OR_RETURN(
+          const Rows further,
+          to.Select(fmt::format(
+              "SELECT 1 FROM {}, pg_sequence WHERE seqrelid = {}::regclass AND is_called "
+              "AND (last_value - {}::numeric) * seqincrement >= 0",
+              sequence, to.Literal(sequence), to.Literal(state[0][0]))));
+      if (!further.empty()) continue;
+    }
     RETURN_IF_ERROR(to.Run(fmt::format("SELECT setval({}, {}, {})", to.Literal(sequence),
                                        to.Literal(state[0][0]), state[0][1] == "t")));
   }

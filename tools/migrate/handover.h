@@ -33,8 +33,8 @@ class WriteBlock {
 bool IsUnchanged(std::string_view whose, std::string_view since,
                  const std::set<std::string>& recorded, const std::vector<std::string>& parts);
 
-// Sets the sequences that both ends have.
-absl::Status CopySequences(Database& from, Database& to);
+// Sets the sequences that both ends have. With `only_forward`, one that is further in `to` stays.
+absl::Status CopySequences(Database& from, Database& to, bool only_forward = false);
 // Returns the names and values of the settings that affect the results of the source's clients.
 // `url` is that of `source`.
 absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url);

@@ -63,6 +63,8 @@ class Migration {
     if (status.empty() && options_.cutover) {
       if (publication_.state().phase == Phase::kVerified) {
         if (options_.fall_back) RETURN_IF_ERROR(CheckFallBack());
+        // The application may have written to Steno since, and a fall-back keeps the rows equal.
+        publication_.state().has_large_objects = false;
         RETURN_IF_ERROR(CutOver(/*is_following=*/false));
         return Complete();
       }

@@ -49,10 +49,13 @@ class Postgres(logic_servers.PostgresServer):
             if standby:
                 (self._data / "standby.signal").touch()
 
-    def fail_over(self) -> None:
-        """Begins a new timeline, and loses nothing."""
+    def become_standby(self) -> None:
         with self._stopped():
             (self._data / "standby.signal").touch()
+
+    def fail_over(self) -> None:
+        """Begins a new timeline, and loses nothing."""
+        self.become_standby()
         rows(self.url, "SELECT pg_promote()")
 
     @contextlib.contextmanager

@@ -99,9 +99,22 @@ SqlStatus CheckPublisherHasReached(uint64_t position, const PublisherState& publ
           "keep the slot, and use create_slot = false and copy_data = false.");
 }
 
+// A second connection must not take the WAL sender that another subscriber or a standby needs.
+Task<SqlStatus> CheckSenderToSpare(const SubscriptionJob* job, SourceConnection* source) {
+  std::string query = fmt::format(
+      "SELECT 1 WHERE (SELECT count(*) FROM pg_stat_replication) + "
+      "(SELECT count(*) FROM pg_replication_slots WHERE NOT active AND slot_name <> {}) "
+      "< current_setting('max_wal_senders')::int / 2",
+      QuotedText(job->subscription.slot));
+  CO_ASSIGN_OR_RETURN(const SourceRows spare, co_await source->Query(std::move(query)));
+  if (!spare.empty()) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kTooManyConnections, "max_wal_senders is too low to spare one");
+}
+
 // The subscription's connection string may name several servers.
 Task<SqlResult<std::unique_ptr<SourceConnection>>> ConnectToSameServer(const SubscriptionJob* job,
                                                                        SourceConnection* source) {
+  CO_RETURN_IF_ERROR(co_await CheckSenderToSpare(job, source));
   std::function<SqlStatus()> check = [job] { return job->CheckStop(); };
   CO_ASSIGN_OR_RETURN(auto second, co_await job->Connect(/*replication=*/true, check));
   const std::string query = "SELECT pg_postmaster_start_time()";

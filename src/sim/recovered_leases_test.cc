@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "coord/coordination.h"
+#include "coord/keys.h"
+#include "server/cluster/pending_recovery.h"
 #include "sim/recovery_test_util.h"
 #include "sim/three_nodes_test_util.h"
 
@@ -54,6 +56,35 @@ class RecoveredLeases : public ThreeNodesTest {
     Run(0, ExpectNoRows(coord::AllLeaseRows()));
     Run(0, ExpectNoRows(coord::AllLeaseKeys()));
   }
+  void ExpectEtcdLockToSurviveTheLossOfATable() {
+    Sql(0, "CREATE TABLE t (id int PRIMARY KEY) WITH (num_replicas = 1)");
+    Enter("etcd");
+    Enter("sql", coord::LeaseOwner::kSqlLock);
+    Wait(60 * kNsPerSecond);
+    int only = -1;
+    for (const int n : cluster_.members()) {
+      for (const store::RangeStatus& range : cluster_.Statuses(n)) {
+        if (range.serves && range.descriptor.replicas.size() == 1) only = n;
+      }
+    }
+    ASSERT_GE(only, 0);
+    cluster_.Lose(only);
+    Wait(10 * kNsPerSecond);
+    ASSERT_TRUE(recovery_.Run().value_or(false));
+    EXPECT_EQ(Sql(cluster_.members()[0], kKeyCount), "1");
+  }
+  Task<void> OvertakeFinisher() {
+    const auto txn = At(0).db->Begin({.label = "test"});
+    const auto locked = co_await coord::LockRevisions(txn.get());
+    co_await Sleep(200 * kNsPerMs);
+    txn->Delete(server::PendingRecoveryKey());
+    const auto committed = co_await txn->Commit();
+    EXPECT_TRUE(locked.has_value() && committed.has_value());
+  }
+  Task<void> FinishRecovery() {
+    const auto finished = co_await server::FinishRecovery(At(0).db, &At(0));
+    EXPECT_TRUE(finished.has_value());
+  }
 
   SimRecovery recovery_{&scheduler_, &cluster_};
 };
@@ -83,21 +114,24 @@ TEST_F(RecoveredLeases, CorruptAndPartlyLostOnesAreReleased) {
 }
 
 TEST_F(RecoveredLeases, ThoseOfEtcdSurviveTheRecoveryOfATable) {
-  Sql(0, "CREATE TABLE t (id int PRIMARY KEY) WITH (num_replicas = 1)");
-  Enter("etcd");
-  Enter("sql", coord::LeaseOwner::kSqlLock);
+  ExpectEtcdLockToSurviveTheLossOfATable();
+}
+
+TEST_F(RecoveredLeases, AnEarlierRecoveryDoesNotCount) {
+  RecoverAndExpectNoLeases();
+  while (cluster_.members().size() < 3) cluster_.AddMachine();
   Wait(60 * kNsPerSecond);
-  int only = -1;
-  for (const int n : cluster_.members()) {
-    for (const store::RangeStatus& range : cluster_.Statuses(n)) {
-      if (range.serves && range.descriptor.replicas.size() == 1) only = n;
-    }
-  }
-  ASSERT_GE(only, 0);
-  cluster_.Lose(only);
+  ExpectEtcdLockToSurviveTheLossOfATable();
+}
+
+TEST_F(RecoveredLeases, TheSlowerOfTwoFinishersRevokesNothing) {
   Wait(10 * kNsPerSecond);
-  ASSERT_TRUE(recovery_.Run().value_or(false));
-  EXPECT_EQ(Sql(cluster_.members()[0], kKeyCount), "1");
+  Enter("new", coord::LeaseOwner::kSqlLock);
+  Run(0, Overwrite({server::PendingRecoveryKey(), "1 1"}));
+  cluster_.SpawnClient(0, OvertakeFinisher());
+  Wait(50 * kNsPerMs);
+  Run(0, FinishRecovery());
+  EXPECT_EQ(Sql(0, kKeyCount), "1");
 }
 
 }  // namespace

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/status_macros.h"
+#include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"
-#include "kv/cluster/recovery.h"
 
 namespace steno::server {
 namespace {
@@ -29,11 +29,14 @@ std::vector<kv::Span> SpansWithLeases() {
   return {coord::AllKeyRows(), coord::AllLeaseRows(), coord::AllLeaseKeys()};
 }
 
-Task<kv::KvResult<bool>> MayHaveRevivedLeases(kv::Db* db) {
-  for (const kv::Span& span : SpansWithLeases()) {
+Task<kv::KvResult<bool>> MayHaveRevivedLeases(kv::Db* db, uint64_t generation) {
+  std::vector<kv::Span> spans = SpansWithLeases();
+  // While the first range was lost, an interrupted run could not record its lower generation.
+  spans.push_back(kv::keys::IdCounters());
+  for (const kv::Span& span : spans) {
     CO_ASSIGN_OR_RETURN(const std::vector<kv::RangeInfo> ranges, co_await db->Ranges(span));
     for (const kv::RangeInfo& range : ranges) {
-      if (range.generation >= cluster::kUnseenChanges) co_return true;
+      if (range.generation >= generation) co_return true;
     }
   }
   co_return false;
@@ -115,8 +118,9 @@ Task<coord::KeysResult<bool>> RevokeAllLeases(kv::Db* db, coord::Keys* keys) {
 
 }  // namespace
 
-Task<coord::KeysResult<bool>> RevokeOutdatedLeases(coord::Coordination* coordination) {
-  const kv::KvResult<bool> revived = co_await MayHaveRevivedLeases(coordination->db);
+Task<coord::KeysResult<bool>> RevokeOutdatedLeases(coord::Coordination* coordination,
+                                                   uint64_t generation) {
+  const kv::KvResult<bool> revived = co_await MayHaveRevivedLeases(coordination->db, generation);
   if (!revived.has_value()) co_return coord::FromKvError(revived.error());
   if (*revived) co_return co_await RevokeAllLeases(coordination->db, &coordination->keys);
   CO_ASSIGN_OR_RETURN(std::vector<int64_t> leases, co_await coordination->leases.List());

@@ -2,6 +2,8 @@
 // lost, its former holder would have it again, and its token would pass the fence.
 #pragma once
 
+#include <cstdint>
+
 #include "coord/coordination.h"
 #include "runtime/task.h"
 
@@ -9,7 +11,9 @@ namespace steno::server {
 
 // Always releases the locks of SQL. If a range with keys or leases may have been recovered, it
 // revokes every lease and deletes every leased key, because etcd clients can use any as a lock.
+// Ranges below `generation` were not recovered.
 // It may be repeated. `coordination` outlives the task.
-Task<coord::KeysResult<bool>> RevokeOutdatedLeases(coord::Coordination* coordination);
+Task<coord::KeysResult<bool>> RevokeOutdatedLeases(coord::Coordination* coordination,
+                                                   uint64_t generation);
 
 }  // namespace steno::server

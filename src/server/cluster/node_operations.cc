@@ -48,7 +48,8 @@ Task<void> FinishAdoption(Node* node, range::RangeDescriptor descriptor, kv::Tim
   }
   const bool has_revisions = descriptor.span.Contains(coord::RevisionsKey());
   if (has_revisions) co_await SkipUntilDone(node->db(), SkipLostRevisions);
-  co_await FinishRecoveryAfterAdoption(node->db(), &node->coordination(), adopted_at);
+  co_await FinishRecoveryAfterAdoption(node->db(), &node->coordination(), adopted_at,
+                                       descriptor.generation);
   RemoveAdoptionFile(files, path);
 }
 

@@ -8,6 +8,8 @@
 // `db` and `coordination` outlive the tasks.
 #pragma once
 
+#include <cstdint>
+
 #include "coord/coordination.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn.h"
@@ -24,7 +26,7 @@ Task<kv::KvResult<bool>> FinishRecovery(kv::Db* db, coord::Coordination* coordin
 
 // These two retry until the recovery is finished, or another adoption has taken it over.
 Task<void> FinishRecoveryAfterAdoption(kv::Db* db, coord::Coordination* coordination,
-                                       kv::Timestamp adopted);
+                                       kv::Timestamp adopted, uint64_t generation);
 Task<void> ResumePendingRecovery(kv::Db* db, coord::Coordination* coordination);
 
 }  // namespace steno::server

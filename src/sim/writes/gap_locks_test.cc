@@ -100,6 +100,20 @@ TEST_P(RunOfInserts, TakesPartInDeadlockDetection) {
   EXPECT_EQ(Await(own), kInserted);
 }
 
+TEST_P(RunOfInserts, NoticesAnOutdatedPlan) {
+  Sql(far_, "COMMIT");
+  Sql(near_, "CREATE VIEW v AS SELECT 1 AS n");
+  Sql(far_, "PREPARE p AS INSERT INTO l VALUES (9, (SELECT n FROM v)) RETURNING n");
+  Begin(far_);
+  EXPECT_EQ(Sql(far_, "EXECUTE p"), "1|INSERT 0 1");
+  Sql(far_, "ROLLBACK");
+  Sql(near_, "CREATE OR REPLACE VIEW v AS SELECT 2 AS n");
+  Begin(far_);
+  Sql(far_, Insert(9, 0));
+  EXPECT_EQ(Sql(far_, "EXECUTE p"), "2|INSERT 0 1");
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+}
+
 TEST_P(RunOfInserts, EndsWithItsGateway) {
   cluster_.Crash(far_, CrashKind::kProcess);
   EXPECT_LE(TripsOf(near_, Insert(5, 2), kInserted) * kTripNs, 6 * kNsPerSecond);

@@ -67,6 +67,11 @@ void AddExtras(const ReadExtras& extras, bool locks, const kv::ClusterFeatures& 
   if (extras.queueing.takes_part) batch->queueing = extras.queueing;
 }
 
+// A gap saves nothing if each insert needs a round trip for the guards of its statement.
+bool MayUseGap(const ReadExtras& extras, const std::vector<kv::Guard>& guards) {
+  return extras.is_insert && std::ranges::none_of(guards, &kv::Guard::for_statement);
+}
+
 bool MustReserveApart(const kv::Queueing& queueing) {
   return !queueing.takes_part && queueing.reserve != kv::ReserveMode::kOff;
 }
@@ -198,7 +203,11 @@ Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::Batch
                         extras.locks_only_absence);
   const auto* const row = std::get_if<kv::GetReply>(routed->response.replies().data());
   if (extras.is_insert && row != nullptr) {
-    locks_.runs().OnReply(std::get<kv::GetRequest>(batch.requests[0]), *row, read_ts);
+    const auto& get = std::get<kv::GetRequest>(batch.requests[0]);
+    locks_.runs().OnReply(get, *row, read_ts);
+    if (get.gap.number != 0) {
+      for (const kv::Guard& guard : batch.guards) gap_guards_.emplace(guard.key, guard.version);
+    }
   }
   if (!view->is_past_export() || extras.is_check) co_return true;
   kv::RefreshRequest shown{.spans = RowsShownBy(batch.requests, routed->response.replies()),
@@ -274,13 +283,31 @@ std::optional<Error> ReadSender::NoteResponse(const kv::BatchRequest& batch,
   return std::nullopt;
 }
 
+bool ReadSender::TryPostponeGuards(Timestamp read_ts) {
+  const std::vector<kv::Guard> open = GuardsToSend(read_ts);
+  const auto can_wait = [this](const kv::Guard& guard) {
+    return !guard.for_statement && gap_guards_.contains(std::pair(guard.key, guard.version));
+  };
+  if (!std::ranges::all_of(open, can_wait)) return false;
+  context_->guard_holds->Take(read_ts, &guards_, &known_guards_);
+  context_->guard_holds->Take(read_ts, &relied_, &known_guards_);
+  // Each insert of a run brings the same ones.
+  std::erase_if(guards_, [this](const kv::Guard& guard) {
+    return std::ranges::any_of(relied_, [&guard](const kv::Guard& other) {
+      return other.key == guard.key && other.version == guard.version;
+    });
+  });
+  return true;
+}
+
 std::optional<std::vector<Reply>> ReadSender::AnswerHere(const ReadView& view,
                                                          const std::vector<kv::Request>& requests,
                                                          const ReadExtras& extras) {
   const Timestamp read_ts = view.time.read_ts();
   auto known = locks_.rows().Answer(requests, read_ts, !txn_.is_weak());
   if (!known.has_value() && extras.is_insert &&
-      locks_.runs().TryLock(std::get<kv::GetRequest>(requests[0]).key, read_ts)) {
+      locks_.runs().TryLock(std::get<kv::GetRequest>(requests[0]).key, read_ts) &&
+      TryPostponeGuards(read_ts)) {
     known = std::vector<Reply>(1, kv::GetReply());
     locks_.KeepLockedRows(requests, *known, view, extras.locks_only_absence);
   }
@@ -307,8 +334,8 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   if (MustReserveApart(extras.queueing)) co_await ReserveApart(&requests);
   // Pending guards go with the next request, as after a read of the write buffer.
   if (auto known = AnswerHere(*view, requests, extras)) co_return *std::move(known);
-  if (extras.is_insert) locks_.runs().Prepare(&std::get<kv::GetRequest>(requests[0]));
   std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
+  if (MayUseGap(extras, guards)) locks_.runs().Prepare(&std::get<kv::GetRequest>(requests[0]));
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
   // What was not proven is still to be proven, where the transaction goes on.

@@ -18,6 +18,7 @@
 // Thread-compatible.
 #pragma once
 
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -85,6 +86,9 @@ class ReadSender {
   Task<void> ReserveApart(const std::vector<kv::Request>* requests);
   // Moves the current view if its reads are unchanged. A failure leaves the transaction as it was.
   Task<bool> TryMove(kv::Timestamp to);
+  // Returns false if a pending guard has to be proven now, while its statement can still be planned
+  // again. Otherwise only those stay pending that the commit would have to prove anyway.
+  bool TryPostponeGuards(kv::Timestamp read_ts);
   // Returns the replies if the transaction's locks or the gateway's schema leases tell them.
   std::optional<std::vector<kv::Reply>> AnswerHere(const ReadView& view,
                                                    const std::vector<kv::Request>& requests,
@@ -123,6 +127,8 @@ class ReadSender {
   std::vector<kv::Guard> relied_;
   // Proven up to their time without having been asked for.
   KnownGuards known_guards_;
+  // The keys and versions of the guards that were proven with a wish for a gap lock.
+  std::set<std::pair<kv::Key, kv::Timestamp>> gap_guards_;
 };
 
 }  // namespace steno::txn

@@ -252,9 +252,9 @@ class ShellTest(unittest.TestCase):
         self.assertEqual(3, ran.returncode)
         self.assertIn("unterminated", ran.stderr)
 
-    def test_quit_ends_only_its_file(self):
+    def test_quit_ends_all_scripts(self):
         script = self.file(b"\\q\nSELECT 0;\n")
-        self.prints("1\n", "-tA", "-f", script, "-f", "-", stdin=f"\\i {script}\nSELECT 1;\n\\q\nSELECT 2;\n")
+        self.prints("1\n", "-tA", stdin=f"SELECT 1;\n\\i {script}\nSELECT 2;\n")
 
     def test_which_statement_is_repeated(self):
         self.prints("1\n", "-tA", stdin="SELECT 1;\n/* SELECT 2 */ \\g\n")

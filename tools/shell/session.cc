@@ -141,7 +141,6 @@ bool ShellSession::Include(const std::string& path) {
   StreamLines lines(&file);
   const bool ok = RunLines(&lines, path);
   --include_depth_;
-  quit_ = false;  // as in psql, \q ends only its own file
   return ok;
 }
 

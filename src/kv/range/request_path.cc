@@ -29,6 +29,17 @@ void WidenUncertainty(const Lease& lease, kv::TxnMeta* txn) {
   txn->uncertainty_limit = std::max(txn->uncertainty_limit, lease.UncertainUntil());
 }
 
+// Ends the wait of a locking read for a gap or an intent, as the lock table ends one for a lock.
+bool RefuseIfLocking(PendingRequest* parked, kv::Timestamp now) {
+  const auto* const get = std::get_if<kv::GetRequest>(&parked->first());
+  if (get == nullptr || get->lock == kv::LockStrength::kNone) return false;
+  parked->done({.result = kv::Refusal(kv::LockConflict{get->key, "another transaction"}),
+                .read_ts = parked->request.txn.read_ts,
+                .observed_now = now,
+                .queued = std::move(parked->queue.result)});
+  return true;
+}
+
 std::vector<kv::Reply> OneReply(kv::Reply reply) {
   std::vector<kv::Reply> replies;
   replies.push_back(std::move(reply));
@@ -113,6 +124,9 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
     parts_.concurrency.Unlock(txn.id, *unlock);
     if (std::ranges::count(unlock->keys, 0U, &kv::KeyModes::modes) > 0) {
       gate_.table().StopWaiting(txn.id, parts_.NowNs());
+      for (std::unique_ptr<PendingRequest>& parked : parked_.TakeParkedOf(txn.id)) {
+        if (!RefuseIfLocking(parked.get(), parts_.clock().Now())) Sequence(std::move(parked));
+      }
     }
     Respond(id, OneReply(kv::EmptyReply{}));
     DrainResumed();

@@ -114,6 +114,14 @@ TEST_P(RunOfInserts, NoticesAnOutdatedPlan) {
   EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
 }
 
+TEST_P(RunOfInserts, ObeysLockTimeoutDuringARecall) {
+  cluster_.Crash(far_, CrashKind::kProcess);
+  Begin(near_);
+  Sql(near_, "SET LOCAL lock_timeout = 200; SAVEPOINT s");
+  EXPECT_LE(TripsOf(near_, Insert(5, 2), "55P03") * kTripNs, 500 * kNsPerMs);
+  EXPECT_EQ(Sql(near_, "ROLLBACK TO s;" + Insert(9, 1)), kInserted);
+}
+
 TEST_P(RunOfInserts, EndsWithItsGateway) {
   cluster_.Crash(far_, CrashKind::kProcess);
   EXPECT_LE(TripsOf(near_, Insert(5, 2), kInserted) * kTripNs, 6 * kNsPerSecond);

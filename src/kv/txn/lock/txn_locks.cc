@@ -196,6 +196,8 @@ bool TxnLocks::MayLockAtOnce(const std::vector<kv::Key>& keys,
 }
 
 bool TxnLocks::IsInsert(size_t keys, const kv::GetOptions& options) const {
+  // There each statement sends a request anyway, to check the schema.
+  if (txn_.options().isolation == kv::Isolation::kReadCommitted) return false;
   return keys == 1 && options.lock == LockStrength::kExclusive && options.newest &&
          options.wait == kv::WaitPolicy::kBlock && !options.always_locks && !held_.full();
 }

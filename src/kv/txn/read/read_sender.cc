@@ -67,11 +67,6 @@ void AddExtras(const ReadExtras& extras, bool locks, const kv::ClusterFeatures& 
   if (extras.queueing.takes_part) batch->queueing = extras.queueing;
 }
 
-// A gap saves nothing if each insert needs a round trip for the guards of its statement.
-bool MayUseGap(const ReadExtras& extras, const std::vector<kv::Guard>& guards) {
-  return extras.is_insert && std::ranges::none_of(guards, &kv::Guard::for_statement);
-}
-
 bool MustReserveApart(const kv::Queueing& queueing) {
   return !queueing.takes_part && queueing.reserve != kv::ReserveMode::kOff;
 }
@@ -286,7 +281,7 @@ std::optional<Error> ReadSender::NoteResponse(const kv::BatchRequest& batch,
 bool ReadSender::TryPostponeGuards(Timestamp read_ts) {
   const std::vector<kv::Guard> open = GuardsToSend(read_ts);
   const auto can_wait = [this](const kv::Guard& guard) {
-    return !guard.for_statement && gap_guards_.contains(std::pair(guard.key, guard.version));
+    return gap_guards_.contains(std::pair(guard.key, guard.version));
   };
   if (!std::ranges::all_of(open, can_wait)) return false;
   context_->guard_holds->Take(read_ts, &guards_, &known_guards_);
@@ -335,7 +330,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   // Pending guards go with the next request, as after a read of the write buffer.
   if (auto known = AnswerHere(*view, requests, extras)) co_return *std::move(known);
   std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
-  if (MayUseGap(extras, guards)) locks_.runs().Prepare(&std::get<kv::GetRequest>(requests[0]));
+  if (extras.is_insert) locks_.runs().Prepare(&std::get<kv::GetRequest>(requests[0]));
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
   // What was not proven is still to be proven, where the transaction goes on.

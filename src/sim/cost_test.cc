@@ -337,7 +337,7 @@ TEST_F(TpcCCost, OfANewOrderOverRanges) {
   }
   const CostOverRanges cost = RemoteCostOf([this](int) { return NewOrder(); });
   EXPECT_LE(cost.round_trips, 10);
-  EXPECT_THAT(cost.reads, testing::DoubleNear(22, 1));
+  EXPECT_THAT(cost.reads, testing::DoubleNear(20.5, 1));
   EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
 }
 

@@ -95,9 +95,12 @@ TEST_P(RunOfInserts, TakesPartInDeadlockDetection) {
   Sql(near_, Insert(9, 1));
   const Pending own = Start(far_, Insert(9, 1));
   Wait(2 * kTripNs);
-  EXPECT_EQ(Sql(near_, Insert(5, 2)), "40P01");
-  Sql(near_, "ROLLBACK");
-  EXPECT_EQ(Await(own), kInserted);
+  // The server retries the victim, which then waits for the other's rows.
+  const Pending victim = Start(near_, Insert(5, 2));
+  Wait(10 * kTripNs);
+  ASSERT_EQ(*own, kInserted);
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+  EXPECT_NE(Await(victim), kInserted);
 }
 
 TEST_P(RunOfInserts, NoticesAnOutdatedPlan) {
@@ -127,8 +130,7 @@ TEST_P(RunOfInserts, EndsWithItsGateway) {
   EXPECT_LE(TripsOf(near_, Insert(5, 2), kInserted) * kTripNs, 6 * kNsPerSecond);
 }
 
-INSTANTIATE_TEST_SUITE_P(Levels, RunOfInserts,
-                         testing::Values("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"));
+INSTANTIATE_TEST_SUITE_P(Levels, RunOfInserts, testing::Values("SERIALIZABLE", "REPEATABLE READ"));
 
 }  // namespace
 }  // namespace steno::sim

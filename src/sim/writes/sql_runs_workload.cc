@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "base/status_macros.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::sim {
@@ -30,7 +31,7 @@ Task<SqlAnswer> SqlRunsWorkload::InsertLine(SqlConnection* sql, Rng* rng, int64_
                                  key % kLinesOfOrder, owner);
   if (rng->Chance(1, 3)) text += " ON CONFLICT DO NOTHING";
   const bool is_undone = rng->Chance(1, 12);
-  if (is_undone) text = fmt::format("SAVEPOINT s; {}; ROLLBACK TO s", text);
+  if (is_undone) CO_RETURN_IF_ERROR(co_await sql->Run("SAVEPOINT s"));
   SqlAnswer answer = co_await sql->Run(std::move(text));
   if (answer.has_value() ? answer->tag == "INSERT 0 0" : Expects(answer.error().sqlstate)) {
     ++counters()["sql_runs: duplicates refused"];
@@ -38,6 +39,7 @@ Task<SqlAnswer> SqlRunsWorkload::InsertLine(SqlConnection* sql, Rng* rng, int64_
   } else if (answer.has_value() && !is_undone) {
     inserted->push_back(key);
   }
+  if (is_undone && answer.has_value()) answer = co_await sql->Run("ROLLBACK TO s");
   co_return answer;
 }
 

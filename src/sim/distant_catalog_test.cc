@@ -155,8 +155,10 @@ TEST_F(DistantCatalog, ReadsAndCommitsAtHomeTakeNoRoundTrip) {
 
 TEST_F(DistantCatalog, LeasesOverlapAtAnyDistance) {
   cluster_.clock(gateway_).SetSkewUs(50'000);
-  for (const int64_t ms : {30, 100, 300}) {
+  for (const int64_t ms : {30, 100, 200, 300}) {
     SetTripMs(ms);
+    // If its round trips grew by 200 ms at once, the node would shed its leases as congested.
+    Wait(40 * kNsPerSecond);
     LeaseLogin();
     for (int i = 0; i < 60; ++i) {
       ASSERT_EQ(WithTrips(StartLogin()), "in") << ms;

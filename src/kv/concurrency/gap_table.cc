@@ -35,9 +35,10 @@ bool GapTable::MayGrant(const kv::GapId& id, const Span& span) const {
          !locks_.MayHaveOtherIn(id.txn, span);
 }
 
-void GapTable::Grant(const kv::GapId& id, Span span, std::string label, int64_t now_ns) {
+void GapTable::Grant(const kv::GapId& id, Span span, Timestamp read_ts, std::string label,
+                     int64_t now_ns) {
   if (std::ranges::count(gaps_, id, &Gap::id) > 0) return;
-  gaps_.push_back({id, std::move(span), std::move(label), now_ns + kLifeNs});
+  gaps_.push_back({id, std::move(span), read_ts, std::move(label), now_ns + kLifeNs});
 }
 
 bool GapTable::Blocks(const RequestSpec& request, bool reserves, int64_t now_ns) {
@@ -60,14 +61,16 @@ std::vector<kv::GapId> GapTable::TakeRecalls(int64_t now_ns) {
   return due;
 }
 
-void GapTable::OnRecalled(const kv::GapId& id, const std::vector<Key>& used, int64_t now_ns) {
+Timestamp GapTable::OnRecalled(const kv::GapId& id, const std::vector<Key>& used, int64_t now_ns) {
   const auto gap = std::ranges::find(gaps_, id, &Gap::id);
-  if (gap == gaps_.end()) return;
+  if (gap == gaps_.end()) return {};
   for (const Key& key : used) {
     if (!gap->span.Contains(key) || gap->unlocked.contains(key)) continue;
     locks_.Adopt(id.txn, gap->label, key, now_ns);
   }
+  const Timestamp read_ts = gap->read_ts;
   gaps_.erase(gap);
+  return read_ts;
 }
 
 void GapTable::FinishTxn(const TxnId& txn) {

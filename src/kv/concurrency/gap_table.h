@@ -36,15 +36,16 @@ class GapTable {
   // Whether there is room, and no other transaction has a lock or a gap in the span.
   bool MayGrant(const kv::GapId& id, const Span& span) const;
   // REQUIRES: MayGrant.
-  void Grant(const kv::GapId& id, Span span, std::string label, int64_t now_ns);
+  void Grant(const kv::GapId& id, Span span, Timestamp read_ts, std::string label, int64_t now_ns);
   // Returns true if the request has to wait for gaps of others, whose recalls are then due.
   bool Blocks(const RequestSpec& request, bool reserves, int64_t now_ns);
   bool IsHeldByOther(const TxnId& txn, const Span& span) const;
 
   // Returns the gaps whose gateways have to be asked now.
   std::vector<kv::GapId> TakeRecalls(int64_t now_ns);
-  // The gateway has used these keys, and will use no more. Ignores an unknown gap.
-  void OnRecalled(const kv::GapId& id, const std::vector<Key>& used, int64_t now_ns);
+  // The gateway has used these keys, and will use no more. Returns the time as of which it has
+  // read them; empty for an unknown gap.
+  Timestamp OnRecalled(const kv::GapId& id, const std::vector<Key>& used, int64_t now_ns);
 
   // These mirror LockTable.
   void FinishTxn(const TxnId& txn);
@@ -60,6 +61,7 @@ class GapTable {
   struct Gap {
     kv::GapId id;
     Span span;
+    Timestamp read_ts;
     std::string label;
     int64_t recall_at_ns = 0;
     std::optional<int64_t> wanted_since_ns = {};

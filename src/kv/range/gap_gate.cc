@@ -73,9 +73,7 @@ void GapGate::TryGrant(const PendingRequest& pending, std::vector<kv::Reply>* re
     if (!gaps.MayGrant(id, span) || !IsUnclaimed(pending, span) || !HasNoVersions(span, context)) {
       continue;
     }
-    // A commit at the read timestamp does not validate its reads.
-    context.timestamps->AddRead(concurrency::SpanView::Of(span), txn.read_ts, txn.id);
-    gaps.Grant(id, std::move(span), txn.label, context.now_ns);
+    gaps.Grant(id, std::move(span), txn.read_ts, txn.label, context.now_ns);
     reply.gap = extent;
     ++parts_.stats.gap_locks;
     return;
@@ -86,7 +84,11 @@ void GapGate::SendRecalls(int64_t now_ns) {
   for (const kv::GapId& id : parts_.concurrency.gaps().TakeRecalls(now_ns)) {
     parts_.host().RecallGap(id, [this, id](const std::vector<kv::Key>& used) {
       parts_.stats.recalled_gap_keys += used.size();
-      parts_.concurrency.gaps().OnRecalled(id, used, parts_.NowNs());
+      const kv::Timestamp read_ts = parts_.concurrency.gaps().OnRecalled(id, used, parts_.NowNs());
+      // Otherwise an older writer could make the holder's commit fail.
+      for (const kv::Key& key : used) {
+        parts_.concurrency.timestamps().AddRead(key, kv::kAllColumns, read_ts, id.txn);
+      }
       resume_();
     });
   }

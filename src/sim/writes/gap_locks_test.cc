@@ -90,6 +90,33 @@ TEST_P(RunOfInserts, ReleasesWhatASavepointUndoes) {
   ExpectWaitForDuplicate(Insert(5, 4));
 }
 
+TEST_P(RunOfInserts, DoesNotPushAnOlderInsertOfAnotherKey) {
+  Sql(far_, "COMMIT");
+  Sql(near_, "SET steno.reservation_timeout = 0");
+  Begin(near_);
+  Sql(near_, "SELECT n FROM c WHERE id = 2");
+  Sql(near_, "UPDATE c SET n = 1 WHERE id = 2", /*client=*/2);
+  Begin(far_);
+  Sql(far_, Insert(9, 1));
+  EXPECT_EQ(TripsOf(far_, Insert(9, 2), kInserted), 0);
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+  EXPECT_EQ(Sql(near_, Insert(9, 3) + "COMMIT"), "COMMIT");
+}
+
+TEST_P(RunOfInserts, CommitsAfterAnotherHasTakenAReleasedKey) {
+  Sql(far_, "SAVEPOINT s;" + Insert(5, 3) + "ROLLBACK TO s");
+  EXPECT_EQ(Sql(near_, Insert(5, 3)), kInserted);
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+}
+
+TEST_P(RunOfInserts, StopsAskingForGapsAfterARecall) {
+  Sql(near_, Insert(5, 9));
+  Sql(far_, Insert(9, 1));
+  EXPECT_EQ(TripsOf(far_, Insert(9, 2), kInserted), 1);
+  for (int n = 3; n < 20; ++n) Sql(far_, Insert(9, n));
+  EXPECT_EQ(TripsOf(far_, Insert(9, 20), kInserted), 0);
+}
+
 TEST_P(RunOfInserts, TakesPartInDeadlockDetection) {
   Begin(near_);
   Sql(near_, Insert(9, 1));

@@ -93,6 +93,14 @@ void Committer::AddSerializableReads(const std::vector<kv::Guard>& guards,
   commit->held.keys.insert(commit->held.keys.end(), guards.begin(), guards.end());
   const std::vector<kv::Guard>& deferred = sender_.deferred().rows();
   commit->held.keys.insert(commit->held.keys.end(), deferred.begin(), deferred.end());
+  commit->held.keys.insert(commit->held.keys.end(), absent_.begin(), absent_.end());
+}
+
+Task<KvResult<bool>> Committer::FinishStatements() {
+  CO_RETURN_IF_ERROR(co_await bulk_sender_.FinishBulkWrites());
+  CO_ASSIGN_OR_RETURN(absent_,
+                      co_await locks_.runs().ProveAbsent(views_.current()->time.read_ts()));
+  co_return true;
 }
 
 Task<KvResult<Timestamp>> Committer::Commit() {
@@ -104,10 +112,9 @@ Task<KvResult<Timestamp>> Committer::Commit() {
     if (!txn_.ended()) txn_.LetGo();
     co_return failure;
   }
-  if (const KvResult<bool> arrived = co_await bulk_sender_.FinishBulkWrites();
-      !arrived.has_value()) {
+  if (const KvResult<bool> finished = co_await FinishStatements(); !finished.has_value()) {
     txn_.LetGo();
-    co_return arrived.error();
+    co_return finished.error();
   }
   if (ChooseRoute(facts_) == CommitRoute::kReadOnly) {
     const KvResult<bool> proven = co_await ProveLocks();
@@ -185,7 +192,8 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
                          std::holds_alternative<kv::NoPlace>(response.refusal()));
   if (ranged) {
     // Other held keys may have versions above the read timestamp.
-    const bool may_stay = request.held.keys.size() == sender_.deferred().rows().size();
+    const bool may_stay =
+        request.held.keys.size() == sender_.deferred().rows().size() + absent_.size();
     facts_.one_range_refused = true;
     RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
                         sender_.known_guards());

@@ -50,6 +50,8 @@ class Committer {
   Task<kv::KvResult<std::vector<kv::Span>>> ReadsToProve();
   // The locks of a transaction without writes, whose answers rest on them.
   Task<kv::KvResult<bool>> ProveLocks();
+  // Completes what the statements have left open: bulk writes, and the reads of keys in gaps.
+  Task<kv::KvResult<bool>> FinishStatements();
   // After a commit has failed: takes the locks again that may have been lost, and proves what was
   // read. True: the commit may be tried again.
   Task<bool> LockAgain(kv::BatchRequest* batch);
@@ -68,9 +70,10 @@ class Committer {
   TxnLocks& locks_;
   ReadSender& sender_;
   BulkSender& bulk_sender_;
-  kv::CommitStep last_step_;    // may be null
-  CommitFacts facts_;           // as far as they are known
-  kv::Timestamp forwarded_at_;  // when ForwardUpdate has committed, if it has
+  kv::CommitStep last_step_;       // may be null
+  CommitFacts facts_;              // as far as they are known
+  kv::Timestamp forwarded_at_;     // when ForwardUpdate has committed, if it has
+  std::vector<kv::Guard> absent_;  // see InsertRuns::ProveAbsent
 };
 
 }  // namespace steno::txn

@@ -1,9 +1,12 @@
 #include "kv/txn/lock/insert_runs.h"
 
 #include <algorithm>
+#include <utility>
+#include <variant>
 
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/txn/errors.h"
 #include "kv/txn/lock/gap_locks.h"
 
 namespace steno::txn {
@@ -26,7 +29,9 @@ bool InsertRuns::TryLock(const kv::Key& key, kv::Timestamp read_ts) {
   // The refresh that has moved the transaction did not cover the gap. At the weaker levels the
   // commit validates the key whatever the time.
   if (!txn_.is_weak() && gap->read_ts != read_ts) return false;
-  return context_->gap_locks->TryUse({txn_.id(), gap->number}, key);
+  if (!context_->gap_locks->TryUse({txn_.id(), gap->number}, key)) return false;
+  if (!txn_.is_weak()) unproven_.push_back(kv::Span::Point(key));
+  return true;
 }
 
 void InsertRuns::Prepare(kv::GetRequest* get) {
@@ -63,6 +68,35 @@ void InsertRuns::OnReply(const kv::GetRequest& get, const kv::GetReply& reply,
 
 void InsertRuns::CloseGaps() {
   for (auto& [index, run] : runs_) run.gap.reset();
+  may_have_unlocked_ |= !unproven_.empty();
+}
+
+Task<kv::KvResult<std::vector<kv::Guard>>> InsertRuns::ProveAbsent(kv::Timestamp read_ts) {
+  std::vector<kv::Guard> guards;
+  if (unproven_.empty()) co_return guards;
+  std::ranges::sort(unproven_, {}, &kv::Span::start);
+  const std::vector<kv::Span> keys = txn_.bulk().WithoutOwn(std::exchange(unproven_, {}));
+  // A guard also fails over a later version, which only a lock rules out.
+  if (!may_have_unlocked_ && !txn_.writes().empty()) {
+    for (const kv::Span& key : keys) guards.push_back({.key = key.start, .version = {}});
+    co_return guards;
+  }
+  for (size_t next = 0; next < keys.size();) {
+    kv::BatchRequest batch;
+    batch.txn = {.id = txn_.id(), .read_ts = read_ts, .uncertainty_limit = read_ts};
+    const size_t first = next;
+    for (; next < keys.size() && next - first < context_->thresholds.batch_keys; ++next) {
+      batch.requests.emplace_back(kv::GetRequest{.key = keys[next].start});
+    }
+    RoutedResponse routed = co_await context_->router->Send(batch);
+    if (!routed.ok()) co_return ToError(routed.refusal());
+    for (size_t i = first; i < next; ++i) {
+      const auto* const row = std::get_if<kv::GetReply>(&routed.response.replies()[i - first]);
+      if (row == nullptr) co_return ReplyOfWrongKind();
+      if (row->value.has_value()) co_return ReadChanged(keys[i].start);
+    }
+  }
+  co_return guards;
 }
 
 }  // namespace steno::txn

@@ -68,6 +68,7 @@ bool LooksPast(const kv::Request& request, const IntentTable::Held& held, kv::Ti
                IntentTable::Passing passing) {
   if (!held.committed) return false;
   if (std::holds_alternative<kv::GetRequest>(request)) return true;
+  if (std::holds_alternative<kv::ScanRequest>(request)) return true;
   const bool writes = std::holds_alternative<kv::StageRequest>(request) ||
                       std::holds_alternative<kv::CommitRequest>(request);
   return writes && passing == IntentTable::Passing::kSettles && held.ts <= read_ts;
@@ -191,6 +192,13 @@ void IntentTable::VisitTracesOf(const kv::TxnId& txn, const kv::Span& span, Visi
   for (auto it = traces_.lower_bound({txn, span.start}); it != traces_.end(); ++it) {
     const auto& [of, key] = it->first;
     if (of != txn || !span.Contains(key) || !visit(key, it->second)) return;
+  }
+}
+
+void IntentTable::VisitCommitted(const kv::Span& span, Visit visit) const {
+  for (auto it = held_.lower_bound(span.start); it != held_.end(); ++it) {
+    if (!span.Contains(it->first)) return;
+    if (it->second.committed && !visit(it->first, it->second)) return;
   }
 }
 

@@ -1,5 +1,5 @@
 // IntentTable: which intents a range has, in memory, and who has to wait for them. Intents live for
-// milliseconds, so it is small, and nearly always empty: then nothing here costs anything.
+// less than a second, so it is small, and often empty: then nothing here costs anything.
 //
 //   command applied ─► AddChanges ─► Apply         request, its latches held ─► WhyWait
 //                                                     nothing in its way: it is evaluated
@@ -13,7 +13,7 @@
 // An intent for a span (staged.h) is in the way of all of its keys.
 //
 // A transaction has committed before its intents are settled. Where its gateway says so (Learn),
-// reads of single keys look past them, at what they stand for, and who writes the key next settles
+// gets and scans look past them, at what they stand for, and who writes the key next settles
 // them in passing, which leaves a trace (staged.h). So rows that everybody writes are held up for
 // no longer than it takes to stage them. Traces are kept here, too, and are in nobody's way.
 //
@@ -109,6 +109,8 @@ class IntentTable {
   void VisitSpansOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const;
   // The same for its traces.
   void VisitTracesOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const;
+  // The same for the intents of all transactions that are known to have committed, in key order.
+  void VisitCommitted(const kv::Span& span, Visit visit) const;
   // Whether `txn` may write the key at `ts`, as it has an intent for a span around it. That counts
   // as new then: its gateway lives.
   bool Renew(const kv::TxnId& txn, kv::Timestamp ts, kv::KeyView key, int64_t now_ns);

@@ -1,4 +1,4 @@
-# Who waits for an intent goes on once its transaction has committed, if it asks for single keys.
+# Who waits for an intent goes on once its transaction has committed.
 group 1
 elect 1
 tick times=20

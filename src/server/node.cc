@@ -217,6 +217,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
       .peers = [this] { return PeerIds(); },
       .peers_are_alive = [this] { return HearsAllNodes(); },
       .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
+      .closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; },
       .loads = {.range_max_bytes =
                     [this] {
                       return registry_->enabled() ? cluster_settings_.Get(kv::kRangeMaxSize) << 10

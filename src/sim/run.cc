@@ -94,6 +94,7 @@ void ShrinkThresholds(Rng* rng, ClusterOptions* cluster) {
   shrink(&txn.command_bytes, 200, 4'000);
   shrink(&txn.chunk_keys, 1, 8);
   shrink(&txn.record_spans, 1, 4);
+  txn.unsettled_keys = std::min(txn.unsettled_keys, txn.point_intents);
   shrink(&txn.batch_keys, 1, 8);
   shrink(&txn.read_spans, 2, 8);
   shrink(&txn.locks, 1, 24);

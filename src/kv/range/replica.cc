@@ -42,6 +42,16 @@ bool Replica::IsIdle() const {
          !defers_writes() && !lease_.ReachesFar();
 }
 
+void Replica::HurryIntents() {
+  // A gateway then resolves all that it has.
+  constexpr int kAskedMax = 8;
+  int asked = 0;
+  state_.intents().VisitAll([&](const kv::Key& key, const IntentTable::Held& held) {
+    parts_.host().OnIntentMet({held.txn, key, held.ts});
+    return ++asked < kAskedMax;
+  });
+}
+
 void Replica::CollectRecords() {
   if (!collector_.IsDue(parts_.NowNs()) || !ServesNow()) return;
   const storage::WriteBatch removals = collector_.Collect();

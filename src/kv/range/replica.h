@@ -92,6 +92,8 @@ class Replica {
   std::optional<uint64_t> IndexThatCloses(kv::Timestamp closed) const;
   // Gives the deferred writes to the engine, unless that may block.
   void TryWriteDeferred();
+  // Asks the gateways of some intents to resolve them without their usual delay.
+  void HurryIntents();
   // Frees the timestamp cache if it is large, at the price of pushing older writers.
   void ShedMemory();
   void CountTruncation() { ++stats_.truncations; }

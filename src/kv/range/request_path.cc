@@ -462,13 +462,6 @@ void RequestPath::AnswerEarly() {
     const auto* const commit = std::get_if<kv::CommitReply>(&*pending.reply);
     parts_.lease.NoteEarlyAnswer(commit != nullptr ? commit->commit_ts : txn.read_ts);
     ReleaseAfterWrite(pending);
-    if (const auto* const stage = std::get_if<kv::StageRequest>(&pending.first())) {
-      // Asked now, the gateway reports the commit by the time that the intent is applied.
-      const auto wanted = std::ranges::find_if(stage->writes, [&](const kv::Write& write) {
-        return parts_.concurrency.IsLockedByOther(txn.id, write.key);
-      });
-      if (wanted != stage->writes.end()) parts_.host().OnIntentMet({txn.id, wanted->key, {}});
-    }
     std::exchange(pending.done, nullptr)(
         {.result = OneReply(*pending.reply),
          .read_ts = txn.read_ts,

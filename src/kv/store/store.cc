@@ -12,9 +12,11 @@ namespace {
 
 constexpr int64_t kMaintenanceNs = 1'000'000'000;
 
-// A client that only looks at the ranges must not attract their leaders.
+// A client that only looks at the ranges must not attract their leaders, and a commit counts once.
 bool IsUse(const kv::BatchRequest& batch) {
-  return batch.requests.empty() || !std::holds_alternative<kv::DescribeRequest>(batch.requests[0]);
+  return batch.requests.empty() ||
+         !(std::holds_alternative<kv::DescribeRequest>(batch.requests[0]) ||
+           std::holds_alternative<kv::CommittedRequest>(batch.requests[0]));
 }
 
 }  // namespace

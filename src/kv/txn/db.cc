@@ -45,8 +45,10 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       open_reads_(clock),
       reservers_(router, &clock->clock(), executor, &background_),
       gap_locks_(&clock->clock(), options.thresholds.batch_keys),
-      commit_news_(router, executor, &background_, options.features),
-      settle_together_(router, &clock->clock(), executor, &background_, options.features),
+      commit_news_(&context_),
+      settle_together_(
+          router, &clock->clock(), executor, &background_, options.features,
+          {options.thresholds.unsettled_keys, options.closed_lag_us, options.round_trip_us}),
       clock_exchange_(router, clock, executor, &background_, options.peers,
                       [features = options.features, are_alive = options.peers_are_alive] {
                         return features->Has(kv::Feature::kPlacement) &&

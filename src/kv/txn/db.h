@@ -46,6 +46,8 @@ struct GatewayOptions {
   std::function<bool()> peers_are_alive = nullptr;
   // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
   std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;
+  // Returns how far closed timestamps trail the present.
+  std::function<int64_t()> closed_lag_us = [] { return int64_t{0}; };
   LoadSplitOptions loads = {};
   // Returns the replication factor of a key. If empty, all keys have the same.
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;

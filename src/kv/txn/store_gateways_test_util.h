@@ -37,6 +37,7 @@ class StoreGateways {
   Thresholds thresholds;
   const PublishedGoals* goals = nullptr;
   int64_t round_trip_us = 0;  // what they believe; see delay_ns
+  int64_t closed_lag_us = 0;
   // The node's gateway has ended, and another one takes its place.
   void Crash(uint32_t node) {
     std::unique_ptr<Gateway>& gateway = gateways_[kv::NodeId(node)];
@@ -94,6 +95,7 @@ class StoreGateways {
               .overflow = of->overflow,
               .features = &of->features,
               .thresholds = of->thresholds,
+              .closed_lag_us = [of] { return of->closed_lag_us; },
               .goals = of->goals,
               .round_trip_us = [of] { return of->round_trip_us; },
               .round_trip_to_us = [of](kv::NodeId) { return of->round_trip_us; }}) {}

@@ -22,6 +22,8 @@ struct Thresholds {
   size_t chunk_keys = 4096;
   // A transaction record lists this many keys one by one. Beyond that, neighbors form spans.
   size_t record_spans = 1024;
+  // A gateway resolves the intents of its commits at its next turn once there are this many.
+  size_t unsettled_keys = 2048;
   // Keys in one request of a MultiGet, and in the answer to the recall of a gap lock.
   size_t batch_keys = 1024;
   // See kTxnReadSpansMax.

@@ -221,6 +221,7 @@ void PlacementAgent::ContinueFreeze(range::Replica* replica) {
     freezes_.erase(found);
     return;
   }
+  replica->HurryIntents();
   replica->TryWriteDeferred();
   if (replica->IsIdle()) replica->proposer().ProposeFreeze(order.other.id, order.other.generation);
 }

@@ -1,13 +1,22 @@
 #include "kv/txn/commit/commit_news.h"
 
-#include <algorithm>
+#include <utility>
+
+#include "kv/api/cluster_features.h"
+#include "kv/txn/commit/commit_round.h"
 
 namespace steno::txn {
 
-CommitNews::Item::Item(CommitNews* news, const kv::TxnId& txn)
-    : news_(news), entries_(news->entries_), txn_(txn) {
-  absl::MutexLock lock(&entries_->mu);
-  entries_->by_txn.try_emplace(txn_);
+CommitNews::Item::Item(CommitNews* news, const kv::TxnId& txn, kv::Timestamp ts,
+                       const std::vector<kv::Span>& spans)
+    : entries_(news->entries_), txn_(txn) {
+  const TxnContext& context = *news->context_;
+  if (!context.features->Has(kv::Feature::kCommitNews)) return;
+  {
+    absl::MutexLock lock(&entries_->mu);
+    entries_->by_txn[txn_] = {ts, spans};
+  }
+  context.background->Start(context.executor, news->Announce(txn_, ts, spans));
 }
 
 CommitNews::Item::~Item() {
@@ -15,54 +24,34 @@ CommitNews::Item::~Item() {
   entries_->by_txn.erase(txn_);
 }
 
-void CommitNews::Item::Committed(kv::Timestamp ts, const std::vector<kv::Span>& spans) {
-  std::vector<kv::Span> met;
-  {
-    absl::MutexLock lock(&entries_->mu);
-    Entry& entry = entries_->by_txn[txn_];
-    entry.committed_at = ts;
-    entry.spans = spans;
-    met = SpansOf(entry, std::move(entry.met));
-  }
-  if (!met.empty()) news_->Tell(txn_, ts, std::move(met));
-}
-
 bool CommitNews::OnMet(const kv::IntentMet& met) {
-  if (!met.committed_at.empty() || !features_->Has(kv::Feature::kCommitNews)) return false;
-  kv::Timestamp ts;
-  std::vector<kv::Span> spans;
+  if (!met.committed_at.empty() || !context_->features->Has(kv::Feature::kCommitNews)) return false;
+  Entry entry;
   {
     absl::MutexLock lock(&entries_->mu);
     const auto it = entries_->by_txn.find(met.txn);
-    // It is settled, or waits for no turn.
-    if (it == entries_->by_txn.end()) return true;
-    Entry& entry = it->second;
-    if (entry.committed_at.empty()) {
-      if (std::ranges::find(entry.met, met.key) == entry.met.end()) entry.met.push_back(met.key);
-      return true;
-    }
-    ts = entry.committed_at;
-    spans = SpansOf(entry, {met.key});
+    // Otherwise it is still staging, is being announced, or is settled.
+    const bool was_lost =
+        it != entries_->by_txn.end() && std::exchange(it->second.is_announced, false);
+    if (!was_lost) return true;
+    entry = it->second;
   }
-  Tell(met.txn, ts, std::move(spans));
+  context_->background->Start(context_->executor,
+                              Announce(met.txn, entry.committed_at, std::move(entry.spans)));
   return true;
 }
 
-std::vector<kv::Span> CommitNews::SpansOf(const Entry& entry, std::vector<kv::Key> keys) {
-  if (std::ranges::find(keys, kv::Key()) != keys.end()) return entry.spans;
-  std::vector<kv::Span> spans;
-  spans.reserve(keys.size());
-  for (kv::Key& key : keys) spans.push_back(kv::Span::Point(std::move(key)));
-  return spans;
-}
-
-void CommitNews::Tell(const kv::TxnId& txn, kv::Timestamp ts, std::vector<kv::Span> spans) {
-  const auto tell = [](Router* router, kv::TxnId id, kv::Timestamp at,
-                       kv::CommittedRequest request) -> Task<void> {
-    // Where it is lost, who waits has the transaction settled after a while.
-    (void)co_await router->Ask(id, at, std::move(request));
-  };
-  scope_->Start(executor_, tell(router_, txn, ts, {.spans = std::move(spans)}));
+Task<void> CommitNews::Announce(kv::TxnId txn, kv::Timestamp ts, std::vector<kv::Span> spans) {
+  std::vector<kv::BatchRequest> news(1);
+  news[0].txn = {.id = txn, .read_ts = ts, .uncertainty_limit = ts};
+  news[0].requests.emplace_back(kv::CommittedRequest{.spans = std::move(spans)});
+  // It travels like a check, in one request for each node.
+  CommitRound round(context_, news, nullptr);
+  // If it fails, a request that finds an intent asks for it again.
+  (void)co_await round.CheckAhead();
+  absl::MutexLock lock(&entries_->mu);
+  const auto it = entries_->by_txn.find(txn);
+  if (it != entries_->by_txn.end()) it->second.is_announced = true;
 }
 
 }  // namespace steno::txn

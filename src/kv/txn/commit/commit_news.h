@@ -1,51 +1,40 @@
-// CommitNews: who has to hear of this gateway's commits over several ranges before they are settled
-// (ranged_commit.h).
+// CommitNews: announces this gateway's staged commits to their ranges (ADR 35).
 //
-//   transaction: stages ─────► has committed ─────► settled
-//                  ▲               │
-//   its intent is ─┴─ waited for ──┴──► CommittedRequest, to that range
-//
-// With it a range looks past the intent (range/intent_table.h), and whoever waits goes on: after
-// one round of consensus, not after three. Nothing is sent for intents that nobody meets.
+// A range then reads the intents as versions (kv/range/intents/intent_table.h), so nobody waits for
+// them to be resolved. It keeps that knowledge in memory, and asks again if it has lost it.
 // Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <memory>
-#include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/cluster_features.h"
-#include "kv/txn/router.h"
+#include "kv/txn/txn_context.h"
 #include "runtime/task.h"
 
 namespace steno::txn {
 
 class CommitNews {
  public:
-  // All pointers outlive the tasks in `scope`.
-  CommitNews(Router* router, Executor* executor, TaskScope* scope,
-             const kv::ClusterFeatures* features)
-      : router_(router), executor_(executor), scope_(scope), features_(features) {}
+  // `context` outlives its background tasks, and is not used by the constructor.
+  explicit CommitNews(const TxnContext* context) : context_(context) {}
 
  private:
   struct Entries;
 
  public:
-  // A transaction from before it stages until it is settled, or has failed.
+  // A transaction from its commit until it is settled.
   class Item {
    public:
-    Item(CommitNews* news, const kv::TxnId& txn);
+    // Announces the commit at `ts`, with intents in `spans`.
+    Item(CommitNews* news, const kv::TxnId& txn, kv::Timestamp ts,
+         const std::vector<kv::Span>& spans);
     ~Item();
     Item(const Item&) = delete;
-    // It has committed at `ts`, with intents in `spans`.
-    void Committed(kv::Timestamp ts, const std::vector<kv::Span>& spans);
 
    private:
-    CommitNews* const news_;
     // It may go after the CommitNews, with a task that never came to its end.
     const std::shared_ptr<Entries> entries_;
     const kv::TxnId txn_;
@@ -56,23 +45,18 @@ class CommitNews {
 
  private:
   struct Entry {
-    kv::Timestamp committed_at;  // empty: it stages
+    kv::Timestamp committed_at;
     std::vector<kv::Span> spans;
-    std::vector<kv::Key> met;  // while it stages; one that is empty stands for all
+    bool is_announced = false;  // and no announcement is in flight
   };
   struct Entries {
     absl::Mutex mu;
     absl::flat_hash_map<kv::TxnId, Entry> by_txn ABSL_GUARDED_BY(mu);
   };
 
-  // Where `keys` are among what the entry has committed.
-  static std::vector<kv::Span> SpansOf(const Entry& entry, std::vector<kv::Key> keys);
-  void Tell(const kv::TxnId& txn, kv::Timestamp ts, std::vector<kv::Span> spans);
+  Task<void> Announce(kv::TxnId txn, kv::Timestamp ts, std::vector<kv::Span> spans);
 
-  Router* const router_;
-  Executor* const executor_;
-  TaskScope* const scope_;
-  const kv::ClusterFeatures* const features_;
+  const TxnContext* const context_;
   const std::shared_ptr<Entries> entries_ = std::make_shared<Entries>();
 };
 

@@ -1,12 +1,14 @@
 #include "kv/txn/commit/ranged_commit.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 #include <variant>
 
 #include "kv/api/cluster_features.h"
 #include "kv/api/commit_order.h"
 #include "kv/api/distance.h"
+#include "kv/api/keys.h"
 #include "kv/api/node_batch.h"
 #include "kv/txn/commit/commit_round.h"
 #include "kv/txn/commit/settle_together.h"
@@ -37,6 +39,14 @@ kv::WriteSet WriteSetOf(const std::vector<kv::Write>& writes, size_t spans_max) 
                                   : kv::Span{writes[i].key, writes[last].key + '\0'});
   }
   return set;
+}
+
+// Schema checks and change streams wait until an intent is resolved, even if it has committed.
+bool AreReadAsIntents(std::span<const kv::Write> writes) {
+  const auto is_row = [](const kv::Write& write) {
+    return write.key.starts_with(kv::keys::kTablePrefix);
+  };
+  return is_row(writes.front()) && is_row(writes.back()) && !kv::MustCommitAboveReads(writes);
 }
 
 Error AbortedByOthers() {
@@ -89,7 +99,6 @@ void RangedCommit::NoteQueued(const kv::Queued& queued) {
 }
 
 void RangedCommit::BeginStaging() {
-  news_ = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id);
   if (context_->features->Has(kv::Feature::kPlacement)) {
     batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
   }
@@ -248,7 +257,6 @@ Task<RangedCommit::Outcome> RangedCommit::OnRecordStaged(RoutedResponse routed) 
   const auto* record = std::get_if<RecordReply>(&routed.response.replies()[0]);
   if (record == nullptr) co_return co_await GiveUp(ReplyOfWrongKind());
   if (record->state == RecordState::kStaged && record->ts == ts_) {
-    if (news_ != nullptr) news_->Committed(ts_, writes_.spans);
     SettleBehind(RecordAction::kCommit);
     co_return Outcome(ts_);
   }
@@ -320,8 +328,15 @@ Timestamp RangedCommit::LaterThan(Timestamp floor) const {
 }
 
 void RangedCommit::SettleBehind(RecordAction action) {
-  if (action != RecordAction::kCommit) news_.reset();
-  context_->settle_together->Add({batch_.txn.id, ts_, owner_, writes_, action, std::move(news_)});
+  Unsettled unsettled{batch_.txn.id, ts_, owner_, writes_, action};
+  if (action == RecordAction::kCommit && !staged().empty()) {
+    unsettled.news = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id, ts_,
+                                                        writes_.spans);
+    // With mixed factors, a range that survives less could delay the intents of the others.
+    unsettled.may_wait = !facts_.mixes_factors && AreReadAsIntents(staged()) &&
+                         context_->features->Has(kv::Feature::kFewerTrips);
+  }
+  context_->settle_together->Add(std::move(unsettled));
 }
 
 std::optional<kv::RangeId> RangedCommit::ExactRange() const {

@@ -43,7 +43,6 @@
 #pragma once
 
 #include <atomic>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -51,7 +50,6 @@
 
 #include "kv/api/txn.h"
 #include "kv/txn/commit/anchor_choice.h"
-#include "kv/txn/commit/commit_news.h"
 #include "kv/txn/commit/commit_route.h"
 #include "kv/txn/txn_context.h"
 
@@ -132,7 +130,6 @@ class RangedCommit {
   kv::Timestamp ts_;  // T
   kv::StagedTxn owner_;
   kv::WriteSet writes_;
-  std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
   bool locks_lost_ = false;
   kv::Queued queued_;
 };

@@ -14,9 +14,10 @@ using kv::RecordReply;
 using kv::RecordState;
 
 // Transactions that write more have requests of their own.
-constexpr uint64_t kKeysMax = 32;
+constexpr uint64_t kKeysMax = 256;
 // What one command takes.
 constexpr size_t kPartsMax = 128;
+constexpr size_t kSettledKeysMax = 4096;
 
 bool IsLarge(const Unsettled& unsettled) {
   return unsettled.owner.began == kLargeBegan;
@@ -39,6 +40,12 @@ bool HasCommitted(const Member& member, const std::optional<kv::SettledPart>& an
 bool IsResolved(const std::optional<kv::SettledPart>& answer) {
   const auto* const left = answer.has_value() ? std::get_if<kv::CountReply>(&*answer) : nullptr;
   return left != nullptr && left->count == 0;
+}
+
+size_t KeysOf(const kv::Settlement& settlement) {
+  const auto* const record = std::get_if<kv::RecordRequest>(&settlement.request);
+  return record != nullptr ? record->resolve.size()
+                           : std::get<kv::ResolveRequest>(settlement.request).spans.size();
 }
 
 }  // namespace
@@ -77,13 +84,35 @@ void SettleTogether::KeepTurning() {
   scope_->Spawn(executor_, Turn());
 }
 
+// Followers hear no announcements, so an intent must be gone before they serve reads at its time.
+int64_t SettleTogether::PauseNs() const {
+  // Two each to stage, to commit the record and to resolve.
+  constexpr int64_t kRoundTrips = 6;
+  const int64_t spare_us = limits_.closed_lag_us() - kRoundTrips * limits_.round_trip_us();
+  return std::min(kPauseNsMax, spare_us / 2 * 1000);
+}
+
+bool SettleTogether::IsDue(int64_t now_ns) const {
+  size_t keys = 0;
+  for (const Unsettled& commit : waiting_) {
+    if (!commit.may_wait) return true;
+    keys += commit.writes.keys;
+  }
+  return keys >= limits_.keys || now_ns >= pause_until_ns_ || now_ns < hurry_until_ns_;
+}
+
 Task<void> SettleTogether::Turn() {
-  co_await Sleep(kTurnNs);
   std::vector<kv::Settlement> records;
-  {
+  for (;;) {
+    co_await Sleep(kTurnNs);
+    const int64_t now_ns = clock_->MonotonicNs();
+    const int64_t pause_ns = PauseNs();
     absl::MutexLock lock(&mu_);
+    if (!IsDue(now_ns)) continue;
+    if (!waiting_.empty()) pause_until_ns_ = now_ns + pause_ns;
     turning_ = false;
     records.swap(to_forget_);
+    break;
   }
   scope_->Start(executor_, Forget(std::move(records)));
   co_await SettleWaiting();
@@ -189,17 +218,22 @@ Task<void> SettleTogether::Forget(std::vector<kv::Settlement> records) {
 }
 
 Task<void> SettleTogether::AskAll(std::vector<Part>* parts) {
-  std::map<kv::RangeId, std::vector<Part*>> by_range;
+  struct Group {
+    std::vector<Part*> parts;
+    size_t keys = 0;
+  };
+  std::map<kv::RangeId, Group> by_range;
   std::vector<Future<bool>> asked;
-  const auto ask = [&](std::vector<Part*>* group) {
+  const auto ask = [&](Group* group) {
     const Promise<bool> done;
     asked.push_back(done.GetFuture());
-    scope_->Start(executor_, Ask(std::exchange(*group, {}), done));
+    scope_->Start(executor_, Ask(std::exchange(*group, {}).parts, done));
   };
   for (Part& part : *parts) {
-    std::vector<Part*>& group = by_range[part.range];
-    if (group.size() == kPartsMax) ask(&group);
-    group.push_back(&part);
+    Group& group = by_range[part.range];
+    if (group.parts.size() == kPartsMax || group.keys >= kSettledKeysMax) ask(&group);
+    group.parts.push_back(&part);
+    group.keys += KeysOf(part.settlement);
   }
   for (auto& [range, group] : by_range) ask(&group);
   for (Future<bool>& done : asked) co_await std::move(done);

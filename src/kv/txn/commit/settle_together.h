@@ -5,6 +5,8 @@
 //                              ▲                  one request to each range, and one command there
 //          somebody waits for one: now, and others after it without waiting
 //
+// Under load it skips turns, for up to half a second, because batches then grow (ADR 35).
+//
 // Whoever commits does not wait for it. Most of what settling costs is not what it changes, but
 // that somebody asks for it: so together it costs a fraction of what it would one by one. What is
 // out of the ordinary, or was not answered, is settled alone. Thread-safe.
@@ -12,6 +14,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -35,7 +38,8 @@ struct Unsettled {
   kv::StagedTxn owner;
   kv::WriteSet writes;
   kv::RecordAction action = kv::RecordAction::kCommit;  // or kAbort
-  std::unique_ptr<CommitNews::Item> news;               // may be null
+  std::unique_ptr<CommitNews::Item> news = nullptr;
+  bool may_wait = false;  // for more than one turn
 };
 
 class SettleTogether {
@@ -44,11 +48,25 @@ class SettleTogether {
   // Who waits for one intent will meet others: of rows that everybody writes, or has just written.
   // So long that those who wait for a turn are few.
   static constexpr int64_t kHurryNs = 3 * kTurnNs;
+  // Well below the time after which a range takes an intent for abandoned.
+  static constexpr int64_t kPauseNsMax = 10 * kTurnNs;
+
+  // What limits the pause between two batches.
+  struct Limits {
+    size_t keys;
+    std::function<int64_t()> closed_lag_us;
+    std::function<int64_t()> round_trip_us;
+  };
 
   // All pointers outlive the tasks in `scope`.
   SettleTogether(Router* router, const Clock* clock, Executor* executor, TaskScope* scope,
-                 const kv::ClusterFeatures* features)
-      : router_(router), clock_(clock), executor_(executor), scope_(scope), features_(features) {}
+                 const kv::ClusterFeatures* features, Limits limits)
+      : router_(router),
+        clock_(clock),
+        executor_(executor),
+        scope_(scope),
+        features_(features),
+        limits_(std::move(limits)) {}
 
   // Brings its record to its end, and then its intents.
   void Add(Unsettled unsettled);
@@ -67,6 +85,8 @@ class SettleTogether {
 
   void HurryUntil(int64_t ns);
   void KeepTurning();
+  int64_t PauseNs() const;
+  bool IsDue(int64_t now_ns) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Task<void> Turn();
   Task<void> SettleWaiting();
   Task<void> SettleAlone(Unsettled unsettled);
@@ -80,10 +100,12 @@ class SettleTogether {
   Executor* const executor_;
   TaskScope* const scope_;
   const kv::ClusterFeatures* const features_;
+  const Limits limits_;
   absl::Mutex mu_;
   std::vector<Unsettled> waiting_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::Settlement> to_forget_ ABSL_GUARDED_BY(mu_);
   int64_t hurry_until_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  int64_t pause_until_ns_ ABSL_GUARDED_BY(mu_) = 0;
   bool turning_ ABSL_GUARDED_BY(mu_) = false;
 };
 

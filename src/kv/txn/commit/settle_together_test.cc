@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "kv/api/keys.h"
 #include "kv/txn/store_gateways_test_util.h"
 #include "kv/txn/time_test_util.h"
 
@@ -33,7 +34,7 @@ Task<void> WriteMany(kv::Db* db, int txns) {
   for (int i = 0; i < txns; ++i) co_await WriteBoth(db, std::to_string(i));
 }
 
-// Two reads and two that stage are a transaction's own. What comes then, for the record, the other
+// A transaction reads, stages and announces in each range. What comes then, for the record, the other
 // range, and the record again, is asked for together with that of others.
 TEST(Settling, TakesFewRequestsForManyTransactions) {
   StoreGateways all("m");
@@ -42,7 +43,7 @@ TEST(Settling, TakesFewRequestsForManyTransactions) {
   const int before = all.requests(1) + all.requests(2);
   all.Run(WriteMany(&all.db(11), 100));
   all.time().Run(1'000);
-  EXPECT_LE(all.requests(1) + all.requests(2) - before, 450);
+  EXPECT_LE(all.requests(1) + all.requests(2) - before, 650);
 }
 
 Task<void> WriteInThreeRanges(kv::Db* db, int txns) {
@@ -66,8 +67,8 @@ TEST(Settling, TakesNoMoreWhereIntentsAreLeftInSeveralRanges) {
   const int before = all.requests(2) + all.requests(3);
   all.Run(WriteInThreeRanges(&all.db(11), 100));
   all.time().Run(1'000);
-  EXPECT_GE(all.requests(2) + all.requests(3) - before, 400);
-  EXPECT_LE(all.requests(2) + all.requests(3) - before, 450);
+  EXPECT_GE(all.requests(2) + all.requests(3) - before, 600);
+  EXPECT_LE(all.requests(2) + all.requests(3) - before, 650);
 }
 
 Task<void> Scan(kv::Db* db, std::string* seen) {
@@ -79,10 +80,8 @@ Task<void> Scan(kv::Db* db, std::string* seen) {
   }
 }
 
-// To hear of the commit does not help a scan.
-TEST(Settling, IsDoneAtOnceWhereAScanWaits) {
+TEST(Settling, DoesNotDelayAScan) {
   StoreGateways all("m");
-  all.tells_of_intents = true;
   all.Run(Write(&all.db(11), {"a", "z"}, "1"));
   std::string seen;
   all.Run(Scan(&all.db(12), &seen), SettleTogether::kTurnNs / 2 / kNsPerMs);
@@ -114,18 +113,81 @@ Task<void> ReadAfterWrite(StoreGateways* all, kv::LockStrength lock, int64_t* to
   co_await txn->Rollback();
 }
 
-TEST(Settling, IsDoneAtOnceWhereSomebodyWaits) {
+TEST(Settling, DelaysAGetOnlyWithoutAnnouncements) {
   for (const auto lock : {kv::LockStrength::kNone, kv::LockStrength::kExclusive}) {
-    int64_t slow_ms = 0;
-    int64_t fast_ms = 0;
+    int64_t took_ms = 0;
     StoreGateways all("m");
-    all.Run(ReadAfterWrite(&all, lock, &slow_ms));
+    all.Run(ReadAfterWrite(&all, lock, &took_ms));
+    EXPECT_LE(took_ms, 15);
     all.time().Run(1'000);
-    all.tells_of_intents = true;
-    all.Run(ReadAfterWrite(&all, lock, &fast_ms));
-    EXPECT_GE(slow_ms, 45);
-    EXPECT_LE(fast_ms, 15);
+    all.features.missing = {kv::Feature::kCommitNews};
+    all.Run(ReadAfterWrite(&all, lock, &took_ms));
+    EXPECT_GE(took_ms, 45);
   }
+}
+
+class SettlingUnderLoad : public testing::Test {
+ protected:
+  static kv::Key Row(const std::string& name) {
+    return kv::keys::kTablePrefix + std::string("\x90\x89") + name;
+  }
+
+  // Commits 100 times in one to two seconds, and returns the batches that the second range gets.
+  int Batches(int64_t closed_lag_us, const kv::Key& first = Row("a")) {
+    all_.closed_lag_us = closed_lag_us;
+    all_.delay_ns = [this](const kv::BatchRequest& batch) {
+      const bool settles = std::holds_alternative<kv::SettleRequest>(batch.requests[0]);
+      if (settles && batch.range == kv::RangeId(2)) ++batches_;
+      return 0;
+    };
+    for (int i = 0; i < 100; ++i) {
+      all_.Run(Write(&all_.db(11), {first + std::to_string(i), Row("z") + std::to_string(i)}, "v"));
+      all_.time().Run(8);
+    }
+    return batches_;
+  }
+
+  int batches_ = 0;
+  StoreGateways all_{Row("m")};
+};
+
+TEST_F(SettlingUnderLoad, PausesBetweenBatches) {
+  const int batches = Batches(1'000'000);
+  EXPECT_GE(batches, 2);
+  EXPECT_LE(batches, 5);
+}
+
+TEST_F(SettlingUnderLoad, KeepsAheadOfFollowerReads) {
+  EXPECT_GE(Batches(100'000), 15);
+}
+
+TEST_F(SettlingUnderLoad, LimitsTheIntents) {
+  all_.thresholds.unsettled_keys = 4;
+  EXPECT_GE(Batches(1'000'000), 15);
+}
+
+TEST_F(SettlingUnderLoad, DoesNotPauseForTheCatalog) {
+  EXPECT_GE(Batches(1'000'000, kv::Key(1, kv::keys::kCatalogPrefix)), 15);
+}
+
+TEST_F(SettlingUnderLoad, DoesNotPauseDuringAnUpgrade) {
+  all_.features.missing = {kv::Feature::kFewerTrips};
+  EXPECT_GE(Batches(1'000'000), 15);
+}
+
+Task<void> ExportSpan(GatewayDb* db, kv::Span span, kv::Timestamp at) {
+  const auto page = co_await db->Export(std::move(span), {}, at);
+  EXPECT_TRUE(page.has_value());
+}
+
+TEST_F(SettlingUnderLoad, EndsItsPauseForABackup) {
+  all_.tells_of_intents = true;
+  all_.closed_lag_us = 1'000'000;
+  for (int i = 0; i < 2; ++i) {
+    all_.Run(Write(&all_.db(11), {Row("a"), Row("z")}, "v"));
+    all_.time().Run(100);
+  }
+  all_.Run(ExportSpan(&all_.db(12), {Row("y"), Row("zz")}, all_.db(11).Now()), /*ms=*/50);
 }
 
 }  // namespace

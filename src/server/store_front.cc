@@ -28,11 +28,12 @@ constexpr int64_t kPiecePausesWithinNs = 1'000'000'000;
 constexpr int64_t kBusyRepliesPerPage = 4;
 
 // `run` has the output if there is a program, and `page` otherwise.
-bool IsFullReply(const sql::ScanProgramRun* run, const kv::ScanReply& page, bool is_busy) {
+bool IsFullReply(const sql::ScanProgramRun* run, const kv::ScanReply& page, int64_t page_bytes,
+                 bool is_busy) {
   const int64_t parts = is_busy ? kBusyRepliesPerPage : 1;
-  if (run != nullptr) return run->bytes() >= kScanPageBytes / parts;
+  if (run != nullptr) return run->bytes() >= page_bytes / parts;
   return std::ssize(page.rows) >= kScanPageRows / parts ||
-         std::ssize(page.arena) >= kScanPageBytes / parts;
+         std::ssize(page.arena) >= page_bytes / parts;
 }
 
 }  // namespace
@@ -216,7 +217,7 @@ Task<void> StoreFront::Extend(kv::BatchRequest next, std::optional<kv::NodeId> f
   // A scan that ends with its first page may never pause, so it is not charged.
   if (resume.has_value()) charge(began_ns);
   for (int pages = 1; resume.has_value() && pages < kPagesPerReplyMax; ++pages) {
-    if (IsFullReply(run.get(), *page, pacer_.IsBusy())) break;
+    if (IsFullReply(run.get(), *page, tuning_.sizes.page_bytes, pacer_.IsBusy())) break;
     if (clock->MonotonicNs() - began_ns > kReplyWithinNs) break;
     (scan.reverse ? scan.span.end : scan.span.start) = *resume;
     if (scan.span.start >= scan.span.end) break;

@@ -165,6 +165,7 @@ void DrawLimitsAndJobs(const SimOptions& options, uint64_t seed, Rng* rng, Drawn
   cluster.runs_all_jobs = seed % kKinds == 4 || Streams(*drawn) || Schedules(*drawn);
   if (seed % kKinds == 5) cluster.tuning.raft_buffer_bytes = uint64_t{256} << (seed % 4);
   if (seed % 3 == 0) cluster.dropped_rows.recorded_load_bytes = seed % 2 == 0 ? 0 : 200;
+  if (seed % 3 == 1) cluster.tuning.sizes.intent_value_bytes = 0;
   if (seed % kKinds != 1) return;
   // A frame must hold the largest row.
   cluster.tuning.sizes.page_bytes =

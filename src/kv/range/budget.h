@@ -35,6 +35,8 @@ struct RequestSizes {
   int remove_keys = 1 << 12;
   // Keys with schema leases. Beyond these, the range refuses new ones.
   uint64_t promised_keys = 1 << 16;
+  // Longer values of intents are read from the engine even if they are in memory.
+  size_t intent_value_bytes = SIZE_MAX;
 };
 
 }  // namespace steno::range

@@ -23,13 +23,20 @@ absl::StatusOr<std::optional<std::string>> ReadByKey(kv::KeyView local,
 absl::StatusOr<std::optional<std::string>> ReadIntentValue(kv::KeyView key,
                                                            const IntentTable::Held& held,
                                                            const EvalContext& context) {
-  if (!held.live || held.value.has_value()) return held.value;
+  if (!held.live) return std::nullopt;
+  if (held.value && held.value->size() <= context.sizes.intent_value_bytes) return held.value;
   ASSIGN_OR_RETURN(const auto stored, ReadByKey(kv::keys::Intent(key), context));
   const std::optional<Intent> intent = stored.has_value() ? Intent::Decode(*stored) : std::nullopt;
-  if (!intent.has_value() || !intent->value.has_value()) {
-    return absl::DataLossError("an intent is damaged");
+  if (intent && intent->txn == held.txn && intent->ts == held.ts && intent->value) {
+    return std::string(*intent->value);
   }
-  return std::string(*intent->value);
+  // Another thread is applying the key's next write, whose latch admits older readers. That command
+  // has turned the intent into a version before the table in memory knows.
+  ASSIGN_OR_RETURN(mvcc::GetResult read, mvcc::Get(*context.reader, key, {.ts = held.ts}));
+  auto& version = std::get<kv::GetReply>(read);
+  if (version.version != held.ts || !version.value)
+    return absl::DataLossError("an intent is damaged");
+  return std::move(version.value);
 }
 
 absl::StatusOr<std::optional<kv::GetReply>> ReadCommittedIntent(kv::KeyView key,

@@ -82,6 +82,7 @@ class TestMember : public ReplicaHost {
     options.clock = &hlc_;
     options.host = this;
     options.evaluation_steps = evaluation_steps;
+    options.sizes.intent_value_bytes = 0;
     options.apply_here_bytes_max = apply_here_bytes_max;
     options.collect_records_max = 2;
     options.read_lease_quiet_ns = 0;

@@ -153,3 +153,21 @@ c6: committed @2600
 1: leads, serves, applied 8
 2: follows, applied 8
 3: follows, applied 8, from a snapshot
+
+# The engine already has the next writer's intent, and an older reader must not get its value.
+group 1 here=100
+elect 1
+tick times=20
+stage first at=1 txn=T ts=2100 put=a=1 record
+told news at=1 txn=T ts=2100 k=a
+hold 1 applied
+stage next at=1 txn=V ts=2200 put=(a=2 y=22222222222222222222222222222222222222222222222222222222222222222222)
+get one at=1 txn=R ts=2150 k=a
+scan all at=1 txn=R ts=2150 k=a end=c
+release 1 applied
+----
+first: staged @2100
+news: done
+one: 1 @2100
+all: a=1
+next: done

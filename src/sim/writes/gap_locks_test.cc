@@ -109,6 +109,13 @@ TEST_P(RunOfInserts, CommitsAfterAnotherHasTakenAReleasedKey) {
   EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
 }
 
+TEST_P(RunOfInserts, LoadsKeysThatItHasUsedAndReleased) {
+  Sql(far_, "CREATE TABLE m (id int, n int, PRIMARY KEY (id, n)); SAVEPOINT s");
+  for (int n = 1; n <= 5; ++n) Sql(far_, absl::StrCat("INSERT INTO m VALUES (1, ", n, ")"));
+  Sql(far_, "ROLLBACK TO s; RELEASE s; INSERT INTO m SELECT 1, generate_series(1, 3000)");
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+}
+
 TEST_P(RunOfInserts, StopsAskingForGapsAfterARecall) {
   Sql(near_, Insert(5, 9));
   Sql(far_, Insert(9, 1));

@@ -49,6 +49,7 @@ Task<KvResult<bool>> BulkSender::BulkWrite(kv::SortedRows rows, bool must_be_abs
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (rows.empty()) co_return co_await txn_.ChunkArrived();
   locks_.ForgetRows();
+  locks_.runs().OnBulkWrite(rows);
   // An exporter must not take its own rows for changes since its snapshot.
   if (txn_.is_weak() || views_.current()->is_past_export()) txn_.bulk().NoteOwn(rows);
   if (txn_.is_weak()) {

@@ -30,7 +30,7 @@ bool InsertRuns::TryLock(const kv::Key& key, kv::Timestamp read_ts) {
   // commit validates the key whatever the time.
   if (!txn_.is_weak() && gap->read_ts != read_ts) return false;
   if (!context_->gap_locks->TryUse({txn_.id(), gap->number}, key)) return false;
-  if (!txn_.is_weak()) unproven_.push_back(kv::Span::Point(key));
+  if (!txn_.is_weak()) unproven_.push_back(key);
   return true;
 }
 
@@ -71,14 +71,26 @@ void InsertRuns::CloseGaps() {
   may_have_unlocked_ |= !unproven_.empty();
 }
 
+void InsertRuns::OnBulkWrite(const kv::SortedRows& rows) {
+  kv::SortedRows::Reader reader(rows);
+  kv::KeyView index;
+  kv::KeyView key;
+  std::string_view value;
+  while (!unproven_.empty() && reader.Next(&key, &value)) {
+    if (kv::keys::IndexPrefixOf(key) == index) continue;
+    index = kv::keys::IndexPrefixOf(key);
+    std::erase_if(unproven_, [index](const kv::Key& used) { return used.starts_with(index); });
+  }
+}
+
 Task<kv::KvResult<std::vector<kv::Guard>>> InsertRuns::ProveAbsent(kv::Timestamp read_ts) {
   std::vector<kv::Guard> guards;
   if (unproven_.empty()) co_return guards;
-  std::ranges::sort(unproven_, {}, &kv::Span::start);
-  const std::vector<kv::Span> keys = txn_.bulk().WithoutOwn(std::exchange(unproven_, {}));
+  std::ranges::sort(unproven_);
+  const std::vector<kv::Key> keys = std::exchange(unproven_, {});
   // A guard also fails over a later version, which only a lock rules out.
   if (!may_have_unlocked_ && !txn_.writes().empty()) {
-    for (const kv::Span& key : keys) guards.push_back({.key = key.start, .version = {}});
+    for (const kv::Key& key : keys) guards.push_back({.key = key, .version = {}});
     co_return guards;
   }
   for (size_t next = 0; next < keys.size();) {
@@ -86,14 +98,14 @@ Task<kv::KvResult<std::vector<kv::Guard>>> InsertRuns::ProveAbsent(kv::Timestamp
     batch.txn = {.id = txn_.id(), .read_ts = read_ts, .uncertainty_limit = read_ts};
     const size_t first = next;
     for (; next < keys.size() && next - first < context_->thresholds.batch_keys; ++next) {
-      batch.requests.emplace_back(kv::GetRequest{.key = keys[next].start});
+      batch.requests.emplace_back(kv::GetRequest{.key = keys[next]});
     }
     RoutedResponse routed = co_await context_->router->Send(batch);
     if (!routed.ok()) co_return ToError(routed.refusal());
     for (size_t i = first; i < next; ++i) {
       const auto* const row = std::get_if<kv::GetReply>(&routed.response.replies()[i - first]);
       if (row == nullptr) co_return ReplyOfWrongKind();
-      if (row->value.has_value()) co_return ReadChanged(keys[i].start);
+      if (row->value.has_value()) co_return ReadChanged(keys[i]);
     }
   }
   co_return guards;

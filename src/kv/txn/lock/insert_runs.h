@@ -25,6 +25,8 @@ class InsertRuns {
   void OnReply(const kv::GetRequest& get, const kv::GetReply& reply, kv::Timestamp read_ts);
   // Stops using the gaps that were granted so far. Their used keys stay locked.
   void CloseGaps();
+  // Nobody else can write the indexes of these rows, so their used keys need no proof.
+  void OnBulkWrite(const kv::SortedRows& rows);
   // No range knows that the used keys were read, and a SERIALIZABLE commit at its read timestamp
   // validates nothing. Returns the guards that it must check, or else reads the keys at `read_ts`.
   Task<kv::KvResult<std::vector<kv::Guard>>> ProveAbsent(kv::Timestamp read_ts);
@@ -45,7 +47,7 @@ class InsertRuns {
   TxnState& txn_;
   uint32_t wishes_ = 0;
   std::map<kv::Key, Run, std::less<>> runs_;  // by index
-  std::vector<kv::Span> unproven_;
+  std::vector<kv::Key> unproven_;
   bool may_have_unlocked_ = false;  // one of unproven_
 };
 

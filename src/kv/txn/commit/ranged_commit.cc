@@ -13,6 +13,7 @@
 #include "kv/txn/commit/commit_round.h"
 #include "kv/txn/commit/settle_together.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/read/local_read.h"
 #include "kv/txn/txn_ids.h"
 
 namespace steno::txn {
@@ -41,12 +42,12 @@ kv::WriteSet WriteSetOf(const std::vector<kv::Write>& writes, size_t spans_max) 
   return set;
 }
 
-// Schema checks and change streams wait until an intent is resolved, even if it has committed.
-bool AreReadAsIntents(std::span<const kv::Write> writes) {
-  const auto is_row = [](const kv::Write& write) {
-    return write.key.starts_with(kv::keys::kTablePrefix);
+// Schema checks, read leases and change streams wait until even a committed intent is resolved.
+bool AreReadAsIntents(const TxnContext& context, std::span<const kv::Write> writes) {
+  const auto is_plain_row = [&context](const kv::Write& write) {
+    return write.key.starts_with(kv::keys::kTablePrefix) && !HasStandingLeases(context, write.key);
   };
-  return is_row(writes.front()) && is_row(writes.back()) && !kv::MustCommitAboveReads(writes);
+  return std::ranges::all_of(writes, is_plain_row) && !kv::MustCommitAboveReads(writes);
 }
 
 Error AbortedByOthers() {
@@ -333,7 +334,7 @@ void RangedCommit::SettleBehind(RecordAction action) {
     unsettled.news = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id, ts_,
                                                         writes_.spans);
     // With mixed factors, a range that survives less could delay the intents of the others.
-    unsettled.may_wait = !facts_.mixes_factors && AreReadAsIntents(staged()) &&
+    unsettled.may_wait = !facts_.mixes_factors && AreReadAsIntents(*context_, staged()) &&
                          context_->features->Has(kv::Feature::kFewerTrips);
   }
   context_->settle_together->Add(std::move(unsettled));

@@ -160,6 +160,12 @@ class CommitSteps {
     // Records are kept for as long as requests may come late.
     group_.time().RunUntil(120'000, [this] { return group_.LeftBehind().empty(); });
     EXPECT_EQ(group_.LeftBehind(), "");
+    // The first read may have seen announced intents, before recovery decided.
+    std::string settled;
+    scope_.Spawn(&executor_, Read(&reader_->db, &settled));
+    group_.time().RunUntil(60'000, [&] { return !settled.empty(); });
+    if (seen == "11" || told == "failed") EXPECT_EQ(settled, seen);
+    EXPECT_TRUE(settled == "00" || settled == "11") << settled;
     EXPECT_TRUE(group_.WaitForVoters(kStores));
     for (int n = 2; n <= kStores; ++n) EXPECT_EQ(group_.Difference(1, n), "");
   }

@@ -88,6 +88,11 @@ TEST(Settling, DoesNotDelayAScan) {
   EXPECT_EQ(seen, "11");
 }
 
+Task<void> ExportSpan(GatewayDb* db, kv::Span span, kv::Timestamp at) {
+  const auto page = co_await db->Export(std::move(span), {}, at);
+  EXPECT_TRUE(page.has_value());
+}
+
 // The first one's record is staged still, and one of its intents is gone.
 TEST(Settling, RecoveryCommitsWhatOthersHaveWrittenOver) {
   StoreGateways all("m");
@@ -98,6 +103,8 @@ TEST(Settling, RecoveryCommitsWhatOthersHaveWrittenOver) {
   };
   all.Run(Write(&all.db(12), {"z"}, "2"), /*ms=*/20);
   all.Crash(11);
+  // Unlike a scan, it waits for the announced intent, and so starts recovery.
+  all.Run(ExportSpan(&all.db(13), {"a", "b"}, all.db(13).Now()));
   std::string seen;
   all.Run(Scan(&all.db(13), &seen));
   EXPECT_EQ(seen, "12");
@@ -173,11 +180,6 @@ TEST_F(SettlingUnderLoad, DoesNotPauseForTheCatalog) {
 TEST_F(SettlingUnderLoad, DoesNotPauseDuringAnUpgrade) {
   all_.features.missing = {kv::Feature::kFewerTrips};
   EXPECT_GE(Batches(1'000'000), 15);
-}
-
-Task<void> ExportSpan(GatewayDb* db, kv::Span span, kv::Timestamp at) {
-  const auto page = co_await db->Export(std::move(span), {}, at);
-  EXPECT_TRUE(page.has_value());
 }
 
 TEST_F(SettlingUnderLoad, EndsItsPauseForABackup) {

@@ -172,7 +172,9 @@ std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
   header.txn.can_forward_read_ts = false;
   std::vector<kv::BatchRequest> checks;
   if ((to > ts_ && (!reads_.empty() || !column_reads_.empty())) || !held_.keys.empty()) {
-    kv::RefreshRequest refresh{reads_, ts_, held_, column_reads_};
+    // Ranges that were only read have nothing to check unless the timestamp moves.
+    kv::RefreshRequest refresh = to > ts_ ? kv::RefreshRequest{reads_, ts_, held_, column_reads_}
+                                          : kv::RefreshRequest{{}, ts_, held_};
     if (!context_->guard_holds->DropHeld(&refresh, to)) {
       checks.emplace_back(header).requests.emplace_back(std::move(refresh));
     }

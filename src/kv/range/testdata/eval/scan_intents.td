@@ -11,6 +11,13 @@ scan txn=R ts=20 k=b end=d
 scan txn=R ts=15 k=a end=z
 scan txn=R ts=15 k=a end=z uncertain=20
 ----
+staged @20
+a b c d e g
+a=new d=new e=new f=old g=new
+g=new f=old e=new d=new a=new
+nothing
+b=old c=old e=old f=old
+refused: ReadUncertain(a @20)
 
 # Pages are full despite the deleted rows, and no longer than asked.
 scan txn=R ts=20 k=a end=z rows=1
@@ -19,3 +26,8 @@ scan txn=R ts=20 k=f end=z rows=1
 scan txn=R ts=20 k=a end=z rows=2 order=desc
 scan txn=R ts=20 k=a end=d rows=1 order=desc
 ----
+a=new resume=b
+d=new e=new f=old resume=g
+f=old resume=g
+g=new f=old resume=f
+a=new

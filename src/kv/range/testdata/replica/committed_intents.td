@@ -16,6 +16,7 @@ t1: done
 plain: 1 @2100
 t2: done
 locking: 1 @2100
+all: a=1 b=1
 
 # Who writes there takes the intent along.
 stage next at=1 txn=V ts=2200 put=b=2
@@ -23,7 +24,6 @@ commit blind at=1 txn=W ts=2200 put=a=2
 ----
 next: done
 blind: committed @2200
-all: a=1 b=1
 
 # While a node cannot read the trace that this leaves, he waits until it is settled.
 no-traces 1

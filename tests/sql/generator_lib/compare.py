@@ -176,6 +176,19 @@ def _excuse_call(sql: str, fault: str, steno: Answer, peer: Answer) -> str:
     return ""
 
 
+def checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]) -> bool:
+    """Returns whether only PostgreSQL fails, on a NOT VALID foreign key that an update does not assign."""
+    failed = re.match(r'insert or update on table "(\w+)"', peer.message)
+    sql = str(step.statement)
+    if steno.state or not failed or not sql.startswith(f"UPDATE {failed[1]} "):
+        return False
+    targets = re.findall(r"(?: SET|,) \(?([\w, ]+)\)? = ", sql)
+    assigned = {column for target in targets for column in target.split(", ")}
+    keys = re.findall(rf"ALTER TABLE {failed[1]} ADD FOREIGN KEY \((.*?)\).* NOT VALID", "\n".join(script))
+    return any(f'_{key.replace(", ", "_")}_fkey' in peer.message and assigned.isdisjoint(key.split(", "))
+               for key in keys)
+
+
 def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
     verdict = _judge(step, steno, peer)
     if verdict.fault and step.optional_functions and steno.state not in (LOST, INTERNAL):

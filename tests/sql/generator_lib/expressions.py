@@ -54,7 +54,8 @@ FORMS = {
              "quote_literal($text)", "regexp_replace($text, $regex, 'q')", "($int)::text",
              "($numeric)::text", "($citext)::text", "($jsonb)::text", "($bpchar)::text",
              "($jsonb ->> 'a')", "encode($bytea, 'hex')"],
-    "citext": ["($text)::citext"],
+    # JSON drops the text's collation, which only PostgreSQL's citext would keep.
+    "citext": ["(jsonb_build_array(($text)::text) ->> 0)::citext"],
     "bytea": ["($bytea || $bytea)", "substr($bytea, $small)"],
     "date": ["($date $sign $small)", "($timestamp)::date"],
     "time": ["($time $sign $interval)", "($timestamp)::time"],

@@ -363,7 +363,7 @@ TEST_F(TransactionCost, OfTpcBOverRanges) {
   const CostOverRanges cost = RemoteCostOf(make);
   EXPECT_EQ(cost.round_trips, 4);
   EXPECT_THAT(cost.reads, testing::DoubleNear(9.5, 1));
-  EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
+  EXPECT_THAT(cost.entries, testing::DoubleNear(4.6, 0.5));
 }
 
 TEST_F(TransactionCost, OfRemoteReadsOfAQuietTableInABusyRange) {

@@ -306,6 +306,12 @@ class BothWaysTest(Dumps):
         self.check_each_restores_the_dumps_of_both(PARTITIONED, DROP_PARTITIONED, PARTITIONED_QUESTIONS)
 
     @steno_only
+    def test_materialized_views_over_each_other(self) -> None:
+        self.check_each_restores_the_dumps_of_both(
+            "CREATE MATERIALIZED VIEW z AS SELECT 1 AS n; CREATE MATERIALIZED VIEW a AS TABLE z;",
+            "DROP MATERIALIZED VIEW a, z;", "TABLE a")
+
+    @steno_only
     def test_aggregates_and_types(self) -> None:
         self.check_each_restores_the_dumps_of_both(TYPES, DROP_TYPES, TYPES_QUESTIONS)
 

@@ -299,7 +299,10 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
     EmitInheritedTriggers(*table, row);
     EmitEntries(context, DependenciesOf(table->id, context.snapshot.AccessOf(table->id).policies),
                 nullptr, row);
-    if (table->is_materialized_view()) EmitGroupingKeys(context, table->id, row);
+    if (!table->is_materialized_view()) continue;
+    EmitGroupingKeys(context, table->id, row);
+    // pg_dump orders the refreshes only of those views that depend on something as relations.
+    EmitDependency({kRelationClass, table->id}, {kSchemaClass, table->schema_id}, 'n', row);
   }
   for (const SequencePtr& sequence : context.snapshot.sequences) {
     if (sequence->database_id == context.database_id) EmitDependencies(context, sequence, row);

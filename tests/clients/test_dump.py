@@ -312,6 +312,14 @@ class BothWaysTest(Dumps):
             "DROP MATERIALIZED VIEW a, z;", "TABLE a")
 
     @steno_only
+    def test_empty_names_in_the_path_of_a_function(self) -> None:
+        body = "LANGUAGE sql AS 'SELECT current_schemas(false)';"
+        self.check_each_restores_the_dumps_of_both(
+            f"CREATE FUNCTION f() RETURNS name[] SET search_path = '' {body}"
+            f"CREATE FUNCTION g() RETURNS name[] SET search_path = public, '' {body}",
+            "DROP FUNCTION f, g;", "SELECT f(), g()")
+
+    @steno_only
     def test_aggregates_and_types(self) -> None:
         self.check_each_restores_the_dumps_of_both(TYPES, DROP_TYPES, TYPES_QUESTIONS)
 

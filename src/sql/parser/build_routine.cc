@@ -132,7 +132,8 @@ ast::Names TreeBuilder::RoutineSetting(P::RoutineSettingContext* c) {
     const std::string value = ValueText(item);
     if (!text.empty()) text += ", ";
     // The search path is stored as one value, and split into names again when it is applied.
-    text += name == "search_path" && !value.empty() ? QuoteIdentifier(value) : value;
+    const bool is_name = name == "search_path" && (!value.empty() || c->values.size() > 1);
+    text += is_name ? QuoteIdentifier(value) : value;
   }
   return setting;
 }

@@ -347,7 +347,9 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
     std::vector<std::string> settings;
     settings.reserve(routine.settings.size());
     for (const auto& [name, value] : routine.settings) {
-      settings.push_back(absl::StrCat(name, "=", value));
+      // pg_dump prints nothing for an empty list, so it has one empty name, as in PostgreSQL.
+      const bool is_list = name == "search_path" || name == "temp_tablespaces";
+      settings.push_back(absl::StrCat(name, "=", is_list && value.empty() ? R"("")" : value));
     }
     if (!settings.empty()) row.Set("proconfig", Texts(settings));
     const RelationAccess& access = context.snapshot.AccessOf(all.id);

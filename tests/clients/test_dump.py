@@ -286,6 +286,24 @@ WHERE attrelid IN ('device'::regclass, 'archive'::regclass, 'mark'::regclass) AN
 """
 
 
+EXTENSIONS = """
+CREATE SCHEMA ext;
+CREATE EXTENSION citext SCHEMA ext;
+CREATE EXTENSION hstore SCHEMA ext;
+CREATE EXTENSION ltree;
+SET search_path = public, ext;
+CREATE TABLE page (a citext CHECK (strpos(a, 'x') > 0), b citext, path ltree CHECK (path ~ 'a.*'));
+INSERT INTO page VALUES ('aX', 'Ax', 'a.b'), ('BX', 'c', 'a');
+CREATE VIEW compared AS
+  SELECT a IN (SELECT b FROM page) AS among, a <> ALL (SELECT b FROM page) AS apart,
+    replace(a, b, 'y'), min(a) OVER (), path <@ path AS below, key, found
+  FROM page, each('k=>v'), regexp_matches(a, 'x') found;
+"""
+DROP_EXTENSIONS = """
+DROP VIEW compared; DROP TABLE page; DROP EXTENSION citext, hstore, ltree; DROP SCHEMA ext;
+"""
+
+
 class BothWaysTest(Dumps):
     def check_each_restores_the_dumps_of_both(self, create: str, drop: str, questions: str) -> None:
         self.maxDiff = None
@@ -318,6 +336,10 @@ class BothWaysTest(Dumps):
             f"CREATE FUNCTION f() RETURNS name[] SET search_path = '' {body}"
             f"CREATE FUNCTION g() RETURNS name[] SET search_path = public, '' {body}",
             "DROP FUNCTION f, g;", "SELECT f(), g()")
+
+    @steno_only
+    def test_extensions_in_two_schemas(self) -> None:
+        self.check_each_restores_the_dumps_of_both(EXTENSIONS, DROP_EXTENSIONS, "TABLE compared ORDER BY 1")
 
     @steno_only
     def test_aggregates_and_types(self) -> None:

@@ -21,6 +21,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/missing_functions.h"
@@ -242,6 +243,11 @@ ExprList ExprsOf(const AggregateCall& call) {
   return exprs;
 }
 
+// For a call that will be stored: older nodes find the functions of citext only in pg_catalog.
+static void KeepReadableByOlderNodes(const ast::FunctionCall& e) {
+  if (HasCitextOverload(e.name[1])) const_cast<ast::Names&>(e.name)[0] = "pg_catalog";
+}
+
 SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   if (e.name.size() > 2) return Unsupported("functions of other databases are", e.position);
@@ -267,6 +273,7 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     ASSIGN_OR_RETURN(const bool of_extension,
                      NamesExtensionFunction(e.name[0], name, context_.view));
     if (!of_extension) return NoneInSchema(e);
+    if (context_.names != nullptr) KeepReadableByOlderNodes(e);
     if (FindAggregates(name).empty()) return BindFunction(e, name);
   }
   if (e.name == ast::Names{"grouping"}) return BindGrouping(e);

@@ -468,9 +468,9 @@ class SnapshotCatalog final : public SystemCatalog {
   std::string QueryText(const StoredQuery& query, const std::vector<std::string>& columns,
                         bool pretty) const {
     if (texts_ == nullptr && make_texts_ != nullptr) texts_ = make_texts_(&snapshot_);
-    std::optional<std::string> text;
-    if (texts_ != nullptr) text = texts_->TextOf(query, columns, pretty, *this);
-    return Shown(text.has_value() ? *text + ";" : DefinitionOf(snapshot_, query, *this));
+    auto text = texts_ == nullptr ? std::nullopt : texts_->TextOf(query, columns, pretty, *this);
+    if (!text.has_value()) return Shown(DefinitionOf(snapshot_, query, *this));
+    return ShownSql(WithExtensionTypes(*text + ";", *this), *this);
   }
 
   DescriptorId CurrentRole() const {

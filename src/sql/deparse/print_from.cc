@@ -109,7 +109,7 @@ void QueryPrinter::Relation(const ast::TableName& ref) {
 }
 
 void QueryPrinter::Alias(const ast::TableRef& ref, bool always, bool columns, bool typed) {
-  if (always || columns) Add(" ", QuoteIdentifier(aliases_[&ref]));
+  if (always || columns) Add(" ", NameBeforeColumns(aliases_[&ref]));
   const auto member = log_.members.find(&ref);
   if (!columns || member == log_.members.end()) return;
   bool first = true;

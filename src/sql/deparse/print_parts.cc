@@ -5,8 +5,10 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/sql_json.h"
 #include "sql/parser/parser.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/own_types.h"
 #include "sql/types/vector/vector_types.h"
 
@@ -120,11 +122,15 @@ void QueryPrinter::Subquery(const Part& part) {
   if (e.type == Type::kExists) out_ += "EXISTS ";
   if (e.operand != nullptr) {
     Operand(e, test);
-    const bool in = e.type == Type::kIn || (e.type == Type::kAny && e.op.name == "=");
-    if (in) {
+    // The fields of a row may need operators of different schemas, which SQL cannot say.
+    const std::string_view extension = test.function != nullptr
+                                           ? ExtensionOfFunction(*test.function)
+                                           : ExtensionOfType(test.args[0]->type.id);
+    const std::string op = NameOfOperator(e.type == Type::kIn ? "=" : e.op.name, extension);
+    if (e.type != Type::kAll && op == "=") {
       out_ += " IN ";
     } else {
-      Add(" ", e.op.name, e.type == Type::kAny ? " ANY " : " ALL ");
+      Add(" ", op, e.type == Type::kAll ? " ALL " : " ANY ");
     }
   }
   if (tests) out_ += '(';
@@ -142,6 +148,9 @@ void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   const bool of_vectors = own == log_.aggregates.end() && bound.aggregate != nullptr &&
                           IsVectorType(bound.aggregate->result);
   if (of_vectors) Add(QuoteIdentifier(names_.PlaceOfExtension("vector").schema), ".");
+  if (own == log_.aggregates.end() && bound.aggregate != nullptr &&
+      bound.aggregate->result == kCitextType && HasCitextOverload(bound.aggregate->name))
+    Add(ExtensionPrefix("citext", names_));
   Add(json                           ? std::string(bound.aggregate->name)
       : own != log_.aggregates.end() ? own->second
                                      : QuoteIdentifier(call.name.back()),

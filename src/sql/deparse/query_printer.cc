@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
 #include "sql/types/io.h"
@@ -117,9 +118,16 @@ void QueryPrinter::With(const ast::WithClause& with) {
   Break("", 0, 0, 0);
 }
 
+std::string QueryPrinter::NameBeforeColumns(const std::string& name) const {
+  const auto functions = FindFunctions(name);
+  const bool reads_as_call =
+      !functions.empty() && !ExtensionPrefix(ExtensionOfFunction(*functions[0]), names_).empty();
+  return reads_as_call ? '"' + name + '"' : QuoteIdentifier(name);
+}
+
 void QueryPrinter::Member(const ast::CommonTableExpr& member) {
   using Materialized = ast::CommonTableExpr::Materialized;
-  out_ += QuoteIdentifier(member.name);
+  out_ += NameBeforeColumns(member.name);
   if (!member.columns.empty()) {
     out_ += '(';
     Names(member.columns);

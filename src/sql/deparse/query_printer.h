@@ -41,6 +41,7 @@ class QueryPrinter final : public ExprPrinter {
   Shape ShapeOfPart(const Expr& part) const override;
   PartKind KindOfPart(const Expr& part) const override;
   void PrintPart(const Expr& part) override;
+  const RegNames* SessionNames() const override { return &names_; }
 
  private:
   using Part = QueryLog::Part;
@@ -66,6 +67,8 @@ class QueryPrinter final : public ExprPrinter {
   // Writes `count` parts, each but the first on a line of its own, unless it begins one itself.
   void Lines(size_t count, const std::function<void(size_t)>& write);
   void Names(const ast::Names& names);
+  // Quotes a name that ShownSql would qualify as a call if a list of columns follows it.
+  std::string NameBeforeColumns(const std::string& name) const;
 
   void With(const ast::WithClause& with);
   void Member(const ast::CommonTableExpr& member);

@@ -113,6 +113,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
                    ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, TextOrigin::kInternal));
   const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+  QualifyBuiltIns(parsed[0].statement.get());
   MarkStored(parsed[0].statement.get());
   QueryLog log;
   BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);

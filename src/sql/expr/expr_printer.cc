@@ -6,6 +6,7 @@
 
 #include "fmt/format.h"
 #include "sql/expr/collate.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/object_literals.h"
@@ -336,16 +337,16 @@ void ExprPrinter::Constant(const Expr& e, bool typed) {
   Add(Quoted(text), type);
 }
 
-std::string ExprPrinter::NameOfOperator(std::string_view name, bool of_citext) const {
-  const bool with_schema = of_citext && !style_.folded;
-  return with_schema ? fmt::format("OPERATOR(public.{})", name) : std::string(name);
+std::string ExprPrinter::NameOfOperator(std::string_view name, std::string_view extension) const {
+  if (extension.empty() || style_.folded) return std::string(name);
+  const std::string prefix =
+      SessionNames() == nullptr ? "public." : ExtensionPrefix(extension, *SessionNames());
+  return prefix.empty() ? std::string(name) : fmt::format("OPERATOR({}{})", prefix, name);
 }
 
 std::string ExprPrinter::NameOfOperator(const Expr& e) const {
   if (e.name.starts_with(kOperatorCall)) return e.name;
-  return NameOfOperator(
-      e.function->name,
-      e.function->of_extension || std::ranges::any_of(e.function->params, IsExtensionType));
+  return NameOfOperator(e.function->name, ExtensionOfFunction(*e.function));
 }
 
 void ExprPrinter::Operator(const Expr& e) {
@@ -391,7 +392,11 @@ void ExprPrinter::Function(const Expr& e) {
     call.routine.is_variadic = true;
     return Routine(call);
   }
-  if (!e.flag || !SqlSyntax(e)) Call(QuoteIdentifier(e.function->name), e);
+  if (e.flag && SqlSyntax(e)) return;
+  // The name alone means the function of text to PostgreSQL.
+  if (SessionNames() != nullptr && ExtensionOfFunction(*e.function) == "citext")
+    Add(ExtensionPrefix("citext", *SessionNames()));
+  Call(QuoteIdentifier(e.function->name), e);
 }
 
 // A call as the SQL standard writes it; false for functions that it does not know.
@@ -535,7 +540,7 @@ void ExprPrinter::InList(const Expr& e) {
   Open();
   PrintIn(e, *e.args[0], true);
   const TypeId element = e.args[1]->type.id;
-  Add(" ", NameOfOperator(e.negated ? "<>" : "=", IsExtensionType(element)));
+  Add(" ", NameOfOperator(e.negated ? "<>" : "=", ExtensionOfType(element)));
   Add(e.negated ? " ALL (" : " ANY (");
   const TypeId array = ArrayOf(element);
   std::vector<Datum> values;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "sql/expr/expr.h"
+#include "sql/types/format_settings.h"
 
 namespace steno::sql {
 
@@ -57,6 +58,10 @@ class ExprPrinter {
   virtual PartKind KindOfPart(const Expr& /*part*/) const { return PartKind::kOther; }
   bool IsColumn(const Expr& e) const;
   virtual void PrintPart(const Expr& /*part*/) {}
+  // Null if the text is not for one session, and so cannot say where the extensions are.
+  virtual const RegNames* SessionNames() const { return nullptr; }
+  // `extension` is empty for an operator of pg_catalog.
+  std::string NameOfOperator(std::string_view name, std::string_view extension) const;
 
   Shape ShapeOf(const Expr& e) const;
   // As a part of `around`: with parentheses if it takes some.
@@ -91,7 +96,6 @@ class ExprPrinter {
   void Constant(const Expr& e, bool typed);
   void Function(const Expr& e);
   bool SqlSyntax(const Expr& e);
-  std::string NameOfOperator(std::string_view name, bool of_citext) const;
   std::string NameOfOperator(const Expr& e) const;
   void Operator(const Expr& e);
   void Routine(const Expr& e);

@@ -13,14 +13,19 @@ namespace steno::sql {
 // The extension that has the function or operator in PostgreSQL; empty if there is none.
 std::string_view ExtensionOfFunction(const FunctionDef& function);
 
+// Whether citext has a function or an aggregate of this name beside that of text.
+bool HasCitextOverload(std::string_view name);
+
 // "schema." if the search path does not lead to the extension, else "". Also "" for an empty name.
 std::string ExtensionPrefix(std::string_view extension, const RegNames& names);
 
 // The name of a built-in type, with that prefix.
 std::string QualifiedType(TypeId type, const RegNames& names);
 
-// Qualifies the types, operators and operator classes of extensions in a stored expression as
-// needed. Call it before user-defined types get their names, which may be the same.
+// Qualifies the types and operator classes of extensions as needed. Call it before user-defined
+// types get their names, which may be the same.
+std::string WithExtensionTypes(std::string_view expr, const RegNames& names);
+// The same for a stored expression, whose operators and calls of citext's functions need it too.
 std::string WithExtensionNames(std::string_view expr, const RegNames& names);
 
 }  // namespace steno::sql

@@ -20,6 +20,7 @@ SqlResult<bool> IsExtensionIn(std::string_view schema, std::string_view extensio
 SqlResult<bool> NamesExtensionFunction(std::string_view schema, const std::string& name,
                                        CatalogView* view) {
   if (name == "avg" || name == "sum") return IsExtensionIn(schema, "vector", view);
+  if (HasCitextOverload(name)) return IsExtensionIn(schema, "citext", view);
   // PostgreSQL has it twice.
   if (name == "gen_random_uuid") return IsExtensionIn(schema, "pgcrypto", view);
   for (const FunctionDef* const function : FindFunctions(name)) {

@@ -29,12 +29,14 @@
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/range/own_ranges.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/vector/vector_types.h"
@@ -594,13 +596,14 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   // The keys of WITHIN GROUP are among `args`, but not in `call`.
   SqlResult<ResolvedAggregate> built_in =
       errors::UndefinedFunction(direct >= 0 ? e.name.back() : TextOf(call, args));
-  // Dumps name the aggregates of vectors where PostgreSQL has them.
-  bool of_vectors = false;
-  if (e.name.size() == 2 && !IsBuiltInSchema(e.name[0]) &&
-      std::ranges::any_of(types, IsVectorType)) {
-    ASSIGN_OR_RETURN(of_vectors, IsExtensionIn(e.name[0], "vector", context_.view));
+  // Dumps name the aggregates of extensions where PostgreSQL has them.
+  bool of_extension = false;
+  if (e.name.size() == 2 && !IsBuiltInSchema(e.name[0]) && types.size() == 1 &&
+      (IsVectorType(types[0]) || (types[0] == kCitextType && HasCitextOverload(e.name[1])))) {
+    ASSIGN_OR_RETURN(of_extension,
+                     IsExtensionIn(e.name[0], ExtensionOfType(types[0]), context_.view));
   }
-  if ((e.name.size() == 1 || IsBuiltInSchema(e.name[0]) || of_vectors) &&
+  if ((e.name.size() == 1 || IsBuiltInSchema(e.name[0]) || of_extension) &&
       !FindAggregates(e.name.back()).empty()) {
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
   }
@@ -623,9 +626,8 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
   const OverloadResult chosen = ResolveWithRows(&types, lists);
   if (chosen.outcome == OverloadOutcome::kNone) return built_in;
-  if (chosen.outcome == OverloadOutcome::kAmbiguous) {
+  if (chosen.outcome == OverloadOutcome::kAmbiguous)
     return errors::AmbiguousFunction(TextOf(call, args)).At(e.position);
-  }
   const Candidate& found = candidates[chosen.index];
   ASSIGN_OR_RETURN(const bool reserved, IsReservedCall(call, args, found.chosen(), &context_));
   if (reserved) return errors::AmbiguousFunction(TextOf(call, args)).At(e.position);

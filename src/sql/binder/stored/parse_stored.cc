@@ -10,6 +10,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/aggregates/window_function.h"
+#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_walk.h"
@@ -37,6 +38,7 @@ bool NamesBuiltIn(const ast::FunctionCall& call) {
   // Dumps name the functions of extensions where PostgreSQL has them.
   if (call.name.size() != 2 || (call.name[0] != "public" && !HasSchemaOfUser(call.name)))
     return false;
+  if (HasCitextOverload(name)) return true;
   if (functions.empty()) {
     if (HasSchemaOfUser(call.name)) return name == "avg" || name == "sum";
     return BuiltinRoutine("public", name) != nullptr;

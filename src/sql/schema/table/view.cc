@@ -474,7 +474,8 @@ Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* refresh, Schem
   }
   SqlStatus cleared = co_await ClearRows(&*table, context);
   CO_RETURN_IF_ERROR(cleared);
-  table->populated = refresh->with_data;
+  // A function in the query that reads the view must fail, and not find it empty.
+  table->populated = false;
   const DescriptorId id = table->id;
   const DescriptorId owner = table->owner;
   const StoredQuery query = table->query;
@@ -482,6 +483,9 @@ Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* refresh, Schem
   if (!refresh->with_data) co_return std::string("REFRESH MATERIALIZED VIEW");
   auto rows = co_await PopulateFromStored(query, id, owner, context);
   CO_RETURN_IF_ERROR(rows);
+  CO_ASSIGN_OR_RETURN(TableDescriptor filled, co_await LockTable(id, context));
+  filled.populated = true;
+  PutTable(std::move(filled), context);
   co_return std::string("REFRESH MATERIALIZED VIEW");
 }
 

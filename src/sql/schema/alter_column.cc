@@ -7,9 +7,11 @@
 #include <algorithm>
 
 #include "sql/binder/expr/domain.h"
+#include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
@@ -139,7 +141,9 @@ Task<SqlStatus> FillAddedColumn(const TableDescriptor* before, TableDescriptor* 
     if (column.not_null && row->back().is_null()) return ContainsNulls(*table, column);
     return {};
   };
-  co_return co_await RewriteTable(before, table, std::move(map), context, CallsRoutines(*value));
+  Task<SqlStatus> rewrite =
+      RewriteTable(before, table, std::move(map), context, CallsRoutines(*value));
+  co_return co_await WithCurrentNames(ExprList(1, value), std::move(rewrite), context);
 }
 
 // Gives the existing rows their value of the last column, and checks it.
@@ -376,6 +380,33 @@ Task<SqlStatus> AlterDefault(const AlterAction* action, TableDescriptor* table,
   CO_RETURN_IF_ERROR(bound);
   column.default_expr = std::move(text);
   co_return SqlStatus();
+}
+
+Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan, SchemaContext* context) {
+  FormatSettings settings = *context->eval->settings;
+  const auto holds_ids = [&](const ExprPtr& e) {
+    return e != nullptr && HoldsObjectIds(e->type.id, settings.own_types);
+  };
+  const auto uses_names = [&](const Expr& node) {
+    // Neither nextval() nor a comparison is worth reading the whole catalog.
+    if (IsInteger(node.type.id) || node.type.id == TypeId::kBool) return false;
+    return std::ranges::any_of(node.args, holds_ids) ||
+           (node.kind == ExprKind::kCast && node.args[0]->kind != ExprKind::kConstant &&
+            HoldsObjectIds(node.type.id, settings.own_types));
+  };
+  if (std::ranges::none_of(exprs, [&](const ExprPtr& e) { return AnyNode(*e, uses_names); }))
+    co_return co_await scan;
+  std::function<SqlStatus()> load = [&]() -> SqlStatus {
+    if (context->view->Snapshot() == nullptr) return NeedsLoading();
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(load), context));
+  const auto names = MakeSystemCatalog(context->view->Snapshot(), context->eval->session);
+  settings.reg_names = names.get();
+  const FormatSettings* const outer = std::exchange(context->eval->settings, &settings);
+  const SqlStatus scanned = co_await scan;
+  context->eval->settings = outer;
+  co_return scanned;
 }
 
 Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,

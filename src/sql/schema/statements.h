@@ -190,6 +190,8 @@ Task<SqlStatus> TestRows(const TableDescriptor* table, ExprPtr condition,
 Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* to,
                             std::vector<uint32_t> index_ids, std::function<SqlStatus(Row*)> map,
                             SchemaContext* context, bool calls = false);
+// Runs `scan` with the present names of objects, if `exprs` print or read a regclass or its kin.
+Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan, SchemaContext* context);
 // 23502 for a column that is to be NOT NULL.
 SqlError ContainsNulls(const TableDescriptor& table, const ColumnDescriptor& column);
 // 23514 for a check that is to hold for the rows that are there.

@@ -146,7 +146,11 @@ class TypeChange {
                             [](const Conversion& c) { return CallsRoutines(*c.value); }) ||
         std::ranges::any_of(checks_,
                             [](const CheckConstraint& c) { return CallsRoutines(*c.predicate); });
-    co_return co_await RewriteTable(&before_, &table_, std::move(map), &context_, calls);
+    ExprList exprs;
+    for (const Conversion& conversion : conversions_) exprs.push_back(conversion.value);
+    for (const CheckConstraint& check : checks_) exprs.push_back(check.predicate);
+    Task<SqlStatus> rewrite = RewriteTable(&before_, &table_, std::move(map), &context_, calls);
+    co_return co_await WithCurrentNames(std::move(exprs), std::move(rewrite), &context_);
   }
 
   // Rows that were apart may be in each other's way with their new values.

@@ -14,6 +14,7 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/early_moves.h"
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/pending_rows.h"
@@ -487,7 +488,7 @@ Task<SqlResult<Row>> ReferenceKeeper::ChildAfter(const ForeignKey* key, char act
 }
 
 Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char action,
-                                                RowBuffer children) {
+                                                RowBuffer children, EarlyMoves* early) {
   RowWriter writer(key->child, &keys_->tables.at(key->child->id).rules, nullptr, &context_,
                    /*reads_first=*/true, this);
   RowTriggers* const triggers = TriggersOf(*key, 'u');
@@ -498,6 +499,8 @@ Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char acti
   for (size_t i = 0; i < children.size(); ++i) {
     CO_ASSIGN_OR_RETURN(Row child, children.Take(i));
     const Row now = CutAfter(key->child->columns.size(), &child);
+    CO_ASSIGN_OR_RETURN(const bool has_moved, early->HasMoved(*key, child));
+    if (has_moved) continue;
     const Row* const parent_key = now.empty() ? nullptr : &now;
     std::vector<Row> changed(1);
     CO_ASSIGN_OR_RETURN(changed[0], co_await ChildAfter(key, action, child, parent_key));
@@ -507,6 +510,7 @@ Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char acti
     status = co_await writer.ComputeWithCalls(&changed);
     CO_RETURN_IF_ERROR(status);
     CO_RETURN_IF_ERROR(triggers->Note(&child, changed.data()));
+    CO_RETURN_IF_ERROR(early->AddChild(*key, child, changed[0]));
     CO_RETURN_IF_ERROR(pending.Update(std::move(child), std::move(changed[0])));
     if (triggers->has_conditions()) CO_RETURN_IF_ERROR(co_await triggers->Test());
   }
@@ -521,7 +525,7 @@ Task<SqlStatus> ReferenceKeeper::RunAsOwnerOf(const TableDescriptor* table,
                                               std::move(work));
 }
 
-Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
+Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, EarlyMoves* early, RowBuffer* children) {
   const ForeignKey* const key = &keys_->keys[left.key];
   const char action = left.removed ? key->constraint.on_delete : key->constraint.on_update;
   for (size_t i = 0; i < left.values.size(); ++i) {
@@ -535,13 +539,15 @@ Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
     }
     const size_t before = children->size();
     if (action != 'a') {
+      if (!left.removed) CO_RETURN_IF_ERROR(early->AddParent(*key, values, now));
       const bool removes = action == 'c' && left.removed;
       CO_RETURN_IF_ERROR(co_await ReadChildren(key, key->child.get(), values, std::move(now),
                                                removes, &context_, children));
     }
     // The default, a rounded new key or a generated value may be the very key that has left.
+    // So may the key of a row that has moved early.
     const bool cascades = action == 'c' && !left.removed;
-    const bool may_stay = action == 'd' || (cascades && MayRound(*key)) ||
+    const bool may_stay = action == 'd' || !early->empty() || (cascades && MayRound(*key)) ||
                           ((cascades || action == 'n') && HasGeneratedColumn(*key));
     if (action == 'a' || (may_stay && children->size() > before)) {
       CO_RETURN_IF_ERROR(AddCheck(left.key, std::move(values), /*parent_left=*/true));
@@ -550,20 +556,23 @@ Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
   co_return SqlStatus();
 }
 
-Task<SqlStatus> ReferenceKeeper::Follow(std::vector<Left> left) {
+Task<SqlStatus> ReferenceKeeper::Follow(std::vector<Left> left, EarlyMoves* early) {
   const ForeignKey* const key = &keys_->keys[left[0].key];
   const bool removed = left[0].removed;
   const char action = removed ? key->constraint.on_delete : key->constraint.on_update;
   CO_RETURN_IF_ERROR(co_await CheckNotAltered(key->child.get(), &context_));
   RowBuffer children(RowStorageOf(context_));
-  for (Left& one : left) CO_RETURN_IF_ERROR(co_await FindChildren(std::move(one), &children));
+  early->BeginAction();
+  for (Left& one : left) {
+    CO_RETURN_IF_ERROR(co_await FindChildren(std::move(one), early, &children));
+  }
   // An action fires statement triggers even if it finds no row.
   const bool fires = action != 'a' && action != 'r' &&
                      !std::ranges::all_of(key->child->triggers, &TriggerDescriptor::each_row);
   if (children.empty() && !fires) co_return SqlStatus();
   std::function<Task<SqlStatus>()> act = [&] {
     return action == 'c' && removed ? RemoveChildren(key, std::move(children))
-                                    : ChangeChildren(key, action, std::move(children));
+                                    : ChangeChildren(key, action, std::move(children), early);
   };
   co_return co_await RunAsOwnerOf(key->child.get(), std::move(act));
 }
@@ -612,6 +621,7 @@ Task<SqlStatus> ReferenceKeeper::RunChecks() {
 }
 
 Task<SqlStatus> ReferenceKeeper::Cascade() {
+  EarlyMoves early(*keys_, &context_);
   while (!left_.empty()) {
     std::vector<Left> left = std::exchange(left_, {});
     BeginWrite();
@@ -624,7 +634,9 @@ Task<SqlStatus> ReferenceKeeper::Cascade() {
       if (is_new) actions.emplace_back();
       actions[place->second].push_back(std::move(one));
     }
-    for (std::vector<Left>& one : actions) CO_RETURN_IF_ERROR(co_await Follow(std::move(one)));
+    for (std::vector<Left>& one : actions) {
+      CO_RETURN_IF_ERROR(co_await Follow(std::move(one), &early));
+    }
   }
   co_return SqlStatus();
 }

@@ -50,6 +50,7 @@ kv::Key ParentKey(const ForeignKey& key, const Row& values);
 // 23503.
 Task<SqlStatus> CheckReferences(std::vector<ReferenceCheck> checks, ExecContext* context);
 
+class EarlyMoves;   // early_moves.h
 class RowTriggers;  // row_triggers.h
 
 class ReferenceKeeper {
@@ -92,14 +93,15 @@ class ReferenceKeeper {
   RowTriggers* TriggersOf(const ForeignKey& key, char event);
   Task<SqlStatus> LookUp(size_t key, std::vector<Row> values);
   Task<SqlStatus> RunAsOwnerOf(const TableDescriptor* table, std::function<Task<SqlStatus>()> work);
-  Task<SqlStatus> FindChildren(Left left, RowBuffer* children);
+  Task<SqlStatus> FindChildren(Left left, EarlyMoves* early, RowBuffer* children);
   // Runs one action, for the keys that one write took from any partitions of the parent.
-  Task<SqlStatus> Follow(std::vector<Left> left);
+  Task<SqlStatus> Follow(std::vector<Left> left, EarlyMoves* early);
   Task<SqlStatus> RemoveChildren(const ForeignKey* key, RowBuffer children);
   // Returns the child's row after `action`. `now`: the parent's new key; null if it was removed.
   Task<SqlResult<Row>> ChildAfter(const ForeignKey* key, char action, Row child, const Row* now);
   // Each child is followed by its parent's new key, unless that was removed.
-  Task<SqlStatus> ChangeChildren(const ForeignKey* key, char action, RowBuffer children);
+  Task<SqlStatus> ChangeChildren(const ForeignKey* key, char action, RowBuffer children,
+                                 EarlyMoves* early);
 
   const std::shared_ptr<const ForeignKeys> keys_;
   ExecContext& context_;

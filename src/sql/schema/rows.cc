@@ -60,7 +60,15 @@ Task<SqlStatus> RunWithoutNestedDdl(const TableDescriptor* table, Task<SqlStatus
                   table->name));
 }
 
-Task<SqlStatus> ComputeAndFill(std::span<Row> rows, IndexExpressions* expressions,
+bool IndexesCallRoutines(const TableDescriptor& table) {
+  return std::ranges::any_of(table.columns, [](const ColumnDescriptor& column) {
+    return column.only_in_indexes() &&
+           column.default_expr.Find(Reference::Kind::kRoutine).has_value();
+  });
+}
+
+// `waits`: leaves no chunk on its way, because DDL in a function could catch that chunk's error.
+Task<SqlStatus> ComputeAndFill(std::span<Row> rows, IndexExpressions* expressions, bool waits,
                                BulkWriter* filler) {
   while (!rows.empty()) {
     CO_ASSIGN_OR_RETURN(const size_t count, co_await expressions->ComputeSome(rows));
@@ -68,7 +76,9 @@ Task<SqlStatus> ComputeAndFill(std::span<Row> rows, IndexExpressions* expression
       CO_RETURN_IF_ERROR(filler->Add(row));
       // Its values make room for those of the next rows.
       if (count < rows.size()) row.clear();
-      if (filler->full()) CO_RETURN_IF_ERROR(co_await filler->Send());
+      if (!filler->full()) continue;
+      Task<SqlStatus> send = waits ? filler->Finish() : filler->Send();
+      CO_RETURN_IF_ERROR(co_await send);
     }
     rows = rows.subspan(count);
   }
@@ -145,6 +155,7 @@ static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableD
   IndexExpressions expressions(to, context);
   // Where functions are called, no more than a row is done again.
   const size_t step = calls ? 1 : kRowsTogether;
+  const bool waits = calls || IndexesCallRoutines(*to);
   std::vector<Row> mapped;
   std::optional<kv::Span> span = kv::keys::IndexSpan(from->key_id(), from->primary().id);
   while (span.has_value()) {
@@ -171,7 +182,7 @@ static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableD
           co_await EvaluateWithHostCalls(context->sequences, context->eval, nullptr,
                                          std::move(compute), calls ? context->routines : nullptr);
       CO_RETURN_IF_ERROR(computed);
-      CO_RETURN_IF_ERROR(co_await ComputeAndFill(mapped, &expressions, &filler));
+      CO_RETURN_IF_ERROR(co_await ComputeAndFill(mapped, &expressions, waits, &filler));
     }
   }
   co_return co_await filler.Finish();

@@ -68,6 +68,13 @@ Task<SqlStatus> OpenWriters::Publish(std::span<const Dependency> used) {
   co_return SqlStatus();
 }
 
+Task<SqlStatus> OpenWriters::PublishAll() {
+  for (Writer* const writer : writers_) {
+    if (writer->publish_ != nullptr) CO_RETURN_IF_ERROR(co_await writer->publish_());
+  }
+  co_return SqlStatus();
+}
+
 bool OpenWriters::IsChanging(DescriptorId table) const {
   // A partition may not have a writer of its own yet.
   return std::ranges::any_of(writers_, [table](const Writer* writer) {

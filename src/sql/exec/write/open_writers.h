@@ -85,6 +85,9 @@ class OpenWriters {
   Task<SqlStatus> Flush();
   // Sends the bulk writes of the tables that a statement is about to use.
   Task<SqlStatus> Publish(std::span<const Dependency> used);
+  // Sends all of them, for DDL. It may read any table, and a bulk write of its own would receive
+  // the error of a chunk that is still on its way.
+  Task<SqlStatus> PublishAll();
   bool empty() const { return writers_.empty(); }
   bool IsChanging(DescriptorId table) const;
   // All writers share it, which orders their operations.

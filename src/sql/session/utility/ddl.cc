@@ -172,6 +172,7 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
                      PreparedStatements* statements, SessionCatalog* catalog,
                      RoutineRunner* routines, Committer* committer) {
   CO_RETURN_IF_ERROR(co_await state->identity().VerifyNotReplaced());
+  CO_RETURN_IF_ERROR(co_await state->txn().writers().PublishAll());
   const SessionServices& services = state->services();
   DdlRow row = DdlRowOf(*statement);
   // Change streams would miss a TRUNCATE that took a lagging copy of the setting for the truth.

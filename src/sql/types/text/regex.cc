@@ -27,8 +27,8 @@ struct Flags {
   bool global = false;
 };
 
-SqlResult<Flags> ParseFlags(std::string_view text) {
-  Flags flags;
+// Returns `flags` as the letters change them.
+SqlResult<Flags> ParseFlags(std::string_view text, Flags flags = {}) {
   for (size_t i = 0; i < text.size(); ++i) {
     switch (text[i]) {
       case 'g':
@@ -46,8 +46,10 @@ SqlResult<Flags> ParseFlags(std::string_view text) {
         break;
       case 'p':
         flags.newline_stops_dot = true;
+        flags.line_anchors = false;
         break;
       case 'w':
+        flags.newline_stops_dot = false;
         flags.line_anchors = true;
         break;
       case 's':
@@ -59,8 +61,10 @@ SqlResult<Flags> ParseFlags(std::string_view text) {
       case 'x':
         flags.expanded = true;
         break;
-      case 'e':
       case 't':
+        flags.expanded = false;
+        break;
+      case 'e':
         break;
       default:
         return errors::InvalidParameterValue(StrCat("invalid regular expression option: \"",
@@ -152,16 +156,16 @@ void TranslateEscape(std::string_view pattern, size_t at, Translated* out) {
 
 // Returns the pattern without its leading director or embedded options: "***:", "***=", "(?i)".
 SqlResult<std::string_view> TakeOptions(std::string_view pattern, Flags* flags) {
+  if (flags->literal) return pattern;
   if (pattern.starts_with("***=")) {
     flags->literal = true;
-    pattern.remove_prefix(4);
-  } else if (pattern.starts_with("***:")) {
-    pattern.remove_prefix(4);
+    return pattern.substr(4);
   }
+  if (pattern.starts_with("***:")) pattern.remove_prefix(4);
   if (pattern.starts_with("(?") && pattern.size() > 2 && absl::ascii_isalpha(pattern[2])) {
     const size_t end = pattern.find(')');
     if (end != std::string_view::npos) {
-      ASSIGN_OR_RETURN(const Flags embedded, ParseFlags(pattern.substr(2, end - 2)));
+      ASSIGN_OR_RETURN(const Flags embedded, ParseFlags(pattern.substr(2, end - 2), *flags));
       const bool global = flags->global;
       *flags = embedded;
       flags->global = global;

@@ -1,6 +1,7 @@
 #include "sql/types/text/regex.h"
 
 #include <algorithm>
+#include <charconv>
 #include <list>
 #include <map>
 
@@ -108,8 +109,21 @@ bool AppendClassEscape(char escape, bool in_brackets, Translated* out) {
   return true;
 }
 
-// Appends \uwxyz or \Ustuvwxyz, given from its letter on. Returns the number of digits, or 0.
+// Appends the character that the leading hexadecimal digits name, and returns their number.
+size_t AppendHexCharacter(std::string_view text, Translated* out) {
+  // RE2 refuses higher values, which may end a range.
+  constexpr uint32_t kLastCodePoint = 0x10FFFF;
+  uint32_t value = kLastCodePoint;
+  const char* const end = std::from_chars(text.data(), text.data() + text.size(), value, 16).ptr;
+  const std::string_view digits(text.data(), end);
+  if (digits.empty()) return 0;
+  StrAppend(&out->pattern, "\\x{", value < kLastCodePoint ? digits : "10FFFF", "}");
+  return digits.size();
+}
+
+// Appends \xhhh, \uwxyz or \Ustuvwxyz, given from its letter on. Returns its digit count, or 0.
 size_t AppendCodePoint(std::string_view escape, Translated* out) {
+  if (escape[0] == 'x') return AppendHexCharacter(escape.substr(1), out);
   const size_t count = escape[0] == 'u' ? 4 : escape[0] == 'U' ? 8 : 0;
   const std::string_view digits = escape.substr(1, count);
   if (count == 0 || digits.size() < count || !std::ranges::all_of(digits, absl::ascii_isxdigit))

@@ -408,6 +408,8 @@ class InsertBinder {
       return node_->conflict_indexes.empty() ||
              std::ranges::count(node_->conflict_indexes, c.index_id) > 0;
     }));
+    // INSTEAD OF triggers take the rows, and a view has no keys that they could conflict under.
+    if (table_->is_view) node_->conflict_action = Action::kNone;
     if (!conflict.update) return {};
     node_->existing_columns = AddRowColumns(&context_, *table_, node_->alias);
     node_->excluded_columns = AddRowColumns(&context_, *table_, "excluded");

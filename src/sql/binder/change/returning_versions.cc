@@ -10,6 +10,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/parser/tree_walk.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -111,6 +112,9 @@ SqlStatus ChangeTarget::AddRowVersion(BindContext* context, std::vector<ColumnId
   entry.bare = false;
   // The rows of a view with triggers have no key.
   entry.nullable = absent || !table.is_view;
+  if (ids.empty()) {
+    return errors::FeatureNotSupported("RETURNING cannot use OLD or NEW of a view without columns");
+  }
   entry.present = ids[table.is_view ? 0 : static_cast<size_t>(RowKeyOrdinals(table)[0])];
   Scope version;
   version.AddTable(entry);

@@ -3,24 +3,45 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/computed.h"
 #include "sql/optimizer/side_effects.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+// A row is filtered before its generated columns are filled in.
+SqlResult<ExprPtr> WithGenerationExpressions(const ExprPtr& condition, const TableDescriptor& table,
+                                             CatalogView* view) {
+  std::set<int> used;
+  CollectColumns(*condition, &used);
+  ExprList generated(table.columns.size());
+  for (const int ordinal : used) {
+    const auto at = static_cast<size_t>(ordinal);
+    if (!table.columns[at].computed) continue;
+    ASSIGN_OR_RETURN(generated[at], ComputationOf(table.columns[at], table, view));
+  }
+  return Rewrite(condition, [&generated](const ExprPtr& e) {
+    return e->kind == ExprKind::kColumn ? generated[static_cast<size_t>(e->index)] : nullptr;
+  });
+}
+
+}  // namespace
 
 SqlResult<ExprPtr> BindCopyCondition(const ast::Expr& condition, const TableDescriptor& table,
                                      const FormatSettings& settings, CatalogView* view) {
   StoredSql text;
   std::vector<uint32_t> columns;
   SqlResult<ExprPtr> bound = BindCheck(condition, table, settings, &text, &columns, view);
-  if (bound.has_value()) return bound;
+  if (bound.has_value()) return WithGenerationExpressions(*bound, table, view);
   SqlError error = std::move(bound).error();
   constexpr std::string_view kCheck = "check constraint";
   const size_t at = error.message.find(kCheck);

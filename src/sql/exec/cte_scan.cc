@@ -191,23 +191,24 @@ bool ReturnsAfterConflicts(const PhysicalNode& node) {
   return insert.has_returning && insert.on_conflict.action != InsertNode::OnConflict::Action::kNone;
 }
 
-// Adds the table of each part that may update or delete rows.
-void AddChangedTables(const PhysicalNode& node, std::vector<TablePtr>* tables) {
+// Adds the table of each part that may update or delete rows, or with `inserts` add some.
+void AddChangedTables(const PhysicalNode& node, bool inserts, std::vector<TablePtr>* tables) {
   if (node.kind == PhysicalKind::kUpdate) tables->push_back(As<UpdateNode>(node).table);
   if (node.kind == PhysicalKind::kDelete) tables->push_back(As<DeleteNode>(node).table);
   if (node.kind == PhysicalKind::kMerge) tables->push_back(As<MergeNode>(node).table);
   if (node.kind == PhysicalKind::kInsert &&
-      As<InsertNode>(node).on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
+      (inserts ||
+       As<InsertNode>(node).on_conflict.action == InsertNode::OnConflict::Action::kUpdate)) {
     tables->push_back(As<InsertNode>(node).table);
   }
-  for (const auto& input : node.inputs) AddChangedTables(*input, tables);
+  for (const auto& input : node.inputs) AddChangedTables(*input, inserts, tables);
 }
 
-bool PartsShareRows(const PlannedStatement& plan) {
+bool PartsShareTable(const PlannedStatement& plan, bool inserts) {
   std::vector<TablePtr> tables;
-  AddChangedTables(*plan.root, &tables);
+  AddChangedTables(*plan.root, inserts, &tables);
   for (const CtePlan& cte : plan.ctes) {
-    if (cte.changes) AddChangedTables(*cte.plan, &tables);
+    if (cte.changes) AddChangedTables(*cte.plan, inserts, &tables);
   }
   std::set<DescriptorId> ids;
   for (const TablePtr& table : tables) {
@@ -228,9 +229,11 @@ std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan,
   const auto in_cte = [](const CtePlan& cte) {
     return cte.changes && ReturnsAfterConflicts(*cte.plan);
   };
-  return std::make_unique<ChangeQueue>(
+  auto queue = std::make_unique<ChangeQueue>(
       ReturnsAfterConflicts(*plan.root) || std::ranges::any_of(plan.ctes, in_cte),
-      PartsShareRows(plan), RowStorageOf(context), &context);
+      PartsShareTable(plan, /*inserts=*/false), RowStorageOf(context), &context);
+  if (plan.needs_snapshot && PartsShareTable(plan, /*inserts=*/true)) queue->WriteForConflicts();
+  return queue;
 }
 
 CursorPtr MakeWithChanges(const PlannedStatement& plan, std::unique_ptr<ChangeQueue> queue,

@@ -98,7 +98,17 @@ class InsertCursor : public Cursor {
   }
 
   Task<SqlStatus> Store(std::vector<Row> rows) {
-    return context_->changes == nullptr ? Write(std::move(rows)) : Keep(std::move(rows));
+    if (context_->changes == nullptr) return Write(std::move(rows));
+    const bool in_turn = node_.on_conflict.action != InsertNode::OnConflict::Action::kNone &&
+                         context_->changes->writes_for_conflicts() && context_->writers != nullptr;
+    return in_turn ? WriteInTurn(std::move(rows)) : Keep(std::move(rows));
+  }
+
+  // The rows meet what other parts have done so far, and later parts meet these rows.
+  Task<SqlStatus> WriteInTurn(std::vector<Row> rows) {
+    CO_RETURN_IF_ERROR(co_await context_->writers->Flush());
+    CO_RETURN_IF_ERROR(co_await Keep(std::move(rows)));
+    co_return co_await context_->writers->Flush();
   }
 
   Task<SqlStatus> StoreForFunction(std::vector<Row> rows) {
@@ -299,6 +309,8 @@ class InsertCursor : public Cursor {
     CO_ASSIGN_OR_RETURN(const bool is_touched, touched_.Contains(key));
     if (is_touched) co_return AffectedTwice();
     if (settled_) {
+      CO_ASSIGN_OR_RETURN(const bool is_new, context_->changes->IsTaken(key, /*is_stored=*/false));
+      if (is_new) co_return AffectedTwice();
       CO_ASSIGN_OR_RETURN(const auto other,
                           context_->changes->Claim(key, ChangeQueue::Change::kUpdate));
       if (other == ChangeQueue::Change::kUpdate) co_return AffectedTwice();

@@ -34,7 +34,7 @@ class EffectFinder {
         for (const LogicalLock::Target& target : As<LogicalLock>(node).targets) Add(target.lock);
         break;
       case LogicalKind::kInsert:
-        AddChange(As<LogicalInsert>(node));
+        AddInsert(As<LogicalInsert>(node));
         break;
       case LogicalKind::kUpdate:
         AddScanningChange(As<LogicalUpdate>(node));
@@ -84,7 +84,7 @@ class EffectFinder {
       if (std::ranges::count(owners, table->owner) == 0) owners.push_back(table->owner);
     }
     return {.any = !read_only || routines_write_ || calls_services_,
-            .needs_snapshot = writes && reads,
+            .needs_snapshot = (writes && reads) || ConflictsWithOtherPart(),
             .never_waits = never_waits_,
             .acts_itself = !read_only || acts_,
             .calls_non_volatile = routines_read_,
@@ -94,6 +94,21 @@ class EffectFinder {
   }
 
  private:
+  void AddInsert(const LogicalInsert& insert) {
+    AddChange(insert);
+    if (insert.conflict_action != InsertNode::OnConflict::Action::kNone) {
+      with_on_conflict_.push_back(insert.table.get());
+    }
+  }
+
+  // Such parts write before the statement has read to its end (exec/write/change_queue.h).
+  bool ConflictsWithOtherPart() const {
+    return std::ranges::any_of(with_on_conflict_, [this](const TableDescriptor* table) {
+      const auto shares = [table](const auto* other) { return MayShareRows(*table, *other); };
+      return std::ranges::count_if(changed_, shares) > 1;
+    });
+  }
+
   // Such a change reads all of its target rows before it writes one.
   template <typename Change>
   void AddScanningChange(const Change& change) {
@@ -117,6 +132,7 @@ class EffectFinder {
 
   std::vector<const TableDescriptor*> scanned_;
   std::vector<const TableDescriptor*> changed_;
+  std::vector<const TableDescriptor*> with_on_conflict_;
   int target_scans_ = 0;
   bool routines_write_ = false;  // volatile ones, whose statements have their own snapshots
   bool routines_read_ = false;   // the others, which read in this statement's snapshot

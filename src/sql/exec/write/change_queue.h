@@ -6,7 +6,8 @@
 // and then what rests on all of them is checked (foreign keys).
 //
 // A volatile function or a trigger has to see what the parts have done so far. So they write before
-// one is called, and the statement's snapshot hides these rows from the other parts.
+// one is called, and the statement's snapshot hides these rows from the other parts. The same holds
+// for ON CONFLICT, if another part changes its table.
 //
 // A row is changed by one part only: the first one to claim it.
 //
@@ -44,6 +45,11 @@ class ChangeQueue {
 
   // Whether a part may write now, for a function that is about to be called.
   bool may_write_early() const { return !is_ending_ && context_.ReadSnapshot() == snapshot_; }
+
+  // Whether ON CONFLICT has all parts write, both before and after it takes a batch of rows.
+  bool writes_for_conflicts() const { return writes_for_conflicts_; }
+  // REQUIRES: the statement has a snapshot.
+  void WriteForConflicts() { writes_for_conflicts_ = true; }
 
   // Whether all parts have read to their end.
   bool is_ending() const { return is_ending_; }
@@ -125,6 +131,7 @@ class ChangeQueue {
   KeySet overruled_;
   bool has_overruled_ = false;
   bool is_ending_ = false;
+  bool writes_for_conflicts_ = false;
   // It precedes the buffers of the parts, so those that have ended write first.
   const OpenWriters::Buffer registration_;
 };

@@ -35,8 +35,12 @@ uint64_t HashOfRow(const Datum& row) {
   return hash ^ hash >> 29;
 }
 
+// The bits that do not fit often number a shard or a tenant. Multiples of the golden ratio put
+// their runs of keys over a billion apart.
 Datum TidOfNumber(CallFrame& f) {
-  return Datum::Int(static_cast<int64_t>(static_cast<uint64_t>(f.arg(0).as_int()) & kTidMask));
+  constexpr uint64_t kGoldenStep = 0x9E37'79B9'7F4B;
+  const auto key = static_cast<uint64_t>(f.arg(0).as_int());
+  return Datum::Int(static_cast<int64_t>((key + (key >> 48) * kGoldenStep) & kTidMask));
 }
 Datum TidOfRow(CallFrame& f) {
   return Datum::Int(static_cast<int64_t>(HashOfRow(f.arg(0)) & kTidMask));

@@ -217,6 +217,17 @@ class ShellTest(unittest.TestCase):
             self.assertEqual(1, ran.returncode)
             self.assertIn("could not be written", ran.stderr)
 
+    def test_a_failed_read_is_not_the_end_of_the_input(self) -> None:
+        self.table("shell_r", "a int")
+        for start in (b"INSERT INTO shell_r SELECT 1\n", b"COPY shell_r FROM stdin;\n1\n2"):
+            reader, writer = os.pipe2(os.O_NONBLOCK)
+            self.addCleanup(os.close, reader)
+            self.addCleanup(os.close, writer)
+            os.write(writer, start)
+            ran = subprocess.run(command(), stdin=reader, capture_output=True, timeout=60)
+            self.assertEqual(3, ran.returncode)
+        self.prints("", "-tAc", "TABLE shell_r")
+
     def test_a_nul_does_not_cut_a_statement(self):
         ran = self.shell(stdin="SELECT 1\0 WHERE false;")
         self.assertEqual((3, ""), (ran.returncode, ran.stdout))

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <iostream>
 #include <string_view>
 
@@ -21,6 +22,17 @@ int OpenTerminal() {
   const int own = name == nullptr ? -1 : open(name, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
   return own < 0 ? STDIN_FILENO : own;
 }
+
+// std::cin takes a failed read for the end of the input. Only stdin, which it reads, knows better.
+class RedirectedInput final : public LineSource {
+ public:
+  bool ok() const override { return lines_.ok() && std::ferror(stdin) == 0; }
+
+ private:
+  bool Read(std::string* line) override { return lines_.Next(line) && ok(); }
+
+  StreamLines lines_{&std::cin};
+};
 
 }  // namespace
 
@@ -71,7 +83,7 @@ bool TerminalLines::Read(std::string* line) {
 }
 
 LineSource* StandardInput() {
-  static StreamLines stream(&std::cin);
+  static RedirectedInput stream;
   static TerminalLines terminal;
   if (isatty(STDIN_FILENO) != 0) return &terminal;
   return &stream;

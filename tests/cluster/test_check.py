@@ -57,6 +57,16 @@ class CheckTest(unittest.TestCase):
         ran = self.check("--database=defaultdb", "--quiet")
         self.assertEqual((0, "No damage found.\n", ""), (ran.returncode, ran.stdout, ran.stderr))
 
+    def test_templates_are_checked(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        self.node = cluster.nodes[0]
+        self.node.sql("CREATE DATABASE model IS_TEMPLATE true")
+        self.node.sql("CREATE DATABASE sealed IS_TEMPLATE true ALLOW_CONNECTIONS false")
+        ran = self.check()
+        self.assertEqual(0, ran.returncode, ran.stderr)
+        self.assertIn("checking database model", ran.stderr)
+
     def test_writers_go_on(self) -> None:
         self.open_store("damaged.tar.xz")
         done = threading.Event()

@@ -46,7 +46,8 @@ bool FindDatabasesToCheck(const CheckFlags& flags, std::vector<std::string>* dat
   const bool answered = AskServer(
       flags.connection, CheckPath::kBuiltIn,
       only_one ? "SELECT current_database()"
-               : "SELECT datname FROM pg_database WHERE NOT datistemplate ORDER BY datname",
+               : "SELECT datname FROM pg_database WHERE NOT datistemplate OR (datallowconn "
+                 "AND has_database_privilege(datname::text, 'CONNECT')) ORDER BY datname",
       &names);
   for (const auto& row : names.rows) databases->push_back(row[0].value_or(""));
   return answered;

@@ -228,6 +228,10 @@ class ShellTest(unittest.TestCase):
             self.assertEqual(3, ran.returncode)
         self.prints("", "-tAc", "TABLE shell_r")
 
+    def test_an_apostrophe_does_not_hide_the_rest_of_a_line(self) -> None:
+        for value in (r"'it\'s'", '"it\'s"', r"'a\\'", r"'\' \\ b'"):
+            self.prints("1\n", "-tA", stdin=rf"\set a {value} \\ SELECT 1;")
+
     def test_a_nul_does_not_cut_a_statement(self):
         ran = self.shell(stdin="SELECT 1\0 WHERE false;")
         self.assertEqual((3, ""), (ran.returncode, ran.stdout))

@@ -201,10 +201,16 @@ Piece StatementSplitter::TakeBackslash() {
   const size_t begin = ++at_;
   // The arguments end with the line, or at `\\`, from which single quotes protect.
   bool quoted = false;
+  bool in_identifier = false;
+  // SQL and the system's shell have no escapes in single quotes.
+  bool has_escapes = line_[at_] != '!' && line_.compare(at_, 4, "copy") != 0;
   while (line_[at_] != '\n' && line_[at_] != '\r') {
     if (!quoted && line_.compare(at_, 2, "\\\\") == 0) break;
-    if (line_[at_] == '\'') quoted = !quoted;
-    ++at_;
+    const char c = line_[at_++];
+    if (c == '\'' && !in_identifier) quoted = !quoted;
+    if (c == '"' && !quoted) in_identifier = !in_identifier;
+    if (c == '|' && !quoted) has_escapes = false;
+    if (c == '\\' && quoted && has_escapes && (line_[at_] == '\'' || line_[at_] == '\\')) ++at_;
   }
   std::string text = line_.substr(begin, at_ - begin);
   at_ += line_[at_] == '\\' ? 2 : 1;

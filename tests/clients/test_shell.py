@@ -269,7 +269,15 @@ class ShellTest(unittest.TestCase):
 
     def test_quit_ends_all_scripts(self):
         script = self.file(b"\\q\nSELECT 0;\n")
-        self.prints("1\n", "-tA", stdin=f"SELECT 1;\n\\i {script}\nSELECT 2;\n")
+        for ran in (self.shell("-tA", stdin=f"SELECT 1;\n\\i {script}\nSELECT 2;\n"),
+                    self.shell("-tAc", "SELECT 1", "-f", script, "-c", "SELECT 2")):
+            self.assertEqual((0, "1\n"), (ran.returncode, ran.stdout))
+            self.assertIn(r"warning: \q", ran.stderr)
+
+    def test_a_command_among_arguments_gets_a_warning(self) -> None:
+        for line in (r"\echo stop \q", r"\set day `date`"):
+            self.assertIn("warning", self.shell(stdin=line).stderr)
+        self.prints("", stdin=r"\set a \N '\q `'")
 
     def test_which_statement_is_repeated(self):
         self.prints("1\n", "-tA", stdin="SELECT 1;\n/* SELECT 2 */ \\g\n")

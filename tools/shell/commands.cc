@@ -54,6 +54,31 @@ const CommandEntry* FindVariant(std::string_view name) {
   return kinds ? FindCommand("dt") : nullptr;
 }
 
+// A script for psql expects these to run, and here they are part of the arguments.
+void WarnOfCommandInArguments(const BackslashCommand& command, ShellSession* session) {
+  if (command.name == "!" || command.name == "copy") return;
+  const std::string& rest = command.rest;
+  char quote = '\0';
+  for (size_t i = 0; i < rest.size(); ++i) {
+    const char c = rest[i];
+    if (quote != '\0') {
+      if (c == quote) quote = '\0';
+      if (c == '\\' && quote == '\'') ++i;
+    } else if (c == '\'' || c == '"') {
+      quote = c;
+    } else if (c == '|') {
+      return;
+    } else if (c == '`') {
+      session->Fail("warning: backquotes run no command; pass its output with -v");
+      return;
+    } else if (c == '\\') {
+      const std::string name = rest.substr(i + 1, rest.find_first_of(" \t", i) - i - 1);
+      if (FindCommand(name) == nullptr) continue;
+      session->Fail(fmt::format(R"(warning: \{} is taken as an argument; put \\ before it)", name));
+    }
+  }
+}
+
 }  // namespace
 
 bool RunBackslash(const BackslashCommand& command, ShellSession* session,
@@ -70,6 +95,7 @@ bool RunBackslash(const BackslashCommand& command, ShellSession* session,
   if (refused) {
     return session->Fail("backslash commands are restricted; only \\unrestrict is allowed");
   }
+  WarnOfCommandInArguments(command, session);
   const CommandEntry* entry = FindCommand(command.name);
   if (!session->conditionals().active() && entry != ConditionalCommands().data()) return true;
   if (const ExtraCommand& extra = session->extra_command();

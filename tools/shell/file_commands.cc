@@ -17,9 +17,15 @@ namespace {
 bool RunFile(const CommandCall& call) {
   const std::string path = call.command.Argument(0);
   if (path.empty()) return call.session->Fail("\\i: missing required argument");
-  if (call.command.name == "i" || call.command.name == "include")
-    return call.session->Include(path);
-  return call.session->Include(std::filesystem::path(call.session->source()).parent_path() / path);
+  std::filesystem::path directory;
+  if (call.command.name != "i" && call.command.name != "include") {
+    directory = std::filesystem::path(call.session->source()).parent_path();
+  }
+  const bool ok = call.session->Include(directory / path);
+  if (call.session->quit()) {
+    call.session->Fail(fmt::format("warning: \\q in {} ends the shell, not only that file", path));
+  }
+  return ok;
 }
 
 bool SendResultsTo(const CommandCall& call) {

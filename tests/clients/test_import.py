@@ -135,6 +135,9 @@ class ImportTest(unittest.TestCase):
         self.write("t.tsv", 'id\ttitle\n1\t\\N\n2\t"Heroes"\n')
         self.assertIn("quotes around a field are removed", self.run_import("t.tsv")[1])
 
+    def test_a_value_may_look_like_a_fence(self) -> None:
+        self.assertEqual("(```sh)\n(x)\n", self.append("a text", "```csv\na\n```sh\nx\n```\n"))
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

@@ -36,14 +36,20 @@ bool IsBlank(const Row& row) {
   const auto has_value = [](const Field& field) {
     return !field.text.empty() || !Trim(field.raw).empty();
   };
-  if (row.fields.size() == 1 && Trim(row.fields[0].raw).starts_with("```")) return true;
   return std::none_of(row.fields.begin(), row.fields.end(), has_value);
+}
+
+bool SeparatedReader::IsFence(const Row& row) const {
+  if (row.fields.size() != 1) return false;
+  const std::string_view text = Trim(row.fields[0].raw);
+  if (row.line <= dialect_.keeps_fences_below) return text.starts_with("```");
+  return text == "```" && text_.find_first_not_of(" \t\r\n", at_) == std::string_view::npos;
 }
 
 bool SeparatedReader::Next(Row* row) {
   while (at_ < text_.size() && error_.empty()) {
     ReadRow(row);
-    if (!error_.empty() || IsBlank(*row)) continue;
+    if (!error_.empty() || IsBlank(*row) || IsFence(*row)) continue;
     if (row->fields.size() < dialect_.padded_width) row->fields.resize(dialect_.padded_width);
     if (std::ranges::find(ignored_, row->line) == ignored_.end()) return true;
   }

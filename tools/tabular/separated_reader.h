@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -22,6 +23,8 @@ struct Dialect {
   bool verbatim = false;
   // Shorter rows are filled up to this width with missing values.
   size_t padded_width = 0;
+  // Below this line, a row that looks like a Markdown fence is data, unless it closes the text.
+  int64_t keeps_fences_below = INT64_MAX;
 };
 
 class SeparatedReader final : public RowReader {
@@ -36,6 +39,8 @@ class SeparatedReader final : public RowReader {
   size_t position() const override { return at_; }
 
  private:
+  // Whether the row just read opens or closes a table that was copied from Markdown.
+  bool IsFence(const Row& row) const;
   void ReadRow(Row* row);
   void ReadField(Field* field);
   // Returns false, without moving, if the quote is part of an unquoted field, as in `"Big" box`.
@@ -52,7 +57,7 @@ class SeparatedReader final : public RowReader {
   int64_t line_ = 1;
 };
 
-// Whether no field has a value; also the fences around a table that was copied from Markdown.
+// Whether no field has a value.
 bool IsBlank(const Row& row);
 
 }  // namespace steno::tabular

@@ -138,6 +138,10 @@ class ImportTest(unittest.TestCase):
     def test_a_value_may_look_like_a_fence(self) -> None:
         self.assertEqual("(```sh)\n(x)\n", self.append("a text", "```csv\na\n```sh\nx\n```\n"))
 
+    def test_a_json_string_is_not_null(self) -> None:
+        self.append("a jsonb, b jsonb, c jsonb", '{"a": "", "b": "none", "c": null}')
+        self.assertEqual('""|"none"|\n', self.sql("TABLE t"))
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

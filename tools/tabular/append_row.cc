@@ -106,7 +106,8 @@ std::string Convert(const Column& column, const Field& field, bool from_json, in
   return {};
 }
 
-bool IsMissing(const Column& column, const Field& field) {
+bool IsMissing(const Column& column, const Field& field, bool from_json) {
+  if (from_json && StaysJsonString(column, field)) return false;
   if (field.kind == Field::Kind::kMissing) return true;
   if (HoldsText(column)) return false;  // "" is an empty text, as in PostgreSQL's CSV
   const std::string_view text = TrimValue(field.text);
@@ -120,20 +121,22 @@ std::string AppendRow(const Row& row, const Proposal& proposal, size_t width, Re
   if (width > 0 && row.fields.size() != width) {
     return fmt::format("it has {} instead of {} fields", row.fields.size(), width);
   }
+  const bool from_json = width == 0;
   const size_t before = out->size();
   std::string value;
   for (const Column& column : proposal.columns) {
     if (&column != proposal.columns.data()) *out += '\t';
     // Objects may end before the last column.
-    if (column.field >= row.fields.size() || IsMissing(column, row.fields[column.field])) {
+    if (column.field >= row.fields.size() ||
+        IsMissing(column, row.fields[column.field], from_json)) {
       if (column.field < row.fields.size()) {
         rewrites->Compare(column, row.fields[column.field], std::nullopt, row.line);
       }
       *out += "\\N";
       continue;
     }
-    const std::string problem = Convert(column, row.fields[column.field], /*from_json=*/width == 0,
-                                        row.line, rewrites, &value);
+    const std::string problem =
+        Convert(column, row.fields[column.field], from_json, row.line, rewrites, &value);
     if (!problem.empty()) {
       out->resize(before);
       return fmt::format("column \"{}\": {}", column.called, problem);

@@ -142,6 +142,11 @@ class ImportTest(unittest.TestCase):
         self.append("a jsonb, b jsonb, c jsonb", '{"a": "", "b": "none", "c": null}')
         self.assertEqual('""|"none"|\n', self.sql("TABLE t"))
 
+    def test_a_stray_quote_is_found_with_any_line_end(self) -> None:
+        for end in ("\n", "\r", "\r\n\r\n"):
+            self.write("t.csv", end.join(("a,b", '1,"', '2,"', "3,x")))
+            self.assertIn("joins 2 rows", self.run_import("t.csv", exit_code=1)[1])
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_split.h"
+
 namespace steno::tabular {
 
 void Rewrites::Compare(const Column& column, const Field& field,
@@ -27,7 +29,9 @@ void Rewrites::Compare(const Column& column, const Field& field,
 }
 
 std::string Rewrites::CheckQuotes(const Row& row, const Dialect& dialect) {
-  if (row.fields.size() < 2 || row.source.find('\n') == std::string_view::npos) return {};
+  if (row.fields.size() < 2 || row.source.find_first_of("\r\n") == std::string_view::npos) {
+    return {};
+  }
   const char separator = dialect.separator;
   // An address may have as many separators as a row, but its lines do not each begin with an id.
   const auto begins_with_id = [separator](std::string_view line) {
@@ -36,14 +40,14 @@ std::string Rewrites::CheckQuotes(const Row& row, const Dialect& dialect) {
   };
   for (size_t i = 0; i < row.fields.size(); ++i) {
     const std::string& text = row.fields[i].text;
-    const auto line_ends = static_cast<size_t>(std::ranges::count(text, '\n'));
+    // With its quotes, so that neither the first line nor the last is empty.
+    const std::vector<std::string> lines =
+        absl::StrSplit('"' + text + '"', absl::ByAnyChar("\r\n"), absl::SkipEmpty());
+    const size_t line_ends = lines.size() - 1;
     const auto separators = static_cast<size_t>(std::ranges::count(text, separator));
     if (line_ends == 0 || separators != line_ends * (row.fields.size() - 1)) continue;
-    bool are_rows = !dialect.verbatim && begins_with_id(row.source);
-    for (size_t at = 0; (at = text.find('\n', at)) != std::string::npos;) {
-      are_rows = are_rows && begins_with_id(std::string_view(text).substr(++at));
-      if (!are_rows) break;
-    }
+    const bool are_rows = !dialect.verbatim && begins_with_id(row.source) &&
+                          std::all_of(lines.begin() + 1, lines.end(), begins_with_id);
     if (are_rows) {
       return fmt::format(
           "a stray quote joins {} rows into one value; fix the quotes, or pass --verbatim to load "

@@ -147,6 +147,12 @@ class ImportTest(unittest.TestCase):
             self.write("t.csv", end.join(("a,b", '1,"', '2,"', "3,x")))
             self.assertIn("joins 2 rows", self.run_import("t.csv", exit_code=1)[1])
 
+    def test_a_word_above_numbers_may_be_data(self) -> None:
+        self.write("t.csv", "a\nXL\n38\n40\n")
+        self.assertIn('"XL" is not loaded; --no-units', self.run_import("t.csv")[1])
+        for header, flag in (("a\n", "--no-units"), ("", "--header=off")):
+            self.assertEqual("(38)\n(40)\n(XL)\n", self.append("a text", header + "XL\n38\n40\n", flag))
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

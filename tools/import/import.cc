@@ -159,7 +159,10 @@ int Importer::LookAtSource() {
     if (!survey_.question.has_value()) break;
     if (const int code = Decide({*survey_.question}); code != 0) return code;
   }
-  if (survey_.units_line != 0) Remark(fmt::format("units in line {}", survey_.units_line));
+  if (survey_.units_line != 0) {
+    Remark(fmt::format("units in line {}: {} is not loaded; --no-units reads it as data",
+                       survey_.units_line, tabular::Excerpt(survey_.units_text)));
+  }
   if (survey_.total_line != 0) Remark(fmt::format("totals in line {}", survey_.total_line));
   return survey_.rows == 0 ? Fail("there are no rows in it") : 0;
 }

@@ -69,6 +69,9 @@ void AddFileFlags(CLI::App* command, ImportFlags* flags) {
       ->add_option("--total", flags->total,
                    "Whether the last row is a totals row, which is skipped")
       ->check(CLI::IsMember({"on", "off"}));
+  command->add_flag_callback(
+      "--no-units", [flags] { flags->options.source.finds_units = false; },
+      "Load the row below the header even if it looks like units");
 }
 
 void AddTableFlags(CLI::App* command, ImportFlags* flags) {

@@ -407,6 +407,7 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   layout.skipped += begin;
   layout.first_line = rows[begin].line;
   if (layout.width == 1) layout.dialect.keeps_fences_below = layout.first_line;
+  layout.may_have_units = layout.has_names && options.finds_units;
   if (layout.has_names) {
     for (const Field& field : rows[begin].fields) layout.names.push_back(field.text);
   }

@@ -19,6 +19,7 @@ struct Layout {
   size_t width = 0;    // fields of a row
   // The row below those skipped has the names.
   bool has_names = false;
+  bool may_have_units = false;     // in the row below the names
   std::vector<std::string> names;  // empty ones where there are none
   int64_t first_line = 0;          // of the table
   // For the user: which lines are skipped, and whether short rows are padded.
@@ -32,7 +33,8 @@ struct LayoutOptions {
   std::optional<bool> has_names;
   int64_t header_line = 0;  // 0: not known
   bool verbatim = false;    // see Dialect
-  bool may_ask = true;      // false: a first row that may be a header is data, with a remark
+  bool finds_units = true;
+  bool may_ask = true;  // false: a first row that may be a header is data, with a remark
 };
 
 // Looks at the first rows. If none of them begins in `header_line`, the layout has no names.

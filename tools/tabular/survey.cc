@@ -155,7 +155,9 @@ Survey LookAtRows(Source* source, std::optional<bool> has_total,
   Ends ends;
   Survey survey = Read(*source, on_position, &ends);
   if (source->is_json() || !survey.error.empty()) return survey;
-  std::vector<std::string> units = FindUnits(survey, ends.first);
+  std::vector<std::string> units;
+  if (source->layout().may_have_units) units = FindUnits(survey, ends.first);
+  const std::string_view units_text = units.empty() ? "" : ends.first.source;
   const int64_t units_line = units.empty() ? 0 : ends.first.line;
   if (units_line != 0) {
     source->Ignore(units_line);
@@ -170,6 +172,7 @@ Survey LookAtRows(Source* source, std::optional<bool> has_total,
     survey.total_line = total_line;
   }
   survey.units_line = units_line;
+  survey.units_text = units_text;
   survey.units = std::move(units);
   return survey;
 }

@@ -26,6 +26,7 @@ struct Survey {
   int64_t rows = 0;  // of data
   std::string error;
   int64_t units_line = 0;          // 0: there is no row of units
+  std::string units_text;          // that row, as the file has it
   std::vector<std::string> units;  // by column; empty ones where there are none
   int64_t total_line = 0;          // 0: no totals row is skipped
   // Set where the last row may be a sum.

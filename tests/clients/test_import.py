@@ -153,6 +153,14 @@ class ImportTest(unittest.TestCase):
         for header, flag in (("a\n", "--no-units"), ("", "--header=off")):
             self.assertEqual("(38)\n(40)\n(XL)\n", self.append("a text", header + "XL\n38\n40\n", flag))
 
+    def test_rows_that_a_trigger_drops_are_reported(self) -> None:
+        self.addCleanup(self.sql, "DROP FUNCTION drops CASCADE")
+        self.write("t.csv", "a\n1\n2\n")
+        self.assertNotIn("triggers", self.run_import("t.csv")[1])
+        self.sql("""CREATE FUNCTION drops() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+            CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION drops()""")
+        self.assertIn("let only 0 of them through", self.run_import("t.csv", "--append")[1])
+
     def test_gzip(self) -> None:
         packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
         (self.directory / "t.csv.gz").write_bytes(packed[:-4])

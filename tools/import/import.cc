@@ -298,6 +298,7 @@ int Importer::Load() {
   }
   int code = 0;
   std::string unwritten;
+  std::string stored;  // the count of COPY, which is the last statement
   const std::string create = options_.append ? "" : CreateStatements(proposal_);
   connection_.Run(create + CopyStatement(), [&](const shell::Result& result) {
     const ExecStatusType status = PQresultStatus(result.get());
@@ -307,7 +308,9 @@ int Importer::Load() {
       unwritten = refused_.Finish();
       const bool complete = sent && unwritten.empty();
       PQputCopyEnd(connection_.raw(), complete ? nullptr : "the file was not read to its end");
-    } else if (status != PGRES_COMMAND_OK && code == 0) {
+    } else if (status == PGRES_COMMAND_OK) {
+      stored = PQcmdTuples(result.get());
+    } else if (code == 0) {
       code = kFailed;
       const bool own = refused_.count() > 0 && !refused_.are_kept();
       // What the server says then is what it was told.
@@ -321,6 +324,9 @@ int Importer::Load() {
     std::fputs(fmt::format("{}: {} rows loaded\n", proposal_.table, survey_.rows - refused_.count())
                    .c_str(),
                stdout);
+    if (stored != std::to_string(survey_.rows - refused_.count())) {
+      Remark(fmt::format("the table's triggers let only {} of them through", stored));
+    }
   } else if (refused_.count() > 0 && !refused_.are_kept()) {
     Fail("nothing was loaded; --skip-errors=FILE puts such rows there, and loads the others");
   }

@@ -74,6 +74,18 @@ class Help(unittest.TestCase):
         self.assertEqual(sorted(names), sorted(re.findall(r"Env:(STENO_\w+)", steno("help", "start"))))
 
 
+class Flags(unittest.TestCase):
+    def test_an_empty_value_does_not_swallow_the_next_flag(self) -> None:
+        for words, error in (("cert ls --certs-dir= -h", "--certs-dir=: the value is missing"),
+                             ("import - --skip-errors= --dry-run", "the value is missing"),
+                             ("start --store=/dev/null/a --locality= --log-level=loud", "loud")):
+            with self.subTest(words):
+                done = subprocess.run([STENO, *words.split()], input="", capture_output=True,
+                                      text=True, timeout=60)
+                self.assertEqual(done.returncode, 2)
+                self.assertIn(error, done.stderr)
+
+
 class Completion(unittest.TestCase):
     def bash(self, line: str) -> list[str]:
         """What bash offers with the cursor at the line's end, split into words as bash does."""

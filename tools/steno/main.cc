@@ -1,6 +1,7 @@
 // steno: a distributed SQL database in one program.
 #include <pthread.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <string>
@@ -49,6 +50,28 @@ static void ReadVariablesOfGivenCommandsOnly(CLI::App* parent) {
   }
 }
 
+// Returns the option that a word such as --name=value or -xvalue names, or nullptr.
+static const CLI::Option* OptionNamedBy(const CLI::App& command, const std::string& word) {
+  if (!word.starts_with('-')) return nullptr;
+  return command.get_option_no_throw(word.substr(0, word.starts_with("--") ? word.find('=') : 2));
+}
+
+// CLI11 takes the word after --name= as the value, so a script's unset variable would make the next
+// flag vanish. An empty value is no safer for most flags: --hba-file= would turn the rules off.
+static void ResolveEmptyValues(CLI::App* command, std::vector<std::string>* words) {
+  for (size_t i = 0; i + 1 < words->size() && (*words)[i] != "--"; ++i) {
+    const std::string word = (*words)[i];
+    if (IsCommand(*command, word)) command = command->get_subcommand(word);
+    if (!word.starts_with("--") || word.find('=') != word.size() - 1) continue;
+    const CLI::Option* const option = OptionNamedBy(*command, word);
+    const bool takes_value = option != nullptr && option->get_items_expected_max() > 0;
+    if (!takes_value || OptionNamedBy(*command, (*words)[i + 1]) == nullptr) continue;
+    // A node needs no locality, so it starts all the same.
+    if (word != "--locality=") throw CLI::ValidationError(word, "the value is missing");
+    words->emplace(words->begin() + static_cast<std::ptrdiff_t>(i) + 1);
+  }
+}
+
 int main(int argc, char** argv) {
   SetThreadStacks();
   // An ignored SIGCHLD is inherited, and would discard the exit status of every child process.
@@ -86,7 +109,10 @@ int main(int argc, char** argv) {
     return steno::tool::kExitUsage;
   }
   try {
-    app.parse(argc, argv);
+    std::vector<std::string> words(argv + 1, argv + argc);
+    ResolveEmptyValues(&app, &words);
+    std::ranges::reverse(words);  // CLI11 reads them from the back
+    app.parse(words);
   } catch (const CLI::ParseError& error) {
     // A flag that is missing may be the one that was misspelt: name the latter.
     const std::vector<std::string> unknown = app.remaining(/*recurse=*/true);

@@ -451,6 +451,10 @@ class ShellTest(unittest.TestCase):
         self.assertEqual(0, ran.returncode, ran.stderr)
         self.assertIn("CREATE TABLE [IF NOT EXISTS]", self.shell("-c", r"\h create table").stdout)
 
+    def test_a_closed_output_does_not_reach_the_server(self) -> None:
+        shell = command("-c", "SELECT 1", "-c", "SELECT 2")
+        subprocess.run(["sh", "-c", '"$@" >&-', "sh", *shell], check=True, timeout=60)
+
     # --- At a terminal.
 
     def test_words_at_an_empty_prompt(self):

@@ -1,5 +1,7 @@
 // steno: a distributed SQL database in one program.
+#include <fcntl.h>
 #include <pthread.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -33,6 +35,15 @@ static void SetThreadStacks() {
     std::fprintf(stderr, "steno: threads keep their small stacks\n");
   }
   pthread_attr_destroy(&attributes);
+}
+
+// A socket or file would otherwise get the number of a closed standard stream, and its output.
+// Reads still fail, so that a closed input does not pass for an empty one.
+static bool ReserveStandardStreams() {
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    if (fcntl(stream, F_GETFD) < 0 && open("/dev/null", O_WRONLY) < 0) return false;
+  }
+  return true;
 }
 
 static bool IsCommand(CLI::App& app, const std::string& word) {
@@ -73,6 +84,10 @@ static void ResolveEmptyValues(CLI::App* command, std::vector<std::string>* word
 }
 
 int main(int argc, char** argv) {
+  if (!ReserveStandardStreams()) {
+    std::perror("steno: /dev/null");
+    return steno::tool::kExitFailed;
+  }
   SetThreadStacks();
   // An ignored SIGCHLD is inherited, and would discard the exit status of every child process.
   std::signal(SIGCHLD, SIG_DFL);

@@ -1,5 +1,6 @@
 """The man page, the completions and the settings that the program prints, read by what they are for."""
 
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -84,6 +85,17 @@ class Flags(unittest.TestCase):
                                       text=True, timeout=60)
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(error, done.stderr)
+
+
+class Certificates(unittest.TestCase):
+    def test_concurrent_revocations_all_count(self) -> None:
+        directory = self.enterContext(tempfile.TemporaryDirectory())
+        certs = f"--certs-dir={directory}"
+        steno("cert", "create-ca", certs)
+        files = [steno("cert", "create-client", f"u{i}", certs).splitlines()[0] for i in range(10)]
+        with concurrent.futures.ThreadPoolExecutor(len(files)) as pool:
+            list(pool.map(lambda file: steno("cert", "revoke", file, certs), files))
+        self.assertEqual(steno("cert", "ls", certs).count("revoked"), len(files))
 
 
 class Completion(unittest.TestCase):

@@ -1,6 +1,7 @@
 // steno cert: the certificates of a cluster, and of who talks to it.
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 #include <sstream>
 #include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
@@ -80,9 +82,20 @@ absl::Status Replace(const std::string& path, const std::string& contents, mode_
   return absl::OkStatus();
 }
 
+// Waits for other commands that replace files in `dir`. Closing the result releases the lock.
+absl::StatusOr<int> LockCertificates(const std::string& dir) {
+  const int lock = open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (lock >= 0 && flock(lock, LOCK_EX) == 0) return lock;
+  const std::string error = std::strerror(errno);
+  if (lock >= 0) close(lock);
+  return absl::InternalError(absl::StrCat(dir, " cannot be locked: ", error));
+}
+
 absl::Status WriteOrReplace(const CertFlags& flags, const tls::Issued& issued,
                             const std::string& certificate, const std::string& key) {
   if (flags.overwrite) {
+    ASSIGN_OR_RETURN(const int lock, LockCertificates(flags.dir));
+    const absl::Cleanup unlocks = [lock] { close(lock); };
     RETURN_IF_ERROR(Replace(certificate, issued.certificate, kPublic));
     return Replace(key, issued.key, kPrivate);
   }
@@ -138,6 +151,8 @@ absl::Status RevokeCertificate(const CertFlags& flags) {
   if (!in.good()) return absl::NotFoundError(flags.file + " cannot be read");
   std::stringstream certificate;
   certificate << in.rdbuf();
+  ASSIGN_OR_RETURN(const int lock, LockCertificates(flags.dir));
+  const absl::Cleanup unlocks = [lock] { close(lock); };
   const std::string path = tls::RevocationListOf(flags.dir + "/ca.crt");
   ASSIGN_OR_RETURN(const std::string list,
                    tls::Revoke(ca, certificate.str(), path, std::time(nullptr)));

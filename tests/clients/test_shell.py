@@ -493,6 +493,18 @@ class ShellTest(unittest.TestCase):
         terminal.type("SELECT 'rows ' || count(*) FROM shell_i;\n")
         terminal.expect("rows 0")
 
+    def test_an_included_script_commits_no_half_transaction(self) -> None:
+        for failure in ("1/0", "pg_terminate_backend(pg_backend_pid()), pg_sleep(30)"):
+            with self.subTest(failure):
+                self.table("shell_half", "a int")
+                script = f"BEGIN; SELECT {failure}; INSERT INTO shell_half VALUES (1); COMMIT;"
+                terminal = Terminal(self, "-v", "ON_ERROR_STOP=off", "ON_ERROR_ROLLBACK=interactive")
+                terminal.expect("=> ")
+                terminal.type(f"\\i {self.file(script.encode())}\n")
+                terminal.expect("=> ")
+                terminal.type("SELECT 'rows ' || count(*) FROM shell_half;\n")
+                self.assertIn("rows 0", terminal.expect(r"rows \d"))
+
     def test_columns_are_completed(self):
         self.table("shell_t", "identity int, remark text")
         terminal = Terminal(self)

@@ -141,6 +141,7 @@ bool ShellSession::Include(const std::string& path) {
   StreamLines lines(&file);
   const bool ok = RunLines(&lines, path);
   --include_depth_;
+  if (interactive_) CheckConnection();
   return ok;
 }
 
@@ -167,7 +168,8 @@ bool ShellSession::Prepare(const std::string& sql, bool* savepoint) {
   const bool manages = ManagesTransactions(sql);
   if (idle && !manages && !variables_.IsOn("AUTOCOMMIT") && !quietly("BEGIN")) return false;
   const std::string rollback = variables_.Find("ON_ERROR_ROLLBACK").value_or("");
-  const bool wanted = rollback == "on" || (rollback == "interactive" && interactive_);
+  const bool is_typed = interactive_ && include_depth_ == 0;
+  const bool wanted = rollback == "on" || (rollback == "interactive" && is_typed);
   if (!wanted || manages || PQtransactionStatus(connection_.raw()) != PQTRANS_INTRANS) return true;
   *savepoint = quietly("SAVEPOINT pg_psql_temporary_savepoint");
   return *savepoint;
@@ -314,6 +316,8 @@ void ShellSession::CheckConnection() {
     Fail("connection to server was lost");
     return;
   }
+  // The rest of a script needs the lost session's transaction, role and settings.
+  if (include_depth_ > 0) return StopScripts();
   std::fputs("The connection to the server was lost. Attempting reset: ", stderr);
   const bool again = connection_.Reset();
   std::fputs(again ? "Succeeded.\n" : "Failed.\n", stderr);

@@ -66,6 +66,10 @@ class ImportTest(unittest.TestCase):
     def write(self, name: str, text: str, encoding: str = "utf-8") -> None:
         (self.directory / name).write_bytes(text.encode(encoding))
 
+    def test_the_last_letter_of_an_encoding_with_combining_accents(self) -> None:
+        self.run_import("-", "--table=t", "--encoding=windows-1258", stdin=b"id,name\n1,Nguyen")
+        self.assertEqual(self.sql("TABLE t"), "1|Nguyen\n")
+
     def test_a_spreadsheet_from_germany(self) -> None:
         self.write("orders.csv", ORDERS.replace("\n", "\r\n"), "cp1252")
         out, err = self.run_import("orders.csv")

@@ -230,10 +230,13 @@ std::string DecodeText(std::string_view bytes, const std::string& encoding, std:
   char* in = const_cast<char*>(bytes.data());  // iconv does not write there
   size_t left = bytes.size();
   bool failed = false;
-  while (left > 0 && !failed) {
+  // A last call without input releases a letter that the converter holds back for its accents.
+  for (bool is_last = false; !is_last && !failed;) {
+    is_last = left == 0;
     char* to = buffer;
     size_t room = sizeof buffer;
-    failed = iconv(converter, &in, &left, &to, &room) == static_cast<size_t>(-1) && errno != E2BIG;
+    const size_t result = iconv(converter, is_last ? nullptr : &in, &left, &to, &room);
+    failed = result == static_cast<size_t>(-1) && errno != E2BIG;
     out->append(buffer, sizeof buffer - room);
   }
   iconv_close(converter);

@@ -70,6 +70,13 @@ class ImportTest(unittest.TestCase):
         self.run_import("-", "--table=t", "--encoding=windows-1258", stdin=b"id,name\n1,Nguyen")
         self.assertEqual(self.sql("TABLE t"), "1|Nguyen\n")
 
+    def test_empty_quotes_are_a_value_if_the_type_has_one(self) -> None:
+        self.sql("CREATE TABLE t (id int, a bytea, b tsvector, c int, d bool, e jsonb, f int[])")
+        self.run_import("-", "--table=t", "--append",
+                        stdin=b'id,a,b,c,d,e,f\n1,"","","","","",""\n2,,,,,,\n')
+        self.assertEqual(self.sql("SELECT num_nulls(a, b), num_nulls(c, d, e, f) FROM t ORDER BY id"),
+                         "0|4\n2|4\n")
+
     def test_a_spreadsheet_from_germany(self) -> None:
         self.write("orders.csv", ORDERS.replace("\n", "\r\n"), "cp1252")
         out, err = self.run_import("orders.csv")

@@ -106,10 +106,17 @@ std::string Convert(const Column& column, const Field& field, bool from_json, in
   return {};
 }
 
+// Whether the empty string is a value of the column's type, as for bytea, hstore and ltree.
+bool HasEmptyValue(const Column& column) {
+  return !HoldsNumbers(column) && !HoldsMoments(column) && !sql::IsOwnType(column.type.id) &&
+         sql::FindType(column.type.id) != nullptr && sql::TextIn(column.type, "").has_value();
+}
+
 bool IsMissing(const Column& column, const Field& field, bool from_json) {
   if (from_json && StaysJsonString(column, field)) return false;
   if (field.kind == Field::Kind::kMissing) return true;
   if (HoldsText(column)) return false;  // "" is an empty text, as in PostgreSQL's CSV
+  if (field.text.empty() && HasEmptyValue(column)) return false;
   const std::string_view text = TrimValue(field.text);
   return (text.empty() || MeansMissing(text)) && std::ranges::count(column.enum_labels, text) == 0;
 }

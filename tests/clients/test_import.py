@@ -77,6 +77,11 @@ class ImportTest(unittest.TestCase):
         self.assertEqual(self.sql("SELECT num_nulls(a, b), num_nulls(c, d, e, f) FROM t ORDER BY id"),
                          "0|4\n2|4\n")
 
+    def test_shift_jis_keeps_ascii(self) -> None:
+        self.write("t.csv", "id,path\n1,C:\\表~1\n", "cp932")
+        self.run_import("t.csv", "--encoding=shift_jis")
+        self.assertEqual(self.sql("TABLE t"), "1|C:\\表~1\n")
+
     def test_a_spreadsheet_from_germany(self) -> None:
         self.write("orders.csv", ORDERS.replace("\n", "\r\n"), "cp1252")
         out, err = self.run_import("orders.csv")

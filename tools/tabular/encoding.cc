@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "base/utf8.h"
 
 namespace steno::tabular {
@@ -182,6 +183,11 @@ std::string GuessWide(std::string_view bytes) {
   return {};
 }
 
+bool IsShiftJis(const std::string& encoding) {
+  constexpr std::string_view kNames[] = {"shift_jis", "shift-jis", "sjis", "ms_kanji"};
+  return std::ranges::count(kNames, absl::AsciiStrToLower(encoding)) > 0;
+}
+
 }  // namespace
 
 EncodingGuess GuessEncoding(std::string_view bytes) {
@@ -240,6 +246,8 @@ std::string DecodeText(std::string_view bytes, const std::string& encoding, std:
     out->append(buffer, sizeof buffer - room);
   }
   iconv_close(converter);
+  // Unlike Windows and COPY, iconv reads two ASCII bytes as a yen sign and an overline.
+  if (IsShiftJis(encoding)) absl::StrReplaceAll({{"\u00a5", "\\"}, {"\u203e", "~"}}, out);
   if (!failed) return {};
   const size_t at = bytes.size() - left;
   return fmt::format("line {} is not {}: byte 0x{:02x}",

@@ -481,6 +481,13 @@ class ShellTest(unittest.TestCase):
         terminal.expect("COPY 50")
         terminal.expect("sum 1225")
 
+    def test_non_ascii_input_needs_no_locale(self) -> None:
+        for locale in ("C", "xx_XX.UTF-8"):
+            terminal = Terminal(self, LC_ALL=locale)
+            terminal.expect("=> ")
+            terminal.type("SELECT 'bytes ' || octet_length('Zoë日');\n")
+            self.assertIn("bytes 7", terminal.expect(r"bytes \d"))
+
     def test_control_c_ends_a_copy(self):
         self.table("shell_i", "a int")
         terminal = Terminal(self)

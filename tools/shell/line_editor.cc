@@ -1,10 +1,12 @@
 #include "shell/line_editor.h"
 
 #include <histedit.h>
+#include <langinfo.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <cctype>
+#include <clocale>
 #include <cstdio>
 #include <utility>
 
@@ -28,6 +30,17 @@ std::string CommonPrefix(const std::vector<std::string>& words) {
     prefix.erase(end, prefix.end());
   }
   return prefix;
+}
+
+// libedit drops the characters that the locale lacks, and a container usually has no locale set.
+void AcceptNonAsciiInput() {
+  if (std::string_view(nl_langinfo(CODESET)) != "ANSI_X3.4-1968") return;
+  for (const char* const name : {"C.UTF-8", "en_US.UTF-8"}) {
+    if (std::setlocale(LC_CTYPE, name) != nullptr) return;
+  }
+  std::fputs(
+      "steno: warning: non-ASCII input is dropped; set LC_ALL to a UTF-8 locale, or use -f\n",
+      stderr);
 }
 
 }  // namespace
@@ -85,6 +98,7 @@ LineEditor::LineEditor(std::string history_file, Completer completer)
     : impl_(std::make_unique<Impl>()) {
   impl_->history_file = std::move(history_file);
   impl_->completer = std::move(completer);
+  AcceptNonAsciiInput();
   impl_->editor = el_init("steno", stdin, stdout, stderr);
   impl_->history = history_init();
   EditLine* editor = impl_->editor;

@@ -488,6 +488,12 @@ class ShellTest(unittest.TestCase):
             terminal.type("SELECT 'bytes ' || octet_length('Zoë日');\n")
             self.assertIn("bytes 7", terminal.expect(r"bytes \d"))
 
+    def test_pasted_tabs_are_kept(self) -> None:
+        terminal = Terminal(self)
+        terminal.expect("=> ")
+        terminal.type("SELECT 'bytes ' ||\n\toctet_length('a\tb');\n")
+        self.assertIn("bytes 3", terminal.expect(r"bytes \d"))
+
     def test_control_c_ends_a_copy(self):
         self.table("shell_i", "a int")
         terminal = Terminal(self)
@@ -516,9 +522,13 @@ class ShellTest(unittest.TestCase):
         self.table("shell_t", "identity int, remark text")
         terminal = Terminal(self)
         terminal.expect("=> ")
-        terminal.type("SELECT 'x' || rem\t FROM shell_t;\n")
+        terminal.type("SELECT 'x' || rem\t")
+        terminal.expect("ark")
+        terminal.type(" FROM shell_t;\n")
         terminal.expect(r"\(0 rows\)")
-        terminal.type("SELECT count(s.ide\t) FROM shell_t s;\n")
+        terminal.type("SELECT count(s.ide\t")
+        terminal.expect("ntity")
+        terminal.type(") FROM shell_t s;\n")
         terminal.expect("=> ")
 
     def test_long_results_go_through_the_pager(self):

@@ -2,7 +2,9 @@
 
 #include <histedit.h>
 #include <langinfo.h>
+#include <poll.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -43,6 +45,13 @@ void AcceptNonAsciiInput() {
       stderr);
 }
 
+// Whether more input follows faster than anyone types. libedit has no bracketed paste.
+bool IsPasting() {
+  constexpr int kPauseMs = 20;
+  pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+  return poll(&input, 1, kPauseMs) > 0;
+}
+
 }  // namespace
 
 struct LineEditor::Impl {
@@ -68,6 +77,7 @@ struct LineEditor::Impl {
   }
 
   static unsigned char Complete(EditLine* editor, int) {
+    if (IsPasting()) return el_insertstr(editor, "\t") == 0 ? CC_REFRESH : CC_ERROR;
     const LineInfo* info = el_line(editor);
     const std::string_view before(info->buffer, static_cast<size_t>(info->cursor - info->buffer));
     size_t start = before.size();

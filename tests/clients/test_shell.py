@@ -255,6 +255,12 @@ class ShellTest(unittest.TestCase):
             self.assertEqual(3, ran.returncode)
             self.assertIn(error, ran.stderr)
 
+    def test_a_condition_does_not_split_joined_statements(self) -> None:
+        self.table("shell_j", "a int")
+        ran = self.shell(stdin="INSERT INTO shell_j VALUES (1) \\;\n\\if no\n\\endif\nSELECT 1/0;")
+        self.assertIn("division by zero", ran.stderr)
+        self.prints("", "-tAc", "TABLE shell_j")
+
     def test_relative_includes_and_the_last_error(self):
         with tempfile.TemporaryDirectory() as directory:
             pathlib.Path(directory, "a.sql").write_text("\\ir b.sql\n\\errverbose\n")

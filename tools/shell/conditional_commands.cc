@@ -31,8 +31,7 @@ bool Branch(const CommandCall& call) {
   if (was_active && !conditionals.active()) {
     conditionals.interrupted_statement = call.splitter->TakePending();
   } else if (!was_active && conditionals.active()) {
-    call.splitter->TakePending();
-    call.splitter->Insert(conditionals.interrupted_statement);
+    call.splitter->RestorePending(conditionals.interrupted_statement);
   }
   if (error.empty()) error = misplaced;
   return error.empty() || call.session->Fail(fmt::format("\\{}: {}", name, error));

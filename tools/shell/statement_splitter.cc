@@ -247,6 +247,23 @@ std::string StatementSplitter::TakePending() {
   return std::exchange(buffer_, {});
 }
 
+void StatementSplitter::RestorePending(const std::string& text) {
+  TakePending();
+  if (text.empty()) return;
+  // Its variables are already replaced, and its semicolons must not send it.
+  StatementSplitter scan;
+  scan.AddLine(text);
+  while (scan.Next().has_value()) significant_ = true;
+  significant_ = significant_ || scan.significant_;
+  paren_depth_ = scan.paren_depth_;
+  last_token_ = scan.last_token_;
+  is_routine_ = scan.is_routine_;
+  body_depth_ = scan.body_depth_;
+  at_start_ = scan.at_start_;
+  is_copy_ = scan.is_copy_;
+  buffer_ = text + "\n";
+}
+
 void StatementSplitter::Insert(std::string_view text) {
   line_ = std::string(text) + "\n" + line_.substr(std::min(at_, line_.size()));
   at_ = 0;

@@ -45,6 +45,8 @@ class StatementSplitter {
   int copies_from_stdin() const { return copies_from_stdin_; }
   // Gives what is pending, and forgets it.
   std::string TakePending();
+  // Replaces what is pending with an earlier result of TakePending.
+  void RestorePending(const std::string& text);
   // Has `text` read before what is left of the line.
   void Insert(std::string_view text);
   // Forgets what is pending, and what is left of the line.

@@ -243,6 +243,20 @@ class ShellTest(unittest.TestCase):
         self.prints("", "-qtA", "-v", f"out={out}", "-f", script, stdin="data\n")
         self.assertEqual("data\n", pathlib.Path(out).read_text())
 
+    def test_an_exported_file_has_only_its_rows(self) -> None:
+        for script, printed in (("\\set ECHO queries\nSELECT 1 \\g {}", "SELECT 1 \n"),
+                                ("\\o {}\n\\set ECHO all\nSELECT 1;", "SELECT 1;\n"),
+                                ("\\o {}\nSELECT 1; \\p", "SELECT 1;\n"),
+                                ("\\o {}\n\\copy (SELECT 2) to pstdout\nSELECT 1;", "2\n"),
+                                ("\\copy (SELECT 1) to {}; -- note", "")):
+            with self.subTest(script):
+                out = self.file(b"")
+                self.prints(printed, "-qtA", stdin=script.format(out))
+                self.assertEqual("1\n", pathlib.Path(out).read_text())
+
+    def test_an_empty_field_separator(self) -> None:
+        self.prints("12\n", "-tA", "-F", "", "-c", "SELECT 1, 2")
+
     def test_conditions(self):
         script = ("\\set on yes\n\\if :{?off}\nSELECT 1;\n\\echo no\n\\if junk\n\\endif\n"
                   "\\elif :on\nSELECT 2;\n\\else\nSELECT 3;\n\\endif\n"

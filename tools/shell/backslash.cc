@@ -172,11 +172,15 @@ CopyCommand ParseCopy(std::string_view rest) {
   if (!rest.empty() && rest.front() == '\'') {
     copy.file = TakeQuoted(&rest, /*escapes=*/false);
   } else {
+    const std::string_view from_file = rest;
     copy.file = TakeWord(&rest);
+    if (copy.file.ends_with(';')) copy.file.pop_back();  // a comment may follow it
+    rest = from_file.substr(copy.file.size());
     const std::string lower = absl::AsciiStrToLower(copy.file);
     if (lower == "stdin" || lower == "stdout" || lower == "pstdin" || lower == "pstdout") {
       copy.file.clear();
       copy.from_process = copy.from && lower.starts_with('p');
+      copy.to_process = !copy.from && lower.starts_with('p');
       copy.options = Trim(rest);
       return copy;
     }

@@ -32,6 +32,7 @@ struct CopyCommand {
   bool program = false;  // `file` is a command line
   // pstdin: the data is on the program's standard input, even while a file is running.
   bool from_process = false;
+  bool to_process = false;  // pstdout: standard output, even after \o
   std::string options;
   std::string error;  // not empty: what is wrong
 

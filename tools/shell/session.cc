@@ -107,7 +107,7 @@ bool ShellSession::RunLines(LineSource* in, const std::string& source) {
       stopped = !Fail("the file is UTF-16: save it as UTF-8");
       break;
     }
-    if (variables_.Find("ECHO") == "all") output_.Write(text + "\n");
+    if (variables_.Find("ECHO") == "all") Output().Write(text + "\n");
     splitter.AddLine(text);
     while (const auto piece = splitter.Next()) {
       if (!run(*piece)) break;
@@ -193,7 +193,7 @@ void ShellSession::EndSavepoint() {
 bool ShellSession::RunSql(const std::string& sql, const OnRows& on_rows) {
   const auto start = std::chrono::steady_clock::now();
   const std::string echo = variables_.Find("ECHO").value_or("");
-  if (echo == "queries") output_.Write(sql + "\n");
+  if (echo == "queries") Output().Write(sql + "\n");
   connection_.SetErrorDetail(variables_.Find("VERBOSITY").value_or(""),
                              variables_.Find("SHOW_CONTEXT").value_or(""));
   last_sql_ = sql;
@@ -282,6 +282,12 @@ bool ShellSession::RunCopy(const CopyCommand& copy) {
     const bool ok = RunSql(copy.Sql());
     script_ = script;
     line_ = line;
+    return ok;
+  }
+  if (copy.to_process) {
+    Output redirected = std::exchange(output_, Output());
+    const bool ok = RunSql(copy.Sql());
+    output_ = std::move(redirected);
     return ok;
   }
   if (copy.file.empty()) return RunSql(copy.Sql());

@@ -242,7 +242,7 @@ bool Edit(const CommandCall& call) {
 bool PrintPending(const CommandCall& call) {
   const std::string& sql = call.splitter->pending();
   const std::string& shown = sql.empty() ? call.session->last_sql() : sql;
-  call.session->output().Write(shown.empty() ? "Query buffer is empty.\n" : shown + "\n");
+  Output().Write(shown.empty() ? "Query buffer is empty.\n" : shown + "\n");
   return true;
 }
 

@@ -24,7 +24,7 @@ struct SqlFlags {
   std::vector<std::string> trailing_targets;  // found behind the value of a flag
   std::string unclear_word;
   std::string format;
-  std::string separator;
+  std::string separator = "|";
   bool unaligned = false;
   bool csv = false;
   bool tuples_only = false;
@@ -161,7 +161,7 @@ shell::ShellOptions OptionsOf(const SqlFlags& flags) {
   if (flags.unaligned) options.print.emplace_back("format", "unaligned");
   if (flags.csv) options.print.emplace_back("format", "csv");
   if (!flags.format.empty()) options.print.emplace_back("format", flags.format);
-  if (!flags.separator.empty()) options.print.emplace_back("fieldsep", flags.separator);
+  options.print.emplace_back("fieldsep", flags.separator);
   if (flags.tuples_only) options.print.emplace_back("tuples_only", "on");
   if (flags.expanded) options.print.emplace_back("expanded", "on");
   for (const std::string& text : flags.print) options.print.push_back(SplitSetting(text));

@@ -77,6 +77,10 @@ class ImportTest(unittest.TestCase):
         self.assertEqual(self.sql("SELECT num_nulls(a, b), num_nulls(c, d, e, f) FROM t ORDER BY id"),
                          "0|4\n2|4\n")
 
+    def test_blanks_above_a_verbatim_header(self) -> None:
+        self.run_import("-", "--table=t", "--verbatim", stdin=b"Title\n \nid,name\n1, Ann\n")
+        self.assertEqual(self.sql("TABLE t"), "1| Ann\n")
+
     def test_shift_jis_keeps_ascii(self) -> None:
         self.write("t.csv", "id,path\n1,C:\\表~1\n", "cp932")
         self.run_import("t.csv", "--encoding=shift_jis")

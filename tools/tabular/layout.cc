@@ -368,6 +368,14 @@ bool HasColumnsBetweenBlanks(std::span<const Row> rows) {
   return most >= kRowsMin && most * 3 >= rows.size() * 2;
 }
 
+// The sample cannot tell, because a verbatim reader also returns lines of blanks.
+size_t CountRowsAbove(std::string_view text, const Layout& layout) {
+  SeparatedReader reader(text, layout.dialect);
+  size_t count = 0;
+  for (Row row; reader.Next(&row) && row.line < layout.first_line;) ++count;
+  return count;
+}
+
 }  // namespace
 
 Layout FindLayout(std::string_view text, const LayoutOptions& options) {
@@ -404,8 +412,8 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
         "each line is read as one value, but blanks may separate columns; --separator=' ' splits "
         "at each blank, so shorten runs of them first");
   }
-  layout.skipped += begin;
   layout.first_line = rows[begin].line;
+  layout.skipped = CountRowsAbove(text, layout);
   if (layout.width == 1) layout.dialect.keeps_fences_below = layout.first_line;
   layout.may_have_units = layout.has_names && options.finds_units;
   if (layout.has_names) {

@@ -81,6 +81,12 @@ class ImportTest(unittest.TestCase):
         self.run_import("-", "--table=t", "--verbatim", stdin=b"Title\n \nid,name\n1, Ann\n")
         self.assertEqual(self.sql("TABLE t"), "1| Ann\n")
 
+    def test_a_header_of_numbers_names_existing_columns(self) -> None:
+        self.sql('CREATE TABLE t ("20" int, _10 int)')
+        self.run_import("-", "--table=t", "--append", stdin=b"10,20\n1,2\n")
+        self.run_import("-", "--table=t", "--append", "--header=off", stdin=b"10,20\n")
+        self.assertEqual(self.sql("TABLE t ORDER BY 1"), "2|1\n10|20\n")
+
     def test_shift_jis_keeps_ascii(self) -> None:
         self.write("t.csv", "id,path\n1,C:\\表~1\n", "cp932")
         self.run_import("t.csv", "--encoding=shift_jis")

@@ -5,6 +5,8 @@
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
+#include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -84,6 +86,7 @@ class Importer {
   int OpenSource();
   int LookAtSource();
   int Connect();
+  int FindHeaderByColumns();
   int Propose();
   int TryRows();
   int Load();
@@ -132,9 +135,8 @@ int Importer::Decide(const std::vector<tabular::Question>& questions) {
 }
 
 int Importer::OpenSource() {
-  std::string error = input_.Open(options_.file);
   for (;;) {
-    if (error.empty()) error = source_.Open(input_.bytes(), options_.source);
+    const std::string error = source_.Open(input_.bytes(), options_.source);
     if (!error.empty()) return Fail(error);
     if (!source_.question().has_value()) break;
     if (const int code = Decide({*source_.question()}); code != 0) return code;
@@ -216,6 +218,26 @@ std::string Importer::ResolveType(tabular::ExistingColumn* column) {
     column->type = ParseType(*found.rows[0][0], *found.rows[0][1]);
   }
   return {};
+}
+
+// A header such as 2023,2024 looks like data until it is compared with the table.
+int Importer::FindHeaderByColumns() {
+  if (!options_.append || source_.is_json() || source_.layout().has_names ||
+      options_.source.has_names.has_value()) {
+    return 0;
+  }
+  tabular::Row first;
+  if (!source_.NewReader()->Next(&first)) return 0;
+  std::set<std::string> names;
+  for (const tabular::ExistingColumn& column : existing_) names.insert(column.name);
+  for (const tabular::Field& field : first.fields) {
+    if (names.erase(field.text) == 0 && names.erase(tabular::MakeName(field.text)) == 0) return 0;
+  }
+  Remark(
+      fmt::format("line {} names the table's columns; --header=off reads it as data", first.line));
+  options_.source.header_line = first.line;
+  const int code = OpenSource();
+  return code != 0 ? code : LookAtSource();
 }
 
 int Importer::Propose() {
@@ -334,6 +356,7 @@ int Importer::Load() {
 }
 
 int Importer::Run() {
+  if (const std::string error = input_.Open(options_.file); !error.empty()) return Fail(error);
   if (const int code = OpenSource(); code != 0) return code;
   if (const int code = LookAtSource(); code != 0) return code;
   proposal_.table = options_.table;
@@ -344,6 +367,7 @@ int Importer::Run() {
   if (!options_.dry_run || options_.append) {
     if (const int code = Connect(); code != 0) return code;
   }
+  if (const int code = FindHeaderByColumns(); code != 0) return code;
   if (const int code = Propose(); code != 0) return code;
   return options_.dry_run ? TryRows() : Load();
 }

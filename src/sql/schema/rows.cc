@@ -248,7 +248,8 @@ Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprPtr condition,
     }
     co_return SqlStatus();
   };
-  Task<SqlStatus> scan = ForEachPage(table, context, std::move(visit));
+  Task<SqlStatus> scan =
+      WithCurrentNames({condition}, ForEachPage(table, context, std::move(visit)), context);
   if (!calls) co_return co_await scan;
   co_return co_await RunWithoutNestedDdl(table, std::move(scan), context->txn);
 }

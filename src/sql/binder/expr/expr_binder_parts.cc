@@ -89,6 +89,15 @@ ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, Type ty
   return field;
 }
 
+// Evaluates `value` once. In `is_null` and `result`, a kCaseTest stands for it.
+ExprPtr WithOperand(ExprPtr value, ExprPtr is_null, const ExprPtr& result) {
+  ExprList args = {std::move(value), std::move(is_null), MakeNull(result->type), result};
+  auto out = std::make_shared<Expr>(
+      *Node(ExprKind::kCase, result->type, std::move(args), result->position));
+  out->flag = true;
+  return out;
+}
+
 // Returns the row type of the table or view that has exactly these columns, or else record.
 SqlResult<Type> TypeOfWholeRow(const BindContext& context,
                                const std::vector<ScopeColumn>& columns) {
@@ -559,8 +568,10 @@ SqlResult<ExprPtr> ExprBinder::AssignField(const ExprPtr& whole, const ast::Targ
   ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(whole, target.position));
   ExprList args;
   bool found = false;
+  // The row of an earlier assignment would otherwise be copied into each field.
+  const bool is_built = whole->kind == ExprKind::kRow && whole->args.size() == fields.size();
   for (const NamedField& field : fields) {
-    args.push_back(field.value);
+    args.push_back(is_built ? whole->args[args.size()] : field.value);
     if (field.name != name) continue;
     found = true;
     if (steps.size() > 1) {
@@ -569,7 +580,7 @@ SqlResult<ExprPtr> ExprBinder::AssignField(const ExprPtr& whole, const ast::Targ
       inner.name = name;
       inner.position = target.position;
       ASSIGN_OR_RETURN(args.back(),
-                       AssignSteps(field.value, inner, steps.subspan(1), std::move(value)));
+                       AssignSteps(args.back(), inner, steps.subspan(1), std::move(value)));
       continue;
     }
     const Type wanted = field.value->type;
@@ -606,6 +617,12 @@ SqlResult<ExprPtr> ExprBinder::AssignSteps(ExprPtr whole, const ast::TargetColum
   const std::span<const Step> subscripts(steps.begin(), field);
   const bool of_element = field != steps.end() && !subscripts.empty() && !HasSlice(subscripts) &&
                           IsComposite(ElementOf(type.id));
+  if (of_element && (whole->kind == ExprKind::kFunction || whole->kind == ExprKind::kCase)) {
+    // Each field of the element reads the array, which an earlier assignment computes.
+    ASSIGN_OR_RETURN(const ExprPtr changed,
+                     AssignSteps(MakeCaseTest(type), target, steps, std::move(value)));
+    return WithOperand(std::move(whole), MakeBool(false), changed);
+  }
   if (of_element) {
     ASSIGN_OR_RETURN(ExprPtr element, BindSubscripts(whole, subscripts, target.position));
     ASSIGN_OR_RETURN(element, AssignSteps(std::move(element), target,

@@ -269,7 +269,7 @@ class SelectBinder {
     key.position = StartOf(e);
     ASSIGN_OR_RETURN(std::optional<size_t> item, ItemFor(e, construct, false));
     if (!item.has_value()) {
-      item = SameItem(select_, items_.size(), e);
+      item = SameItem(written_items_, e);
       if (item.has_value()) NoteKey(e, *item);
     }
     if (item.has_value()) {
@@ -422,7 +422,7 @@ class SelectBinder {
 
   SqlResult<ExprPtr> BindGroupKey(const ast::Expr& e) {
     ASSIGN_OR_RETURN(std::optional<size_t> item, ItemFor(e, "GROUP BY", true));
-    if (!item.has_value()) item = SameItem(select_, items_.size(), e);
+    if (!item.has_value()) item = SameItem(written_items_, e);
     if (!item.has_value()) {
       ExprBinder binder(&context_, &from_.scope, &queries_, &pending_,
                         {.construct = "GROUP BY", .allow_sets = true});

@@ -1,6 +1,7 @@
 // Matches a key of GROUP BY, ORDER BY or DISTINCT ON with the select list. Internal to the module.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -10,17 +11,15 @@
 namespace steno::sql {
 
 // The item of the select list that is written like `e`. If bound twice, a subquery or an
-// aggregate of a volatile function would not be equal to itself.
-inline std::optional<size_t> SameItem(const ast::Select& select, size_t bound, const ast::Expr& e) {
+// aggregate of a volatile function would not be equal to itself. `written` has the items by their
+// position in the result, without those of stars.
+inline std::optional<size_t> SameItem(const std::map<size_t, const ast::Expr*>& written,
+                                      const ast::Expr& e) {
   const std::string text = ToSql(e);
   // Saves the work for most keys.
   if (text.find('(') == std::string::npos) return std::nullopt;
-  for (size_t i = 0; i < select.items.size() && i < bound; ++i) {
-    // A star before it shifts the items.
-    const bool star = select.items[i].expr->kind == ast::ExprKind::kColumnRef &&
-                      ast::As<ast::ColumnRef>(*select.items[i].expr).star;
-    if (star) break;
-    if (ToSql(*select.items[i].expr) == text) return i;
+  for (const auto& [position, item] : written) {
+    if (ToSql(*item) == text) return position;
   }
   return std::nullopt;
 }

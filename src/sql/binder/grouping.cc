@@ -6,6 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/expr/function.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -176,20 +177,23 @@ SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
   return ExprPtr(std::move(element));
 }
 
-// AND and OR are flattened, which may have dissolved a key among the arguments of `e`. Returns `e`
-// with that key as one argument, or null.
-static ExprPtr WithKeyNested(const Expr& e, const ExprList& keys) {
-  if (e.kind != ExprKind::kAnd && e.kind != ExprKind::kOr) return nullptr;
-  auto nested = std::make_shared<Expr>(e);
-  for (const ExprPtr& key : keys) {
+void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr>>* args) const {
+  const auto is_grouped = [](const SqlResult<ExprPtr>& arg) { return arg.has_value(); };
+  const auto same = [](const ExprPtr& a, const ExprPtr& b) { return Equal(*a, *b); };
+  ExprList written = e.args;
+  for (size_t i = 0; i < exprs_.size(); ++i) {
+    const ExprPtr& key = exprs_[i];
     if (key->kind != e.kind || key->args.size() < 2) continue;
-    const auto run = std::ranges::search(
-        nested->args, key->args, [](const ExprPtr& a, const ExprPtr& b) { return Equal(*a, *b); });
-    if (run.empty()) continue;
-    nested->args.insert(nested->args.erase(run.begin(), run.end()), key);
-    return nested;
+    while (!std::ranges::all_of(*args, is_grouped)) {
+      AbortIfCancelled();
+      const auto run = std::ranges::search(written, key->args, same);
+      if (run.empty()) break;
+      const auto first = args->begin() + (run.begin() - written.begin());
+      *first = context_.columns.Ref(groups_[i]);
+      args->erase(first + 1, first + std::ssize(run));
+      written.insert(written.erase(run.begin(), run.end()), key);
+    }
   }
-  return nullptr;
 }
 
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
@@ -214,14 +218,15 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
     return e;
   }
   if (e->args.empty()) return e;
+  std::vector<SqlResult<ExprPtr>> args;
+  args.reserve(e->args.size());
+  // A constant that happens to be a key too does not become NULL with it.
+  for (const ExprPtr& arg : e->args) args.push_back(IsConstant(*arg) ? arg : Replace(arg));
+  if (e->kind == ExprKind::kAnd || e->kind == ExprKind::kOr) ReplaceDissolvedKeys(*e, &args);
   auto copy = std::make_shared<Expr>(*e);
-  for (ExprPtr& arg : copy->args) {
-    // A constant that happens to be a key too does not become NULL with it.
-    if (IsConstant(*arg)) continue;
-    SqlResult<ExprPtr> replaced = Replace(arg);
-    const ExprPtr nested = replaced.has_value() ? nullptr : WithKeyNested(*e, exprs_);
-    if (nested != nullptr) return Replace(nested);
-    ASSIGN_OR_RETURN(arg, std::move(replaced));
+  copy->args.clear();
+  for (SqlResult<ExprPtr>& arg : args) {
+    ASSIGN_OR_RETURN(copy->args.emplace_back(), std::move(arg));
   }
   return ExprPtr(std::move(copy));
 }

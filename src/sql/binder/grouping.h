@@ -44,6 +44,9 @@ class Grouping {
   // Whether the column's table is grouped by its primary key, which decides the column too.
   bool DependsOnGroups(ColumnId id) const;
   SqlStatus CheckSubquery(PendingSubquery* subquery, int position);
+  // AND and OR are flattened, which may have dissolved keys among the arguments of `e`. `args` are
+  // the results of Replace for these. While one has failed, a key takes the place of its parts.
+  void ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr>>* args) const;
   // GROUPING(..): the number whose bits say which arguments the group's set leaves out.
   SqlResult<ExprPtr> ReplaceGrouping(const PendingGrouping& call);
   // `grouped`, which Replace has returned, in terms of the input rows of one grouping set.

@@ -11,6 +11,7 @@
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/selectivity.h"
 #include "sql/optimizer/value_parts.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::sql {
@@ -318,10 +319,14 @@ class IndexChooser {
 
   // For each condition with alternatives: the ranges of all of them, if each has some.
   void AddAlternatives(const IndexDescriptor& index) {
+    // Each choice costs time and memory for all conditions.
+    constexpr size_t kUnionsMax = 32;
+    const size_t before = choices_.size();
     for (const ExprPtr& condition : request_.conditions) {
       const bool has_some =
           condition->kind == ExprKind::kOr || condition->kind == ExprKind::kRowCompare;
       if (!has_some) continue;
+      if (choices_.size() - before == kUnionsMax) return;
       const std::optional<std::vector<ExprList>> alternatives = AlternativesOf(condition);
       if (alternatives.has_value()) AddUnion(index, condition, *alternatives);
     }
@@ -333,6 +338,7 @@ class IndexChooser {
     bool said = true;  // by the ranges: all of the condition
     ExprList consumed = request_.conditions;
     for (const ExprList& alternative : alternatives) {
+      AbortIfCancelled();
       ExprList conditions = alternative;
       for (const ExprPtr& other : request_.conditions) {
         if (other != condition) conditions.push_back(other);

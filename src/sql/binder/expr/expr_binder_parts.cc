@@ -14,6 +14,7 @@
 #include "sql/expr/assign_parts.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/geometry/shape.h"
 #include "sql/types/values.h"
 
@@ -87,6 +88,14 @@ ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, Type ty
   field->index = static_cast<int>(i);
   field->name = name;
   return field;
+}
+
+// 54001 if the copies of `e` in all fields of a row are too large. Nested rows multiply them.
+SqlStatus CheckCopiesInFields(const Expr& e, size_t fields) {
+  constexpr size_t kRowNodesMax = 500'000;
+  AbortIfCancelled();
+  if (CountNodes(e, kRowNodesMax) * fields > kRowNodesMax) return errors::StatementTooComplex();
+  return {};
 }
 
 // Evaluates `value` once. In `is_null` and `result`, a kCaseTest stands for it.
@@ -203,6 +212,7 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
     ASSIGN_OR_RETURN(
         const ExprPtr member,
         MakeCall("steno_json_member", {document, std::move(key), field.value}, position));
+    RETURN_IF_ERROR(CheckCopiesInFields(*member, fields.size()));
     // With the field's length or scale.
     auto typed = std::make_shared<Expr>(*member);
     typed->type = field.value->type;
@@ -221,6 +231,7 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const 
   std::vector<Datum> names;
   for (const NamedField& field : fields) {
     names.push_back(Datum::String(field.name));
+    RETURN_IF_ERROR(CheckCopiesInFields(*field.value, fields.size()));
     values.push_back(field.value);
   }
   const TypeId wanted = function.starts_with("jsonb") ? TypeId::kJsonb : TypeId::kJson;
@@ -312,6 +323,7 @@ SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
       }
     }
   }
+  if (!fields.empty()) RETURN_IF_ERROR(CheckCopiesInFields(*fields[0].value, fields.size()));
   for (NamedField& field : fields) values.push_back(std::move(field.value));
   return values;
 }

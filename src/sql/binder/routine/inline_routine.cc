@@ -10,12 +10,15 @@
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/parser/ast_fields.h"
 #include "sql/parser/parser.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
 
 // Functions in functions; deeper ones are called.
 constexpr int kInlinedMax = 8;
+// Calls within one outermost call. Their number can grow exponentially with the depth.
+constexpr int kInlinedCallsMax = 1000;
 
 // Whether evaluating it more than once costs and changes nothing.
 bool IsPlain(const Expr& e) {
@@ -107,6 +110,7 @@ bool HasDomains(const Routine& routine) {
 // Functions that are being inlined, one inside another. Not in the BindContext, because a domain's
 // check is bound in a context of its own.
 static constinit thread_local int inlining_depth = 0;
+static constinit thread_local int inlined_calls = 0;
 
 SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                                  const ExprBinder::Options& options, const Routine& routine,
@@ -125,6 +129,9 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   if (!may || std::ranges::any_of(args, is_operand) ||
       std::ranges::any_of(routine.parameters, takes_row))
     return ExprPtr();
+  AbortIfCancelled();
+  if (inlining_depth == 0) inlined_calls = 0;
+  if (++inlined_calls > kInlinedCallsMax) return ExprPtr();
   ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
   const SqlResult<std::vector<ParsedStatement>> body = Parse(text, OriginOf(routine));
   if (!body.has_value()) return ExprPtr();

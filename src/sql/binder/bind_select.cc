@@ -335,6 +335,12 @@ class SelectBinder {
     for (const PendingSet& set : grouped) calls.push_back(set.call);
     RETURN_IF_ERROR(queries_.Attach(&pending_, &from_.plan, calls));
     ProjectSets(grouped, &from_.plan);
+    std::vector<ExprPtr*> readers;
+    for (ExprPtr& item : items_) readers.push_back(&item);
+    for (auto* list : {&order_by_, &distinct_on_}) {
+      for (SortRequest& key : *list) readers.push_back(&key.expr);
+    }
+    ReuseGroupedSets(grouped, keys, readers, &pending_.sets);
     return {};
   }
 
@@ -348,11 +354,18 @@ class SelectBinder {
     RETURN_IF_ERROR(ProjectGrouped(keys));
     const bool several_sets = group_by.sets.size() > 1;
     Grouping grouping(&context_, &from_, &pending_, several_sets);
-    std::vector<int> numbers;
+    std::vector<ExprPtr*> items;  // by key; null unless it must be told from equal items
     for (size_t i = 0; i < keys.size(); ++i) {
-      ASSIGN_OR_RETURN(const auto item, ItemFor(*group_by.keys[i], "GROUP BY", true));
-      numbers.push_back(several_sets && item.has_value() ? grouping.AddItem(keys[i], &items_[*item])
-                                                         : grouping.Add(keys[i]));
+      ASSIGN_OR_RETURN(const auto named, ItemFor(*group_by.keys[i], "GROUP BY", true));
+      const auto is_key = [&](const ExprPtr& item) { return Equal(*item, *keys[i]); };
+      const size_t item = named.value_or(std::ranges::find_if(items_, is_key) - items_.begin());
+      const bool may_differ = several_sets || AnyNode(*keys[i], IsVolatileCall);
+      items.push_back(may_differ && item < items_.size() ? &items_[item] : nullptr);
+    }
+    std::vector<int> numbers(keys.size());
+    for (size_t i = 0; i < keys.size(); ++i) {
+      numbers[i] =
+          items[i] != nullptr ? grouping.AddItem(keys[i], items[i]) : grouping.Add(keys[i]);
     }
     if (!several_sets) return grouping;
     for (std::vector<int>& set : group_by.sets) {
@@ -381,7 +394,7 @@ class SelectBinder {
       RETURN_IF_ERROR(grouping.AddDirectArguments(aggregate));
     }
     for (ExprPtr& e : items_) {
-      ASSIGN_OR_RETURN(e, grouping.Replace(e));
+      ASSIGN_OR_RETURN(e, grouping.ReplaceValue(e));
     }
     for (std::vector<SortRequest>* list : {&order_by_, &distinct_on_}) {
       for (SortRequest& key : *list) {
@@ -392,21 +405,8 @@ class SelectBinder {
     for (PendingSet& set : pending_.sets) {
       ASSIGN_OR_RETURN(set.call, grouping.Replace(set.call));
     }
-    for (PendingWindow& window : pending_.windows) {
-      SqlStatus replaced;
-      ForEachExpr(window, [&](ExprPtr& e) {
-        SqlResult<ExprPtr> grouped = grouping.Replace(e);
-        if (grouped.has_value()) {
-          e = *std::move(grouped);
-        } else if (replaced.has_value()) {
-          replaced = std::move(grouped).error();
-        }
-      });
-      RETURN_IF_ERROR(replaced);
-    }
-    if (having_ != nullptr) {
-      ASSIGN_OR_RETURN(having_, grouping.Replace(having_));
-    }
+    for (PendingWindow& window : pending_.windows) RETURN_IF_ERROR(grouping.ReplaceIn(&window));
+    ASSIGN_OR_RETURN(having_, grouping.ReplaceValue(having_));
     ExprList below = grouping.keys();
     for (const PendingAggregate& aggregate : pending_.aggregates) {
       for (ExprPtr& e : ExprsOf(aggregate.call)) below.push_back(std::move(e));

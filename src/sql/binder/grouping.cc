@@ -44,10 +44,8 @@ int Grouping::AddItem(const ExprPtr& expr, ExprPtr* item) {
     if (known == item) return number;
   }
   int number = Add(expr);
-  if (items_.contains(number)) {
-    number = AddSeparate(expr);
-    *item = context_.columns.Ref(groups_.back());
-  }
+  if (items_.contains(number)) number = AddSeparate(expr);
+  *item = context_.columns.Ref(groups_[static_cast<size_t>(number)]);
   items_[number] = item;
   return number;
 }
@@ -75,10 +73,13 @@ void Grouping::SetSets(std::vector<std::vector<int>> sets, bool distinct) {
 
 bool Grouping::DependsOnGroups(ColumnId id) const {
   const auto grouped = [&](ColumnId c) {
-    const auto it = std::ranges::find(ids_, c);
-    const auto number = static_cast<int>(it - ids_.begin());
-    return it != ids_.end() && std::ranges::all_of(sets_, [&](const std::vector<int>& set) {
-             return std::ranges::binary_search(set, number);
+    const auto is_column = [&](int number) {
+      const Expr& key = *exprs_[static_cast<size_t>(number)];
+      return key.kind == ExprKind::kColumn && key.index == c;
+    };
+    return std::ranges::count(ids_, c) > 0 &&
+           std::ranges::all_of(sets_, [&](const std::vector<int>& set) {
+             return std::ranges::any_of(set, is_column);
            });
   };
   for (const TableInstance& instance : from_.tables) {
@@ -220,8 +221,7 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   if (e->args.empty()) return e;
   std::vector<SqlResult<ExprPtr>> args;
   args.reserve(e->args.size());
-  // A constant that happens to be a key too does not become NULL with it.
-  for (const ExprPtr& arg : e->args) args.push_back(IsConstant(*arg) ? arg : Replace(arg));
+  for (const ExprPtr& arg : e->args) args.push_back(ReplaceValue(arg));
   if (e->kind == ExprKind::kAnd || e->kind == ExprKind::kOr) ReplaceDissolvedKeys(*e, &args);
   auto copy = std::make_shared<Expr>(*e);
   copy->args.clear();
@@ -231,12 +231,31 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   return ExprPtr(std::move(copy));
 }
 
+SqlResult<ExprPtr> Grouping::ReplaceValue(const ExprPtr& e) {
+  return e == nullptr || IsConstant(*e) ? e : Replace(e);
+}
+
+SqlStatus Grouping::ReplaceIn(PendingWindow* window) {
+  AggregateCall& call = window->call.call;
+  for (ExprPtr& arg : call.args) {
+    ASSIGN_OR_RETURN(arg, ReplaceValue(arg));
+  }
+  ASSIGN_OR_RETURN(call.filter, ReplaceValue(call.filter));
+  for (ExprPtr& key : window->partition) {
+    ASSIGN_OR_RETURN(key, Replace(key));
+  }
+  for (AggregateCall::Order& key : window->order) {
+    ASSIGN_OR_RETURN(key.expr, Replace(key.expr));
+  }
+  return {};
+}
+
 SqlStatus Grouping::AddDirectArguments(const PendingAggregate& aggregate) {
   ExprList arguments;
   bool has_key = false;
   for (size_t i = 0; i < aggregate.call.direct_args(); ++i) {
     const ExprPtr& written = aggregate.call.args[i];
-    SqlResult<ExprPtr> grouped = IsConstant(*written) ? written : Replace(written);
+    SqlResult<ExprPtr> grouped = ReplaceValue(written);
     if (!grouped.has_value()) {
       return std::move(grouped).error().WithDetail(
           "Direct arguments of an ordered-set aggregate must use only grouped columns.");

@@ -19,14 +19,17 @@ class Grouping {
 
   // Adds a grouped expression; its number.
   int Add(ExprPtr expr);
-  // The same for an item of the select list. Equal items are different keys, as a grouping set may
-  // have one and lack the other; then *item becomes the value of its own key.
+  // The same for an item of the select list. Equal items are different keys: they may be volatile,
+  // or a grouping set may lack one. *item becomes the value of its own key.
   int AddItem(const ExprPtr& expr, ExprPtr* item);
   // The combinations to group by, of numbers that Add gave.
   void SetSets(std::vector<std::vector<int>> sets, bool distinct);
   // `e` in terms of the groups. 42803 `column "t.a" must appear in the GROUP BY clause or be used
   // in an aggregate function`.
   SqlResult<ExprPtr> Replace(const ExprPtr& e);
+  // The same, but a constant that happens to equal a key does not become NULL with it. Takes null.
+  SqlResult<ExprPtr> ReplaceValue(const ExprPtr& e);
+  SqlStatus ReplaceIn(PendingWindow* window);
 
   // Checks the arguments before WITHIN GROUP, which have the values of the group. 42803.
   SqlStatus AddDirectArguments(const PendingAggregate& aggregate);

@@ -10,6 +10,7 @@
 #include "sql/binder/stored/row_query.h"
 #include "sql/expr/function.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 
@@ -52,6 +53,42 @@ void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {
     node->inputs.push_back(std::move(*plan));
     *plan = std::move(node);
   }
+}
+
+void ReuseGroupedSets(const std::vector<PendingSet>& grouped, const ExprList& keys,
+                      const std::vector<ExprPtr*>& readers, std::vector<PendingSet>* sets) {
+  std::map<ColumnId, ColumnId> twins;
+  const auto over_grouped = [&twins](const ExprPtr& e) {
+    return RemapColumns(e,
+                        [&twins](ColumnId id) { return twins.contains(id) ? twins.at(id) : id; });
+  };
+  for (const PendingSet& set : *sets) {
+    const ExprPtr call = over_grouped(set.call);
+    for (const PendingSet& other : grouped) {
+      if (Equal(*call, *other.call)) twins.emplace(set.column, other.column);
+    }
+  }
+  if (twins.empty()) return;
+  std::set<ColumnId> used;
+  const auto reuse = [&](ExprPtr* e) {
+    if (*e == nullptr) return;
+    *e = Rewrite(*e, [&](const ExprPtr& part) {
+      AbortIfCancelled();
+      const ExprPtr twin = over_grouped(part);
+      const auto is_twin = [&twin](const ExprPtr& key) { return Equal(*key, *twin); };
+      return std::ranges::any_of(keys, is_twin) ? twin : nullptr;
+    });
+    CollectColumns(**e, &used);
+  };
+  const auto is_unused = [&](const PendingSet& set) {
+    return twins.contains(set.column) && !used.contains(set.column);
+  };
+  std::ranges::for_each(readers, reuse);
+  // Arguments come before their calls.
+  for (size_t i = sets->size(); i-- > 0;) {
+    if (!is_unused((*sets)[i])) reuse(&(*sets)[i].call);
+  }
+  std::erase_if(*sets, is_unused);
 }
 
 bool UsesSets(const Expr& e, const std::vector<PendingSet>& sets, const Pending& pending) {

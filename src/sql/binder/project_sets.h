@@ -16,6 +16,12 @@ SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view);
 // calls that they are for.
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan);
 
+// Calls that may be volatile are separate sets even if they are equal. Makes `readers` use a key of
+// GROUP BY where they repeat it, and removes the `sets` that this leaves unused. `grouped` are
+// those of the keys. A reader may point to null.
+void ReuseGroupedSets(const std::vector<PendingSet>& grouped, const ExprList& keys,
+                      const std::vector<ExprPtr*>& readers, std::vector<PendingSet>* sets);
+
 // Whether `e`, or a subquery in it, uses the result of one of the sets.
 bool UsesSets(const Expr& e, const std::vector<PendingSet>& sets, const Pending& pending);
 // Whether the pending sets can be computed after the rows were sorted by `keys`.

@@ -101,12 +101,21 @@ class LiteralTaker {
     if (word == "with" || word == "union" || word == "intersect" || word == "except") return false;
     // Grouping sets find their expressions by equality, which two parameters would break.
     if (word == "rollup" || word == "cube" || word == "grouping") keeps_literals_ = true;
+    NoteKeys(word);
     values_next_ = word == "values";
     after_values_ = false;
     sets_ = (sets_ || (verb_ == "update" && word == "set")) && word != "where";
     Copy(end - at_);
     After(Before::kOther, /*operand=*/true);
     return true;
+  }
+
+  // Notes where the keys of GROUP BY, ORDER BY and DISTINCT ON begin and end.
+  void NoteKeys(const std::string& word) {
+    const bool is_distinct_on = std::exchange(after_distinct_, word == "distinct") && word == "on";
+    if (is_distinct_on) keys_depth_ = std::min(keys_depth_, lists_.size() + 1);
+    if (word == "by") keys_depth_ = std::min(keys_depth_, lists_.size());
+    if (word == "having" && lists_.size() == keys_depth_) keys_depth_ = kOutsideKeys;
   }
 
   bool QuotedName() {
@@ -128,6 +137,7 @@ class LiteralTaker {
     if (c == ')') {
       if (lists_.empty()) return false;
       lists_.pop_back();
+      if (lists_.size() < keys_depth_) keys_depth_ = kOutsideKeys;
       after_values_ = was_value;
       Copy(1);
       After(Before::kOther, /*operand=*/true);
@@ -174,6 +184,8 @@ class LiteralTaker {
   }
 
   void Take(Datum value, TypeId type, size_t end) {
+    // With a parameter of its own, a key would not equal its item of the select list.
+    if (keys_depth_ != kOutsideKeys) keeps_literals_ = true;
     out_.literals.push_back(std::move(value));
     out_.types.push_back(type);
     out_.text += '$';
@@ -236,6 +248,9 @@ class LiteralTaker {
   WithoutLiterals out_;
   std::string verb_;
   Before before_ = Before::kOther;
+  static constexpr size_t kOutsideKeys = SIZE_MAX;
+  size_t keys_depth_ = kOutsideKeys;  // the open parentheses where the outermost keys began
+  bool after_distinct_ = false;
   bool keeps_literals_ = false;
   bool operand_ = false;       // before the next token stands what an operator can follow
   bool literal_ = false;       // and it is a literal

@@ -47,15 +47,6 @@ bool CallsVolatileFunction(const LogicalNode& root) {
   });
 }
 
-LogicalPtr KeptForOuterRow(LogicalPtr plan, const std::string& name) {
-  auto kept = std::make_unique<LogicalLimit>();
-  kept->offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(0));
-  kept->with_query = name;
-  kept->columns = plan->columns;
-  kept->inputs.push_back(std::move(plan));
-  return kept;
-}
-
 bool Locks(const LogicalNode& root) {
   return AnyInTree(root, [](const LogicalNode& node) { return node.kind == LogicalKind::kLock; });
 }

@@ -4,6 +4,8 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/combine.h"
+#include "sql/binder/expr/branch_guard.h"
+#include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
@@ -119,6 +121,19 @@ JoinType TypeOf(ast::Join::Type type) {
       return JoinType::kInner;
   }
   return JoinType::kInner;
+}
+
+// Volatile conditions do not count: PostgreSQL may evaluate these again too.
+bool ComputesVolatileValues(const LogicalNode& node) {
+  bool found = false;
+  if (node.kind != LogicalKind::kScan && node.kind != LogicalKind::kFilter &&
+      node.kind != LogicalKind::kJoin) {
+    ForEachColumnExpr(node,
+                      [&](const ExprPtr& e) { found = found || AnyNode(*e, IsVolatileCall); });
+  }
+  return found || std::ranges::any_of(node.inputs, [](const LogicalPtr& input) {
+           return ComputesVolatileValues(*input);
+         });
 }
 
 // Whether a conjunct of `condition` calls a function that a join cannot wait for, and
@@ -278,6 +293,7 @@ SqlResult<LogicalPtr> QueryBinder::JoinSides(JoinType type, LogicalPtr left, Log
   }
   // As if the side that may be missing were LATERAL.
   if (type == JoinType::kRight) std::swap(left, right);
+  if (ComputesVolatileValues(*right)) right = KeptForOuterRow(std::move(right), "subquery");
   ASSIGN_OR_RETURN(right, filter(std::move(right)));
   return CombineSides(JoinType::kLeft, std::move(left), std::move(right), nullptr, position);
 }

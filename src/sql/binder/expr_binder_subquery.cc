@@ -6,6 +6,7 @@
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/expr/function.h"
@@ -73,11 +74,14 @@ ExprPtr ExprBinder::PlaceSubquery(LogicalPtr plan, ApplyNode::Mode mode, Type ty
   // instead, which a guard can skip (branch_guard.h), and which also runs only once.
   const bool may_wait = branch_depth_ > 0 && context_.places.empty() &&
                         (options_.construct == "SELECT" || options_.construct == "WHERE");
-  if (FreeColumns(*plan).empty() && !(may_wait && HasEffects(*plan))) {
+  const bool stands_alone = FreeColumns(*plan).empty();
+  if (stands_alone && !(may_wait && HasEffects(*plan))) {
     const int param = context_.subplans.exec_params++;
     context_.subplans.init_plans.push_back({std::move(plan), mode, param});
     return MakeExecParam(param, type);
   }
+  // LATERAL and recursion run the query around it many times.
+  if (stands_alone) plan = KeptForOuterRow(std::move(plan), "subquery");
   const ColumnId id = context_.columns.Add({.name = "(SubPlan)", .table = {}, .type = type});
   pending_->subqueries[id] = {std::move(plan), mode};
   auto ref = std::make_shared<Expr>(*context_.columns.Ref(id));
@@ -117,8 +121,11 @@ SqlResult<ExprPtr> ExprBinder::BindRowIndependent(const ast::Expr& e) {
     RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
                                    "an outer column in " + std::string(options_.construct)));
   }
-  if (context_.log != nullptr || !CallsRoutines(*bound)) return bound;
-  // The operators that take such a value cannot wait for a function, but a subquery can.
+  const bool is_count = options_.construct == "LIMIT" || options_.construct == "OFFSET";
+  const bool is_computed = CallsRoutines(*bound) || (is_count && AnyNode(*bound, IsVolatileCall));
+  if (context_.log != nullptr || !is_computed) return bound;
+  // The operators that take such a value cannot wait for a function, and WITH TIES reads it for
+  // each row. So a subquery computes it.
   auto values = std::make_unique<LogicalValues>();
   values->rows.emplace_back();
   auto project = std::make_unique<LogicalProject>();
@@ -126,6 +133,14 @@ SqlResult<ExprPtr> ExprBinder::BindRowIndependent(const ast::Expr& e) {
       queries_->Attach(pending_, &project->inputs.emplace_back(std::move(values)), {bound}));
   project->exprs = {bound};
   project->columns = {context_.columns.Add({.name = "?column?", .type = bound->type})};
+  const bool may_repeat =
+      context_.subplans.work_tables > 0 || (scope_ != nullptr && scope_->parent() != nullptr);
+  if (may_repeat && AnyNode(*bound, IsVolatileCall)) {
+    // Unlike an init plan, it gets a new value in each run of its query.
+    const ColumnId id = context_.columns.Add({.name = "(SubPlan)", .type = bound->type});
+    pending_->subqueries[id] = {std::move(project)};
+    return context_.columns.Ref(id);
+  }
   return PlaceSubquery(std::move(project), ApplyNode::Mode::kScalar, bound->type, e.position);
 }
 

@@ -118,6 +118,15 @@ void PlaceCtes(LogicalStatement* statement) {
   Placer(statement).Run();
 }
 
+LogicalPtr KeptForOuterRow(LogicalPtr plan, const std::string& name) {
+  auto kept = std::make_unique<LogicalLimit>();
+  kept->offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(0));
+  kept->with_query = name;
+  kept->columns = plan->columns;
+  kept->inputs.push_back(std::move(plan));
+  return kept;
+}
+
 int TreeHeight(const LogicalNode& root) {
   int height = 0;
   for (const LogicalPtr& input : root.inputs) height = std::max(height, TreeHeight(*input));

@@ -4,6 +4,8 @@
 // MATERIALIZED, is computed once and kept for its readers.
 #pragma once
 
+#include <string>
+
 #include "sql/plan/logical.h"
 
 namespace steno::sql {
@@ -11,6 +13,10 @@ namespace steno::sql {
 // Moves plans of `statement->ctes` to where they are computed, and drops those, and the init plans,
 // that nothing refers to.
 void PlaceCtes(LogicalStatement* statement);
+
+// Makes a volatile `plan` run only once for the outer row whose columns it uses, or once in all,
+// however often it is read. `name` is for EXPLAIN.
+LogicalPtr KeptForOuterRow(LogicalPtr plan, const std::string& name);
 
 // The number of nodes on the longest way down.
 int TreeHeight(const LogicalNode& root);

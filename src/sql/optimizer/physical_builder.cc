@@ -254,7 +254,6 @@ BuiltNode PhysicalBuilder::BuildWithQuery(const LogicalLimit& node) {
     if (outer != environment_.end()) renewed_by = std::max(renewed_by, outer->second);
   }
   BuiltNode input = BuildNode(*node.inputs[0]);
-  if (renewed_by < 0) return input;
   auto out = std::make_unique<CteScanNode>();
   out->cte = out_.ctes.size();
   out->name = out->alias = node.with_query;

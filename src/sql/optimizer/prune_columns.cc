@@ -45,13 +45,21 @@ void PruneProject(LogicalProject& project, const IdSet& required) {
   project.exprs = std::move(exprs);
 }
 
+bool HasVolatileInput(const AggregateCall& call) {
+  const auto is_volatile = [](const ExprPtr& e) {
+    return e != nullptr && VolatilityOf(*e) == Volatility::kVolatile;
+  };
+  return std::ranges::any_of(call.args, is_volatile) || is_volatile(call.filter) ||
+         std::ranges::any_of(call.order_by, is_volatile, &AggregateCall::Order::expr);
+}
+
 void PruneAggregate(LogicalAggregate& aggregate, const IdSet& required) {
   const auto groups = static_cast<std::ptrdiff_t>(aggregate.groups.size());
   std::vector<ColumnId> columns(aggregate.columns.begin(), aggregate.columns.begin() + groups);
   std::vector<AggregateCall> calls;
   for (size_t i = 0; i < aggregate.calls.size(); ++i) {
     const ColumnId id = aggregate.columns[aggregate.groups.size() + i];
-    if (!required.contains(id)) continue;
+    if (!required.contains(id) && !HasVolatileInput(aggregate.calls[i])) continue;
     columns.push_back(id);
     calls.push_back(std::move(aggregate.calls[i]));
   }
@@ -66,7 +74,8 @@ void PruneWindow(LogicalWindow& window, const IdSet& required) {
                                 window.columns.begin() + static_cast<std::ptrdiff_t>(passed));
   std::vector<WindowCall> calls;
   for (size_t i = 0; i < window.calls.size(); ++i) {
-    if (!required.contains(window.columns[passed + i])) continue;
+    if (!required.contains(window.columns[passed + i]) && !HasVolatileInput(window.calls[i].call))
+      continue;
     columns.push_back(window.columns[passed + i]);
     calls.push_back(std::move(window.calls[i]));
   }
@@ -212,6 +221,12 @@ void PruneExists(LogicalPtr* root) {
     return kind == LogicalKind::kProject || kind == LogicalKind::kSort ||
            kind == LogicalKind::kDistinct;
   };
+  // Below the top, it would be a WITH query, whose select list has to run.
+  if ((*root)->kind == LogicalKind::kLimit && !As<LogicalLimit>(**root).with_query.empty()) {
+    PruneExists((*root)->inputs.data());
+    Recompute(**root);
+    return;
+  }
   while (idle((*root)->kind)) {
     LogicalPtr below = std::move((*root)->inputs[0]);
     *root = std::move(below);

@@ -230,8 +230,8 @@ struct LogicalLimit final : LogicalNodeOf<LogicalKind::kLimit> {
   // OFFSET 0 around a view WITH (security_barrier): only conditions that cannot reveal a row may
   // move below it.
   bool barrier = false;
-  // OFFSET 0 around the volatile WITH query of this name, which uses outer columns. Its rows are
-  // kept until these get their next values. Empty: it is none.
+  // OFFSET 0 around the volatile WITH query or subquery of this name. Its rows are kept until its
+  // outer columns, if any, get their next values. Empty: it is none.
   std::string with_query;
 };
 

@@ -204,6 +204,10 @@ SqlResult<ExprPtr> ExprBinder::BindExpandArray(const ast::FunctionCall& e) {
 SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& document,
                                             int position) {
   ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
+  const bool runs = !context_.mode.prints() && context_.log == nullptr;
+  const bool is_once =
+      runs && (IsNullConstant(*row) || VolatilityOf(*document) == Volatility::kVolatile);
+  const ExprPtr source = is_once ? MakeCaseTest(document->type) : document;
   ExprList values;
   std::vector<Datum> names;
   for (const NamedField& field : fields) {
@@ -211,7 +215,7 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
     ExprPtr key = MakeConstant(Type{TypeId::kText}, names.back());
     ASSIGN_OR_RETURN(
         const ExprPtr member,
-        MakeCall("steno_json_member", {document, std::move(key), field.value}, position));
+        MakeCall("steno_json_member", {source, std::move(key), field.value}, position));
     RETURN_IF_ERROR(CheckCopiesInFields(*member, fields.size()));
     // With the field's length or scale.
     auto typed = std::make_shared<Expr>(*member);
@@ -219,9 +223,14 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
     values.push_back(std::move(typed));
   }
   ExprPtr populated = NamedRow(std::move(values), std::move(names), position);
-  if (!IsComposite(row->type.id)) return populated;
-  ASSIGN_OR_RETURN(populated, ExplicitCast(context_, std::move(populated), row->type, position));
-  return CheckedFields(std::move(populated), *context_.settings, context_.view);
+  if (IsComposite(row->type.id)) {
+    ASSIGN_OR_RETURN(populated, ExplicitCast(context_, std::move(populated), row->type, position));
+    ASSIGN_OR_RETURN(populated,
+                     CheckedFields(std::move(populated), *context_.settings, context_.view));
+  }
+  if (!is_once) return populated;
+  return WithOperand(document, IsNullConstant(*row) ? MakeIsNull(source) : MakeBool(false),
+                     populated);
 }
 
 SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const ExprPtr& row,

@@ -195,6 +195,7 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
   if (e.filter != nullptr) {
     ASSIGN_OR_RETURN(call.filter, inner.BindBool(*e.filter, "FILTER"));
   }
+  if (fold == nullptr) RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &call.args));
   RETURN_IF_ERROR(BindOver(*e.over, &window));
   // As far as a select list may go: ORDER BY may have many more.
   constexpr size_t kComparedMax = 1664;

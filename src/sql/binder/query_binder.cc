@@ -214,7 +214,8 @@ SqlStatus QueryBinder::AddLimit(const ast::Query& query, const Scope& scope, Log
   ExprList counts = {node->limit, node->offset};
   std::erase(counts, nullptr);
   if (query.with_ties) {
-    RETURN_IF_ERROR(AddLimitWithTies(&context_, node->limit, node->offset, plan));
+    RETURN_IF_ERROR(
+        AddLimitWithTies(&context_, node->limit, node->offset, query.order_by.size(), plan));
   } else {
     node->columns = (*plan)->columns;
     node->inputs.push_back(std::move(*plan));

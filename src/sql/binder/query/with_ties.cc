@@ -14,7 +14,8 @@ constexpr Type kInt8{TypeId::kInt8};
 // The sort whose order the rows have; null: there is none.
 const LogicalSort* SortOf(const LogicalNode& plan) {
   const LogicalNode* node = &plan;
-  while (node->kind == LogicalKind::kLock || node->kind == LogicalKind::kDistinct) {
+  while (node->kind == LogicalKind::kLock || node->kind == LogicalKind::kDistinct ||
+         node->kind == LogicalKind::kProjectSet) {
     node = node->inputs[0].get();
   }
   return node->kind == LogicalKind::kSort ? &As<LogicalSort>(*node) : nullptr;
@@ -45,7 +46,8 @@ ExprPtr UnlessPositive(const ExprPtr& limit) {
 
 }  // namespace
 
-SqlStatus AddLimitWithTies(BindContext* context, ExprPtr limit, ExprPtr offset, LogicalPtr* plan) {
+SqlStatus AddLimitWithTies(BindContext* context, ExprPtr limit, ExprPtr offset, size_t keys,
+                           LogicalPtr* plan) {
   const LogicalSort* const sort = SortOf(**plan);
   if (sort == nullptr) {
     return errors::Make(sqlstate::kSyntaxError,
@@ -56,6 +58,7 @@ SqlStatus AddLimitWithTies(BindContext* context, ExprPtr limit, ExprPtr offset, 
   window->columns = (*plan)->columns;
   window->columns.push_back(context->columns.Add({.name = "rank", .table = {}, .type = kInt8}));
   window->order = sort->keys;
+  if (keys > 0) window->order.resize(keys);
   WindowCall& call = window->calls.emplace_back();
   call.function = rank.function;
   call.call.type = kInt8;

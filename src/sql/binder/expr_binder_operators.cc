@@ -390,7 +390,10 @@ SqlResult<ExprPtr> ExprBinder::BindQuantified(const ast::QuantifiedExpr& e) {
   if (own != nullptr) return own;
   if (array->type.id == TypeId::kUnknown) {
     TypeId element = left->type.id == TypeId::kUnknown ? TypeId::kText : left->type.id;
-    if (!ResolveOperatorCall(e.op.name, std::array{element, element}).has_value()) {
+    // These would trim or cut a pattern, which is a text.
+    const TypeId plain = Uncollated(element);
+    const bool alters_text = plain == TypeId::kBpchar || plain == TypeId::kName;
+    if (alters_text || !ResolveOperatorCall(e.op.name, std::array{element, element}).has_value()) {
       const auto call = ResolveOperatorCall(e.op.name, std::array{element, TypeId::kUnknown});
       if (call.has_value() && ArrayOf(call->params[1]) != TypeId::kInvalid)
         element = call->params[1];

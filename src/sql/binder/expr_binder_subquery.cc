@@ -212,7 +212,10 @@ SqlResult<ExprPtr> ExprBinder::CompareWithRows(const ast::SubqueryExpr& e, ExprL
                      WithPosition(ResolveOperatorCall("=", types), e.position));
     // The common type can differ from the operator's: real and integer compare as float8.
     for (size_t side = 0; side < 2 && !IsRowType(equal.params[0]) && types[0] != types[1]; ++side) {
-      ASSIGN_OR_RETURN(pair[side], CoerceArgument(context_, pair[side], equal.params[side]));
+      TypeId wanted = equal.params[side];
+      // As the common type, `name` would cut the other side.
+      if (wanted == TypeId::kName && equal.params[1 - side] != wanted) wanted = TypeId::kText;
+      ASSIGN_OR_RETURN(pair[side], CoerceArgument(context_, pair[side], wanted));
     }
     ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &pair, "IN"));
     if (!IsComparable(type.id)) {

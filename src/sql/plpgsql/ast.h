@@ -140,6 +140,8 @@ struct Function {
 
   // The variable or label's variable that the name stands for in the scope; -1: none.
   int Find(int scope, const std::string& name) const;
+  // The variable that label.name stands for; -1: none, or a variable named `label` is nearer.
+  int FindLabelled(int scope, const std::string& label, const std::string& name) const;
 };
 
 }  // namespace steno::sql::plpgsql

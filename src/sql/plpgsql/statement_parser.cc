@@ -38,6 +38,20 @@ int Function::Find(int scope, const std::string& name) const {
   return -1;
 }
 
+int Function::FindLabelled(int scope, const std::string& label, const std::string& name) const {
+  constexpr auto kName = &std::pair<std::string, int>::first;
+  // The name of a SQL function takes precedence over its parameters.
+  const bool is_sql = numbered.has_value();
+  for (int at = scope; at >= 0; at = scopes[static_cast<size_t>(at)].parent) {
+    const Scope& one = scopes[static_cast<size_t>(at)];
+    if (!is_sql && std::ranges::count(one.names, label, kName) > 0) return -1;
+    if (one.label != label) continue;
+    const auto named = std::ranges::find(one.names, name, kName);
+    if (named != one.names.end()) return named->second;
+  }
+  return -1;
+}
+
 // --- Scopes ---
 
 int StatementParser::AddVariable(Variable variable) {
@@ -290,15 +304,12 @@ SqlResult<Target> StatementParser::ReadTarget() {
     target.variable = out_.Find(scope_, name);
   }
   // A label may stand before the variable.
-  if (target.variable < 0 && in_.Peek().IsSymbol(".")) {
-    for (int at = scope_; at >= 0; at = out_.scopes[static_cast<size_t>(at)].parent) {
-      const Scope& scope = out_.scopes[static_cast<size_t>(at)];
-      if (scope.label != name) continue;
+  if (in_.Peek().IsSymbol(".")) {
+    const int labelled = out_.FindLabelled(scope_, name, in_.Peek(1).text);
+    if (labelled >= 0) {
       in_.Next();
       ASSIGN_OR_RETURN(name, in_.Name());
-      const auto found = std::ranges::find(scope.names, name, &std::pair<std::string, int>::first);
-      if (found != scope.names.end()) target.variable = found->second;
-      break;
+      target.variable = labelled;
     }
   }
   if (target.variable < 0) return Wrong("\"" + name + "\" is not a known variable", first);

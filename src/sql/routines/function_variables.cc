@@ -127,7 +127,11 @@ SqlResult<ExprPtr> FunctionVariables::Field(int variable, const std::string& nam
 }
 
 SqlResult<ExprPtr> FunctionVariables::Find(const ast::Names& names) {
-  int variable = function_.Find(scope_, names[0]);
+  if (names.size() == 2 || names.size() == 3) {
+    const int labelled = function_.FindLabelled(scope_, names[0], names[1]);
+    if (labelled >= 0) return names.size() == 2 ? Whole(labelled) : Field(labelled, names[2]);
+  }
+  const int variable = function_.Find(scope_, names[0]);
   if (variable >= 0) {
     if (names.size() == 1) return Whole(variable);
     if (SlotOf(variable).is_row) {
@@ -135,6 +139,7 @@ SqlResult<ExprPtr> FunctionVariables::Find(const ast::Names& names) {
     }
   }
   if (names.size() < 2 || names.size() > 3) return ExprPtr();
+  // A variable without fields does not hide a label.
   for (int at = scope_; at >= 0; at = function_.scopes[static_cast<size_t>(at)].parent) {
     const plpgsql::Scope& scope = function_.scopes[static_cast<size_t>(at)];
     if (scope.label != names[0]) continue;

@@ -8,6 +8,7 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/expr/collate.h"
 #include "sql/parser/ast_fields.h"
 #include "sql/parser/parser.h"
 #include "sql/types/evaluation_scope.h"
@@ -94,6 +95,14 @@ const ast::Expr* OnlyExpression(const std::vector<ParsedStatement>& body) {
   return one ? select.items[0].expr.get() : nullptr;
 }
 
+// All parameters take the collation of the call, unless the arguments leave that undecided.
+SqlResult<ExprList> WithCollationOfCall(ExprList args) {
+  ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
+  if (rules == kOpenCollation) return args;
+  for (ExprPtr& arg : args) arg = WithRules(arg, rules);
+  return args;
+}
+
 // Whether values have to be checked on their way in or out.
 bool HasDomains(const Routine& routine) {
   const auto is_domain = [](Type type, DescriptorId of) {
@@ -139,7 +148,8 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   if (expression == nullptr) return ExprPtr();
 
   if (routine.has_standard_body() && !IsLateBound(routine)) MarkStored((*body)[0].statement.get());
-  ArgumentNames names(routine, args);
+  ASSIGN_OR_RETURN(const ExprList collated, WithCollationOfCall(args));
+  ArgumentNames names(routine, collated);
   VariableNames* const outer = std::exchange(context->variables, &names);
   const size_t sets = pending->sets.size();
   const size_t aggregates = pending->aggregates.size();
@@ -156,6 +166,9 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
     return ExprPtr();
   }
   if (!whole || names.copies() || RepeatsVolatileArgument(**value, args)) return ExprPtr();
+  // A COLLATE in the body must not decide for the expression around the call.
+  const Expr* const collate = FindCollate(**value);
+  if (collate != nullptr && CollationOf(collate->type.id) != CollationOf(type.id)) return ExprPtr();
   // As in a call, only built-in casts convert the result.
   const TypeId given = (*value)->type.id;
   if (given != TypeId::kUnknown && !CanCoerce(given, type.id, CastContext::kAssignment))

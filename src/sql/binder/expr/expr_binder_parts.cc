@@ -24,6 +24,8 @@ namespace {
 using Step = ast::Indirection::Step;
 using StepType = Step::Type;
 
+constexpr char kJsonRows[] = "steno_json_rows";
+
 ExprPtr Node(ExprKind kind, Type type, ExprList args, int position) {
   auto e = std::make_shared<Expr>();
   e->kind = kind;
@@ -54,6 +56,12 @@ const Expr* RowOf(const Expr& e) {
   // What an outer join may leave out, and a record variable that is NULL.
   if (e.kind == ExprKind::kCase && e.args.back()->kind == ExprKind::kRow)
     return e.args.back().get();
+  // See PopulatedRow.
+  if (e.kind == ExprKind::kSubscript && e.args[0]->kind == ExprKind::kFunction &&
+      e.args[0]->function->name == kJsonRows) {
+    const Expr& base = *e.args[0]->args[1];
+    return RowOf(base.kind == ExprKind::kCoalesce ? *base.args.back() : base);
+  }
   if (e.kind != ExprKind::kCoalesce) return nullptr;
   const Expr* const first = RowOf(*e.args[0]);
   const auto has_same_types = [first](const ExprPtr& arg) {
@@ -159,6 +167,14 @@ SqlResult<std::vector<RoutineField>> FieldsOfCall(const BindContext& context, co
   return std::move(result.fields);
 }
 
+// Whether the expression must not be evaluated once for each field of a row.
+bool HasVolatileCall(const Expr& e) {
+  return AnyNode(e, [](const Expr& node) {
+    if (IsRoutineCall(node)) return node.routine.is_volatile;
+    return node.function != nullptr && node.function->volatility == Volatility::kVolatile;
+  });
+}
+
 }  // namespace
 
 void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
@@ -203,8 +219,15 @@ SqlResult<ExprPtr> ExprBinder::BindExpandArray(const ast::FunctionCall& e) {
 
 SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& document,
                                             int position) {
-  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
   const bool runs = !context_.mode.prints() && context_.log == nullptr;
+  if (runs && HasVolatileCall(*row)) {
+    const std::string function =
+        document->type.id == TypeId::kJsonb ? "jsonb_populate_record" : "json_populate_record";
+    ASSIGN_OR_RETURN(ExprPtr rows, PopulatedRows(function, row, document, position));
+    return Node(ExprKind::kSubscript, row->type,
+                {std::move(rows), MakeConstant(Type{TypeId::kInt4}, Datum::Int(1))}, position);
+  }
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
   const bool is_once =
       runs && (IsNullConstant(*row) || VolatilityOf(*document) == Volatility::kVolatile);
   const ExprPtr source = is_once ? MakeCaseTest(document->type) : document;
@@ -238,10 +261,13 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const 
   ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
   ExprList values;
   std::vector<Datum> names;
+  const bool passes_whole =
+      !context_.mode.prints() && HasVolatileCall(*row) &&
+      (IsComposite(row->type.id) || IsRoutineCall(*row) || row->kind == ExprKind::kSubscript);
   for (const NamedField& field : fields) {
     names.push_back(Datum::String(field.name));
     RETURN_IF_ERROR(CheckCopiesInFields(*field.value, fields.size()));
-    values.push_back(field.value);
+    values.push_back(passes_whole ? MakeNull(field.value->type) : field.value);
   }
   const TypeId wanted = function.starts_with("jsonb") ? TypeId::kJsonb : TypeId::kJson;
   if (document->type.id == TypeId::kUnknown) {
@@ -255,12 +281,15 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const 
   }
   ASSIGN_OR_RETURN(
       const ExprPtr call,
-      MakeCall("steno_json_rows",
+      MakeCall(kJsonRows,
                {std::move(document), NamedRow(std::move(values), std::move(names), position),
                 MakeConstant(Type{TypeId::kText}, Datum::String(function))},
                position));
   auto rows = std::make_shared<Expr>(*call);
   rows->type = Type{ArrayOf(row->type.id)};
+  if (passes_whole) {
+    rows->args[1] = Node(ExprKind::kCoalesce, row->type, {row, rows->args[1]}, position);
+  }
   return CheckedFields(std::move(rows), *context_.settings, context_.view);
 }
 

@@ -151,9 +151,9 @@ Datum MemberOr(CallFrame& f) {
 }
 
 // `name`: of the function, for errors.
-SqlResult<std::vector<Row>> RowsOfDocument(const CallFrame& f, std::string_view name) {
+SqlResult<std::vector<Row>> RowsOfDocument(const CallFrame& f, const RecordValue& type,
+                                           std::string_view name) {
   ASSIGN_OR_RETURN(const JsonValue value, ParseJson(f.arg(0).as_string()));
-  const RecordValue& type = f.arg(1).as_record();
   std::vector<Row> rows;
   if (!name.ends_with("set")) {
     if (value.kind != Kind::kObject) return NoObject(value);
@@ -177,24 +177,27 @@ SqlResult<std::vector<Row>> RowsOfDocument(const CallFrame& f, std::string_view 
 }
 
 SqlResult<std::vector<Row>> ToRows(const CallFrame& f) {
-  return RowsOfDocument(f, NameOf(f));
+  return RowsOfDocument(f, f.arg(1).as_record(), NameOf(f));
 }
 
 // steno_json_rows(document, row, name): the rows of the populate function `name`, as an array.
 Datum PopulatedRows(CallFrame& f) {
-  if (f.arg(1).is_null() || f.arg(2).is_null() || f.arg(1).as_record().names.is_null()) {
+  const Datum given = IsComposite(f.arg_type(1).id)
+                          ? WithFieldNames(f.arg(1), f.arg_type(1), *f.context.settings)
+                          : f.arg(1);
+  if (given.is_null() || f.arg(2).is_null() || given.as_record().names.is_null()) {
     return f.Fail(errors::InvalidParameterValue("steno_json_rows needs a row with named fields"));
   }
   const std::string_view name = f.arg(2).as_string();
-  const RecordValue& base = f.arg(1).as_record();
+  const RecordValue& base = given.as_record();
   std::vector<Datum> records;
   if (!f.arg(0).is_null()) {
-    SqlResult<std::vector<Row>> rows = RowsOfDocument(f, name);
+    SqlResult<std::vector<Row>> rows = RowsOfDocument(f, base, name);
     if (!rows.has_value()) return f.Fail(std::move(rows).error());
     for (Row& row : *rows)
       records.push_back(Datum::FromRecord({base.types, {row.begin(), row.end()}, base.names}));
   } else if (!name.ends_with("set")) {
-    records.push_back(f.arg(1));
+    records.push_back(given);
   }
   return Datum::FromArray(ArrayValue::Of(ElementOf(f.call->type.id), std::move(records)));
 }

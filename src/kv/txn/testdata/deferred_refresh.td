@@ -18,10 +18,11 @@ n1 r1: get a locking;
 n1 r1: get m locking;
 n1 r2: get m locking;
 n1 r2: get m locking;
-n1 r1: refresh a, seen a;
-n1 r2: refresh m;
+n1 r1: refresh, seen a;
 n1 r1: stage a=2, record of a m;
 n1 r2: stage m=6;
+n1 r1: committed a;
+n1 r2: committed m;
 
 # The lock was lost and the row has changed: the commit fails.
 advance 1000

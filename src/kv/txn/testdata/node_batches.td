@@ -20,6 +20,7 @@ log
 ----
 committed
 n1: refresh a; refresh m; refresh t; stage a=2, record of a m; stage m=2;
+n1: committed a; committed m;
 
 # A check fails in a range that was only read: nothing is written, and the record is aborted.
 advance 1000

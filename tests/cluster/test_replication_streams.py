@@ -356,6 +356,16 @@ class StreamTest(unittest.TestCase):
             self.sql(sql)
         self.assertEqual([f"t: INSERT: who:'{name}'" for name in ("ann", "anna", "bob")], self.consume())
 
+    def test_row_types_of_tables(self) -> None:
+        self.sql("""CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE shape (n int, m mood);
+                    CREATE TABLE t (id int PRIMARY KEY, s shape); INSERT INTO t VALUES (1, (1, 'sad'));
+                    ALTER TABLE shape ADD more int""")
+        self.create_slot()
+        self.sql("UPDATE t SET id = 1")
+        self.assertEqual(["t: UPDATE: id:1 s:'(1,sad,)'"], self.consume())
+        self.sql("CREATE UNIQUE INDEX ON t (((s).n)); DELETE FROM t")
+        self.assertEqual(["t: DELETE: id:1"], self.consume())
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

@@ -12,6 +12,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/describe/no_session.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -23,6 +24,20 @@ namespace steno::sql {
 namespace {
 
 using Covering = std::vector<std::pair<const Publication*, Coverage>>;
+
+// A snapshot lists tables and views, but not their row types.
+std::optional<Relation> FindInSnapshot(const CatalogSnapshot& snapshot, DescriptorId id) {
+  const DescriptorId row_of = RelationOfRowType(id);
+  std::optional<Relation> found;
+  ForEachRelationList(snapshot, [&](const auto& relations) {
+    for (const auto& relation : relations) {
+      if (relation->id == (row_of == 0 ? id : row_of)) found = relation;
+    }
+  });
+  if (row_of == 0 || !found.has_value()) return found;
+  const TypePtr type = RowTypeOf(*found);
+  return type == nullptr ? std::nullopt : std::optional<Relation>(type);
+}
 
 // Binds a stored expression, which names user-defined objects only by id.
 SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& snapshot,
@@ -36,12 +51,7 @@ SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& 
     for (const auto& name : std::set(view.needed_names())) view.Provide(name, {});
     for (const DescriptorId id : std::set(view.needed_ids())) {
       CatalogView::Loaded loaded;
-      const auto look = [&](const auto& relations) {
-        for (const auto& relation : relations) {
-          if (relation->id == id) loaded.relation = relation;
-        }
-      };
-      ForEachRelationList(*snapshot, look);
+      loaded.relation = FindInSnapshot(*snapshot, id);
       view.Provide(id, std::move(loaded));
     }
     if (view.needs_roles()) view.ProvideRoles(snapshot->roles, /*cached=*/false);
@@ -230,6 +240,14 @@ const StreamTable* StreamCatalog::FindPublished(DescriptorId id) const {
 }
 
 const TypeDescriptor* StreamCatalog::FindType(TypeId type) const {
+  if (const DescriptorId relation = RelationOfRowType(static_cast<uint32_t>(type))) {
+    TypePtr& known = row_types_[relation];
+    if (known == nullptr) {
+      const std::optional<Relation> made = FindInSnapshot(*snapshot_, RowTypeId(relation));
+      if (made.has_value()) known = std::get<TypePtr>(*made);
+    }
+    return known.get();
+  }
   const auto found = std::ranges::find_if(
       snapshot_->types, [type](const TypePtr& one) { return one->type_id() == type; });
   return found == snapshot_->types.end() ? nullptr : found->get();

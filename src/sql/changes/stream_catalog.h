@@ -78,7 +78,8 @@ class StreamCatalog final : public OwnTypes {
   std::shared_ptr<const CatalogSnapshot> snapshot_;
   std::unique_ptr<const RegNames> names_;
   FormatSettings settings_;
-  std::vector<StreamTable> tables_;  // by the id of the stored table
+  std::vector<StreamTable> tables_;                    // by the id of the stored table
+  mutable std::map<DescriptorId, TypePtr> row_types_;  // by the id of the table or view
 };
 
 // The stored keys and values of DecodingCatalogSpan, without comments.

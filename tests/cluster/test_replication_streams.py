@@ -366,6 +366,12 @@ class StreamTest(unittest.TestCase):
         self.sql("CREATE UNIQUE INDEX ON t (((s).n)); DELETE FROM t")
         self.assertEqual(["t: DELETE: id:1"], self.consume())
 
+    def test_index_on_a_temporary_function(self) -> None:
+        self.create_slot()
+        self.sql("""CREATE TABLE t (id int); CREATE FUNCTION pg_temp.f(int) RETURNS int IMMUTABLE RETURN $1;
+                    CREATE UNIQUE INDEX ON t (pg_temp.f(id)); INSERT INTO t VALUES (1)""")
+        self.assertEqual(["t: INSERT: id:1"], self.consume())
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

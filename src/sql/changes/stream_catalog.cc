@@ -101,8 +101,7 @@ void MakeReaders(StreamTable* table) {
   table->stored_reader = std::make_shared<RowReader>(stored, &stored->primary(), std::move(all));
 }
 
-SqlStatus BindUniqueIndexes(const std::shared_ptr<const CatalogSnapshot>& snapshot,
-                            StreamTable* table) {
+void BindUniqueIndexes(const std::shared_ptr<const CatalogSnapshot>& snapshot, StreamTable* table) {
   const TableDescriptor& stored = *table->stored;
   for (const IndexDescriptor& index : stored.indexes) {
     if (!index.unique || index.primary) continue;
@@ -116,14 +115,14 @@ SqlStatus BindUniqueIndexes(const std::shared_ptr<const CatalogSnapshot>& snapsh
       const auto bind = [&](CatalogView* view) {
         return ComputationOf(stored.columns[ordinal], stored, view);
       };
-      ASSIGN_OR_RETURN(ExprPtr input, BindInSnapshot(snapshot, stored.database_id, bind));
-      // A stream has no session to run user-defined functions in.
-      computable = computable && !CallsRoutines(*input);
-      if (computable) table->index_inputs.emplace_back(ordinal, std::move(input));
+      SqlResult<ExprPtr> input = BindInSnapshot(snapshot, stored.database_id, bind);
+      // A stream has no session to run user-defined functions in, or to find temporary ones. The
+      // index only orders net effects, and an error would stop the slot at this commit for good.
+      computable = computable && input.has_value() && !CallsRoutines(**input);
+      if (computable) table->index_inputs.emplace_back(ordinal, *std::move(input));
     }
     if (computable) table->unique_indexes.push_back(&index);
   }
-  return {};
 }
 
 // A row is published if any publication that publishes the operation lets it through.
@@ -170,7 +169,7 @@ SqlResult<StreamTable> MakeStreamTable(const std::shared_ptr<const CatalogSnapsh
   }
   MarkIdentity(&table);
   MakeReaders(&table);
-  RETURN_IF_ERROR(BindUniqueIndexes(snapshot, &table));
+  BindUniqueIndexes(snapshot, &table);
   RETURN_IF_ERROR(BindFilters(snapshot, covering, &table));
   return table;
 }

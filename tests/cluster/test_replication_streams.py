@@ -372,6 +372,14 @@ class StreamTest(unittest.TestCase):
                     CREATE UNIQUE INDEX ON t (pg_temp.f(id)); INSERT INTO t VALUES (1)""")
         self.assertEqual(["t: INSERT: id:1"], self.consume())
 
+    def test_identity_that_admits_nulls_sends_the_whole_row(self) -> None:
+        self.sql("""CREATE TABLE t (id int NOT NULL UNIQUE, v int);
+                    ALTER TABLE t REPLICA IDENTITY USING INDEX t_id_key; ALTER TABLE t ALTER id DROP NOT NULL;
+                    INSERT INTO t VALUES (NULL, 1), (NULL, 2)""")
+        self.create_slot()
+        self.sql("DELETE FROM t WHERE v = 2")
+        self.assertEqual(["t: DELETE: v:2"], self.consume())
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

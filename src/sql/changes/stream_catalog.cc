@@ -77,9 +77,10 @@ void MarkIdentity(StreamTable* table) {
   const IndexDescriptor* const index = IdentityIndexOf(published);
   size_t found = 0;
   for (StreamTable::Column& column : table->columns) {
-    const uint32_t id = published.columns[column.ordinal].id;
-    column.is_key =
-        index != nullptr && std::ranges::count(index->columns, id, &IndexColumn::column_id) > 0;
+    const ColumnDescriptor& declared = published.columns[column.ordinal];
+    // DROP NOT NULL leaves the identity, whose index then admits equal rows.
+    column.is_key = index != nullptr && (index->primary || declared.not_null) &&
+                    std::ranges::count(index->columns, declared.id, &IndexColumn::column_id) > 0;
     found += column.is_key ? 1 : 0;
   }
   if (index != nullptr && found == index->columns.size()) {

@@ -60,7 +60,8 @@ CREATE TABLE t (id int, gone int, vc varchar(9), n numeric(6, 2), f float8, b by
                 ma mail, p pair, "Odd name" char(2), o bool NOT NULL DEFAULT true,
                 twice int GENERATED ALWAYS AS (id * 2) STORED, PRIMARY KEY (vc, id));
 ALTER TABLE t DROP gone;
-CREATE TABLE wide (a int, b text); ALTER TABLE wide REPLICA IDENTITY FULL
+CREATE TABLE wide (a serial, b text, m w.mood DEFAULT 'sad');
+ALTER TABLE wide REPLICA IDENTITY FULL
 """
 JSON_CHANGES = [
     """INSERT INTO t VALUES (1, E'é"\\n', 1.5, 'NaN', '\\x01', '2020-01-01 00:00Z', '{"a": 1}', '{1,NULL}',

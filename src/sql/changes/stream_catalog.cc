@@ -175,11 +175,14 @@ SqlResult<StreamTable> MakeStreamTable(const std::shared_ptr<const CatalogSnapsh
   return table;
 }
 
+}  // namespace
+
 // Few streams have values of regclass and its kin, so the names are indexed at the first one.
 class StreamNames final : public RegNames {
  public:
-  StreamNames(const CatalogSnapshot* snapshot, DescriptorId database)
-      : snapshot_(snapshot), session_(database) {}
+  StreamNames(const CatalogSnapshot* snapshot, DescriptorId database,
+              std::vector<std::string> search_path = {})
+      : snapshot_(snapshot), session_(database, std::move(search_path)) {}
 
   std::optional<std::string> NameOf(TypeId type, uint32_t oid) const override {
     return Names().NameOf(type, oid);
@@ -188,18 +191,16 @@ class StreamNames final : public RegNames {
     return Names().OidOf(type, name);
   }
 
- private:
   const SystemCatalog& Names() const {
     if (names_ == nullptr) names_ = MakeSystemCatalog(snapshot_, &session_);
     return *names_;
   }
 
+ private:
   const CatalogSnapshot* const snapshot_;
   const NoSession session_;
   mutable std::unique_ptr<SystemCatalog> names_;
 };
-
-}  // namespace
 
 kv::Span StreamTable::span() const {
   return kv::keys::IndexSpan(stored->key_id(), stored->primary().id);
@@ -220,6 +221,7 @@ SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
                      MakeStreamTable(snapshot, covering, with_generated_columns));
   }
   catalog->snapshot_ = std::move(snapshot);
+  catalog->database_ = database;
   catalog->settings_ = settings;
   catalog->names_ = std::make_unique<StreamNames>(catalog->snapshot_.get(), database);
   catalog->settings_.reg_names = catalog->names_.get();
@@ -270,6 +272,13 @@ std::string StreamCatalog::QuotedTypeName(TypeId type,
   if (name.empty()) return name;
   const bool visible = std::ranges::count(search_path, schema) > 0;
   return (visible ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name);
+}
+
+const RegNames& StreamCatalog::NamesUnder(const std::vector<std::string>& search_path) const {
+  std::shared_ptr<const StreamNames>& names = names_by_path_[search_path];
+  if (names == nullptr)
+    names = std::make_shared<StreamNames>(snapshot_.get(), database_, search_path);
+  return names->Names();
 }
 
 const std::vector<EnumLabel>* StreamCatalog::LabelsOf(TypeId type) const {

@@ -50,6 +50,8 @@ struct StreamTable {
   bool Publishes(RowOp op) const { return (actions >> static_cast<int>(op) & 1) != 0; }
 };
 
+class StreamNames;
+
 class StreamCatalog final : public OwnTypes {
  public:
   // Combines `publications` as PostgreSQL does. 0A000 if their column lists differ.
@@ -68,6 +70,8 @@ class StreamCatalog final : public OwnTypes {
   std::pair<std::string, std::string> UserTypeName(TypeId type) const;
   // The same as SQL, with the schema unless it is in `search_path`.
   std::string QuotedTypeName(TypeId type, const std::vector<std::string>& search_path) const;
+  // For printing stored SQL.
+  const RegNames& NamesUnder(const std::vector<std::string>& search_path) const;
 
   const std::vector<EnumLabel>* LabelsOf(TypeId type) const override;
   const std::vector<TypeField>* FieldsOf(TypeId type) const override;
@@ -80,6 +84,8 @@ class StreamCatalog final : public OwnTypes {
   FormatSettings settings_;
   std::vector<StreamTable> tables_;                    // by the id of the stored table
   mutable std::map<DescriptorId, TypePtr> row_types_;  // by the id of the table or view
+  DescriptorId database_ = 0;
+  mutable std::map<std::vector<std::string>, std::shared_ptr<const StreamNames>> names_by_path_;
 };
 
 // The stored keys and values of DecodingCatalogSpan, without comments.

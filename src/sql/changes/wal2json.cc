@@ -325,6 +325,11 @@ class Wal2json final : public OutputPlugin {
     return absl::ascii_isdigit(text.back()) ? text : "null";  // JSON lacks NaN and Infinity
   }
 
+  std::string ShownDefault(const StreamCatalog& catalog, const ColumnDescriptor& column) const {
+    if (column.default_expr.empty() || column.computed || !On("include-default")) return "null";
+    return JsonText(ShownSql(column.default_expr, catalog.NamesUnder(options_.search_path)));
+  }
+
   SqlStatus AddRow(const StreamCatalog& catalog, const StreamTable& table, const Row& row, bool key,
                    JsonList* object) const {
     JsonList columns, names, types, oids, positions, optionals, defaults, values;
@@ -339,9 +344,7 @@ class Wal2json final : public OutputPlugin {
       const std::string oid = std::to_string(shown.oid);
       const std::string position = std::to_string(declared.id);
       const char* const optional = declared.not_null ? "false" : "true";
-      const bool has_default = !declared.default_expr.empty() && !declared.computed;
-      const std::string preset =
-          has_default ? JsonText(SqlForMessage(declared.default_expr)) : "null";
+      const std::string preset = ShownDefault(catalog, declared);
       if (!options_.per_row) {
         names.Add(name), types.Add(shown.name), oids.Add(oid), positions.Add(position);
         optionals.Add(optional), defaults.Add(preset), values.Add(value);

@@ -380,6 +380,13 @@ class StreamTest(unittest.TestCase):
         self.sql("DELETE FROM t WHERE v = 2")
         self.assertEqual(["t: DELETE: v:2"], self.consume())
 
+    def test_filter_on_the_whole_row(self) -> None:
+        self.sql("CREATE TABLE t (a int, b int); CREATE PUBLICATION p FOR TABLE t WHERE (t IS NOT NULL)")
+        self.create_slot("pgoutput")
+        self.sql("ALTER TABLE t RENAME b TO c; INSERT INTO t VALUES (1, 1), (2, NULL)")
+        messages = peek(self.url, self.slot, "proto_version=1 publication_names=p")
+        self.assertEqual(b"BRIC", bytes(one[0] for one in messages))
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

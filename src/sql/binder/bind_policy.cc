@@ -8,6 +8,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/column_markers.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/row_query.h"
@@ -206,14 +207,7 @@ SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName&
   };
   if (AnyNode(**bound, is_column_of_row) || AnyNode(**bound, IsWholeRowReference))
     return DefinePolicyQuery(expr, name, table, settings, view);
-  const ExprPtr marked = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
-    if (node->kind != ExprKind::kColumn) return nullptr;
-    auto column = std::make_shared<Expr>(*node);
-    column->name = ToMarker(
-        {Reference::Kind::kColumn, table.id, table.columns[static_cast<size_t>(node->index)].id});
-    return column;
-  });
-  return StoredText(marked);
+  return StoredWithColumnMarkers(*bound, table);
 }
 
 }  // namespace steno::sql

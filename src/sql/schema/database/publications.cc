@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/column_markers.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -171,8 +172,7 @@ class PublicationChange {
       return errors::FeatureNotSupported("invalid publication WHERE expression")
           .WithDetail("Only immutable built-in functions and built-in types are allowed.");
     }
-    ASSIGN_OR_RETURN(entry->filter,
-                     BindPolicy(*written.filter, written.name, table, settings, context_.view));
+    entry->filter = StoredWithColumnMarkers(filter, table);
     return {};
   }
 

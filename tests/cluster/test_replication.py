@@ -536,6 +536,20 @@ class ReplicationTest(unittest.TestCase):
                          c.wait_until(lambda: r.contents(self.steno, "t"), r.WAIT_S, "the rows"))
         self.assertEqual(["(INSERT,root,2)"] * 2 + ["(TRUNCATE,root,0)"], r.contents(self.steno, "log"))
 
+    def test_stopped_worker_ends_its_statement_in(self) -> None:
+        def changes() -> list[tuple[int, ...]]:
+            return r.rows(self.steno, "SELECT pid FROM pg_stat_activity "
+                                      "WHERE state = 'active' AND query LIKE 'INSERT%'")
+
+        self.follow("CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.steno, "ALTER TABLE t ADD slow text DEFAULT pg_sleep(1000)::text")
+        r.rows(self.pg, "INSERT INTO t VALUES (1)")
+        c.wait_until(changes, r.WAIT_S, "the change")
+        r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} DISABLE")
+        c.wait_until(lambda: not changes(), r.WAIT_S, "the end of the change")
+        r.rows(self.steno, f"ALTER TABLE t DROP slow; ALTER SUBSCRIPTION {self.name} ENABLE")
+        r.wait_until_equal(self.pg, self.steno, "t")
+
     def test_error_names_the_row_in(self) -> None:
         self.follow("CREATE TABLE t (id int PRIMARY KEY, v int)")
         r.rows(self.steno, "ALTER TABLE t ALTER v TYPE smallint")

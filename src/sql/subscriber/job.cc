@@ -21,6 +21,13 @@ Task<SqlResult<std::shared_ptr<const T>>> ReadCurrent(kv::Db* db, DescriptorId i
 
 }  // namespace
 
+void SubscriptionJob::CancelStatements() {
+  absl::MutexLock lock(&mu_);
+  for (const std::weak_ptr<LocalSession>& opened : opened_) {
+    if (const auto session = opened.lock()) session->Cancel();
+  }
+}
+
 SqlStatus SubscriptionJob::CheckStop() const {
   return stopped_ ? errors::QueryCanceled() : SqlStatus();
 }
@@ -56,7 +63,7 @@ Task<SqlResult<std::unique_ptr<SourceConnection>>> SubscriptionJob::Connect(
       {subscription.connection, subscription.name, replication, std::move(check_cancel)});
 }
 
-Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
+Task<SqlResult<std::shared_ptr<LocalSession>>> SubscriptionJob::OpenSession(
     std::shared_ptr<const int32_t> id, SubscriptionWork work) {
   if (id == nullptr) co_return errors::Make(sqlstate::kTooManyConnections, "too many workers");
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await CurrentRoles(env));
@@ -76,7 +83,11 @@ Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
     options.settings.emplace(name, value);
   }
   CO_ASSIGN_OR_RETURN(auto session, co_await sessions->Open(std::move(options)));
-  auto local = std::make_unique<LocalSession>(std::move(session), std::move(id));
+  auto local = std::make_shared<LocalSession>(std::move(session), std::move(id));
+  {
+    absl::MutexLock lock(&mu_);
+    opened_.push_back(local);
+  }
   // Whatever the role and the database have set for their clients.
   std::string setup =
       "SET session_replication_role = replica; SET TimeZone = 'UTC'; "

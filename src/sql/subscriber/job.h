@@ -32,6 +32,9 @@ class SubscriptionJob {
 
   void Stop() { stopped_ = true; }
   bool stopped() const { return stopped_; }
+  // Cancels the statements of its sessions. One that is just starting may miss that, so the caller
+  // repeats it until the job has ended.
+  void CancelStatements();
   // 57014 once it is stopped.
   SqlStatus CheckStop() const;
   // Stops the job if the subscription has been changed, and returns CheckStop(). 55000 if the
@@ -46,7 +49,7 @@ class SubscriptionJob {
       bool replication, std::function<SqlStatus()> check_cancel) const;
   // The session acts as the subscription's owner, without triggers and foreign keys. It has to be
   // closed.
-  Task<SqlResult<std::unique_ptr<LocalSession>>> OpenSession(std::shared_ptr<const int32_t> id,
+  Task<SqlResult<std::shared_ptr<LocalSession>>> OpenSession(std::shared_ptr<const int32_t> id,
                                                              SubscriptionWork work);
   // 42P01 if the table has been dropped.
   Task<SqlResult<LocalTable>> FindTable(Subscription::Table entry) const;
@@ -57,6 +60,7 @@ class SubscriptionJob {
   std::atomic<bool> stopped_ = false;
   mutable absl::Mutex mu_;
   SubscriptionWorker status_ ABSL_GUARDED_BY(mu_);
+  std::vector<std::weak_ptr<LocalSession>> opened_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace steno::sql

@@ -153,7 +153,9 @@ Task<SqlStatus> ReplicationService::Reconcile() {
   std::erase_if(jobs_, [](const auto& entry) { return entry.second.expired(); });
   for (const auto& [oid, running] : jobs_) {
     const JobPtr job = running.lock();
-    if (job != nullptr && job->origin.generation != records.origins[oid].generation) job->Stop();
+    if (job == nullptr) continue;
+    if (job->origin.generation != records.origins[oid].generation) job->Stop();
+    if (job->stopped()) job->CancelStatements();
   }
   for (const Subscription& one : records.subscriptions) {
     const bool free = records.now_us >= records.workers[one.oid].lease.expires_us;

@@ -39,6 +39,8 @@ class LocalSession {
   // Both return the number of rows in the tag.
   Task<SqlResult<int64_t>> Run(std::string sql, TextSink* sink = nullptr);
   Task<SqlResult<int64_t>> Run(BoundStatement statement, TextSink* sink = nullptr);
+  // As Session::Cancel. Thread-safe.
+  void Cancel() { session_->Cancel(); }
   Task<void> Close() { return session_->Close(); }
 
  private:

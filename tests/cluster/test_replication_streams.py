@@ -387,6 +387,17 @@ class StreamTest(unittest.TestCase):
         messages = peek(self.url, self.slot, "proto_version=1 publication_names=p")
         self.assertEqual(b"BRIC", bytes(one[0] for one in messages))
 
+    def test_false_precondition_consumes_nothing(self) -> None:
+        self.sql("""CREATE TABLE t (id int);
+                    CREATE FUNCTION is_due() RETURNS bool STABLE LANGUAGE plpgsql
+                      AS 'BEGIN RETURN false; END'""")
+        self.create_slot()
+        self.sql("INSERT INTO t VALUES (1)")
+        changes = f"SELECT data FROM pg_logical_slot_get_changes('{self.slot}', NULL, NULL) WHERE"
+        for condition in ("NOT EXISTS (TABLE t)", "data <> '' AND now() < 'epoch'", "is_due()"):
+            self.assertEqual([], self.sql(f"{changes} {condition}"))
+        self.assertEqual(3, len(self.sql(f"{changes} NOT is_due()")))
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

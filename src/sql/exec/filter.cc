@@ -2,11 +2,14 @@
 // first, and then at more and more; an error among rows that may turn out not to be wanted makes it
 // go by the rows that are.
 #include <algorithm>
+#include <utility>
 
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/measured.h"
+#include "sql/exec/operators.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/array_lookups.h"
+#include "sql/expr/eval.h"
 
 namespace steno::sql {
 namespace {
@@ -19,6 +22,28 @@ bool Locks(const PhysicalNode& node) {
          std::ranges::any_of(node.inputs, [](const PhysicalPtr& input) { return Locks(*input); });
 }
 
+bool ScansVolatileFunction(const PhysicalNode& node) {
+  if (node.kind == PhysicalKind::kFunctionScan) {
+    return std::ranges::any_of(As<FunctionScanNode>(node).calls, [](const auto& one) {
+      return one.call != nullptr && VolatilityOf(*one.call) == Volatility::kVolatile;
+    });
+  }
+  return std::ranges::any_of(
+      node.inputs, [](const PhysicalPtr& input) { return ScansVolatileFunction(*input); });
+}
+
+// Returns the part of the predicate that is the same for all rows, if it has to hold before a
+// function in FROM may have its effects; otherwise null.
+ExprPtr PreconditionOf(const FilterNode& node) {
+  if (!ScansVolatileFunction(node)) return nullptr;
+  ExprList conjuncts;
+  SplitConjuncts(node.predicate, &conjuncts);
+  std::erase_if(conjuncts, [](const ExprPtr& one) {
+    return !IsRowIndependent(*one) || VolatilityOf(*one) == Volatility::kVolatile;
+  });
+  return conjuncts.empty() ? nullptr : MakeAnd(std::move(conjuncts));
+}
+
 class FilterCursor : public Cursor {
  public:
   FilterCursor(const FilterNode& node, ExecContext* context)
@@ -27,7 +52,8 @@ class FilterCursor : public Cursor {
         input_(OpenBefore({node.predicate}, *node.inputs[0], context)),
         awaited_(Awaited::By({node.predicate})),
         rows_(awaited_.routines ? 1 : RowsAtOnce({&node.predicate, 1})),
-        exact_(VolatilityOf(*node.predicate) == Volatility::kVolatile || Locks(*node.inputs[0])) {}
+        exact_(VolatilityOf(*node.predicate) == Volatility::kVolatile || Locks(*node.inputs[0])),
+        precondition_(PreconditionOf(node)) {}
 
   void Want(int64_t rows) override {
     wanted_ = rows;
@@ -38,6 +64,12 @@ class FilterCursor : public Cursor {
   void Close() override { input_.Close(); }
 
   Task<SqlResult<bool>> Next(Batch* out) override {
+    if (precondition_ != nullptr) {
+      const SqlResult<bool> holds = co_await PreconditionHolds();
+      // Such an error is raised below, if a row gets as far as that part of the predicate.
+      if (holds.has_value() ? !*holds : !ConcernsReadersOnly(holds.error())) co_return holds;
+      precondition_ = nullptr;
+    }
     for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       const size_t rows = wanted_ == 0 ? rows_ : std::min(rows_, static_cast<size_t>(slice_));
@@ -72,6 +104,16 @@ class FilterCursor : public Cursor {
   }
 
  private:
+  Task<SqlResult<bool>> PreconditionHolds() {
+    Datum value;
+    std::function<SqlStatus()> compute = [&]() -> SqlStatus {
+      ASSIGN_OR_RETURN(value, EvaluateConstant(*precondition_, *context_->eval));
+      return {};
+    };
+    CO_RETURN_IF_ERROR(co_await ComputeAwaited(context_, awaited_, 1, std::move(compute)));
+    co_return !value.is_null() && value.as_bool();
+  }
+
   bool AllWanted(const Batch& batch) const {
     return wanted_ == 0 || static_cast<int64_t>(batch.rows()) <= wanted_;
   }
@@ -88,7 +130,8 @@ class FilterCursor : public Cursor {
   const Awaited awaited_;
   ArrayLookups lookups_;
   const size_t rows_;
-  bool exact_;  // looks at no row, and locks none, that may not be wanted
+  bool exact_;            // looks at no row, and locks none, that may not be wanted
+  ExprPtr precondition_;  // null once it has held
   int64_t wanted_ = 0;
   int64_t slice_ = 0;  // where some are wanted: how many it looks at together
 };

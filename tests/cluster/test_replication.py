@@ -1070,6 +1070,11 @@ class ReplicationTest(unittest.TestCase):
         self.assertIn("comment on the database", report)
         self.assertNotIn("password of role trusted", report)
 
+    def test_migrate_lists_the_tables_of_extensions(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE member (id int);"
+                        "ALTER EXTENSION plpgsql ADD TABLE member")
+        self.assertIn("table public.member of extension plpgsql", self.migrate(0, "--check"))
+
     def test_migrate_lists_equal_roles_together(self) -> None:
         self.both("CREATE ROLE twin_a; CREATE ROLE twin_b; CREATE ROLE unlike")
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); ALTER ROLE unlike LOGIN")

@@ -54,6 +54,11 @@ absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
         FROM pg_publication WHERE pubname !~ '^steno_migrate_'
       UNION ALL SELECT 'subscription ' || quote_ident(subname), 'Create it after the cutover'
         FROM d JOIN pg_subscription ON subdbid = d.oid WHERE subname !~ '^steno_migrate_'
+      UNION ALL SELECT format('table %s of extension %I', c.oid::regclass, extname),
+             'To copy it, first run ALTER EXTENSION .. DROP TABLE at the source'
+        FROM pg_depend JOIN pg_class c ON classid = 'pg_class'::regclass AND objid = c.oid
+        JOIN pg_extension e ON e.oid = refobjid
+       WHERE deptype = 'e' AND relkind = 'r' AND extname <> 'pg_cron'
       UNION ALL SELECT 'tablespace ' || quote_ident(spcname),
              'All tables go to the tablespace of the target database'
         FROM pg_tablespace WHERE spcname !~ '^pg_'

@@ -1046,6 +1046,25 @@ class ReplicationTest(unittest.TestCase):
             self.assertIn(text, report)
         self.migrate(0, "--cutover", "--accept-schema-changes")
 
+    def test_migrate_notices_changed_types_options_and_privileges(self) -> None:
+        r.rows(self.pg, """CREATE TABLE t (id serial PRIMARY KEY); CREATE VIEW v AS TABLE t;
+                           CREATE TYPE e AS ENUM ('a'); CREATE TYPE pair AS (a int); CREATE DOMAIN d int""")
+        self.migrate(0)
+        self.migrate(0, "--check")
+        changes = {"GRANT SELECT (id) ON t TO PUBLIC": "column public.t id grants SELECT",
+                   "GRANT CREATE ON SCHEMA public TO pg_monitor": "schema public grants CREATE",
+                   "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC": "the default of root",
+                   "ALTER VIEW v SET (security_invoker)": "view public.v security_invoker",
+                   "ALTER SEQUENCE t_id_seq INCREMENT 2": "sequence public.t_id_seq",
+                   "ALTER TYPE e ADD VALUE 'b'": "type public.e",
+                   "ALTER TYPE pair ADD ATTRIBUTE b int": "attribute public.pair b",
+                   "ALTER DOMAIN d ADD CHECK (VALUE > 0)": "domain public.d"}
+        r.rows(self.steno, ";".join(changes))
+        report = self.migrate(1, "--cutover")
+        for text in changes.values():
+            self.assertIn(text, report)
+        self.migrate(0, "--cutover", "--accept-schema-changes")
+
     def test_migrate_notices_changes_of_the_database(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
         self.migrate(0)

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "migrate/publication.h"
 
 namespace steno::migrate {
 namespace {
@@ -137,6 +138,44 @@ constexpr char kStructure[] = R"(
        AND oid NOT IN (SELECT objid FROM pg_depend
                         WHERE classid = 'pg_proc'::regclass AND deptype = 'e'))";
 
+// What release 0.4 does not record. A description that covers it has the line kHasDetails.
+constexpr char kHasDetails[] = "with types, options and all privileges";
+constexpr char kStructureDetails[] = R"(
+    WITH n AS (SELECT * FROM pg_namespace
+                WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'),
+    c AS (SELECT oid, relkind, reloptions FROM pg_class WHERE relnamespace IN (SELECT oid FROM n)),
+    a AS (SELECT * FROM pg_attribute JOIN c ON c.oid = attrelid
+           WHERE attnum > 0 AND NOT attisdropped),
+    t AS (SELECT * FROM pg_type WHERE typnamespace IN (SELECT oid FROM n) AND (
+            typtype IN ('d', 'e', 'r') OR typrelid IN (SELECT oid FROM c WHERE relkind = 'c'))),
+    lists(name, acl) AS (
+      SELECT format('column %s %I', attrelid::regclass, attname), attacl FROM a
+      UNION ALL SELECT format('schema %I', nspname), coalesce(nspacl, acldefault('n', nspowner))
+        FROM n
+      UNION ALL SELECT format('type %s', oid::regtype), coalesce(typacl, acldefault('T', typowner))
+        FROM t
+      UNION ALL SELECT format('the default of %s for kind %s in schema %s', defaclrole::regrole,
+                              defaclobjtype, defaclnamespace::regnamespace), defaclacl
+        FROM pg_default_acl)
+    SELECT format('%s grants %s to %s%s', name, privilege_type,
+                  CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+                  CASE WHEN is_grantable THEN ' with grant option' END)
+      FROM lists, aclexplode(acl)
+    UNION ALL SELECT concat_ws(' ', 'type', oid::regtype, typnotnull, typdefault,
+             ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder))
+      FROM t
+    UNION ALL SELECT concat_ws(' ', 'domain', contypid::regtype, pg_get_constraintdef(oid))
+      FROM pg_constraint WHERE convalidated AND contype = 'c' AND contypid IN (SELECT oid FROM t)
+    UNION ALL SELECT concat_ws(' ', 'attribute', attrelid::regclass, attname, attidentity,
+                               format_type(atttypid, atttypmod), attcollation)
+      FROM a WHERE relkind = 'c' OR relkind IN ('r', 'p') AND (attidentity <> '' OR attcollation <>
+             (SELECT typcollation FROM pg_type y WHERE y.oid = atttypid))
+    UNION ALL SELECT concat_ws(' ', 'view', oid::regclass, setting)
+      FROM c, unnest(reloptions) setting WHERE relkind = 'v'
+    UNION ALL SELECT concat_ws(' ', 'sequence', seqrelid::regclass, seqstart, seqincrement, seqmin,
+                               seqmax, seqcycle)
+      FROM pg_sequence WHERE seqrelid IN (SELECT oid FROM c))";
+
 // The migrating role may have a level of its own, which must not weaken that of the database.
 constexpr char kIsolationLevel[] = R"(
     SELECT level FROM (
@@ -246,8 +285,14 @@ absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source
 }
 
 // Without the database's settings, which the report asks the user to set.
-absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
+absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target,
+                                                        const std::set<std::string>& recorded) {
   ASSIGN_OR_RETURN(std::vector<std::string> lines, target.Column(kStructure));
+  if (recorded.empty() || recorded.contains(FingerprintOf(kHasDetails))) {
+    ASSIGN_OR_RETURN(const auto details, target.Column(kStructureDetails));
+    lines.insert(lines.end(), details.begin(), details.end());
+    lines.emplace_back(kHasDetails);
+  }
   ASSIGN_OR_RETURN(lines.emplace_back(), target.Value(kDatabasePrivileges));
   ASSIGN_OR_RETURN(const Rows allowed, target.Select(kAllowed));
   lines.reserve(lines.size() + allowed.size());

@@ -133,7 +133,7 @@ absl::Status Cutover::SyncLargeObjects(const LargeObjects& there) {
 }
 
 absl::StatusOr<bool> Cutover::CompareSchemas(const std::vector<std::string>& statements) {
-  ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
+  ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_, publication_.state().target));
   ASSIGN_OR_RETURN(auto there, DescribeSourceDatabase(source_));
   // This setting is a common way to stop the application's writes.
   std::erase_if(there, [this](const std::string& line) {

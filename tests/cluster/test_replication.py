@@ -139,6 +139,17 @@ class ReplicationTest(unittest.TestCase):
     def test_filters_in(self) -> None:
         self.check_filters(self.pg, self.steno)
 
+    def test_root_without_partitions_out(self) -> None:
+        r.rows(self.steno, "CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id)")
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        self.subscribe(self.steno, self.pg, "FOR TABLE t WITH (publish_via_partition_root)")
+        self.assertEqual([(1,)], r.rows(self.pg, "SELECT count(*) FROM pg_subscription_rel"))
+        r.wait_until_copied(self.pg)
+        for change in ("CREATE TABLE part PARTITION OF t DEFAULT; INSERT INTO t VALUES (1)",
+                       "DROP TABLE part; TRUNCATE t"):
+            r.rows(self.steno, change)
+            r.wait_until_equal(self.steno, self.pg, "t")
+
     def test_object_identifiers_out(self) -> None:
         self.both("CREATE TYPE mood AS ENUM (); CREATE SCHEMA other; CREATE TABLE other.u ();"
                   "CREATE TABLE t (id int PRIMARY KEY, r regclass, n regnamespace, types regtype[])")

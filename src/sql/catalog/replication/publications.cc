@@ -112,7 +112,9 @@ std::vector<Coverage> CoverageOf(const CatalogSnapshot& snapshot, DescriptorId d
   };
   std::vector<Coverage> covered;
   for (const auto& [id, stored] : tables) {
-    if (stored->is_partitioned()) continue;
+    // A root is published before it has partitions, so one without any counts as an empty table.
+    const bool counts_as_leaf = publication.via_root && stored->partitioning.partitions.empty();
+    if (stored->is_partitioned() && !counts_as_leaf) continue;
     Coverage coverage{
         .stored = stored, .published = nullptr, .with_generated = publication.with_generated};
     int level = 0;

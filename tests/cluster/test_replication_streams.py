@@ -265,6 +265,44 @@ class StreamTest(unittest.TestCase):
         self.sql(twice(7))
         self.assertEqual(["t: INSERT: id:7 v:2"], self.consume())
 
+    def publish_partitions_of_both_kinds(self) -> None:
+        self.sql(f"CREATE TABLESPACE {self.slot} WITH (regions = 'eu')")
+        self.sql(f"""CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
+                     CREATE TABLE bound PARTITION OF t FOR VALUES IN (1, 2) TABLESPACE {self.slot};
+                     CREATE TABLE logged PARTITION OF t DEFAULT;
+                     CREATE PUBLICATION p FOR TABLE t WITH (publish_via_partition_root)""")
+        self.create_slot("pgoutput")
+
+    def consume_kinds(self) -> str:
+        kinds = self.sql(f"""SELECT chr(get_byte(data, 0)) FROM pg_logical_slot_get_binary_changes(
+                               '{self.slot}', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')""")
+        return "".join(kind for kind, in kinds if kind in "IUDT")
+
+    def test_net_effects_leave_other_partitions_alone(self) -> None:
+        self.publish_partitions_of_both_kinds()
+        for change, expected in (
+                ("INSERT INTO t VALUES (1), (3)", "II"),
+                ("TRUNCATE bound", "D"),
+                ("TRUNCATE t; INSERT INTO t VALUES (1), (3)", "TII"),
+                ("ALTER TABLE t ADD v int; UPDATE bound SET v = 1; ALTER TABLE t ALTER v TYPE text", "DI"),
+                ("DROP TABLE logged; TRUNCATE bound", "D"),
+                ("INSERT INTO t VALUES (2); TRUNCATE t; DROP TABLE bound", "T")):
+            with self.subTest(change):
+                self.sql(change)
+                self.assertEqual(expected, self.consume_kinds())
+
+    def test_initial_copy_sends_no_truncate(self) -> None:
+        self.publish_partitions_of_both_kinds()
+        self.sql(f"CREATE TABLE u (id int) TABLESPACE {self.slot}; ALTER PUBLICATION p ADD TABLE u")
+        source = r.new_database(self.node.url, "copied")
+        r.rows(source, "CREATE TABLE t (id) AS VALUES (1), (3); CREATE TABLE u (id) AS VALUES (1);"
+                       "CREATE PUBLICATION p FOR ALL TABLES")
+        r.rows(source, "SELECT pg_create_logical_replication_slot('copied', 'pgoutput')")
+        self.sql(f"CREATE SUBSCRIPTION copied CONNECTION '{source}' PUBLICATION p WITH (create_slot = false)")
+        self.addCleanup(self.sql, "DROP SUBSCRIPTION copied")
+        r.wait_until_copied(self.url)
+        self.assertEqual("III", self.consume_kinds())
+
     def test_truncate_keeps_its_place(self) -> None:
         self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int)")
         self.create_slot()

@@ -4,13 +4,40 @@
 #include <set>
 
 namespace steno::sql {
+namespace {
+
+using TablesById = std::map<DescriptorId, const TableDescriptor*>;
+
+// Returns what the commit has added to the table's counter; 0 for a new table.
+uint32_t TruncationsSince(const TablesById& earlier, const TableDescriptor& table) {
+  const auto found = earlier.find(table.id);
+  return found == earlier.end() ? 0 : table.truncations - found->second->truncations;
+}
+
+bool RemovesRows(uint32_t truncations) {
+  return truncations != 0 && truncations != kTruncationsOfLoad;
+}
+
+// A partitioned table's TRUNCATE is in the log even if its partitions' rows are not.
+std::set<DescriptorId> RootsEmptiedByLog(const TablesById& earlier, const StreamCatalog& before,
+                                         const StreamCatalog& after) {
+  std::set<DescriptorId> roots;
+  for (const TablePtr& root : after.snapshot().tables) {
+    if (!root->is_partitioned() || !RemovesRows(TruncationsSince(earlier, *root))) continue;
+    const StreamTable* const partition = before.FindPublished(root->id);
+    if (partition == nullptr || (partition->actions & Publication::kTruncate) == 0) continue;
+    if (partition->published->streamed && root->streamed) roots.insert(root->id);
+  }
+  return roots;
+}
+
+}  // namespace
 
 CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog& after) {
-  std::map<DescriptorId, const TableDescriptor*> earlier;
+  TablesById earlier;
   for (const TablePtr& table : before.snapshot().tables) earlier[table->id] = table.get();
-  const auto is_new = [&](const StreamTable& table) { return !earlier.contains(table.stored->id); };
-  const auto truncations = [&](const StreamTable& table) -> uint32_t {
-    return is_new(table) ? 0 : table.stored->truncations - earlier[table.stored->id]->truncations;
+  const auto truncations = [&](const StreamTable& table) {
+    return TruncationsSince(earlier, *table.stored);
   };
   const auto is_logged = [&](const StreamTable& table) {
     return ComesFromLog(*table.stored, before, &after);
@@ -19,20 +46,26 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
   std::map<DescriptorId, uint32_t> primary_indexes;
   std::set<DescriptorId> keeps_rows;  // published tables
   for (const StreamTable& table : after.tables()) {
-    if (is_logged(table)) continue;
+    if (is_logged(table)) {
+      // The log lacks the TRUNCATE of a root that is not streamed yet.
+      const TableDescriptor& root = *table.published;
+      if (root.streamed || TruncationsSince(earlier, root) == 0) keeps_rows.insert(root.id);
+      continue;
+    }
     primary_indexes[table.stored->id] = table.stored->primary().id;
-    const bool filled = is_new(table) || truncations(table) != 0;
+    const bool filled = !earlier.contains(table.stored->id) || truncations(table) != 0;
     (filled ? plan.filled : plan.kept).push_back(&table);
     if (!filled) keeps_rows.insert(table.published->id);
   }
-  // A TRUNCATE message empties the whole published table, with all its partitions.
-  std::set<DescriptorId> emptied;  // published tables
-  std::set<DescriptorId> deleted;  // stored tables
+  // A TRUNCATE message empties the whole published table, also of the rows of former partitions.
+  std::set<DescriptorId> emptied = RootsEmptiedByLog(earlier, before, after);  // published tables
+  std::set<DescriptorId> deleted;                                              // stored tables
   for (const StreamTable& table : after.tables()) {
-    if (truncations(table) == 0 || is_logged(table)) continue;
+    if (!RemovesRows(truncations(table)) || is_logged(table)) continue;
     const bool publishes_truncate = (table.actions & Publication::kTruncate) != 0;
     const bool only_rewritten = truncations(table) % kTruncationsOfRewrite == 0;
-    if (publishes_truncate && !keeps_rows.contains(table.published->id)) {
+    const bool is_whole = only_rewritten || TruncationsSince(earlier, *table.published) != 0;
+    if (publishes_truncate && is_whole && !keeps_rows.contains(table.published->id)) {
       if (emptied.insert(table.published->id).second) plan.truncated.push_back(&table);
     } else if (publishes_truncate || (only_rewritten && table.Publishes(RowOp::kInsert))) {
       deleted.insert(table.stored->id);

@@ -8,6 +8,10 @@
 
 namespace steno::sql {
 
+// What a subscription adds to TableDescriptor::truncations when it prepares an empty table for a
+// bulk load. Consumers may have other rows in that table, so they get only the inserts.
+inline constexpr uint32_t kTruncationsOfLoad = kTruncationsOfRewrite / 2;
+
 // In the order in which the parts are sent.
 struct CatalogCommit {
   // Tables of the earlier catalog whose storage is dropped or rewritten. The transaction may have

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "sql/catalog/dependencies.h"
+#include "sql/changes/catalog_commit.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
 #include "sql/schema/table/partitions.h"
@@ -130,14 +131,17 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
                       co_await TablesToTruncate(truncate, context));
   SqlStatus fired = co_await FireTruncateTriggers(&tables, 'b', context);
   CO_RETURN_IF_ERROR(fired);
-  if (context->subscription != SubscriptionWork::kCopy) LogTruncate(*truncate, tables, context);
+  const bool prepares_load = context->subscription == SubscriptionWork::kCopy;
+  if (!prepares_load) LogTruncate(*truncate, tables, context);
   for (const TableDescriptor& listed : tables) {
     // A trigger may have altered it.
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(listed.id, context));
     CO_RETURN_IF_ERROR(CheckNotInUse(table, "TRUNCATE", *context));
     SqlStatus cleared = co_await ClearRows(&table, context);
     CO_RETURN_IF_ERROR(cleared);
-    if (context->format >= ClusterFormat::kPlacement) ++table.truncations;
+    if (context->format >= ClusterFormat::kPlacement) {
+      table.truncations += prepares_load ? kTruncationsOfLoad : 1;
+    }
     if (truncate->restart_identity) {
       SqlStatus restarted = co_await RestartOwned(table.id, context);
       CO_RETURN_IF_ERROR(restarted);

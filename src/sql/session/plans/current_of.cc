@@ -216,10 +216,15 @@ SqlResult<const ast::Statement*> CurrentRow::Rewrite(const ast::Statement& state
   // The statement may name another table that is called as the cursor's. NULL matches no row.
   const Datum table_id = is_absent ? Datum::Null() : Datum::Int(table->id);
   all->args.push_back(Equal(alias, "tableoid", MakeConstant(Type{TypeId::kOid}, table_id)));
+  ASSIGN_OR_RETURN(const TablePtr now, view->FindTable(table->id));
   for (size_t i = 0; i < key.size(); ++i) {
     const int ordinal = table->OrdinalOf(table->primary().columns[i].column_id);
     const ColumnDescriptor& column = table->columns[static_cast<size_t>(ordinal)];
-    all->args.push_back(Equal(alias, column.hidden ? std::string(kHiddenKeyName) : column.name,
+    // The column may have been renamed. If it is gone, CheckSameRows fails.
+    const int ordinal_now = now->OrdinalOf(column.id);
+    const std::string& name_now =
+        ordinal_now < 0 ? column.name : now->columns[static_cast<size_t>(ordinal_now)].name;
+    all->args.push_back(Equal(alias, column.hidden ? std::string(kHiddenKeyName) : name_now,
                               MakeConstant(column.type, std::move(key[i]))));
   }
   *target.where = all->args.size() == 1 ? std::move(all->args[0]) : ast::ExprPtr(std::move(all));

@@ -26,8 +26,11 @@ struct Passed {
 Task<SqlStatus> ReadScrolled(Portal* cursor, int64_t count) {
   Portal::Scroll& scroll = *cursor->scroll;
   while (!scroll.complete && static_cast<int64_t>(scroll.rows.size()) < count) {
+    // Further rows may fail, or take locks.
+    const int64_t missing = count - static_cast<int64_t>(scroll.rows.size());
+    const int64_t room = std::min<int64_t>(missing, kBatchRows);
     Batch batch;
-    CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->execution->Next(0, &batch));
+    CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->execution->Next(room, &batch));
     scroll.complete = !more;
     if (more) CO_RETURN_IF_ERROR(scroll.rows.Add(batch));
   }

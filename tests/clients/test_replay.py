@@ -85,6 +85,31 @@ class Replays:
                         # Only a second attempt can have seen the 1.
                         self.assertEqual([(number, "1")], self.other.execute("TABLE log").fetchall())
 
+    @steno_only
+    def test_a_new_custom_setting_is_unknown_again(self) -> None:
+        self.run_sql("SET app.older = ''", "BEGIN",
+                     "INSERT INTO log VALUES (1, current_setting('app.who', true)),"
+                     " (2, current_setting('app.older', true))",
+                     "SELECT set_config('app.who', 'ann', true)")
+        self.commit_by_replay()
+        self.assertEqual([None, ""], self.log())
+
+    @steno_only
+    def test_seeded_numbers_come_again(self) -> None:
+        first = self.run_sql("SELECT setseed(0.5)", "SELECT random()::text")
+        self.run_sql("SELECT setseed(0.5)", "BEGIN", "INSERT INTO log VALUES (1, random())")
+        self.commit_by_replay()
+        self.assertEqual([first], self.log())
+
+    def test_a_retried_statement_has_its_seed_and_custom_settings(self) -> None:
+        first = self.run_sql("SELECT setseed(0.5)", "SELECT random()::text")
+        self.run_sql("""
+            CREATE FUNCTION draw() RETURNS text LANGUAGE sql AS $$
+              SELECT set_config('app.n', coalesce(current_setting('app.n', true), random()::text), true)
+            $$""", "SELECT setseed(0.5)", "BEGIN ISOLATION LEVEL READ COMMITTED")
+        self.behind_a_writer("UPDATE hot SET v = v + 1 WHERE (SELECT draw()) IS NOT NULL")
+        self.assertEqual(first, self.run_sql("SHOW app.n"))
+
     def test_a_copy_that_has_taken_data_is_not_replayed(self):
         self.run_sql("CREATE FUNCTION heat() RETURNS trigger LANGUAGE plpgsql AS "
                      "$$ BEGIN UPDATE hot SET v = v + 1; RETURN NEW; END $$",

@@ -64,6 +64,7 @@ struct TxnDriver::Step {
 struct TxnDriver::Replay {
   SqlError error;
   SessionSequences::Current sequences;
+  std::optional<SeededRandom> seeded;
 };
 
 Task<Outcome> TxnDriver::Run(StatementCall call) {
@@ -140,7 +141,7 @@ void TxnDriver::MarkRestartPoint() {
   }
   if (!log_.empty()) return;
   retries_ = 0;
-  state_.sequences().Settle();
+  txn_.undoable().Settle();
   txn_.MarkRestart();
 }
 
@@ -260,7 +261,8 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
     const RetryDecision decision = DecideRetry(facts);
     SqlStatus restarted = outcome.error();
     if (decision == RetryDecision::kReplay) {
-      if (!replay.has_value()) replay = Replay{outcome.error(), state_.sequences().current()};
+      if (!replay.has_value())
+        replay = Replay{outcome.error(), state_.sequences().current(), txn_.undoable().seeded()};
       restarted = co_await Restart(step, ++replays_);
       if (restarted.has_value() && out != nullptr) out->CutBack(output);
     } else if (decision == RetryDecision::kRetryTransaction) {
@@ -290,6 +292,7 @@ Task<SqlStatus> TxnDriver::Restart(const Step* step, int retries) {
 
 Task<SqlError> TxnDriver::AbandonReplay(const Step* step, Replay replay, SqlError error) {
   state_.sequences().set_current(replay.sequences);
+  txn_.undoable().seeded() = replay.seeded;
   log_.Reset(LogCoverage::kNothing);
   if (!step->block.has_value()) co_return std::move(replay.error);
   co_await txn_.Rollback();

@@ -472,7 +472,7 @@ std::vector<std::string> Settings::ResetAll() {
 
 // A setting that nobody has defined stays one once it is named: empty by default.
 void Settings::MakeKnown(const std::string& name) {
-  if (IsCustom(name)) session_.try_emplace(name);
+  if (IsCustom(name) && session_.try_emplace(name).second) custom_names_.push_back(name);
 }
 
 bool Settings::IsCustom(const std::string& name) const {

@@ -157,6 +157,7 @@ class Settings {
  private:
   friend class ActingRole;
   friend class CarriedSettings;
+  friend class CustomSettings;
   friend class SetClauses;
   using Values = std::map<std::string, std::string>;  // by canonical name
   struct Change {
@@ -204,6 +205,7 @@ class Settings {
   std::vector<std::string> set_by_client_;  // the names in `startup_` that SetInitial leaves alone
   Values session_;
   Values local_;
+  std::vector<std::string> custom_names_;  // in the order in which they became known
   std::vector<Change> log_;
   std::vector<std::pair<std::string, std::string>> told_;  // as TakeChanged has left it
 

@@ -89,7 +89,7 @@ Task<SqlStatus> Committer::EndInProcedure(bool commit, bool chain) {
     co_await txn_.Rollback();
   }
   co_await state_.locks().EndTransaction();
-  state_.sequences().Settle();
+  txn_.undoable().Settle();
   txn_.Enter(state_.Now());
   state_.routines().BeginStatement();
   CO_RETURN_IF_ERROR(ended);

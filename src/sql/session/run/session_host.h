@@ -50,8 +50,11 @@ class SessionHost final : public FunctionHost {
   SqlStatus ResetSetting(std::string_view name, bool local) override;
   FormatSettings styles() const override { return state_.settings().format(); }
   uint64_t Random64() override { return state_.rng().Next(); }
-  uint64_t SeededRandom64() override { return seeded_.has_value() ? seeded_->Next() : Random64(); }
-  void SetSeed(uint64_t seed) override { seeded_.emplace(seed); }
+  uint64_t SeededRandom64() override {
+    std::optional<SeededRandom>& seeded = state_.txn().undoable().seeded();
+    return seeded.has_value() ? seeded->Next() : Random64();
+  }
+  void SetSeed(uint64_t seed) override { state_.txn().undoable().seeded().emplace(seed); }
   uint64_t HybridTime() override { return state_.services().db->Now().raw(); }
   int64_t NextRowId() override {
     return state_.row_ids().available() > 0 ? state_.row_ids().Next() : 0;
@@ -75,7 +78,6 @@ class SessionHost final : public FunctionHost {
   const sql::PreparedStatements& statements_;
   const Portals& portals_;
   ServerInspector& inspector_;
-  std::optional<SeededRandom> seeded_;
 };
 
 }  // namespace steno::sql

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "sql/services/sequences.h"
+#include "sql/settings/custom_settings.h"
 
 namespace steno::sql {
 
@@ -34,6 +35,8 @@ UndoableState::Checkpoint UndoableState::Save() {
   checkpoint.sequences = parts_.sequences->Mark();
   checkpoint.locks = parts_.locks->Mark();
   checkpoint.session_changes = effects_.session_changes();
+  checkpoint.custom_settings = CustomSettings::Count(settings_);
+  checkpoint.seeded = seeded_;
   return checkpoint;
 }
 
@@ -47,16 +50,25 @@ void UndoableState::Restore(const Checkpoint& checkpoint) {
   parts_.sequences->Rewind(checkpoint.sequences);
   RollbackTo(checkpoint);
   large_objects_ = checkpoint.large_objects;
+  CustomSettings::ForgetSince(checkpoint.custom_settings, &settings_);
+  seeded_ = checkpoint.seeded;
+}
+
+void UndoableState::Settle() {
+  parts_.sequences->Settle();
+  settled_custom_settings_ = CustomSettings::Count(settings_);
+  settled_seeded_ = seeded_;
 }
 
 void UndoableState::MarkRestart() {
-  // Sequences go back to where the session has settled them, which outlasts a failed commit.
   restart_ = {
       .settings = settings_.Mark(), .deferred = deferred_.mark(), .hooks = parts_.hooks->Mark()};
 }
 
 void UndoableState::Restart() {
   restart_.locks = parts_.locks->Mark();
+  restart_.custom_settings = settled_custom_settings_;
+  restart_.seeded = settled_seeded_;
   Restore(restart_);
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "sql/exec/write/open_writers.h"
 #include "sql/session/state/deferred_checks.h"
@@ -11,6 +12,7 @@
 #include "sql/session/state/undo/open_large_objects.h"
 #include "sql/session/state/undo/transaction_parts.h"
 #include "sql/settings/settings.h"
+#include "sql/types/seeded_random.h"
 
 namespace steno::sql {
 
@@ -29,6 +31,8 @@ class UndoableState {
     size_t sequences = 0;
     size_t locks = 0;
     int64_t session_changes = 0;
+    size_t custom_settings = 0;
+    std::optional<SeededRandom> seeded = std::nullopt;
   };
 
   // The pointers outlive it.
@@ -38,6 +42,8 @@ class UndoableState {
   DeferredChecks& deferred() { return deferred_; }
   OpenWriters& writers() { return writers_; }
   OpenLargeObjects& large_objects() { return large_objects_; }
+  // Empty before the session's first setseed().
+  std::optional<SeededRandom>& seeded() { return seeded_; }
   LastingEffects& effects() { return effects_; }
   const LastingEffects& effects() const { return effects_; }
 
@@ -57,6 +63,8 @@ class UndoableState {
   // The same for the retry of a transaction: Restart goes back to the last MarkRestart.
   void MarkRestart();
   void Restart();
+  // What a rollback keeps goes back to the last Settle instead, which outlasts a failed commit.
+  void Settle();
 
   void EndKvTransaction();
   void EndTransaction();
@@ -68,7 +76,10 @@ class UndoableState {
   OpenWriters writers_;
   OpenLargeObjects large_objects_;
   LastingEffects effects_;
+  std::optional<SeededRandom> seeded_;
   Checkpoint restart_;
+  size_t settled_custom_settings_ = 0;
+  std::optional<SeededRandom> settled_seeded_;
 };
 
 }  // namespace steno::sql

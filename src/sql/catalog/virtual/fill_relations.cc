@@ -196,7 +196,7 @@ void FillClass(const VirtualContext& context, RowMaker& row) {
              ShownTablespaceOid(context.snapshot, context.database_id, sequence.key_id()))
         .Int("relpages", 1)
         .Set("reltuples", Datum::Double(1))
-        .Char("relpersistence", 'p')
+        .Char("relpersistence", IsTemporary(sequence.id) ? 't' : 'p')
         .Char("relkind", 'S')
         .Int("relnatts", 3)
         .Bool("relispopulated", true)

@@ -10,6 +10,7 @@
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/eval.h"
+#include "sql/expr/function.h"
 
 namespace steno::sql {
 namespace {
@@ -22,10 +23,16 @@ bool Locks(const PhysicalNode& node) {
          std::ranges::any_of(node.inputs, [](const PhysicalPtr& input) { return Locks(*input); });
 }
 
+// set_config() does not count: unlike in PostgreSQL, a condition may read what it has set.
+bool AwaitsPrecondition(const Expr& call) {
+  if (call.kind == ExprKind::kFunction && call.function->name == "set_config") return false;
+  return VolatilityOf(call) == Volatility::kVolatile;
+}
+
 bool ScansVolatileFunction(const PhysicalNode& node) {
   if (node.kind == PhysicalKind::kFunctionScan) {
     return std::ranges::any_of(As<FunctionScanNode>(node).calls, [](const auto& one) {
-      return one.call != nullptr && VolatilityOf(*one.call) == Volatility::kVolatile;
+      return one.call != nullptr && AwaitsPrecondition(*one.call);
     });
   }
   return std::ranges::any_of(

@@ -6,6 +6,7 @@
 #include "sql/binder/combine.h"
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/place_ctes.h"
+#include "sql/binder/query/select_parts.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
@@ -134,6 +135,21 @@ bool ComputesVolatileValues(const LogicalNode& node) {
   return found || std::ranges::any_of(node.inputs, [](const LogicalPtr& input) {
            return ComputesVolatileValues(*input);
          });
+}
+
+// Makes `right` run once for all rows of `left`. The optimizer moves no condition into such a plan,
+// so this copies the conjuncts that do not depend on `left`.
+LogicalPtr KeptForJoin(LogicalPtr right, const LogicalNode& left, const ExprPtr& condition,
+                       const Pending& pending) {
+  const auto varies = [&](const Expr& e) {
+    if (e.kind != ExprKind::kColumn) return IsVolatileCall(e);
+    return std::ranges::count(left.columns, e.index) > 0 || pending.subqueries.contains(e.index);
+  };
+  ExprList own;
+  SplitConjuncts(condition, &own);
+  std::erase_if(own, [&](const ExprPtr& one) { return AnyNode(*one, varies); });
+  if (!own.empty()) right = FilterOf(std::move(right), MakeAnd(std::move(own)));
+  return KeptForOuterRow(std::move(right), "subquery");
 }
 
 // Whether a conjunct of `condition` calls a function that a join cannot wait for, and
@@ -293,7 +309,9 @@ SqlResult<LogicalPtr> QueryBinder::JoinSides(JoinType type, LogicalPtr left, Log
   }
   // As if the side that may be missing were LATERAL.
   if (type == JoinType::kRight) std::swap(left, right);
-  if (ComputesVolatileValues(*right)) right = KeptForOuterRow(std::move(right), "subquery");
+  if (ComputesVolatileValues(*right)) {
+    right = KeptForJoin(std::move(right), *left, condition, *pending);
+  }
   ASSIGN_OR_RETURN(right, filter(std::move(right)));
   return CombineSides(JoinType::kLeft, std::move(left), std::move(right), nullptr, position);
 }

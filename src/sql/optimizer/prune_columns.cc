@@ -145,7 +145,9 @@ void AddOwnNeeds(LogicalNode& node, IdSet* needed) {
     case LogicalKind::kLimit:
       for (const LogicalSortKey& key : As<LogicalLimit>(node).keys) needed->insert(key.column);
       // An unused column may be the only one that ties it to the outer row.
-      if (!As<LogicalLimit>(node).with_query.empty()) AddAll(node.columns, needed);
+      if (!As<LogicalLimit>(node).with_query.empty() && !FreeColumns(node).empty()) {
+        AddAll(node.columns, needed);
+      }
       return;
     case LogicalKind::kWindow:
       AddAll(As<LogicalWindow>(node).partition, needed);

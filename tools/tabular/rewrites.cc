@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_split.h"
 
@@ -48,7 +49,8 @@ std::string Rewrites::CheckQuotes(const Row& row, const Dialect& dialect) {
     if (line_ends == 0 || separators != line_ends * (row.fields.size() - 1)) continue;
     const bool are_rows = !dialect.verbatim && begins_with_id(row.source) &&
                           std::all_of(lines.begin() + 1, lines.end(), begins_with_id);
-    if (are_rows) {
+    // Release 0.4 loads such values if they have blank lines or other line ends.
+    if (are_rows && std::cmp_equal(std::ranges::count(text, '\n'), line_ends)) {
       return fmt::format(
           "a stray quote joins {} rows into one value; fix the quotes, or pass --verbatim to load "
           "it as one",

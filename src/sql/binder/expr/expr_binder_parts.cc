@@ -5,6 +5,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/domain.h"
+#include "sql/binder/expr/known_row.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/stored/field_search.h"
@@ -23,8 +24,6 @@ namespace {
 
 using Step = ast::Indirection::Step;
 using StepType = Step::Type;
-
-constexpr char kJsonRows[] = "steno_json_rows";
 
 ExprPtr Node(ExprKind kind, Type type, ExprList args, int position) {
   auto e = std::make_shared<Expr>();
@@ -47,41 +46,6 @@ SqlError CannotSubscript(Type type, int position) {
   return errors::DatatypeMismatch("cannot subscript type " + FormatType(type) +
                                   " because it does not support subscripting")
       .At(position);
-}
-
-// The row that an expression makes, if its fields are known; null: only the value knows them.
-const Expr* RowOf(const Expr& e) {
-  if (e.kind == ExprKind::kRow) return &e;
-  if (e.kind == ExprKind::kCast && e.type.id == TypeId::kRecord) return RowOf(*e.args[0]);
-  // What an outer join may leave out, and a record variable that is NULL.
-  if (e.kind == ExprKind::kCase && e.args.back()->kind == ExprKind::kRow)
-    return e.args.back().get();
-  // See PopulatedRow.
-  if (e.kind == ExprKind::kSubscript && e.args[0]->kind == ExprKind::kFunction &&
-      e.args[0]->function->name == kJsonRows) {
-    const Expr& base = *e.args[0]->args[1];
-    return RowOf(base.kind == ExprKind::kCoalesce ? *base.args.back() : base);
-  }
-  if (e.kind != ExprKind::kCoalesce) return nullptr;
-  const Expr* const first = RowOf(*e.args[0]);
-  const auto has_same_types = [first](const ExprPtr& arg) {
-    const Expr* const row = RowOf(*arg);
-    return row != nullptr &&
-           std::ranges::equal(row->args, first->args, {}, &Expr::type, &Expr::type);
-  };
-  return first != nullptr && std::ranges::all_of(e.args, has_same_types) ? first : nullptr;
-}
-
-// Whether it makes a row of the columns of a table or of a query.
-bool IsWholeRow(const Expr& e) {
-  const Expr* const row = RowOf(e);
-  return row != nullptr && !row->value.is_null() && e.kind != ExprKind::kCoalesce &&
-         (e.kind == ExprKind::kRow || (e.args.size() == 3 && IsNullConstant(*e.args[1])));
-}
-
-std::string FieldName(const Expr& row, size_t i) {
-  if (row.value.is_null()) return "f" + std::to_string(i + 1);
-  return std::string(row.value.as_array().elements[i].as_string());
 }
 
 ExprPtr NamedRow(ExprList fields, std::vector<Datum> names, int position,

@@ -33,9 +33,9 @@
 #include "sql/exec/write/bulk_writer.h"
 #include "sql/exec/write/entry_changes.h"
 #include "sql/exec/write/exclusions.h"
+#include "sql/exec/write/foreign_keys/references.h"
 #include "sql/exec/write/open_writers.h"
 #include "sql/exec/write/partition_writer.h"
-#include "sql/exec/write/references.h"
 #include "sql/exec/write/row_pairs.h"
 
 namespace steno::sql {

@@ -23,7 +23,7 @@
 
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/exec.h"
-#include "sql/exec/write/references.h"
+#include "sql/exec/write/foreign_keys/references.h"
 
 namespace steno::sql {
 

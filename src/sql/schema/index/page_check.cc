@@ -9,7 +9,7 @@
 #include "sql/catalog/rows/entry_size.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/write/references.h"
+#include "sql/exec/write/foreign_keys/references.h"
 #include "sql/schema/index/vector_check.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"

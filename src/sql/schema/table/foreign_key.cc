@@ -9,7 +9,7 @@
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/temporary.h"
-#include "sql/exec/write/references.h"
+#include "sql/exec/write/foreign_keys/references.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/table/partitions.h"

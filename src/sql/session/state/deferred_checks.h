@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/memory_pool.h"
-#include "sql/exec/write/references.h"
+#include "sql/exec/write/foreign_keys/references.h"
 #include "sql/session/state/run_context.h"
 #include "sql/types/spill/row_buffer.h"
 

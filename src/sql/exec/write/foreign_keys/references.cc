@@ -1,4 +1,4 @@
-#include "sql/exec/write/references.h"
+#include "sql/exec/write/foreign_keys/references.h"
 
 #include <algorithm>
 #include <map>
@@ -14,7 +14,7 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/row_writer.h"
-#include "sql/exec/write/early_moves.h"
+#include "sql/exec/write/foreign_keys/early_moves.h"
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/pending_rows.h"

@@ -1,4 +1,4 @@
-#include "sql/exec/write/early_moves.h"
+#include "sql/exec/write/foreign_keys/early_moves.h"
 
 #include <algorithm>
 #include <utility>

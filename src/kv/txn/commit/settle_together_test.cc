@@ -34,8 +34,7 @@ Task<void> WriteMany(kv::Db* db, int txns) {
   for (int i = 0; i < txns; ++i) co_await WriteBoth(db, std::to_string(i));
 }
 
-// A transaction reads, stages and announces in each range. What comes then, for the record, the other
-// range, and the record again, is asked for together with that of others.
+// A transaction reads, stages and announces in each range. The rest is shared with others.
 TEST(Settling, TakesFewRequestsForManyTransactions) {
   StoreGateways all("m");
   all.Run(WriteBoth(&all.db(11), ""));

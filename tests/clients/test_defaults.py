@@ -1,5 +1,6 @@
 """steno.defaults: one switch for PostgreSQL's isolation level and version."""
 
+import os
 import subprocess
 import unittest
 
@@ -17,8 +18,9 @@ class DefaultsTest(unittest.TestCase):
         cluster = self.enterContext(c.Cluster(nodes=1))
         node = cluster.nodes[0]
         node.start()
+        env = {name: value for name, value in os.environ.items() if name != "STENO_POSTGRES_VERSION"}
         said = subprocess.run([c.binary(), "init", "--insecure", f"--host={node.rpc}", *flags],
-                              check=True, capture_output=True, text=True, timeout=60).stdout
+                              check=True, capture_output=True, text=True, timeout=60, env=env).stdout
         cluster.wait_serving(node)
         return node, said
 

@@ -447,8 +447,9 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
       keys.insert(keys.end(), index.included.begin(), index.included.end());
       const std::string predicate = PredicateOf(table, index);
       if (!expressions.empty()) row.Text("indexprs", expressions);
-      // Nobody wrote the one of an index that cannot have a row.
-      if (!predicate.empty() && predicate != "false") row.Text("indpred", predicate);
+      // Nobody wrote the one that keeps an unfilled inverted index empty.
+      const bool is_hidden = predicate == "false" && index.method != IndexMethodId::kBtree;
+      if (!predicate.empty() && !is_hidden) row.Text("indpred", predicate);
       const auto key =
           std::ranges::find(table.constraints, index.id, &ConstraintDescriptor::index_id);
       const bool constrained = key != table.constraints.end();

@@ -201,8 +201,8 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
   if (!pretty) relation = QuoteIdentifier(SchemaName(snapshot, table.schema_id)) + "." + relation;
   if (table.is_partitioned()) relation.insert(0, "ONLY ");
   std::string predicate = PredicateOf(table, index);
-  // Nobody wrote the one of an index that cannot have a row.
-  if (predicate == "false") predicate.clear();
+  // Nobody wrote the one that keeps an unfilled inverted index empty.
+  if (predicate == "false" && index.method != IndexMethodId::kBtree) predicate.clear();
   if (pretty) predicate = PrettyText(predicate);
   if (!predicate.empty()) predicate = " WHERE " + predicate;
   if (index.nulls_not_distinct) predicate.insert(0, " NULLS NOT DISTINCT");

@@ -92,10 +92,16 @@ class TripsBetweenRegions : public WatchedRegions, public testing::WithParamInte
          "CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (0) TO (10) TABLESPACE here;"
          "CREATE TABLE p2 PARTITION OF p DEFAULT TABLESPACE abroad;"
          "INSERT INTO p VALUES (1, 0), (11, 0)");
+    here_ = IdOf("here");
     MoveApart();
   }
 
   int64_t WarmTrips(int n, const std::string& text, const std::string& expected) {
+    const kv::NodeId leaseholder = RangeOf(here_).leaseholder;
+    WarmUp(n, text);
+    const int64_t trips = TripsOf(n, text, expected);
+    if (RangeOf(here_).leaseholder == leaseholder) return trips;
+    // The lease has moved within its home, which costs the next request a redirect.
     WarmUp(n, text);
     return TripsOf(n, text, expected);
   }
@@ -108,6 +114,7 @@ class TripsBetweenRegions : public WatchedRegions, public testing::WithParamInte
   }
 
   const bool of_region_ = std::string(GetParam()) == "region";
+  kv::TablespaceId here_ = 0;
 };
 
 TEST_P(TripsBetweenRegions, StayWithinTheirTargets) {
@@ -128,11 +135,10 @@ TEST_P(TripsBetweenRegions, StayWithinTheirTargets) {
   EXPECT_LE(TripsOfCommitWith("distant"), 1 + of_quorum);
   EXPECT_LE(TripsOfCommitWith("other"), 2);
 
-  const kv::TablespaceId here = IdOf("here");
   for (const int n : {1, 4, 7}) {
     SCOPED_TRACE(n);
     EXPECT_EQ(WarmTrips(n, read, "2"), 1);
-    const bool has_voter = std::ranges::count(RangeOf(here).replicas, SimCluster::id(n)) > 0;
+    const bool has_voter = std::ranges::count(RangeOf(here_).replicas, SimCluster::id(n)) > 0;
     EXPECT_EQ(WarmTrips(n, update, "UPDATE 1"), has_voter ? 1 : 1 + of_quorum);
     EXPECT_LE(WarmTrips(n, "UPDATE p SET n = n + 1 WHERE id = 1", "UPDATE 1"), 1 + of_quorum);
   }

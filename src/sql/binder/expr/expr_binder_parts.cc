@@ -64,7 +64,7 @@ ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, Type ty
 
 // 54001 if the copies of `e` in all fields of a row are too large. Nested rows multiply them.
 SqlStatus CheckCopiesInFields(const Expr& e, size_t fields) {
-  constexpr size_t kRowNodesMax = 500'000;
+  constexpr size_t kRowNodesMax = 4'000'000;
   AbortIfCancelled();
   if (CountNodes(e, kRowNodesMax) * fields > kRowNodesMax) return errors::StatementTooComplex();
   return {};

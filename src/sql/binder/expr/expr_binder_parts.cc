@@ -184,7 +184,8 @@ SqlResult<ExprPtr> ExprBinder::BindExpandArray(const ast::FunctionCall& e) {
 SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& document,
                                             int position) {
   const bool runs = !context_.mode.prints() && context_.log == nullptr;
-  if (runs && HasVolatileCall(*row)) {
+  const bool is_once = runs && IsNullConstant(*row);
+  if (runs && !is_once && (HasVolatileCall(*row) || HasVolatileCall(*document))) {
     const std::string function =
         document->type.id == TypeId::kJsonb ? "jsonb_populate_record" : "json_populate_record";
     ASSIGN_OR_RETURN(ExprPtr rows, PopulatedRows(function, row, document, position));
@@ -192,8 +193,6 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
                 {std::move(rows), MakeConstant(Type{TypeId::kInt4}, Datum::Int(1))}, position);
   }
   ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
-  const bool is_once =
-      runs && (IsNullConstant(*row) || VolatilityOf(*document) == Volatility::kVolatile);
   const ExprPtr source = is_once ? MakeCaseTest(document->type) : document;
   ExprList values;
   std::vector<Datum> names;
@@ -216,8 +215,7 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
                      CheckedFields(std::move(populated), *context_.settings, context_.view));
   }
   if (!is_once) return populated;
-  return WithOperand(document, IsNullConstant(*row) ? MakeIsNull(source) : MakeBool(false),
-                     populated);
+  return WithOperand(document, MakeIsNull(source), populated);
 }
 
 SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const ExprPtr& row,

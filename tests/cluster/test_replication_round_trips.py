@@ -52,6 +52,8 @@ UPDATE pg_proc SET prosqlbody = replace(prosqlbody, ':funcformat 3', ':funcforma
 DROP CAST (text AS pg_node_tree)"""
 # What migrate says about a schema that it cannot keep.
 REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
+# Steno stores a default of a composite type as ROW(..).
+PAIR_DEFAULT = re.compile(r"DEFAULT ROW\((?:(\d+)|NULL::integer), (?:'(\w+)'|NULL)::text\)(?=::public\.pair)")
 
 
 def comparable(dump: str) -> list[str]:
@@ -156,7 +158,8 @@ class RoundTrip(contextlib.ExitStack):
         r.rows(scratch, AS_PLAIN_CALLS)
         if self.version >= 17:
             r.rows(scratch, WITHOUT_MAINTAIN)
-        return comparable(self.client("pg_dump", scratch)) + list(map(str, r.rows(url, ROLES)))
+        dump = PAIR_DEFAULT.sub(r"DEFAULT '(\1,\2)'", self.client("pg_dump", scratch))
+        return comparable(dump) + list(map(str, r.rows(url, ROLES)))
 
     def assert_ends_equal(self, what: str) -> None:
         assert_same(what, *map(self.dump_through_postgres, (self.postgres.url, self.node.url)))

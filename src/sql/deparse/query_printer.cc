@@ -5,6 +5,7 @@
 
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
+#include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/types/io.h"
 
@@ -153,11 +154,26 @@ void QueryPrinter::Member(const ast::CommonTableExpr& member) {
   Add(" SET ", QuoteIdentifier(member.cycle->mark));
   if (member.cycle->value != nullptr) {
     out_ += " TO ";
-    Written(*member.cycle->value, false);
+    CycleMark(*member.cycle->value);
     out_ += " DEFAULT ";
-    Written(*member.cycle->otherwise, false);
+    CycleMark(*member.cycle->otherwise);
   }
   Add(" USING ", QuoteIdentifier(member.cycle->path));
+}
+
+// PostgreSQL prints 'y'::text here, which its own grammar refuses.
+void QueryPrinter::CycleMark(const ast::Expr& value) {
+  if (value.kind == ast::ExprKind::kLiteral) return Add(ToSql(value));
+  const ExprPtr bound = BoundOf(value);
+  const bool is_constant = IsConstant(*bound) && !bound->value.is_null();
+  if (is_constant && !IsTrueArray(bound->type.id)) {
+    Add(TypeInExpression(bound->type.id), " ");
+    const Datum text = Datum::String(TextForMessage(bound->type, bound->value));
+    return Print(*MakeConstant(Type{TypeId::kUnknown}, text), false);
+  }
+  out_ += '(';
+  Typed(bound, false);
+  out_ += ')';
 }
 
 void QueryPrinter::Body(const ast::QueryBody& body, const Heading& heading) {

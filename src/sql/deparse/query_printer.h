@@ -82,6 +82,7 @@ class QueryPrinter final : public ExprPrinter {
   void Items(const ast::Select& select, const Heading& heading);
   void Item(const ast::Select& select, size_t i, const Heading& heading);
   void Distinct(const ast::Select& select);
+  void CycleMark(const ast::Expr& value);
   void Windows(const ast::Select& select);
   void GroupBy(const ast::Select& select);
   void GroupingSet(const ast::Expr& e, const ast::Select& select, bool bare);

@@ -54,7 +54,8 @@ class WayBinder {
     ASSIGN_OR_RETURN(const std::string fields, FieldsOf(cycle.columns, "cycle", cycle.position));
     RETURN_IF_ERROR(CheckNew(cycle.mark, "cycle mark", cycle.position));
     RETURN_IF_ERROR(CheckNew(cycle.path, "cycle path", cycle.position));
-    if (context_.log != nullptr && cycle.value != nullptr) {
+    // BindText notes nothing, but a view must store and print what these values name.
+    if ((context_.log != nullptr || context_.names != nullptr) && cycle.value != nullptr) {
       Pending pending;
       ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "CYCLE"});
       RETURN_IF_ERROR(binder.Bind(*cycle.value));

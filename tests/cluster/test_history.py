@@ -51,6 +51,16 @@ class HistoryTest(unittest.TestCase):
             stale.run(f"INSERT INTO t VALUES ({row}, 1)")
             self.assertEqual("1", stale.run(statement.format(row)), statement)
 
+    def test_a_query_that_writes_uses_the_present_schema(self) -> None:
+        stale = self.client(1)
+        stale.run("SET steno.max_staleness = '5min'")
+        self.wait_for_stale_table(stale, "t")
+        insert = "WITH i AS (INSERT INTO t VALUES (1000, 1) RETURNING *) TABLE i"
+        stale.run("ALTER TABLE t ADD added int DEFAULT 7")
+        self.assertEqual("1000|1|7", stale.run(insert))
+        stale.run("ALTER TABLE t ADD latest int")
+        self.assertIn("latest", stale.run(insert + "\\gdesc\n"))
+
     def test_a_dropped_table_keeps_what_its_last_transaction_changed(self) -> None:
         self.cluster.sql("CREATE ROLE reader")
         reader = self.client(1)

@@ -245,7 +245,8 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   std::function<bool()> is_told = [&] { return tells && (plan->returns_rows || explains); };
   SqlStatus bound = co_await catalog_.Bind(bind, is_told);
   // A stale catalog may lack what the statement needs, and nobody retries a Parse or PREPARE.
-  if (!bound.has_value() && tells && txn_.reads_past()) {
+  // A statement with side effects runs in the present, so it must be described there too.
+  if ((!bound.has_value() || plan->has_side_effects) && tells && txn_.reads_past()) {
     txn_.ExpectQuery(false);
     co_await txn_.AlignIsolation();
     bound = co_await catalog_.Bind(bind, is_told);

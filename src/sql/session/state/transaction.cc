@@ -279,6 +279,9 @@ Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
     needs_present_ = true;
     co_return kv::Error{.kind = kv::ErrorKind::kRetry,
                         .message = "a transaction that has read stale data cannot write"};
+  } else if (requires_fresh_ && settings_->max_staleness_ms() > 0) {
+    // The retry would plan with the stale catalog again, and fail the same guard.
+    needs_present_ = true;
   }
   co_return committed;
 }

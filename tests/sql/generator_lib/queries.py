@@ -243,8 +243,8 @@ class Queries:
         grouped = Scope(exact * 2 + aggregates, volatility=scope.volatility, calls=scope.calls,
                         level=scope.level)
         group_by: Part = clause(" GROUP BY ", joined(keys)) if keys else " GROUP BY ()"
-        # If PostgreSQL 15 inlines a key's function to a constant, it does not set that key to NULL.
-        may_fold = any(re.search(r"\bf\d+\(", str(key)) for key in keys)
+        # If PostgreSQL folds a key to a constant, expressions over that key do not see its NULLs.
+        may_fold = any(re.search(r"\bf\d+\(|coalesce\((?!x\d)|WHEN (true|false)", str(key)) for key in keys)
         if keys and c.chance(0.25) and not may_fold:
             sets = c.pick([clause("ROLLUP (", joined(keys), ")"), clause("CUBE (", joined(keys), ")"),
                            clause("GROUPING SETS ((", joined(keys), "), (", keys[-1], "), ())")])

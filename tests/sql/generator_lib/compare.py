@@ -189,6 +189,15 @@ def checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]
                for key in keys)
 
 
+def checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> bool:
+    """Returns whether only PostgreSQL fails, on a child that a later key's action may change."""
+    failed = re.match(r'update or delete on table .* on table "(\w+)"', peer.message)
+    if steno.state or not failed:
+        return False
+    keys = [sql for sql in script if sql.startswith(f"ALTER TABLE {failed[1]} ADD FOREIGN KEY ")]
+    return any(re.search(" ON (DELETE|UPDATE) (CASCADE|SET)", key) for key in keys[1:])
+
+
 def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
     verdict = _judge(step, steno, peer)
     if verdict.fault and step.optional_functions and steno.state not in (LOST, INTERNAL):

@@ -156,6 +156,8 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             verdict = compare.Verdict(excuse="a built-in function answers as in PostgreSQL 15")
         if not idle and compare.checks_old_orphan(step, ours, theirs, self._script):
             verdict = compare.Verdict(excuse="PostgreSQL checks an unchanged key at a row's second update")
+        if compare.checks_before_action(ours, theirs, self._script):
+            verdict = compare.Verdict(excuse="foreign key actions run before all checks")
         if verdict.fault:
             return self._failure(verdict.fault, ours, theirs)
         if verdict.excuse:

@@ -60,8 +60,12 @@ class InsertBinder {
                                   &node_->returning, node_.get(), &out));
     target_.ResolveComputed(&node_->returning);
     out.has_returning = !statement_.returning.empty();
-    const bool reads =
-        statement_.on_conflict.has_value() || (out.has_returning && target_.IsRead(context_));
+    const std::optional<ast::OnConflict>& conflict = statement_.on_conflict;
+    // A bare DO NOTHING reveals no more than the 23505 of a plain INSERT.
+    const bool reads_key =
+        conflict.has_value() &&
+        (conflict->update || !conflict->arbiter.empty() || !conflict->constraint.empty());
+    const bool reads = reads_key || (out.has_returning && target_.IsRead(context_));
     std::vector<CheckConstraint> policies;
     RETURN_IF_ERROR(AddPolicyChecks(&context_, target_.user, 'a', reads, *table_, &policies));
     std::vector<CheckConstraint>& checks = node_->rules.checks;

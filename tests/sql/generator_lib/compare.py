@@ -176,7 +176,7 @@ def _excuse_call(sql: str, fault: str, steno: Answer, peer: Answer) -> str:
     return ""
 
 
-def checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]) -> bool:
+def _checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]) -> bool:
     """Returns whether only PostgreSQL fails, on a NOT VALID foreign key that an update does not assign."""
     failed = re.match(r'insert or update on table "(\w+)"', peer.message)
     sql = str(step.statement)
@@ -189,13 +189,26 @@ def checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]
                for key in keys)
 
 
-def checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> bool:
+def _checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> bool:
     """Returns whether only PostgreSQL fails, on a child that a later key's action may change."""
     failed = re.match(r'update or delete on table .* on table "(\w+)"', peer.message)
     if steno.state or not failed:
         return False
     keys = [sql for sql in script if sql.startswith(f"ALTER TABLE {failed[1]} ADD FOREIGN KEY ")]
     return any(re.search(" ON (DELETE|UPDATE) (CASCADE|SET)", key) for key in keys[1:])
+
+
+def excuse_by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_block: bool) -> str:
+    """Returns why only PostgreSQL fails, if the earlier statements explain it."""
+    if in_block and _checks_old_orphan(step, steno, peer, script):
+        return "PostgreSQL checks an unchanged key at a row's second update"
+    if _checks_before_action(steno, peer, script):
+        return "foreign key actions run before all checks"
+    if not steno.state and peer.message.startswith("value for domain") and any(
+            re.search(rf"\b{table}\b", str(step.statement))
+            for table in re.findall(r"TRIGGER \w+ BEFORE .*? ON (\w+) FOR EACH ROW", "\n".join(script))):
+        return "a column's domain is checked after the BEFORE triggers"
+    return ""
 
 
 def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:

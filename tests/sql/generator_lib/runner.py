@@ -154,10 +154,8 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
                 self._statistics.plans.counts[coverage.CACHED_PLAN] += 1
         if verdict.fault and step.optional_functions and self._answers_as_15(step, ours):
             verdict = compare.Verdict(excuse="a built-in function answers as in PostgreSQL 15")
-        if not idle and compare.checks_old_orphan(step, ours, theirs, self._script):
-            verdict = compare.Verdict(excuse="PostgreSQL checks an unchanged key at a row's second update")
-        if compare.checks_before_action(ours, theirs, self._script):
-            verdict = compare.Verdict(excuse="foreign key actions run before all checks")
+        if excuse := compare.excuse_by_script(step, ours, theirs, self._script, in_block=not idle):
+            verdict = compare.Verdict(excuse=excuse)
         if verdict.fault:
             return self._failure(verdict.fault, ours, theirs)
         if verdict.excuse:

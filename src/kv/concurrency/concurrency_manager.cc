@@ -228,7 +228,9 @@ bool ConcurrencyManager::IsAborted(const TxnId& txn) const {
 }
 
 bool ConcurrencyManager::IsLockedByOther(const TxnId& txn, KeyView key) const {
-  return state_->locks.IsHeldByOther(txn, key);
+  if (state_->locks.IsHeldByOther(txn, key)) return true;
+  // A check that is sent ahead of its commit recalls no gap, so any key there may be in use.
+  return !state_->gaps.empty() && state_->gaps.IsHeldByOther(txn, Span::Point(Key(key)));
 }
 
 void ConcurrencyManager::AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const {

@@ -63,6 +63,20 @@ TEST_P(RunOfInserts, MakesACommitOfAUsedKeyWait) {
   ExpectWaitForDuplicate(Insert(5, 2));
 }
 
+// A gateway that has not used the table checks the key apart from the commit.
+TEST_P(RunOfInserts, MakesACheckOfAUsedKeyWait) {
+  Sql(far_, "COMMIT");
+  Sql(far_, "ALTER TABLE l SPLIT AT VALUES (8)");
+  Begin(far_);
+  Sql(far_, Insert(9, 1) + Insert(9, 2));
+  EXPECT_EQ(TripsOf(far_, Insert(9, 3), kInserted), 0);
+  const Pending other = Start(3 - near_ - far_, Insert(9, 3));
+  Wait(30 * kTripNs);
+  EXPECT_EQ(*other, "");
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+  EXPECT_EQ(Await(other), "23505");
+}
+
 TEST_P(RunOfInserts, KeepsItsLocksBeyondTheLifeOfTheGap) {
   Wait(10 * kNsPerSecond);
   ExpectWaitForDuplicate(Insert(5, 2));
@@ -148,6 +162,16 @@ TEST_P(RunOfInserts, NoticesAnOutdatedPlan) {
   Begin(far_);
   Sql(far_, Insert(9, 0));
   EXPECT_EQ(Sql(far_, "EXECUTE p"), "2|INSERT 0 1");
+  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+}
+
+TEST_P(RunOfInserts, ReplansAnOutdatedStatementAfterASavepoint) {
+  Sql(far_, "PREPARE p AS DELETE FROM l WHERE id = 8 AND n = 8; EXECUTE p; COMMIT");
+  Sql(near_, "ALTER TABLE l ADD added int");
+  Begin(far_);
+  Sql(far_, "SAVEPOINT s;" + Insert(9, 1) + Insert(9, 2));
+  EXPECT_EQ(TripsOf(far_, Insert(9, 3), kInserted), 0);
+  EXPECT_EQ(Sql(far_, "EXECUTE p"), "DELETE 0");
   EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
 }
 

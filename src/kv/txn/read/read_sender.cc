@@ -247,7 +247,12 @@ Task<KvResult<bool>> ReadSender::ProveInView(ReadViewPtr view, kv::Refusal* refu
 Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied) {
   const auto* failed = std::get_if<kv::GuardFailed>(&refusal);
   if (failed == nullptr) return txn_.Fail(views_.ErrorOf(refusal));
-  const bool too_late = std::ranges::count(relied, failed->key, &kv::Guard::key) > 0;
+  const auto earlier = std::ranges::find(relied, failed->key, &kv::Guard::key);
+  // An older plan explains the failure. The earlier guard is then proven by the next request.
+  const auto is_older = [&earlier](const kv::Guard& guard) {
+    return guard.key == earlier->key && guard.version < earlier->version;
+  };
+  const bool too_late = earlier != relied.end() && std::ranges::none_of(guards_, is_older);
   if (too_late) return txn_.Fail(ReliedGuardFailed(failed->key));
   guards_.clear();
   // An index build may have written locked keys in bulk before it changed the schema.

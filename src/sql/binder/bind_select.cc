@@ -643,16 +643,15 @@ class SelectBinder {
         RETURN_IF_ERROR(SecureRows(&context_, 'w', scan));
       }
     }
+    PullUpLocks(context_.columns, &queries_.inherited_locks_, &from_.plan, &locks_);
     return {};
   }
 
   void AddLock() {
     if (locks_.empty()) return;
-    auto lock = std::make_unique<LogicalLock>();
-    lock->columns = plan_->columns;
-    lock->targets = std::move(locks_);
-    lock->inputs.push_back(std::move(plan_));
-    plan_ = std::move(lock);
+    const bool is_inherited = tail_ == nullptr || tail_->locking.empty();
+    if (is_inherited && sort_keys_.empty()) queries_.inherited_locks_.insert(locks_[0].key[0]);
+    plan_ = WithLocks(std::move(locks_), std::move(plan_));
   }
 
   // Leaves the select list alone.

@@ -158,7 +158,10 @@ SqlStatus CheckNames(const ast::LockingClause& clause, const std::vector<ast::Ta
     }
     const bool table = std::any_of(from.tables.begin(), from.tables.end(),
                                    [&](const TableInstance& t) { return t.alias == name.name; });
-    const char* kind = table ? nullptr : UnlockableKind(refs, name.name);
+    const bool view = std::ranges::any_of(from.scope.tables(), [&](const ScopeTable& t) {
+      return t.alias == name.name && !t.relation.empty() && t.oid == 0;
+    });
+    const char* kind = table || view ? nullptr : UnlockableKind(refs, name.name);
     if (kind == nullptr) continue;
     return errors::FeatureNotSupported(what + " cannot be applied to " + kind).At(name.position);
   }
@@ -180,6 +183,32 @@ bool LocksNullable(const ast::LockingClause& clause, const std::vector<ast::Tabl
           return found != nullptr && found->kind == ast::TableRefKind::kSubquery;
         });
       });
+}
+
+// Whether each row of the node comes from one row of that input, whichever others the input has.
+bool LetsLocksPass(const LogicalNode& node, size_t input) {
+  if (node.kind == LogicalKind::kJoin) {
+    const JoinType type = As<LogicalJoin>(node).type;
+    return type == JoinType::kInner || type == (input == 0 ? JoinType::kLeft : JoinType::kRight);
+  }
+  if (node.kind == LogicalKind::kApply) {
+    return input == 0 || As<LogicalApply>(node).mode == ApplyNode::Mode::kInner;
+  }
+  return node.kind == LogicalKind::kFilter || node.kind == LogicalKind::kProject;
+}
+
+// Adds a column of that input to the node's output. REQUIRES: LetsLocksPass.
+void PassKeyOn(ColumnId id, size_t input, const ColumnTable& columns, LogicalNode* node) {
+  if (std::ranges::count(node->columns, id) > 0) return;
+  if (node->kind == LogicalKind::kProject) {
+    node->columns.push_back(id);
+    As<LogicalProject>(*node).exprs.push_back(columns.Ref(id));
+    return;
+  }
+  const std::vector<ColumnId>& below = node->inputs[input]->columns;
+  auto place = std::ranges::find(below, id) - below.begin();
+  if (input == 1) place += std::ssize(node->inputs[0]->columns);
+  node->columns.insert(node->columns.begin() + place, id);
 }
 
 }  // namespace
@@ -253,6 +282,34 @@ SqlResult<std::vector<LogicalLock::Target>> BindLocking(
     targets.push_back(std::move(target));
   }
   return targets;
+}
+
+LogicalPtr WithLocks(std::vector<LogicalLock::Target> targets, LogicalPtr input) {
+  auto lock = std::make_unique<LogicalLock>();
+  lock->columns = input->columns;
+  lock->targets = std::move(targets);
+  lock->inputs.push_back(std::move(input));
+  return lock;
+}
+
+void PullUpLocks(const ColumnTable& columns, std::set<ColumnId>* inherited, LogicalPtr* plan,
+                 std::vector<LogicalLock::Target>* targets) {
+  LogicalNode& node = **plan;
+  if (node.kind == LogicalKind::kLock) {
+    const std::vector<LogicalLock::Target>& own = As<LogicalLock>(node).targets;
+    if (inherited->erase(own[0].key[0]) == 0) return;
+    targets->insert(targets->end(), own.begin(), own.end());
+    *plan = std::exchange(node.inputs[0], nullptr);
+    return;
+  }
+  for (size_t input = 0; input < node.inputs.size(); ++input) {
+    if (!LetsLocksPass(node, input)) continue;
+    const size_t first = targets->size();
+    PullUpLocks(columns, inherited, &node.inputs[input], targets);
+    for (size_t i = first; i < targets->size(); ++i) {
+      for (const ColumnId id : (*targets)[i].key) PassKeyOn(id, input, columns, &node);
+    }
+  }
 }
 
 }  // namespace steno::sql

@@ -6,6 +6,7 @@
 // clauses lock is locked once.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,5 +32,13 @@ std::string NameOf(ast::LockingClause::Strength strength);
 SqlResult<std::vector<LogicalLock::Target>> BindLocking(
     const std::vector<ast::LockingClause>& clauses, const std::vector<ast::TableRefPtr>& refs,
     const BoundFrom& from);
+
+LogicalPtr WithLocks(std::vector<LogicalLock::Target> targets, LogicalPtr input);
+
+// Moves the locks of simple views and subqueries out of a FROM list's plan into `targets`, so that
+// they apply only to the rows that the outer query returns. The plan then also gives their keys.
+// `inherited` lists the locks that may move, each by its first key column, and loses those that do.
+void PullUpLocks(const ColumnTable& columns, std::set<ColumnId>* inherited, LogicalPtr* plan,
+                 std::vector<LogicalLock::Target>* targets);
 
 }  // namespace steno::sql

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -152,6 +153,7 @@ class QueryBinder {
   BindContext& context_;
   // What applies to members of the FROM that is being bound.
   std::vector<ast::LockingClause> from_locking_;
+  std::set<ColumnId> inherited_locks_;  // see PullUpLocks
   std::vector<Cte> ctes_;
   // Columns with lower ids belong to the queries around the one that is being bound.
   ColumnId first_column_ = 0;

@@ -85,7 +85,7 @@ project t.a
 
 # Only the rows that are asked for are locked.
 opt expect=PushDownPredicates
-SELECT * FROM (SELECT a, b FROM t) AS s WHERE a = 1 FOR UPDATE
+SELECT * FROM (SELECT a, b FROM t FOR UPDATE) AS s WHERE a = 1
 ----
 project a, b
   project a, b

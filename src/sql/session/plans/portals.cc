@@ -36,6 +36,28 @@ bool LacksView(const Portal& portal) {
   return portal.view == nullptr && IsUnopenedQuery(portal);
 }
 
+// Whether a row that is locked at or below the node may wait in the buffer of an operator.
+// `is_buffered`: one above it may read ahead.
+bool BuffersLockedRows(const PhysicalNode& node, bool is_buffered) {
+  const bool locks = node.kind == PhysicalKind::kLockRows || node.kind == PhysicalKind::kCteScan ||
+                     (node.kind == PhysicalKind::kScan &&
+                      As<ScanNode>(node).lock.strength != kv::LockStrength::kNone);
+  if (locks && is_buffered) return true;
+  const bool streams = node.kind == PhysicalKind::kProject || node.kind == PhysicalKind::kLimit;
+  return std::ranges::any_of(node.inputs, [&](const PhysicalPtr& input) {
+    return BuffersLockedRows(*input, is_buffered || !streams);
+  });
+}
+
+bool MayHaveLockedAhead(const Portal& portal) {
+  if (portal.ended || portal.execution == nullptr || !portal.execution->can_run_ahead())
+    return false;
+  const PlannedStatement& plan = portal.execution->plan();
+  // The input of a volatile function is read to its end first.
+  return !plan.read_only &&
+         BuffersLockedRows(*plan.root, plan.calls_routines || !plan.ctes.empty());
+}
+
 }  // namespace
 
 Batch Portal::WithoutKeys(Batch batch) const {
@@ -88,12 +110,17 @@ WorkAhead::WorkAhead(SessionState* state, Portal* portal)
 
 WorkAhead::~WorkAhead() {
   Transaction& txn = state_.txn();
-  if (!reads_ || !portal_.has_rows_ahead()) return;
-  const bool has_written = txn.BeginKvIfNeeded()->written_bytes() != written_bytes_;
-  if (has_written) portal_.execution->NoteWritesAhead(txn.savepoints().depth());
-  // A retry of the calling statement would undo the work as well.
-  if (state_.routines().is_running() && (has_written || state_.locks().Mark() != session_locks_)) {
-    txn.effects().NoteSessionChange(/*lasts=*/false);
+  if (!reads_) return;
+  if (portal_.has_rows_ahead()) {
+    const bool has_written = txn.BeginKvIfNeeded()->written_bytes() != written_bytes_;
+    if (has_written) portal_.execution->NoteWritesAhead(txn.savepoints().depth());
+    // A retry of the calling statement would undo the work as well.
+    if (state_.routines().is_running() &&
+        (has_written || state_.locks().Mark() != session_locks_)) {
+      txn.effects().NoteSessionChange(/*lasts=*/false);
+    }
+  } else if (!MayHaveLockedAhead(portal_)) {
+    return;
   }
   if (txn.savepoints().depth() <= portal_.context.savepoints) return;
   const bool may_lock_rows =

@@ -317,6 +317,24 @@ Task<SqlStatus> RoutineRunner::FinishCursorsBefore(CompiledRoutine* definer) {
   co_return finished.has_value() ? handed_over : finished;
 }
 
+namespace {
+
+// Even a STABLE function may begin a view, as for pg_current_snapshot(). Its caller has to lock
+// rows in the view in which it has read them, or it would overwrite the changes in between.
+class CallersView {
+ public:
+  CallersView(Transaction* txn, bool is_volatile)
+      : txn_(*txn), view_(is_volatile || txn->snapshots().keeps_view ? nullptr : txn->view()) {}
+  ~CallersView() { txn_.EndInner(std::move(view_)); }
+  CallersView(const CallersView&) = delete;
+
+ private:
+  Transaction& txn_;
+  kv::ViewPtr view_;  // null: its statements restore it, or an outer STABLE function does
+};
+
+}  // namespace
+
 Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
   if (depth_ >= kDepthMax) co_return TooDeep();
@@ -335,6 +353,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (is_volatile) sees_all_writes.emplace(&state_.txn());
   // The caller's plan does not tell whether this function calls a volatile one.
   const StatementSnapshot snapshot(&state_.txn(), !is_volatile);
+  const CallersView callers_view(&state_.txn(), is_volatile);
   const KeepView view(&state_.txn(), !is_volatile);
   if (routine.security_definer && is_volatile && portals_.HasCallsLeft(routine.owner))
     CO_RETURN_IF_ERROR(co_await FinishCursorsBefore(compiled.get()));

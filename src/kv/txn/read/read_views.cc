@@ -168,19 +168,18 @@ Task<KvResult<bool>> ReadViews::CatchUp(Span kept) {
     const auto is_same = [&kept](const Kept& other) { return other.rows.start == kept.start; };
     if (std::ranges::none_of(kept_, is_same)) kept_.push_back({kept, checks_->time.read_ts()});
   }
-  // Under READ COMMITTED the next statement has a view of its own; a schema change goes on in its.
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
-  if (!view_->has_begun || (read_committed && !view_->defines)) co_return true;
+  if (!view_->has_begun) co_return true;
   if (view_->prefers_fixed && !read_committed) {
     if (const std::optional<Timestamp> highest = co_await context_->clocks->Highest()) {
       co_await FixIfUnchanged(view_, *highest);
       co_return true;
     }
   }
-  if (!txn_.is_weak() || read_committed) co_return co_await MoveToNow(view_);
+  if (!txn_.is_weak() || (read_committed && view_->defines)) co_return co_await MoveToNow(view_);
   const Timestamp now = context_->clock->Now();
   if (now <= view_->time.read_ts()) co_return true;
-  // What REPEATABLE READ has seen stays, if it is not the same by now.
+  // The view stays at its time if what it has read has changed.
   if (view_->has_reads()) {
     const KvResult<bool> same = co_await Refresh(view_->ToRefresh(), now, &view_->time);
     if (!same.has_value()) co_return true;

@@ -428,6 +428,8 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
     call->portal->TakeContextOf(state_);
     ahead.emplace(&state_, call->portal);
   }
+  // A statement that locks rows needs its view back from the functions that it calls.
+  const KeepView view(&txn_, txn_.snapshots().keeps_view && plan->read_only);
   StatementSnapshot snapshot(&txn_, TakesSnapshot(*plan));
   const SqlStatus fit = CheckParametersFit(*statement, *plan, parameters, state_.types());
   auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());

@@ -142,10 +142,13 @@ Task<SqlStatus> ServerInspector::FindSettledTransactions() {
   view_.settled_before = settled;
   // Some may have committed since the snapshot began.
   const kv::Timestamp asked = services_.db->Now();
-  txn_.BeginStatement();
+  // The caller of a STABLE function goes on in the current view, so that one has to move if it can.
+  const bool shares_view = txn_.looks_again() && txn_.snapshots().keeps_view;
+  if (!shares_view) txn_.BeginStatement();
   SessionTxn* const kv = txn_.BeginKvIfNeeded();
   const auto moved = co_await kv->CatchUp({});
   if (!moved.has_value()) co_return FromKvError(moved.error());
+  if (shares_view && kv->read_timestamp() < asked) txn_.BeginStatement();
   if (!txn_.looks_again() && kv->has_read() && kv->read_timestamp() < asked) {
     co_return errors::SerializationFailure("rows have changed since the transaction's snapshot");
   }

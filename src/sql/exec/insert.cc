@@ -14,10 +14,27 @@
 #include "sql/exec/write/key_locks.h"
 #include "sql/exec/write/key_set.h"
 #include "sql/exec/write/row_triggers.h"
+#include "sql/expr/host_calls.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
+
+bool IsSingleValuesRow(const PhysicalNode& node) {
+  if (node.kind == PhysicalKind::kProject) return IsSingleValuesRow(*node.inputs[0]);
+  return node.kind == PhysicalKind::kValues && As<ValuesNode>(node).rows.size() == 1;
+}
+
+// Whether values of the rows may come from sequences.
+bool MayDrawNumbers(const PhysicalNode& node) {
+  const auto draws = [](const ExprList& exprs) { return CallsHost(exprs); };
+  if (node.kind == PhysicalKind::kCteScan) return true;
+  if (node.kind == PhysicalKind::kValues)
+    return std::ranges::any_of(As<ValuesNode>(node).rows, draws);
+  if (node.kind == PhysicalKind::kProject && draws(As<ProjectNode>(node).exprs)) return true;
+  return std::ranges::any_of(node.inputs,
+                             [](const PhysicalPtr& input) { return MayDrawNumbers(*input); });
+}
 
 class InsertCursor : public Cursor {
  public:
@@ -51,6 +68,7 @@ class InsertCursor : public Cursor {
         begun = co_await update_triggers_.Begin();
         CO_RETURN_IF_ERROR(begun);
       }
+      if (!IsSingleValuesRow(*node_.inputs[0])) CO_RETURN_IF_ERROR(co_await LimitBatches());
     }
     while (returning_.empty() && !done_) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
@@ -70,6 +88,28 @@ class InsertCursor : public Cursor {
   int64_t affected_rows() const override { return writer_.inserted() + updated_ + through_view_; }
 
  private:
+  // A batch draws all its numbers, then fires all BEFORE INSERT triggers, and then updates rows.
+  // That saves round trips, so rows go one by one only if a trigger or DO UPDATE could notice.
+  Task<SqlStatus> LimitBatches() {
+    CO_ASSIGN_OR_RETURN(const SessionUse of_insert, co_await triggers_.FindSessionUse());
+    SessionUse of_update = SessionUse::kNone;
+    if (node_.on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
+      CO_ASSIGN_OR_RETURN(of_update, co_await update_triggers_.FindSessionUse());
+      ExprList exprs;
+      for (const Assignment& a : node_.on_conflict.assignments) exprs.push_back(a.value);
+      if (node_.on_conflict.where != nullptr) exprs.push_back(node_.on_conflict.where);
+      const auto calls = [](const ExprPtr& e) { return CallsHost(*e) || CallsVolatileRoutine(*e); };
+      if (std::ranges::any_of(exprs, calls)) of_update = SessionUse::kSequences;
+    }
+    const bool shares_sequences = std::max(of_insert, of_update) == SessionUse::kSequences &&
+                                  MayDrawNumbers(*node_.inputs[0]);
+    if (shares_sequences) input_->Want(1);
+    upserts_each_row_ =
+        of_update != SessionUse::kNone &&
+        (of_insert != SessionUse::kNone || (shares_sequences && update_triggers_.fires_before()));
+    co_return SqlStatus();
+  }
+
   // The next rows to insert; none: the end.
   Task<SqlResult<std::vector<Row>>> NextRows() {
     Batch batch;
@@ -81,7 +121,7 @@ class InsertCursor : public Cursor {
   }
 
   Task<SqlStatus> FireAndStore(std::vector<Row> rows) {
-    if (!triggers_.fires_before()) co_return co_await Store(std::move(rows));
+    if (!triggers_.fires_before() && !upserts_each_row_) co_return co_await Store(std::move(rows));
     std::vector<Row> accepted;
     const OpenWriters::Buffer buffer(context_->writers,
                                      [&] { return StoreForFunction(std::exchange(accepted, {})); });
@@ -93,6 +133,7 @@ class InsertCursor : public Cursor {
       }
       CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(nullptr, &row));
       if (wanted) accepted.push_back(std::move(row));
+      if (upserts_each_row_) CO_RETURN_IF_ERROR(co_await context_->writers->Flush());
     }
     co_return co_await Store(std::exchange(accepted, {}));
   }
@@ -424,7 +465,8 @@ class InsertCursor : public Cursor {
   RowBuffer kept_;
   bool settled_ = false;  // kept_ meets nobody, and upserted_ has the updates
   RowPairs upserted_;
-  bool writes_ = false;  // what was kept, and has been returned
+  bool writes_ = false;            // what was kept, and has been returned
+  bool upserts_each_row_ = false;  // before the next one is computed or fires a trigger
   bool begun_ = false;
   bool done_ = false;
   int64_t updated_ = 0;

@@ -5,12 +5,14 @@
 #include "kv/api/keys.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
+#include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/ddl_event.h"
 #include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"
+#include "sql/routines/table_use.h"
 #include "sql/session/state/context_scope.h"
 #include "sql/settings/acting_role.h"
 #include "sql/settings/settings_table.h"
@@ -235,6 +237,14 @@ Task<SqlStatus> RoutineRunner::FireEvent(const EventTrigger* trigger, const DdlE
   SqlStatus run = co_await Invoke(compiled, &frame, nullptr, &out);
   ddl_event_ = outer;
   co_return run;
+}
+
+Task<SqlResult<SessionUse>> RoutineRunner::FindSessionUse(const TriggerDescriptor* trigger) {
+  if (BuiltinTrigger(trigger->function) != nullptr) co_return SessionUseOf(trigger->condition);
+  CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded,
+                      co_await Load(trigger->function, trigger->function_oid));
+  const Routine& routine = *AsRoutine(*loaded.relation)->Find(trigger->function_oid);
+  co_return std::max(SessionUseOf(routine), SessionUseOf(trigger->condition));
 }
 
 Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* old_row,

@@ -89,6 +89,7 @@ class RoutineRunner final : public SessionRoutines {
     const auto found = transition_rows_.find(number);
     return found == transition_rows_.end() ? nullptr : &found->second;
   }
+  Task<SqlResult<SessionUse>> FindSessionUse(const TriggerDescriptor* trigger) override;
   Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
   Task<SqlResult<std::string>> TestConditions(ChangedRows change, const Row* old_row,
                                               const Row* new_row) override;

@@ -4,6 +4,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/expr/function.h"
+#include "sql/parser/keywords.h"
 #include "sql/parser/tokens.h"
 
 namespace steno::sql {
@@ -28,6 +30,53 @@ bool MayUseTables(const Routine& routine) {
     if (reads || catches || sets || std::ranges::count(kVerbs, token.text) > 0) return true;
   }
   return false;
+}
+
+// `name` stands before a parenthesis.
+static SessionUse SessionUseOfCall(const Token& name) {
+  const auto functions = FindFunctions(name.text);
+  if (functions.empty()) {
+    constexpr std::string_view kSyntax[] = {"assert", "elseif",  "elsif", "if",
+                                            "return", "varying", "while"};
+    const Keyword* const keyword = FindKeyword(name.text);
+    const bool is_syntax =
+        std::ranges::count(kSyntax, name.text) > 0 ||
+        (keyword != nullptr && keyword->category != KeywordCategory::kUnreserved);
+    return is_syntax && name.kind == Token::Kind::kWord ? SessionUse::kNone
+                                                        : SessionUse::kSequences;
+  }
+  if (std::ranges::any_of(functions, &FunctionDef::calls_host)) return SessionUse::kSequences;
+  const bool varies =
+      name.text == "current_setting" ||
+      std::ranges::count(functions, Volatility::kVolatile, &FunctionDef::volatility) > 0;
+  return varies ? SessionUse::kSettings : SessionUse::kNone;
+}
+
+static SessionUse SessionUseOfText(std::string_view text) {
+  const SqlResult<std::vector<Token>> tokens = Tokenize(text);
+  if (!tokens.has_value()) return SessionUse::kSequences;
+  SessionUse use = SessionUse::kNone;
+  for (size_t i = 0; i + 1 < tokens->size(); ++i) {
+    const Token& token = (*tokens)[i];
+    const Token& next = (*tokens)[i + 1];
+    if (token.Is("raise") && (next.Is("info") || next.Is("notice") || next.Is("warning"))) {
+      use = std::max(use, SessionUse::kSettings);
+    }
+    if (!token.is_name() || !next.IsSymbol("(")) continue;
+    const bool is_in_user_schema =
+        i >= 2 && (*tokens)[i - 1].IsSymbol(".") && (*tokens)[i - 2].text != "pg_catalog";
+    use = std::max(use, is_in_user_schema ? SessionUse::kSequences : SessionUseOfCall(token));
+  }
+  return use;
+}
+
+SessionUse SessionUseOf(const Routine& routine) {
+  return MayUseTables(routine) ? SessionUse::kSequences : SessionUseOfText(routine.source);
+}
+
+SessionUse SessionUseOf(const StoredSql& condition) {
+  if (condition.empty()) return SessionUse::kNone;
+  return SessionUseOfText(condition.Printed([](const Reference&) { return " x "; }));
 }
 
 bool ChangesRowsItself(const Routine& routine) {

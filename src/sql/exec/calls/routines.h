@@ -52,6 +52,13 @@ inline bool FiresOn(const TriggerDescriptor& trigger, char event, bool replica) 
   return enabled && IsForEvent(trigger, event);
 }
 
+// What a trigger may share with the work for other rows, which makes their order matter.
+enum class SessionUse : uint8_t {
+  kNone,
+  kSettings,   // or notices, or the state of another volatile function
+  kSequences,  // and the above
+};
+
 class RoutineHost {
  public:
   virtual ~RoutineHost() = default;
@@ -75,6 +82,7 @@ class RoutineHost {
                                         const RowBuffer* new_rows) = 0;
   // `number`: the argument of TransitionRowsFunction. Returns null once the trigger has returned.
   virtual const TransitionRows* FindTransitionRows(int64_t number) const = 0;
+  virtual Task<SqlResult<SessionUse>> FindSessionUse(const TriggerDescriptor* trigger) = 0;
   // BEFORE and INSTEAD OF. May change the new row; false: the row is to be left alone.
   virtual Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row,
                                            Row* new_row) = 0;

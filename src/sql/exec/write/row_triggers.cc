@@ -204,6 +204,28 @@ Task<SqlStatus> RowTriggers::Begin() {
   co_return co_await context_.routines->FireStatement(Change(), 'b', nullptr, nullptr);
 }
 
+Task<SqlResult<SessionUse>> RowTriggers::FindSessionUse() const {
+  SessionUse most = SessionUse::kNone;
+  if (!fires_before()) co_return most;
+  std::vector<const TableDescriptor*> tables(1, table_.get());
+  if (table_->tree != nullptr) {
+    for (const PartitionTree::Leaf& leaf : table_->tree->leaves())
+      tables.push_back(leaf.table.get());
+  }
+  std::set<DescriptorId> functions;  // partitions mostly share them
+  for (const TableDescriptor* const table : tables) {
+    for (const TriggerDescriptor& trigger : table->triggers) {
+      if (!trigger.each_row || trigger.timing == 'a') continue;
+      if (!FiresOn(trigger, event_, context_.replica)) continue;
+      if (!functions.insert(trigger.function_oid).second && trigger.condition.empty()) continue;
+      CO_ASSIGN_OR_RETURN(const SessionUse use,
+                          co_await context_.routines->FindSessionUse(&trigger));
+      most = std::max(most, use);
+    }
+  }
+  co_return most;
+}
+
 Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row, PendingRows* pending) {
   if (!fires_before()) co_return true;
   CO_RETURN_IF_ERROR(CheckCancel(context_));

@@ -60,6 +60,8 @@ class RowTriggers {
   Task<SqlStatus> Begin();
   // Returns whether there are BEFORE ROW or INSTEAD OF triggers.
   bool fires_before() const { return fires_before_; }
+  // Returns the most that any of these may use.
+  Task<SqlResult<SessionUse>> FindSessionUse() const;
   // Returns whether the row may be written. Either row may be null. If an update moves the row to a
   // partition whose trigger skips it, the old row is passed to `pending` for deletion.
   Task<SqlResult<bool>> Before(const Row* old_row, Row* new_row, PendingRows* pending = nullptr);

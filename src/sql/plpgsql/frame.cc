@@ -29,7 +29,7 @@ int RowShape::Find(const std::string& name) const {
 Value Slot::Whole() const {
   if (!is_row) return {type, value};
   Value whole{Type{TypeId::kRecord}, Datum::Null(), shape, type, row_of};
-  if (values.empty()) return whole;
+  if (is_null()) return whole;
   RecordValue record;
   record.types = shape->types;
   record.values.assign(values.begin(), values.end());
@@ -71,7 +71,7 @@ bool MayHaveUserCast(TypeId from, TypeId to) {
 SqlStatus AssignRow(Slot* slot, const ShapePtr& shape, Row values, const FormatSettings& settings) {
   if (!slot->declared) {
     slot->shape = shape;
-    slot->values = std::move(values);
+    slot->SetFields(std::move(values));
     return {};
   }
   const size_t width = slot->shape->types.size();
@@ -80,7 +80,7 @@ SqlStatus AssignRow(Slot* slot, const ShapePtr& shape, Row values, const FormatS
     ASSIGN_OR_RETURN(converted[i], Convert({shape->types[i], std::move(values[i])},
                                            slot->shape->types[i], settings));
   }
-  slot->values = std::move(converted);
+  slot->SetFields(std::move(converted));
   return {};
 }
 
@@ -100,7 +100,7 @@ SqlStatus Assign(Slot* slot, Value value, const FormatSettings& settings) {
     return {};
   }
   if (value.value.is_null()) {
-    slot->values.clear();
+    slot->SetNull();
     return {};
   }
   if (slot->declared && IsStringType(value.type.id)) {

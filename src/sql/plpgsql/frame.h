@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sql/plpgsql/ast.h"
@@ -45,11 +46,22 @@ struct Slot {
   uint32_t domain = 0;  // what the value is checked by
   uint32_t row_of = 0;  // the relation whose row it is declared as
   bool is_row = false;
-  bool declared = false;  // the row's fields are fixed
-  ShapePtr shape;         // null: it has none yet
-  Row values;             // empty: the row is NULL
+  bool declared = false;      // the row's fields are fixed
+  bool is_empty_row = false;  // it has no fields, and is not NULL
+  ShapePtr shape;             // null: it has none yet
+  Row values;                 // empty: the row is NULL, unless is_empty_row
 
-  bool is_null() const { return is_row ? values.empty() : value.is_null(); }
+  bool is_null() const { return is_row ? values.empty() && !is_empty_row : value.is_null(); }
+  void SetNull() {
+    value = Datum::Null();
+    values.clear();
+    is_empty_row = false;
+  }
+  // REQUIRES: `shape` is that of the fields.
+  void SetFields(Row fields) {
+    is_empty_row = shape != nullptr && shape->types.empty();
+    values = std::move(fields);
+  }
   // As one value: rows as records.
   Value Whole() const;
   // Texts compare by these rules, if their type says nothing else.

@@ -512,7 +512,7 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
       Slot whole;
       whole.is_row = true;
       whole.shape = rows.shape;
-      whole.values = std::move(row);
+      whole.SetFields(std::move(row));
       row = Row{whole.Whole().value};
     }
     CO_RETURN_IF_ERROR(rows_.Add(std::move(row)));

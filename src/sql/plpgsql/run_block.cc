@@ -71,8 +71,7 @@ Task<SqlStatus> Interpreter::Declare(const Statement* s) {
     }
     if (copies) {
       Slot same = SlotOf(variable->like);
-      same.value = Datum::Null();
-      same.values.clear();
+      same.SetNull();
       SlotOf(number) = std::move(same);
     } else {
       CO_ASSIGN_OR_RETURN(SlotOf(number), co_await host_.Declare(variable));
@@ -276,7 +275,7 @@ Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row val
     }
     CO_ASSIGN_OR_RETURN(fields[i], Convert(value, type, host_.settings()));
   }
-  slot.values = std::move(fields);
+  slot.SetFields(std::move(fields));
   co_return SqlStatus();
 }
 

@@ -160,17 +160,14 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   frame.function = &compiled->function;
   frame.slots = compiled->parameters;
   for (const auto& [place, row] : {std::pair(kNew, new_row), std::pair(kOld, old_row)}) {
-    // Without columns, only the shape tells a row from a missing one.
-    if (row == nullptr && shape.ordinals.empty()) {
-      frame.slots[place].shape = nullptr;
-      frame.slots[place].declared = false;
-    }
     if (row == nullptr) continue;
+    Row fields;
     for (const size_t ordinal : shape.ordinals) {
       // PostgreSQL computes a virtual column only when a query reads it.
       const bool is_virtual = change.table->columns[ordinal].is_virtual;
-      frame.slots[place].values.push_back(is_virtual ? Datum::Null() : (*row)[ordinal]);
+      fields.push_back(is_virtual ? Datum::Null() : (*row)[ordinal]);
     }
+    frame.slots[place].SetFields(std::move(fields));
   }
   const auto set = [&](size_t place, std::string_view text) {
     frame.slots[place].value = Datum::String(text);
@@ -254,8 +251,6 @@ Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* o
     if (!IsFired(trigger, change, timing, /*each_row=*/true, state_.settings())) continue;
     CO_ASSIGN_OR_RETURN(const Value value,
                         co_await Fire(change, &trigger, old_row, new_row, nullptr));
-    // The row of a table without columns looks like NULL.
-    if (value.shape != nullptr && value.shape->types.empty()) continue;
     if (value.value.is_null()) co_return false;
     if (!IsRowType(value.type.id)) {
       co_return errors::DatatypeMismatch("cannot return non-composite value from a trigger");

@@ -64,7 +64,7 @@ std::vector<Datum> FunctionVariables::Values() const {
     }
     const Slot& slot = SlotOf(parameter.variable);
     if (parameter.field == kRowIsNull) {
-      values.push_back(Datum::Bool(slot.values.empty()));
+      values.push_back(Datum::Bool(slot.is_null()));
     } else if (parameter.field < 0) {
       values.push_back(slot.value);
     } else {

@@ -546,7 +546,9 @@ Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
     if (owner != settings.user().id || owner != settings.login_id()) limits_.owner = owner;
     co_return co_await work();
   }
-  const bool is_maintenance = purpose != Purpose::kCascade;
+  const absl::Cleanup restore_depth = [this, outer = trigger_depth_] { trigger_depth_ = outer; };
+  if (purpose == Purpose::kCascade) ++trigger_depth_;
+  const bool is_maintenance = purpose != Purpose::kCascade && purpose != Purpose::kAfterCascade;
   // After SET ROLE to the owner, the owner's code could still return to the role that logged in.
   if (owner == settings.user().id && (!is_maintenance || owner == settings.login_id())) {
     co_return co_await work();

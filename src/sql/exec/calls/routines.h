@@ -73,7 +73,9 @@ class RoutineHost {
   // build, the functions cannot leave anything behind in another role's session. kRemoval computes
   // the index entries of deleted rows, so that neither role gains the other's privileges. A
   // function that would need them fails with 2F003.
-  enum class Purpose { kCascade, kMaintenance, kRemoval };
+  // PostgreSQL runs a cascade in a trigger, but fires its AFTER triggers outside of that one. So
+  // kCascade counts for pg_trigger_depth(), and kAfterCascade does not.
+  enum class Purpose { kCascade, kMaintenance, kRemoval, kAfterCascade };
   virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                                 std::function<Task<SqlStatus>()> work) = 0;
 

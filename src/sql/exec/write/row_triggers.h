@@ -75,6 +75,8 @@ class RowTriggers {
   // Evaluates the conditions for the rows that were noted since the last call, also by those who
   // share `due`. REQUIRES: the rows are written, or in a buffer of open_writers.h.
   Task<SqlStatus> Test();
+  // The same for AFTER STATEMENT triggers. Finish does it, unless it was done just before.
+  Task<SqlStatus> TestStatements();
   Task<SqlStatus> Finish();
 
  private:
@@ -94,7 +96,6 @@ class RowTriggers {
   static Conditions ConditionsOf(const TableDescriptor& table, char event);
   static DueRow Unpack(Row packed, const std::vector<RowTriggers*>& sources);
   Task<SqlStatus> TestRows();
-  Task<SqlStatus> TestStatements();
   ChangedRows Change() const { return {table_, event_, &assigned_}; }
   bool Has(char timing, bool each_row) const;
   bool HasTransitionTables() const;

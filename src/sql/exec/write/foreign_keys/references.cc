@@ -645,9 +645,12 @@ Task<SqlStatus> ReferenceKeeper::Finish() {
   if (!left_.empty()) CO_RETURN_IF_ERROR(co_await Cascade());
   if (!checks_.empty()) CO_RETURN_IF_ERROR(co_await RunChecks());
   for (const std::shared_ptr<RowTriggers>& triggers : std::exchange(triggers_, {})) {
+    if (triggers->idle()) continue;
+    std::function<Task<SqlStatus>()> test = [&] { return triggers->TestStatements(); };
+    CO_RETURN_IF_ERROR(co_await RunAsOwnerOf(&triggers->table(), std::move(test)));
     std::function<Task<SqlStatus>()> fire = [&] { return triggers->Finish(); };
-    SqlStatus fired = co_await RunAsOwnerOf(&triggers->table(), std::move(fire));
-    CO_RETURN_IF_ERROR(fired);
+    CO_RETURN_IF_ERROR(co_await context_.routines->RunAs(
+        triggers->table().owner, RoutineHost::Purpose::kAfterCascade, std::move(fire)));
   }
   co_return SqlStatus();
 }

@@ -26,6 +26,9 @@ class Context:
         self.failed = False  # the open transaction has failed
         self.history: list[Step] = []  # queries and changes that may run again later
         self.column_types: dict[str, str] = {}  # columns of one name mostly have one type, so they join
+        # PostgreSQL loses a security barrier's condition in a change that reaches an INSTEAD OF trigger
+        # below it. So a script has only one of these.
+        self.has_barrier_over_view = self.has_instead_trigger = False
         self._included = included
         self._counters: collections.Counter[str] = collections.Counter()
 

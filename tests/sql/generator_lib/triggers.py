@@ -38,7 +38,9 @@ def _before_row(c: Context, table: Relation, scope: Scope) -> Node:
 def create_trigger(c: Context) -> Iterator[Step]:
     views = [view for view in c.schema.views if view.kind == "v" and (
         c.allows("instead-of-domain") or all(column.declared != "bounded" for column in view.columns))]
-    table = c.pick(views if views and c.chance(0.15) else c.schema.short_tables)
+    on_view = bool(views) and c.chance(0.15) and not c.has_barrier_over_view
+    c.has_instead_trigger |= on_view
+    table = c.pick(views if on_view else c.schema.short_tables)
     events = c.some(["INSERT", "UPDATE", "DELETE"], 1, 3)
     scope, name, kind = _scope(table, events), c.name("trigger"), "TRIGGER"
     when = c.maybe(0.3 * bool(scope.columns), " WHEN (", Expressions(c).make("bool", scope, 1), ")")

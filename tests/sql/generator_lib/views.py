@@ -21,8 +21,12 @@ def _updatable(c: Context) -> Node:
     outputs = clause("*") if c.chance(0.5) else joined(
         [columns[0], *c.some(columns[1:], 1, 5)]
         + [clause("coalesce(", queries.expressions.over_columns(scope), ") AS k")] * c.chance(0.4))
-    return clause(c.maybe(0.3, f" WITH ({c.pick(['security_barrier', 'security_invoker'])})"), " AS SELECT ",
-                  outputs, f" FROM {base.name}", queries.where(scope, 1, 0.8),
+    option = c.pick(["security_barrier", "security_invoker"])
+    if base.kind == "v" and c.has_instead_trigger:
+        option = "security_invoker"
+    options = c.maybe(0.3, f" WITH ({option})")
+    c.has_barrier_over_view |= base.kind == "v" and "barrier" in str(options)
+    return clause(options, " AS SELECT ", outputs, f" FROM {base.name}", queries.where(scope, 1, 0.8),
                   c.maybe(0.4, f" WITH {c.pick(['LOCAL', 'CASCADED'])} CHECK OPTION"))
 
 

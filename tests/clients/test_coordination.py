@@ -43,6 +43,26 @@ class KeysTest(Psycopg3Test):
         self.assertEqual([("/a", "new", 2), ("/b", "two", 1)], self.keys())
         self.assertEqual(revision + 1, self.one("SELECT steno.revision()"))
 
+    def test_returning_shows_no_outdated_revision(self) -> None:
+        self.conn.execute("INSERT INTO steno.kv (key, value) VALUES ('/a', '')")
+        first = self.one("SELECT create_revision FROM steno.kv WHERE key = '/a'")
+        merge = "MERGE INTO steno.kv USING (SELECT) s ON key = "
+        kept, unknown = (first, None, None), (None, None, None)
+        for change, expected in (
+                ("UPDATE steno.kv SET key = key WHERE key = '/a'", kept),
+                ("UPDATE steno.kv SET key = '/b' WHERE key = '/a'", unknown),
+                ("UPDATE steno.kv SET value = 'x' WHERE key = '/new'", unknown),
+                ("INSERT INTO steno.kv VALUES ('/a', '') ON CONFLICT (key) DO UPDATE SET value = 'x'", kept),
+                (merge + "'/a' WHEN MATCHED THEN UPDATE SET value = 'x'", kept),
+                (merge + "'/a' WHEN MATCHED THEN UPDATE SET key = '/b'", unknown),
+                (merge + "'/a' WHEN MATCHED THEN DELETE", (first, first, 1)),
+                (merge + "'/b' WHEN NOT MATCHED THEN INSERT VALUES ('/b', '')", unknown)):
+            for version in ("version", "(SELECT version)"):
+                with self.subTest(change), self.conn.transaction(force_rollback=True):
+                    self.conn.execute("INSERT INTO steno.kv (key, value) VALUES ('/new', '')")
+                    sql = f"{change} RETURNING create_revision, mod_revision, {version}, new.version"
+                    self.assertEqual((*expected, None), self.conn.execute(sql).fetchone())
+
     def test_renewing_leadership_changes_no_key(self) -> None:
         campaign = "SELECT steno.campaign('renewed', 'me', ttl => '1 min')"
         self.assertEqual(self.one(campaign), self.one(campaign))

@@ -9,6 +9,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/combine.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/catalog/table_codec.h"
 
 namespace steno::sql {
 namespace {
@@ -148,7 +149,29 @@ class MergeBinder {
                                           &node_->returning, node_.get(), out);
     context_.merge_action = -1;
     out->has_returning = true;
-    return bound;
+    RETURN_IF_ERROR(bound);
+    ResolveComputed(versions.new_row);
+    return {};
+  }
+
+  // The target's own columns are those of the new row, or after a DELETE of the old one.
+  void ResolveComputed(const std::vector<ColumnId>& new_row) {
+    target_.ResolveComputed(&node_->returning);
+    ExprList values;
+    for (const ColumnId id : new_row) values.push_back(context_.columns.Ref(id));
+    target_.ResolveComputed(&values);
+    for (size_t i = 0; i < values.size(); ++i) {
+      if (values[i]->kind == ExprKind::kColumn) continue;
+      const ExprPtr& new_key = values[static_cast<size_t>(RowKeyOrdinals(*node_->table)[0])];
+      auto choice = std::make_shared<Expr>();
+      choice->kind = ExprKind::kCase;
+      choice->type = values[i]->type;
+      choice->args = {MakeIsNull(new_key), context_.columns.Ref(node_->old_columns[i]), values[i]};
+      const auto replace = [&](const ExprPtr& e) -> ExprPtr {
+        return e->kind == ExprKind::kColumn && e->index == node_->row_columns[i] ? choice : nullptr;
+      };
+      for (ExprPtr& e : node_->returning) e = Rewrite(e, replace);
+    }
   }
 
   SqlStatus BindWhen(const ast::MergeWhen& when) {

@@ -9,6 +9,7 @@
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/steno_tables.h"
+#include "sql/expr/function.h"
 #include "sql/parser/tree_walk.h"
 #include "sql/types/errors.h"
 
@@ -38,12 +39,29 @@ SqlResult<bool> IsVariableName(const BindContext& context, const ast::Names& nam
   return variable != nullptr;
 }
 
-ExprPtr NullWithout(ExprPtr key, ExprPtr value) {
+ExprPtr NullUnless(ExprPtr condition, ExprPtr value) {
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kCase;
   out->type = value->type;
-  out->args = {MakeIsNull(std::move(key)), MakeNull(out->type), std::move(value)};
+  out->args = {std::move(condition), std::move(value), MakeNull(out->type)};
   return out;
+}
+
+ExprPtr NullWithout(ExprPtr key, ExprPtr value) {
+  return NullUnless(MakeIsNull(std::move(key), /*negated=*/true), std::move(value));
+}
+
+// A key keeps its create_revision unless it is renamed. That of an uncommitted insert is 0.
+ExprPtr KeptRevision(const BindContext& context, const ChangeTarget::RowVersions& rows,
+                     size_t ordinal) {
+  const auto equal = [](const ExprPtr& a, const ExprPtr& b) {
+    return MakeFunction(EqualityOf(a->type.id), Type{TypeId::kBool}, {a, b});
+  };
+  const ExprPtr revision = context.columns.Ref(rows.old_row[ordinal]);
+  const ExprPtr same_key =
+      equal(context.columns.Ref(rows.old_row[0]), context.columns.Ref(rows.new_row[0]));
+  const ExprPtr is_new = equal(revision, MakeConstant(revision->type, Datum::Int(0)));
+  return NullUnless(MakeAnd({same_key, MakeNot(is_new)}), revision);
 }
 
 // The commit sets these columns of steno.kv, so RETURNING has no values for them.
@@ -57,7 +75,7 @@ std::map<ColumnId, ExprPtr> UnknownRevisions(const BindContext& context,
     const ColumnId id = rows.new_row[i];
     const bool is_creation = column.name == "create_revision";
     if (is_creation && !rows.old_row.empty()) {
-      unknown[id] = NullWithout(context.columns.Ref(rows.old_row[0]), context.columns.Ref(id));
+      unknown[id] = KeptRevision(context, rows, i);
     } else if (is_creation || column.name == "mod_revision" || column.name == "version") {
       unknown[id] = MakeNull(column.type);
     }

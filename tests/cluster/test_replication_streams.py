@@ -291,6 +291,19 @@ class StreamTest(unittest.TestCase):
                 self.sql(change)
                 self.assertEqual(expected, self.consume_kinds())
 
+    def test_a_row_leaves_its_partition_before_it_enters_another(self) -> None:
+        self.publish_partitions_of_both_kinds()
+        for change, expected in (
+                ("INSERT INTO t VALUES (1)", "I"),
+                ("UPDATE t SET id = 3", "DI"),
+                ("UPDATE t SET id = 1", "DI"),
+                ("ALTER TABLE t ADD v int; UPDATE t SET id = 4; INSERT INTO t VALUES (2)", "DII"),
+                ("TRUNCATE bound; INSERT INTO t VALUES (5), (1)", "DII"),
+                ("UPDATE t SET id = 6 WHERE id = 1; DROP TABLE bound", "DI")):
+            with self.subTest(change):
+                self.sql(change)
+                self.assertEqual(expected, self.consume_kinds())
+
     def test_initial_copy_sends_no_truncate(self) -> None:
         self.publish_partitions_of_both_kinds()
         self.sql(f"CREATE TABLE u (id int) TABLESPACE {self.slot}; ALTER PUBLICATION p ADD TABLE u")

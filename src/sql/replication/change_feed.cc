@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <iterator>
 #include <utility>
 
 #include "absl/synchronization/mutex.h"
@@ -49,6 +50,33 @@ Task<void> ReadPage(kv::Db* db, kv::Span span, kv::Timestamp after, kv::Timestam
     reads->error = page.error();
   }
   if (--reads->running == 0) reads->wake.Set(true);
+}
+
+// Returns those of `tables` that are published through the same root as a logged partition. A row
+// that moves there has its insert in the log, and a consumer needs the delete first.
+std::set<const StreamTable*> WithLoggedSiblings(const std::vector<const StreamTable*>& tables,
+                                                const StreamCatalog& catalog) {
+  std::set<const StreamTable*> found;
+  if (tables.empty()) return found;
+  std::set<DescriptorId> roots;
+  for (const StreamTable& table : catalog.tables()) {
+    const bool via_root = table.published->id != table.stored->id;
+    if (via_root && table.stored->streamed) roots.insert(table.published->id);
+  }
+  for (const StreamTable* table : tables) {
+    if (roots.contains(table->published->id)) found.insert(table);
+  }
+  return found;
+}
+
+std::set<const StreamTable*> WithLoggedSiblings(const CatalogCommit& plan,
+                                                const StreamCatalog& after) {
+  std::set<const StreamTable*> found = WithLoggedSiblings(plan.kept, after);
+  // After a rewrite, a delete may be that of a row which the commit has inserted before.
+  for (const StreamTable* table : plan.replaced) found.erase(after.FindStored(table->stored->id));
+  found.merge(WithLoggedSiblings(plan.replaced, after));
+  found.merge(WithLoggedSiblings(plan.deleted, after));
+  return found;
 }
 
 }  // namespace
@@ -265,9 +293,11 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   SqlStatus status = co_await Gather(tables, &window);
   if (status.has_value()) status = co_await GatherLog(&window);
   CO_RETURN_IF_ERROR(status);
+  const TableSet early = WithLoggedSiblings(tables, *catalog_.tables);
   if (window.collapsed()) {
-    status = co_await SendLogInPages(/*after=*/nullptr);
-    if (status.has_value()) status = co_await SendChangesOf(tables);
+    status = co_await SendEarlyDeletes(tables, &early);
+    if (status.has_value()) status = co_await SendLogInPages(/*after=*/nullptr);
+    if (status.has_value()) status = co_await SendChangesOf(tables, &early);
     if (status.has_value()) EndCommit(resolved_.Next());
     co_return status;
   }
@@ -276,7 +306,7 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
     if (full()) co_return status;
     const kv::Timestamp commit = changes[begin].change.ts;
     while (end < changes.size() && changes[end].change.ts == commit) ++end;
-    status = co_await SendCommit(std::span(changes).subspan(begin, end - begin));
+    status = co_await SendCommit(std::span(changes).subspan(begin, end - begin), &early);
     CO_RETURN_IF_ERROR(status);
     EndCommit(commit);
   }
@@ -290,16 +320,27 @@ LogDecoder ChangeFeed::NewDecoder(kv::Timestamp commit, const StreamCatalog* aft
 }
 
 // The changes are in the order of ChangeWindow::Take.
-Task<SqlStatus> ChangeFeed::SendCommit(std::span<const StreamChange> changes) {
+Task<SqlStatus> ChangeFeed::SendCommit(std::span<const StreamChange> changes,
+                                       const TableSet* early) {
   const kv::Timestamp commit = changes[0].change.ts;
   const auto log = std::ranges::find(changes, nullptr, &StreamChange::table);
+  CO_ASSIGN_OR_RETURN(std::vector<RowChange> rows, OrderTransaction({changes.begin(), log}));
+  const auto first_early =
+      std::stable_partition(rows.begin(), rows.end(), [early](const RowChange& row) {
+        return row.op != RowOp::kDelete || !early->contains(row.table);
+      });
+  if (first_early != rows.end()) {
+    std::vector<RowChange> deletes(std::make_move_iterator(first_early),
+                                   std::make_move_iterator(rows.end()));
+    rows.erase(first_early, rows.end());
+    CO_RETURN_IF_ERROR(co_await SendRows(commit, std::move(deletes)));
+  }
   LogDecoder decoder = NewDecoder(commit, /*after=*/nullptr);
   for (auto chunk = log; chunk != changes.end(); ++chunk) {
     CO_RETURN_IF_ERROR(decoder.Add(chunk->change.value.value_or("")));
     CO_RETURN_IF_ERROR(co_await SendIfFull());
   }
   CO_RETURN_IF_ERROR(decoder.Finish());
-  auto rows = OrderTransaction({changes.begin(), log});
   co_return co_await SendRows(commit, std::move(rows));
 }
 
@@ -321,6 +362,20 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   const kv::Timestamp commit = resolved_.Next();
   CO_ASSIGN_OR_RETURN(DecodingCatalog next, co_await LoadCatalog(commit));
   const CatalogCommit plan = PlanCatalogCommit(*catalog_.tables, *next.tables);
+  const TableSet early = WithLoggedSiblings(plan, *next.tables);
+  CO_RETURN_IF_ERROR(co_await SendEarlyDeletes(plan.replaced, &early));
+  for (const StreamTable* table : plan.deleted) {
+    if (early.contains(table)) CO_RETURN_IF_ERROR(co_await SendAllRows(table, RowOp::kDelete));
+  }
+  if (!early.empty()) {
+    // The kept tables are of the later catalog, but the log begins with the earlier one.
+    std::swap(catalog_, next);
+    plugin_->ForgetTables();
+    const SqlStatus sent = co_await SendEarlyDeletes(plan.kept, &early);
+    std::swap(catalog_, next);
+    plugin_->ForgetTables();
+    CO_RETURN_IF_ERROR(sent);
+  }
   const kv::Span leading = LeadingEntriesOf(options_.database);
   for (const auto& [key, entries] : next.entries) {
     if (!leading.Contains(key) || catalog_.entries.contains(key)) continue;
@@ -329,18 +384,17 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
     CO_RETURN_IF_ERROR(decoder.Finish());
   }
   SqlStatus status = co_await SendLogInPages(next.tables.get());
-  if (status.has_value()) status = co_await SendChangesOf(plan.replaced);
+  if (status.has_value()) status = co_await SendChangesOf(plan.replaced, &early);
   CO_RETURN_IF_ERROR(status);
   for (const StreamTable* table : plan.deleted) {
-    status = co_await SendAllRows(table, RowOp::kDelete);
-    CO_RETURN_IF_ERROR(status);
+    if (!early.contains(table)) CO_RETURN_IF_ERROR(co_await SendAllRows(table, RowOp::kDelete));
   }
   catalog_ = std::move(next);
   plugin_->ForgetTables();
   Truncation truncation;
   for (const StreamTable* table : plan.truncated) truncation.tables.push_back(table->published);
   writer_.Truncate(commit, *catalog_.tables, truncation);
-  status = co_await SendChangesOf(plan.kept);
+  status = co_await SendChangesOf(plan.kept, &early);
   CO_RETURN_IF_ERROR(status);
   for (const StreamTable* table : plan.filled) {
     status = co_await SendAllRows(table, RowOp::kInsert);
@@ -351,30 +405,49 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   co_return status;
 }
 
-Task<SqlStatus> ChangeFeed::SendChangesOf(Tables tables) {
+Task<SqlStatus> ChangeFeed::SendEarlyDeletes(Tables tables, const TableSet* early) {
+  for (const StreamTable* table : tables) {
+    if (!early->contains(table)) continue;
+    CO_RETURN_IF_ERROR(co_await SendPass(table, RowOp::kDelete, ChangedKeys::kRemoved));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ChangeFeed::SendChangesOf(Tables tables, const TableSet* early) {
   ChangeWindow window(resolved_, resolved_.Next());
   const SqlStatus gathered = co_await Gather(tables, &window);
   CO_RETURN_IF_ERROR(gathered);
-  if (window.collapsed()) co_return co_await SendInPasses(std::move(tables));
-  auto rows = OrderTransaction(window.Take());
+  if (window.collapsed()) co_return co_await SendInPasses(std::move(tables), early);
+  std::vector<StreamChange> changes = window.Take();
+  std::erase_if(changes, [early](const StreamChange& one) {
+    return !one.change.value.has_value() && early->contains(one.table);
+  });
+  auto rows = OrderTransaction(changes);
   co_return co_await SendRows(resolved_.Next(), std::move(rows));
 }
 
-Task<SqlStatus> ChangeFeed::SendInPasses(Tables tables) {
-  const kv::Timestamp commit = resolved_.Next();
+Task<SqlStatus> ChangeFeed::SendInPasses(Tables tables, const TableSet* early) {
   for (const RowOp pass : kApplyOrder) {
     for (const StreamTable* table : tables) {
-      for (std::vector<kv::Span> span(1, table->span());;) {
-        CO_ASSIGN_OR_RETURN(const auto pages, co_await ReadPages(span, resolved_, commit));
-        auto rows = ChangesOfPass(*table, pages[0].changes, pass);
-        const SqlStatus sent = co_await SendRows(commit, std::move(rows));
-        CO_RETURN_IF_ERROR(sent);
-        if (!pages[0].resume.has_value()) break;
-        span[0].start = *pages[0].resume;
-      }
+      const ChangedKeys keys = early->contains(table) ? ChangedKeys::kPresent : ChangedKeys::kAll;
+      CO_RETURN_IF_ERROR(co_await SendPass(table, pass, keys));
     }
   }
   co_return SqlStatus();
+}
+
+Task<SqlStatus> ChangeFeed::SendPass(const StreamTable* table, RowOp pass, ChangedKeys keys) {
+  const kv::Timestamp commit = resolved_.Next();
+  for (std::vector<kv::Span> span(1, table->span());;) {
+    CO_ASSIGN_OR_RETURN(auto pages, co_await ReadPages(span, resolved_, commit));
+    std::erase_if(pages[0].changes, [keys](const kv::Change& change) {
+      return keys == (change.value.has_value() ? ChangedKeys::kRemoved : ChangedKeys::kPresent);
+    });
+    auto rows = ChangesOfPass(*table, pages[0].changes, pass);
+    const SqlStatus sent = co_await SendRows(commit, std::move(rows));
+    if (!sent.has_value() || !pages[0].resume.has_value()) co_return sent;
+    span[0].start = *pages[0].resume;
+  }
 }
 
 // Deletes the rows before the commit, or inserts those after it. Rows that were loaded in bulk have

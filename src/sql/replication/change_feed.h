@@ -4,7 +4,8 @@
 //   row versions  ─►    by time    └─► OrderTransaction ─┘
 //
 // Row versions are read only for tables that were not streamed tables at the time, as before the
-// cluster was finalized, or if they are bound to regions. They yield a commit's net effect.
+// cluster was finalized, or if they are bound to regions. They yield a commit's net effect. It
+// follows the log, except for the deletes of partitions whose rows can move to logged ones.
 //
 // Each Advance reads one window. A window ends before the next commit that changes the catalog;
 // that commit is a window of its own, in which tables may also be truncated, created or rewritten.
@@ -63,6 +64,9 @@ class ChangeFeed {
 
  private:
   using Tables = std::vector<const StreamTable*>;
+  using TableSet = std::set<const StreamTable*>;
+  // Which of a commit's changed keys to send.
+  enum class ChangedKeys { kAll, kRemoved, kPresent };
 
   Task<SqlResult<DecodingCatalog>> LoadCatalog(kv::Timestamp at);
   SqlResult<std::shared_ptr<const StreamCatalog>> MakeCatalog(const CatalogEntries& entries) const;
@@ -79,11 +83,15 @@ class ChangeFeed {
   Task<SqlStatus> AdvanceBy(uint64_t length);
   Task<SqlStatus> SendWindow(kv::Timestamp upto);
   Task<SqlStatus> SendCatalogCommit();
-  Task<SqlStatus> SendCommit(std::span<const StreamChange> changes);
-  // These four send parts of the commit at resolved_.Next().
+  // Here and below, the deletes of the tables in `early` precede the log.
+  Task<SqlStatus> SendCommit(std::span<const StreamChange> changes, const TableSet* early);
+  // These six send parts of the commit at resolved_.Next().
   Task<SqlStatus> SendLogInPages(const StreamCatalog* after);
-  Task<SqlStatus> SendChangesOf(Tables tables);
-  Task<SqlStatus> SendInPasses(Tables tables);
+  Task<SqlStatus> SendEarlyDeletes(Tables tables, const TableSet* early);
+  // Leaves out what SendEarlyDeletes has sent.
+  Task<SqlStatus> SendChangesOf(Tables tables, const TableSet* early);
+  Task<SqlStatus> SendInPasses(Tables tables, const TableSet* early);
+  Task<SqlStatus> SendPass(const StreamTable* table, RowOp pass, ChangedKeys keys);
   Task<SqlStatus> SendAllRows(const StreamTable* table, RowOp op);
   Task<SqlStatus> SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows);
   LogDecoder NewDecoder(kv::Timestamp commit, const StreamCatalog* after);

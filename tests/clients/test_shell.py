@@ -243,6 +243,23 @@ class ShellTest(unittest.TestCase):
         self.prints("", "-qtA", "-v", f"out={out}", "-f", script, stdin="data\n")
         self.assertEqual("data\n", pathlib.Path(out).read_text())
 
+    def test_a_file_is_replaced_only_by_rows(self) -> None:
+        for script, kept in (("SELECT 1 / 0 \\g {}", "old"), ("SELECT 1 / 0 \\g |cat >{}", "old"),
+                             ("BEGIN \\g {}", "old"), ("SELECT 1 WHERE false \\g {}", ""),
+                             ("SELECT 1 \\; COPY (SELECT 2) TO STDOUT \\g {}", "1\n2\n")):
+            with self.subTest(script):
+                out = self.file(b"old")
+                self.shell("-tA", stdin=script.format(out))
+                self.assertEqual(kept, pathlib.Path(out).read_text())
+
+    def test_a_statement_does_not_run_if_its_file_cannot_be_written(self) -> None:
+        out = pathlib.Path(self.file(b""))
+        for target in (out.parent, f"{out}.missing/file"):
+            ran = self.shell("-qtA", "-v", "ON_ERROR_STOP=off", stdin=f"""CREATE TEMP TABLE p AS SELECT 1;
+                             DELETE FROM p RETURNING 2 \\g {target}\nTABLE p""")
+            self.assertEqual("1\n", ran.stdout)
+            self.assertIn("cannot be written", ran.stderr)
+
     def test_an_exported_file_has_only_its_rows(self) -> None:
         for script, printed in (("\\set ECHO queries\nSELECT 1 \\g {}", "SELECT 1 \n"),
                                 ("\\o {}\n\\set ECHO all\nSELECT 1;", "SELECT 1;\n"),

@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 
 #include "shell/table_printer.h"
 
@@ -58,6 +59,10 @@ bool RunPager(std::string_view text) {
   return !WIFEXITED(status) || WEXITSTATUS(status) != kCommandNotFound;
 }
 
+std::string CannotBeWritten(const std::string& target, int error) {
+  return fmt::format("{}: cannot be written: {}", target, std::strerror(error));
+}
+
 }  // namespace
 
 TerminalSize SizeOfTerminal() {
@@ -82,13 +87,21 @@ std::string Output::Redirect(const std::string& target) {
   } else if (!target.empty()) {
     file = std::fopen(target.c_str(), "w");
   }
-  if (file == nullptr && !target.empty()) {
-    return fmt::format("{}: cannot be written: {}", target, std::strerror(errno));
-  }
+  if (file == nullptr && !target.empty()) return CannotBeWritten(target, errno);
   std::string error = Close();
   file_ = {file, CloseOutput{is_command}};
   target_ = target;
   return error;
+}
+
+std::string Output::CheckTarget(const std::string& target) {
+  if (target.starts_with('|')) return {};
+  const std::filesystem::path directory = std::filesystem::path(target).parent_path() / ".";
+  const bool writable = access(target.c_str(), W_OK) == 0 ||
+                        (errno == ENOENT && access(directory.c_str(), W_OK) == 0);
+  if (!writable) return CannotBeWritten(target, errno);
+  std::error_code missing;
+  return std::filesystem::is_directory(target, missing) ? CannotBeWritten(target, EISDIR) : "";
 }
 
 std::string Output::Close() {

@@ -31,6 +31,8 @@ class Output {
 
   // `target`: a file, `|command`, or nothing for standard output. The error, or empty.
   std::string Redirect(const std::string& target);
+  // Returns the error that Redirect is bound to have, or empty. Changes no file.
+  static std::string CheckTarget(const std::string& target);
   // Ends what Redirect began. The error, if not everything could be written, or empty.
   std::string Close();
   bool is_standard() const { return file_ == nullptr; }

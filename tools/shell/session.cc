@@ -191,6 +191,28 @@ void ShellSession::EndSavepoint() {
 }
 
 bool ShellSession::RunSql(const std::string& sql, const OnRows& on_rows) {
+  return Send(sql, [&](const Result& result) { return ShowResult(result, on_rows); });
+}
+
+bool ShellSession::RunSqlInto(const std::string& sql, const std::string& target) {
+  // Checked first, because the rows of a DELETE .. RETURNING cannot be fetched again.
+  std::string error = Output::CheckTarget(target);
+  if (!error.empty()) return Fail(error);
+  Output file;
+  const bool ok = Send(sql, [&](const Result& result) {
+    const ExecStatusType status = PQresultStatus(result.get());
+    if (status != PGRES_TUPLES_OK && status != PGRES_COPY_OUT) return ShowResult(result, {});
+    if (file.is_standard() && error.empty()) error = file.Redirect(target);
+    std::swap(output_, file);
+    const bool shown = ShowResult(result, {});
+    std::swap(output_, file);
+    return shown;
+  });
+  if (error.empty()) error = file.Close();
+  return error.empty() ? ok : Fail(error);
+}
+
+bool ShellSession::Send(const std::string& sql, const std::function<bool(const Result&)>& show) {
   const auto start = std::chrono::steady_clock::now();
   const std::string echo = variables_.Find("ECHO").value_or("");
   if (echo == "queries") Output().Write(sql + "\n");
@@ -203,7 +225,7 @@ bool ShellSession::RunSql(const std::string& sql, const OnRows& on_rows) {
   bool savepoint = false;
   bool ok = IsCutByNul(sql) ? Fail("the statement contains a NUL byte") : Prepare(sql, &savepoint);
   if (ok) {
-    connection_.Run(sql, [&](const Result& result) { ok = ShowResult(result, on_rows) && ok; });
+    connection_.Run(sql, [&](const Result& result) { ok = show(result) && ok; });
     if (CancelOnInterrupt::fired()) StopScripts();
   }
   if (!ok && copy_file_ == nullptr) SkipCopyData(CountCopiesFromStdin(sql) - copies_read_);

@@ -57,6 +57,8 @@ class ShellSession {
   // Sends `sql` and shows what comes back; `on_rows` takes the results with rows instead. False on
   // an error.
   bool RunSql(const std::string& sql, const OnRows& on_rows = {});
+  // The same, with the rows going to a file or `|command`, which is opened only once they arrive.
+  bool RunSqlInto(const std::string& sql, const std::string& target);
   // Runs \copy.
   bool RunCopy(const CopyCommand& copy);
   // Drops the data that follows `copies` COPY .. FROM STDIN statements that have not read it. It
@@ -104,6 +106,7 @@ class ShellSession {
   // Whether a statement may go: makes what AUTOCOMMIT and ON_ERROR_ROLLBACK want before it.
   bool Prepare(const std::string& sql, bool* savepoint);
   void EndSavepoint();
+  bool Send(const std::string& sql, const std::function<bool(const Result&)>& show);
   bool ShowResult(const Result& result, const OnRows& on_rows);
   // Returns `ok`, or false after an error if results could not be written.
   bool CheckOutput(bool ok);

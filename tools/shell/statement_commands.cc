@@ -50,19 +50,7 @@ bool Go(const CommandCall& call) {
   }
   const auto lookup = [session](std::string_view name) { return session->variables().Find(name); };
   if (!target.starts_with('|')) target = ParseBackslash("g " + target, lookup).Argument(0);
-  if (ok && target.empty()) {
-    ok = session->RunSql(sql);
-  } else if (ok) {
-    Output once;
-    std::string error = once.Redirect(target);
-    if (error.empty()) {
-      std::swap(session->output(), once);
-      ok = session->RunSql(sql);
-      std::swap(session->output(), once);
-      error = once.Close();
-    }
-    if (!error.empty()) ok = session->Fail(error);
-  }
+  if (ok) ok = target.empty() ? session->RunSql(sql) : session->RunSqlInto(sql, target);
   session->print() = settings;
   return ok;
 }

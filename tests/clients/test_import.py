@@ -66,6 +66,24 @@ class ImportTest(unittest.TestCase):
     def write(self, name: str, text: str, encoding: str = "utf-8") -> None:
         (self.directory / name).write_bytes(text.encode(encoding))
 
+    def check_rows(self, text: str, rows: str, *flags: str) -> None:
+        with self.subTest(text):
+            self.sql("DROP TABLE IF EXISTS t")
+            self.run_import("-", "--table=t", *flags, stdin=text.encode())
+            self.assertEqual(rows.split(), self.sql("TABLE t ORDER BY 1").split())
+
+    def test_a_single_column_keeps_its_decimal_commas(self) -> None:
+        self.check_rows("amount\n1,5\n2,25\n", "1.5 2.25")
+        self.check_rows("amount\n1,250.50\n2,000.00\n", "1250.50 2000.00")
+        self.check_rows("1,5\n2,25\n", "1.5 2.25", "--decimal=comma")
+        for above in ("", "a,b\n", "Title\n\n", "Title\na,b\n", "# note\n"):
+            self.check_rows(above + "1,5\n2,25\n", "1|5 2|25")
+        self.check_rows("Title\n1,5\n2,25\n", "1|5 2|25", "--separator=,")
+        self.check_rows("Title\n1,kg\n2,kg\n", "1|kg 2|kg")
+
+    def test_json_numbers_keep_their_decimal_point(self) -> None:
+        self.check_rows('{"a": 1.5, "b": "1,250"}', "1.5|1.250", "--decimal=comma")
+
     def test_the_last_letter_of_an_encoding_with_combining_accents(self) -> None:
         self.run_import("-", "--table=t", "--encoding=windows-1258", stdin=b"id,name\n1,Nguyen")
         self.assertEqual(self.sql("TABLE t"), "1|Nguyen\n")

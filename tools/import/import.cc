@@ -395,6 +395,7 @@ bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions*
 
 int RunImport(ImportOptions options) {
   options.proposal.skips_errors = !options.skip_errors.empty();
+  options.source.decimal_comma = options.proposal.decimal == ',';
   // With these flags, a word above numbers in the first row is no reason to stop.
   options.source.may_ask =
       !options.proposal.skips_errors && !options.append && options.proposal.text.empty();

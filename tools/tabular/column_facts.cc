@@ -159,6 +159,8 @@ void ColumnFacts::AddNumber(const Field& field, std::string_view text, int64_t l
     last_numbers_[i] = value;
     last_line_ = line;
     if (!fits) has_fraction_[Index(kSigns[i])] = true;
+    // A JSON number keeps its decimal point, however the file's strings are read.
+    if (!fits && field.kind == Field::Kind::kNumber) has_fraction_[Index(Way::kCommaNumber)] = true;
     if (i == 0) {
       ascends_ = ascends_ && fits && whole > last_whole_;
       last_whole_ = whole;

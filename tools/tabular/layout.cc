@@ -110,6 +110,28 @@ bool LooksLikeNames(const Row& row, size_t width) {
   });
 }
 
+// Returns true if each line is one number, and some have a comma. 1,5 can also be two numbers, so
+// this needs a single name right above them, or --decimal=comma.
+bool IsColumnOfNumbers(std::string_view text, const LayoutOptions& options) {
+  std::vector<Row> rows = ReadSample(text, {.separator = ';'});
+  std::erase_if(rows, [&](const Row& row) { return row.line < options.header_line; });
+  const auto is_single = [](const Row& row) { return row.fields.size() == 1; };
+  if (rows.empty() || !std::ranges::all_of(rows, is_single)) return false;
+  const auto would_split = [](const Row& row) {
+    return row.fields[0].kind == Field::Kind::kPlain && row.source.find(',') != std::string::npos;
+  };
+  const bool has_name = options.has_names.value_or(true) && rows.size() > 1 &&
+                        !would_split(rows[0]) && !rows[0].source.starts_with('#') &&
+                        LooksLikeNames(rows[0], 1) && rows[0].line + 1 == rows[1].line;
+  if (!has_name && !options.decimal_comma) return false;
+  ColumnFacts facts;
+  for (const Row& row : std::span(rows).subspan(has_name ? 1 : 0))
+    facts.Add(row.fields[0], row.line);
+  return (facts.All(Way::kCommaNumber) || facts.All(Way::kPointNumber)) &&
+         !facts.has_other_units() && facts.unit().find(',') == std::string::npos &&
+         std::ranges::any_of(rows, would_split);
+}
+
 // Whether the row has names, and a column of it something else below.
 bool NamesWhatFollows(const std::vector<Row>& rows, size_t at, size_t width) {
   if (at >= rows.size() || !LooksLikeNames(rows[at], width)) return false;
@@ -385,6 +407,11 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   const std::optional<char> told = SeparatorLine(text);
   if (!separator.has_value()) separator = told;
   layout.dialect.separator = separator.has_value() ? *separator : FindSeparator(text);
+  if (!separator.has_value() && layout.dialect.separator == ',' &&
+      IsColumnOfNumbers(text, options)) {
+    layout.dialect.separator = ';';
+    layout.remarks.emplace_back("each line is read as one number; --separator=, splits it");
+  }
   std::vector<Row> rows = ReadSample(text, layout.dialect);
   layout.dialect.verbatim = verbatim;
   layout.dialect.escapes = !verbatim && layout.dialect.separator == '\t' && HasCopyEscapes(text);

@@ -33,6 +33,7 @@ struct LayoutOptions {
   std::optional<bool> has_names;
   int64_t header_line = 0;  // 0: not known
   bool verbatim = false;    // see Dialect
+  bool decimal_comma = false;
   bool finds_units = true;
   bool may_ask = true;  // false: a first row that may be a header is data, with a remark
 };

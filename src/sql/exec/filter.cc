@@ -11,6 +11,7 @@
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
+#include "sql/plan/acting_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -21,12 +22,6 @@ bool Locks(const PhysicalNode& node) {
   return node.kind == PhysicalKind::kLockRows ||
          (scan && As<ScanNode>(node).lock.strength != kv::LockStrength::kNone) ||
          std::ranges::any_of(node.inputs, [](const PhysicalPtr& input) { return Locks(*input); });
-}
-
-// set_config() does not count: unlike in PostgreSQL, a condition may read what it has set.
-bool AwaitsPrecondition(const Expr& call) {
-  if (call.kind == ExprKind::kFunction && call.function->name == "set_config") return false;
-  return VolatilityOf(call) == Volatility::kVolatile;
 }
 
 bool ScansVolatileFunction(const PhysicalNode& node) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sql/expr/function.h"
+#include "sql/optimizer/effects.h"
 #include "sql/optimizer/equalities.h"
 #include "sql/optimizer/restrictions.h"
 
@@ -22,7 +23,9 @@ bool IsSteady(const ExprPtr& condition) {
 // for each pair of the sides that were written.
 bool CanOpen(const LogicalNode& node, PlanMethods methods) {
   if (node.kind == LogicalKind::kFilter) {
-    return IsSteady(As<LogicalFilter>(node).predicate) && CanOpen(*node.inputs[0], methods);
+    const ExprPtr& predicate = As<LogicalFilter>(node).predicate;
+    return IsSteady(predicate) && !IsPreconditionOf(*predicate, node) &&
+           CanOpen(*node.inputs[0], methods);
   }
   if (node.kind != LogicalKind::kJoin) return false;
   const auto& join = As<LogicalJoin>(node);

@@ -5,6 +5,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/optimizer/effects.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
@@ -162,10 +163,14 @@ void PushIntoJoin(LogicalPtr& node, ExprList above) {
   const auto right_only = [&](const Expr& e) { return Avoids(e, left) && steady(e); };
   ExprList on;
   if (join.condition != nullptr) SplitConjuncts(join.condition, &on);
+  // Pushed to one side, these would not keep the other side from running.
+  const auto is_precondition = [&](const Expr& e) { return IsPreconditionOf(e, join); };
+  ExprList preconditions = TakeIf(&above, is_precondition);
   ExprList to_left;
   ExprList to_right;
   switch (join.type) {
     case JoinType::kInner:
+      for (ExprPtr& e : TakeIf(&on, is_precondition)) preconditions.push_back(std::move(e));
       on.insert(on.end(), above.begin(), above.end());
       // Joins do not wait for functions that users made, or that the session runs.
       above = TakeIf(&on, [](const Expr& e) { return CallsRoutines(e) || CallsHost(e); });
@@ -190,6 +195,7 @@ void PushIntoJoin(LogicalPtr& node, ExprList above) {
   join.condition = on.empty() ? nullptr : MakeAnd(std::move(on));
   Push(join.inputs[0], std::move(to_left));
   Push(join.inputs[1], std::move(to_right));
+  FilterHere(node, std::move(preconditions));
   FilterHere(node, std::move(above));
 }
 

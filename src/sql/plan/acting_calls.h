@@ -18,4 +18,14 @@ inline bool CallsActingBuiltIn(const Expr& e) {
   });
 }
 
+inline bool IsSetConfigCall(const Expr& e) {
+  return e.kind == ExprKind::kFunction && e.function->name == "set_config";
+}
+
+// Whether a call in FROM runs only after the conditions without columns have held. set_config()
+// does not: unlike in PostgreSQL, a condition may read what it has set.
+inline bool AwaitsPrecondition(const Expr& call) {
+  return !IsSetConfigCall(call) && VolatilityOf(call) == Volatility::kVolatile;
+}
+
 }  // namespace steno::sql

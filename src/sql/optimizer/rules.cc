@@ -16,6 +16,7 @@ constexpr Rule kRules[] = {
     {"DeriveConditions", DeriveConditions},
     {"DeriveFromOr", DeriveFromOr},
     {"SeekMinMax", SeekMinMax},
+    {"PostponeSubqueries", PostponeSubqueries},
     {"PruneColumns", PruneColumns},
     {"FuseTopN", FuseTopN},
     {"PushDownLimit", PushDownLimit},

@@ -335,12 +335,7 @@ class SelectBinder {
     for (const PendingSet& set : grouped) calls.push_back(set.call);
     RETURN_IF_ERROR(queries_.Attach(&pending_, &from_.plan, calls));
     ProjectSets(grouped, &from_.plan);
-    std::vector<ExprPtr*> readers;
-    for (ExprPtr& item : items_) readers.push_back(&item);
-    for (auto* list : {&order_by_, &distinct_on_}) {
-      for (SortRequest& key : *list) readers.push_back(&key.expr);
-    }
-    ReuseGroupedSets(grouped, keys, readers, &pending_.sets);
+    ReuseGroupedSets(grouped, keys, ItemsAndKeys(), &pending_.sets);
     return {};
   }
 
@@ -458,13 +453,20 @@ class SelectBinder {
     return expr;
   }
 
-  SqlStatus AddWindows() {
-    ExprList exprs;
-    for (PendingWindow& window : pending_.windows) {
-      ForEachExpr(window, [&](const ExprPtr& e) { exprs.push_back(e); });
+  std::vector<ExprPtr*> ItemsAndKeys() {
+    std::vector<ExprPtr*> slots;
+    for (ExprPtr& item : items_) slots.push_back(&item);
+    for (auto* list : {&distinct_on_, &order_by_}) {
+      for (SortRequest& key : *list) {
+        if (key.expr != nullptr) slots.push_back(&key.expr);
+      }
     }
-    RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, exprs));
-    ComputeWindows(&context_, pending_.windows, &plan_);
+    return slots;
+  }
+
+  SqlStatus AddWindows() {
+    RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, ExprsOf(pending_.windows)));
+    ComputeWindows(&context_, pending_.windows, ItemsAndKeys(), &plan_);
     Pending frames{.subqueries = std::move(pending_.frame_subqueries)};
     return queries_.AttachBefore(&frames, &plan_, pending_.frame_offsets);
   }
@@ -501,16 +503,10 @@ class SelectBinder {
 
   SqlStatus AttachForProjection() {
     if (pending_.subqueries.empty()) return {};
-    std::vector<ExprPtr*> slots;
+    const std::vector<ExprPtr*> slots = ItemsAndKeys();
     bool calls_after_sort = false;
     for (size_t i = 0; i < items_.size(); ++i) {
-      slots.push_back(&items_[i]);
       calls_after_sort |= IsPostponed(i) && AnyNode(*items_[i], IsVolatileCall);
-    }
-    for (auto* list : {&distinct_on_, &order_by_}) {
-      for (SortRequest& key : *list) {
-        if (key.expr != nullptr) slots.push_back(&key.expr);
-      }
     }
     if (!calls_after_sort) return queries_.AttachWithConditions(&pending_, &plan_, slots);
     ExprList all(slots.size());

@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "sql/binder/expr/branch_guard.h"
+
 namespace steno::sql {
 namespace {
 
@@ -72,7 +74,27 @@ class Columns {
     *plan = std::move(project);
   }
 
+  void ShareVolatile(const std::vector<ExprPtr*>& readers) const {
+    std::vector<size_t> keys;
+    for (size_t i = 0; i < exprs_.size(); ++i) {
+      if (AnyNode(*exprs_[i], IsVolatileCall)) keys.push_back(i);
+    }
+    if (keys.empty()) return;
+    for (ExprPtr* const reader : readers) *reader = WithKeys(*reader, keys);
+  }
+
  private:
+  // From the top down, because one key may be a part of another.
+  ExprPtr WithKeys(const ExprPtr& e, const std::vector<size_t>& keys) const {
+    for (const size_t key : keys) {
+      if (Equal(*exprs_[key], *e)) return context_.columns.Ref(ids_[key]);
+    }
+    if (e->args.empty()) return e;
+    auto copy = std::make_shared<Expr>(*e);
+    for (ExprPtr& arg : copy->args) arg = WithKeys(arg, keys);
+    return copy;
+  }
+
   BindContext& context_;
   const LogicalNode& input_;
   ExprList exprs_;
@@ -115,6 +137,16 @@ LogicalPtr WindowOf(LogicalPtr input, KeyedWindow&& window) {
 
 }  // namespace
 
+ExprList ExprsOf(const std::vector<PendingWindow>& windows) {
+  ExprList exprs;
+  for (const PendingWindow& window : windows) {
+    for (ExprPtr& e : ExprsOf(window.call.call)) exprs.push_back(std::move(e));
+    exprs.insert(exprs.end(), window.partition.begin(), window.partition.end());
+    for (const AggregateCall::Order& key : window.order) exprs.push_back(key.expr);
+  }
+  return exprs;
+}
+
 bool SameCall(const PendingWindow& a, const PendingWindow& b) {
   const AggregateCall& x = a.call.call;
   const AggregateCall& y = b.call.call;
@@ -131,7 +163,8 @@ bool SameCall(const PendingWindow& a, const PendingWindow& b) {
          SameFrame(a.frame, b.frame) && std::ranges::none_of(x.args, is_volatile);
 }
 
-void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows, LogicalPtr* plan) {
+void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows,
+                    const std::vector<ExprPtr*>& readers, LogicalPtr* plan) {
   if (windows.empty()) return;
   Columns columns(context, **plan);
   std::vector<KeyedWindow> keyed;
@@ -150,6 +183,15 @@ void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows, Lo
     same->columns.push_back(next.columns[0]);
   }
   columns.Project(plan);
+  columns.ShareVolatile(readers);
+  for (KeyedWindow& window : keyed) {
+    std::vector<ExprPtr*> args;
+    for (WindowCall& one : window.calls) {
+      for (ExprPtr& arg : one.call.args) args.push_back(&arg);
+      if (one.call.filter != nullptr) args.push_back(&one.call.filter);
+    }
+    columns.ShareVolatile(args);
+  }
   std::ranges::stable_sort(keyed, [](const KeyedWindow& a, const KeyedWindow& b) {
     return a.sort.size() > b.sort.size();
   });

@@ -9,13 +9,7 @@
 namespace steno::sql {
 
 // Every expression that is evaluated for rows.
-template <typename Fn>
-void ForEachExpr(PendingWindow& window, Fn fn) {
-  for (ExprPtr& e : window.call.call.args) fn(e);
-  if (window.call.call.filter != nullptr) fn(window.call.call.filter);
-  for (ExprPtr& e : window.partition) fn(e);
-  for (AggregateCall::Order& key : window.order) fn(key.expr);
-}
+ExprList ExprsOf(const std::vector<PendingWindow>& windows);
 
 // Whether both come to the same for every row: what is written twice is computed once.
 bool SameCall(const PendingWindow& a, const PendingWindow& b);
@@ -23,6 +17,8 @@ bool SameCall(const PendingWindow& a, const PendingWindow& b);
 // One LogicalWindow for calls over the same window, above a sort where the rows do not come in its
 // order yet. Windows whose order begins with that of another one come first, so that the other
 // needs no sort. REQUIRES: the expressions of `windows` refer to columns of `*plan`.
-void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows, LogicalPtr* plan);
+// `readers` are computed above the windows, and get the value of a volatile key that they repeat.
+void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows,
+                    const std::vector<ExprPtr*>& readers, LogicalPtr* plan);
 
 }  // namespace steno::sql

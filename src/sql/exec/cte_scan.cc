@@ -145,6 +145,13 @@ void OpenCtes(const PlannedStatement& plan, ExecContext* context) {
   }
 }
 
+Task<SqlResult<Datum>> ReadCteValue(size_t cte, ExecContext* context) {
+  CteBuffer& buffer = *context->shared.ctes[cte];
+  CO_RETURN_IF_ERROR(co_await buffer.Complete());
+  CO_ASSIGN_OR_RETURN(const Batch batch, buffer.Get(0, {0}));
+  co_return batch.Get(0, 0);
+}
+
 void RenewCtes(int exec_param, ExecContext* context) {
   for (const std::shared_ptr<CteBuffer>& buffer : context->shared.ctes) {
     if (buffer != nullptr) buffer->Renew(exec_param);

@@ -67,9 +67,9 @@ Task<SqlStatus> ComputeAwaited(ExecContext* context, Awaited awaited, size_t row
     };
   }
   HostCallSource* const source = awaited.host_calls ? context->host_calls : nullptr;
-  co_return co_await EvaluateWithHostCalls(source, context->eval, std::move(prepare),
-                                           std::move(compute),
-                                           awaited.routines ? context->routines : nullptr);
+  co_return co_await EvaluateInPlan(context, source, context->eval, std::move(prepare),
+                                    std::move(compute),
+                                    awaited.routines ? context->routines : nullptr);
 }
 
 int64_t RowsThatDecide(ApplyNode::Mode mode) {

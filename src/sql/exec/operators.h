@@ -72,6 +72,8 @@ ExprPtr OverInputOf(const ProjectNode& project, const ExprPtr& e);
 void OpenCtes(const PlannedStatement& plan, ExecContext* context);
 // Empties those whose rows depend on the parameter. REQUIRES: no CteScan of them is open.
 void RenewCtes(int exec_param, ExecContext* context);
+// Returns the value of a CTE with one row and one column, which runs at the first call.
+Task<SqlResult<Datum>> ReadCteValue(size_t cte, ExecContext* context);
 
 // About what the values of a batch may take up.
 inline constexpr int64_t kComputedBytesPerBatch = 4 << 20;

@@ -16,7 +16,7 @@ class ValuesCursor : public Cursor {
     const int64_t most = wanted_ == 0 ? kBatchRows : std::min<int64_t>(wanted_, kBatchRows);
     size_t n = std::min(node_.rows.size() - next_, static_cast<size_t>(most));
     Awaited awaited;
-    for (size_t i = 0; i < n; ++i) {
+    for (size_t i = 0; i < n && !awaited.routines; ++i) {
       const Awaited row = Awaited::By(node_.rows[next_ + i]);
       awaited.row_ids += row.row_ids;
       awaited.host_calls = awaited.host_calls || row.host_calls;

@@ -47,6 +47,8 @@ inline constexpr uint32_t kPolicyCall = 1;
 inline constexpr uint32_t kFoldCall = 2;
 // As kPolicyCall, but it reads the present even in a historical transaction.
 inline constexpr uint32_t kPresentPolicyCall = 3;
+// (number of a CTE): its only value. The optimizer makes this call, and the executor answers it.
+inline constexpr uint32_t kSubqueryCall = 4;
 
 // Gives the records of an array as rows; with as many columns as a second argument says, if any.
 const FunctionDef* RecordRowsFunction();

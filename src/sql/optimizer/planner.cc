@@ -70,7 +70,10 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   RETURN_IF_ERROR(CheckComparable(logical));
   // Before the rules, which may prove that a scan is empty and remove it.
   const SideEffects effects = SideEffectsOf(logical);
+  const size_t written_ctes = logical.ctes.size();
   RETURN_IF_ERROR(Optimize(&logical, disabled));
+  // A deferred init plan may start after the statement's first writes and their cascades.
+  const bool reads_late = logical.ctes.size() > written_ctes && !logical.read_only;
   IndexedColumns indexed;
   SqlStatus known;
   ForEachRoot(&logical, [&](const LogicalPtr& root) {
@@ -89,7 +92,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   planned->name_guards = view->name_guards();
   planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
   planned->has_side_effects = effects.any;
-  planned->needs_snapshot = effects.needs_snapshot;
+  planned->needs_snapshot = effects.needs_snapshot || reads_late;
   planned->calls_non_volatile = effects.calls_non_volatile;
   planned->calls_routines = effects.calls_routines;
   planned->changes_large_objects = effects.changes_large_objects;

@@ -17,6 +17,7 @@ constexpr Rule kRules[] = {
     {"DeriveFromOr", DeriveFromOr},
     {"SeekMinMax", SeekMinMax},
     {"PostponeSubqueries", PostponeSubqueries},
+    {"DeferInitPlans", DeferInitPlans},
     {"PruneColumns", PruneColumns},
     {"FuseTopN", FuseTopN},
     {"PushDownLimit", PushDownLimit},

@@ -13,6 +13,7 @@
 //   DeriveFromOr        an OR over joined tables gives a filter for each
 //   SeekMinMax          min(x) and max(x) read one row of an index that is in the order of x
 //   PostponeSubqueries  correlated subqueries with effects run after ORDER BY and LIMIT
+//   DeferInitPlans      uncorrelated subqueries with effects run when a row first needs them
 //   PruneColumns        columns that nobody needs are not read, nor computed below EXISTS; nor are
 //                       tables that an outer join adds for nobody
 //   FuseTopN            ORDER BY below LIMIT keeps only what the limit lets through
@@ -46,6 +47,7 @@ void DeriveConditions(LogicalStatement* statement);
 void DeriveFromOr(LogicalStatement* statement);
 void SeekMinMax(LogicalStatement* statement);
 void PostponeSubqueries(LogicalStatement* statement);
+void DeferInitPlans(LogicalStatement* statement);
 void PruneColumns(LogicalStatement* statement);
 void FuseTopN(LogicalStatement* statement);
 void PushDownLimit(LogicalStatement* statement);

@@ -74,6 +74,12 @@ Task<SqlStatus> HostCallTape::Fetch(HostCallSource* source) {
 Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
                                       std::function<Task<SqlStatus>()> prepare,
                                       std::function<SqlStatus()> compute, RoutineHost* routines) {
+  return EvaluateInPlan(nullptr, source, eval, std::move(prepare), std::move(compute), routines);
+}
+
+Task<SqlStatus> EvaluateInPlan(ExecContext* plan, HostCallSource* source, EvalContext* eval,
+                               std::function<Task<SqlStatus>()> prepare,
+                               std::function<SqlStatus()> compute, RoutineHost* routines) {
   HostCallTape tape;
   RoutineTape calls(&tape);
   RandomTape random;
@@ -81,7 +87,6 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
   FunctionHost* const session = eval->session;
   std::optional<SessionTape> known;
   if (session != nullptr) known.emplace(session, &tape);
-  const int64_t sleep_micros = eval->sleep_micros;
   const FormatSettings first_styles = *eval->settings;
   SqlStatus status;
   for (;;) {
@@ -89,6 +94,7 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
       status = co_await prepare();
       if (!status.has_value()) break;
     }
+    const int64_t sleep_micros = eval->sleep_micros;
     tape.Begin();
     calls.Begin();
     if (known.has_value()) {
@@ -107,7 +113,7 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
     if (tape.complete() && !calls.awaits()) break;
     eval->sleep_micros = sleep_micros;
     if (session != nullptr && !tape.complete()) CO_RETURN_IF_ERROR(session->CheckCancel());
-    status = co_await (tape.complete() ? calls.Make(routines) : tape.Fetch(source));
+    status = co_await (tape.complete() ? calls.Make(routines, plan) : tape.Fetch(source));
     if (!status.has_value()) break;
   }
   co_return status;

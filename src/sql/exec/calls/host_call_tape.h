@@ -52,7 +52,8 @@ class HostCallTape final : public HostCalls {
   size_t at_ = 0;
 };
 
-class RoutineHost;  // routines.h
+class RoutineHost;   // routines.h
+struct ExecContext;  // exec.h
 
 // Runs `compute`, which evaluates with `eval`; before each time it waits for `prepare`, unless that
 // is empty. Without a source calls fail with 0A000, and those of functions that users made without
@@ -61,5 +62,9 @@ Task<SqlStatus> EvaluateWithHostCalls(HostCallSource* source, EvalContext* eval,
                                       std::function<Task<SqlStatus>()> prepare,
                                       std::function<SqlStatus()> compute,
                                       RoutineHost* routines = nullptr);
+// The same for expressions of a running plan, which may also wait for its subqueries.
+Task<SqlStatus> EvaluateInPlan(ExecContext* plan, HostCallSource* source, EvalContext* eval,
+                               std::function<Task<SqlStatus>()> prepare,
+                               std::function<SqlStatus()> compute, RoutineHost* routines);
 
 }  // namespace steno::sql

@@ -5,6 +5,7 @@
 
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/operators.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 
@@ -20,9 +21,14 @@ SqlResult<Datum> RoutineTape::Call(const Expr& call, std::span<const Datum> args
   return RoutineAwaited();
 }
 
-Task<SqlStatus> RoutineTape::Make(RoutineHost* host) {
+Task<SqlStatus> RoutineTape::Make(RoutineHost* host, ExecContext* plan) {
   const Expr* const call = pending_->call;
-  SqlResult<Datum> value = co_await host->Call(call, std::move(pending_->args));
+  const bool is_subquery = call->routine.oid == kSubqueryCall;
+  if (is_subquery && plan == nullptr) co_return errors::Internal("a subquery outside its plan");
+  Task<SqlResult<Datum>> task =
+      is_subquery ? ReadCteValue(static_cast<size_t>(pending_->args[0].as_int()), plan)
+                  : host->Call(call, std::move(pending_->args));
+  SqlResult<Datum> value = co_await std::move(task);
   CO_RETURN_IF_ERROR(value);
   made_.push_back({call, *std::move(value)});
   co_return SqlStatus();

@@ -108,7 +108,8 @@ class RoutineTape final : public RoutineCalls {
   SqlResult<Datum> Call(const Expr& call, std::span<const Datum> args) override;
   // Whether a call has to be made for the expressions to have a value.
   bool awaits() const { return pending_.has_value(); }
-  Task<SqlStatus> Make(RoutineHost* host);
+  // `plan` answers kSubqueryCall, and is null for expressions outside a plan.
+  Task<SqlStatus> Make(RoutineHost* host, ExecContext* plan);
 
  private:
   struct Made {

@@ -64,7 +64,8 @@ Task<Outcome> RunCall(const ast::Statement* tree, const StatementCall* call, Ses
   CO_RETURN_IF_ERROR(co_await planner->EnsurePlan(statement));
   const PlanPtr plan = statement->plan;
   const Expr* const procedure = ProcedureCall(*plan->root);
-  if (procedure == nullptr || !IsRoutineCall(*procedure) || !plan->init_plans.empty()) {
+  if (procedure == nullptr || !IsRoutineCall(*procedure) || !plan->init_plans.empty() ||
+      !plan->ctes.empty()) {
     co_return co_await queries->Run(call);
   }
   CO_ASSIGN_OR_RETURN(const bool current,

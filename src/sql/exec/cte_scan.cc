@@ -64,6 +64,10 @@ class CteBuffer {
     ended_ = false;
     error_.reset();
   }
+  std::optional<Datum> FirstValueInMemory() const {
+    if (batches_.empty()) return std::nullopt;
+    return batches_[0].Get(0, 0);
+  }
   // Columns of a batch. REQUIRES: Fetch has got it.
   SqlResult<Batch> Get(size_t index, const std::vector<int>& ordinals) const {
     if (index < batches_.size()) return ColumnsOf(batches_[index], ordinals);
@@ -150,6 +154,10 @@ Task<SqlResult<Datum>> ReadCteValue(size_t cte, ExecContext* context) {
   CO_RETURN_IF_ERROR(co_await buffer.Complete());
   CO_ASSIGN_OR_RETURN(const Batch batch, buffer.Get(0, {0}));
   co_return batch.Get(0, 0);
+}
+
+std::optional<Datum> KnownCteValue(size_t cte, const ExecContext& context) {
+  return context.shared.ctes[cte]->FirstValueInMemory();
 }
 
 void RenewCtes(int exec_param, ExecContext* context) {

@@ -74,6 +74,8 @@ void OpenCtes(const PlannedStatement& plan, ExecContext* context);
 void RenewCtes(int exec_param, ExecContext* context);
 // Returns the value of a CTE with one row and one column, which runs at the first call.
 Task<SqlResult<Datum>> ReadCteValue(size_t cte, ExecContext* context);
+// The same if that value is in memory already.
+std::optional<Datum> KnownCteValue(size_t cte, const ExecContext& context);
 
 // About what the values of a batch may take up.
 inline constexpr int64_t kComputedBytesPerBatch = 4 << 20;

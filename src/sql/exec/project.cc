@@ -2,10 +2,12 @@
 // that what is made at a time stays bounded; so they do where few rows are wanted, and where the
 // expressions are long, so that a statement can be cancelled.
 #include <algorithm>
+#include <optional>
 #include <span>
 
 #include "sql/exec/batch_size.h"
 #include "sql/exec/calls/routines.h"
+#include "sql/exec/operators.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/function.h"
 #include "sql/expr/wide_values.h"
@@ -26,17 +28,9 @@ bool ChangesSettings(const ExprList& exprs) {
 class ProjectCursor : public Cursor {
  public:
   ProjectCursor(const ProjectNode& node, ExecContext* context)
-      : node_(node),
-        context_(context),
-        input_(OpenBefore(node.exprs, *node.inputs[0], context)),
-        awaited_(Awaited::By(node.exprs)),
-        rows_max_(awaited_.routines || ChangesSettings(node.exprs) ? 1 : RowsAtOnce(node.exprs)) {
-    if (awaited_.host_calls && SendsMessages(node.exprs)) rows_max_ = 1;
+      : node_(node), context_(context), input_(OpenBefore(node.exprs, *node.inputs[0], context)) {
+    Use(&node.exprs);
     wide_ = std::any_of(node.exprs.begin(), node.exprs.end(), ComputesWideValue);
-    // The rows share a constant, but whoever encodes them copies it.
-    int64_t constant_bytes = 0;
-    for (const ExprPtr& expr : node.exprs) constant_bytes += HeapBytesOf(expr->value);
-    rows_max_ = std::min(rows_max_, RowsPerBatch(1, constant_bytes));
     for (size_t i = 0; i < node.exprs.size(); ++i) {
       const auto is_it = [&](const ExprPtr& other) {
         return other->kind == ExprKind::kColumn && other->index == node.exprs[i]->index;
@@ -70,6 +64,7 @@ class ProjectCursor : public Cursor {
   Task<SqlResult<bool>> Next(Batch* out) override {
     for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      if (awaited_.routines) UseKnownSubqueries();
       Batch in;
       SqlResult<bool> more = co_await input_.Next(RowsAtATime(), &in);
       if (!more.has_value() || !*more) co_return more;
@@ -97,6 +92,36 @@ class ProjectCursor : public Cursor {
   }
 
  private:
+  void Use(const ExprList* exprs) {
+    exprs_ = exprs;
+    awaited_ = Awaited::By(*exprs);
+    rows_max_ = awaited_.routines || ChangesSettings(*exprs) ? 1 : RowsAtOnce(*exprs);
+    if (awaited_.host_calls && SendsMessages(*exprs)) rows_max_ = 1;
+    // The rows share a constant, but whoever encodes them copies it.
+    int64_t constant_bytes = 0;
+    for (const ExprPtr& expr : *exprs) constant_bytes += HeapBytesOf(expr->value);
+    rows_max_ = std::min(rows_max_, RowsPerBatch(1, constant_bytes));
+  }
+
+  // Once all calls are subqueries that have run, the remaining rows can go in batches.
+  void UseKnownSubqueries() {
+    const auto value_of = [this](const Expr& call) -> std::optional<Datum> {
+      if (call.routine.oid != kSubqueryCall) return std::nullopt;
+      return KnownCteValue(static_cast<size_t>(call.args[0]->value.as_int()), *context_);
+    };
+    const auto waits = [&](const ExprPtr& expr) {
+      return AnyNode(*expr,
+                     [&](const Expr& e) { return IsRoutineCall(e) && !value_of(e).has_value(); });
+    };
+    if (exprs_ == &resolved_ || std::ranges::any_of(node_.exprs, waits)) return;
+    for (const ExprPtr& expr : node_.exprs) {
+      resolved_.push_back(Rewrite(expr, [&](const ExprPtr& e) {
+        return IsRoutineCall(*e) ? MakeConstant(e->type, *value_of(*e)) : nullptr;
+      }));
+    }
+    Use(&resolved_);
+  }
+
   size_t RowsAtATime() const {
     if (one_by_one_) return 1;
     const size_t rows = wide_ ? std::min(sizer_.rows(), rows_max_) : rows_max_;
@@ -109,7 +134,7 @@ class ProjectCursor : public Cursor {
     *out = Batch();
     int64_t bytes = 0;
     for (size_t i = 0; i < node_.exprs.size(); ++i) {
-      const ExprPtr& expr = node_.exprs[i];
+      const ExprPtr& expr = (*exprs_)[i];
       Column column;
       if (passes_on && passed_on_[i]) {
         out->AddColumn(std::move(column));
@@ -135,7 +160,7 @@ class ProjectCursor : public Cursor {
     const size_t rows = in->rows();
     for (size_t i = 0; i < node_.exprs.size(); ++i) {
       if (!passed_on_[i]) continue;
-      const Expr& expr = *node_.exprs[i];
+      const Expr& expr = *(*exprs_)[i];
       Column& column = out->mutable_column(i);
       column = std::move(in->mutable_column(static_cast<size_t>(expr.index)));
       column.set_type(expr.type);
@@ -149,7 +174,7 @@ class ProjectCursor : public Cursor {
     int64_t bytes = 0;
     for (size_t row = 0; row < in.rows(); ++row) {
       for (size_t c = 0; c < node_.exprs.size(); ++c) {
-        ASSIGN_OR_RETURN(Datum value, EvaluateRow(*node_.exprs[c], in, row, *context_->eval));
+        ASSIGN_OR_RETURN(Datum value, EvaluateRow(*(*exprs_)[c], in, row, *context_->eval));
         if (wide_) bytes += HeapBytesOf(value);
         out->mutable_column(c).Append(std::move(value));
       }
@@ -162,8 +187,10 @@ class ProjectCursor : public Cursor {
   const ProjectNode& node_;
   ExecContext* const context_;
   SlicedInput input_;
-  const Awaited awaited_;
-  size_t rows_max_;
+  ExprList resolved_;                // the node's expressions with the values of its subqueries
+  const ExprList* exprs_ = nullptr;  // those or the node's own
+  Awaited awaited_;
+  size_t rows_max_ = 1;
   BatchSizer sizer_;             // if wide_
   std::vector<bool> passed_on_;  // exprs that are the first to ask for a column, as it is
   bool wide_ = false;

@@ -253,6 +253,13 @@ class SchemaChangesTest(unittest.TestCase):
         self.uses.sql("INSERT INTO keyless VALUES (2)")
         self.assertEqual("2", self.changes.sql("SELECT a FROM keyless"))
 
+    def test_an_insert_that_reads_nothing_after_a_savepoint(self):
+        self.changes.sql("CREATE TABLE journal (a INT)")
+        client = self.enterContext(c.Client(self.uses))
+        client.run("INSERT INTO journal VALUES (1)")
+        self.changes.sql("GRANT SELECT ON journal TO PUBLIC")
+        self.assertEqual("", client.run("BEGIN; SAVEPOINT s; INSERT INTO journal VALUES (2); COMMIT"))
+
     def test_a_prepared_insert_that_reads_nothing(self):
         self.changes.sql("CREATE TABLE prepared (a INT)")
         client = self.enterContext(c.Client(self.uses))

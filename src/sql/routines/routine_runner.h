@@ -103,8 +103,8 @@ class RoutineRunner final : public SessionRoutines {
     checks_.BeginStatement();
   }
   void NoteGuarded(const PlanPtr& plan) override { checks_.NoteGuarded(plan); }
-  bool NeedsValidation(const PlanPtr& plan) override {
-    return committing_ > 0 && validated_plans_.insert(plan).second;
+  bool NeedsValidation(const PlanPtr& plan, bool cannot_replay) override {
+    return (cannot_replay || committing_ > 0) && validated_plans_.insert(plan).second;
   }
   SqlStatus CheckWithinLimits(const PlannedStatement& plan) const override {
     return limits_.Check(plan);

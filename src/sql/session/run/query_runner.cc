@@ -443,10 +443,11 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
   sampler.Finish(*plan, state_.types(), outcome.has_value(), kv->error(), services_.db);
   monitor_.NotePlan(plan, costs_before, kv->costs());
   // A statement that has only called a function may have lost the privilege to. A commit checks the
-  // guards of a change, unless it has nothing to write.
+  // guards of a change, unless it has nothing to write. After a savepoint that would be too late.
+  const bool cannot_replay = WritesUnread(*plan) && txn_.savepoints().depth() > 0;
   const bool commit_checks = changes && kv->buffered_bytes() > 0 &&
                              !(txn_.looks_again() && txn_.is_explicit()) &&
-                             !state_.routines().NeedsValidation(plan);
+                             !state_.routines().NeedsValidation(plan, cannot_replay);
   const bool unchecked = !commit_checks && kv->costs().requests == costs_before.requests;
   if ((unchecked || !outcome.has_value()) && co_await catalog_.IsOutdated(plan.get())) {
     co_return FromKvError(*kv->error());

@@ -27,7 +27,8 @@ class SessionRoutines : public RoutineHost {
   virtual Task<SqlStatus> FireDeferred(bool at_commit) = 0;
   // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.
   // Returns true if such a procedure is running, and its transaction has not used the plan before.
-  virtual bool NeedsValidation(const PlanPtr& plan) = 0;
+  // With `cannot_replay`, it returns true for a plan's first use in any statement of the client.
+  virtual bool NeedsValidation(const PlanPtr& plan, bool cannot_replay) = 0;
   // Fails if the running function is limited to computing a value, and the plan does more.
   virtual SqlStatus CheckWithinLimits(const PlannedStatement& plan) const = 0;
   // As those of Portals, for the cursors of running functions.

@@ -72,6 +72,8 @@ std::vector<SequenceRun> Advance(const SequenceDescriptor& sequence, int64_t cou
         break;
       }
     }
+    // The bounds may have been narrowed while a node had reserved numbers beyond them.
+    next = std::clamp(next, sequence.min, sequence.max);
     const int64_t taken = ValuesLeft(sequence, next, count);
     runs.push_back({next, sequence.increment, taken});
     *value = {runs.back().At(taken - 1), true};

@@ -33,6 +33,11 @@ TEST(SequenceValue, EndsOrBeginsAnew) {
   EXPECT_EQ(ValuesOf(Advance(Make(1, 5, 2, true), 4, &value)), (std::vector<int64_t>{1, 3, 5, 1}));
 }
 
+TEST(SequenceValue, SkipsReservedNumbersBeyondNewBounds) {
+  SequenceValue value{40, true};
+  EXPECT_EQ(ValuesOf(Advance(Make(1, 10, -1, false), 2, &value)), (std::vector<int64_t>{10, 9}));
+}
+
 TEST(SequenceValue, GoesToTheEndOfItsType) {
   const SequenceDescriptor up = Make(INT64_MIN, INT64_MAX, 1, false);
   SequenceValue value{INT64_MAX - 1, true};

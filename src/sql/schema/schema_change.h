@@ -114,6 +114,7 @@ struct SchemaContext {
   DdlEffects* effects = nullptr;  // null: no event trigger waits for the statement
   DdlTableLocks table_locks;
   kv::Isolation isolation = kv::Isolation::kSerializable;  // of `txn`
+  bool in_savepoint = false;                               // or in an EXCEPTION block
 
   void notice(std::string_view severity, const SqlError& text) const {
     host->Notice(severity, text);

@@ -131,7 +131,10 @@ Task<Sequences::Answer<SequenceValue>> Sequences::ReadHere(KnownSequence known) 
   absl::MutexLock lock(&mu_);
   const auto block = blocks_.find(key);
   const bool is_ahead = block != blocks_.end() && block->second.written == stored->written;
-  co_return std::optional(is_ahead ? block->second.given : stored->value);
+  if (!is_ahead) co_return std::optional(stored->value);
+  // The next number then needs a write, which tells ALTER SEQUENCE that this answer is out of date.
+  block->second.left = 0;
+  co_return std::optional(block->second.given);
 }
 
 Task<Sequences::Answer<SequenceValue>> Sequences::Set(KnownSequence known, SequenceValue value) {

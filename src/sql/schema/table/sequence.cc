@@ -101,9 +101,11 @@ SqlStatus CheckWithin(std::string_view name, int64_t value, const SequenceDescri
   return {};
 }
 
-Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, SchemaContext* context) {
-  const HostCall call =
-      SequenceCall{.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id};
+// `reader` as in SequenceCall.
+Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, DescriptorId reader,
+                                     SchemaContext* context) {
+  const HostCall call = SequenceCall{
+      .kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id, .reader = reader};
   std::vector<SqlResult<int64_t>> answers;
   SqlStatus run = co_await context->sequences->Run({&call, 1}, &answers);
   CO_RETURN_IF_ERROR(run);
@@ -156,6 +158,72 @@ Task<kv::KvResult<bool>> PutMovedValue(kv::Key key, std::string value, kv::Txn* 
   co_return true;
 }
 
+// A sequence's value without the numbers that a node has only reserved.
+struct IssuedValue {
+  SequenceValue value;
+  kv::Timestamp version;  // `value` is valid while SequenceKey has this version; empty: unknown
+};
+
+Task<kv::KvResult<kv::GetResult>> GetStoredValue(kv::Key key, kv::Txn* txn) {
+  return txn->Get(std::move(key), kv::GetOptions());
+}
+
+Task<SqlResult<IssuedValue>> ReadIssuedValue(const SequenceDescriptor* sequence,
+                                             SchemaContext* context) {
+  std::function<Task<kv::KvResult<kv::GetResult>>(kv::Txn*)> get =
+      std::bind_front(GetStoredValue, SequenceKey(*sequence));
+  Task<kv::KvResult<kv::GetResult>> getting = kv::RunInTxn<kv::GetResult>(
+      context->db, {.label = "sequence", .read_only = true}, {}, std::move(get));
+  const kv::KvResult<kv::GetResult> stored = co_await std::move(getting);
+  if (!stored.has_value()) co_return FromKvError(stored.error());
+  std::optional<SequenceValue> value = DecodeSequenceValue(stored->value.value_or(""));
+  if (!value.has_value()) co_return IssuedValue();
+  CO_ASSIGN_OR_RETURN(value->last, co_await LastValueOf(sequence, kRootRoleId, context));
+  co_return IssuedValue{*value, stored->version};
+}
+
+// Copies the value to a new key in the tablespace, and locks the old key.
+Task<SqlStatus> CopySequenceValue(kv::TablespaceId to, IssuedValue issued,
+                                  SequenceDescriptor* sequence, SchemaContext* context) {
+  constexpr kv::GetOptions kLockNewest{
+      .lock = kv::LockStrength::kExclusive, .newest = true, .always_locks = true};
+  const auto announced = co_await context->txn->Get(SequenceMoveKey(*sequence), kLockNewest);
+  if (!announced.has_value()) co_return FromKvError(announced.error());
+  // The stored value is beyond all numbers that any node may still hand out.
+  kv::Key old_key = SequenceKey(*sequence);
+  const auto stored = co_await context->txn->Get(old_key, kLockNewest);
+  if (!stored.has_value()) co_return FromKvError(stored.error());
+  // Should the lock get lost, this write fails the commit if the value has advanced.
+  context->txn->Delete(std::move(old_key));
+  context->changes->DropIndex(sequence->key_id(), sequence->value_id);
+  sequence->tablespace = to;
+  CO_ASSIGN_OR_RETURN(sequence->value_id, co_await AllocateDescriptorIds(context->db, 1));
+  context->changes->AddIndex(sequence->key_id(), sequence->value_id);
+  if (!stored->value.has_value()) co_return SqlStatus();
+  const bool is_exact = !issued.version.empty() && issued.version == stored->version;
+  // This transaction's own nextval() runs in another one, which would not see a buffered write.
+  std::function<Task<kv::KvResult<bool>>(kv::Txn*)> put =
+      std::bind_front(PutMovedValue, SequenceKey(*sequence),
+                      is_exact ? EncodeSequenceValue(issued.value) : *stored->value);
+  Task<kv::KvResult<bool>> putting = kv::RunInTxn<bool>(
+      context->db, {.label = "sequence"}, {.repeats_ambiguous = true}, std::move(put));
+  const kv::KvResult<bool> written = co_await std::move(putting);
+  co_return written.has_value() ? SqlStatus() : FromKvError(written.error());
+}
+
+// Whether later statements could change the value under rules that are then rolled back. Nodes
+// before format 8 would wait for the copy's lock without detecting deadlocks.
+bool NeedsPrivateValue(const Options& options, DescriptorId id, const SchemaContext& context) {
+  // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
+  if (context.in_savepoint && context.isolation == kv::Isolation::kSerializable) return false;
+  const bool sets_rules = options.type || options.start || options.increment || options.min ||
+                          options.max || options.no_min || options.no_max || options.cache ||
+                          options.cycle.has_value();
+  const bool commits_now = context.alone && context.last && !context.in_routine;
+  return sets_rules && !options.restart && !commits_now && !IsTemporary(id) &&
+         context.format >= ClusterFormat::kEighth;
+}
+
 }  // namespace
 
 SqlStatus SetSequenceOptions(const Options& options, bool is_new, SequenceDescriptor* sequence) {
@@ -189,28 +257,7 @@ Task<SqlStatus> RestartSequence(SequenceDescriptor* sequence, SchemaContext* con
 Task<SqlStatus> MoveSequence(kv::TablespaceId to, SequenceDescriptor* sequence,
                              SchemaContext* context) {
   if (to == sequence->tablespace || IsTemporary(sequence->id)) co_return SqlStatus();
-  constexpr kv::GetOptions kLockNewest{
-      .lock = kv::LockStrength::kExclusive, .newest = true, .always_locks = true};
-  const auto announced = co_await context->txn->Get(SequenceMoveKey(*sequence), kLockNewest);
-  if (!announced.has_value()) co_return FromKvError(announced.error());
-  // The stored value is beyond all numbers that any node may still hand out.
-  kv::Key old_key = SequenceKey(*sequence);
-  const auto stored = co_await context->txn->Get(old_key, kLockNewest);
-  if (!stored.has_value()) co_return FromKvError(stored.error());
-  // Should the lock get lost, this write fails the commit if the value has advanced.
-  context->txn->Delete(std::move(old_key));
-  context->changes->DropIndex(sequence->key_id(), sequence->value_id);
-  sequence->tablespace = to;
-  CO_ASSIGN_OR_RETURN(sequence->value_id, co_await AllocateDescriptorIds(context->db, 1));
-  context->changes->AddIndex(sequence->key_id(), sequence->value_id);
-  if (!stored->value.has_value()) co_return SqlStatus();
-  // This transaction's own nextval() runs in another one, which would not see a buffered write.
-  std::function<Task<kv::KvResult<bool>>(kv::Txn*)> put =
-      std::bind_front(PutMovedValue, SequenceKey(*sequence), *stored->value);
-  Task<kv::KvResult<bool>> putting = kv::RunInTxn<bool>(
-      context->db, {.label = "sequence"}, {.repeats_ambiguous = true}, std::move(put));
-  const kv::KvResult<bool> written = co_await std::move(putting);
-  co_return written.has_value() ? SqlStatus() : FromKvError(written.error());
+  co_return co_await CopySequenceValue(to, IssuedValue(), sequence, context);
 }
 
 Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* sequence,
@@ -222,11 +269,16 @@ Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* seque
   if (options->restart) {
     CO_RETURN_IF_ERROR(co_await RestartSequence(sequence, context));
   } else if (before.min != sequence->min || before.max != sequence->max) {
-    CO_ASSIGN_OR_RETURN(const int64_t last, co_await LastValueOf(&before, context));
+    CO_ASSIGN_OR_RETURN(const int64_t last, co_await LastValueOf(&before, /*reader=*/0, context));
     CO_RETURN_IF_ERROR(CheckWithin("RESTART", last, *sequence));
   }
   // After the read of its value, which would wait for the move's lock.
-  CO_RETURN_IF_ERROR(co_await MoveSequence(tablespace, sequence, context));
+  if (NeedsPrivateValue(*options, sequence->id, *context)) {
+    CO_ASSIGN_OR_RETURN(const IssuedValue issued, co_await ReadIssuedValue(&before, context));
+    CO_RETURN_IF_ERROR(co_await CopySequenceValue(tablespace, issued, sequence, context));
+  } else {
+    CO_RETURN_IF_ERROR(co_await MoveSequence(tablespace, sequence, context));
+  }
   PutSequence(*sequence, context);
   co_return SqlStatus();
 }

@@ -45,6 +45,7 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   Transaction* const txn = &state->txn();
   context->txn = txn->BeginKvIfNeeded();
   context->isolation = txn->isolation();
+  context->in_savepoint = !txn->savepoints().empty();
   context->changes = &txn->changes();
   context->writers = &txn->writers();
   context->alone = IsOutsideBlock(*call, *txn);

@@ -19,6 +19,8 @@ ExprPrinter::Shape QueryPrinter::ShapeOfPart(const Expr& part) const {
   switch (written.kind) {
     case ast::ExprKind::kSubquery:
       return part.kind == ExprKind::kNot ? Shape::kLogic : Shape::kTest;
+    case ast::ExprKind::kBinaryOp:
+      return Shape::kTest;
     case ast::ExprKind::kCollate:
       return Shape::kOther;
     default:
@@ -48,6 +50,8 @@ void QueryPrinter::PrintPart(const Expr& e) {
       return Column(part, /*whole_type=*/false);
     case ast::ExprKind::kSubquery:
       return Subquery(part);
+    case ast::ExprKind::kBinaryOp:
+      return RowWithQuery(part);
     case ast::ExprKind::kCollate: {
       const auto& collate = ast::As<ast::CollateExpr>(*part.written);
       Open();
@@ -137,6 +141,22 @@ void QueryPrinter::Subquery(const Part& part) {
   Query(*e.query, {.shown = false});
   out_ += tests ? "))" : ")";
   if (negated) Close();
+}
+
+void QueryPrinter::RowWithQuery(const Part& part) {
+  const auto& e = ast::As<ast::BinaryOp>(*part.written);
+  const Expr& test = *part.bound;
+  const bool is_junction = test.kind == ExprKind::kAnd || test.kind == ExprKind::kOr;
+  // Otherwise the arguments alternate between the two rows.
+  const size_t count = is_junction ? test.args.size() : test.args.size() / 2;
+  out_ += count == 1 ? "(ROW(" : "((";
+  for (size_t i = 0; i < count; ++i) {
+    if (i > 0) out_ += ", ";
+    Print(is_junction ? *test.args[i]->args[0] : *test.args[2 * i], true);
+  }
+  Add(") ", NameOfOperator(is_junction ? *test.args[0] : test), " (");
+  Query(*ast::As<ast::SubqueryExpr>(*e.right).query, {.shown = false});
+  out_ += "))";
 }
 
 void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {

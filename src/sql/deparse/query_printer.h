@@ -117,6 +117,7 @@ class QueryPrinter final : public ExprPrinter {
   // print_parts.cc
   void Column(const Part& part, bool whole_type);
   void Subquery(const Part& part);
+  void RowWithQuery(const Part& part);
   void Operand(const ast::SubqueryExpr& e, const Expr& test);
   void Domain(const Expr& e, const Part& part);
   static std::string CollationIn(const ast::CollateExpr& e);

@@ -62,6 +62,7 @@ class ExprPrinter {
   virtual const RegNames* SessionNames() const { return nullptr; }
   // `extension` is empty for an operator of pg_catalog.
   std::string NameOfOperator(std::string_view name, std::string_view extension) const;
+  std::string NameOfOperator(const Expr& e) const;
 
   Shape ShapeOf(const Expr& e) const;
   // As a part of `around`: with parentheses if it takes some.
@@ -96,7 +97,6 @@ class ExprPrinter {
   void Constant(const Expr& e, bool typed);
   void Function(const Expr& e);
   bool SqlSyntax(const Expr& e);
-  std::string NameOfOperator(const Expr& e) const;
   void Operator(const Expr& e);
   void Routine(const Expr& e);
   void Cast(const Expr& e, bool implicit);

@@ -27,6 +27,14 @@ bool FindPending(const Pending& pending, ColumnId column, QueryLog::Part* part) 
          std::ranges::count(pending.groupings, column, &PendingGrouping::column) > 0;
 }
 
+// (a, b) = (SELECT ..), which is bound as comparisons with the fields of the subquery's row.
+bool ComparesRowWithQuery(const ast::Expr& written) {
+  if (written.kind != ast::ExprKind::kBinaryOp) return false;
+  const auto& e = ast::As<ast::BinaryOp>(written);
+  return e.left->kind == ast::ExprKind::kRow && e.right->kind == ast::ExprKind::kSubquery &&
+         ast::As<ast::SubqueryExpr>(*e.right).type == ast::SubqueryExpr::Type::kScalar;
+}
+
 }  // namespace
 
 const QueryLog::Part& QueryLog::PartOf(const Expr& e) const {
@@ -50,7 +58,16 @@ ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& p
   const bool is_part = written.kind == ast::ExprKind::kSubquery ||
                        written.kind == ast::ExprKind::kCollate ||
                        (is_call && FindPending(pending, bound->index, &part));
-  if (is_part) bound = AsPart(*bound, std::move(part));
+  if (ComparesRowWithQuery(written)) {
+    // An enclosing AND or OR would absorb the comparisons, and lose the part.
+    Expr whole;
+    whole.kind = ExprKind::kCoalesce;
+    whole.type = bound->type;
+    whole.args = {bound};
+    bound = AsPart(whole, std::move(part));
+  } else if (is_part) {
+    bound = AsPart(*bound, std::move(part));
+  }
   exprs[&written] = bound;
   return bound;
 }

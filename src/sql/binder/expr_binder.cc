@@ -17,6 +17,7 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/binder/stored/relation_constant.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
@@ -78,6 +79,20 @@ bool TestsParallelStreaming(const Scope* scope, const ast::Expr& operand, const 
   if (column.star || column.names.back() != "substream") return false;
   const SqlResult<const ScopeColumn*> found = scope->Find(column);
   return found.has_value() && (*found)->source.relation == kPgSubscriptionOid;
+}
+
+constexpr std::string_view kSystemColumnNames[] = {"tableoid", "ctid", "xmin",        "xmax",
+                                                   "cmin",     "cmax", kHiddenKeyName};
+
+// Returns the table whose check names its `tableoid`, or null. In CREATE TABLE it has no id yet.
+const TableDescriptor* TableOfCheckedOid(const ast::ColumnRef& e, const Scope& scope,
+                                         std::string_view construct, const TextMode& mode) {
+  const bool in_check = construct == kCheckConstruct || mode.purpose == TextMode::Purpose::kRewrite;
+  if (!in_check || e.names.back() != "tableoid" || scope.tables().size() != 1) return nullptr;
+  const TableDescriptor* const table = scope.tables()[0].stored;
+  // The stand-in for a domain's VALUE has no schema.
+  if (table == nullptr || table->schema_id == 0 || table->tree != nullptr) return nullptr;
+  return e.names.size() == 1 || e.names == ast::Names{table->name, "tableoid"} ? table : nullptr;
 }
 
 }  // namespace
@@ -260,11 +275,10 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
     if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
-    static constexpr std::string_view kSystemColumns[] = {"tableoid", "ctid", "xmin",        "xmax",
-                                                          "cmin",     "cmax", kHiddenKeyName};
-    const auto* system =
-        std::find(std::begin(kSystemColumns), std::end(kSystemColumns), e.names.back());
-    if (system != std::end(kSystemColumns)) {
+    if (const auto* table = TableOfCheckedOid(e, *scope_, options_.construct, context_.mode))
+      return MakeTableOid(table->id, e.position);
+    const auto* system = std::ranges::find(kSystemColumnNames, e.names.back());
+    if (system != std::end(kSystemColumnNames)) {
       ASSIGN_OR_RETURN(const ScopeTable* table, scope_->TableOf(e));
       if (table != nullptr && context_.names != nullptr && e.names.size() > 1) {
         context_.names->columns.push_back({&e, {table->oid, 0, !table->schema.empty()}, ""});

@@ -7,6 +7,7 @@
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
@@ -54,7 +55,7 @@ SqlResult<ExprPtr> BindOnRow(BindContext* context, const ast::Expr& expr,
 
 SqlResult<ExprPtr> BindCheckWith(BindContext* context, const ast::Expr& expr,
                                  const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(ExprPtr bound, BindOnRow(context, expr, table, "check constraints"));
+  ASSIGN_OR_RETURN(ExprPtr bound, BindOnRow(context, expr, table, kCheckConstruct));
   return CoerceToBool(*context, std::move(bound), "CHECK");
 }
 
@@ -98,6 +99,12 @@ ExprPtr WithRowConstructors(const ExprPtr& e) {
   made->kind = ExprKind::kCast;
   made->args.push_back(std::move(row));
   return made;
+}
+
+// A check stores `tableoid` by name, because partitions and restored tables have other OIDs.
+ExprPtr WithTableOidAsColumn(const ExprPtr& e) {
+  if (!IsTableOid(*e)) return nullptr;
+  return MakeColumn(0, e->type, e->name);
 }
 
 }  // namespace
@@ -175,7 +182,8 @@ SqlResult<ExprPtr> CheckWithCallsOf(const ConstraintDescriptor& constraint,
 
 StoredSql StoredText(const ExprPtr& e) {
   ExprPrinter printer({});
-  printer.Print(*Rewrite(e, WithRowConstructors), /*implicit=*/false);
+  printer.Print(*Rewrite(Rewrite(e, WithRowConstructors), WithTableOidAsColumn),
+                /*implicit=*/false);
   return StoredSql::Expression(printer.Take());
 }
 

@@ -28,6 +28,29 @@ class DefinitionsTest(Psycopg3Test):
                 self.assertEqual([f'WARNING index "told" {warning}'] if warning else [], self.notices)
 
     @steno_only
+    def test_warnings_of_unprotected_data(self) -> None:
+        keys_off = """CREATE TABLE p (a int PRIMARY KEY REFERENCES p); ALTER TABLE p DISABLE TRIGGER ALL;"""
+        emptied = "CREATE TEMP TABLE p (a int PRIMARY KEY) ON COMMIT DELETE ROWS;"
+        collated = """CREATE COLLATION k (provider = icu, locale = 'en-u-kn');
+                      CREATE DOMAIN d text COLLATE k;"""
+        for script, warning in {
+                "CREATE MATERIALIZED VIEW m AS SELECT 1; TRUNCATE m": 'truncating materialized view "m"',
+                keys_off + "CREATE TABLE c (a int REFERENCES p)":
+                'foreign key "c_a_fkey" is not enforced for changes to "p"',
+                emptied + "CREATE TEMP TABLE c (a int REFERENCES p)":
+                'each commit deletes the rows that "c_a_fkey" references',
+                emptied + "CREATE TEMP TABLE c (a int REFERENCES p) ON COMMIT DELETE ROWS": None,
+                "CREATE TEMP SEQUENCE s; CREATE TABLE c (a int DEFAULT nextval('s')); TRUNCATE c":
+                "table c depends on a temporary object",
+                collated + "DROP COLLATION k": '"d" still uses a dropped collation',
+                collated + "CREATE COLLATION l FROM k; DROP COLLATION k": None,
+        }.items():
+            with self.subTest(script), self.conn.transaction(force_rollback=True):
+                self.notices.clear()
+                self.conn.execute(script)
+                self.assertEqual([f"WARNING {warning}"] if warning else [], self.notices)
+
+    @steno_only
     def test_concurrently_in_a_transaction(self):
         with self.conn.transaction():
             self.conn.execute("CREATE INDEX CONCURRENTLY ON defined (s)")

@@ -19,6 +19,7 @@
 #include "sql/schema/table/column_aliases.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/schema/type/dropped_collations.h"
 #include "sql/types/errors.h"
 #include "sql/types/range/own_ranges.h"
 
@@ -590,8 +591,14 @@ Task<SqlStatus> DropWithDependents(std::vector<Relation> relations, std::string 
                                    std::vector<std::string> inside) {
   SqlStatus allowed = co_await RefuseIdentity(relations, context);
   CO_RETURN_IF_ERROR(allowed);
-  co_return co_await Drop(std::move(relations), std::move(what), behavior, nullptr, 0, {},
-                          std::move(inside), context);
+  std::set<Collation> rules;
+  for (const Relation& relation : relations) {
+    if (const CollationPtr collation = AsCollation(relation)) rules.insert(collation->rules);
+  }
+  SqlStatus dropped = co_await Drop(std::move(relations), std::move(what), behavior, nullptr, 0, {},
+                                    std::move(inside), context);
+  CO_RETURN_IF_ERROR(dropped);
+  co_return co_await WarnOfUnnamedRules(std::move(rules), context);
 }
 
 Task<SqlStatus> DropReferencesWithoutIndex(const TableDescriptor* without, TableDescriptor* table,

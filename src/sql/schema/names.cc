@@ -14,6 +14,7 @@
 #include "sql/exec/write/open_writers.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/event/ddl_effects.h"
+#include "sql/schema/routine/routines.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
@@ -294,7 +295,25 @@ std::string ObjectName(const NameParts& parts, int number) {
 
 namespace {
 
+// The end of a session does not drop the permanent dependents of its temporary objects.
+void WarnOfNewTemporaryDependency(const Relation& relation, const SchemaContext& context) {
+  if (IsTemporary(IdOf(relation))) return;
+  std::vector<DependencyEntry> entries = DependenciesOf(relation);
+  std::erase_if(entries, [](const DependencyEntry& entry) { return !IsTemporary(entry.object); });
+  if (entries.empty()) return;
+  const auto before = context.relations.find(IdOf(relation));
+  if (before != context.relations.end() &&
+      std::ranges::includes(DependenciesOf(before->second), entries))
+    return;
+  context.notice("WARNING",
+                 errors::Make("01000", fmt::format("{} {} depends on a temporary object",
+                                                   KindOf(relation), ShownName(relation)))
+                     .WithDetail("Other sessions cannot use that object.")
+                     .WithHint("Drop the temporary object with CASCADE before this session ends."));
+}
+
 void Put(Relation relation, SchemaContext* context) {
+  WarnOfNewTemporaryDependency(relation, *context);
   // What is temporary concerns no cache but the session's own.
   if (!IsTemporary(IdOf(relation))) context->changes->changed = true;
   // LockRelation has noted it unless it is new.

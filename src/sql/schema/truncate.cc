@@ -79,6 +79,12 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
       co_return errors::Make(sqlstate::kWrongObjectType,
                              "cannot truncate only a partitioned table");
     }
+    if (table->is_materialized_view()) {
+      context->notice(
+          "WARNING",
+          errors::Make("01000", fmt::format("truncating materialized view \"{}\"", table->name))
+              .WithDetail("It stays empty until it is refreshed. PostgreSQL refuses this."));
+    }
     SqlStatus added = co_await AddWithPartitions(*std::move(table), &known, &tables, context);
     CO_RETURN_IF_ERROR(added);
   }

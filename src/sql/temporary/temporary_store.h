@@ -48,6 +48,10 @@ class TemporaryStore {
   // `count` ids that nothing else in the session has: the first.
   DescriptorId AllocateIds(uint32_t count) { return std::exchange(next_id_, next_id_ + count); }
   void SetOnCommit(DescriptorId table, OnCommit action) { on_commit_[table] = action; }
+  OnCommit OnCommitOf(DescriptorId table) const {
+    const auto found = on_commit_.find(table);
+    return found == on_commit_.end() ? OnCommit::kKeep : found->second;
+  }
 
   // The transaction, with what is here among its keys. Outlives it.
   std::unique_ptr<kv::Txn> Wrap(std::unique_ptr<kv::Txn> txn);

@@ -224,6 +224,16 @@ SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& 
   return {};
 }
 
+static void WarnIfKeysAreOff(const KeyConstraint& key, const TableDescriptor& table,
+                             const SchemaContext& context) {
+  if (table.enforces_foreign_keys) return;
+  context.notice(
+      "WARNING",
+      errors::Make("01000", fmt::format("foreign key \"{}\" is not enforced for changes to \"{}\"",
+                                        key.name, table.name))
+          .WithHint("Run ALTER TABLE ... ENABLE TRIGGER ALL on that table."));
+}
+
 Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Names columns,
                                       TableDescriptor* table, SchemaContext* context) {
   const ast::References& references = constraint->references;
@@ -267,6 +277,8 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
   made.validated = !constraint->attributes.not_valid;
   CO_ASSIGN_OR_RETURN(made.oid, co_await AllocateDescriptorIds(context->db, 1));
   const bool own = parent.id == table->id;
+  WarnIfKeysAreOff(made, *table, *context);
+  if (!own) WarnIfKeysAreOff(made, parent, *context);
   if (AddReferencingTable(table->id, own ? table : &parent) && !own) {
     PutTable(std::move(parent), context);
   }

@@ -8,8 +8,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/type/dropped_collations.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation_names.h"
@@ -139,6 +141,33 @@ SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
     return Unsupported("a column of type " + FormatType(column->type.id) + " with a collation");
   }
   return {};
+}
+
+Task<SqlStatus> WarnOfUnnamedRules(std::set<Collation> dropped, SchemaContext* context) {
+  dropped.erase(Collation::kDefault);
+  if (dropped.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
+  const DescriptorId database = context->scope.database_id;
+  const auto is_unnamed = [&](const Type& type) {
+    return dropped.contains(CollationOf(type.id)) &&
+           CollationOidOf(*catalog, type.id, database) == kDefaultCollationOid;
+  };
+  const auto has_unnamed = [&](const auto& column) { return is_unnamed(column.type); };
+  const auto warn = [&](const auto& user) {
+    if (user->database_id != database) return;
+    context->notice(
+        "WARNING",
+        errors::Make("01000", fmt::format("\"{}\" still uses a dropped collation", user->name))
+            .WithDetail("Its values compare as before, but dumps omit the collation.")
+            .WithHint("Create the collation again."));
+  };
+  for (const TablePtr& table : catalog->tables) {
+    if (std::ranges::any_of(table->columns, has_unnamed)) warn(table);
+  }
+  for (const TypePtr& type : catalog->types) {
+    if (is_unnamed(type->base) || std::ranges::any_of(type->fields, has_unnamed)) warn(type);
+  }
+  co_return SqlStatus();
 }
 
 void NoteCollationVersions(TableDescriptor* table) {

@@ -81,6 +81,22 @@ Task<SqlStatus> RunWithoutClient(std::function<Task<SqlStatus>(SchemaContext*)> 
   co_return done;
 }
 
+// ON COMMIT DELETE ROWS runs no foreign key checks or actions.
+void WarnOfOrphansAtCommit(const TemporaryStore& store, const SchemaContext& context) {
+  using enum TemporaryStore::OnCommit;
+  for (const auto& [id, relation] : context.relations) {
+    const TablePtr table = AsTable(relation);
+    if (table == nullptr || table->is_partitioned() || store.OnCommitOf(id) != kKeep) continue;
+    for (const ConstraintDescriptor& key : table->constraints) {
+      if (store.OnCommitOf(key.referenced_table) != kDeleteRows) continue;
+      context.notice(
+          "WARNING",
+          errors::Make("01000", "each commit deletes the rows that \"" + key.name + "\" references")
+              .WithHint("Create table \"" + table->name + "\" with ON COMMIT DELETE ROWS too."));
+    }
+  }
+}
+
 struct DdlCall {
   const ast::Statement* statement;
   const DdlRow* row;
@@ -128,6 +144,10 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
     state->txn().effects().NoteIrreversible();
   }
   CO_RETURN_IF_ERROR(tag);
+  if (ddl->statement->kind == ast::StatementKind::kCreateTable ||
+      ddl->statement->kind == ast::StatementKind::kAlterTable) {
+    WarnOfOrphansAtCommit(state->temporary(), context);
+  }
   layouts.Follow(context.relations, view);
   CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));
   if (ddl->statement->kind == ast::StatementKind::kCheck) {

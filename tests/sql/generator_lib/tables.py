@@ -150,7 +150,9 @@ def foreign_key(c: Context) -> Iterator[Step]:
         for index in parent.indexes:
             keys = parent.key_columns(index)
             fitting = [[x for x in child.writable_columns if x.declared == key.declared] for key in keys]
-            if index.unique and not index.predicate and len(keys) == len(index.keys) and all(fitting):
+            # Only PostgreSQL refuses a column that is referenced twice.
+            is_plain = len({key.name for key in keys}) == len(index.keys)
+            if index.unique and not index.predicate and is_plain and all(fitting):
                 candidates.append((parent, child, keys, [c.pick(columns) for columns in fitting]))
     if not candidates:
         return

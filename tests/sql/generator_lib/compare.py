@@ -135,6 +135,9 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
         return "PostgreSQL does not check the privileges of subqueries in a join that it has proven empty"
     if states == ("42804", "42883") and steno.message.startswith("JOIN/USING types"):
         return "another error comes first"
+    if states == ("", "42702") and re.match(r"CREATE FUNCTION \w+\([^)]*, j ", str(step.statement)) and (
+            peer.message == 'column reference "j" is ambiguous'):
+        return "a name of several columns means the SQL function's parameter"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if all(state.startswith(_OF_ROWS) for state in states) and not (

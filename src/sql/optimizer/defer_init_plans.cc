@@ -24,11 +24,6 @@ bool IsCallWithEffects(const Expr& e) {
          (e.function != nullptr && e.function->calls_host);
 }
 
-// Includes all user-defined functions, which may raise any error.
-bool IsUnrepeatableCall(const Expr& e) {
-  return IsAnyCall(e) && e.function->volatility == Volatility::kVolatile;
-}
-
 bool MayObserveEffects(const Expr& e) {
   return IsAnyCall(e) && e.function->volatility != Volatility::kImmutable;
 }
@@ -72,7 +67,6 @@ class InitPlanDeferrer {
   struct Reads {
     int all = 0;
     int awaiting = 0;
-    bool is_outside_branches = false;
   };
 
   bool CanDefer(const LogicalInitPlan& init) {
@@ -81,10 +75,8 @@ class InitPlanDeferrer {
   }
 
   // Its readers then compute one row at a time, which is too slow to do without a reason.
-  bool ShouldDefer(const LogicalInitPlan& init) {
-    return AnyExprNode(*init.plan, IsCallWithEffects) ||
-           (!reads_[init.exec_param].is_outside_branches &&
-            AnyExprNode(*init.plan, IsUnrepeatableCall));
+  static bool ShouldDefer(const LogicalInitPlan& init) {
+    return AnyExprNode(*init.plan, IsCallWithEffects);
   }
 
   // Finds the expressions that can wait for a value, above all joins and groups.
@@ -92,6 +84,9 @@ class InitPlanDeferrer {
     if (node.kind == LogicalKind::kJoin || node.kind == LogicalKind::kAggregate ||
         node.kind == LogicalKind::kRecursiveUnion || MaySortByDistance(node))
       return;
+    // These compute a part of the select list before the projection that has the subquery.
+    if (node.kind == LogicalKind::kProjectSet || node.kind == LogicalKind::kWindow)
+      has_observer_ = true;
     if (node.kind == LogicalKind::kApply) {
       has_observer_ = has_observer_ || AppliesObserver(node);
       return;
@@ -100,7 +95,7 @@ class InitPlanDeferrer {
         IsTableChange(node)) {
       ForEachColumnExpr(node, [&](ExprPtr& e) {
         slots_.push_back({&e, IsTableChange(node)});
-        CountAwaiting(*e, /*in_branch=*/false);
+        CountAwaiting(*e);
       });
     }
     for (LogicalPtr& input : node.inputs) FindAwaiting(*input);
@@ -118,16 +113,11 @@ class InitPlanDeferrer {
            (AnyExprNode(*node.inputs[1], MayObserveEffects) || AppliesObserver(*node.inputs[0]));
   }
 
-  void CountAwaiting(const Expr& e, bool in_branch) {
-    if (e.kind == ExprKind::kExecParam) {
-      ++reads_[e.index].awaiting;
-      reads_[e.index].is_outside_branches |= !in_branch;
-    }
-    const bool branches = e.kind == ExprKind::kCase || e.kind == ExprKind::kCoalesce ||
-                          e.kind == ExprKind::kAnd || e.kind == ExprKind::kOr;
+  void CountAwaiting(const Expr& e) {
+    if (e.kind == ExprKind::kExecParam) ++reads_[e.index].awaiting;
     // ANY hashes an array only if that is a parameter.
     const size_t args = e.kind == ExprKind::kArrayOp ? 1 : e.args.size();
-    for (size_t i = 0; i < args; ++i) CountAwaiting(*e.args[i], in_branch || (branches && i > 0));
+    for (size_t i = 0; i < args; ++i) CountAwaiting(*e.args[i]);
   }
 
   void CountReads(const LogicalNode& root) {

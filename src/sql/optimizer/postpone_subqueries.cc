@@ -58,6 +58,8 @@ void PostponeIn(LogicalPtr& node, const ColumnTable& columns) {
   if (node->kind != LogicalKind::kLimit || As<LogicalLimit>(*node).limit == nullptr ||
       node->inputs[0]->kind != LogicalKind::kSort)
     return;
+  // As in PostgreSQL, the rows that OFFSET skips have their effects.
+  if (As<LogicalLimit>(*node).offset != nullptr) return;
   auto& sort = As<LogicalSort>(*node->inputs[0]);
   if (sort.inputs[0]->kind != LogicalKind::kProject) return;
   auto& project = As<LogicalProject>(*sort.inputs[0]);

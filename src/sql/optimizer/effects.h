@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/plan/acting_calls.h"
 #include "sql/plan/logical.h"
 
@@ -20,7 +22,13 @@ inline bool AnyExprNode(const LogicalNode& root, const std::function<bool(const 
 }
 
 inline bool HasVolatileFunctionScan(const LogicalNode& node) {
-  if (node.kind == LogicalKind::kFunctionScan) return AnyExprNode(node, AwaitsPrecondition);
+  // All user-defined functions count as volatile calls, but a STABLE one has no effects.
+  const auto has_effects = [](const Expr& e) {
+    if (IsRoutineCall(e)) return IsVolatileRoutineCall(e);
+    return e.function != nullptr && e.function->volatility == Volatility::kVolatile &&
+           !IsSetConfigCall(e);
+  };
+  if (node.kind == LogicalKind::kFunctionScan) return AnyExprNode(node, has_effects);
   return std::ranges::any_of(
       node.inputs, [](const LogicalPtr& input) { return HasVolatileFunctionScan(*input); });
 }

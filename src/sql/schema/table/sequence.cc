@@ -211,16 +211,17 @@ Task<SqlStatus> CopySequenceValue(kv::TablespaceId to, IssuedValue issued,
   co_return written.has_value() ? SqlStatus() : FromKvError(written.error());
 }
 
-// Whether later statements could change the value under rules that are then rolled back. Nodes
-// before format 8 would wait for the copy's lock without detecting deadlocks.
-bool NeedsPrivateValue(const Options& options, DescriptorId id, const SchemaContext& context) {
+// Whether nextval() could go backwards under rules that are then rolled back. The copy blocks other
+// sessions, so no other change takes one. Nodes before format 8 would wait for its lock without
+// detecting deadlocks.
+bool NeedsPrivateValue(const SequenceDescriptor& before, const SequenceDescriptor& after,
+                       const SchemaContext& context) {
   // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
   if (context.in_savepoint && context.isolation == kv::Isolation::kSerializable) return false;
-  const bool sets_rules = options.type || options.start || options.increment || options.min ||
-                          options.max || options.no_min || options.no_max || options.cache ||
-                          options.cycle.has_value();
+  const bool goes_back =
+      (before.increment > 0) != (after.increment > 0) || (after.cycle && !before.cycle);
   const bool commits_now = context.alone && context.last && !context.in_routine;
-  return sets_rules && !options.restart && !commits_now && !IsTemporary(id) &&
+  return goes_back && !commits_now && !IsTemporary(after.id) &&
          context.format >= ClusterFormat::kEighth;
 }
 
@@ -273,7 +274,7 @@ Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* seque
     CO_RETURN_IF_ERROR(CheckWithin("RESTART", last, *sequence));
   }
   // After the read of its value, which would wait for the move's lock.
-  if (NeedsPrivateValue(*options, sequence->id, *context)) {
+  if (!options->restart && NeedsPrivateValue(before, *sequence, *context)) {
     CO_ASSIGN_OR_RETURN(const IssuedValue issued, co_await ReadIssuedValue(&before, context));
     CO_RETURN_IF_ERROR(co_await CopySequenceValue(tablespace, issued, sequence, context));
   } else {

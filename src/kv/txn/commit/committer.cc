@@ -289,7 +289,7 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
 
 Task<KvResult<std::vector<Span>>> Committer::ReadsToProve() {
   if (locks_.held().full()) {
-    CO_ASSIGN_OR_RETURN(const SpanSet all, co_await views_.ProveAll(views_.highest_read()));
+    CO_ASSIGN_OR_RETURN(const SpanSet all, co_await views_.ProveTables(locks_.relied_tables()));
     co_return txn_.bulk().WithoutOwn(all.ToSpans());
   }
   if (txn_.writes().HasIn(SchemaSpan())) {
@@ -308,10 +308,14 @@ Task<KvResult<bool>> Committer::ProveLocks() {
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
   // What one statement has read is of one moment, whatever it has locked.
   if (read_committed && views_.count() == 1) co_return true;
+  // A node that has missed the claim of a table lock may have written there since.
+  if (views_.kept_count() > 0 && views_.checks()->time.read_ts() < views_.highest_read()) {
+    CO_RETURN_IF_ERROR(co_await views_.MoveTo(views_.checks(), views_.highest_read()));
+  }
   if (!txn_.is_weak() || !locks_.MustProveLocks()) co_return true;
   // Beyond the limit, rows were read without the locks that were asked for.
   if (locks_.held().full() && txn_.locks_asked() > 0)
-    CO_RETURN_IF_ERROR(co_await views_.ProveAll(views_.highest_read()));
+    CO_RETURN_IF_ERROR(co_await views_.ProveTables(locks_.relied_tables()));
   if (!locks_.held().has_locks()) co_return true;
   kv::BatchRequest batch;
   batch.txn = views_.Meta();

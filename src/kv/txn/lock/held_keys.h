@@ -6,8 +6,9 @@
 // others, would both commit. So the locks themselves have to have lasted (kv::HeldKeys::since).
 // Whoever has lost them takes them again, and proves all that he has read.
 //
-// From `max` keys on it is full: the transaction proves all that it has read, in few spans, and
-// adds only keys that those reads may not cover. Thread-compatible.
+// From `max` keys on it is full: the transaction proves all that it has read in the tables where
+// it asked for locks, in few spans, and adds only keys that those reads may not cover.
+// Thread-compatible.
 #pragma once
 
 #include <algorithm>

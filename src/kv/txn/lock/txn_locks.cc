@@ -102,6 +102,11 @@ void TxnLocks::KeepLockedRows(const std::vector<kv::Request>& requests,
 
 // What it has read without a lock its commit proves like everything else.
 kv::GetOptions TxnLocks::Limited(kv::GetOptions options, std::span<const Key> keys) {
+  const bool locks_rows = options.lock != LockStrength::kNone && !kv::IsOfTable(options.lock);
+  if (txn_.is_weak() &&
+      (locks_rows || options.table_is_locked || options.newest || options.only_presence)) {
+    for (const Key& key : keys) relied_tables_.insert(kv::keys::TableIdOf(key));
+  }
   if (options.lock == LockStrength::kNone) return options;
   const auto has_key_modes = [this] { return context_->features->Has(kv::Feature::kPlacement); };
   if (options.lock == LockStrength::kKeyShare) {

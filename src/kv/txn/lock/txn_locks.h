@@ -79,6 +79,8 @@ class TxnLocks {
 
   // --- For the commit ---
   HeldKeys& held() { return held_; }
+  // At the weaker levels: the tables in which keys were to be locked, or read for a constraint.
+  const std::set<uint32_t>& relied_tables() const { return relied_tables_; }
   // A statement relies on the guards. They belong to its savepoint, even if they are proven later.
   // The first call after MarkLocks has to include all guards that were pending at the mark.
   void LogGuards(std::span<const kv::Guard> guards);
@@ -111,6 +113,7 @@ class TxnLocks {
   TxnState& txn_;
   ReadViews& views_;
   HeldKeys held_;
+  std::set<uint32_t> relied_tables_;
   MemoryShare memory_;
   LockedRows locked_rows_;
   InsertRuns runs_{&txn_};

@@ -292,23 +292,47 @@ Task<KvResult<SpanSet>> ReadViews::Prove(std::vector<PastReads> parts, Timestamp
   co_return all;
 }
 
-Task<KvResult<SpanSet>> ReadViews::ProveAll(Timestamp at) {
+std::vector<ReadViews::PastReads> ReadViews::StatementReads() const {
   std::vector<PastReads> parts(past_.all.begin(), past_.all.end());
-  std::vector<ReadViewPtr> views = others_;
-  views.push_back(view_);
-  if (checks_ != nullptr) views.push_back(checks_);
-  for (const ReadViewPtr& view : views) parts.push_back({view->time.read_ts(), view->AllReads()});
+  for (const ReadViewPtr& view : others_) parts.push_back({view->time.read_ts(), view->AllReads()});
+  parts.push_back({view_->time.read_ts(), view_->AllReads()});
+  return parts;
+}
+
+Task<KvResult<SpanSet>> ReadViews::ProveAll(Timestamp at) {
+  std::vector<PastReads> parts = StatementReads();
+  if (checks_ != nullptr) parts.push_back({checks_->time.read_ts(), checks_->AllReads()});
   return Prove(std::move(parts), at);
 }
 
+Task<KvResult<SpanSet>> ReadViews::ProveTables(const std::set<uint32_t>& tables) {
+  const auto is_in_other_table = [&tables](const Span& span) {
+    const auto table = kv::keys::TableKeyIdOf(span.start);
+    return table.id != 0 && !tables.contains(table.id) &&
+           span.end <= kv::keys::TableSpan(table).end;
+  };
+  std::vector<PastReads> parts = DefinitionsAndChecks();
+  for (const PastReads& all : StatementReads()) {
+    parts.push_back({all.at, SpanSet(context_->thresholds.read_spans)});
+    for (const Span& span : all.reads.ToSpans()) {
+      if (!is_in_other_table(span)) parts.back().reads.Add(span);
+    }
+  }
+  return Prove(std::move(parts), highest_read_);
+}
+
 Task<KvResult<SpanSet>> ReadViews::ProveDefinitions() {
+  return Prove(DefinitionsAndChecks(), highest_read_);
+}
+
+std::vector<ReadViews::PastReads> ReadViews::DefinitionsAndChecks() const {
   std::vector<PastReads> parts = past_.definitions;
   for (const ReadViewPtr& view : others_) {
     if (view->defines) parts.push_back(DefinitionReads(*view));
   }
   if (view_->defines) parts.push_back(DefinitionReads(*view_));
   if (checks_ != nullptr) parts.push_back({checks_->time.read_ts(), checks_->AllReads()});
-  return Prove(std::move(parts), highest_read_);
+  return parts;
 }
 
 }  // namespace steno::txn

@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <deque>
 #include <memory>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -71,6 +72,8 @@ class ReadViews {
   kv::Error ErrorOf(const kv::Refusal& refusal) const;
   // All that was read is as it was at `at`, too; gives it.
   Task<kv::KvResult<SpanSet>> ProveAll(kv::Timestamp at);
+  // The same at highest_read(), without the plain reads of other tables than these.
+  Task<kv::KvResult<SpanSet>> ProveTables(const std::set<uint32_t>& tables);
   // The same at highest_read(), for what schema changes and constraints have read.
   Task<kv::KvResult<SpanSet>> ProveDefinitions();
 
@@ -119,6 +122,9 @@ class ReadViews {
   Task<void> FixIfUnchanged(ReadViewPtr view, kv::Timestamp ts);
   // The part of the view's reads that a schema change rests on.
   PastReads DefinitionReads(const ReadView& view) const;
+  // What all statements have read, and what schema changes and constraints have.
+  std::vector<PastReads> StatementReads() const;
+  std::vector<PastReads> DefinitionsAndChecks() const;
   // The reads are still valid at `at`; gives them.
   Task<kv::KvResult<SpanSet>> Prove(std::vector<PastReads> parts, kv::Timestamp at);
 

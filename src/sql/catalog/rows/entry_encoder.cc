@@ -1,6 +1,8 @@
 #include "sql/catalog/rows/entry_encoder.h"
 
 #include <algorithm>
+#include <cmath>
+#include <limits>
 #include <utility>
 
 #include "base/check.h"
@@ -88,7 +90,14 @@ void EntryEncoder::EncodeValue(std::span<const Datum> row, std::string* value) c
   for (const Held& column : held_) {
     const Datum& datum = row[column.ordinal];
     if (column.if_lossy && !KeyLosesDatum(column.type, datum)) continue;
-    encoder.Add(column.id, datum);
+    const bool is_float = column.type.id == TypeId::kFloat8 || column.type.id == TypeId::kFloat4;
+    if (is_float && !datum.is_null() && std::isnan(datum.as_double()) &&
+        std::ranges::count(primary_, column.id, &Part::id) > 0) {
+      // The primary key drops a NaN's sign, and CHECK derives the entry from the stored row.
+      encoder.Add(column.id, Datum::Double(std::numeric_limits<double>::quiet_NaN()));
+    } else {
+      encoder.Add(column.id, datum);
+    }
   }
   *value = encoder.Take();
 }

@@ -254,11 +254,11 @@ class SchemaChangesTest(unittest.TestCase):
         self.assertEqual("2", self.changes.sql("SELECT a FROM keyless"))
 
     def test_an_insert_that_reads_nothing_after_a_savepoint(self):
-        self.changes.sql("CREATE TABLE journal (a INT)")
+        self.changes.sql("CREATE TABLE logbook (a INT)")
         client = self.enterContext(c.Client(self.uses))
-        client.run("INSERT INTO journal VALUES (1)")
-        self.changes.sql("GRANT SELECT ON journal TO PUBLIC")
-        self.assertEqual("", client.run("BEGIN; SAVEPOINT s; INSERT INTO journal VALUES (2); COMMIT"))
+        client.run("INSERT INTO logbook VALUES (1)")
+        self.changes.sql("GRANT SELECT ON logbook TO PUBLIC")
+        self.assertEqual("", client.run("BEGIN; SAVEPOINT s; INSERT INTO logbook VALUES (2); COMMIT"))
 
     def test_a_prepared_insert_that_reads_nothing(self):
         self.changes.sql("CREATE TABLE prepared (a INT)")

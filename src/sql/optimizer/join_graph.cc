@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sql/expr/function.h"
-#include "sql/optimizer/effects.h"
+#include "sql/optimizer/effects/effects.h"
 #include "sql/optimizer/equalities.h"
 #include "sql/optimizer/restrictions.h"
 

@@ -5,7 +5,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/optimizer/effects.h"
+#include "sql/optimizer/effects/effects.h"
 #include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sql/expr/routine_calls.h"
-#include "sql/optimizer/effects.h"
+#include "sql/optimizer/effects/effects.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {

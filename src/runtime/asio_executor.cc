@@ -64,8 +64,8 @@ struct AsioExecutor::Impl {
   void Post(steno::Work work) ABSL_LOCKS_EXCLUDED(mu);
   // A thread's life.
   void Work() ABSL_LOCKS_EXCLUDED(mu);
-  // Waits for what happens outside, and serves the first of it; the rest is queued for all. False:
-  // there was nothing.
+  // Waits for what happens outside, and serves the shared descriptors or else the first event; the
+  // rest is queued for all. Returns false if there was nothing.
   bool Serve(bool sleeps) ABSL_LOCKS_EXCLUDED(mu);
   // The next piece for a thread; empty: it is to look at sockets. `found_nothing`: it just has.
   steno::Work Next(bool found_nothing, int* in_a_row) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu);
@@ -208,6 +208,8 @@ void AsioExecutor::Impl::WatchPutOff() {
 bool AsioExecutor::Impl::Serve(bool sleeps) {
   Poller::Events events;
   poller.Wait(sleeps, &events);
+  // A shared descriptor must not wait in this pool's queue while its own thread is idle.
+  const size_t served_here = std::max<size_t>(1, events.shared);
   bool wakes;
   bool watches;
   {
@@ -216,7 +218,7 @@ bool AsioExecutor::Impl::Serve(bool sleeps) {
     if (events.woken) waking = false;
     if (events.timer) put_off_watched = false;
     watches = events.count > 0 && !put_off.empty();
-    for (size_t i = 1; i < events.count; ++i) {
+    for (size_t i = served_here; i < events.count; ++i) {
       queue.emplace_back([waiter = events.ready[i]] { waiter->OnReady(); });
     }
     wakes = NeedsThread();
@@ -226,7 +228,7 @@ bool AsioExecutor::Impl::Serve(bool sleeps) {
   if (events.count == 0) return false;
   if (watches) WatchPutOff();
   WorkTimer::Restart();
-  events.ready[0]->OnReady();
+  for (size_t i = 0; i < served_here; ++i) events.ready[i]->OnReady();
   handled.fetch_add(1, std::memory_order_relaxed);
   return true;
 }

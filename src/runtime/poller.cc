@@ -1,15 +1,19 @@
 #include "runtime/poller.h"
 
+#include <fcntl.h>
 #include <sched.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstdint>
+#include <cstring>
 #include <span>
+#include <utility>
 
 #include "base/check.h"
 #include "base/log.h"
@@ -67,6 +71,13 @@ int WaitLong(int epoll, std::span<epoll_event> events) {
 
 }  // namespace
 
+// Older kernels count a woken thread as asleep until it runs. It can then be the only one told of
+// more events than it takes, and the rest would wait for the statement that it runs.
+bool Poller::CanShare() {
+  utsname system{};
+  return uname(&system) == 0 && strverscmp(system.release, "5.10") >= 0;
+}
+
 Poller::Poller()
     : epoll_(Opened(epoll_create1(EPOLL_CLOEXEC))),
       wake_(Opened(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK))),
@@ -120,10 +131,14 @@ void Poller::Wait(bool blocks, Events* out) {
   std::array<epoll_event, Events::kMax> events;
   const int count =
       blocks ? WaitLong(epoll_, events) : epoll_wait(epoll_, events.data(), events.size(), 0);
-  out->count = 0;
+  out->count = out->shared = 0;
   out->woken = out->timer = false;
   const auto signal = [out](Entry* entry, Direction direction) {
-    if (Waiter* const waiter = Signal(entry, direction)) out->ready[out->count++] = waiter;
+    Waiter* const waiter = Signal(entry, direction);
+    if (waiter == nullptr) return;
+    out->ready[out->count] = waiter;
+    if (entry->is_shared) std::swap(out->ready[out->shared++], out->ready[out->count]);
+    ++out->count;
   };
   for (int i = 0; i < count; ++i) {
     const epoll_event& event = events[static_cast<size_t>(i)];
@@ -148,30 +163,51 @@ void Poller::Wait(bool blocks, Events* out) {
   }
 }
 
-Poller::Watch::Watch(Poller* poller, int fd) : poller_(poller), fd_(fd) {
+Poller::Watch::Watch(Poller* poller, int fd, Poller* helper)
+    : poller_(poller), helper_(helper), fd_(fd) {
+  // Without a spare descriptor, the poller works alone.
+  if (helper_ != nullptr && CanShare()) shared_fd_ = fcntl(fd_, F_DUPFD_CLOEXEC, 0);
   {
     absl::MutexLock lock(&poller_->mu_);
-    if (poller_->free_.empty()) {
-      entry_ = &poller_->entries_.emplace_back();
+    std::vector<Entry*>& free = poller_->free_[shared_fd_ >= 0 ? 1 : 0];
+    if (free.empty()) {
+      entry_ = &poller_->entries_.emplace_back(shared_fd_ >= 0);
     } else {
-      entry_ = poller_->free_.back();
-      poller_->free_.pop_back();
+      entry_ = free.back();
+      free.pop_back();
     }
   }
   for (std::atomic<Waiter*>& state : entry_->states) state.store(nullptr);
   entry_->ended.store(false, std::memory_order_relaxed);
-  epoll_event event{.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET, .data = {.ptr = entry_}};
-  if (epoll_ctl(poller_->epoll_, EPOLL_CTL_ADD, fd_, &event) == 0) return;
+  if (Register()) return;
   LOG_WARN("runtime: a connection cannot be looked after, and is cut errno={}", errno);
   shutdown(fd_, SHUT_RDWR);
   SetReady(Direction::kRead);
   SetReady(Direction::kWrite);
 }
 
+bool Poller::Watch::Register() {
+  const auto add = [this](const Poller& poller, int fd, uint32_t events) {
+    epoll_event event{.events = events | EPOLLET, .data = {.ptr = entry_}};
+    return epoll_ctl(poller.epoll_, EPOLL_CTL_ADD, fd, &event) == 0;
+  };
+  if (shared_fd_ < 0) return add(*poller_, fd_, EPOLLIN | EPOLLOUT | EPOLLRDHUP);
+  // Linux tells exclusive pollers in the order of registration, until one has a sleeping thread.
+  // They cannot ask for EPOLLRDHUP, which is why they get a duplicate of the descriptor.
+  return add(*poller_, fd_, EPOLLOUT | EPOLLRDHUP) &&
+         add(*helper_, shared_fd_, EPOLLIN | EPOLLEXCLUSIVE) &&
+         add(*poller_, shared_fd_, EPOLLIN | EPOLLEXCLUSIVE);
+}
+
 Poller::Watch::~Watch() {
+  if (shared_fd_ >= 0) {
+    for (const Poller* one : {helper_, poller_})
+      epoll_ctl(one->epoll_, EPOLL_CTL_DEL, shared_fd_, nullptr);
+    close(shared_fd_);
+  }
   epoll_ctl(poller_->epoll_, EPOLL_CTL_DEL, fd_, nullptr);
   absl::MutexLock lock(&poller_->mu_);
-  poller_->free_.push_back(entry_);
+  poller_->free_[entry_->is_shared ? 1 : 0].push_back(entry_);
 }
 
 bool Poller::Watch::Wait(Direction direction, Waiter* waiter) {

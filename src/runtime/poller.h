@@ -43,9 +43,13 @@ class Poller {
     static constexpr size_t kMax = 8;
     std::array<Waiter*, 2 * kMax> ready;
     size_t count = 0;    // of `ready`
+    size_t shared = 0;   // so many at its front are of shared descriptors, and must not be queued
     bool woken = false;  // by Wake
     bool timer = false;  // its time has come
   };
+
+  // Returns false if this kernel cannot share a descriptor safely. A Watch then uses no helper.
+  static bool CanShare();
 
   Poller();
   // REQUIRES: nobody waits, and no Watch is left.
@@ -65,6 +69,10 @@ class Poller {
   // The state of one descriptor. Kept for the next one afterwards, as a thread may still have an
   // event of the last one in hand: that wakes somebody in vain at worst.
   struct Entry {
+    explicit Entry(bool shared) : is_shared(shared) {}
+
+    // It never changes, so that a late event cannot run any other waiter on a helper's thread.
+    const bool is_shared;
     // Null: nobody waits, and nothing has happened. Ready(): something has, and nobody knows.
     std::array<std::atomic<Waiter*>, 2> states{};
     // The peer has closed its side, or the connection is broken. Stays: who finds nothing to read
@@ -81,14 +89,16 @@ class Poller {
   const int timer_;
   absl::Mutex mu_;
   std::deque<Entry> entries_ ABSL_GUARDED_BY(mu_);
-  std::vector<Entry*> free_ ABSL_GUARDED_BY(mu_);
+  std::array<std::vector<Entry*>, 2> free_ ABSL_GUARDED_BY(mu_);  // by is_shared
 };
 
 // A descriptor that is looked after. Thread-safe beside one that reads and one that writes.
 class Poller::Watch {
  public:
   // Both outlive the watch. Where the kernel cannot look after the socket it is shut down.
-  Watch(Poller* poller, int fd);
+  // With a `helper`, arriving data wakes one of its threads if any sleeps, and otherwise one of
+  // `poller`. The helper outlives the watch, and its threads end before `poller` does.
+  Watch(Poller* poller, int fd, Poller* helper = nullptr);
   // REQUIRES: nobody waits.
   ~Watch();
   Watch(const Watch&) = delete;
@@ -105,8 +115,12 @@ class Poller::Watch {
   bool ended() const { return entry_->ended.load(std::memory_order_relaxed); }
 
  private:
+  bool Register();
+
   Poller* const poller_;
+  Poller* const helper_;
   const int fd_;
+  int shared_fd_ = -1;  // a duplicate, which both pollers have
   Entry* entry_;
 };
 

@@ -163,6 +163,7 @@ absl::Status Server::Impl::Start() {
   const int workers =
       options_.worker_threads > 0 ? options_.worker_threads : std::max(CpusOfMachine(), 2);
   executor_ = std::make_unique<AsioExecutor>(workers, workers + kLentThreadsMax);
+  transport_.ShareReads(executor_.get());
   threads_ = std::make_unique<ServerThreads>(workers, ShardsOf(options_));
   monitor_ = std::make_unique<MonitorService>(options_, &clock_, &metrics_, login_rules_.get(),
                                               [this] { return Survey(); });

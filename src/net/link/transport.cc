@@ -159,27 +159,34 @@ Task<void> LinkTransport::Serve(std::shared_ptr<tcp::Socket> socket,
   const std::optional<Hello> hello = co_await Greet(taken, &stream);
   place.reset();
   if (hello.has_value()) {
-    OnHello(*hello, taken);
-    co_await ReadFrames(*hello, taken, stream.get());
+    const bool shares = workers_ != nullptr && shared_connections_ < kSharedConnectionsMax;
+    if (shares) {
+      ++shared_connections_;
+      taken->ShareWith(workers_);
+    }
+    co_await ReadFrames(*hello, OnHello(*hello, taken), stream.get());
+    if (shares) --shared_connections_;
     OnEnd(*hello, taken);
   }
   absl::MutexLock lock(&mu_);
   sockets_.erase(taken);
 }
 
-void LinkTransport::OnHello(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket) {
+LinkTransport::Inbound LinkTransport::OnHello(const Hello& hello,
+                                              const std::shared_ptr<tcp::Socket>& socket) {
   absl::MutexLock lock(&mu_);
-  std::shared_ptr<tcp::Socket>& sender = senders_[{hello.from, hello.urgency}];
-  if (sender != nullptr) sender->Shutdown();
-  sender = socket;
+  Inbound& inbound = senders_[{hello.from, hello.urgency}];
+  if (inbound.socket != nullptr) inbound.socket->Shutdown();
+  inbound.socket = socket;
   if (const auto it = peers_.find(hello.from); it != peers_.end()) it->second->OnSign();
+  return inbound;
 }
 
 void LinkTransport::OnEnd(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket) {
   {
     absl::MutexLock lock(&mu_);
     const auto it = senders_.find({hello.from, hello.urgency});
-    if (it != senders_.end() && it->second == socket) senders_.erase(it);
+    if (it != senders_.end() && it->second.socket == socket) senders_.erase(it);
   }
   // Answers may have been lost with it.
   TellLost(hello.from);
@@ -188,7 +195,7 @@ void LinkTransport::OnEnd(const Hello& hello, const std::shared_ptr<tcp::Socket>
 bool LinkTransport::IsLatest(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket) {
   absl::MutexLock lock(&mu_);
   const auto it = senders_.find({hello.from, hello.urgency});
-  return it != senders_.end() && it->second == socket;
+  return it != senders_.end() && it->second.socket == socket;
 }
 
 // Some of what was read, whose answers leave together. False: that was the last of it.
@@ -202,8 +209,8 @@ bool LinkTransport::Deliver(kv::NodeId from, const Handler& handler, FrameReader
   return true;
 }
 
-Task<void> LinkTransport::ReadFrames(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket,
-                                     tls::Stream* stream) {
+Task<void> LinkTransport::ReadFrames(const Hello& hello, Inbound inbound, tls::Stream* stream) {
+  const std::shared_ptr<tcp::Socket>& socket = inbound.socket;
   std::shared_ptr<const Handler> handler;
   {
     absl::MutexLock lock(&mu_);
@@ -214,6 +221,7 @@ Task<void> LinkTransport::ReadFrames(const Hello& hello, const std::shared_ptr<t
     const FrameReader::Space space = reader.NextSpace();
     const ssize_t n = stream == nullptr ? co_await socket->Read(space.data, space.size)
                                         : co_await stream->Read(space.data, space.size);
+    absl::MutexLock lock(inbound.delivering.get());
     // What is left of a former connection would come out of turn.
     if (n <= 0 || !IsLatest(hello, socket)) co_return;
     reader.Arrived(static_cast<size_t>(n));

@@ -3,15 +3,15 @@
 //   Send ─► Peer ─► SendQueue ══ a connection for each urgency ══► Take ─► FrameReader ─► Handler
 //
 // Each node holds connections of its own to each other, and is told of what they lose; answers come
-// on those of the node that answers. What arrives is handled on the one thread that polls the
-// sockets. A node that connects again takes the place of its former connection.
+// on those of the node that answers. What arrives is handled by a polling worker, or else on the
+// transport's own thread. A node that connects again takes the place of its former connection.
 //
 // The first message names cluster, both nodes and the versions that the sender speaks (frame.h), so
 // a peer that restarted under another identity, another cluster's node at the same address, and one
 // of a release too far apart are refused. Thread-safe.
 #pragma once
 
-#include <cstddef>
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -66,6 +66,9 @@ class LinkTransport : public kv::Transport {
   // From now on all is encrypted, and only nodes of the same authorities are heard. `credentials`
   // outlives Stop. Before the first SetAddress and Take.
   void Encrypt(tls::Credentials* credentials) { credentials_ = credentials; }
+  // Lets the threads of `workers` read frames too, which saves the hand-off to a waiting statement.
+  // They stop after Stop, and before the own executor is destroyed. Before the first Take.
+  void ShareReads(AsioExecutor* workers) { workers_ = workers; }
   // Replaces kBulkQueueBytesMax. Before the first SetAddress.
   void LimitQueues(int64_t bytes) { bulk_bytes_max_ = bytes; }
   // What this node says of itself: all but `to` and `urgency`. Before it nobody is called, and who
@@ -85,20 +88,27 @@ class LinkTransport : public kv::Transport {
   // Takes a connection that another node began.
   void Take(std::shared_ptr<tcp::Socket> socket);
 
-  // Ends all connections; nothing is sent or delivered after it. Not on the executor's thread.
+  // Ends all connections; nothing is sent or delivered after it. Not on a thread that reads.
   void Stop();
 
  private:
+  // Each needs a second descriptor, and even the smallest file budget has room for this many.
+  static constexpr int kSharedConnectionsMax = 16;
+
   using Sender = std::pair<kv::NodeId, kv::Urgency>;
+  struct Inbound {
+    std::shared_ptr<tcp::Socket> socket;
+    // Held while frames are delivered, so that a new connection cannot overtake its predecessor.
+    std::shared_ptr<absl::Mutex> delivering = std::make_shared<absl::Mutex>();
+  };
 
   Answer Judge(const Hello& hello);
   Task<void> Serve(std::shared_ptr<tcp::Socket> socket, tcp::WaitingRoom::Place place);
-  void OnHello(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket);
+  Inbound OnHello(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket);
   void OnEnd(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket);
   // Whether the sender has not connected again since.
   bool IsLatest(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket);
-  Task<void> ReadFrames(const Hello& hello, const std::shared_ptr<tcp::Socket>& socket,
-                        tls::Stream* stream);
+  Task<void> ReadFrames(const Hello& hello, Inbound inbound, tls::Stream* stream);
   static bool Deliver(kv::NodeId from, const Handler& handler, FrameReader* reader);
   // The hello of who has connected, if he may stay; *stream is set where it is encrypted.
   Task<std::optional<Hello>> Greet(const std::shared_ptr<tcp::Socket>& socket,
@@ -107,6 +117,8 @@ class LinkTransport : public kv::Transport {
   void TellForeign(kv::NodeId peer, std::vector<std::string> unsent);
 
   AsioExecutor* const executor_;
+  AsioExecutor* workers_ = nullptr;
+  std::atomic<int> shared_connections_ = 0;
   int64_t bulk_bytes_max_ = kBulkQueueBytesMax;
   tls::Credentials* credentials_ = nullptr;  // constant once there are connections
   absl::Mutex mu_;
@@ -117,7 +129,7 @@ class LinkTransport : public kv::Transport {
   std::map<kv::NodeId, std::shared_ptr<Peer>> peers_ ABSL_GUARDED_BY(mu_);
   std::set<std::shared_ptr<tcp::Socket>> sockets_ ABSL_GUARDED_BY(mu_);  // that others began
   tcp::WaitingRoom silent_{kSilentMax};  // those of them that are no nodes yet
-  std::map<Sender, std::shared_ptr<tcp::Socket>> senders_ ABSL_GUARDED_BY(mu_);
+  std::map<Sender, Inbound> senders_ ABSL_GUARDED_BY(mu_);
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   TaskScope scope_;
 };

@@ -70,6 +70,7 @@ struct Host {
   explicit Host(uint32_t node, const std::string& cluster = "c1", uint16_t port = 0,
                 Versions versions = {4, 4}, tls::Credentials* credentials = nullptr) {
     transport.Encrypt(credentials);
+    transport.ShareReads(&workers);
     transport.SetSelf({.versions = versions, .cluster_id = cluster, .from = kv::NodeId(node)});
     transport.SetHandler([this](kv::NodeId from, std::string frame) {
       absl::MutexLock lock(&mu);
@@ -122,6 +123,7 @@ struct Host {
   }
 
   AsioExecutor executor{1};
+  AsioExecutor workers{1};
   LinkTransport transport{&executor};
   tcp::Listener listener{&executor};
   TaskScope scope;
@@ -477,6 +479,39 @@ TEST(Link, ANodeThatConnectsAgainTakesItsPlace) {
   EXPECT_TRUE(b.WaitFor(1));
 }
 
+TEST(Link, ANewConnectionDoesNotOvertakeAFrameThatAWorkerDelivers) {
+  if (!Poller::CanShare()) GTEST_SKIP() << "the kernel is too old";
+  absl::Notification busy;
+  absl::Notification delivering;
+  absl::Notification released;
+  Host host(2);
+  host.transport.SetHandler([&](kv::NodeId, std::string frame) {
+    if (frame == "old") {
+      delivering.Notify();
+      released.WaitForNotification();
+    }
+    absl::MutexLock lock(&host.mu);
+    host.received.push_back(std::move(frame));
+  });
+  Stranger first = Stranger::CallsAt(host.listener.port());
+  first.Say(Encode(HelloTo(2)));
+  first.Hear();
+  host.executor.Post([&] {
+    busy.Notify();
+    delivering.WaitForNotification();
+  });
+  busy.WaitForNotification();
+  first.Say(FrameAt(0, "old"));
+  Stranger second = Stranger::CallsAt(host.listener.port());
+  second.Say(Encode(HelloTo(2)));
+  second.Hear();
+  second.Say(FrameAt(0, "new"));
+  EXPECT_FALSE(host.WaitFor(1, /*timeout_ms=*/100));
+  released.Notify();
+  ASSERT_TRUE(host.WaitFor(2));
+  EXPECT_EQ(host.received, (std::vector<std::string>{"old", "new"}));
+}
+
 // A peer that reads next to nothing costs a bounded amount of memory, and nobody else anything.
 TEST(Link, APeerThatDoesNotReadHarmsNobody) {
   Host a(1);
@@ -502,6 +537,29 @@ TEST(Link, APeerThatDoesNotReadHarmsNobody) {
   EXPECT_TRUE(a.Send(9, "x", kBulk));
   EXPECT_TRUE(a.Send(2, "x"));
   EXPECT_TRUE(b.WaitFor(1));
+}
+
+TEST(Link, DeliversWhileTheWorkersOrItsOwnThreadAreBusy) {
+  if (!Poller::CanShare()) GTEST_SKIP() << "the kernel is too old";
+  for (const bool blocks_workers : {true, false}) {
+    absl::Notification busy;
+    absl::Notification released;
+    Host sender(1);
+    Host receiver(2);
+    sender.transport.SetAddress(kv::NodeId(2), receiver.address());
+    sender.Send(2, "first");
+    ASSERT_TRUE(receiver.WaitFor(1));
+    (blocks_workers ? receiver.workers : receiver.executor).Post([&] {
+      busy.Notify();
+      released.WaitForNotification();
+    });
+    busy.WaitForNotification();
+    for (size_t count = 2; count <= 5; ++count) {
+      sender.Send(2, "next");
+      EXPECT_TRUE(receiver.WaitFor(count)) << blocks_workers;
+    }
+    released.Notify();
+  }
 }
 
 }  // namespace

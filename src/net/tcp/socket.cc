@@ -152,6 +152,10 @@ void Socket::MoveTo(AsioExecutor* executor) {
   impl_->watch.emplace(executor->poller(), impl_->fd);
 }
 
+void Socket::ShareWith(AsioExecutor* helper) {
+  impl_->watch.emplace(impl_->executor->poller(), impl_->fd, helper->poller());
+}
+
 int Socket::Release() {
   impl_->watch.reset();
   return std::exchange(impl_->fd, -1);

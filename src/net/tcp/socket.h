@@ -87,6 +87,9 @@ class Socket {
   // From now on, waiting coroutines are resumed on `executor`, which outlives the socket.
   // REQUIRES: no coroutine waits, and nobody calls Interrupt meanwhile.
   void MoveTo(AsioExecutor* executor);
+  // From now on, a thread of `helper` may resume them too; see Poller::Watch.
+  // REQUIRES: as MoveTo.
+  void ShareWith(AsioExecutor* helper);
   // Gives the descriptor away, for another library to read, write and close. Nothing else may be
   // called after it. REQUIRES: no coroutine waits.
   int Release();

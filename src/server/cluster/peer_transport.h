@@ -46,13 +46,13 @@ class PeerTransport : public kv::Transport {
   // Ends all connections; nothing is sent or delivered after it.
   void Stop();
   // See link::LinkTransport.
+  void ShareReads(AsioExecutor* workers) { link_.ShareReads(workers); }
   void LimitQueues(int64_t bytes) { link_.LimitQueues(bytes); }
 
  private:
   bool SpeaksGrpc(kv::NodeId peer) ABSL_LOCKS_EXCLUDED(mu_);
 
-  // One thread that polls peers and hands on what they send: they must reach this node whatever
-  // statements do.
+  // Reads from peers if no worker does: they must reach this node whatever statements do.
   AsioExecutor executor_{1};
   rpc::GrpcTransport grpc_;
   link::LinkTransport link_{&executor_};

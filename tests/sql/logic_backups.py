@@ -117,14 +117,15 @@ class RestorePoint:
         return "databases restored"
 
     def _check_table(self, copy: logic_servers.StenoServer, connection: wire.Connection, table: str) -> str:
-        if (ran := self._restore(copy, f"--table={table}", "--as=public.restored")).returncode:
+        if (ran := self._restore(copy, f"--table={table}", "--as=public.restored_copy")).returncode:
             return f"tables refused, as {_why_refused(ran)}"
-        _compare("the table", {table: self._tables[table]}, {table: _rows_of(connection, "public.restored")})
+        rows = _rows_of(connection, "public.restored_copy")
+        _compare("the table", {table: self._tables[table]}, {table: rows})
         return "tables restored"
 
     def _write(self, connection: wire.Connection) -> None:
         """New rows and tables must get ids that the restored ones do not have."""
-        _require(connection, "CREATE TABLE public.written AS SELECT generate_series(1, 100)")
+        _require(connection, "CREATE TABLE public.written_after_restore AS SELECT generate_series(1, 100)")
         _compare("after a write", self._tables, {name: _rows_of(connection, name) for name in self._tables})
         _require(connection, "SET session_replication_role = replica")
         for table, rows in self._tables.items():

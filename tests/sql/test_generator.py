@@ -124,6 +124,8 @@ class CompareTest(unittest.TestCase):
         self.assertEqual("XX000", self.fault("", Answer(state="XX000"), Answer(state="22012")))
         self.assertEqual("", self.fault("", Answer(state="23502"), Answer(state="23505")))
         self.assertEqual("", self.fault("UPDATE", rows(), Answer(state="23505")))
+        self.assertEqual("", self.fault("MERGE THEN DELETE THEN INSERT", rows(), Answer(state="23505")))
+        self.assertNotEqual("", self.fault("MERGE THEN INSERT", rows(), Answer(state="23505")))
 
     def test_any_equal_value_may_represent_its_group(self):
         for type_, one, two in (("numeric", "1.0", "1.00"), ("float8", "-0", "0"), ("citext", "a", "A"),

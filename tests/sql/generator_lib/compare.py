@@ -158,6 +158,9 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
             return "the plan decides whether it fails"
     if states == ("", "23505") and re.search(r"\b(UPDATE|CALL)\b", str(step.statement)):
         return "UPDATE checks unique keys at its end"
+    actions = re.findall(r" THEN (\w+)", str(step.statement))
+    if states == ("", "23505") and "INSERT" in actions and "DELETE" in actions:
+        return "MERGE can insert a key that it deletes later"
     return ""
 
 

@@ -86,7 +86,7 @@ class Changes:
 
     def merge_by_source(self, table: Relation) -> Node:
         scope = self._scope(table).flat()
-        actions: list[Part] = ["DELETE", "DO NOTHING", clause("UPDATE SET ", self._assignments(table, scope))]
+        actions: list[Part] = ["DELETE", "DO NOTHING", self._merge_update(table, scope)]
         return clause(self._merge(table), " WHEN NOT MATCHED BY SOURCE AND ",
                       self._expressions.condition(scope, 1), " THEN ", self._c.pick(actions))
 
@@ -214,6 +214,12 @@ class Changes:
         return clause(f"DELETE FROM {table.name}", clause(" USING ", source) if source else "", " WHERE ",
                       condition, optional(" AND ", self._expressions.condition(scope)))
 
+    def _merge_update(self, table: Relation, scope: Scope) -> Part:
+        # PostgreSQL also adds a row that changes partitions to the transition tables of the other actions.
+        if self._c.may_capture_moved_rows and table.kind != "r":
+            return "DO NOTHING"
+        return clause("UPDATE SET ", self._assignments(table, scope))
+
     def _merge(self, table: Relation) -> Node:
         c, scope = self._c, self._scope(table)
         source, condition = self._keyed_source(scope)
@@ -222,7 +228,7 @@ class Changes:
         actions = [
             clause("WHEN MATCHED AND ", self._expressions.make("bool", scope, 1), " THEN ",
                    c.pick(["DELETE", "DO NOTHING"])),
-            clause("WHEN MATCHED THEN UPDATE SET ", self._assignments(table, scope)),
+            clause("WHEN MATCHED THEN ", self._merge_update(table, scope)),
             clause(f"WHEN NOT MATCHED THEN INSERT ({', '.join(column.name for column in columns)}) VALUES (",
                    joined(self.assigned(column, unmatched) for column in columns), ")")]
         return clause(f"MERGE INTO {table.name} USING ", source, " ON ", condition, " ",

@@ -138,6 +138,9 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     if states == ("", "42702") and re.match(r"CREATE FUNCTION \w+\([^)]*, j ", str(step.statement)) and (
             peer.message == 'column reference "j" is ambiguous'):
         return "a name of several columns means the SQL function's parameter"
+    if steno.message.startswith("multiple assignments to same column") and re.search(
+            r"INSERT INTO [uv]\d+ .*\bDEFAULT\b", str(step.statement)):
+        return "DEFAULT counts as an assignment if a view shows a column twice"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if all(state.startswith(_OF_ROWS) for state in states) and not (

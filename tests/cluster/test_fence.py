@@ -190,8 +190,7 @@ class ManualTest(unittest.TestCase):
                     revision = node.sql("SELECT steno.revision()")
                     if "steno.watch" in example:
                         node.sql("INSERT INTO steno.kv (key, value) VALUES ('/config/mode', 'red')")
-                    # A revision is the only thing that a reader has to replace.
-                    said = client.run(begin + example.replace(", 41,", f", {revision},") + end)
+                    said = client.run(begin + example + end)
                     self.assertNotIn("ERROR", said)
                     if "steno.watch" in example:
                         self.assertIn(f"{int(revision) + 1}|put|", said)
@@ -202,7 +201,6 @@ class ManualTest(unittest.TestCase):
     def test_examples_also_in_a_transaction_and_after_a_restore(self):
         old, new = (self.enterContext(c.Cluster(nodes=1)) for _ in range(2))
         old.start()
-        old.sql("CREATE TABLE reports (day date)")
         self.run_examples(old.nodes[0])
         old.sql("INSERT INTO steno.kv (key, value) VALUES ('/kept', 'old')")
         new.start()

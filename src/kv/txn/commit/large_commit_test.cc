@@ -146,6 +146,57 @@ TEST_F(LargeCommitTest, IsSeenAsAWhole) {
   EXPECT_TRUE(seen == " 3000a" || seen == " 3000a 3000b") << seen;
 }
 
+// Writes two long rows, so that its intents span all between them. `parent` must stay present.
+Task<std::string> WriteEnds(kv::Db* db, int first, int last, std::optional<int> parent) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "large"});
+  if (parent.has_value()) {
+    EXPECT_TRUE((co_await txn->Get(Row(*parent), {.only_presence = true})).has_value());
+  }
+  co_await Sleep(100 * kNsPerMs);
+  for (const int row : {first, last}) txn->Put(Row(row), std::string(20'000, 'a'));
+  const auto committed = co_await txn->Commit();
+  co_return committed.has_value() ? "committed" : committed.error().message;
+}
+
+// The child's check waits for the wide commit in range 1, which waits for the child in range 2.
+TEST_F(LargeCommitTest, DoesNotDeadlockWithTheChecksOfAnother) {
+  std::string wide;
+  std::string child;
+  all_.Run(Keep(WriteAll(&all_.db(11), "a"), &wide));
+  all_.Run(Keep(ReadAll(&all_.db(12)), &wide));
+  wide.clear();
+  bool delayed = false;
+  all_.delay_ns = [&delayed](const kv::BatchRequest& request) {
+    const bool stages = std::holds_alternative<kv::StageSpansRequest>(request.requests[0]);
+    const bool is_late = stages && request.range == kv::RangeId(2) && !std::exchange(delayed, true);
+    return is_late ? 200 * kNsPerMs : 0;
+  };
+  all_.Spawn(Keep(WriteEnds(&all_.db(11), 0, kRows - 1, std::nullopt), &wide));
+  all_.time().Run(20);
+  all_.Spawn(Keep(WriteEnds(&all_.db(12), kRows - 20, kRows - 10, 5), &child));
+  ASSERT_TRUE(all_.time().RunUntil(10'000, [&] { return !wide.empty() && !child.empty(); }));
+  EXPECT_EQ(wide, "committed");
+  EXPECT_EQ(child, "committed");
+}
+
+TEST_F(LargeCommitTest, BlocksNobodyAfterItHasExpired) {
+  std::string result;
+  std::string stuck;
+  all_.Run(Keep(WriteAll(&all_.db(11), "a"), &result));
+  all_.delay_ns = [](const kv::BatchRequest& request) {
+    const bool writes = std::holds_alternative<kv::BulkWriteRequest>(request.requests[0]);
+    return writes ? 90'000 * kNsPerMs : 0;
+  };
+  all_.Spawn(Keep(WriteAll(&all_.db(11), "b"), &stuck));
+  all_.time().Run(1'000);
+  all_.Run(Keep(ReadAll(&all_.db(12)), &result), /*ms=*/70'000);
+  EXPECT_EQ(result, "3000a");
+  ASSERT_TRUE(all_.time().RunUntil(60'000, [&] { return !stuck.empty(); }));
+  EXPECT_NE(stuck, "committed");
+  all_.Run(Keep(ReadAll(&all_.db(12)), &result));
+  EXPECT_EQ(result, "3000a");
+}
+
 // Its gateway ends in the middle: whoever meets what it has left takes it away.
 TEST_F(LargeCommitTest, LeavesNothingWhereItsGatewayEnds) {
   std::string result;

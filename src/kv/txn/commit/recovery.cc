@@ -98,8 +98,8 @@ Task<bool> Router::Settle(kv::IntentInWay intent) {
   }
   std::optional<RecordReply> record;
   bool settled = false;
-  if (IsLarge(intent)) {
-    // It stages its record last.
+  if (IsLarge(intent) && options_.clock->WallUs() <= intent.owner.expires_at.wall_us()) {
+    // It stages its record last, and cannot once it has expired.
     const std::optional<kv::WantsReply> gateway = co_await AskGateway(intent.txn);
     settled = gateway.has_value() && gateway->commits;
   }

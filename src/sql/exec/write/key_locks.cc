@@ -10,7 +10,6 @@
 #include "kv/api/keys.h"
 #include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/rows/changed_columns.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/key_presence.h"
@@ -154,63 +153,38 @@ Task<LockResults> ShareRowsAndEntries(const TableDescriptor* table, std::vector<
   co_return entries;
 }
 
-// Returns the columns that the entries of secondary indexes may depend on.
-kv::ColumnMask ColumnsOfEntries(const TableDescriptor& table) {
-  kv::ColumnMask mask = 0;
-  const auto add = [&](uint32_t id) {
-    const bool is_stored =
-        !table.columns[static_cast<size_t>(table.OrdinalOf(id))].only_in_indexes();
-    mask |= is_stored ? kv::MaskOfColumn(id) : kv::kAllColumns;
-  };
-  for (const IndexDescriptor& index : table.indexes) {
-    if (index.primary) continue;
-    if (index.partial()) return kv::kAllColumns;
-    for (const IndexColumn& part : index.columns) add(part.column_id);
-    for (const uint32_t id : index.included) add(id);
-  }
-  return mask;
-}
-
-constexpr kv::GetOptions kLockNewestRow = {.lock = kv::LockStrength::kExclusive, .newest = true};
-
-// Whether the snapshot has other index entries for the row than its newest version has.
-Task<kv::KvResult<bool>> HasOtherEntries(const TableDescriptor* table, uint32_t found_by,
-                                         bool removes, kv::Key key, kv::Txn* txn) {
-  const std::vector<kv::Key> keys(1, key);
-  CO_ASSIGN_OR_RETURN(const auto seen, co_await txn->MultiGet(keys, kv::GetOptions()));
-  // The client has not seen it, so it must not keep the snapshot from moving.
-  txn->Use(txn->last_read(), {.last = {}, .unused = keys});
-  if (!seen[0].value.has_value()) {
-    // An update makes the row visible, but not the entries that it leaves as they are.
-    const auto is_left = [found_by](const IndexDescriptor& index) {
-      return !index.primary && index.id != found_by;
-    };
-    co_return !removes && std::ranges::any_of(table->indexes, is_left);
-  }
-  CO_ASSIGN_OR_RETURN(const kv::GetResult now, co_await txn->Get(key, kLockNewestRow));
-  co_return !now.value.has_value() ||
-      (ChangedColumns(*seen[0].value, *now.value) & ColumnsOfEntries(*table)) != 0;
+// `locked`: the row's version, which is newer than the snapshot, or empty if it is deleted.
+Task<kv::KvResult<bool>> MayUseNewerRow(kv::Key key, kv::Timestamp locked, kv::Isolation level,
+                                        kv::Txn* txn) {
+  // Without a lock, this repeats the action's read.
+  CO_ASSIGN_OR_RETURN(const kv::GetResult read, co_await txn->Get(key, {.newest = true}));
+  const bool is_current = !locked.empty() && read.version == locked;
+  if (is_current && level == kv::Isolation::kReadCommitted) co_return true;
+  // The lock below moves the snapshot unless its reads have changed. With this one they have, so
+  // the session retries as after any other conflict.
+  if (!is_current) CO_RETURN_IF_ERROR(co_await txn->Get(key, kv::GetOptions()));
+  CO_RETURN_IF_ERROR(co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive}));
+  co_return is_current;
 }
 
 }  // namespace
 
-Task<SqlStatus> LockNewestRows(const TableDescriptor* table, uint32_t found_by, bool removes,
-                               std::vector<kv::Key> keys, ExecContext* context) {
+Task<SqlStatus> LockNewestRows(const TableDescriptor* table, std::vector<kv::Key> keys,
+                               ExecContext* context) {
   if (keys.empty()) co_return SqlStatus();
   kv::Txn* const txn = context->TxnFor(*table);
-  const auto locked = co_await GetPresence(txn, keys, kLockNewestRow);
+  const kv::GetOptions newest{.lock = kv::LockStrength::kExclusive, .newest = true};
+  const auto locked = co_await GetPresence(txn, keys, newest);
   if (!locked.has_value()) co_return FromKvError(locked.error());
-  if (context->isolation() != kv::Isolation::kRepeatableRead || IsTemporary(table->id))
+  if (context->isolation() == kv::Isolation::kSerializable || IsTemporary(table->id))
     co_return SqlStatus();
+  const kv::Timestamp snapshot = txn->read_timestamp();
   for (size_t i = 0; i < keys.size(); ++i) {
-    if ((*locked)[i].version <= txn->read_timestamp()) continue;
-    const auto differs = co_await HasOtherEntries(table, found_by, removes, keys[i], txn);
-    if (!differs.has_value()) co_return FromKvError(differs.error());
-    if (!*differs) continue;
-    // A lock in the snapshot meets the newer version.
-    const kv::GetOptions in_snapshot{.lock = kv::LockStrength::kExclusive};
-    const auto moved = co_await txn->Get(keys[i], in_snapshot);
-    if (!moved.has_value()) co_return FromKvError(moved.error());
+    const kv::GetResult& row = (*locked)[i];
+    if (row.value.has_value() && row.version <= snapshot) continue;
+    const auto usable = co_await MayUseNewerRow(keys[i], row.version, context->isolation(), txn);
+    if (!usable.has_value()) co_return FromKvError(usable.error());
+    if (!*usable) co_return errors::SerializationFailure("a referencing row has changed");
   }
   co_return SqlStatus();
 }

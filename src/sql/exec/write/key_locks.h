@@ -23,11 +23,10 @@ Task<kv::KvResult<std::vector<kv::GetResult>>> LockStoredRows(const TableDescrip
                                                               kv::GetOptions options,
                                                               ExecContext* context);
 
-// Locks the newest versions of rows for a foreign key's action. Its writes replace only the index
-// entries of those versions. So if a REPEATABLE READ snapshot has other entries, it has to move, or
-// the transaction fails. `found_by`: the foreign key's index. `removes`: the rows will be deleted.
-Task<SqlStatus> LockNewestRows(const TableDescriptor* table, uint32_t found_by, bool removes,
-                               std::vector<kv::Key> keys, ExecContext* context);
+// Locks rows whose newest versions a foreign key's action has just read. Fails with 40001 if one
+// has changed since, or is newer than a REPEATABLE READ snapshot that cannot move.
+Task<SqlStatus> LockNewestRows(const TableDescriptor* table, std::vector<kv::Key> keys,
+                               ExecContext* context);
 
 // Checks that the keys, which are of a unique index of `table` or its partitions, are present for a
 // foreign key. The weaker isolation levels lock them and their rows FOR KEY SHARE.

@@ -205,11 +205,10 @@ Row AsRowOf(const TableDescriptor& root, DescriptorId leaf, const Row& row) {
 // Locks the rows of the child that have the values, and adds each, followed by `suffix`.
 // They are added as rows of `table`, which is the child or has it as a partition.
 Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table, Row values,
-                             Row suffix, bool removes, ExecContext* context, RowBuffer* rows) {
+                             Row suffix, ExecContext* context, RowBuffer* rows) {
   if (key->child->tree != nullptr) {
     for (const ForeignKey& leaf : key->leaves) {
-      CO_RETURN_IF_ERROR(
-          co_await ReadChildren(&leaf, table, values, suffix, removes, context, rows));
+      CO_RETURN_IF_ERROR(co_await ReadChildren(&leaf, table, values, suffix, context, rows));
     }
     co_return SqlStatus();
   }
@@ -224,8 +223,8 @@ Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table
     CO_RETURN_IF_ERROR(page);
     span = std::move(page->rest);
     RowSource::Rows& children = page->rows;
-    CO_RETURN_IF_ERROR(co_await LockNewestRows(key->child.get(), key->child_index, removes,
-                                               std::move(children.keys), context));
+    CO_RETURN_IF_ERROR(
+        co_await LockNewestRows(key->child.get(), std::move(children.keys), context));
     for (Row& row : children.rows) {
       if (table->tree != nullptr) row = AsRowOf(*table, key->child->id, row);
       row.insert(row.end(), suffix.begin(), suffix.end());
@@ -540,9 +539,8 @@ Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, EarlyMoves* early, RowB
     const size_t before = children->size();
     if (action != 'a') {
       if (!left.removed) CO_RETURN_IF_ERROR(early->AddParent(*key, values, now));
-      const bool removes = action == 'c' && left.removed;
       CO_RETURN_IF_ERROR(co_await ReadChildren(key, key->child.get(), values, std::move(now),
-                                               removes, &context_, children));
+                                               &context_, children));
     }
     // The default, a rounded new key or a generated value may be the very key that has left.
     // So may the key of a row that has moved early.

@@ -60,13 +60,6 @@ Task<RoutedResponse> SendWithFewerSpares(Router* router, BatchRequest batch, con
   co_return co_await router->Send(batch, time);
 }
 
-// A large commit must not wait for a later one, whose checks may be waiting for the spans that it
-// has staged in other ranges. Moving those above the other's timestamp lets the checks pass.
-bool MustStageLater(const BatchRequest& batch, const kv::IntentInWay& intent) {
-  return std::holds_alternative<kv::StageSpansRequest>(batch.requests[0]) &&
-         intent.owner.began == kLargeBegan && intent.ts >= batch.txn.read_ts;
-}
-
 }  // namespace
 
 // What is known after some attempts at one request.
@@ -383,11 +376,11 @@ Task<RoutedResponse> Router::Route(const BatchRequest& batch, const ReadTime* ti
       const auto* intent = std::get_if<kv::IntentInWay>(&routed.refusal());
       if (intent == nullptr || intent->yield) co_return routed;
       kv::IntentInWay in_way = *intent;
-      if (MustStageLater(batch, in_way)) {
-        routed.response = Refusal(kv::NoPlace{std::move(in_way.key), in_way.ts.Next()});
-        co_return routed;
+      if (co_await Settle(std::move(in_way))) {
+        // Its sender has to stage the spans in the other ranges again while it waits.
+        if (std::holds_alternative<kv::StageSpansRequest>(batch.requests[0])) co_return routed;
+        continue;
       }
-      if (co_await Settle(std::move(in_way))) continue;
       why = "another transaction's commit could not be settled";
     }
     if (options_.clock->MonotonicNs() - began_ns >= options_.timeout_ms * kNsPerMs) {

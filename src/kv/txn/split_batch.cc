@@ -232,6 +232,9 @@ std::tuple<int, kv::Timestamp> Weight(const kv::Refusal& refusal) {
   if (const auto* r = std::get_if<kv::ReadUncertain>(&refusal)) return {1, r->version};
   if (const auto* r = std::get_if<kv::WriteTooOld>(&refusal)) return {1, r->version};
   if (const auto* r = std::get_if<kv::NoPlace>(&refusal)) return {1, r->floor};
+  if (const auto* r = std::get_if<kv::IntentInWay>(&refusal); r != nullptr && !r->yield) {
+    return {1, {}};
+  }
   const bool open = std::holds_alternative<kv::Unavailable>(refusal) ||
                     std::holds_alternative<kv::NotLeaseholder>(refusal) ||
                     std::holds_alternative<kv::WrongRange>(refusal);

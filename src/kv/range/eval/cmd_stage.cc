@@ -136,10 +136,11 @@ EvalResult EvalStageSpans(const kv::StageSpansRequest& request, const EvalContex
   }
   if (auto refusal = WhyQuiet(request.spans, context)) return *std::move(refusal);
   for (const kv::Span& span : request.spans) {
+    // A delayed copy of an earlier attempt must not move the intent back.
     bool stands = false;
     context.state->intents().VisitSpansOf(context.txn->id, kv::Span::Point(span.start),
                                           [&](const kv::Key&, const IntentTable::Held& held) {
-                                            stands = held.ts == ts && held.end == span.end;
+                                            stands = held.ts >= ts && held.end == span.end;
                                             return false;
                                           });
     if (stands) continue;

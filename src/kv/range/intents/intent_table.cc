@@ -363,6 +363,8 @@ std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& ba
     const bool both_large =
         std::holds_alternative<kv::StageSpansRequest>(batch.requests[0]) && !held.end.empty();
     const int64_t yield_ns = arrived_ns + kv::AtDistance(kYieldNs, round_trip_ns);
+    // Its gateway must get to move its other spans, even if the holder keeps renewing this one.
+    if (both_large) wait.until_ns = std::min(wait.until_ns, arrived_ns + kIntentPatienceNs);
     if (younger) wait.until_ns = both_large ? yield_ns : std::min(wait.until_ns, yield_ns);
     yields = younger && yield_ns <= now_ns;
   }

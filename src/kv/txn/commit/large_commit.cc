@@ -51,7 +51,7 @@ Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError>
 Task<MaybeError> RangedCommit::StageSpans() {
   Timestamp at;
   int64_t lead_us = context_->round_trip_us() + kAheadUs;
-  for (int moves = 0; moves <= kPartMovesMax; ++moves) {
+  for (int moves = 0; moves <= kPartMovesMax;) {
     at = std::max(at, context_->clock->Now().Plus(lead_us));
     kv::BatchRequest batch;
     batch.txn = batch_.txn;
@@ -71,8 +71,13 @@ Task<MaybeError> RangedCommit::StageSpans() {
       co_return Error{.kind = kv::ErrorKind::kRetry,
                       .message = "a leaseholder refused a large commit: " + refused->reason};
     }
+    // The checks of the commit in the way may be waiting for our spans in other ranges. They pass
+    // once those are staged at a later time.
+    const auto* const in_way = std::get_if<kv::IntentInWay>(&routed.refusal());
+    if (in_way != nullptr && !in_way->yield) continue;
     const auto* const no_place = std::get_if<kv::NoPlace>(&routed.refusal());
     if (no_place == nullptr) co_return ToError(routed.refusal());
+    ++moves;
     at = no_place->floor;
     lead_us = std::min(2 * lead_us, kLeadMaxUs);
   }

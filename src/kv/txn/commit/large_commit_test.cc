@@ -165,10 +165,10 @@ TEST_F(LargeCommitTest, DoesNotDeadlockWithTheChecksOfAnother) {
   all_.Run(Keep(WriteAll(&all_.db(11), "a"), &wide));
   all_.Run(Keep(ReadAll(&all_.db(12)), &wide));
   wide.clear();
-  bool delayed = false;
-  all_.delay_ns = [&delayed](const kv::BatchRequest& request) {
-    const bool stages = std::holds_alternative<kv::StageSpansRequest>(request.requests[0]);
-    const bool is_late = stages && request.range == kv::RangeId(2) && !std::exchange(delayed, true);
+  // The first attempt is late in range 2, and the second in range 1.
+  all_.delay_ns = [first = 0, second = 0](const kv::BatchRequest& request) mutable -> int64_t {
+    if (!std::holds_alternative<kv::StageSpansRequest>(request.requests[0])) return 0;
+    const bool is_late = request.range == kv::RangeId(2) ? ++second == 1 : ++first == 2;
     return is_late ? 200 * kNsPerMs : 0;
   };
   all_.Spawn(Keep(WriteEnds(&all_.db(11), 0, kRows - 1, std::nullopt), &wide));

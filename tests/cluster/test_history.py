@@ -6,6 +6,19 @@ import unittest
 import cluster as c
 
 
+class ManyRolesTest(unittest.TestCase):
+    def test_a_role_reads_the_past_if_the_roles_fill_several_pages(self):
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start("--small-thresholds")
+            cluster.sql("; ".join(f"CREATE ROLE r{i}" for i in range(30)))
+            cluster.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); GRANT ALL ON t TO r0")
+            cluster.sql("ALTER TABLE t SPLIT AT VALUES (1)")
+            # The gateway asks for the clocks of the ranges whose leaseholders it knows.
+            cluster.sql("INSERT INTO t VALUES (2); DELETE FROM t WHERE id = 2")
+            query = f"SELECT * FROM t AS OF SYSTEM TIME '{cluster.sql('SELECT hlc_timestamp()')}'"
+            self.assertEqual("1", cluster.nodes[0].sql(f"SET ROLE r0; {query}", timeout_s=20))
+
+
 class HistoryTest(unittest.TestCase):
     def setUp(self):
         self.cluster = self.enterContext(c.Cluster(nodes=3))

@@ -352,35 +352,36 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadStored(kv::Txn* txn, Descripto
 Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
   const std::unique_ptr<kv::Txn> present = present_ == nullptr ? nullptr : BeginPresent();
   if (present != nullptr) txn = present.get();
-  std::vector<kv::Key> keys = {kv::keys::Access(kRolesVersion, 0),
-                               kv::keys::Access(kRolesVersion, 1)};
-  auto versions = co_await txn->MultiGet(std::move(keys), kRecurringRead);
-  if (!versions.has_value()) co_return FromKvError(versions.error());
-  const kv::Timestamp versions_at = txn->read_timestamp();
-  std::vector<kv::ReadId> scans;
+  const std::vector<kv::Key> keys = {kv::keys::Access(kRolesVersion, 0),
+                                     kv::keys::Access(kRolesVersion, 1)};
   // What was there holds after an addition, so only a transaction that writes roles fails by one.
   const bool validates = HasWrittenRoles(*txn);
-  if (!validates)
-    txn->Use(txn->last_read(), {.last = {}, .unused = {kv::keys::Access(kRolesVersion, 1)}});
-  StoredRoles stored;
-  stored.changed_at = (*versions)[0].version;
-  stored.extended_at = (*versions)[1].version;
   // What the transaction has written itself is nobody else's yet.
   const bool own = txn->HasBufferedWriteIn(kv::keys::AllAccess());
-  if (!own) {
-    absl::MutexLock lock(&mu_);
-    const bool newest = roles_ != nullptr && roles_->stored().changed_at == stored.changed_at &&
-                        roles_->stored().extended_at == stored.extended_at;
-    if (newest) {
-      roles_old_ = txn->read_timestamp() < forgotten_at_;
-      co_return roles_;
-    }
-  }
+  StoredRoles stored;
   std::vector<kv::ScanReply> pages;
-  // Without a version, nobody has made a role yet.
-  if ((*versions)[0].value.has_value()) {
+  // A long scan moves the timestamp of any new transaction, so a retry has to use the same one.
+  for (bool has_moved = true; has_moved;) {
+    auto versions = co_await txn->MultiGet(keys, kRecurringRead);
+    if (!versions.has_value()) co_return FromKvError(versions.error());
+    const kv::Timestamp versions_at = txn->read_timestamp();
+    if (!validates) txn->Use(txn->last_read(), {.last = {}, .unused = {keys[1]}});
+    stored.changed_at = (*versions)[0].version;
+    stored.extended_at = (*versions)[1].version;
+    if (!own) {
+      absl::MutexLock lock(&mu_);
+      const bool newest = roles_ != nullptr && roles_->stored().changed_at == stored.changed_at &&
+                          roles_->stored().extended_at == stored.extended_at;
+      if (newest) {
+        roles_old_ = txn->read_timestamp() < forgotten_at_;
+        co_return roles_;
+      }
+    }
+    // Without a version, nobody has made a role yet.
+    if (!(*versions)[0].value.has_value()) break;
+    std::vector<kv::ReadId> scans;
     CO_ASSIGN_OR_RETURN(pages, co_await ScanWhole(txn, RolesSpan(), validates ? &scans : nullptr));
-    if (!validates && txn->read_timestamp() != versions_at) co_return co_await LoadRoles(txn);
+    has_moved = !validates && txn->read_timestamp() != versions_at;
   }
   for (const kv::ScanReply& page : pages) {
     for (size_t i = 0; i < page.rows.size(); ++i) {

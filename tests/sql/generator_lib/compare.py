@@ -23,6 +23,8 @@ _NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it as
 _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
+# In Steno, ARRAY[..] of a domain's values has the base type. The values are still compared.
+_ARRAY_OF_DOMAIN = (("array", "_int4"), ("array", "user-defined"))
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
                       "|invalid range bound flags|null character not permitted")
@@ -87,7 +89,7 @@ def _same_rows(one: list[Row], two: list[Row], ordered: bool) -> bool:
 def _difference(step: Step, steno: Result, peer: Result) -> str:
     if [name for name, _ in steno.columns] != [name for name, _ in peer.columns]:
         return "names"
-    if steno.columns != peer.columns:
+    if any(pair[0] != pair[1] and pair != _ARRAY_OF_DOMAIN for pair in zip(steno.columns, peer.columns)):
         return "types"
     sql = str(step.statement)
     ordered = step.effect == Effect.READ and is_ordered(sql)
@@ -207,6 +209,14 @@ def _checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> boo
     return any(re.search(" ON (DELETE|UPDATE) (CASCADE|SET)", key) for key in keys[1:])
 
 
+def _tables_with_before_triggers(script: str) -> set[str]:
+    tables = set(re.findall(r"TRIGGER \w+ BEFORE .*? ON (\w+) FOR EACH ROW", script))
+    for old, new in re.findall(r"ALTER TABLE (\w+) RENAME TO (\w+)", script):
+        if old in tables:
+            tables.add(new)
+    return tables
+
+
 def excuse_by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_block: bool) -> str:
     """Returns why only PostgreSQL fails, if the earlier statements explain it."""
     if in_block and _checks_old_orphan(step, steno, peer, script):
@@ -215,7 +225,7 @@ def excuse_by_script(step: Step, steno: Answer, peer: Answer, script: list[str],
         return "foreign key actions run before all checks"
     if not steno.state and peer.message.startswith("value for domain") and any(
             re.search(rf"\b{table}\b", str(step.statement))
-            for table in re.findall(r"TRIGGER \w+ BEFORE .*? ON (\w+) FOR EACH ROW", "\n".join(script))):
+            for table in _tables_with_before_triggers("\n".join(script))):
         return "a column's domain is checked after the BEFORE triggers"
     return ""
 

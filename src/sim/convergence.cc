@@ -234,6 +234,9 @@ std::vector<std::string> Convergence::WaitForPlacement() {
   // The last step of a decommission takes no order: the node discards an abandoned learner itself.
   while (std::ranges::any_of(cluster_->members(), is_leaving) && scheduler_->now_ns() < deadline_ns)
     scheduler_->RunUntil(scheduler_->now_ns() + kPollNs);
+  // A store that is busy at this instant reports no replicas, so its zone would seem unused.
+  if (!WaitForReplicas(scheduler_->now_ns() + kPlacedNs))
+    violations.push_back("the replicas do not come to rest:" + DescribeReplicas());
   std::set<int> zones;
   for (const int n : cluster_->members()) {
     zones.insert(cluster_->zone(n));

@@ -113,7 +113,8 @@ void Nemesis::StopAll() {
     if (stalled_.contains(n) && cluster_->running(n)) cluster_->Crash(n, CrashKind::kPowerCut);
     // One that is about to end leaves all leading to others.
     if (Drains(n)) cluster_->Crash(n, CrashKind::kProcess);
-    const int64_t skew_max_us = SkewMaxUs(options_);
+    // The other half is for drift, which adds up over the run.
+    const int64_t skew_max_us = SkewMaxUs(options_) / 2;
     if (std::abs(cluster_->clock(n).skew_us()) > skew_max_us) cluster_->clock(n).SetSkewUs(0);
     if (!cluster_->running(n)) cluster_->Restart(n);
     cluster_->Resume(n);

@@ -14,7 +14,7 @@ from collections.abc import Callable
 
 from . import known
 from .client import LOST, Answer, Result, Row
-from .steps import Effect, Step
+from .steps import Effect, Protocol, Step
 
 REFUSED, INTERNAL, RETRY = "0A000", "XX000", "40001"
 NOT_AUDITED = "no entry in the audit log"
@@ -125,6 +125,11 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     if not steno.state and peer.state == "23514" and " FOR VALUES " in str(step.statement) and (
             peer.message.startswith("value for domain")):
         return "a partition's bound need not be a value of the key's domain"
+    if not steno.state and peer.message.startswith("value for domain") and any(
+            re.fullmatch("(INSERT 0|UPDATE|MERGE) 0", result.tag) for result in steno.results):
+        return "a column's domain is checked only if a row is written"
+    if step.protocol == Protocol.RESUME and set(states) == {"34000", "25P02"}:
+        return "only one server opened the portal before the transaction failed"
     if states == ("42P17", "") and _COMPARES_COMPOSITES.search(str(step.statement)):
         return "an index or generated column cannot compare composite values"
     if peer.message == "subquery has too few columns" and ")::pair " in str(step.statement):
@@ -132,9 +137,10 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     if steno.state == "25006" and "MERGE" in steno.message and not re.search(
             "THEN (INSERT|UPDATE|DELETE)", str(step.statement)):
         return "a MERGE that can only do nothing still counts as a change"
-    if states == ("42501", "") and step.effect == Effect.READ and not peer.rows and (
-            steno.message.startswith("permission denied") and "FULL JOIN (SELECT" in str(step.statement)):
-        return "PostgreSQL does not check the privileges of subqueries in a join that it has proven empty"
+    if states == ("42725", "42804") and peer.message.startswith("could not determine polymorphic type"):
+        return "a polymorphic call with only untyped literals is ambiguous"
+    if steno.message.startswith("multiple assignments to same column") and peer.state.startswith("42"):
+        return "another error comes first"
     if states == ("42804", "42883") and steno.message.startswith("JOIN/USING types"):
         return "another error comes first"
     if states == ("", "42702") and re.match(r"CREATE FUNCTION \w+\([^)]*, j ", str(step.statement)) and (
@@ -188,16 +194,18 @@ def _excuse_call(sql: str, fault: str, steno: Answer, peer: Answer) -> str:
 
 
 def _checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]) -> bool:
-    """Returns whether only PostgreSQL fails, on a NOT VALID foreign key that an update does not assign."""
+    """Returns whether only PostgreSQL fails, on a NOT VALID foreign key that an update leaves as it is."""
     failed = re.match(r'insert or update on table "(\w+)"', peer.message)
     sql = str(step.statement)
-    if steno.state or not failed or not sql.startswith(f"UPDATE {failed[1]} "):
+    if steno.state or not failed or f"UPDATE {failed[1]} " not in sql:
         return False
     targets = re.findall(r"(?: SET|,) \(?([\w, ]+)\)? = ", sql)
     assigned = {column for target in targets for column in target.split(", ")}
+    # A block's second update of the table may assign the values that the key has.
+    repeated = "\n".join(script).rpartition("\nBEGIN")[2].count(f"UPDATE {failed[1]} ") > 1
     keys = re.findall(rf"ALTER TABLE {failed[1]} ADD FOREIGN KEY \((.*?)\).* NOT VALID", "\n".join(script))
-    return any(f'_{key.replace(", ", "_")}_fkey' in peer.message and assigned.isdisjoint(key.split(", "))
-               for key in keys)
+    return any(f'_{key.replace(", ", "_")}_fkey' in peer.message
+               and (repeated or assigned.isdisjoint(key.split(", "))) for key in keys)
 
 
 def _checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> bool:
@@ -215,6 +223,14 @@ def _tables_with_before_triggers(script: str) -> set[str]:
         if old in tables:
             tables.add(new)
     return tables
+
+
+def denied_in_subquery(step: Step, steno: Answer, peer: Answer) -> str:
+    """Returns the relation that a subquery names and only Steno refuses to read, if there is one."""
+    denied = re.fullmatch(r"permission denied for (?:table|view|materialized view) (\w+)", steno.message)
+    if peer.state or not denied:
+        return ""
+    return denied[1] if re.search(rf"\(SELECT .* (FROM|JOIN) {denied[1]}\b", str(step.statement)) else ""
 
 
 def excuse_by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_block: bool) -> str:

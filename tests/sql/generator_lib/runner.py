@@ -156,6 +156,9 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             verdict = compare.Verdict(excuse="a built-in function answers as in PostgreSQL 15")
         if excuse := compare.excuse_by_script(step, ours, theirs, self._script, in_block=not idle):
             verdict = compare.Verdict(excuse=excuse)
+        if (relation := compare.denied_in_subquery(step, ours, theirs)) and peer.rows(
+                f"SELECT has_any_column_privilege('{relation}', 'SELECT')") == [["f"]]:
+            verdict = compare.Verdict(excuse="PostgreSQL skips the privileges of a subquery that it removes")
         if verdict.fault:
             return self._failure(verdict.fault, ours, theirs)
         if verdict.excuse:

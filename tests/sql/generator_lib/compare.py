@@ -217,6 +217,14 @@ def _checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> boo
     return any(re.search(" ON (DELETE|UPDATE) (CASCADE|SET)", key) for key in keys[1:])
 
 
+def _drops_joined_column(step: Step, script: list[str]) -> bool:
+    """Returns whether the step drops a column that a function body or a policy may join by."""
+    dropped = re.search(r" DROP COLUMN (?:IF EXISTS )?(\w+)", str(step.statement))
+    return dropped is not None and any(
+        re.match(rf"CREATE (OR REPLACE )?(FUNCTION|PROCEDURE|POLICY) .*"
+                 rf"( NATURAL | USING \((\w+, )*{dropped[1]}[,)])", sql) for sql in script)
+
+
 def _tables_with_before_triggers(script: str) -> set[str]:
     tables = set(re.findall(r"TRIGGER \w+ BEFORE .*? ON (\w+) FOR EACH ROW", script))
     for old, new in re.findall(r"ALTER TABLE (\w+) RENAME TO (\w+)", script):
@@ -237,6 +245,8 @@ def excuse_by_script(step: Step, steno: Answer, peer: Answer, script: list[str],
     """Returns why only PostgreSQL fails, if the earlier statements explain it."""
     if in_block and _checks_old_orphan(step, steno, peer, script):
         return "PostgreSQL checks an unchanged key at a row's second update"
+    if (steno.state, peer.state) == ("", "2BP01") and _drops_joined_column(step, script):
+        return "a function body or a policy does not depend on the columns of USING"
     if _checks_before_action(steno, peer, script):
         return "foreign key actions run before all checks"
     if not steno.state and peer.message.startswith("value for domain") and any(

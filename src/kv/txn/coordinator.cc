@@ -52,6 +52,17 @@ bool ReadsUnderLease(const TxnContext& context, const ReadView& view,
          options.columns == kv::kAllColumns && !view.defines && context.guard_holds->IsFar();
 }
 
+// Whether constraints need a newer view after a read with these options has found `version`.
+bool OutdatesChecks(const TxnState& txn, const ReadView* checks, const kv::GetOptions& options,
+                    Timestamp version) {
+  if (checks == nullptr || !options.newest) return false;
+  // A deletion looks for rows that refer to the key next, which it may have waited for.
+  if (options.lock == LockStrength::kKeyExclusive) return true;
+  // A foreign key's action reads the row that it has locked.
+  return options.lock == LockStrength::kExclusive && version > checks->time.read_ts() &&
+         txn.options().isolation == kv::Isolation::kReadCommitted;
+}
+
 GetResult FromBuffer(const std::optional<std::string>& write) {
   return GetResult{.value = write};
 }
@@ -110,8 +121,7 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
     // Others are made for one read.
     *counts = &view == views_.current().get() || &view == views_.checks().get();
   }
-  // A deletion looks for rows that refer to the key next, which it may have waited for.
-  if (options.lock == LockStrength::kKeyExclusive && options.newest) views_.RenewChecks();
+  if (OutdatesChecks(txn_, views_.checks().get(), options, get->version)) views_.RenewChecks();
   if (options.newest && !get->value.has_value()) gaps_.NoteFreed(key, get->version);
   const bool may_change = options.locks_only_absence && get->value.has_value();
   if (txn_.is_weak() && options.lock != LockStrength::kNone && !key_share && !may_change) {

@@ -12,6 +12,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
+#include "sql/exec/operators.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/types/compare.h"
 
@@ -154,12 +155,10 @@ Task<LockResults> ShareRowsAndEntries(const TableDescriptor* table, std::vector<
 }
 
 // `locked`: the row's version, which is newer than the snapshot, or empty if it is deleted.
-Task<kv::KvResult<bool>> MayUseNewerRow(kv::Key key, kv::Timestamp locked, kv::Isolation level,
-                                        kv::Txn* txn) {
+Task<kv::KvResult<bool>> MayUseNewerRow(kv::Key key, kv::Timestamp locked, kv::Txn* txn) {
   // Without a lock, this repeats the action's read.
   CO_ASSIGN_OR_RETURN(const kv::GetResult read, co_await txn->Get(key, {.newest = true}));
   const bool is_current = !locked.empty() && read.version == locked;
-  if (is_current && level == kv::Isolation::kReadCommitted) co_return true;
   // The lock below moves the snapshot unless its reads have changed. With this one they have, so
   // the session retries as after any other conflict.
   if (!is_current) CO_RETURN_IF_ERROR(co_await txn->Get(key, kv::GetOptions()));
@@ -167,14 +166,18 @@ Task<kv::KvResult<bool>> MayUseNewerRow(kv::Key key, kv::Timestamp locked, kv::I
   co_return is_current;
 }
 
-}  // namespace
+constexpr kv::GetOptions kLockNewestRow = {.lock = kv::LockStrength::kExclusive, .newest = true};
 
+SqlError ReferencingRowChanged() {
+  return errors::SerializationFailure("a referencing row has changed");
+}
+
+// Locks rows that have just been read.
 Task<SqlStatus> LockNewestRows(const TableDescriptor* table, std::vector<kv::Key> keys,
                                ExecContext* context) {
   if (keys.empty()) co_return SqlStatus();
   kv::Txn* const txn = context->TxnFor(*table);
-  const kv::GetOptions newest{.lock = kv::LockStrength::kExclusive, .newest = true};
-  const auto locked = co_await GetPresence(txn, keys, newest);
+  const auto locked = co_await GetPresence(txn, keys, kLockNewestRow);
   if (!locked.has_value()) co_return FromKvError(locked.error());
   if (context->isolation() == kv::Isolation::kSerializable || IsTemporary(table->id))
     co_return SqlStatus();
@@ -182,11 +185,78 @@ Task<SqlStatus> LockNewestRows(const TableDescriptor* table, std::vector<kv::Key
   for (size_t i = 0; i < keys.size(); ++i) {
     const kv::GetResult& row = (*locked)[i];
     if (row.value.has_value() && row.version <= snapshot) continue;
-    const auto usable = co_await MayUseNewerRow(keys[i], row.version, context->isolation(), txn);
+    const auto usable = co_await MayUseNewerRow(keys[i], row.version, txn);
     if (!usable.has_value()) co_return FromKvError(usable.error());
-    if (!*usable) co_return errors::SerializationFailure("a referencing row has changed");
+    if (!*usable) co_return ReferencingRowChanged();
   }
   co_return SqlStatus();
+}
+
+// Locks the rows that are not in `exists` yet, and adds them to it. Returns whether one of those
+// has changed since the statement's snapshot.
+Task<SqlResult<bool>> LockRemainingRows(const std::vector<kv::Key>* rows,
+                                        std::map<kv::Key, bool>* exists, kv::Txn* txn) {
+  std::vector<kv::Key> keys;
+  for (const kv::Key& key : *rows) {
+    const auto known = exists->find(key);
+    if (known == exists->end()) {
+      keys.push_back(key);
+    } else if (!known->second) {
+      co_return ReferencingRowChanged();  // its lock was lost, or is beyond the limit
+    }
+  }
+  if (keys.empty()) co_return false;
+  const auto locked = co_await GetPresence(txn, keys, kLockNewestRow);
+  if (!locked.has_value()) co_return FromKvError(locked.error());
+  const kv::Timestamp snapshot = txn->read_timestamp();
+  bool has_changed = false;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const kv::GetResult& row = (*locked)[i];
+    has_changed = has_changed || !row.value.has_value() || row.version > snapshot;
+    exists->emplace(std::move(keys[i]), row.value.has_value());
+  }
+  co_return has_changed;
+}
+
+// The commit validates the reads of constraints. So this fetches rows only once they are locked,
+// and withdraws and repeats a scan that may be older than one of them.
+Task<SqlResult<RowSource::Page>> LockThenFetch(RowSource* source, kv::Span span,
+                                               ExecContext* context) {
+  kv::Txn* const txn = context->txn;
+  const kv::ExpectedRead read = source->ReadOfScan({span}, /*reverse=*/false, /*max_rows=*/0);
+  std::vector<RowSource::Page> pages(1);
+  RowSource::Page& page = pages[0];
+  std::map<kv::Key, bool> exists;
+  for (;;) {
+    CO_RETURN_IF_ERROR(CheckCancel(*context));
+    if (context->low_priority) co_await context->host->Pace();
+    auto entries = co_await txn->Scan(span, read.scan);
+    if (!entries.has_value()) co_return FromKvError(entries.error());
+    CO_ASSIGN_OR_RETURN(page.rows, source->Adopt(std::move(entries->rows), txn->last_read()));
+    const SqlResult<bool> has_changed = co_await LockRemainingRows(&page.rows.keys, &exists, txn);
+    if (has_changed.has_value() && !*has_changed) {
+      if (entries->resume.has_value()) page.rest = kv::Span{*std::move(entries->resume), span.end};
+      break;
+    }
+    source->Use(page.rows, /*used=*/0, /*to_end=*/false, /*skipped=*/{});
+    CO_RETURN_IF_ERROR(has_changed);
+  }
+  if (!source->direct()) {
+    constexpr int64_t kBytesMax = 4 << 20;
+    CO_RETURN_IF_ERROR(co_await source->Fetch(&pages, &read.spans, /*reverse=*/false, kBytesMax));
+  }
+  co_return std::move(page);
+}
+
+}  // namespace
+
+Task<SqlResult<RowSource::Page>> LockNewestPage(const TableDescriptor* table, RowSource* source,
+                                                kv::Span span, ExecContext* context) {
+  if (context->isolation() == kv::Isolation::kReadCommitted && !IsTemporary(table->id))
+    co_return co_await LockThenFetch(source, std::move(span), context);
+  CO_ASSIGN_OR_RETURN(auto page, co_await source->Scan(std::move(span), /*reverse=*/false, 0));
+  CO_RETURN_IF_ERROR(co_await LockNewestRows(table, page.rows.keys, context));
+  co_return page;
 }
 
 Task<SqlStatus> LockRowsLosingKeys(const TableDescriptor* table, std::span<const Row> old_rows,

@@ -8,6 +8,7 @@
 #include "kv/api/txn.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/exec.h"
+#include "sql/exec/row_source.h"
 
 namespace steno::sql {
 
@@ -23,10 +24,11 @@ Task<kv::KvResult<std::vector<kv::GetResult>>> LockStoredRows(const TableDescrip
                                                               kv::GetOptions options,
                                                               ExecContext* context);
 
-// Locks rows whose newest versions a foreign key's action has just read. Fails with 40001 if one
-// has changed since, or is newer than a REPEATABLE READ snapshot that cannot move.
-Task<SqlStatus> LockNewestRows(const TableDescriptor* table, std::vector<kv::Key> keys,
-                               ExecContext* context);
+// Reads and locks the first page of `span` for a foreign key's action. READ COMMITTED returns the
+// rows as they are after any wait. The other levels fail with 40001 if a row has changed meanwhile,
+// or is newer than a snapshot that cannot move. REQUIRES: `source` reads `table` with ReadNewest.
+Task<SqlResult<RowSource::Page>> LockNewestPage(const TableDescriptor* table, RowSource* source,
+                                                kv::Span span, ExecContext* context);
 
 // Checks that the keys, which are of a unique index of `table` or its partitions, are present for a
 // foreign key. The weaker isolation levels lock them and their rows FOR KEY SHARE.

@@ -219,13 +219,11 @@ Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table
   std::optional<kv::Span> span = ChildSpan(*key, values);
   while (span.has_value()) {
     CO_RETURN_IF_ERROR(CheckCancel(*context));
-    SqlResult<RowSource::Page> page = co_await source.Scan(*std::move(span), /*reverse=*/false, 0);
+    SqlResult<RowSource::Page> page =
+        co_await LockNewestPage(key->child.get(), &source, *std::move(span), context);
     CO_RETURN_IF_ERROR(page);
     span = std::move(page->rest);
-    RowSource::Rows& children = page->rows;
-    CO_RETURN_IF_ERROR(
-        co_await LockNewestRows(key->child.get(), std::move(children.keys), context));
-    for (Row& row : children.rows) {
+    for (Row& row : page->rows.rows) {
       if (table->tree != nullptr) row = AsRowOf(*table, key->child->id, row);
       row.insert(row.end(), suffix.begin(), suffix.end());
       CO_RETURN_IF_ERROR(rows->Add(std::move(row)));

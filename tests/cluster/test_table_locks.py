@@ -81,6 +81,14 @@ class TableLocksTest(unittest.TestCase):
                 # The savepoint rules out a replay.
                 self.assertIn("40001", first.run(f"SAVEPOINT s; {work}; COMMIT"))
 
+    def test_an_entry_of_a_deleted_row_is_no_damage_after_a_lost_lock(self) -> None:
+        self.cluster.sql("ALTER TABLE t ADD u int UNIQUE")
+        with c.Client(self.cluster.nodes[0]) as first:
+            first.run("BEGIN ISOLATION LEVEL READ COMMITTED; DELETE FROM t WHERE id = 3")
+            self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (2)")
+            self.cluster.sql("UPDATE t SET u = 7 WHERE id = 3")
+            self.assertIn("40001", first.run("SAVEPOINT s; SELECT * FROM t WHERE u = 7"))
+
     def test_a_large_update_at_read_committed_gets_past_a_writer(self) -> None:
         self.cluster.sql("INSERT INTO t SELECT i, 0 FROM generate_series(4, 120000) i")
         writers = Writers(self.cluster.nodes[1:2], spread=120000)

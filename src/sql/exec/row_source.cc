@@ -68,6 +68,13 @@ Task<SqlStatus> CheckOwnRows(const TableDescriptor* table, const std::vector<kv:
   co_return SqlStatus();
 }
 
+// A deletion removes the row's index entries. So if a later snapshot has an entry for a row that
+// this transaction has deleted, another one has written that row despite the lock.
+bool HasLostLock(const kv::Key& missing_row, const ExecContext& context) {
+  return context.isolation() == kv::Isolation::kReadCommitted &&
+         context.txn->HasBufferedWriteIn({missing_row, missing_row + '\0'});
+}
+
 }  // namespace
 
 int64_t BytesOf(const std::vector<RowSource::Page>& pages) {
@@ -214,6 +221,9 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
   int64_t bytes = 0;
   for (size_t i = 0; i < primary_keys.size() && !(*got)[i].skipped; ++i) {
     Row row;
+    if (!(*got)[i].value.has_value() && HasLostLock(primary_keys[i], *context_)) {
+      co_return errors::SerializationFailure("another transaction has changed a deleted row");
+    }
     // Entry and row are written together and read at one timestamp.
     if (!(*got)[i].value.has_value() ||
         !primary_->Decode(primary_keys[i], *(*got)[i].value, &row)) {

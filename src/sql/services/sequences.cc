@@ -377,6 +377,12 @@ SqlResult<int64_t> SessionSequences::Next(DescriptorId id) {
 
 Task<SqlResult<int64_t>> SessionSequences::Set(SequenceCall call) {
   const DescriptorId id = call.sequence;
+  // ALTER SEQUENCE fills its copy of the value, which concerns neither currval() nor a retry.
+  if (call.reader != 0 && IsTemporary(id)) {
+    CO_ASSIGN_OR_RETURN(const KnownSequence copy, co_await find_(id, {}, call.reader));
+    OwnValue(*copy.sequence) = {call.value, call.is_called};
+    co_return call.value;
+  }
   bool done = false;
   std::function<Task<Sequences::Answer<SequenceValue>>(KnownSequence)> set =
       [&](KnownSequence known) -> Task<Sequences::Answer<SequenceValue>> {

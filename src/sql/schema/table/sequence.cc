@@ -102,14 +102,19 @@ SqlStatus CheckWithin(std::string_view name, int64_t value, const SequenceDescri
 }
 
 // `reader` as in SequenceCall.
-Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, DescriptorId reader,
-                                     SchemaContext* context) {
-  const HostCall call = SequenceCall{
-      .kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id, .reader = reader};
+Task<SqlResult<int64_t>> RunSequenceCall(SequenceCall sequence_call, SchemaContext* context) {
+  const HostCall call = sequence_call;
   std::vector<SqlResult<int64_t>> answers;
   SqlStatus run = co_await context->sequences->Run({&call, 1}, &answers);
   CO_RETURN_IF_ERROR(run);
   co_return std::move(answers[0]);
+}
+
+Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, DescriptorId reader,
+                                     SchemaContext* context) {
+  return RunSequenceCall(
+      {.kind = SequenceCall::Kind::kReadValue, .sequence = sequence->id, .reader = reader},
+      context);
 }
 
 // OWNED BY table.column, or NONE. Returns the tablespace in which the sequence belongs.
@@ -211,18 +216,33 @@ Task<SqlStatus> CopySequenceValue(kv::TablespaceId to, IssuedValue issued,
   co_return written.has_value() ? SqlStatus() : FromKvError(written.error());
 }
 
+// Stores the sequence with a copy of its value, which is in the session's memory.
+Task<SqlStatus> PutWithTemporaryCopy(SequenceDescriptor* sequence, SchemaContext* context) {
+  SequenceCall call{
+      .kind = SequenceCall::Kind::kReadCalled, .sequence = sequence->id, .reader = kRootRoleId};
+  CO_ASSIGN_OR_RETURN(const int64_t is_called, co_await RunSequenceCall(call, context));
+  CO_ASSIGN_OR_RETURN(call.value, co_await LastValueOf(sequence, kRootRoleId, context));
+  CO_RETURN_IF_ERROR(co_await RestartSequence(sequence, context));
+  PutSequence(*sequence, context);
+  call.kind = SequenceCall::Kind::kSet;
+  call.is_called = is_called != 0;
+  CO_RETURN_IF_ERROR(co_await RunSequenceCall(call, context));
+  co_return SqlStatus();
+}
+
 // Whether nextval() could go backwards under rules that are then rolled back. The copy blocks other
 // sessions, so no other change takes one. Nodes before format 8 would wait for its lock without
 // detecting deadlocks.
 bool NeedsPrivateValue(const SequenceDescriptor& before, const SequenceDescriptor& after,
                        const SchemaContext& context) {
-  // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
-  if (context.in_savepoint && context.isolation == kv::Isolation::kSerializable) return false;
   const bool goes_back =
       (before.increment > 0) != (after.increment > 0) || (after.cycle && !before.cycle);
   const bool commits_now = context.alone && context.last && !context.in_routine;
-  return goes_back && !commits_now && !IsTemporary(after.id) &&
-         context.format >= ClusterFormat::kEighth;
+  if (!goes_back || commits_now) return false;
+  if (IsTemporary(after.id)) return true;
+  // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
+  if (context.in_savepoint && context.isolation == kv::Isolation::kSerializable) return false;
+  return context.format >= ClusterFormat::kEighth;
 }
 
 }  // namespace
@@ -275,6 +295,7 @@ Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* seque
   }
   // After the read of its value, which would wait for the move's lock.
   if (!options->restart && NeedsPrivateValue(before, *sequence, *context)) {
+    if (IsTemporary(sequence->id)) co_return co_await PutWithTemporaryCopy(sequence, context);
     CO_ASSIGN_OR_RETURN(const IssuedValue issued, co_await ReadIssuedValue(&before, context));
     CO_RETURN_IF_ERROR(co_await CopySequenceValue(tablespace, issued, sequence, context));
   } else {

@@ -17,6 +17,7 @@
 #include "sql/binder/query/item_domain.h"
 #include "sql/binder/query/same_item.h"
 #include "sql/binder/query/select_parts.h"
+#include "sql/binder/query/skipped_rows.h"
 #include "sql/binder/query/sort_direction.h"
 #include "sql/binder/query/windows.h"
 #include "sql/binder/query_binder.h"
@@ -24,7 +25,6 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/expr/collate.h"
-#include "sql/parser/ast_print.h"
 
 namespace steno::sql {
 
@@ -490,7 +490,7 @@ class SelectBinder {
   }
 
   // A volatile item that is no sort key is computed after ORDER BY and LIMIT: in the order of the
-  // result, and only for its rows.
+  // result, and for no row behind it.
   bool IsPostponed(size_t item) const {
     if (UsesSets(*items_[item], postponed_sets_, pending_)) return true;
     const auto is_key = [item](const SortRequest& key) {
@@ -660,6 +660,7 @@ class SelectBinder {
     }
     project->inputs.push_back(std::move(plan_));
     plan_ = std::move(project);
+    ComputeSkippedRows(&plan_);
   }
 
   QueryBinder& queries_;

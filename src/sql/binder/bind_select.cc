@@ -465,6 +465,7 @@ class SelectBinder {
   }
 
   SqlStatus AddWindows() {
+    ShareSubqueryKeys(&pending_, ItemsAndKeys());
     RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, ExprsOf(pending_.windows)));
     ComputeWindows(&context_, pending_.windows, ItemsAndKeys(), &plan_);
     Pending frames{.subqueries = std::move(pending_.frame_subqueries)};

@@ -390,6 +390,8 @@ SqlResult<ExprPtr> ExprBinder::BindBoolExpr(const ast::BoolExpr& e) {
   ExprList args;
   for (const ast::ExprPtr& arg : e.args) {
     ASSIGN_OR_RETURN(ExprPtr bound, BindBool(*arg, conjunction ? "AND" : "OR"));
+    if (bound->kind == (conjunction ? ExprKind::kAnd : ExprKind::kOr))
+      pending_->dissolved.push_back(bound);
     args.push_back(std::move(bound));
   }
   // What BETWEEN comes to stands in parentheses of its own.

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/query/repeated_subqueries.h"
 #include "sql/binder/scope.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/expr.h"
@@ -49,6 +50,7 @@ struct PendingWindow {
   ExprList partition;
   std::vector<AggregateCall::Order> order;
   WindowFrame frame;
+  bool converts_key = false;  // order[0] is the written key in a cast for a RANGE offset
   ColumnId column = 0;
 };
 
@@ -68,6 +70,8 @@ struct Pending {
   std::vector<PendingSet> sets;
   std::vector<PendingWindow> windows;
   std::vector<PendingGrouping> groupings;
+  RepeatedSubqueries repeated;
+  ExprList dissolved;  // each AND or OR whose arguments went into the one around it
   // The members of the WINDOW clause, or null.
   const std::vector<ast::NamedWindow>* named_windows = nullptr;
 };

@@ -12,6 +12,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/row_in.h"
+#include "sql/parser/ast_print.h"
 #include "sql/types/compare.h"
 
 namespace steno::sql {
@@ -65,6 +66,12 @@ SqlError NoSubqueryIn(std::string_view construct, int position) {
 // `subquery` is the last result of PlaceSubquery.
 void MarkSearched(const Expr& subquery, BindContext* context) {
   if (subquery.kind == ExprKind::kExecParam) context->subplans.init_plans.back().is_searched = true;
+}
+
+// Only keys, and the expressions above them, are compared with each other.
+void NoteSubquery(const ast::SubqueryExpr& e, const ExprPtr& value,
+                  const ExprBinder::Options& options, Pending* pending) {
+  if (options.allow_aggregates || options.allow_sets) pending->repeated.Note(ToSql(e), value);
 }
 
 }  // namespace
@@ -231,6 +238,7 @@ SqlResult<ExprPtr> ExprBinder::CompareWithRows(const ast::SubqueryExpr& e, ExprL
   args.push_back(PlaceSubquery(std::move(project), ApplyNode::Mode::kArray,
                                Type{TypeId::kRecordArray}, e.position));
   MarkSearched(*args.back(), &context_);
+  NoteSubquery(e, args.back(), options_, pending_);
   ExprPtr in = MakeFunction(RowInFunction(op), Type{TypeId::kBool}, std::move(args), e.position);
   return e.negated || none ? MakeNot(std::move(in)) : in;
 }
@@ -281,6 +289,7 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
   }
   ExprPtr result = PlaceSubquery(std::move(query.plan), mode, type, e.position);
   if (operand != nullptr) MarkSearched(*result, &context_);
+  NoteSubquery(e, result, options_, pending_);
   switch (e.type) {
     case SubqueryType::kScalar:
     case SubqueryType::kArray:

@@ -34,7 +34,7 @@ Grouping::Grouping(BindContext* context, const BoundFrom* from, Pending* pending
 
 int Grouping::Add(ExprPtr expr) {
   for (size_t i = 0; i < exprs_.size(); ++i) {
-    if (Equal(*exprs_[i], *expr)) return static_cast<int>(i);
+    if (pending_.repeated.Match(exprs_[i], expr)) return static_cast<int>(i);
   }
   return AddSeparate(std::move(expr));
 }
@@ -151,7 +151,7 @@ SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
   std::vector<size_t> numbers;
   for (const ExprPtr& arg : call.args) {
     size_t number = 0;
-    while (number < exprs_.size() && !Equal(*exprs_[number], *arg)) ++number;
+    while (number < exprs_.size() && !pending_.repeated.Match(exprs_[number], arg)) ++number;
     if (number == exprs_.size()) {
       return errors::Make(sqlstate::kGroupingError,
                           "arguments to GROUPING must be grouping expressions of the associated "
@@ -180,8 +180,25 @@ SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
 
 void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr>>* args) const {
   const auto is_grouped = [](const SqlResult<ExprPtr>& arg) { return arg.has_value(); };
-  const auto same = [](const ExprPtr& a, const ExprPtr& b) { return Equal(*a, *b); };
+  const auto same = [this](const ExprPtr& a, const ExprPtr& b) {
+    return pending_.repeated.Match(a, b);
+  };
   ExprList written = e.args;
+  const auto replace = [&](const auto& run, size_t key) {
+    const auto first = args->begin() + (run.begin() - written.begin());
+    *first = context_.columns.Ref(groups_[key]);
+    args->erase(first + 1, first + std::ssize(run));
+    written.insert(written.erase(run.begin(), run.end()), exprs_[key]);
+  };
+  // A grouping set can have the key without its parts. Outer conditions were noted last.
+  for (size_t i = pending_.dissolved.size(); i > 0 && set_ >= 0; --i) {
+    AbortIfCancelled();
+    const ExprPtr& whole = pending_.dissolved[i - 1];
+    const auto run = std::ranges::search(written, whole->args);
+    if (run.empty() || whole->kind != e.kind) continue;
+    const auto key = std::ranges::find_if(exprs_, [&](const ExprPtr& k) { return same(k, whole); });
+    if (key != exprs_.end()) replace(run, static_cast<size_t>(key - exprs_.begin()));
+  }
   for (size_t i = 0; i < exprs_.size(); ++i) {
     const ExprPtr& key = exprs_[i];
     if (key->kind != e.kind || key->args.size() < 2) continue;
@@ -189,17 +206,14 @@ void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr
       AbortIfCancelled();
       const auto run = std::ranges::search(written, key->args, same);
       if (run.empty()) break;
-      const auto first = args->begin() + (run.begin() - written.begin());
-      *first = context_.columns.Ref(groups_[i]);
-      args->erase(first + 1, first + std::ssize(run));
-      written.insert(written.erase(run.begin(), run.end()), key);
+      replace(run, i);
     }
   }
 }
 
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   for (size_t i = 0; i < exprs_.size(); ++i) {
-    if (Equal(*exprs_[i], *e)) return context_.columns.Ref(groups_[i]);
+    if (pending_.repeated.Match(exprs_[i], e)) return context_.columns.Ref(groups_[i]);
     if (IsRecordOf(*e, *exprs_[i]))
       return CoerceArgument(context_, context_.columns.Ref(groups_[i]), TypeId::kRecord);
   }

@@ -48,7 +48,8 @@ class Grouping {
   bool DependsOnGroups(ColumnId id) const;
   SqlStatus CheckSubquery(PendingSubquery* subquery, int position);
   // AND and OR are flattened, which may have dissolved keys among the arguments of `e`. `args` are
-  // the results of Replace for these. While one has failed, a key takes the place of its parts.
+  // the results of Replace for these. A key takes the place of its parts if they were written as
+  // one condition, or while an argument has failed.
   void ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr>>* args) const;
   // GROUPING(..): the number whose bits say which arguments the group's set leaves out.
   SqlResult<ExprPtr> ReplaceGrouping(const PendingGrouping& call);

@@ -259,6 +259,7 @@ SqlStatus ExprBinder::BindFrame(const ast::WindowFrame& frame, int position,
           .At(frame.start.offset != nullptr ? frame.start.offset->position
                                             : frame.end->offset->position);
     }
+    window->converts_key = key->type.id != types->first;
     ASSIGN_OR_RETURN(key, ExplicitCast(context_, std::move(key), Type{types->first}, 0));
     out.plus = FindOperatorExact("+", types->first, types->second);
     out.minus = FindOperatorExact("-", types->first, types->second);

@@ -135,7 +135,54 @@ LogicalPtr WindowOf(LogicalPtr input, KeyedWindow&& window) {
   return out;
 }
 
+void AddExprSlots(PendingWindow& window, std::vector<ExprPtr*>* slots) {
+  for (ExprPtr& key : window.partition) slots->push_back(&key);
+  for (AggregateCall::Order& key : window.order) slots->push_back(&key.expr);
+  for (ExprPtr& arg : window.call.call.args) slots->push_back(&arg);
+  if (window.call.call.filter != nullptr) slots->push_back(&window.call.call.filter);
+}
+
+// Grouping may have replaced the cast by a column.
+ExprPtr Unconverted(const PendingWindow& window, const ExprPtr& key) {
+  return window.converts_key && key->kind == ExprKind::kCast ? key->args[0] : key;
+}
+
+// Readers repeat such a key without its cast, so it gets a column below the other keys.
+void ShareConvertedKeys(BindContext* context, std::vector<PendingWindow>* windows,
+                        std::vector<ExprPtr*> readers, LogicalPtr* plan) {
+  Columns columns(context, **plan);
+  for (PendingWindow& window : *windows) {
+    AddExprSlots(window, &readers);
+    if (window.converts_key && AnyNode(*window.order[0].expr, IsVolatileCall))
+      columns.Of(Unconverted(window, window.order[0].expr));
+  }
+  columns.Project(plan);
+  columns.ShareVolatile(readers);
+}
+
 }  // namespace
+
+void ShareSubqueryKeys(Pending* pending, std::vector<ExprPtr*> readers) {
+  if (pending->repeated.empty()) return;
+  ExprList keys;
+  for (PendingWindow& window : pending->windows) {
+    AddExprSlots(window, &readers);
+    keys.insert(keys.end(), window.partition.begin(), window.partition.end());
+    for (const AggregateCall::Order& key : window.order)
+      keys.push_back(Unconverted(window, key.expr));
+  }
+  // A subquery inside a key may run only for the rows that take its branch.
+  std::erase_if(keys, [pending](const ExprPtr& key) {
+    return key->kind != ExprKind::kColumn || !pending->subqueries.contains(key->index);
+  });
+  for (ExprPtr* const reader : readers) {
+    *reader = Rewrite(*reader, [&](const ExprPtr& e) -> ExprPtr {
+      const auto key = std::ranges::find_if(
+          keys, [&](const ExprPtr& one) { return pending->repeated.Match(one, e); });
+      return key == keys.end() ? nullptr : *key;
+    });
+  }
+}
 
 ExprList ExprsOf(const std::vector<PendingWindow>& windows) {
   ExprList exprs;
@@ -166,6 +213,7 @@ bool SameCall(const PendingWindow& a, const PendingWindow& b) {
 void ComputeWindows(BindContext* context, std::vector<PendingWindow> windows,
                     const std::vector<ExprPtr*>& readers, LogicalPtr* plan) {
   if (windows.empty()) return;
+  ShareConvertedKeys(context, &windows, readers, plan);
   Columns columns(context, **plan);
   std::vector<KeyedWindow> keyed;
   for (PendingWindow& window : windows) {

@@ -14,6 +14,9 @@ ExprList ExprsOf(const std::vector<PendingWindow>& windows);
 // Whether both come to the same for every row: what is written twice is computed once.
 bool SameCall(const PendingWindow& a, const PendingWindow& b);
 
+// If a key is a subquery, its repetitions in the windows and in `readers` get its value.
+void ShareSubqueryKeys(Pending* pending, std::vector<ExprPtr*> readers);
+
 // One LogicalWindow for calls over the same window, above a sort where the rows do not come in its
 // order yet. Windows whose order begins with that of another one come first, so that the other
 // needs no sort. REQUIRES: the expressions of `windows` refer to columns of `*plan`.

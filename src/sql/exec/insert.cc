@@ -180,7 +180,7 @@ class InsertCursor : public Cursor {
 
   // For when all parts of the statement have read; what is returned is wanted now.
   Task<SqlStatus> Keep(std::vector<Row> rows) {
-    if (!returning_.wanted()) co_return KeepRows(std::move(rows));
+    if (!returning_.wanted() && !SettlesConflicts(node_)) co_return KeepRows(std::move(rows));
     for (ComputedParts parts(&writer_, std::move(rows)); !parts.done();) {
       CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
       if (node_.on_conflict.action != InsertNode::OnConflict::Action::kNone) {

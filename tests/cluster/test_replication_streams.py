@@ -286,7 +286,7 @@ class StreamTest(unittest.TestCase):
                 ("TRUNCATE t; INSERT INTO t VALUES (1), (3)", "TII"),
                 ("ALTER TABLE t ADD v int; UPDATE bound SET v = 1; ALTER TABLE t ALTER v TYPE text", "DI"),
                 ("DROP TABLE logged; TRUNCATE bound", "D"),
-                ("INSERT INTO t VALUES (2); TRUNCATE t; DROP TABLE bound", "T")):
+                ("INSERT INTO t VALUES (2); TRUNCATE t", "T")):
             with self.subTest(change):
                 self.sql(change)
                 self.assertEqual(expected, self.consume_kinds())
@@ -303,6 +303,27 @@ class StreamTest(unittest.TestCase):
             with self.subTest(change):
                 self.sql(change)
                 self.assertEqual(expected, self.consume_kinds())
+
+    def test_ddl_cannot_hide_a_net_effect(self) -> None:
+        self.publish_partitions_of_both_kinds()
+        self.sql(f"CREATE TABLE u (id int) TABLESPACE {self.slot}")
+        write, narrow = "INSERT INTO t VALUES (1)", "ALTER PUBLICATION p SET TABLE t WHERE (id > 1)"
+        for change in (
+                f"{write}; {narrow}",
+                f"{write}; ALTER PUBLICATION p SET (publish = 'delete')",
+                f"ALTER TABLE t ADD v int; {write}; ALTER TABLE t DETACH PARTITION bound",
+                f"ALTER TABLE bound SET TABLESPACE pg_default; {write}; DROP TABLE t",
+                f"TRUNCATE t; {write}; ALTER PUBLICATION p DROP TABLE t",
+                "TRUNCATE bound; DROP TABLE bound",
+                f"CREATE TABLE n PARTITION OF t FOR VALUES IN (9) TABLESPACE {self.slot};"
+                "INSERT INTO t VALUES (9); DROP TABLE n",
+                "ALTER PUBLICATION p ADD TABLE u; INSERT INTO u SELECT 1; ALTER TABLE u ALTER id TYPE text"):
+            with self.subTest(change), self.assertRaisesRegex(psycopg2.NotSupportedError, "could miss"):
+                self.sql(f"BEGIN; {change}; ROLLBACK")
+        self.sql(f"""BEGIN; SAVEPOINT s; {write}; TRUNCATE bound; ROLLBACK TO s; INSERT INTO t VALUES (3);
+                     {narrow}; INSERT INTO t VALUES (1), (2); ALTER TABLE t RENAME id TO key;
+                     INSERT INTO u VALUES (1); DROP TABLE u; COMMIT""")
+        self.assertEqual("II", self.consume_kinds())
 
     def test_initial_copy_sends_no_truncate(self) -> None:
         self.publish_partitions_of_both_kinds()

@@ -88,6 +88,10 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
                        context->txn->buffered_bytes() == 0;
   if (changes_roles) CO_RETURN_IF_ERROR(co_await DependOnAllRoles(context->txn));
   CO_RETURN_IF_ERROR(co_await CheckRequiredPrivileges(&row.privileges, context));
+  UnloggedChanges unlogged;
+  if (row.tag.starts_with("ALTER") || row.tag.starts_with("DROP")) {
+    CO_ASSIGN_OR_RETURN(unlogged, co_await FindUnloggedChanges(context));
+  }
   Task<SqlResult<std::string>> work =
       in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)
               : row.handler(statement, context);
@@ -97,6 +101,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   }
   CO_RETURN_IF_ERROR(co_await CheckPartitionColumns(context));
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
+  CO_RETURN_IF_ERROR(co_await CheckStillStreamed(&unlogged, context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
   if (context->format >= ClusterFormat::kEighth) co_return tag;

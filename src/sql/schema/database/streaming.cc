@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "kv/api/keys.h"
@@ -14,6 +16,7 @@
 #include "sql/exec/write/open_writers.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/statements.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -157,6 +160,73 @@ bool AppendLeadingEntry(kv::Txn* txn, DescriptorId database, std::string_view en
   return true;
 }
 
+bool AnyOverlaps(const std::vector<kv::Span>& spans, const kv::Span& span) {
+  return std::ranges::any_of(spans, [&span](const kv::Span& one) { return one.Overlaps(span); });
+}
+
+Task<SqlResult<bool>> HasUnloggedChanges(const TableDescriptor* table,
+                                         const Tablespaces* tablespaces, SchemaContext* context) {
+  const SchemaChanges& changes = *context->changes;
+  // A table that has moved into or out of regions may have changes in either place.
+  if (changes.unmarked.contains(table->id)) co_return true;
+  for (const auto& [id, other] : *tablespaces) {
+    if (id == table->tablespace || id == kv::kDefaultTablespace) continue;
+    const kv::Span former = kv::keys::TableSpan({id, table->id});
+    if (!other.goal.regions.empty() && AnyOverlaps(changes.dropped, former)) co_return true;
+  }
+  if (!IsKeptOutOfLog(*table, *tablespaces)) co_return false;
+  const bool is_private = changes.private_indexes.contains({table->id, table->primary().id});
+  if (is_private && table->truncations != 0) co_return true;
+  if (context->txn->HasBufferedWriteIn(kv::keys::TableSpan(table->key_id()))) co_return true;
+  co_return co_await IsNewAndFilled(table, context);
+}
+
+// What a publication sends of one table.
+struct PublishedPart {
+  DescriptorId as_table = 0;
+  uint8_t actions = 0;
+  bool with_generated = false;
+  std::vector<uint32_t> columns = {};
+  StoredSql filter = {};
+
+  bool operator==(const PublishedPart&) const = default;
+};
+using PublishedParts = std::map<std::string, PublishedPart>;  // by publication
+
+// By the id of the stored table.
+std::map<DescriptorId, PublishedParts> PublishedPartsIn(const CatalogSnapshot& catalog,
+                                                        DescriptorId database, Capture capture) {
+  Publications publications = PublicationsOf(catalog, database);
+  if (capture == Capture::kAllTables) publications.emplace_back().all_tables = true;
+  std::map<DescriptorId, PublishedParts> parts;
+  for (const Publication& publication : publications) {
+    for (const Coverage& coverage : CoverageOf(catalog, database, publication)) {
+      PublishedPart& part = parts[coverage.stored->id][publication.name];
+      part = {coverage.published->id, publication.actions, coverage.with_generated};
+      if (coverage.entry == nullptr) continue;
+      part.columns = coverage.entry->columns;
+      part.filter = coverage.entry->filter;
+    }
+  }
+  return parts;
+}
+
+bool KeepsParts(const PublishedParts& before, const PublishedParts& after) {
+  return std::ranges::all_of(before, [&after](const auto& part) {
+    return after.contains(part.first) && after.at(part.first) == part.second;
+  });
+}
+
+// Whether changes are left in a rewritten table's old rows, where streams read them with the
+// publications from before the transaction.
+bool LeavesChangesToOldPublications(const TableDescriptor& before, const TableDescriptor& after,
+                                    const kv::Txn& txn) {
+  const kv::Key publications = kv::keys::Access(kPublicationsKind, before.database_id);
+  return before.primary().id != after.primary().id && before.truncations == after.truncations &&
+         txn.HasBufferedWriteIn(kv::keys::IndexSpan(before.key_id(), before.primary().id)) &&
+         txn.HasBufferedWriteIn({publications, publications + '\0'});
+}
+
 }  // namespace
 
 Task<SqlStatus> MarkStreamedTables(SchemaContext* context) {
@@ -226,6 +296,58 @@ Task<SqlStatus> UnmarkAllKeptOutOfLog(SchemaContext* context) {
     ++locked.version;
     PutDescriptor(context->txn, *stored);
     context->changes->changed = true;
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlResult<UnloggedChanges>> FindUnloggedChanges(SchemaContext* context) {
+  UnloggedChanges found;
+  kv::Txn* const txn = context->txn;
+  const kv::Span named = kv::keys::NamedTablespaces();
+  if (!txn->HasBufferedWriteIn(named) && !AnyOverlaps(context->changes->created, named) &&
+      !AnyOverlaps(context->changes->dropped, named)) {
+    co_return found;
+  }
+  const DescriptorId database = context->scope.database_id;
+  // With this read, the commit fails if a slot is created that would need more.
+  const auto read = co_await txn->Get(CaptureKey(database), kv::GetOptions());
+  if (!read.has_value()) co_return FromKvError(read.error());
+  CO_ASSIGN_OR_RETURN(found.capture, co_await ReadCapture(context->db, database));
+  if (found.capture == Capture::kNone) co_return found;
+  CO_ASSIGN_OR_RETURN(found.catalog,
+                      co_await context->catalog->LoadSnapshot(txn, Catalog::Dependence::kNone));
+  found.has_earlier_ddl = txn->HasBufferedWriteIn(DecodingCatalogSpan());
+  const Tablespaces tablespaces = TablespacesOf(*found.catalog);
+  for (const TablePtr& table : found.catalog->tables) {
+    if (table->database_id != database || !IsPublishable(*table) || table->is_partitioned())
+      continue;
+    CO_ASSIGN_OR_RETURN(const bool has_changes,
+                        co_await HasUnloggedChanges(table.get(), &tablespaces, context));
+    if (has_changes) found.tables.insert(table->id);
+  }
+  co_return found;
+}
+
+Task<SqlStatus> CheckStillStreamed(const UnloggedChanges* changes, SchemaContext* context) {
+  if (changes->tables.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
+                                              context->txn, Catalog::Dependence::kNone));
+  auto before = PublishedPartsIn(*changes->catalog, context->scope.database_id, changes->capture);
+  auto after = PublishedPartsIn(*catalog, context->scope.database_id, changes->capture);
+  for (const TablePtr& table : changes->catalog->tables) {
+    if (!changes->tables.contains(table->id) || !before.contains(table->id)) continue;
+    const auto now = std::ranges::find(catalog->tables, table->id, &TableDescriptor::id);
+    // Streams read a dropped table with the catalog from before the transaction.
+    const bool is_streamed =
+        now == catalog->tables.end()
+            ? !changes->has_earlier_ddl
+            : KeepsParts(before[table->id], after[table->id]) &&
+                  !LeavesChangesToOldPublications(*table, **now, *context->txn);
+    if (is_streamed) continue;
+    co_return errors::FeatureNotSupported(
+        "replication slots could miss this transaction's changes to table \"" + table->name + "\"")
+        .WithDetail("Changes in a tablespace with regions are not logged.")
+        .WithHint("Commit them before this statement.");
   }
   co_return SqlStatus();
 }

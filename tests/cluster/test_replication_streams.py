@@ -304,6 +304,20 @@ class StreamTest(unittest.TestCase):
                 self.sql(change)
                 self.assertEqual(expected, self.consume_kinds())
 
+    def test_ddl_keeps_a_moved_row_in_order(self) -> None:
+        self.publish_partitions_of_both_kinds()
+        self.sql(f"""ALTER TABLE t ADD v int;
+                     CREATE TABLE other PARTITION OF t FOR VALUES IN (9) TABLESPACE {self.slot}""")
+        for change in ("ALTER TABLE t ALTER v TYPE text; UPDATE t SET id = 3 WHERE id = 1",
+                       "UPDATE t SET id = 4 WHERE id = 1; DROP TABLE logged",
+                       "UPDATE t SET id = 9 WHERE id = 1; DROP TABLE other"):
+            with self.subTest(change):
+                self.sql("INSERT INTO t VALUES (1)")
+                self.sql(change)
+                self.assertEqual("IDI", self.consume_kinds())
+        self.sql("INSERT INTO t VALUES (1); ALTER TABLE t ALTER v TYPE int USING 0; DELETE FROM t")
+        self.assertEqual("ID", self.consume_kinds())
+
     def test_ddl_cannot_hide_a_net_effect(self) -> None:
         self.publish_partitions_of_both_kinds()
         self.sql(f"CREATE TABLE u (id int) TABLESPACE {self.slot}")

@@ -7,7 +7,6 @@
 
 #include "absl/synchronization/mutex.h"
 #include "sql/catalog/replication/leading_entries.h"
-#include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
 #include "sql/schema/database/publications.h"
 #include "sql/services/cluster_format.h"
@@ -52,30 +51,23 @@ Task<void> ReadPage(kv::Db* db, kv::Span span, kv::Timestamp after, kv::Timestam
   if (--reads->running == 0) reads->wake.Set(true);
 }
 
-// Returns those of `tables` that are published through the same root as a logged partition. A row
-// that moves there has its insert in the log, and a consumer needs the delete first.
-std::set<const StreamTable*> WithLoggedSiblings(const std::vector<const StreamTable*>& tables,
-                                                const StreamCatalog& catalog) {
-  std::set<const StreamTable*> found;
-  if (tables.empty()) return found;
+// Returns the tables through which logged partitions are published. A row that moves to one of
+// these has its insert in the log, and a consumer needs the delete first.
+std::set<DescriptorId> RootsOfLoggedPartitions(const StreamCatalog& catalog) {
   std::set<DescriptorId> roots;
   for (const StreamTable& table : catalog.tables()) {
     const bool via_root = table.published->id != table.stored->id;
     if (via_root && table.stored->streamed) roots.insert(table.published->id);
   }
+  return roots;
+}
+
+std::set<const StreamTable*> PublishedThrough(const std::set<DescriptorId>& roots,
+                                              const std::vector<const StreamTable*>& tables) {
+  std::set<const StreamTable*> found;
   for (const StreamTable* table : tables) {
     if (roots.contains(table->published->id)) found.insert(table);
   }
-  return found;
-}
-
-std::set<const StreamTable*> WithLoggedSiblings(const CatalogCommit& plan,
-                                                const StreamCatalog& after) {
-  std::set<const StreamTable*> found = WithLoggedSiblings(plan.kept, after);
-  // After a rewrite, a delete may be that of a row which the commit has inserted before.
-  for (const StreamTable* table : plan.replaced) found.erase(after.FindStored(table->stored->id));
-  found.merge(WithLoggedSiblings(plan.replaced, after));
-  found.merge(WithLoggedSiblings(plan.deleted, after));
   return found;
 }
 
@@ -293,7 +285,7 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   SqlStatus status = co_await Gather(tables, &window);
   if (status.has_value()) status = co_await GatherLog(&window);
   CO_RETURN_IF_ERROR(status);
-  const TableSet early = WithLoggedSiblings(tables, *catalog_.tables);
+  const TableSet early = PublishedThrough(RootsOfLoggedPartitions(*catalog_.tables), tables);
   if (window.collapsed()) {
     status = co_await SendEarlyDeletes(tables, &early);
     if (status.has_value()) status = co_await SendLogInPages(/*after=*/nullptr);
@@ -358,11 +350,33 @@ Task<SqlStatus> ChangeFeed::SendLogInPages(const StreamCatalog* after) {
   co_return decoder.Finish();
 }
 
+Task<SqlResult<ChangeFeed::TableSet>> ChangeFeed::FindEarlyTables(const CatalogCommit* plan,
+                                                                  const StreamCatalog* after) {
+  std::set<DescriptorId> roots = RootsOfLoggedPartitions(*catalog_.tables);
+  roots.merge(RootsOfLoggedPartitions(*after));
+  // Like the log, the inserts into replaced partitions precede the changes of the others.
+  for (const StreamTable* table : plan->replaced) {
+    if (table->published->id != table->stored->id) roots.insert(table->published->id);
+  }
+  TableSet early = PublishedThrough(roots, plan->kept);
+  for (const StreamTable* table : plan->replaced) {
+    const StreamTable* const rewritten = after->FindStored(table->stored->id);
+    if (!early.contains(rewritten)) continue;
+    // A delete may be that of a row which the commit has written before the rewrite.
+    ChangeWindow window(resolved_, resolved_.Next());
+    CO_RETURN_IF_ERROR(co_await Gather(Tables(1, table), &window));
+    if (window.collapsed() || !window.Take().empty()) early.erase(rewritten);
+  }
+  early.merge(PublishedThrough(roots, plan->replaced));
+  early.merge(PublishedThrough(roots, plan->deleted));
+  co_return early;
+}
+
 Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   const kv::Timestamp commit = resolved_.Next();
   CO_ASSIGN_OR_RETURN(DecodingCatalog next, co_await LoadCatalog(commit));
   const CatalogCommit plan = PlanCatalogCommit(*catalog_.tables, *next.tables);
-  const TableSet early = WithLoggedSiblings(plan, *next.tables);
+  CO_ASSIGN_OR_RETURN(const TableSet early, co_await FindEarlyTables(&plan, next.tables.get()));
   CO_RETURN_IF_ERROR(co_await SendEarlyDeletes(plan.replaced, &early));
   for (const StreamTable* table : plan.deleted) {
     if (early.contains(table)) CO_RETURN_IF_ERROR(co_await SendAllRows(table, RowOp::kDelete));

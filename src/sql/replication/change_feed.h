@@ -20,6 +20,7 @@
 #include <span>
 #include <vector>
 
+#include "sql/changes/catalog_commit.h"
 #include "sql/changes/change_window.h"
 #include "sql/changes/log_decoder.h"
 #include "sql/changes/output_plugin.h"
@@ -82,6 +83,8 @@ class ChangeFeed {
 
   Task<SqlStatus> AdvanceBy(uint64_t length);
   Task<SqlStatus> SendWindow(kv::Timestamp upto);
+  // Returns the tables of `plan` whose deletes must precede the log.
+  Task<SqlResult<TableSet>> FindEarlyTables(const CatalogCommit* plan, const StreamCatalog* after);
   Task<SqlStatus> SendCatalogCommit();
   // Here and below, the deletes of the tables in `early` precede the log.
   Task<SqlStatus> SendCommit(std::span<const StreamChange> changes, const TableSet* early);

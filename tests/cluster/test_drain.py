@@ -1,6 +1,7 @@
 """SIGTERM: probes see it at once, clients may finish, and who does not is told why it is disconnected."""
 
 import pathlib
+import signal
 import sys
 import threading
 import unittest
@@ -57,6 +58,20 @@ class DrainTest(unittest.TestCase):
         c.wait_until(lambda: node.health() == 503, 4, "the probe is told")
         self.assertEqual("1", node.sql("SELECT 1"))
         self.assertEqual(200, node.health("/livez"))
+        self.assertEqual(0, node.wait())
+
+    def test_a_hangup_drains_unless_it_is_ignored(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        node = cluster.nodes[0]
+        self.addCleanup(signal.signal, signal.SIGHUP, signal.signal(signal.SIGHUP, signal.SIG_IGN))
+        cluster.start()
+        node.process.send_signal(signal.SIGHUP)
+        self.assertEqual("1", node.sql("SELECT 1"))
+        node.stop()
+        signal.signal(signal.SIGHUP, signal.SIG_DFL)
+        node.start()
+        cluster.wait_serving(node)
+        node.process.send_signal(signal.SIGHUP)
         self.assertEqual(0, node.wait())
 
 

@@ -1,4 +1,4 @@
-// steno start, steno start-single-node: run a node until SIGTERM or SIGINT.
+// steno start, steno start-single-node: run a node until SIGTERM, SIGINT or SIGHUP.
 #include <pthread.h>
 #include <signal.h>
 #include <unistd.h>
@@ -258,6 +258,10 @@ int Run(const CLI::App& app, StartFlags* flags) {
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
+  // Under nohup it is ignored, but blocking it would deliver it.
+  struct sigaction on_hangup{};
+  sigaction(SIGHUP, nullptr, &on_hangup);
+  if (on_hangup.sa_handler != SIG_IGN) sigaddset(&signals, SIGHUP);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   signal(SIGPIPE, SIG_IGN);
 

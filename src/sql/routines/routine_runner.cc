@@ -38,11 +38,16 @@ SqlError TooDeep() {
       "end.");
 }
 
+// Among a function's results, a NULL row has no values, or one if its type has no fields.
+Row NullRowOf(const ShapePtr& shape) {
+  return Row(shape->types.empty() ? 1 : 0);
+}
+
 Value RecordOf(const ShapePtr& shape, Row row) {
   Slot slot;
   slot.is_row = true;
   slot.shape = shape;
-  slot.values = std::move(row);
+  if (row.empty() == shape->types.empty()) slot.SetFields(std::move(row));
   return slot.Whole();
 }
 
@@ -192,9 +197,9 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
     } else {
       CO_RETURN_IF_ERROR(plpgsql::AssignRow(&slot, rows.shape, std::move(row), host->settings()));
     }
-    if (slot.values.empty() && !result->returns_set) continue;
-    if (slot.values.empty()) *has_null_rows = true;
-    CO_RETURN_IF_ERROR(out->Add(std::move(slot.values)));
+    if (slot.is_null() && !result->returns_set) continue;
+    if (slot.is_null()) *has_null_rows = true;
+    CO_RETURN_IF_ERROR(out->Add(slot.is_null() ? NullRowOf(slot.shape) : std::move(slot.values)));
   }
   co_return SqlStatus();
 }
@@ -530,7 +535,7 @@ Task<SqlResult<RowBuffer>> RoutineRunner::CallRows(const Expr* call, std::vector
     } else if (as_columns) {
       row.resize(shape->types.size());
     } else {
-      row = row.empty() ? Row(1) : Row{RecordOf(shape, std::move(row)).value};
+      row = Row{RecordOf(shape, std::move(row)).value};
     }
     CO_RETURN_IF_ERROR(converted.Add(std::move(row)));
   }

@@ -136,7 +136,7 @@ class RoutineRunner final : public SessionRoutines {
   friend class RoutineCall;
   // What one call has come to.
   struct Output {
-    bool has_null_rows = false;  // they have no fields, unlike rows of NULLs
+    bool has_null_rows = false;  // unlike rows of NULLs, they differ in their number of fields
     RowBuffer rows;              // of the result's fields, or of its one value
     plpgsql::Value value;        // of a trigger: what it returns
     bool may_commit = false;     // set by the caller

@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "sql/catalog/temporary.h"
 #include "sql/schema/ddl_table.h"
 #include "sql/schema/index/vector_upkeep.h"
 #include "sql/schema/schema_change.h"
@@ -97,6 +98,22 @@ void WarnOfOrphansAtCommit(const TemporaryStore& store, const SchemaContext& con
   }
 }
 
+// PostgreSQL would make the object temporary. Here that would discard rows that earlier releases
+// have kept.
+void WarnOfSkippedTemporarySchema(const DdlRow& row, const std::vector<std::string>& path,
+                                  const SchemaContext& context) {
+  if (path.empty() || path[0] != kTemporarySchema || row.targets.empty()) return;
+  const DdlTarget& target = row.targets[0];
+  if (target.lookup != DdlTarget::Lookup::kNew || !target.name.schema.empty() ||
+      context.host->creates_temporary()) {
+    return;
+  }
+  const std::string message =
+      "\"" + target.name.name + "\" is permanent, although search_path begins with pg_temp";
+  context.notice("WARNING",
+                 errors::Make("01000", message).WithHint("Write TEMP, or name the schema."));
+}
+
 struct DdlCall {
   const ast::Statement* statement;
   const DdlRow* row;
@@ -148,6 +165,7 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
       ddl->statement->kind == ast::StatementKind::kAlterTable) {
     WarnOfOrphansAtCommit(state->temporary(), context);
   }
+  WarnOfSkippedTemporarySchema(*ddl->row, state->search_path(), context);
   layouts.Follow(context.relations, view);
   CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));
   if (ddl->statement->kind == ast::StatementKind::kCheck) {

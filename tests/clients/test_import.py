@@ -81,6 +81,15 @@ class ImportTest(unittest.TestCase):
         self.check_rows("Title\n1,5\n2,25\n", "1|5 2|25", "--separator=,")
         self.check_rows("Title\n1,kg\n2,kg\n", "1|kg 2|kg")
 
+    def test_a_doubtful_comma_is_reported(self) -> None:
+        for text, flag in (("1,5\n2,25\n", "--separator=';'"),
+                           ("amount\nunpaid\n1,5\n2,25\n3,5\n", "--separator=';'"),
+                           ('{"a": 1, "b": "1,250"}', "--decimal=comma"),
+                           ('{"a": 1}\n' * 2000 + '{"a": "1,250"}', "--decimal=comma")):
+            with self.subTest(text[-30:]):
+                said = self.run_import("-", "--table=t", "--dry-run", stdin=text.encode())
+                self.assertIn(flag, "".join(said))
+
     def test_json_numbers_keep_their_decimal_point(self) -> None:
         self.check_rows('{"a": 1.5, "b": "1,250"}', "1.5|1.250", "--decimal=comma")
 

@@ -166,6 +166,11 @@ void ColumnFacts::AddNumber(const Field& field, std::string_view text, int64_t l
       last_whole_ = whole;
     }
   }
+  if (field.kind == Field::Kind::kNumber) {
+    ++json_numbers_;
+  } else if (json_numbers_ > 0 && !numbers[1].has_value()) {
+    numbers[1] = ReadNumber(text, ',');  // JSON numbers alone may have made that way hopeless
+  }
   const bool differ = numbers[0] && numbers[1] && numbers[0]->text != numbers[1]->text;
   if (differ && decimal_matters_.line == 0) decimal_matters_ = {line, std::string(text)};
   if (!numbers[0].has_value()) ascends_ = false;

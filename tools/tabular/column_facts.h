@@ -65,6 +65,8 @@ class ColumnFacts {
   bool all_whole(Way way) const { return !has_fraction_[Index(way)]; }
   // Numbers that decimal point and comma make different ones.
   const Example& decimal_matters() const { return decimal_matters_; }
+  // They are readable only with a decimal point, whatever the strings beside them use.
+  int64_t json_numbers() const { return json_numbers_; }
   const Example& order_matters() const { return order_matters_; }
   bool has_times() const { return times_ > 0; }
   bool has_zones() const { return zones_ > 0; }
@@ -103,6 +105,7 @@ class ColumnFacts {
   std::array<int64_t, static_cast<size_t>(CodeShape::kLetter) + 1> shapes_{};
   bool has_points_ = false;       // or decimal commas
   bool has_long_values_ = false;  // longer than 31.12.45
+  int64_t json_numbers_ = 0;
   int64_t times_ = 0;
   int64_t zones_ = 0;
   bool ascends_ = true;

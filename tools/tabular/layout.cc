@@ -110,6 +110,21 @@ bool LooksLikeNames(const Row& row, size_t width) {
   });
 }
 
+bool SplitsAtComma(const Row& row) {
+  return row.fields[0].kind == Field::Kind::kPlain && row.source.find(',') != std::string::npos;
+}
+
+// Returns true if there are lines with a comma, and each can be one number.
+bool HasCommasOnlyInNumbers(std::string_view text) {
+  std::vector<Row> rows = ReadSample(text, {.separator = ';'});
+  std::erase_if(rows, [](const Row& row) { return row.source.find(',') == std::string::npos; });
+  return !rows.empty() && std::ranges::all_of(rows, [](const Row& row) {
+    const std::string& line = row.fields[0].text;
+    return row.fields.size() == 1 && SplitsAtComma(row) &&
+           (ReadNumber(line, ',').has_value() || ReadNumber(line, '.').has_value());
+  });
+}
+
 // Returns true if each line is one number, and some have a comma. 1,5 can also be two numbers, so
 // this needs a single name right above them, or --decimal=comma.
 bool IsColumnOfNumbers(std::string_view text, const LayoutOptions& options) {
@@ -117,11 +132,8 @@ bool IsColumnOfNumbers(std::string_view text, const LayoutOptions& options) {
   std::erase_if(rows, [&](const Row& row) { return row.line < options.header_line; });
   const auto is_single = [](const Row& row) { return row.fields.size() == 1; };
   if (rows.empty() || !std::ranges::all_of(rows, is_single)) return false;
-  const auto would_split = [](const Row& row) {
-    return row.fields[0].kind == Field::Kind::kPlain && row.source.find(',') != std::string::npos;
-  };
   const bool has_name = options.has_names.value_or(true) && rows.size() > 1 &&
-                        !would_split(rows[0]) && !rows[0].source.starts_with('#') &&
+                        !SplitsAtComma(rows[0]) && !rows[0].source.starts_with('#') &&
                         LooksLikeNames(rows[0], 1) && rows[0].line + 1 == rows[1].line;
   if (!has_name && !options.decimal_comma) return false;
   ColumnFacts facts;
@@ -129,7 +141,7 @@ bool IsColumnOfNumbers(std::string_view text, const LayoutOptions& options) {
     facts.Add(row.fields[0], row.line);
   return (facts.All(Way::kCommaNumber) || facts.All(Way::kPointNumber)) &&
          !facts.has_other_units() && facts.unit().find(',') == std::string::npos &&
-         std::ranges::any_of(rows, would_split);
+         std::ranges::any_of(rows, SplitsAtComma);
 }
 
 // Whether the row has names, and a column of it something else below.
@@ -411,6 +423,10 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
       IsColumnOfNumbers(text, options)) {
     layout.dialect.separator = ';';
     layout.remarks.emplace_back("each line is read as one number; --separator=, splits it");
+  } else if (!separator.has_value() && layout.dialect.separator == ',' &&
+             HasCommasOnlyInNumbers(text)) {
+    layout.remarks.emplace_back(
+        "lines are split at commas, but each may be one number; --separator=';' reads them so");
   }
   std::vector<Row> rows = ReadSample(text, layout.dialect);
   layout.dialect.verbatim = verbatim;

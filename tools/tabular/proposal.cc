@@ -22,6 +22,8 @@ class Proposer {
   Proposer(const Survey& survey, const ProposalOptions& options)
       : skips_errors_(options.skips_errors),
         dates_told_(options.dates.has_value()),
+        json_may_decide_(!options.decimal.has_value() &&
+                         std::ranges::any_of(survey.columns, &ColumnFacts::json_numbers)),
         dates_(Way::kDayFirst, Way::kMonthFirst, DatesTold(options), survey.columns),
         decimal_(Way::kPointNumber, Way::kCommaNumber, DecimalTold(options), survey.columns) {}
 
@@ -35,6 +37,13 @@ class Proposer {
     if (!way.has_value()) Ask(AskForDecimal(facts.decimal_matters(), column->called));
     column->decimal = way == Way::kCommaNumber ? ',' : '.';
     column->unit = facts.unit();
+    const Example& example = facts.decimal_matters();
+    if (json_may_decide_ && way == Way::kPointNumber && example.line > 0) {
+      remarks_.push_back(fmt::format(
+          "line {}, column \"{}\": {} is read with a decimal point, like JSON's numbers; "
+          "--decimal=comma reads it with a comma",
+          example.line, column->called, Excerpt(example.text)));
+    }
   }
   void SetType(const ColumnFacts& facts, Column* column);
   std::vector<Question> TakeQuestions() { return std::move(questions_); }
@@ -61,6 +70,7 @@ class Proposer {
 
   const bool skips_errors_;
   const bool dates_told_;
+  const bool json_may_decide_;  // JSON numbers can make strings be read with a decimal point
   const WayChooser dates_;
   const WayChooser decimal_;
   std::vector<Question> questions_;
@@ -265,6 +275,7 @@ std::string FitIntoTable(const Survey& survey, const ProposalOptions& options,
     if (HoldsMoments(column)) proposer.SetDates(facts, &column);
   }
   proposal->questions = proposer.TakeQuestions();
+  for (std::string& remark : proposer.TakeRemarks()) proposal->remarks.push_back(std::move(remark));
   return {};
 }
 

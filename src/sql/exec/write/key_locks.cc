@@ -202,7 +202,7 @@ Task<SqlResult<bool>> LockRemainingRows(const std::vector<kv::Key>* rows,
     if (known == exists->end()) {
       keys.push_back(key);
     } else if (!known->second) {
-      co_return ReferencingRowChanged();  // its lock was lost, or is beyond the limit
+      co_return ReferencingRowChanged();  // a missing row has appeared, so no lock held it
     }
   }
   if (keys.empty()) co_return false;

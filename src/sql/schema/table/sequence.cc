@@ -101,7 +101,6 @@ SqlStatus CheckWithin(std::string_view name, int64_t value, const SequenceDescri
   return {};
 }
 
-// `reader` as in SequenceCall.
 Task<SqlResult<int64_t>> RunSequenceCall(SequenceCall sequence_call, SchemaContext* context) {
   const HostCall call = sequence_call;
   std::vector<SqlResult<int64_t>> answers;
@@ -110,6 +109,7 @@ Task<SqlResult<int64_t>> RunSequenceCall(SequenceCall sequence_call, SchemaConte
   co_return std::move(answers[0]);
 }
 
+// `reader` as in SequenceCall.
 Task<SqlResult<int64_t>> LastValueOf(const SequenceDescriptor* sequence, DescriptorId reader,
                                      SchemaContext* context) {
   return RunSequenceCall(

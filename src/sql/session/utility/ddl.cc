@@ -110,8 +110,9 @@ void WarnOfSkippedTemporarySchema(const DdlRow& row, const std::vector<std::stri
   }
   const std::string message =
       "\"" + target.name.name + "\" is permanent, although search_path begins with pg_temp";
-  context.notice("WARNING",
-                 errors::Make("01000", message).WithHint("Write TEMP, or name the schema."));
+  context.notice(
+      "WARNING",
+      errors::Make("01000", message).WithHint("Name the schema, or write TEMP for a relation."));
 }
 
 struct DdlCall {

@@ -339,6 +339,19 @@ class StreamTest(unittest.TestCase):
                      INSERT INTO u VALUES (1); DROP TABLE u; COMMIT""")
         self.assertEqual("II", self.consume_kinds())
 
+    def test_net_effects_follow_attach_and_detach(self) -> None:
+        self.publish_partitions_of_both_kinds()
+        self.sql("INSERT INTO t VALUES (1)")
+        archive = "ALTER TABLE t DETACH PARTITION bound; DELETE FROM bound"
+        with self.subTest("drop"), self.assertRaisesRegex(psycopg2.NotSupportedError, "wrongly send"):
+            self.sql(f"BEGIN; {archive}; DROP TABLE bound; ROLLBACK")
+        for change in (archive,
+                       """ALTER TABLE t ATTACH PARTITION bound FOR VALUES IN (2); INSERT INTO t VALUES (2);
+                          ALTER TABLE bound SET TABLESPACE pg_default"""):
+            with self.subTest(change):
+                self.sql(change)
+                self.assertEqual("I", self.consume_kinds())
+
     def test_initial_copy_sends_no_truncate(self) -> None:
         self.publish_partitions_of_both_kinds()
         self.sql(f"CREATE TABLE u (id int) TABLESPACE {self.slot}; ALTER PUBLICATION p ADD TABLE u")

@@ -1,7 +1,10 @@
 #include "sql/changes/catalog_commit.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
+
+#include "sql/catalog/objects/tablespaces.h"
 
 namespace steno::sql {
 namespace {
@@ -29,6 +32,20 @@ std::set<DescriptorId> RootsEmptiedByLog(const TablesById& earlier, const Stream
     if (partition->published->streamed && root->streamed) roots.insert(root->id);
   }
   return roots;
+}
+
+bool HasRegions(kv::TablespaceId id, const StreamCatalog& catalog) {
+  const Tablespace* const tablespace = TablespaceIn(catalog.snapshot(), id);
+  return id != kv::kDefaultTablespace && tablespace != nullptr && !tablespace->goal.regions.empty();
+}
+
+// A transaction cannot unpublish a table with regions after changing it (CheckStillStreamed). So
+// any changes were made when the table was no longer published.
+bool IsUnpublishedBeforeChanges(const TableDescriptor& table, const StreamCatalog& before,
+                                const StreamCatalog& after) {
+  return after.FindStored(table.id) == nullptr && HasRegions(table.tablespace, before) &&
+         HasRegions(table.tablespace, after) &&
+         std::ranges::count(after.snapshot().tables, table.id, &TableDescriptor::id) > 0;
 }
 
 }  // namespace
@@ -76,6 +93,7 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
     const bool stays =
         found != primary_indexes.end() && found->second == table.stored->primary().id;
     if (stays || is_logged(table) || emptied.contains(table.published->id)) continue;
+    if (IsUnpublishedBeforeChanges(*table.stored, before, after)) continue;
     const bool deletes = deleted.contains(table.stored->id) && table.Publishes(RowOp::kDelete);
     (deletes ? plan.deleted : plan.replaced).push_back(&table);
   }

@@ -227,6 +227,24 @@ bool LeavesChangesToOldPublications(const TableDescriptor& before, const TableDe
          txn.HasBufferedWriteIn({publications, publications + '\0'});
 }
 
+// Whether a slot can stream the table without this transaction's DDL.
+Task<SqlResult<bool>> WasPublished(const TableDescriptor* table, Capture capture,
+                                   SchemaContext* context) {
+  const auto txn = context->db->Begin({.label = "replication", .read_only = true});
+  const auto catalog =
+      co_await context->catalog->LoadSnapshot(txn.get(), Catalog::Dependence::kNone);
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(catalog);
+  co_return PublishedPartsIn(**catalog, table->database_id, capture).contains(table->id);
+}
+
+SqlError CannotStream(std::string_view mistake, const TableDescriptor& table) {
+  return errors::FeatureNotSupported("replication slots could " + std::string(mistake) +
+                                     " this transaction's changes to table \"" + table.name + "\"")
+      .WithDetail("Changes in a tablespace with regions are not logged.")
+      .WithHint("Commit them before this statement.");
+}
+
 }  // namespace
 
 Task<SqlStatus> MarkStreamedTables(SchemaContext* context) {
@@ -335,19 +353,23 @@ Task<SqlStatus> CheckStillStreamed(const UnloggedChanges* changes, SchemaContext
   auto before = PublishedPartsIn(*changes->catalog, context->scope.database_id, changes->capture);
   auto after = PublishedPartsIn(*catalog, context->scope.database_id, changes->capture);
   for (const TablePtr& table : changes->catalog->tables) {
-    if (!changes->tables.contains(table->id) || !before.contains(table->id)) continue;
+    if (!changes->tables.contains(table->id)) continue;
     const auto now = std::ranges::find(catalog->tables, table->id, &TableDescriptor::id);
     // Streams read a dropped table with the catalog from before the transaction.
-    const bool is_streamed =
-        now == catalog->tables.end()
-            ? !changes->has_earlier_ddl
-            : KeepsParts(before[table->id], after[table->id]) &&
-                  !LeavesChangesToOldPublications(*table, **now, *context->txn);
-    if (is_streamed) continue;
-    co_return errors::FeatureNotSupported(
-        "replication slots could miss this transaction's changes to table \"" + table->name + "\"")
-        .WithDetail("Changes in a tablespace with regions are not logged.")
-        .WithHint("Commit them before this statement.");
+    if (now == catalog->tables.end()) {
+      if (!changes->has_earlier_ddl) continue;
+      if (before.contains(table->id)) co_return CannotStream("miss", *table);
+      CO_ASSIGN_OR_RETURN(const bool was_published,
+                          co_await WasPublished(table.get(), changes->capture, context));
+      if (was_published) co_return CannotStream("wrongly send", *table);
+    } else if (before.contains(table->id)) {
+      if (!KeepsParts(before[table->id], after[table->id]) ||
+          LeavesChangesToOldPublications(*table, **now, *context->txn)) {
+        co_return CannotStream("miss", *table);
+      }
+      // It may have left its regions. With a mark, streams would look for its changes in the log.
+      context->changes->unmarked.insert(table->id);
+    }
   }
   co_return SqlStatus();
 }

@@ -34,7 +34,8 @@ struct UnloggedChanges {
 };
 // Called before a statement that may drop, unpublish or rewrite tables.
 Task<SqlResult<UnloggedChanges>> FindUnloggedChanges(SchemaContext* context);
-// Called after it. 0A000 if a stream could now miss some of them.
+// Called after it, and before MarkStreamedTables. Fails with 0A000 if a stream could now miss some
+// of the changes, or send unpublished ones.
 Task<SqlStatus> CheckStillStreamed(const UnloggedChanges* changes, SchemaContext* context);
 
 void LogTruncate(const ast::TruncateStatement& statement,

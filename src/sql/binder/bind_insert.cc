@@ -509,6 +509,17 @@ class InsertBinder {
                                                         "\" does not exist");
   }
 
+  // A cast of a column to its own type is the same key as that column.
+  void MoveBareColumns(ExprList* expressions, std::set<uint32_t>* columns) const {
+    const auto is_bare = [this](const ExprPtr& e) {
+      return e->kind == ExprKind::kColumn && e->type.id == ColumnAt(e->index).type.id;
+    };
+    for (const ExprPtr& e : *expressions) {
+      if (is_bare(e)) columns->insert(ColumnAt(e->index).id);
+    }
+    std::erase_if(*expressions, is_bare);
+  }
+
   SqlStatus BindArbiter(const ast::OnConflict& conflict) {
     if (!conflict.constraint.empty()) return BindArbiterConstraint(conflict);
     if (conflict.arbiter.empty()) {
@@ -548,6 +559,7 @@ class InsertBinder {
     for (const ExprPtr& e : expressions) CollectColumns(*e, &read);
     for (const ExprPtr& e : conditions) CollectColumns(*e, &read);
     target_.NoteReads(&context_, target_.NumbersOf(read));
+    MoveBareColumns(&expressions, &wanted);
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
       ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));
@@ -602,6 +614,7 @@ class InsertBinder {
       }
       ASSIGN_OR_RETURN(computed.emplace_back(), ComputationOf(column, *table_, context_.view));
     }
+    MoveBareColumns(&computed, &plain);
     const bool same =
         plain == wanted &&
         std::ranges::all_of(computed, [&](const ExprPtr& e) { return in(expressions, *e); }) &&

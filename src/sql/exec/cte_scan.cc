@@ -10,7 +10,6 @@
 #include "sql/exec/calls/planned_writers.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/change_queue.h"
-#include "sql/expr/function.h"
 
 namespace steno::sql {
 
@@ -201,6 +200,12 @@ class WithChangesCursor : public Cursor {
   CursorPtr root_;
 };
 
+bool ReturnsAfterConflicts(const PhysicalNode& node) {
+  if (node.kind != PhysicalKind::kInsert) return false;
+  const auto& insert = As<InsertNode>(node);
+  return insert.has_returning && insert.on_conflict.action != InsertNode::OnConflict::Action::kNone;
+}
+
 // Adds the table of each part that may update or delete rows, or with `inserts` add some.
 void AddChangedTables(const PhysicalNode& node, bool inserts, std::vector<TablePtr>* tables) {
   if (node.kind == PhysicalKind::kUpdate) tables->push_back(As<UpdateNode>(node).table);
@@ -229,20 +234,6 @@ bool PartsShareTable(const PlannedStatement& plan, bool inserts) {
 
 }  // namespace
 
-bool SettlesConflicts(const PhysicalNode& node) {
-  if (node.kind != PhysicalKind::kInsert) return false;
-  const auto& insert = As<InsertNode>(node);
-  const InsertNode::OnConflict& conflict = insert.on_conflict;
-  if (conflict.action == InsertNode::OnConflict::Action::kNone) return false;
-  const auto is_last_number = [](const Expr& e) {
-    return e.kind == ExprKind::kFunction &&
-           (e.function->name == "currval" || e.function->name == "lastval");
-  };
-  const auto reads = [&](const ExprPtr& e) { return e != nullptr && AnyNode(*e, is_last_number); };
-  return insert.has_returning || reads(conflict.where) ||
-         std::ranges::any_of(conflict.assignments, reads, &Assignment::value);
-}
-
 bool HasChangesInWith(const PlannedStatement& plan) {
   return std::ranges::any_of(plan.ctes, [](const CtePlan& cte) { return cte.changes; });
 }
@@ -250,9 +241,11 @@ bool HasChangesInWith(const PlannedStatement& plan) {
 std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan,
                                              const ExecContext& context) {
   if (!HasChangesInWith(plan)) return nullptr;
-  const auto in_cte = [](const CtePlan& cte) { return cte.changes && SettlesConflicts(*cte.plan); };
+  const auto in_cte = [](const CtePlan& cte) {
+    return cte.changes && ReturnsAfterConflicts(*cte.plan);
+  };
   auto queue = std::make_unique<ChangeQueue>(
-      SettlesConflicts(*plan.root) || std::ranges::any_of(plan.ctes, in_cte),
+      ReturnsAfterConflicts(*plan.root) || std::ranges::any_of(plan.ctes, in_cte),
       PartsShareTable(plan, /*inserts=*/false), RowStorageOf(context), &context);
   if (plan.needs_snapshot && PartsShareTable(plan, /*inserts=*/true)) queue->WriteForConflicts();
   return queue;

@@ -36,6 +36,15 @@ bool MayDrawNumbers(const PhysicalNode& node) {
                              [](const PhysicalPtr& input) { return MayDrawNumbers(*input); });
 }
 
+// Whether DO UPDATE may call currval() or another function of sequences.
+bool MayUseSequences(const InsertNode::OnConflict& conflict) {
+  const auto calls = [](const ExprPtr& e) {
+    return e != nullptr && (CallsHost(*e) || CallsVolatileRoutine(*e));
+  };
+  return calls(conflict.where) ||
+         std::ranges::any_of(conflict.assignments, calls, &Assignment::value);
+}
+
 class InsertCursor : public Cursor {
  public:
   InsertCursor(const InsertNode& node, ExecContext* context)
@@ -82,6 +91,10 @@ class InsertCursor : public Cursor {
       }
       SqlStatus written = co_await FireAndStore(*std::move(rows));
       CO_RETURN_IF_ERROR(written);
+      // Without RETURNING, DO UPDATE runs when a kept row is written. That must happen before the
+      // next row draws its numbers. A statement that also scans the table has a snapshot.
+      if (kept_.size() > 0 && !returning_.wanted() && MayUseSequences(node_.on_conflict))
+        CO_RETURN_IF_ERROR(co_await WriteEarly());
     }
     co_return co_await returning_.Next(out);
   }
@@ -95,11 +108,7 @@ class InsertCursor : public Cursor {
     SessionUse of_update = SessionUse::kNone;
     if (node_.on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
       CO_ASSIGN_OR_RETURN(of_update, co_await update_triggers_.FindSessionUse());
-      ExprList exprs;
-      for (const Assignment& a : node_.on_conflict.assignments) exprs.push_back(a.value);
-      if (node_.on_conflict.where != nullptr) exprs.push_back(node_.on_conflict.where);
-      const auto calls = [](const ExprPtr& e) { return CallsHost(*e) || CallsVolatileRoutine(*e); };
-      if (std::ranges::any_of(exprs, calls)) of_update = SessionUse::kSequences;
+      if (MayUseSequences(node_.on_conflict)) of_update = SessionUse::kSequences;
     }
     const bool shares_sequences = std::max(of_insert, of_update) == SessionUse::kSequences &&
                                   MayDrawNumbers(*node_.inputs[0]);
@@ -180,7 +189,7 @@ class InsertCursor : public Cursor {
 
   // For when all parts of the statement have read; what is returned is wanted now.
   Task<SqlStatus> Keep(std::vector<Row> rows) {
-    if (!returning_.wanted() && !SettlesConflicts(node_)) co_return KeepRows(std::move(rows));
+    if (!returning_.wanted()) co_return KeepRows(std::move(rows));
     for (ComputedParts parts(&writer_, std::move(rows)); !parts.done();) {
       CO_ASSIGN_OR_RETURN(std::vector<Row> part, co_await parts.Next());
       if (node_.on_conflict.action != InsertNode::OnConflict::Action::kNone) {

@@ -140,10 +140,6 @@ class ChangeQueue {
 Task<SqlStatus> WriteOrQueue(ChangeQueue::Step write, ChangeQueue::Step finish,
                              ExecContext* context);
 
-// Whether the part finds its conflicts as it takes its rows, because RETURNING needs them, or
-// DO UPDATE reads the number that its row has drawn.
-bool SettlesConflicts(const PhysicalNode& node);
-
 // Whether the statement changes something in WITH.
 bool HasChangesInWith(const PlannedStatement& plan);
 // Returns null unless it does.

@@ -491,7 +491,7 @@ class SelectBinder {
   }
 
   // A volatile item that is no sort key is computed after ORDER BY and LIMIT: in the order of the
-  // result, and for no row behind it.
+  // result, and for no row past the limit.
   bool IsPostponed(size_t item) const {
     if (UsesSets(*items_[item], postponed_sets_, pending_)) return true;
     const auto is_key = [item](const SortRequest& key) {

@@ -12,7 +12,7 @@
 namespace steno::sql {
 namespace {
 
-// limit + offset, without overflow. GREATEST makes 0 of an offset that is NULL.
+// limit + offset, without overflow. GREATEST turns a NULL offset into 0.
 ExprPtr RowsThroughLimit(const ExprPtr& limit, const ExprPtr& offset) {
   const Type type{TypeId::kInt8};
   const auto apply = [&](std::string_view op, const ExprPtr& a, const ExprPtr& b) {
@@ -41,7 +41,7 @@ void ComputeSkippedRows(LogicalPtr* plan) {
     return;
   auto above = std::make_unique<LogicalLimit>();
   above->columns = (*plan)->columns;
-  // With the limit, it refuses a negative one, and computes no row for 0.
+  // The upper node has the limit too, so that a negative limit fails and LIMIT 0 computes no row.
   above->limit = below.limit;
   above->offset = std::exchange(below.offset, nullptr);
   if (below.limit == nullptr) {

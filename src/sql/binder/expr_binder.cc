@@ -390,7 +390,9 @@ SqlResult<ExprPtr> ExprBinder::BindBoolExpr(const ast::BoolExpr& e) {
   ExprList args;
   for (const ast::ExprPtr& arg : e.args) {
     ASSIGN_OR_RETURN(ExprPtr bound, BindBool(*arg, conjunction ? "AND" : "OR"));
-    if (bound->kind == (conjunction ? ExprKind::kAnd : ExprKind::kOr))
+    // As in PostgreSQL, `(a AND b) AND c` is one list, in which `a AND b` is no key of GROUP BY.
+    const bool starts_list = args.empty() && arg->kind == e.kind;
+    if (!starts_list && bound->kind == (conjunction ? ExprKind::kAnd : ExprKind::kOr))
       pending_->dissolved.push_back(bound);
     args.push_back(std::move(bound));
   }

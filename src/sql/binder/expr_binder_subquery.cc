@@ -68,10 +68,12 @@ void MarkSearched(const Expr& subquery, BindContext* context) {
   if (subquery.kind == ExprKind::kExecParam) context->subplans.init_plans.back().is_searched = true;
 }
 
-// Only keys, and the expressions above them, are compared with each other.
+// Skips the clauses that can neither have nor repeat a key of GROUP BY or of a window. The type
+// tells a subquery that is read as a row from the same one as a single value.
 void NoteSubquery(const ast::SubqueryExpr& e, const ExprPtr& value,
                   const ExprBinder::Options& options, Pending* pending) {
-  if (options.allow_aggregates || options.allow_sets) pending->repeated.Note(ToSql(e), value);
+  if (options.allow_aggregates || options.allow_sets)
+    pending->repeated.Note(ToSql(e) + FormatType(value->type), value);
 }
 
 }  // namespace
@@ -171,6 +173,7 @@ SqlResult<ExprList> ExprBinder::BindOnlyRow(const ast::SubqueryExpr& e) {
   project->inputs.push_back(std::move(query.plan));
   const ExprPtr whole =
       PlaceSubquery(std::move(project), ApplyNode::Mode::kScalar, row->type, e.position);
+  NoteSubquery(e, whole, options_, pending_);
   ExprList fields;
   for (size_t i = 0; i < columns.size(); ++i) {
     auto field = std::make_shared<Expr>();

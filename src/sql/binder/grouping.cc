@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/expr/function.h"
 #include "sql/types/evaluation_scope.h"
@@ -190,7 +191,8 @@ void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr
     args->erase(first + 1, first + std::ssize(run));
     written.insert(written.erase(run.begin(), run.end()), exprs_[key]);
   };
-  // A grouping set can have the key without its parts. Outer conditions were noted last.
+  // A grouping set can have the key without its parts. Going backwards tries each condition before
+  // those nested in it.
   for (size_t i = pending_.dissolved.size(); i > 0 && set_ >= 0; --i) {
     AbortIfCancelled();
     const ExprPtr& whole = pending_.dissolved[i - 1];
@@ -246,7 +248,12 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
 }
 
 SqlResult<ExprPtr> Grouping::ReplaceValue(const ExprPtr& e) {
-  return e == nullptr || IsConstant(*e) ? e : Replace(e);
+  if (e == nullptr || IsConstant(*e)) return e;
+  // Like a constant, an uncorrelated subquery keeps its value in the sets that leave its key out.
+  const auto is_subquery = [](const Expr& part) { return part.kind == ExprKind::kExecParam; };
+  const bool is_fixed =
+      set_ >= 0 && IsRowIndependent(*e) && AnyNode(*e, is_subquery) && !AnyNode(*e, IsVolatileCall);
+  return is_fixed ? e : Replace(e);
 }
 
 SqlStatus Grouping::ReplaceIn(PendingWindow* window) {

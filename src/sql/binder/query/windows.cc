@@ -142,19 +142,28 @@ void AddExprSlots(PendingWindow& window, std::vector<ExprPtr*>* slots) {
   if (window.call.call.filter != nullptr) slots->push_back(&window.call.call.filter);
 }
 
-// Grouping may have replaced the cast by a column.
-ExprPtr Unconverted(const PendingWindow& window, const ExprPtr& key) {
-  return window.converts_key && key->kind == ExprKind::kCast ? key->args[0] : key;
+// The keys without the cast that a RANGE offset adds.
+ExprList WrittenKeys(const PendingWindow& window) {
+  ExprList keys = window.partition;
+  for (const AggregateCall::Order& key : window.order) {
+    // Grouping may have replaced the cast by a column.
+    const bool is_cast = window.converts_key && key.expr->kind == ExprKind::kCast;
+    keys.push_back(is_cast ? key.expr->args[0] : key.expr);
+  }
+  return keys;
 }
 
-// Readers repeat such a key without its cast, so it gets a column below the other keys.
+// Readers repeat a volatile key without the cast for a RANGE offset, so it is computed below the
+// cast. So are the other volatile keys: one that contains it must make a call of its own.
 void ShareConvertedKeys(BindContext* context, std::vector<PendingWindow>* windows,
                         std::vector<ExprPtr*> readers, LogicalPtr* plan) {
+  if (std::ranges::none_of(*windows, &PendingWindow::converts_key)) return;
   Columns columns(context, **plan);
   for (PendingWindow& window : *windows) {
     AddExprSlots(window, &readers);
-    if (window.converts_key && AnyNode(*window.order[0].expr, IsVolatileCall))
-      columns.Of(Unconverted(window, window.order[0].expr));
+    for (const ExprPtr& key : WrittenKeys(window)) {
+      if (AnyNode(*key, IsVolatileCall)) columns.Of(key);
+    }
   }
   columns.Project(plan);
   columns.ShareVolatile(readers);
@@ -164,23 +173,24 @@ void ShareConvertedKeys(BindContext* context, std::vector<PendingWindow>* window
 
 void ShareSubqueryKeys(Pending* pending, std::vector<ExprPtr*> readers) {
   if (pending->repeated.empty()) return;
-  ExprList keys;
+  ExprList known;
   for (PendingWindow& window : pending->windows) {
-    AddExprSlots(window, &readers);
-    keys.insert(keys.end(), window.partition.begin(), window.partition.end());
-    for (const AggregateCall::Order& key : window.order)
-      keys.push_back(Unconverted(window, key.expr));
-  }
-  // A subquery inside a key may run only for the rows that take its branch.
-  std::erase_if(keys, [pending](const ExprPtr& key) {
-    return key->kind != ExprKind::kColumn || !pending->subqueries.contains(key->index);
-  });
-  for (ExprPtr* const reader : readers) {
-    *reader = Rewrite(*reader, [&](const ExprPtr& e) -> ExprPtr {
-      const auto key = std::ranges::find_if(
-          keys, [&](const ExprPtr& one) { return pending->repeated.Match(one, e); });
-      return key == keys.end() ? nullptr : *key;
-    });
+    std::vector<ExprPtr*> slots;
+    AddExprSlots(window, &slots);
+    for (const ExprPtr& key : WrittenKeys(window)) {
+      // A subquery that is only a part of a key may be in a branch that some rows do not take.
+      if (key->kind != ExprKind::kColumn || !pending->subqueries.contains(key->index)) continue;
+      const auto repeats = [&](const ExprPtr& e) { return pending->repeated.Match(key, e); };
+      if (const auto first = std::ranges::find_if(known, repeats); first != known.end()) {
+        for (ExprPtr* const slot : slots)
+          *slot = Rewrite(*slot, [&](const ExprPtr& e) { return e == key ? *first : nullptr; });
+        continue;
+      }
+      known.push_back(key);
+      // As in PostgreSQL, the key stands for one whole item. Other repetitions run on their own.
+      const auto item = std::ranges::find_if(readers, [&](ExprPtr* e) { return repeats(*e); });
+      if (item != readers.end()) **item = key;
+    }
   }
 }
 

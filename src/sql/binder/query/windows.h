@@ -14,7 +14,7 @@ ExprList ExprsOf(const std::vector<PendingWindow>& windows);
 // Whether both come to the same for every row: what is written twice is computed once.
 bool SameCall(const PendingWindow& a, const PendingWindow& b);
 
-// If a key is a subquery, its repetitions in the windows and in `readers` get its value.
+// If a key is a subquery, equal keys and the first equal one of `readers` get its value.
 void ShareSubqueryKeys(Pending* pending, std::vector<ExprPtr*> readers);
 
 // One LogicalWindow for calls over the same window, above a sort where the rows do not come in its

@@ -249,10 +249,10 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
 
 SqlResult<ExprPtr> Grouping::ReplaceValue(const ExprPtr& e) {
   if (e == nullptr || IsConstant(*e)) return e;
-  // Like a constant, an uncorrelated subquery keeps its value in the sets that leave its key out.
+  // Like a constant, an uncorrelated subquery keeps its value, even in a set without its key.
   const auto is_subquery = [](const Expr& part) { return part.kind == ExprKind::kExecParam; };
   const bool is_fixed =
-      set_ >= 0 && IsRowIndependent(*e) && AnyNode(*e, is_subquery) && !AnyNode(*e, IsVolatileCall);
+      IsRowIndependent(*e) && AnyNode(*e, is_subquery) && !AnyNode(*e, IsVolatileCall);
   return is_fixed ? e : Replace(e);
 }
 

@@ -17,6 +17,7 @@
 #include "base/rng.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/services/dropped_rows.h"
 
@@ -200,6 +201,15 @@ TEST_F(BackupTest, LosesNoTimeIfAnotherIndexOfADroppedTableWasCleared) {
       "end");
   cluster_.cleared = At(90);
   cluster_.cleared_key = kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(20001), 2);
+  ASSERT_TRUE(Take(100, true).ok());
+  EXPECT_TRUE(Restore(60).ok());
+}
+
+TEST_F(BackupTest, LosesNoTimeIfOnlyStatisticsWereCleared) {
+  ASSERT_TRUE(Take(50, false).ok());
+  cluster_.cleared = At(55);
+  cluster_.cleared_key = sql::TableStatsKey(kv::keys::InDefaultTablespace(20001));
+  cluster_.Put(kv::keys::DroppedSpan(cluster_.cleared_key), 70, "end");
   ASSERT_TRUE(Take(100, true).ok());
   EXPECT_TRUE(Restore(60).ok());
 }

@@ -18,6 +18,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/restore_key.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/services/dropped_rows.h"
 
 namespace steno::backup {
@@ -214,6 +215,10 @@ class Exporter {
     ASSIGN_OR_RETURN(const auto drops, Writes(records, manifest_.after));
     kv::Timestamp exact_from;
     for (const auto& [record, dropped] : drops) {
+      const kv::Key start = record.substr(records.start.size());
+      // A restore can do without statistics. Every move of a table to a tablespace uses the same
+      // keys for them, so a move that was rolled back has cleared these too.
+      if (start == sql::TableStatsKey(kv::keys::TableKeyIdOf(start))) continue;
       if (OutlastsClearings()) {
         // A record is deleted when its rows have been cleared.
         ASSIGN_OR_RETURN(const auto left, Writes({record, record + '\0'}, kv::Timestamp()));
@@ -221,7 +226,6 @@ class Exporter {
       }
       // A record stands for one index or sequence value. Others of the same table may have been
       // cleared without loss: those of a rollback, or of a drop that an earlier backup holds.
-      const kv::Key start = record.substr(records.start.size());
       const kv::Key end = PrefixEnd(start);
       for (std::optional<kv::Key> next = start; next.has_value() && exact_from < dropped;) {
         ASSIGN_OR_RETURN(kv::ExportPage page, Ask({*next, end}, manifest_.after));

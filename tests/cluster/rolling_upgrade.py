@@ -1,8 +1,8 @@
-"""Upgrades three nodes of an earlier release one at a time under load, finalizes, and adds a node.
+"""Upgrades three nodes of an earlier release one at a time under load and kills, and finalizes.
 
 CI has no build of such a release, so run this by hand:
 
-    STENO_OLD_BINARY=/path/to/0.3/steno python3 -m unittest rolling_upgrade
+    STENO_OLD_BINARY=/path/to/0.4/steno python3 -m unittest rolling_upgrade
 """
 
 import os
@@ -19,8 +19,12 @@ class RollingUpgradeTest(LoadedClusterTest):
         goal = load.acknowledged + PROGRESS
         c.wait_until(lambda: load.acknowledged >= goal, TIMEOUT_S, f"progress {what}")
 
-    def restart(self, node, binary, load):
-        self.assertEqual(0, node.stop())
+    def restart(self, node, binary, load, kill=False):
+        if kill:
+            node.kill()
+            self.wait_for_progress(load, f"without {node.name}")
+        else:
+            self.assertEqual(0, node.stop())
         node.binary = binary
         node.start()
         self.cluster.wait_serving(node)
@@ -46,12 +50,17 @@ class RollingUpgradeTest(LoadedClusterTest):
             # Until the upgrade is finalized, a node can go back.
             for binary in (None, old, None):
                 self.restart(second, binary, load)
+            # Each release recovers from the other's crash, and settles the other's transactions.
+            for node, binary in ((third, old), (first, old), (second, None), (first, None)):
+                self.restart(node, binary, load, kill=True)
             self.restart(third, None, load)
             self.assertEqual(old_format, first.sql("SHOW steno.format"))
             finalized = steno(first, "cluster", "finalize")
             self.assertEqual(0, finalized.returncode, finalized.stderr)
             first.sql("CREATE TABLESPACE named")
-            first.sql("ALTER TABLE ALL IN TABLESPACE pg_default SET TABLESPACE named")
+            # Locks in pgbench's order avoid a deadlock with it.
+            first.sql("LOCK pgbench_accounts, pgbench_tellers, pgbench_branches, pgbench_history; "
+                      "ALTER TABLE ALL IN TABLESPACE pg_default SET TABLESPACE named")
             self.wait_for_progress(load, "in a tablespace")
             added = add_node(self.cluster)
             c.wait_until(lambda: sum(added.number() in nodes for nodes in replicas(first)) >= 5,

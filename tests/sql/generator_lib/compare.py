@@ -109,6 +109,17 @@ def _excuse_rows(sql: str, steno: Result, peer: Result) -> str:
     return ""
 
 
+def _upserts_key_in_with(sql: str) -> bool:
+    """Returns whether an upsert in WITH assigns a column of its conflict target."""
+    upsert = re.match(r"WITH .* ON CONFLICT \((.*?)\) .*?DO UPDATE( SET .*) RETURNING ", sql)
+    return upsert is not None and not _assigned_columns(upsert[2]).isdisjoint(upsert[1].split(", "))
+
+
+def _assigned_columns(sql: str) -> set[str]:
+    targets = re.findall(r"(?: SET|,) \(?([\w, ]+)\)? = ", sql)
+    return {column for target in targets for column in target.split(", ")}
+
+
 def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     """Returns why the two may fail differently, if they may."""
     states = (steno.state, peer.state)
@@ -169,6 +180,8 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
             return "the plan decides whether it fails"
     if states == ("", "23505") and re.search(r"\b(UPDATE|CALL)\b", str(step.statement)):
         return "UPDATE checks unique keys at its end"
+    if states in (("21000", ""), ("23505", "")) and _upserts_key_in_with(str(step.statement)):
+        return "in WITH, an upsert with RETURNING cannot take a key that it frees"
     actions = re.findall(r" THEN (\w+)", str(step.statement))
     if states == ("", "23505") and "INSERT" in actions and "DELETE" in actions:
         return "MERGE can insert a key that it deletes later"
@@ -199,8 +212,7 @@ def _checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str
     sql = str(step.statement)
     if steno.state or not failed or f"UPDATE {failed[1]} " not in sql:
         return False
-    targets = re.findall(r"(?: SET|,) \(?([\w, ]+)\)? = ", sql)
-    assigned = {column for target in targets for column in target.split(", ")}
+    assigned = _assigned_columns(sql)
     # A block's second update of the table may assign the values that the key has.
     repeated = "\n".join(script).rpartition("\nBEGIN")[2].count(f"UPDATE {failed[1]} ") > 1
     keys = re.findall(rf"ALTER TABLE {failed[1]} ADD FOREIGN KEY \((.*?)\).* NOT VALID", "\n".join(script))

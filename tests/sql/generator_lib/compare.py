@@ -171,6 +171,9 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
         return ""
     if all(state.startswith("42") for state in states) and {"42501", "42P10"} & set(states):
         return "another error comes first"
+    if all(state.startswith(("25006", "42", "55000")) for state in states) and (
+            {"25006", "42501"} & set(states)):
+        return "an invalid or forbidden change has a second reason to fail"
     if not steno.state and peer.state == "55006" and peer.message.startswith("cannot CREATE INDEX"):
         return "cursors and deferred triggers do not block CREATE INDEX"
     for answer in (steno, peer):
@@ -243,6 +246,13 @@ def _tables_with_before_triggers(script: str) -> set[str]:
         if old in tables:
             tables.add(new)
     return tables
+
+
+def has_only_orphans_of_triggers(check: Answer, script: list[str]) -> bool:
+    """Returns whether CHECK reports only orphans, in tables whose triggers can undo a foreign key action."""
+    tables = {f"public.{table}" for table in _tables_with_before_triggers("\n".join(script))}
+    return bool(check.rows) and all(
+        row[0] in tables and row[2] == "foreign key without a referenced row" for row in check.rows)
 
 
 def denied_in_subquery(step: Step, steno: Answer, peer: Answer) -> str:

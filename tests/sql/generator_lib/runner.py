@@ -96,6 +96,11 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             return None
         if step.target in (Target.STENO, Target.OFFER):
             answer = self._send(self._steno, step, " -- Steno only")
+            # The step before CHECK has found the same rows in PostgreSQL.
+            if compare.has_only_orphans_of_triggers(answer, self._script):
+                self._statistics.excuses["a BEFORE trigger leaves orphans in both servers"] += 1
+                self._servers.reset()  # `steno check` would report them again
+                return None
             failed = (answer.state in (LOST, compare.INTERNAL) if step.target == Target.OFFER
                       else answer.state or answer.rows)
             return self._failure(answer.state or "rows", answer, Answer()) if failed else None

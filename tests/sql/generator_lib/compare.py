@@ -213,7 +213,7 @@ def _checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str
     """Returns whether only PostgreSQL fails, on a NOT VALID foreign key that an update leaves as it is."""
     failed = re.match(r'insert or update on table "(\w+)"', peer.message)
     sql = str(step.statement)
-    if steno.state or not failed or f"UPDATE {failed[1]} " not in sql:
+    if steno.state or not failed or not re.search(rf"UPDATE ({failed[1]}|[uv]\d+) ", sql):
         return False
     assigned = _assigned_columns(sql)
     # A block's second update of the table may assign the values that the key has.
@@ -240,6 +240,13 @@ def _drops_joined_column(step: Step, script: list[str]) -> bool:
                  rf"( NATURAL | USING \((\w+, )*{dropped[1]}[,)])", sql) for sql in script)
 
 
+def _inserts_by_trigger_of_given_view(step: Step, script: str) -> bool:
+    """Returns whether the step inserts into a view that has an INSTEAD OF trigger and a new owner."""
+    views = re.findall(r" INSTEAD OF [A-Z ]*INSERT[A-Z ]* ON (\w+)", script)
+    return any(f"INSERT INTO {view} " in str(step.statement) and f" {view} OWNER TO " in script
+               for view in views)
+
+
 def _tables_with_before_triggers(script: str) -> set[str]:
     tables = set(re.findall(r"TRIGGER \w+ BEFORE .*? ON (\w+) FOR EACH ROW", script))
     for old, new in re.findall(r"ALTER TABLE (\w+) RENAME TO (\w+)", script):
@@ -264,11 +271,14 @@ def denied_in_subquery(step: Step, steno: Answer, peer: Answer) -> str:
 
 
 def excuse_by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_block: bool) -> str:
-    """Returns why only PostgreSQL fails, if the earlier statements explain it."""
+    """Returns why only one server fails, if the earlier statements explain it."""
     if in_block and _checks_old_orphan(step, steno, peer, script):
         return "PostgreSQL checks an unchanged key at a row's second update"
     if (steno.state, peer.state) == ("", "2BP01") and _drops_joined_column(step, script):
         return "a function body or a policy does not depend on the columns of USING"
+    if not peer.state and steno.message.startswith("permission denied for table") and (
+            _inserts_by_trigger_of_given_view(step, "\n".join(script))):
+        return "an INSTEAD OF INSERT trigger needs the privileges of its view's query"
     if _checks_before_action(steno, peer, script):
         return "foreign key actions run before all checks"
     if not steno.state and peer.message.startswith("value for domain") and any(

@@ -15,7 +15,7 @@ The grammar does no I/O:
     program                               the productions' weights, and the steps of a seed
     known                                 open faults that the grammar avoids
 
-The harness is client, servers, runner, compare, shrink and coverage.
+The harness is client, servers, runner, compare, excuses, shrink and coverage.
 
 To add a feature:
 

@@ -9,6 +9,7 @@ from .nodes import Node, parameterized, quoted
 from .steps import Protocol
 
 LOST = "lost"  # in place of an SQLSTATE: the server closed the connection or did not answer
+REFUSED, INTERNAL, RETRY = "0A000", "XX000", "40001"
 _TIMEOUT = "20s"  # a session with less than 2 s does not forward updates
 Row = list[str | None]
 

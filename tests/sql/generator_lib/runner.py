@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator
 
 from wire import FAILED, IDLE
 
-from . import compare, coverage, program, schema
-from .client import LOST, Answer, Session
+from . import compare, coverage, excuses, program, schema
+from .client import INTERNAL, LOST, REFUSED, Answer, Session
 from .context import Context
 from .nodes import clause
 from .servers import Servers
@@ -97,11 +97,11 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         if step.target in (Target.STENO, Target.OFFER):
             answer = self._send(self._steno, step, " -- Steno only")
             # The step before CHECK has found the same rows in PostgreSQL.
-            if compare.has_only_orphans_of_triggers(answer, self._script):
+            if excuses.has_only_orphans_of_triggers(answer, self._script):
                 self._statistics.excuses["a BEFORE trigger leaves orphans in both servers"] += 1
                 self._servers.reset()  # `steno check` would report them again
                 return None
-            failed = (answer.state in (LOST, compare.INTERNAL) if step.target == Target.OFFER
+            failed = (answer.state in (LOST, INTERNAL) if step.target == Target.OFFER
                       else answer.state or answer.rows)
             return self._failure(answer.state or "rows", answer, Answer()) if failed else None
         return self._compare(step, self._steno, self._peer)
@@ -143,7 +143,7 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         remark = "" if steno is self._steno else " -- in another session"
         ours = self._send(steno, step, remark)
         single = not ours.results and not str(step.statement).startswith(("DO", "CALL"))
-        if ours.state == compare.REFUSED and idle and single and steno.transaction_status == IDLE:
+        if ours.state == REFUSED and idle and single and steno.transaction_status == IDLE:
             # PostgreSQL skips the statement too, so that both keep the same data.
             self._statistics.excuses[f"refused: {ours.message}"] += 1
             return None
@@ -159,9 +159,9 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
                 self._statistics.plans.counts[coverage.CACHED_PLAN] += 1
         if verdict.fault and step.optional_functions and self._answers_as_15(step, ours):
             verdict = compare.Verdict(excuse="a built-in function answers as in PostgreSQL 15")
-        if excuse := compare.excuse_by_script(step, ours, theirs, self._script, in_block=not idle):
+        if excuse := excuses.by_script(step, ours, theirs, self._script, in_block=not idle):
             verdict = compare.Verdict(excuse=excuse)
-        if (relation := compare.denied_in_subquery(step, ours, theirs)) and peer.rows(
+        if (relation := excuses.denied_in_subquery(step, ours, theirs)) and peer.rows(
                 f"SELECT has_any_column_privilege('{relation}', 'SELECT')") == [["f"]]:
             verdict = compare.Verdict(excuse="PostgreSQL skips the privileges of a subquery that it removes")
         if verdict.fault:
@@ -196,7 +196,7 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         options = "ANALYZE, " * (step.effect == Effect.READ)
         sql = clause(f"EXPLAIN ({options}FORMAT JSON) ", step.statement)
         answer = self._steno.run(sql, Protocol.SIMPLE)
-        if answer.state in (LOST, compare.INTERNAL):
+        if answer.state in (LOST, INTERNAL):
             self._script.append(f"{sql};")
             return self._failure(answer.state, answer, Answer())
         if not answer.state:

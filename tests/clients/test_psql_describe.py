@@ -5,7 +5,7 @@ import re
 import subprocess
 import unittest
 
-from clients import c, server_url
+from clients import VERSION, c, server_url
 from test_dump import Postgres
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -94,6 +94,11 @@ DROP TYPE mood, address;
 ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM clerk;
 DROP ROLE boss, clerk;
 """
+# Steno does not keep this privilege of PostgreSQL 17.
+WITHOUT_MAINTAIN = r"""
+SELECT format('REVOKE MAINTAIN ON %s FROM %s', oid::regclass, grantee::regrole)
+FROM pg_class, aclexplode(relacl) WHERE privilege_type = 'MAINTAIN' AND oid >= 16384 \gexec
+"""
 
 
 class DescribeTest(unittest.TestCase):
@@ -115,6 +120,8 @@ class DescribeTest(unittest.TestCase):
         self.addCleanup(lambda: self.assertEqual("", self.psql(server_url(), DROP)))
         for url in (peer.url, server_url()):
             self.assertEqual("", self.psql(url, schema))
+        if VERSION >= 17:
+            self.assertEqual("", self.psql(peer.url, WITHOUT_MAINTAIN))
         wanted, found = self.answers(peer.url), self.answers(server_url())
         for command, text in wanted.items():
             with self.subTest(command):

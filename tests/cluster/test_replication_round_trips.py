@@ -54,6 +54,8 @@ DROP CAST (text AS pg_node_tree)"""
 REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
 # Steno stores a default of a composite type as ROW(..).
 PAIR_DEFAULT = re.compile(r"DEFAULT ROW\((?:(\d+)|NULL::integer), (?:'(\w+)'|NULL)::text\)(?=::public\.pair)")
+# Steno converts a date to compare it with a timestamp. PostgreSQL has operators for that pair.
+WIDENED_DATE = re.compile(r"\(('[^']*'::date)\)::timestamp without time zone")
 
 
 def comparable(dump: str) -> list[str]:
@@ -159,7 +161,7 @@ class RoundTrip(contextlib.ExitStack):
         if self.version >= 17:
             r.rows(scratch, WITHOUT_MAINTAIN)
         dump = PAIR_DEFAULT.sub(r"DEFAULT '(\1,\2)'", self.client("pg_dump", scratch))
-        return comparable(dump) + list(map(str, r.rows(url, ROLES)))
+        return comparable(WIDENED_DATE.sub(r"\1", dump)) + list(map(str, r.rows(url, ROLES)))
 
     def assert_ends_equal(self, what: str) -> None:
         assert_same(what, *map(self.dump_through_postgres, (self.postgres.url, self.node.url)))

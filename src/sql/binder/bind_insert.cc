@@ -559,15 +559,15 @@ class InsertBinder {
     for (const ExprPtr& e : expressions) CollectColumns(*e, &read);
     for (const ExprPtr& e : conditions) CollectColumns(*e, &read);
     target_.NoteReads(&context_, target_.NumbersOf(read));
+    RETURN_IF_ERROR(RefuseDeferrable([&](const ConstraintDescriptor& c) {
+      return c.is_deferrable_key() && std::set(c.column_ids.begin(), c.column_ids.end()) == wanted;
+    }));
     MoveBareColumns(&expressions, &wanted);
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
       ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));
       if (matches) node_->conflict_indexes.push_back(index.id);
     }
-    RETURN_IF_ERROR(RefuseDeferrable([&](const ConstraintDescriptor& c) {
-      return c.is_deferrable_key() && std::set(c.column_ids.begin(), c.column_ids.end()) == wanted;
-    }));
     if (node_->conflict_indexes.empty()) {
       return errors::Make(sqlstate::kInvalidColumnReference,
                           "there is no unique or exclusion constraint matching the ON CONFLICT "

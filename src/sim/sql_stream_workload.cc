@@ -121,12 +121,13 @@ Task<void> SqlStreamWorkload::Write(SqlConnection* sql, Rng* rng) {
   ++counters()["sql_stream: committed"];
 }
 
-Task<bool> SqlStreamWorkload::Consume(SqlConnection* sql, int64_t changes_max) {
+Task<SqlStreamWorkload::Consumed> SqlStreamWorkload::Consume(SqlConnection* sql,
+                                                             int64_t changes_max) {
   const SqlAnswer changes =
       co_await sql->Run(fmt::format("SELECT lsn - '0/0', lsn, replace(data, 'xx', '')"
                                     " FROM pg_logical_slot_peek_changes('s', NULL, nullif({}, 0))",
                                     changes_max));
-  if (Judge(changes) != Outcome::kOk) co_return false;
+  if (Judge(changes) != Outcome::kOk) co_return Consumed::kFailed;
   for (size_t begin = 0, end = 0; end < changes->rows.size(); ++end) {
     if (!changes->rows[end][2].value_or("").starts_with("COMMIT")) continue;
     // Another client may have applied it meanwhile, or the slot was not advanced.
@@ -137,12 +138,12 @@ Task<bool> SqlStreamWorkload::Consume(SqlConnection* sql, int64_t changes_max) {
     }
     begin = end + 1;
   }
-  if (applied_ == 0) co_return true;
+  if (applied_ == 0) co_return Consumed::kEndOfStream;
   // It fails if another client has advanced it further.
   const SqlAnswer advanced = co_await sql->Run(
       fmt::format("SELECT pg_replication_slot_advance('s', '{}')", applied_text_));
-  // Otherwise the next call gets the same changes, which would look like the end of the stream.
-  co_return advanced.has_value() || changes->rows.empty();
+  if (changes->rows.empty()) co_return Consumed::kEndOfStream;
+  co_return advanced.has_value() ? Consumed::kSome : Consumed::kFailed;
 }
 
 void SqlStreamWorkload::Apply(std::string_view line) {
@@ -166,15 +167,16 @@ Task<bool> SqlStreamWorkload::ReadFinal(Gateway gateway) {
   if (is_compared_) co_return co_await DropSlotAndLog(gateway);
   constexpr const char* kSelect = "SELECT id, v FROM streamed ORDER BY id";
   const SqlAnswer before = co_await gateway.sql->Run(kSelect);
-  bool consumed = true;
-  for (int64_t applied = -1; consumed && std::exchange(applied, applied_) != applied_;) {
+  Consumed consumed = Consumed::kSome;
+  while (consumed == Consumed::kSome) {
     // Each call takes dozens of round trips, which is seconds between distant nodes.
     consumed = co_await Consume(gateway.sql, 200);
     // 200 large rows may not fit into the seed's memory.
-    if (!consumed) consumed = co_await Consume(gateway.sql, 1);
+    if (consumed == Consumed::kFailed) consumed = co_await Consume(gateway.sql, 1);
   }
   const SqlAnswer table = co_await gateway.sql->Run(kSelect);
-  if (!consumed || !before.has_value() || !table.has_value() || before->rows != table->rows) {
+  if (consumed == Consumed::kFailed || !before.has_value() || !table.has_value() ||
+      before->rows != table->rows) {
     co_return false;
   }
   std::map<int64_t, int64_t> rows;

@@ -27,10 +27,12 @@ class SqlStreamWorkload : public SqlWorkload {
   bool Expects(std::string_view sqlstate) const override;
 
  private:
+  enum class Consumed : uint8_t { kFailed, kSome, kEndOfStream };
+
   std::string NextStatement(Rng* rng);
   Task<void> Write(SqlConnection* sql, Rng* rng);
-  // Reads about `changes_max` changes; 0: all. Returns whether it has.
-  Task<bool> Consume(SqlConnection* sql, int64_t changes_max);
+  // Reads about `changes_max` changes; 0: all.
+  Task<Consumed> Consume(SqlConnection* sql, int64_t changes_max);
   void Apply(std::string_view line);
 
   const bool skips_;

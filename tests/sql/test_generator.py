@@ -137,6 +137,10 @@ class CompareTest(unittest.TestCase):
         self.assertEqual("rows", self.fault("SELECT DISTINCT a", rows("1", type_="numeric"),
                                             rows("1.01", type_="numeric")))
 
+    def test_a_json_number_is_not_a_string(self):
+        self.assertEqual("rows", self.fault("SELECT DISTINCT a", rows("[1]", type_="jsonb"),
+                                            rows('["1"]', type_="jsonb")))
+
 
 class ReduceTest(unittest.TestCase):
     def test_keeps_what_fails(self):

@@ -44,9 +44,16 @@ def _interval(text: str) -> str:
     return _number(str(((years * 12 + months) * 30 + days) * 86400 + clock))
 
 
+def _jsonb(text: str) -> str:
+    def number(digits: str) -> decimal.Decimal:
+        return decimal.Decimal(_number(digits))
+
+    return repr(json.loads(text, parse_float=number, parse_int=number))
+
+
 _CANONICAL: dict[str, Callable[[str], str]] = {
     "numeric": _number, "float4": _number, "float8": _number, "interval": _interval, "citext": str.lower,
-    "jsonb": lambda text: json.dumps(json.loads(text, parse_float=_number, parse_int=_number)),
+    "jsonb": _jsonb,
 }
 
 

@@ -142,6 +142,27 @@ class CompareTest(unittest.TestCase):
                                             rows('["1"]', type_="jsonb")))
 
 
+class ExcuseTest(unittest.TestCase):
+    def is_excused(self, sql, steno, peer):
+        return bool(compare.judge(steps.write(sql), steno, peer).excuse)
+
+    def test_a_procedure_keeps_the_accepted_differences(self):
+        columns = Answer(state="42601", message="subquery has too few columns")
+        denied = Answer(state="42501", message="permission denied for table t1")
+        self.assertTrue(self.is_excused("CALL run1(0)", rows(), columns))
+        self.assertTrue(self.is_excused("CALL run1(0)", denied, rows()))
+        self.assertFalse(self.is_excused("CALL run1(0)", rows(), denied))
+
+    def test_a_plan_can_skip_only_a_function(self):
+        for routine in ("inline_code_block", "run1(bigint)", "trigger2()"):
+            denied = Answer(state="42501", context=f"PL/pgSQL function {routine} line 1 at SQL statement")
+            self.assertFalse(self.is_excused("", rows(), denied))
+            self.assertFalse(self.is_excused("", denied, rows()))
+            self.assertTrue(self.is_excused("", Answer(state="2D000"), denied))
+            denied.context = f'SQL function "f1" during inlining\n{denied.context}'
+            self.assertTrue(self.is_excused("", rows(), denied))
+
+
 class ReduceTest(unittest.TestCase):
     def test_keeps_what_fails(self):
         guilty = Node("bool", "(", Node("int", "x.a"), " = 7)")

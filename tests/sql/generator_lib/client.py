@@ -28,7 +28,7 @@ class Answer:
     results: list[Result] = dataclasses.field(default_factory=list)
     state: str = ""
     message: str = ""
-    in_routine: bool = False  # the error has a context
+    context: str = ""  # the routines in which the error arose
     notices: list[str] = dataclasses.field(default_factory=list)
 
     @property
@@ -118,7 +118,8 @@ class Session(wire.Connection):
                     answer.notices.append(wire._fields(body)["M"])
                 elif kind == b"E" and not answer.state:
                     fields = wire._fields(body)
-                    answer.state, answer.message, answer.in_routine = fields["C"], fields["M"], "W" in fields
+                    answer.state, answer.message = fields["C"], fields["M"]
+                    answer.context = fields.get("W", "")
             self.transaction_status = message[1].decode()
         except wire.ConnectionLost as error:
             return Answer(state=LOST, message=str(error))

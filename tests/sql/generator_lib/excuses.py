@@ -15,6 +15,10 @@ _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
                       "|invalid range bound flags|null character not permitted")
+# Unlike a function, a DO block, a procedure or a trigger runs under any plan.
+_IN_FUNCTION = re.compile(r'^(SQL|PL/pgSQL) function (?!inline_code_block|"?(run|trigger)\d)', re.MULTILINE)
+_STRICTER_IN_STENO = re.compile(r"multiple assignments to same column|\(USING expression\)"
+                                "|permission denied for (table|view|materialized view)")
 _COMPARES_COMPOSITES = re.compile(r" duos .*\bw\b(?!\)\.)|::pair\b")
 
 
@@ -50,6 +54,13 @@ def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
     # The grammar writes statements without regard to privileges, READ ONLY or a conflict target's index.
     return not step.exact_errors and bool({"25006", "42501", "42P10"} & states) and all(
         state.startswith(("25006", "42", "55000")) for state in states)
+
+
+def _depends_on_plan(failed: Answer, other: Answer) -> bool:
+    """Only a row that is computed can fail, and only a function that is called."""
+    if failed.state.startswith("42") and failed.context:
+        return bool(other.state or _IN_FUNCTION.search(failed.context))
+    return failed.state.startswith("22") or bool(_PER_ROW.search(failed.message))
 
 
 def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
@@ -98,11 +109,11 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return ""
     if not steno.state and peer.state == "55006" and peer.message.startswith("cannot CREATE INDEX"):
         return "cursors and deferred triggers do not block CREATE INDEX"
-    for answer in (steno, peer):
-        # Only a row that is computed can fail, and only a function that is called.
-        if answer.state.startswith("22") or _PER_ROW.search(answer.message) or (
-                answer.in_routine and answer.state.startswith("42")):
-            return "the plan decides whether it fails"
+    if _depends_on_plan(steno, peer) or _depends_on_plan(peer, steno):
+        return "the plan decides whether it fails"
+    if str(step.statement).startswith("CALL") and (
+            peer.message == "subquery has too few columns" or _STRICTER_IN_STENO.search(steno.message)):
+        return "an accepted difference, in a procedure whose text the other rules do not see"
     if states == ("", "23505") and re.search(r"\b(UPDATE|CALL)\b", str(step.statement)):
         return "UPDATE checks unique keys at its end"
     if states in (("21000", ""), ("23505", "")) and _upserts_key_in_with(str(step.statement)):

@@ -7,7 +7,8 @@ import sys
 import unittest
 
 import logic_servers
-from generator_lib import calls, compare, coverage, datatypes, program, runner, servers, shrink, steps
+from generator_lib import (calls, compare, coverage, datatypes, excuses, program, runner, servers, shrink,
+                           steps)
 from generator_lib.client import Answer, Result
 from generator_lib.context import Context
 from generator_lib.nodes import Node, clause, listed, optional, parameterized
@@ -161,6 +162,14 @@ class ExcuseTest(unittest.TestCase):
             self.assertTrue(self.is_excused("", Answer(state="2D000"), denied))
             denied.context = f'SQL function "f1" during inlining\n{denied.context}'
             self.assertTrue(self.is_excused("", rows(), denied))
+
+    def test_a_lease_transfer_explains_no_crash(self):
+        rival = steps.Step(clause("TABLE t"), steps.Effect.READ, target=steps.Target.RIVAL)
+        self.assertTrue(excuses.if_not_repeated(rival, "rows"))
+        self.assertTrue(excuses.if_not_repeated(steps.read(""), "40001 instead of success"))
+        self.assertFalse(excuses.if_not_repeated(steps.read(""), "rows"))
+        for fault in ("lost", "XX000"):
+            self.assertFalse(excuses.if_not_repeated(rival, fault))
 
 
 class ReduceTest(unittest.TestCase):

@@ -4,8 +4,8 @@ import math
 import re
 
 from . import known
-from .client import INTERNAL, REFUSED, Answer, Result
-from .steps import Protocol, Step
+from .client import INTERNAL, REFUSED, RETRY, Answer, Result
+from .steps import Protocol, Step, Target
 
 _LIMITS = ("57014", "53200")  # a timeout; out of memory
 _NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it assigns collations
@@ -121,6 +121,13 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     actions = re.findall(r" THEN (\w+)", str(step.statement))
     if states == ("", "23505") and "INSERT" in actions and "DELETE" in actions:
         return "MERGE can insert a key that it deletes later"
+    return ""
+
+
+def if_not_repeated(step: Step, fault: str) -> str:
+    """Returns why the fault is accepted if a second run of its steps passes."""
+    if fault.startswith(RETRY) or step.target == Target.RIVAL and fault == "rows":
+        return "40001 or a lost row lock that does not recur, as after a lease transfer"
     return ""
 
 

@@ -171,6 +171,12 @@ class ExcuseTest(unittest.TestCase):
         for fault in ("lost", "XX000"):
             self.assertFalse(excuses.if_not_repeated(rival, fault))
 
+    def test_a_timeout_of_steno_must_not_recur(self):
+        self.assertTrue(self.is_excused("", rows(), Answer(state="57014")))
+        self.assertFalse(self.is_excused("", Answer(state="57014"), rows()))
+        self.assertTrue(self.is_excused("SELECT f3(a) FROM t CROSS JOIN u", Answer(state="57014"), rows()))
+        self.assertTrue(excuses.if_not_repeated(steps.read(""), "57014 instead of success"))
+
 
 class ReduceTest(unittest.TestCase):
     def test_keeps_what_fails(self):

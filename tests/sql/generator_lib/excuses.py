@@ -7,7 +7,7 @@ from . import known
 from .client import INTERNAL, REFUSED, RETRY, Answer, Result
 from .steps import Protocol, Step, Target
 
-_LIMITS = ("57014", "53200")  # a timeout; out of memory
+_TIMEOUT, _OUT_OF_MEMORY = "57014", "53200"
 _NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it assigns collations
 _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
@@ -68,8 +68,10 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     states = (steno.state, peer.state)
     if steno.state == REFUSED or step.optional_functions and steno.state in _MISSING:
         return f"refused: {steno.message}"
-    if any(state in _LIMITS for state in states):
+    if peer.state == _TIMEOUT or _OUT_OF_MEMORY in states:
         return f"time or memory limit: {states} {str(step.statement)[:200]}"
+    if steno.state == _TIMEOUT and re.search(r"^(?=.* JOIN ).*\bf\d+\(", str(step.statement)):
+        return "a function that reads a table is slow if it runs for each row of a join"
     if peer.state in (REFUSED, INTERNAL, _NO_COLLATION):
         return "PostgreSQL cannot run it"
     if steno.message.startswith("conflicting row is not visible through view"):
@@ -128,6 +130,8 @@ def if_not_repeated(step: Step, fault: str) -> str:
     """Returns why the fault is accepted if a second run of its steps passes."""
     if fault.startswith(RETRY) or step.target == Target.RIVAL and fault == "rows":
         return "40001 or a lost row lock that does not recur, as after a lease transfer"
+    if fault.startswith(_TIMEOUT):
+        return "a timeout that does not recur, as on a busy machine"
     return ""
 
 

@@ -5,8 +5,10 @@ import pathlib
 import subprocess
 import sys
 import unittest
+from unittest import mock
 
 import logic_servers
+import wire
 from generator_lib import (calls, compare, coverage, datatypes, excuses, program, runner, servers, shrink,
                            steps)
 from generator_lib.client import Answer, Result
@@ -176,6 +178,28 @@ class ExcuseTest(unittest.TestCase):
         self.assertFalse(self.is_excused("", Answer(state="57014"), rows()))
         self.assertTrue(self.is_excused("SELECT f3(a) FROM t CROSS JOIN u", Answer(state="57014"), rows()))
         self.assertTrue(excuses.if_not_repeated(steps.read(""), "57014 instead of success"))
+
+
+class RunnerTest(unittest.TestCase):
+    def fault(self, script, ours, theirs):
+        """Runs the statements on servers that give these answers in turn."""
+        def server(answers):
+            def run(statement, _):
+                session.sent = [str(statement)]
+                return answers.pop(0)
+
+            session = mock.Mock(run=run, transaction_status=wire.IDLE)
+            return lambda *_: session
+
+        running = mock.Mock(steno=server(ours), peer=server(theirs))
+        failure = runner.replay(running, [steps.write(sql) for sql in script])
+        return failure.fault if failure else ""
+
+    def test_an_excused_error_does_not_cover_earlier_rows(self):
+        script = ["CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW", "TABLE t; INSERT INTO t VALUES (-9)"]
+        failed = Answer(rows("1").results, "23514", "value for domain bounded")
+        for value, fault in (("1", ""), ("2", "rows")):
+            self.assertEqual(fault, self.fault(script, [rows(), rows(value), rows()], [rows(), failed]))
 
 
 class ReduceTest(unittest.TestCase):

@@ -28,6 +28,11 @@ class Verdict:
     fault: str = ""  # what differs
     excuse: str = ""  # why the answers may differ, or cannot be compared
 
+    @property
+    def is_other_state(self) -> bool:
+        """Whether the fault lies only in the SQLSTATE."""
+        return " instead of " in self.fault
+
 
 def _number(text: str) -> str:
     number = decimal.Decimal(text)

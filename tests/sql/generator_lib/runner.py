@@ -159,9 +159,11 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
                 self._statistics.plans.counts[coverage.CACHED_PLAN] += 1
         if verdict.fault and step.optional_functions and self._answers_as_15(step, ours):
             verdict = compare.Verdict(excuse="a built-in function answers as in PostgreSQL 15")
-        if excuse := excuses.by_script(step, ours, theirs, self._script, in_block=not idle):
+        if verdict.is_other_state and (
+                excuse := excuses.by_script(step, ours, theirs, self._script, in_block=not idle)):
             verdict = compare.Verdict(excuse=excuse)
-        if (relation := excuses.denied_in_subquery(step, ours, theirs)) and peer.rows(
+        relation = excuses.denied_in_subquery(step, ours, theirs)
+        if verdict.is_other_state and relation and peer.rows(
                 f"SELECT has_any_column_privilege('{relation}', 'SELECT')") == [["f"]]:
             verdict = compare.Verdict(excuse="PostgreSQL skips the privileges of a subquery that it removes")
         if verdict.fault:

@@ -201,6 +201,11 @@ class RunnerTest(unittest.TestCase):
         for value, fault in (("1", ""), ("2", "rows")):
             self.assertEqual(fault, self.fault(script, [rows(), rows(value), rows()], [rows(), failed]))
 
+    def test_a_seed_that_is_cut_short_is_checked(self):
+        for check, fault in ((rows(), ""), (rows("public.t"), "rows")):
+            self.assertEqual(fault, self.fault(["UPDATE t SET a = 1"], [rows(), check],
+                                               [Answer(state="23505")]))
+
 
 class ReduceTest(unittest.TestCase):
     def test_keeps_what_fails(self):

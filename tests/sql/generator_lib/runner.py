@@ -15,7 +15,7 @@ from .context import Context
 from .nodes import clause
 from .servers import Servers
 from .sessions import NODES
-from .steps import Effect, Protocol, Step, Target
+from .steps import Effect, Protocol, Step, Target, steno_only
 
 _STALENESS = "5s"
 _REPEAT_SECONDS_MAX = 60
@@ -73,7 +73,8 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             return next(filter(None, map(self.run, steps)), None)
         except Diverged:
             self._statistics.diverged += 1
-            return None
+            # A change that only Steno has accepted must still satisfy the constraints.
+            return self.run(dataclasses.replace(steno_only("CHECK DATABASE"), gateway=self._node))
 
     def run(self, step: Step) -> Failure | None:
         self._steps.append(step)
@@ -96,7 +97,7 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             return None
         if step.target in (Target.STENO, Target.OFFER):
             answer = self._send(self._steno, step, " -- Steno only")
-            # The step before CHECK has found the same rows in PostgreSQL.
+            # Unless the seed was cut short, the step before CHECK has found the same rows in PostgreSQL.
             if excuses.has_only_orphans_of_triggers(answer, self._script):
                 self._statistics.excuses["a BEFORE trigger leaves orphans in both servers"] += 1
                 self._servers.reset()  # `steno check` would report them again

@@ -206,6 +206,10 @@ class RunnerTest(unittest.TestCase):
             self.assertEqual(fault, self.fault(["UPDATE t SET a = 1"], [rows(), check],
                                                [Answer(state="23505")]))
 
+    def test_few_seeds_may_be_cut_short(self):
+        self.assertFalse(runner.Statistics(diverged=6).has_diverged_too_often(40))
+        self.assertTrue(runner.Statistics(diverged=20).has_diverged_too_often(40))
+
 
 class ReduceTest(unittest.TestCase):
     def test_keeps_what_fails(self):

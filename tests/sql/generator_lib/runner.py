@@ -41,6 +41,10 @@ class Statistics:
     diverged: int = 0  # seeds that ended early
     plans: coverage.Coverage = dataclasses.field(default_factory=coverage.Coverage)
 
+    def has_diverged_too_often(self, seeds: int) -> bool:
+        """About one seed in 20 ends early. Many more suggest a fault that looks like an excused one."""
+        return self.diverged > 5 + seeds / 8
+
 
 class Diverged(Exception):
     """The servers hold different data for a legitimate reason, so nothing more can be compared."""

@@ -42,6 +42,7 @@ PLAIN_HEAD = """\
 OTHER_VALUES = {
     "nodes": 5,
     "image": "example/steno:1",
+    "defaults": "postgres",
     "insecure": True,
     "resources": {"limits": {"memory": "4Gi"}},
     "storage": {"size": "1Ti", "className": "fast"},
@@ -63,6 +64,7 @@ SECURE_VALUES = {
     **{name: value for name, value in OTHER_VALUES.items() if name != "insecure"},
     "tls": {"nodeSecret": "steno-node", "rootSecret": "steno-root"},
     "rootPasswordSecret": "steno-password",
+    "loginRules": {"configMap": "steno-login"},
 }
 # What has to be refused, and a word of the reason.
 REFUSED: list[tuple[manifests.Object, str]] = [
@@ -71,6 +73,9 @@ REFUSED: list[tuple[manifests.Object, str]] = [
     ({"insecure": True, "tls": {"nodeSecret": "node", "rootSecret": "root"}}, "exclude each other"),
     ({"insecure": True, "tls": {"caSecret": "ca"}}, "caSecret"),
     ({"insecure": True, "region": "a,b"}, "region"),
+    ({"insecure": True, "defaults": "postgresql"}, "defaults"),
+    ({"insecure": True, "loginRules": {"configMap": "login"}}, "loginRules.configMap and insecure=true"),
+    ({**SECURE_VALUES, "settings": {"hba-file": "/rules"}}, "sets settings.hba-file"),
     ({"insecure": True, "replicas": 3}, "replicas"),
     ({"insecure": True, "settings": {"join": "x:1"}}, "settings.join is the chart's own"),
     ({"insecure": True, "backup": {"to": "/backups", "secret": "store"}}, "s3://BUCKET/PREFIX"),
@@ -147,16 +152,44 @@ def check_types(rendered: list[str]) -> int:
     return len(objects)
 
 
+def objects_of_kind(rendered: str, kind: str) -> list[manifests.Object]:
+    return [item for item in yaml.safe_load_all(rendered) if item and item["kind"] == kind]
+
+
+def variable_of(pod: manifests.Object, name: str) -> str:
+    container, = pod["containers"]
+    return str({one["name"]: one.get("value") for one in container["env"]}[name])
+
+
+def volume_of_file(pod: manifests.Object, variable: str, key: str) -> manifests.Object:
+    """Returns the volume whose `key` is mounted at the path in an environment variable."""
+    container, = pod["containers"]
+    mounts = {f"{one['mountPath']}/{key}": one["name"] for one in container["volumeMounts"]}
+    volumes: dict[str, manifests.Object] = {one["name"]: one for one in pod["volumes"]}
+    return volumes[mounts[variable_of(pod, variable)]]
+
+
+def check_login_rules(rendered: str) -> None:
+    nodes, = objects_of_kind(rendered, "StatefulSet")
+    for variable, key in (("STENO_HBA_FILE", "pg_hba.conf"), ("STENO_IDENT_FILE", "pg_ident.conf")):
+        volume = volume_of_file(nodes["spec"]["template"]["spec"], variable, key)
+        if volume["configMap"]["name"] != "steno-login":
+            raise SystemExit(f"the nodes take {key} from {volume}")
+
+
+def check_defaults(rendered: str) -> None:
+    init, = objects_of_kind(rendered, "Job")
+    defaults = variable_of(init["spec"]["template"]["spec"], "STENO_DEFAULTS")
+    if defaults != "postgres":
+        raise SystemExit(f"the cluster is created with the defaults {defaults}")
+
+
 def check_backup_key(rendered: str) -> None:
     """Both backup jobs must find their key file in the Secret that the values name."""
-    jobs = [item for item in yaml.safe_load_all(rendered) if item and item["kind"] == "CronJob"]
     secrets = []
-    for job in jobs:
+    for job in objects_of_kind(rendered, "CronJob"):
         pod = job["spec"]["jobTemplate"]["spec"]["template"]["spec"]
-        container, = pod["containers"]
-        key_file = {one["name"]: one["value"] for one in container["env"]}["STENO_ENCRYPTION_KEY_FILE"]
-        mounts = {f"{one['mountPath']}/backup.key": one["name"] for one in container["volumeMounts"]}
-        secrets += [one["secret"]["secretName"] for one in pod["volumes"] if one["name"] == mounts[key_file]]
+        secrets.append(volume_of_file(pod, "STENO_ENCRYPTION_KEY_FILE", "backup.key")["secret"]["secretName"])
     if secrets != ["backup-key"] * 2:
         raise SystemExit(f"the backup jobs take their keys from {secrets}")
 
@@ -195,6 +228,8 @@ def main() -> int:
     chart.check_refusals()
     check_backup_key(chart.render(OTHER_VALUES))
     check_backup_key(chart.render(SECURE_VALUES))
+    check_login_rules(chart.render(SECURE_VALUES))
+    check_defaults(chart.render(OTHER_VALUES))
     install_types()
     count = check_types([chart.render(default), chart.render(OTHER_VALUES),
                          chart.render(SECURE_VALUES),

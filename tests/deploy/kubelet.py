@@ -160,7 +160,7 @@ class Pod(threading.Thread):
                 self._run_pre_stop_hook(end)
                 if self.grace_s > 0:
                     process.terminate()
-            if end is not None and now >= end:
+            if self.grace_s == 0 or (end is not None and now >= end):
                 process.kill()
             if end is None and now >= next_probe:
                 next_probe = now + self.container.get("readinessProbe", {}).get("periodSeconds", 10)

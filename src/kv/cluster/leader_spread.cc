@@ -78,6 +78,7 @@ std::optional<int64_t> LoadOfTaker(kv::NodeId node, const LedRange& range,
 
 // Returns the node that the range had better go to: that of its clients, else that of its partner.
 kv::NodeId NodeToFollow(const LedRange& range, const std::map<kv::NodeId, Share>& shares) {
+  if (range.has_old_locks) return {};
   const kv::NodeId node =
       range.gateway.has_value() ? range.gateway->node : range.partner.value_or(Partner()).node;
   const std::optional<int64_t> load = LoadOfTaker(node, range, shares);
@@ -86,8 +87,9 @@ kv::NodeId NodeToFollow(const LedRange& range, const std::map<kv::NodeId, Share>
   return !writes || *load + range.load <= kLoadToFollow ? node : kv::NodeId();
 }
 
-// Whether it had better stay where it is, which is its clients' node, or as near as it gets.
+// Whether it had better stay where it is: with its locks, or as near to its clients as it gets.
 bool Stays(const LedRange& range, const Share& own) {
+  if (range.has_old_locks && own.load <= kLoadToStay) return true;
   return range.gateway.has_value() && (!range.gateway->writes || own.load <= kLoadToStay);
 }
 

@@ -65,6 +65,9 @@ struct LedRange {
   std::optional<Partner> partner = std::nullopt;
   std::vector<Partner> companions = {};
   Use use = {};
+  // A long transaction has locks there, which a transfer would drop. The range then moves only to
+  // relieve a node that has too much to do.
+  bool has_old_locks = false;
 };
 
 struct HandOver {

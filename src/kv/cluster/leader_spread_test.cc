@@ -64,6 +64,17 @@ TEST(LeaderSpread, WhatOneNodeWritesGoesThereWhileItHasRoom) {
   EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
 }
 
+TEST(LeaderSpread, ARangeWithOldLocksLeavesOnlyABusyNode) {
+  std::vector<LedRange> led = {Range(1, "", 350), Range(2, "t", 400)};
+  led[1].has_old_locks = true;
+  led[1].gateway = Gateway{.node = kB, .writes = true};
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(1), kB}));
+  led[0].has_old_locks = true;
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), std::nullopt);
+  led[0].load = 351;
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
+}
+
 TEST(LeaderSpread, ARangeGoesToItsPartnerWhileThereIsRoom) {
   std::vector<LedRange> led = {Range(2, "t", 100)};
   led[0].partner = Partner{kv::RangeId(1), kB};

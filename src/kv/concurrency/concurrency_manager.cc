@@ -295,6 +295,9 @@ int64_t ConcurrencyManager::locks() const {
 std::vector<kv::LockClaim> ConcurrencyManager::LockClaims(size_t max) const {
   return state_->locks.Claims(max);
 }
+bool ConcurrencyManager::HasLocksSince(int64_t time_ns) const {
+  return state_->locks.HasTxnSince(time_ns);
+}
 std::string ConcurrencyManager::DebugLocks() const {
   return state_->locks.DebugString();
 }

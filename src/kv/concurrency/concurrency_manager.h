@@ -171,6 +171,8 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
   // See lock_table.h.
   std::vector<kv::LockWait> WaitsFrom(const TxnId& txn) const;
   std::vector<kv::LockClaim> LockClaims(size_t max) const;
+  // See LockTable::HasTxnSince.
+  bool HasLocksSince(int64_t time_ns) const;
 
   // For metrics and tests.
   int64_t requests() const;  // waiting or proceeding

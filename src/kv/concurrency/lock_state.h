@@ -50,6 +50,7 @@ struct LockTxn {
   TxnId id;
   std::string label;
   uint64_t number = 0;  // by first appearance
+  int64_t first_seen_ns = 0;
   int64_t last_seen_ns = 0;
   std::vector<KeyLocks*> held;  // in the order in which they were granted
   std::vector<LockWaiter*> waits;

@@ -82,6 +82,7 @@ LockTxn* LockTable::GetTxn(const TxnId& id, std::string_view label, int64_t now_
     slot->id = id;
     slot->label = label.empty() ? absl::StrCat("transaction ", id.ToString()) : std::string(label);
     slot->number = ++txns_seen_;
+    slot->first_seen_ns = now_ns;
     slot->last_seen_ns = now_ns;
   }
   return slot.get();
@@ -490,6 +491,11 @@ std::vector<kv::LockClaim> LockTable::Claims(size_t max) const {
     }
   }
   return claims;
+}
+
+bool LockTable::HasTxnSince(int64_t time_ns) const {
+  return std::ranges::any_of(
+      txns_, [time_ns](const auto& entry) { return entry.second->first_seen_ns <= time_ns; });
 }
 
 std::string LockTable::DebugString() const {

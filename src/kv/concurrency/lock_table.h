@@ -109,6 +109,8 @@ class LockTable {
   // Whether it holds or awaits any lock.
   bool Knows(const TxnId& txn) const { return txns_.contains(txn); }
   bool IsAborted(const TxnId& txn) const { return aborted_.contains(txn); }
+  // Whether some transaction has held or awaited locks ever since that time.
+  bool HasTxnSince(int64_t time_ns) const;
 
   int64_t locks() const { return locks_; }
   int64_t waiting() const { return static_cast<int64_t>(waiters_.size()); }

@@ -120,6 +120,7 @@ class Replica {
   const ReplicaStats& stats() const { return stats_; }
   // See kv/concurrency/lock_table.h. Empty unless it leads.
   std::vector<kv::LockClaim> LockClaims(size_t max) const { return concurrency_.LockClaims(max); }
+  bool HasLocksSince(int64_t time_ns) const { return concurrency_.HasLocksSince(time_ns); }
   int64_t pending_requests() const { return static_cast<int64_t>(requests_.size()); }
 
  private:

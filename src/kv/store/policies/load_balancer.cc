@@ -31,6 +31,8 @@ constexpr int64_t kPausePerReplicaNs = 2'000'000;
 // are fewer, because they must arrive within kHandOverPauseNs of the range.
 constexpr uint32_t kRequestsToFollow = 48;
 constexpr uint32_t kRequestsToStay = 3;
+// Younger locks do not delay a transfer, because a busy range always has some.
+constexpr int64_t kOldLockNs = 1'000'000'000;
 
 // A node with a full disk could lead, but would refuse writes and give the lease back.
 // One with a slow disk would leave the range without a leader until another node is elected.
@@ -261,7 +263,8 @@ std::optional<std::vector<cluster::LedRange>> LoadBalancer::LedRanges(
          .others = range::LeaseTargets(view, range::TransferReason::kBalance, now_ns, node_of),
          .gateway = GatewayOf(range),
          .partner = partners_.PartnerOf(range, now_ns),
-         .companions = partners_.CompanionsOf(range, now_ns)});
+         .companions = partners_.CompanionsOf(range, now_ns),
+         .has_old_locks = replica->HasLocksSince(now_ns - kOldLockNs)});
     absl::MutexLock lock(&shards_mu_);
     led.back().use = gateways_.UseOf(range);
   }

@@ -195,35 +195,66 @@ TEST(SpreadLeaders, AFlappingNodeIsOfferedNone) {
   });
 }
 
+// Returns 0 during a transfer.
+int LeaseholderOf(StoreGroup* group, kv::RangeId range) {
+  for (const int n : {1, 2, 3}) {
+    for (const RangeStatus& status : group->Statuses(n)) {
+      if (status.range == range && status.serves) return n;
+    }
+  }
+  return 0;
+}
+
+void ReadFrom(StoreGroup* group, int gateway, kv::RangeId range, int ms) {
+  for (int i = 0; i < ms / 10; ++i) {
+    kv::BatchRequest batch{.range = range};
+    batch.txn = {.id = {9, 9}, .read_ts = kv::Timestamp::FromWall(group->time().clock().WallUs())};
+    batch.requests.emplace_back(kv::GetRequest{.key = LoadKey(40)});
+    const int n = LeaseholderOf(group, range);
+    const auto answered = [](const kv::BatchResponse&) {};
+    const kv::NodeId from(static_cast<uint32_t>(gateway));
+    if (n != 0) group->store(n).Execute(std::move(batch), answered, from);
+    group->time().Run(10);
+  }
+}
+
+TEST(SpreadLeaders, ARangeStaysUntilItsLongTransactionEnds) {
+  StoreGroup group({.nodes = 3});
+  Write(&group, 0, 60);
+  ASSERT_TRUE(group.WaitForVoters(3));
+  constexpr kv::RangeId kRange(2);
+  ASSERT_TRUE(group.Split(LoadKey(30), kRange.value()));
+  group.time().Run(20'000);
+  const int first = LeaseholderOf(&group, kRange);
+  const int reader = first % 3 + 1;
+  const auto send = [&](kv::Request request) {
+    kv::BatchRequest batch{.range = kRange};
+    batch.txn = {.id = {8, 8}, .read_ts = kv::Timestamp::FromWall(group.time().clock().WallUs())};
+    batch.requests.push_back(std::move(request));
+    const auto answered = [](const kv::BatchResponse& response) { EXPECT_TRUE(response.ok()); };
+    group.store(first).Execute(std::move(batch), answered);
+  };
+  send(kv::GetRequest{.key = LoadKey(50), .lock = kv::LockStrength::kExclusive});
+  for (int i = 0; i < 40; ++i) {
+    ReadFrom(&group, reader, kRange, 1000);
+    ASSERT_EQ(LeaseholderOf(&group, kRange), first);
+    send(kv::HeartbeatRequest{});
+  }
+  send(kv::RollbackRequest{});
+  ReadFrom(&group, reader, kRange, 30'000);
+  EXPECT_EQ(LeaseholderOf(&group, kRange), reader);
+}
+
 TEST(SpreadLeaders, ARangeThatOneNodeReadsIsLedThere) {
   StoreGroup group({.nodes = 3});
   Write(&group, 0, 60);
   ASSERT_TRUE(group.WaitForVoters(3));
   constexpr kv::RangeId kRange(2);
   ASSERT_TRUE(group.Split(LoadKey(30), kRange.value()));
-  const auto leader = [&] {
-    for (const int n : {1, 2, 3}) {
-      for (const RangeStatus& status : group.Statuses(n)) {
-        if (status.range == kRange && status.serves) return n;
-      }
-    }
-    return 0;
-  };
+  const auto leader = [&] { return LeaseholderOf(&group, kRange); };
   group.time().Run(20'000);
   const int reader = leader() % 3 + 1;
-  const auto read = [&](int ms) {
-    for (int i = 0; i < ms / 10; ++i) {
-      kv::BatchRequest batch{.range = kRange};
-      batch.txn = {.id = {9, 9}, .read_ts = kv::Timestamp::FromWall(group.time().clock().WallUs())};
-      batch.requests.emplace_back(kv::GetRequest{.key = LoadKey(40)});
-      // None while it is handed over.
-      const int n = leader();
-      const auto answered = [](const kv::BatchResponse&) {};
-      const kv::NodeId from(static_cast<uint32_t>(reader));
-      if (n != 0) group.store(n).Execute(std::move(batch), answered, from);
-      group.time().Run(10);
-    }
-  };
+  const auto read = [&](int ms) { ReadFrom(&group, reader, kRange, ms); };
   for (int i = 0; i < 30 && leader() != reader; ++i) read(1000);
   EXPECT_EQ(leader(), reader);
   read(30'000);

@@ -158,9 +158,9 @@ TEST_F(CoordTest, LeasesEndAfterTheirTimeAndNotBefore) {
   EXPECT_FALSE(Wait(all_.leases.Renew(lease))->has_value());
   // Nobody keeps a clock without leases.
   time_.Run(5000);
-  const size_t versions = cluster_.data[LeaseClockKey()].size();
+  const size_t versions = cluster_.store.data[LeaseClockKey()].size();
   time_.Run(20000);
-  EXPECT_EQ(cluster_.data[LeaseClockKey()].size(), versions);
+  EXPECT_EQ(cluster_.store.data[LeaseClockKey()].size(), versions);
 }
 
 // Grants and renewals come at any moment between two steps of the clock, or while it is idle.

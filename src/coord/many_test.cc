@@ -225,7 +225,7 @@ TEST_F(ManyTest, ARevokeAndAnExpiryAtOnce) {
 
 TEST_F(ManyTest, WhatIsDamagedFailsWhoNeedsIt) {
   Wait(all_.keys.Run(Puts({{"good", "1"}, {"bad", "1"}})));
-  cluster_.data[KeyRow("bad")].rbegin()->second.value = "?";
+  cluster_.store.data[KeyRow("bad")].rbegin()->second.value = "?";
   int good = 0;
   int damaged = 0;
   for (const char* key : {"good", "bad", "new"}) {

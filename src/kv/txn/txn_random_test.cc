@@ -51,11 +51,11 @@ class World {
     time_.RunFor(60'000 * kNsPerMs, [&sweeping] { return sweeping == 0; });
     ASSERT_EQ(sweeping, 0) << "what was left behind is not settled";
     time_.RunFor(5'000 * kNsPerMs);
-    for (const kv::TxnId& txn : gateways_.lost()) cluster_.EndSilent(txn);
-    EXPECT_TRUE(cluster_.locks.empty()) << cluster_.locks.begin()->first;
-    EXPECT_TRUE(cluster_.intents.empty()) << cluster_.intents.begin()->first;
+    for (const kv::TxnId& txn : gateways_.lost()) cluster_.ranges.EndSilent(txn);
+    EXPECT_TRUE(cluster_.ranges.locks.empty()) << cluster_.ranges.locks.begin()->first;
+    EXPECT_TRUE(cluster_.store.intents.empty()) << cluster_.store.intents.begin()->first;
     RandomTxns::Data data;
-    for (const auto& [key, versions] : cluster_.data) {
+    for (const auto& [key, versions] : cluster_.store.data) {
       for (const auto& [ts, version] : versions) data[key][ts] = version.value;
     }
     txns_.Check(data);
@@ -67,8 +67,8 @@ class World {
   void Split() {
     --splits_;
     range_walls_.push_back(std::make_unique<SkewedClock>(&wall_, rng_.Between(-200'000, 200'000)));
-    cluster_.Split(kv::Key(1, static_cast<char>('b' + rng_.Below(RandomTxns::kKeys - 1))),
-                   range_walls_.back().get());
+    cluster_.ranges.Split(kv::Key(1, static_cast<char>('b' + rng_.Below(RandomTxns::kKeys - 1))),
+                          range_walls_.back().get());
   }
 
   Task<void> Sweep(int* sweeping) {
@@ -81,7 +81,7 @@ class World {
         span.start = *page->resume;
       }
       co_await txn->Rollback();
-      if (cluster_.intents.empty()) break;
+      if (cluster_.store.intents.empty()) break;
       co_await Sleep(1'000 * kNsPerMs);
     }
     *sweeping = 0;
@@ -115,7 +115,7 @@ class World {
 
   Task<void> Client(int client, int* running) {
     for (int i = 0; i < kTxnsPerClient; ++i) {
-      for (const kv::TxnId& txn : gateways_.lost()) cluster_.EndSilent(txn);
+      for (const kv::TxnId& txn : gateways_.lost()) cluster_.ranges.EndSilent(txn);
       const RandomGateways::Running begun = gateways_.Begin(std::to_string(client));
       if (faulty_ && rng_.Chance(1, 50)) {
         co_await Sleep(rng_.Between(0, 30) * kNsPerMs);

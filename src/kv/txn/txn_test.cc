@@ -188,7 +188,7 @@ class TxnRunner : public datadriven::Runner {
     cluster_ = std::make_unique<FakeCluster>(&ahead_, kMaxOffsetUs);
     cluster_->observe = [this](kv::NodeId node, const kv::BatchRequest& batch) {
       absl::StrAppend(&log_, "n", node.value());
-      if (cluster_->ranges() > 1 && batch.ranges.empty())
+      if (cluster_->ranges.size() > 1 && batch.ranges.empty())
         absl::StrAppend(&log_, " r", batch.range.value());
       log_ += ":";
       for (const kv::Guard& guard : batch.guards) absl::StrAppend(&log_, " guard ", guard.key);
@@ -227,7 +227,7 @@ class TxnRunner : public datadriven::Runner {
       return "";
     }
     if (c.name == "lose-locks") {
-      cluster_->LoseLocks();
+      cluster_->ranges.LoseLocks();
       return "";
     }
     if (c.name == "node-batches") {
@@ -249,28 +249,28 @@ class TxnRunner : public datadriven::Runner {
       return "";
     }
     if (c.name == "split") {
-      for (const std::string& key : c.WordsFrom(0)) cluster_->Split(key, &ahead_);
+      for (const std::string& key : c.WordsFrom(0)) cluster_->ranges.Split(key, &ahead_);
       return "";
     }
     if (c.name == "intents") {
       std::string out;
-      for (const auto& [key, intent] : cluster_->intents) absl::StrAppend(&out, key, " ");
+      for (const auto& [key, intent] : cluster_->store.intents) absl::StrAppend(&out, key, " ");
       return out.empty() ? "none\n" : out + "\n";
     }
     if (c.name == "records") {
       std::string out;
-      for (const auto& [txn, record] : cluster_->staged) {
+      for (const auto& [txn, record] : cluster_->store.staged) {
         constexpr const char* kStates[] = {"none", "staged", "committed", "aborted", "expired"};
         absl::StrAppend(&out, kStates[static_cast<int>(record.state)],
                         record.writes.spans.empty() ? ", forgotten\n" : "\n");
       }
       return out.empty() ? "none\n" : out;
     }
-    if (c.name == "heartbeats") return absl::StrCat(cluster_->heartbeats, "\n");
+    if (c.name == "heartbeats") return absl::StrCat(cluster_->store.heartbeats, "\n");
     if (c.name == "log") return std::exchange(log_, "");
     if (c.name == "locks") {
       std::string out;
-      for (const auto& [key, txn] : cluster_->locks) {
+      for (const auto& [key, txn] : cluster_->ranges.locks) {
         absl::StrAppend(&out, key, ": ", txn.label, "\n");
       }
       return out.empty() ? "none\n" : out;
@@ -344,7 +344,7 @@ class TxnRunner : public datadriven::Runner {
       txn->RelyOnGuards();
     } else if (c.name == "guard") {
       const kv::Key key = c.Word(1);
-      const auto& versions = cluster_->data[key];
+      const auto& versions = cluster_->store.data[key];
       kv::Timestamp version = versions.empty() ? kv::Timestamp() : versions.rbegin()->first;
       if (c.Flag("stale")) version = version.Prev();
       txn->AddGuard({key, version});
@@ -358,7 +358,7 @@ class TxnRunner : public datadriven::Runner {
     const kv::Timestamp now = kv::Timestamp::FromWall(wall_.WallUs() + ahead_ms_ * 1000);
     for (const std::string& text : c.ListArg("rows")) {
       kv::Write write = ParseWrite(text);
-      cluster_->data[write.key][now] = {write.value};
+      cluster_->store.data[write.key][now] = {write.value};
     }
     cluster_->hlc().Forward(now);
     return "";

@@ -83,7 +83,7 @@ class SchemaRunner final : public datadriven::Runner {
  public:
   SchemaRunner() {
     const kv::Timestamp now = clock_.Now();
-    for (kv::Write& write : BootstrapWrites()) cluster_.data[write.key][now] = {write.value};
+    for (kv::Write& write : BootstrapWrites()) cluster_.store.data[write.key][now] = {write.value};
   }
   ~SchemaRunner() override { executor_.Drop(); }
 

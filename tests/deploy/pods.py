@@ -179,6 +179,10 @@ def test_changes(operator: Operator, client: Client) -> bool:
     check(operator.pods() == more, "larger volumes restarted a node")
     during("a machine is drained", lambda: operator.plane.type(
         "kubectl drain --timeout=200s $(kubectl get pod steno-0 -o jsonpath='{.spec.nodeName}')"))
+    during("two nodes are removed", lambda: operator.plane.type(
+        "helm upgrade steno deploy/chart --reset-then-reuse-values --set nodes=3 && "
+        "kubectl wait --for=delete pod/steno-3 pod/steno-4 --timeout=90s"))
+    check(len(operator.pods()) == 3, "a removed node still has a pod")
     return good
 
 

@@ -560,7 +560,8 @@ class InsertBinder {
     for (const ExprPtr& e : conditions) CollectColumns(*e, &read);
     target_.NoteReads(&context_, target_.NumbersOf(read));
     RETURN_IF_ERROR(RefuseDeferrable([&](const ConstraintDescriptor& c) {
-      return c.is_deferrable_key() && std::set(c.column_ids.begin(), c.column_ids.end()) == wanted;
+      return c.is_deferrable_key() && expressions.empty() &&
+             std::set(c.column_ids.begin(), c.column_ids.end()) == wanted;
     }));
     MoveBareColumns(&expressions, &wanted);
     for (const IndexDescriptor& index : table_->indexes) {

@@ -20,6 +20,7 @@ import logic_servers
 import wire
 
 _TEXTS = ["", " ", "a", "é€😀", "%_\\", "{1,2}", "-1", "(", "a,b,,c", "x" * 300]
+_NAMES = ['"a.b"', '"a.b"(', '"', '""', ".", "a.", ".a", "a.b.c.d", "a(b.c)", '"("."a"', "[]", "pg_catalog."]
 _MOMENTS = ["infinity", "-infinity", "2000-01-01", "2024-02-29 23:59:59.999999", "4713-01-01 BC",
             "294276-12-30"]
 _DOCUMENTS = ["null", "[]", "{}", '""', "1e400", '{"a": [1, {"b": null}]}', '[1, "a", [[]]]']
@@ -153,6 +154,17 @@ def statement_for(function: Callable, rng: random.Random) -> str:
     return f"SELECT {function.name}({', '.join(values)}) LIMIT 5"
 
 
+def calls_with_names(function: Callable, rng: random.Random) -> list[str]:
+    """Returns a call with each odd name, for a function that may parse its text as an object's name."""
+    if "text" not in function.parameters or not re.search(r'\."(to_reg|has_|pg_get_|row_sec)', function.name):
+        return []
+    calls = []
+    for name in _NAMES:
+        values = [f"'{name}'::text" if kind == "text" else _value(kind, rng) for kind in function.parameters]
+        calls.append(f"SELECT {function.name}({', '.join(values)})")
+    return calls
+
+
 def callables(session: wire.Connection) -> list[Callable]:
     found = []
     listed = session.simple("SET LOCAL statement_timeout = 0;" + _CALLABLES)
@@ -213,7 +225,8 @@ def run(seed: int, calls: int, names: list[str],
                 continue
             # A generator of its own, so that a new function does not change the calls of the others.
             rng = random.Random(f"{seed} {function.name} {function.parameters}")
-            for sql in sorted({statement_for(function, rng) for _ in range(calls)}):
+            statements = sorted({statement_for(function, rng) for _ in range(calls)})
+            for sql in statements + calls_with_names(function, rng):
                 count += 1
                 try:
                     ours = steno.simple(sql)

@@ -159,7 +159,7 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegProcedure: {
         if (const Routine* routine = FindRoutine(name)) return routine->oid;
         if (const FunctionDef* builtin = FindBuiltin(name, parts, *this)) return builtin->oid;
-        const size_t dot = name.substr(0, name.find('(')).rfind('.');
+        const size_t dot = parts.size() > 1 ? name.substr(0, name.find('(')).rfind('.') : name.npos;
         const std::string_view bare = dot == name.npos ? name : name.substr(dot + 1);
         const bool system = dot == name.npos || parts[parts.size() - 2] == "pg_catalog";
         const SystemFunction* const known = system ? FindSystemFunction(bare) : nullptr;

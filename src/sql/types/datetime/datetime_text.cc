@@ -184,8 +184,10 @@ SqlResult<TimeTzValue> ParseTimeTz(std::string_view text, const FormatSettings& 
                        -ZoneOffsetAt(settings.Now(), settings.time_zone)};
   }
   if (parsed.zone_is_name && !parsed.has_date) return errors::InvalidDatetime(kType, text);
-  const int64_t days =
-      parsed.has_date ? DaysFromCivil(parsed.year, parsed.month, parsed.day) : FloorDays(now);
+  // The date only selects the zone's offset, and may be outside the range of timestamps.
+  const int64_t days = std::clamp<int64_t>(
+      parsed.has_date ? DaysFromCivil(parsed.year, parsed.month, parsed.day) : FloorDays(now),
+      FloorDays(kTimestampMin), FloorDays(kTimestampEnd) - 1);
   return TimeTzValue{parsed.time_micros, -ZoneOf(parsed, days * kMicrosPerDay + parsed.time_micros,
                                                  settings.time_zone)};
 }

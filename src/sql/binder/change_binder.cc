@@ -149,7 +149,9 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
   target.first_use = context->access.uses.size();
   ASSIGN_OR_RETURN(target.from,
                    queries->BindTable(name, {.name = alias, .columns = {}}, name.position));
-  target.end_use = std::min(target.first_use + 1, context->access.uses.size());
+  // Root's own use is not noted, and what the view reads is not written.
+  const size_t own_uses = target.user == kRootRoleId ? 0 : 1;
+  target.end_use = std::min(target.first_use + own_uses, context->access.uses.size());
   NoteChangeOf(target, what, context);
   target.instance =
       InstanceOfView(TableOfView(view), alias.empty() ? view.name : alias, target.from.scope);

@@ -15,6 +15,7 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/types/compare.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {

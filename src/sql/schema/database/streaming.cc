@@ -383,7 +383,8 @@ void LogTruncate(const ast::TruncateStatement& statement,
     if (table.streamed) entry.tables.push_back(table.id);
   }
   if (entry.tables.empty()) return;
-  entry.is_replicated = context->writers != nullptr && context->writers->log().is_replicated();
+  CHECK(context->writers != nullptr) << "only a session can truncate a streamed table";
+  entry.is_replicated = context->writers->log().is_replicated();
   std::string bytes;
   AppendLogEntry(entry, &bytes);
   if (AppendLeadingEntry(context->txn, context->scope.database_id, bytes)) return;

@@ -465,6 +465,7 @@ Task<SqlResult<Row>> ReferenceKeeper::ChildAfter(const ForeignKey* key, char act
     if (left_alone) continue;
     Datum& value = child[ordinal];
     if (action == 'c') {
+      CHECK(now != nullptr) << "a cascaded deletion removes the child";
       const auto parent = static_cast<size_t>(key->parent_ordinals[i]);
       CO_ASSIGN_OR_RETURN(value, CastDatum((*now)[i], key->parent->columns[parent].type,
                                            column.type, CastContext::kAssignment));

@@ -118,7 +118,7 @@ struct SequenceCall {
   uint32_t sequence = 0;
   int64_t value = 0;
   bool is_called = true;
-  uint32_t reader = 0;  // of kNext and the reads: whose privileges count; 0: the user's
+  uint32_t reader = 0;  // whose privileges count; 0: the user's. kSet has one only in ALTER
   friend bool operator==(const SequenceCall&, const SequenceCall&) = default;
 };
 

@@ -62,7 +62,7 @@ struct GetOptions {
   // levels do if the key's tablespace has `local_reads = fresh`.
   bool only_presence = false;
   // For a constraint, which concerns what is there now, whatever the view shows. Under SERIALIZABLE
-  // these are the same. REQUIRES: it locks.
+  // these are the same. Without a lock, it reads at the time of the constraints' other reads.
   bool newest = false;
   // Takes the lock even beyond kTxnLocksMax.
   bool always_locks = false;

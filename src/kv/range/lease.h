@@ -1,6 +1,6 @@
 // Lease: until when, and up to which time, this replica may answer reads and accept commits.
 //
-// The leaseholder is the Raft leader; Raft counts two things for it (raft/node.h):
+// The leaseholder is the Raft leader; Raft counts two things for it (raft/core.h):
 //   - a real-time lease: while now < LeaseExpiresAt no other replica can have been elected;
 //   - lease_until: the highest HLC time that leaders may serve, which only grows, and which a
 //     quorum has persisted before it is used.

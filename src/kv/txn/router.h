@@ -11,7 +11,8 @@
 // key, so that two requests for the same locks do not each hold what the other one waits for.
 //
 // An intent that is in the way for long belongs to a transaction whose gateway may have ended. The
-// router settles it (recovery.cc), and sends the request again.
+// router settles it (recovery.cc), and sends the request again. A StageSpansRequest returns to its
+// sender instead, which must keep the spans in its other ranges alive.
 //
 // It goes on for kRequestTimeoutMs of looking; waiting for an answer that comes does not count, for
 // a request may wait for locks. Then it refuses with Unavailable and says what it met last.

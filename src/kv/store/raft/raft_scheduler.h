@@ -22,8 +22,8 @@ class RaftScheduler {
   void Post(ReplicaHandle replica, Work work);
   // The same as exclusive work.
   void PostExclusive(ReplicaHandle replica, Work work);
-  // Runs work that has come from another node. One thread receives from all of them, so it runs
-  // such work itself for at most half of its time. Thread-safe.
+  // Runs work that has come from another node. The caller also receives for the other shards, so
+  // it runs such work itself for at most half of the time. Thread-safe.
   void Receive(size_t shard, Work work);
 
   // See RaftShard.

@@ -1,4 +1,4 @@
-// Streamed tables: those whose writers record their operations in the operation log (ADR 13).
+// Streamed tables: those whose writers record their operations in the operation log (ADR 32).
 //
 // The mark is TableDescriptor::streamed, so a writer that has missed it cannot commit.
 #pragma once

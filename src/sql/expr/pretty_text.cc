@@ -243,6 +243,18 @@ size_t ClosingParenthesis(std::string_view text, size_t open) {
   return std::string_view::npos;
 }
 
+size_t FindOuterCollation(std::string_view stored) {
+  if (!stored.starts_with('(') || ClosingParenthesis(stored, 0) != stored.size() - 1)
+    return stored.npos;
+  Quotes quotes;
+  for (size_t i = 1; i < stored.size(); ++i) {
+    if (quotes.Take(stored[i])) continue;
+    if (stored.substr(i).starts_with(" COLLATE ")) return i;
+    if (Opens(stored[i])) i = ClosingParenthesis(stored, i);
+  }
+  return stored.npos;
+}
+
 std::string PrettyText(std::string_view stored) {
   return Printer().Whole(stored);
 }

@@ -20,5 +20,7 @@ std::string OnLines(std::string_view text);
 
 // Where the parenthesis or bracket at `open` is closed; npos: nowhere.
 size_t ClosingParenthesis(std::string_view text, size_t open);
+// Returns the position of " COLLATE x" in "(a COLLATE x)", or npos for any other expression.
+size_t FindOuterCollation(std::string_view stored);
 
 }  // namespace steno::sql

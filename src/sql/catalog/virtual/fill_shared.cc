@@ -48,11 +48,8 @@ bool IsCall(std::string_view text) {
 // Takes the collation off "(a COLLATE x)", as indexes have it behind the expression. "": there is
 // none.
 std::string TakeCollation(std::string* expr) {
-  constexpr std::string_view kCollate = " COLLATE ";
-  const size_t at = expr->rfind(kCollate);
-  const bool whole = expr->starts_with('(') && at != std::string::npos &&
-                     expr->find_first_of(")'", at) == expr->size() - 1;
-  if (!whole) return "";
+  const size_t at = FindOuterCollation(*expr);
+  if (at == std::string::npos) return "";
   std::string collation = expr->substr(at, expr->size() - 1 - at);
   *expr = expr->substr(1, at - 1);
   return collation;

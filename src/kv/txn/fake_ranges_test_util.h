@@ -45,7 +45,7 @@ class FakeRanges {
     right.hlc = std::make_unique<hlc::HybridClock>(clock, max_offset_us_);
     right.hlc->Forward(left->second.hlc->Latest());
     right.lease_began = right.hlc->Latest();
-    // The right half begins without locks, and who waits for one is told of it.
+    // The right half begins without locks, and the requests that wait there wake up.
     const auto next = std::next(left);
     const auto moves = [&](const kv::Key& k) {
       return k >= key && (next == ranges_.end() || k < next->first);

@@ -163,7 +163,9 @@ def foreign_key(c: Context) -> Iterator[Step]:
         yield write(f"DELETE FROM {child.name} WHERE (({ours}) IN (SELECT {theirs} FROM {parent.name})) "
                     "IS NOT TRUE")
     # An action cannot move a row to another partition.
-    actions = _ACTIONS[-2:] if child.kind == "p" else _ACTIONS
+    # PostgreSQL's actions are UPDATE statements, which fail if the key has a column twice.
+    only_checks = child.kind == "p" or len({column.name for column in columns}) < len(columns)
+    actions = _ACTIONS[-2:] if only_checks else _ACTIONS
     yield ddl(f"ALTER TABLE {child.name} ADD FOREIGN KEY ({ours}) REFERENCES {parent.name} ({theirs})",
               c.maybe(0.15, " MATCH FULL"), optional(f" ON DELETE {c.pick(actions)}"),
               optional(f" ON UPDATE {c.pick(actions)}"), c.maybe(0.2, " DEFERRABLE INITIALLY DEFERRED"),

@@ -94,5 +94,5 @@ monitoring: false
 settings: {}
 # Merged into the pods' specification: {nodeSelector: {disk: fast}, priorityClassName: database}
 # Its containers and volumes are added to the chart's; one with the same name replaces the chart's.
-# Its imagePullSecrets and tolerations also apply to the Jobs.
+# Its imagePullSecrets, nodeSelector, securityContext and tolerations also apply to the Jobs.
 pod: {}

@@ -116,9 +116,11 @@ class Values(unittest.TestCase):
         self.assertEqual(4, len(set(found)))
         self.assertLessEqual(max(map(len, found)), 52)
 
-    def test_jobs_can_pull_from_a_private_registry(self):
-        shared = {"imagePullSecrets": [{"name": "registry"}], "tolerations": [{"operator": "Exists"}]}
-        objects = render({**SECURE, "backup": BACKUP, "pod": {**shared, "priorityClassName": "database"}})
+    def test_jobs_can_run_wherever_the_nodes_do(self):
+        shared = {"imagePullSecrets": [{"name": "registry"}], "tolerations": [{"operator": "Exists"}],
+                  "nodeSelector": {"kubernetes.io/arch": "arm64"}}
+        pod = {**shared, "priorityClassName": "database", "securityContext": {"runAsUser": 1000660000}}
+        objects = render({**SECURE, "backup": BACKUP, "pod": pod})
         jobs = [*named(objects, "Job").values(),
                 *(item["spec"]["jobTemplate"] for item in named(objects, "CronJob").values())]
         self.assertEqual(3, len(jobs))
@@ -126,6 +128,8 @@ class Values(unittest.TestCase):
             spec = job["spec"]["template"]["spec"]
             self.assertEqual(shared, {key: spec[key] for key in shared})
             self.assertNotIn("priorityClassName", spec)
+            self.assertEqual(pod_spec(objects)["securityContext"], spec["securityContext"])
+            self.assertEqual(1000660000, spec["securityContext"]["runAsUser"])
 
     def test_only_the_hook_extends_the_grace_period(self):
         # None removes the default, as `helm upgrade --reuse-values` from an older chart does.

@@ -50,7 +50,16 @@ chart's containers and volumes are added back unless .Values.pod has one of the 
 
 {{/* What a Job needs of .Values.pod to pull the image, and to run where the nodes may. */}}
 {{- define "steno.jobPlacement" -}}
-{{- with pick (.Values.pod | default dict) "imagePullSecrets" "tolerations" }}{{ toYaml . }}{{ end }}
+{{- with pick (.Values.pod | default dict) "imagePullSecrets" "nodeSelector" "tolerations" }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{/* A namespace that admits only certain user ids for the nodes requires them of the Jobs too. */}}
+{{- define "steno.jobSecurity" -}}
+{{- with (.Values.pod).securityContext }}
+{{- toYaml (mergeOverwrite (include "steno.podSecurity" $ | fromYaml) (deepCopy .)) }}
+{{- else }}
+{{- include "steno.podSecurity" . }}
+{{- end }}
 {{- end }}
 
 {{/* Not empty if the nodes take the backups. An older chart's values lack backup.by. */}}

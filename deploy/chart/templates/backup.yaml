@@ -47,7 +47,7 @@ spec:
           automountServiceAccountToken: false
           enableServiceLinks: false
           securityContext:
-            {{- include "steno.podSecurity" $ | nindent 12 }}
+            {{- include "steno.jobSecurity" $ | nindent 12 }}
           containers:
             - name: backup
               image: {{ $.Values.image }}

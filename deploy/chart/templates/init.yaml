@@ -7,7 +7,7 @@ restartPolicy: OnFailure
 automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
-  {{- include "steno.podSecurity" . | nindent 2 }}
+  {{- include "steno.jobSecurity" . | nindent 2 }}
 containers:
   - name: init
     image: {{ .Values.image }}

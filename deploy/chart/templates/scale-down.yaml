@@ -39,7 +39,7 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
-        {{- include "steno.podSecurity" . | nindent 8 }}
+        {{- include "steno.jobSecurity" . | nindent 8 }}
       containers:
         - name: decommission
           image: {{ .Values.image }}

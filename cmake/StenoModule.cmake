@@ -13,7 +13,8 @@
 #
 # COLD compiles the library with -Os instead of -O2, which takes a third less time. Use it for code
 # that a statement with a cached plan does not run. UNOPTIMIZED compiles it with -O0, for code whose
-# speed does not matter at all. Test sources are always compiled that way.
+# speed does not matter at all. Test sources are always compiled that way, and so are COLD libraries
+# under the thread sanitizer, whose build would otherwise take longer than its tests.
 function(steno_module)
   cmake_parse_arguments(ARG "TESTONLY;PURE;COLD;UNOPTIMIZED" "NAME;LABEL" "DEPS;TEST_DEPS;FLAGS;SUBDIRS" ${ARGN})
   list(TRANSFORM ARG_SUBDIRS APPEND "/*.cc")
@@ -28,7 +29,7 @@ function(steno_module)
     target_include_directories(${library} PUBLIC ${CMAKE_SOURCE_DIR}/src)
     target_link_libraries(${library} PUBLIC ${ARG_DEPS})
     string(TOUPPER "${CMAKE_BUILD_TYPE}" config)
-    if(ARG_UNOPTIMIZED)
+    if(ARG_UNOPTIMIZED OR (ARG_COLD AND STENO_SANITIZE STREQUAL "thread"))
       list(APPEND ARG_FLAGS -O0)
     elseif(ARG_COLD AND CMAKE_CXX_FLAGS_${config} MATCHES "-O2")
       list(APPEND ARG_FLAGS -Os)

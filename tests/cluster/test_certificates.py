@@ -277,6 +277,29 @@ class RotationTest(unittest.TestCase):
         c.wait_until(cluster.nodes[0].serves, 20, "a login under the new authority alone")
         self.assertEqual(0, cluster.nodes[0].metric("steno_certificate_file_unusable"))
 
+    def test_a_renewed_key_keeps_its_readers(self) -> None:
+        certs = self.enterContext(tempfile.TemporaryDirectory())
+        key = pathlib.Path(certs, "node.key")
+        create = ["cert", "create-node", "localhost", "--overwrite", f"--certs-dir={certs}"]
+        steno("cert", "create-ca", f"--certs-dir={certs}")
+        steno(*create)
+        self.assertEqual(0o600, key.stat().st_mode & 0o777)
+        owner = (12345, 23456) if os.geteuid() == 0 else (os.geteuid(), os.getegid())
+        os.chown(key, *owner)
+        key.chmod(0o644)
+        before = key.read_text()
+        renewed = steno(*create)
+        self.assertEqual((0, ""), (renewed.returncode, renewed.stderr))
+        self.assertNotEqual(before, key.read_text())
+        found = key.stat()
+        self.assertEqual((*owner, 0o640), (found.st_uid, found.st_gid, found.st_mode & 0o777))
+        # As after `setfacl -m u:999:r,g::-`: the owner, a user, the group, the mask and the others.
+        entries = [(0x01, 6, -1), (0x02, 4, 999), (0x04, 0, -1), (0x10, 4, -1), (0x20, 0, -1)]
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+        os.setxattr(key, "system.posix_acl_access", acl)
+        self.assertEqual(0, steno(*create).returncode)
+        self.assertEqual(acl, os.getxattr(key, "system.posix_acl_access"))
+
 
 class EveryPortTest(unittest.TestCase):
     """All ports agree on each certificate, also while one of the node's files is unusable."""

@@ -1,8 +1,10 @@
 // steno cert: the certificates of a cluster, and of who talks to it.
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/limits.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -40,14 +42,41 @@ struct CertFlags {
   bool overwrite = false;
 };
 
-// A file that is there stays as it is: somebody relies on it.
-absl::Status WriteNew(const std::string& path, const std::string& contents, mode_t mode) {
+// If a file has an ACL, the group's bits of its mode are the ACL's mask, and not what its group may
+// do. So the mode is safe to copy only together with the ACL, or with its absence.
+bool CopyAcl(const std::string& from, int to) {
+  constexpr char kAcl[] = "system.posix_acl_access";
+  std::string acl(XATTR_SIZE_MAX, '\0');
+  const ssize_t size = getxattr(from.c_str(), kAcl, acl.data(), acl.size());
+  if (size >= 0) return fsetxattr(to, kAcl, acl.data(), static_cast<size_t>(size), 0) == 0;
+  const auto has_none = [] { return errno == ENODATA || errno == ENOTSUP; };
+  return has_none() && (fremovexattr(to, kAcl) == 0 || has_none());
+}
+
+// Lets those read `file` who could read the file at `replaced`, but gives other users no more than
+// `mode` does. Only warns if that fails, because only root can give a file away.
+void InheritAccess(int file, const std::string& replaced, mode_t mode) {
+  struct stat old{};
+  if (stat(replaced.c_str(), &old) != 0) return;
+  const mode_t kept = old.st_mode & (S_IRWXU | S_IRWXG | (mode & S_IRWXO));
+  if (fchown(file, old.st_uid, old.st_gid) == 0 && CopyAcl(replaced, file) &&
+      fchmod(file, kept) == 0)
+    return;
+  fmt::print(stderr, "steno cert: warning: {} does not keep its owner, group and mode: {}\n",
+             replaced, std::strerror(errno));
+}
+
+// A file that is there stays as it is: somebody relies on it. `replaced` is empty, or the file
+// whose place the new one is going to take.
+absl::Status WriteNew(const std::string& path, const std::string& contents, mode_t mode,
+                      const std::string& replaced = "") {
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (file < 0) {
     return absl::FailedPreconditionError(
         errno == EEXIST ? absl::StrCat(path, " is there already: remove it, if nobody needs it")
                         : absl::StrCat(path, ": ", std::strerror(errno)));
   }
+  if (!replaced.empty()) InheritAccess(file, replaced, mode);
   const ssize_t written = write(file, contents.data(), contents.size());
   const bool whole = written == static_cast<ssize_t>(contents.size()) && fsync(file) == 0;
   const std::string error = whole ? "" : std::strerror(errno);
@@ -72,7 +101,7 @@ absl::Status Write(const tls::Issued& issued, const std::string& certificate,
 // A process that reads the file meanwhile sees all of the old or of the new contents.
 absl::Status Replace(const std::string& path, const std::string& contents, mode_t mode) {
   const std::string part = absl::StrCat(path, ".", getpid());
-  RETURN_IF_ERROR(WriteNew(part, contents, mode));
+  RETURN_IF_ERROR(WriteNew(part, contents, mode, path));
   if (std::rename(part.c_str(), path.c_str()) != 0) {
     const std::string error = std::strerror(errno);
     unlink(part.c_str());

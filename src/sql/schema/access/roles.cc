@@ -113,7 +113,8 @@ class RoleOptionReader {
       context_.notice(
           "NOTICE",
           errors::Make("00000", "empty string is not a valid password, clearing password"));
-    } else if (text.starts_with("md5") && text.size() == 35) {
+    } else if (text.starts_with("md5") && text.size() == 35 &&
+               text.find_first_not_of("0123456789abcdef", 3) == std::string::npos) {
       return errors::FeatureNotSupported("passwords in the form of MD5 are not supported")
           .WithHint(
               "Give the password itself, or set password_encryption to scram-sha-256 where "

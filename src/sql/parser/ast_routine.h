@@ -26,6 +26,12 @@ struct RoutineParameter {
 struct RoutineRef {
   QualifiedName name;
   std::optional<std::vector<TypeName>> arguments;
+  // One for each argument. Empty if no argument is written with a mode.
+  std::vector<RoutineParameter::Mode> modes;
+
+  bool IsOut(size_t argument) const {
+    return !modes.empty() && modes[argument] == RoutineParameter::Mode::kOut;
+  }
 };
 
 enum class RoutineKind { kFunction, kProcedure, kRoutine, kAggregate };

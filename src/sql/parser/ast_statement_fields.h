@@ -338,6 +338,7 @@ void Fields(const RoutineParameter& n, V&& v) {
 template <typename V>
 void Fields(const RoutineRef& n, V&& v) {
   v("name", n.name), v("any", !n.arguments.has_value()), v("argument", n.arguments);
+  v("mode", n.modes);
 }
 template <typename V>
 void Fields(const CreateRoutineStatement& n, V&& v) {

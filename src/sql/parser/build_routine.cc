@@ -208,9 +208,11 @@ ast::RoutineRef TreeBuilder::RoutineRef(P::RoutineRefContext* c) {
   ref.arguments.emplace();
   for (ast::RoutineParameter& parameter : ArgumentList(c->arguments)) {
     if (parameter.value != nullptr || parameter.type.of_column) FailAfter(c);
-    if (parameter.mode == ast::RoutineParameter::Mode::kOut) continue;
     ref.arguments->push_back(std::move(parameter.type.type));
+    ref.modes.push_back(parameter.mode);
   }
+  const auto has_mode = [](const auto* item) { return item->direction != nullptr; };
+  if (std::ranges::none_of(c->arguments->items, has_mode)) ref.modes.clear();
   return ref;
 }
 

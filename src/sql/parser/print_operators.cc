@@ -59,12 +59,7 @@ void SqlPrinter::CastMethod(const ast::DefinitionStatement& n) {
   out_ += n.function.has_value() ? " WITH FUNCTION "
           : n.inout              ? " WITH INOUT"
                                  : " WITHOUT FUNCTION";
-  if (n.function.has_value()) Name(n.function->name);
-  if (n.function.has_value() && n.function->arguments.has_value()) {
-    out_ += '(';
-    Join(*n.function->arguments, [this](const ast::TypeName& type) { Type(type); });
-    out_ += ')';
-  }
+  if (n.function.has_value()) Routine(*n.function);
   if (!n.context.empty()) out_ += n.context == "implicit" ? " AS IMPLICIT" : " AS ASSIGNMENT";
 }
 

@@ -36,22 +36,25 @@ void SqlPrinter::RoutineType(const ast::RoutineType& type) {
   AddIf(type.of_column, "%TYPE");
 }
 
-void SqlPrinter::Parameter(const ast::RoutineParameter& parameter) {
+static std::string_view KeywordOfMode(ast::RoutineParameter::Mode mode) {
   using Mode = ast::RoutineParameter::Mode;
-  switch (parameter.mode) {
+  switch (mode) {
     case Mode::kOut:
-      out_ += "OUT ";
-      break;
+      return "OUT ";
     case Mode::kInOut:
-      out_ += "INOUT ";
-      break;
+      return "INOUT ";
     case Mode::kVariadic:
-      out_ += "VARIADIC ";
-      break;
+      return "VARIADIC ";
     case Mode::kIn:
+      return "IN ";
     case Mode::kTable:
       break;
   }
+  return "";
+}
+
+void SqlPrinter::Parameter(const ast::RoutineParameter& parameter) {
+  if (parameter.mode != ast::RoutineParameter::Mode::kIn) out_ += KeywordOfMode(parameter.mode);
   if (!parameter.name.empty()) {
     Identifier(parameter.name);
     out_ += ' ';
@@ -155,7 +158,11 @@ void SqlPrinter::Routine(const ast::RoutineRef& routine) {
   Name(routine.name);
   if (!routine.arguments.has_value()) return;
   out_ += '(';
-  Join(*routine.arguments, [this](const ast::TypeName& type) { Type(type); });
+  for (size_t i = 0; i < routine.arguments->size(); ++i) {
+    AddIf(i > 0, ", ");
+    if (!routine.modes.empty()) out_ += KeywordOfMode(routine.modes[i]);
+    Type((*routine.arguments)[i]);
+  }
   out_ += ')';
 }
 

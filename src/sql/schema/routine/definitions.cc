@@ -287,9 +287,10 @@ SqlResult<std::vector<SignatureType>> BindSignatureTypes(const ast::RoutineRef& 
                                                          CatalogView* view) {
   std::vector<SignatureType> types;
   if (!ref.arguments.has_value()) return types;
-  for (const ast::TypeName& name : *ref.arguments) {
+  for (size_t i = 0; i < ref.arguments->size(); ++i) {
+    if (ref.IsOut(i)) continue;
     TypePtr domain;
-    SqlResult<Type> type = BindType(name, view, &domain, RowTypes::kPermanent);
+    SqlResult<Type> type = BindType((*ref.arguments)[i], view, &domain, RowTypes::kPermanent);
     if (!type.has_value()) return std::move(type).error().At(0);
     types.push_back({Type{Uncollated(type->id)}, domain == nullptr ? 0 : domain->id});
   }

@@ -1,4 +1,4 @@
-// Finds the functions that statements name, and changes their options and privileges.
+// Resolves the routines of statements, and changes their options and privileges.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -45,38 +45,12 @@ bool IsMeant(ObjectCommand::Verb verb, ast::RoutineKind keyword, const Routine& 
   return keyword != Kind::kFunction || verb != ObjectCommand::Verb::kDrop;
 }
 
-// Whether these are the types of the function's arguments.
-SqlResult<bool> HasArguments(const Routine& routine, const std::vector<ast::TypeName>& names,
-                             SchemaContext* context) {
-  std::vector<const Routine::Parameter*> inputs;
-  for (const Routine::Parameter& parameter : routine.parameters) {
-    if (IsInput(routine, parameter)) inputs.push_back(&parameter);
-  }
-  if (inputs.size() != names.size()) return false;
-  for (size_t i = 0; i < names.size(); ++i) {
-    TypePtr domain;
-    const SqlResult<Type> type = BindType(names[i], context->view, &domain, RowTypes::kInArrays);
-    if (type.has_value()) {
-      const DescriptorId own = domain == nullptr ? 0 : domain->id;
-      if (Uncollated(type->id) != inputs[i]->type.id || own != inputs[i]->row_of) return false;
-      continue;
-    }
-    if (IsNeedsLoading(type.error())) return type.error();
-    const std::string& name = names[i].names.back();
-    const std::string schema = names[i].names.size() > 1 ? names[i].names[0] : "";
-    const SqlResult<Relation> relation = context->view->FindRelation("", schema, name);
-    if (!relation.has_value() && IsNeedsLoading(relation.error())) return relation.error();
-    if (!relation.has_value()) return type.error();
-    if (IdOf(*relation) != inputs[i]->row_of) return false;
-  }
-  return true;
-}
-
-std::string TextOf(const ast::RoutineRef& ref) {
+std::string TextOf(const ast::RoutineRef& ref, const char* separator) {
   std::string text = Dotted(ref.name) + "(";
   for (size_t i = 0; ref.arguments.has_value() && i < ref.arguments->size(); ++i) {
+    if (ref.IsOut(i)) continue;
     const SqlResult<Type> type = BindType((*ref.arguments)[i], nullptr);
-    text += (i > 0 ? "," : "") +
+    text += (text.ends_with('(') ? "" : separator) +
             (type.has_value() ? FormatType(type->id) : (*ref.arguments)[i].names.back());
   }
   return text + ")";
@@ -84,8 +58,9 @@ std::string TextOf(const ast::RoutineRef& ref) {
 
 SqlError Missing(const ast::RoutineRef& ref, std::string_view word, bool skipped) {
   if (ref.arguments.has_value() || skipped) {
-    return errors::Make(sqlstate::kUndefinedFunction,
-                        fmt::format("{} {} does not exist", word, TextOf(ref)));
+    return errors::Make(
+        sqlstate::kUndefinedFunction,
+        fmt::format("{} {} does not exist", word, TextOf(ref, skipped ? "," : ", ")));
   }
   return errors::Make(sqlstate::kUndefinedFunction,
                       fmt::format("could not find a {} named \"{}\"", word, Dotted(ref.name)));
@@ -123,46 +98,17 @@ Task<SqlResult<std::string>> PrefixOf(DescriptorId schema, SchemaContext* contex
   co_return visible ? std::string() : QuoteIdentifier(found->name) + ".";
 }
 
-Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* ref,
-                                                         SchemaContext* context) {
-  if (IsSystemSchema(ref->name.schema)) {
-    co_return errors::InsufficientPrivilege(
-        fmt::format("permission denied: \"{}\" is a system catalog", ref->name.name));
-  }
-  ast::QualifiedName key = ref->name;
-  key.name = RoutineKey(ref->name.name);
-  CO_ASSIGN_OR_RETURN(const auto entry, co_await FindRelation(key, context));
-  if (!entry.has_value()) co_return std::optional<FoundRoutine>();
-  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry->entry.id, context));
-  const RoutinePtr all = AsRoutine(relation);
-  if (!ref->arguments.has_value()) {
-    if (all->routines.size() > 1) {
-      co_return errors::Make(sqlstate::kAmbiguousFunction,
-                             fmt::format("function name \"{}\" is not unique", Dotted(ref->name)))
-          .WithHint("Specify the argument list to select the function unambiguously.");
-    }
-    co_return std::optional(FoundRoutine{all, all->routines[0].oid});
-  }
-  std::optional<FoundRoutine> found;
-  std::function<SqlStatus()> look = [&]() -> SqlStatus {
-    found.reset();
-    for (const Routine& routine : all->routines) {
-      ASSIGN_OR_RETURN(const bool meant, HasArguments(routine, *ref->arguments, context));
-      if (meant) found = FoundRoutine{all, routine.oid};
-    }
-    return {};
-  };
-  SqlStatus looked = co_await BindNames(std::move(look), context);
-  CO_RETURN_IF_ERROR(looked);
-  co_return found;
-}
-
 namespace {
 
 Task<ResolvedObject> ResolveRoutine(const ObjectCommand* command, const ObjectRef* ref,
                                     SchemaContext* context) {
   const std::string_view word = WordFor(ref->routine_kind);
-  CO_ASSIGN_OR_RETURN(const auto found, co_await FindRoutine(ref->routine, context));
+  const auto looked = co_await FindRoutine(ref->routine, context, ref->routine_kind);
+  // No routine has an argument of a type that does not exist.
+  if (!looked.has_value() && looked.error().sqlstate == sqlstate::kUndefinedObject)
+    co_return SkipMissing(looked.error(), *command, context);
+  CO_RETURN_IF_ERROR(looked);
+  const std::optional<FoundRoutine>& found = *looked;
   if (!found.has_value())
     co_return SkipMissing(Missing(*ref->routine, word, command->if_exists), *command, context);
   const Routine& routine = found->routine();

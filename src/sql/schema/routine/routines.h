@@ -25,9 +25,10 @@ struct FoundRoutine {
   const Routine& routine() const { return *all->Find(oid); }
 };
 // The function that a statement names, locked. nullopt: there is none. 42725 where several have the
-// name and no arguments tell which.
-Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* ref,
-                                                         SchemaContext* context);
+// name and neither the arguments nor the statement's `keyword` tell which.
+Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(
+    const ast::RoutineRef* ref, SchemaContext* context,
+    ast::RoutineKind keyword = ast::RoutineKind::kFunction);
 // "f(integer)", as errors name it.
 std::string SignatureOf(const RoutineDescriptor& all, const Routine& routine);
 // How errors name a relation, or the first of the functions of a name.

@@ -89,7 +89,7 @@ ALTER FUNCTION f() SET SCHEMA s
 ALTER FUNCTION f(integer) STABLE CALLED ON NULL INPUT RESET ALL
 ALTER FUNCTION f SET "x.y" TO DEFAULT
 GRANT EXECUTE ON FUNCTION f(integer), g TO ann, bob WITH GRANT OPTION
-REVOKE EXECUTE ON FUNCTION f(integer) FROM public
+REVOKE EXECUTE ON FUNCTION f(IN integer, OUT text) FROM public
 COMMENT ON FUNCTION f(integer) IS 'it''s'
 COMMENT ON TRIGGER t ON s.a IS NULL
 
@@ -542,7 +542,7 @@ DROP ROUTINE if, user(table int, OUT b text, VARIADIC c int[]), s.g(*) RESTRICT
 ----
 routine op=drop object=routine behavior=restrict
   routine name=if any
-  routine name="user" argument=integer argument=integer[]
+  routine name="user" argument=integer argument=text argument=integer[] mode=out mode=variadic
   routine name=s.g
 
 parse

@@ -1,0 +1,144 @@
+// Finds the routine that a statement names by its signature.
+#include <fmt/format.h>
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sql/binder/routine/routine_result.h"
+#include "sql/binder/standalone.h"
+#include "sql/schema/routine/routines.h"
+#include "sql/schema/statements.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
+
+namespace steno::sql {
+namespace {
+
+// The ways to compare a signature with a routine's parameters.
+enum class SignatureForm {
+  kWithModes,  // all parameters, and OUT where they have it, as pg_dump writes them
+  kInputs,     // without OUT parameters
+  kAsCalled,   // as kInputs, but with a procedure's OUT parameters
+};
+
+SqlResult<bool> HasType(const Routine::Parameter& parameter, const ast::TypeName& name,
+                        CatalogView* view) {
+  TypePtr domain;
+  const SqlResult<Type> type = BindType(name, view, &domain, RowTypes::kInArrays);
+  if (type.has_value()) {
+    const DescriptorId own = domain == nullptr ? 0 : domain->id;
+    return Uncollated(type->id) == parameter.type.id && own == parameter.row_of;
+  }
+  if (IsNeedsLoading(type.error())) return type.error();
+  const std::string schema = name.names.size() > 1 ? name.names[0] : "";
+  const SqlResult<Relation> relation = view->FindRelation("", schema, name.names.back());
+  if (relation.has_value()) return IdOf(*relation) == parameter.row_of;
+  return IsNeedsLoading(relation.error()) ? relation.error() : type.error();
+}
+
+bool IsInSignature(SignatureForm form, const Routine& routine,
+                   const Routine::Parameter& parameter) {
+  if (form == SignatureForm::kInputs && parameter.mode == 'o') return false;
+  return IsInput(routine, parameter);
+}
+
+SqlResult<bool> HasSignature(const Routine& routine, const ast::RoutineRef& ref, SignatureForm form,
+                             CatalogView* view) {
+  const bool with_modes = form == SignatureForm::kWithModes;
+  std::vector<const Routine::Parameter*> parameters;
+  for (const Routine::Parameter& parameter : routine.parameters) {
+    if (IsInSignature(form, routine, parameter)) parameters.push_back(&parameter);
+  }
+  std::vector<size_t> written;
+  for (size_t i = 0; i < ref.arguments->size(); ++i) {
+    if (!ref.IsOut(i) || (with_modes && routine.procedure)) written.push_back(i);
+  }
+  if (parameters.size() != written.size()) return false;
+  for (size_t i = 0; i < written.size(); ++i) {
+    if (with_modes && ref.IsOut(written[i]) != (parameters[i]->mode == 'o')) return false;
+    const SqlResult<bool> same = HasType(*parameters[i], (*ref.arguments)[written[i]], view);
+    // The type of an OUT argument only chooses among overloads, so it need not exist.
+    if (!same.has_value() && ref.IsOut(written[i]) && !IsNeedsLoading(same.error())) return false;
+    if (!same.has_value() || !*same) return same;
+  }
+  return true;
+}
+
+SqlError AmbiguousRoutine(const ast::RoutineRef& ref) {
+  return errors::Make(sqlstate::kAmbiguousFunction,
+                      fmt::format("function name \"{}\" is not unique", Dotted(ref.name)))
+      .WithHint("Specify the argument list to select the function unambiguously.");
+}
+
+// Returns the OID, or 0. Unlike in PostgreSQL, procedures can differ in their OUT parameters alone,
+// so the form that says most about the routine comes first.
+SqlResult<DescriptorId> SelectOverload(const RoutineDescriptor& all, const ast::RoutineRef& ref,
+                                       ast::RoutineKind keyword, CatalogView* view) {
+  using enum SignatureForm;
+  if (!ref.arguments.has_value()) {
+    if (all.routines.size() > 1) return AmbiguousRoutine(ref);
+    return all.routines[0].oid;
+  }
+  for (const SignatureForm form : ref.modes.empty() ? std::vector{kAsCalled, kInputs}
+                                                    : std::vector{kWithModes, kInputs, kAsCalled}) {
+    std::vector<DescriptorId> found;
+    for (const Routine& routine : all.routines) {
+      ASSIGN_OR_RETURN(const bool matches, HasSignature(routine, ref, form, view));
+      if (matches) found.push_back(routine.oid);
+    }
+    if (found.empty()) continue;
+    if (found.size() > 1 && keyword != ast::RoutineKind::kRoutine) {
+      const bool wants_procedure = keyword == ast::RoutineKind::kProcedure;
+      std::erase_if(found,
+                    [&](DescriptorId oid) { return all.Find(oid)->procedure != wants_procedure; });
+    }
+    if (found.size() != 1) return AmbiguousRoutine(ref);
+    return found[0];
+  }
+  return DescriptorId{0};
+}
+
+// Whether looking into a schema failed for a reason that makes the search path skip it.
+bool IsSkippedOnPath(const SqlError& error) {
+  return error.sqlstate == sqlstate::kInvalidSchemaName ||
+         error.sqlstate == sqlstate::kInsufficientPrivilege;
+}
+
+}  // namespace
+
+Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* ref,
+                                                         SchemaContext* context,
+                                                         ast::RoutineKind keyword) {
+  if (IsSystemSchema(ref->name.schema)) {
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied: \"{}\" is a system catalog", ref->name.name));
+  }
+  const bool searches = ref->name.schema.empty();
+  const std::vector<std::string> schemas =
+      searches ? context->scope.search_path : std::vector{ref->name.schema};
+  ast::QualifiedName key = ref->name;
+  key.name = RoutineKey(ref->name.name);
+  for (const std::string& schema : schemas) {
+    key.schema = schema;
+    const auto entry = co_await FindRelation(key, context);
+    if (!entry.has_value() && searches && IsSkippedOnPath(entry.error())) continue;
+    CO_RETURN_IF_ERROR(entry);
+    if (!entry->has_value()) continue;
+    CO_ASSIGN_OR_RETURN(const Relation relation,
+                        co_await LockRelation((*entry)->entry.id, context));
+    FoundRoutine found{AsRoutine(relation)};
+    std::function<SqlStatus()> select = [&]() -> SqlStatus {
+      ASSIGN_OR_RETURN(found.oid, SelectOverload(*found.all, *ref, keyword, context->view));
+      return {};
+    };
+    SqlStatus selected = co_await BindNames(std::move(select), context);
+    CO_RETURN_IF_ERROR(selected);
+    if (found.oid != 0) co_return std::optional(found);
+  }
+  co_return std::optional<FoundRoutine>();
+}
+
+}  // namespace steno::sql

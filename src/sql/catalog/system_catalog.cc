@@ -9,21 +9,19 @@
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/describe/definition_names.h"
+#include "sql/catalog/describe/name_lookup.h"
 #include "sql/catalog/describe/object_identity.h"
 #include "sql/catalog/describe/relation_facts.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/describe/type_names.h"
-#include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/extensions.h"
-#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
-#include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -31,10 +29,8 @@
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
-#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
-#include "sql/types/missing_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -48,7 +44,8 @@ class SnapshotCatalog final : public SystemCatalog {
         database_id_(session->database_id()),
         session_(*session),
         make_texts_(texts),
-        index_(SnapshotIndex::Of(*snapshot, database_id_)) {}
+        index_(SnapshotIndex::Of(*snapshot, database_id_)),
+        lookup_(snapshot, index_.get(), session, this) {}
 
   const std::vector<EnumLabel>* LabelsOf(TypeId type) const override {
     const auto it = index_->types.find(static_cast<uint32_t>(type));
@@ -93,25 +90,12 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegProc:
       case TypeId::kRegProcedure: {
         const bool signature = reg_type == TypeId::kRegProcedure;
-        if (const FunctionDef* f = FunctionWithOid(oid)) return ShownName(*f, *this, signature);
-        const SystemFunction* const f = FindSystemFunction(oid);
-        if (f == nullptr) return NameOfRoutine(oid, signature);
-        return std::string(f->name) + (signature ? "(" + ArgumentsOf(*f, ",") + ")" : "");
+        const std::optional<std::string> builtin = BuiltinRoutineName(oid, signature, *this);
+        return builtin.has_value() ? builtin : NameOfRoutine(oid, signature);
       }
       default:
         return definitions().NameOf(reg_type, oid, *this);
     }
-  }
-
-  // A user's type or table that hides a newer built-in type of its name. 0: there is none.
-  uint32_t HidingTypeOid(const std::vector<std::string>& parts) const {
-    const TypeId built_in = TypeByName(parts.back()).value_or(TypeId::kInvalid);
-    if (parts.size() != 1 || !IsAddedType(built_in)) return 0;
-    const std::string name = parts[0].substr(0, parts[0].find('['));
-    const SqlResult<uint32_t> table = RelationOid({name}, name);
-    uint32_t oid = OwnTypeOid(parts);
-    if (oid == 0 && table.has_value()) oid = RowTypeOid(*table) + (name == parts[0] ? 0 : 1);
-    return TypeHidesBuiltIn(snapshot_, TypeId{oid}, session_, FormatThatAdded(built_in)) ? oid : 0;
   }
 
   SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name) const override {
@@ -120,7 +104,7 @@ class SnapshotCatalog final : public SystemCatalog {
     const std::string shown = absl::StrJoin(parts, ".");
     switch (reg_type) {
       case TypeId::kRegClass:
-        return RelationOid(parts, shown);
+        return lookup_.RelationOid(name);
       case TypeId::kRegNamespace:
         for (const SchemaDescriptor& s : snapshot_.schemas) {
           if (s.name == parts.back() && s.database_id == database_id_) return s.id;
@@ -131,42 +115,11 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegRole:
         if (const auto oid = RoleOid(parts.back()); oid.has_value()) return *oid;
         return errors::UndefinedRole(shown);
-      case TypeId::kRegType: {
-        if (const uint32_t hiding = HidingTypeOid(parts); hiding != 0) return hiding;
-        if (const auto builtin = BuiltinTypeOf(name)) return static_cast<uint32_t>(*builtin);
-        if (const size_t open = name.find('('); open != name.npos) {
-          // numeric(8,2) is numeric.
-          const size_t close = std::min(name.find(')', open), name.size() - 1);
-          const std::string bare =
-              std::string(name.substr(0, open)) + std::string(name.substr(close + 1));
-          if (bare.find('(') != bare.npos) return UnknownType(shown);  // no type has two
-          return OidOf(reg_type, bare);
-        }
-        const bool system = parts.size() == 1 || parts[parts.size() - 2] == "pg_catalog";
-        const std::optional<TypeId> type = system ? TypeByName(parts.back()) : std::nullopt;
-        if (type.has_value()) return static_cast<uint32_t>(*type);
-        if (const uint32_t own = OwnTypeOid(parts); own != 0) return own;
-        if (const uint32_t other = ExtensionTypeOid(parts, *this); other != 0) return other;
-        std::vector<std::string> element = parts;
-        const bool array = element.back().ends_with("[]");
-        if (array) element.back().resize(element.back().size() - 2);
-        const SqlResult<uint32_t> id = RelationOid(element, shown);
-        if (id.has_value() && !index_->indexes.contains(*id))
-          return RowTypeOid(*id) + (array ? 1 : 0);
-        return UnknownType(shown);
-      }
+      case TypeId::kRegType:
+        return lookup_.TypeOid(name);
       case TypeId::kRegProc:
-      case TypeId::kRegProcedure: {
-        if (const Routine* routine = FindRoutine(name)) return routine->oid;
-        if (const FunctionDef* builtin = FindBuiltin(name, parts, *this)) return builtin->oid;
-        const size_t dot = parts.size() > 1 ? name.substr(0, name.find('(')).rfind('.') : name.npos;
-        const std::string_view bare = dot == name.npos ? name : name.substr(dot + 1);
-        const bool system = dot == name.npos || parts[parts.size() - 2] == "pg_catalog";
-        const SystemFunction* const known = system ? FindSystemFunction(bare) : nullptr;
-        if (known != nullptr) return known->oid;
-        return errors::Make(sqlstate::kUndefinedFunction,
-                            "function \"" + std::string(name) + "\" does not exist");
-      }
+      case TypeId::kRegProcedure:
+        return lookup_.RoutineOid(name);
       default:
         return definitions().OidOf(reg_type, name, *this);
     }
@@ -180,8 +133,7 @@ class SnapshotCatalog final : public SystemCatalog {
       return type != index_->types.end() && type->second.type->composite &&
              IsTypeVisible(static_cast<uint32_t>(type->second.type->type_id()));
     }
-    const SqlResult<uint32_t> first = RelationOid({it->second.name}, it->second.name);
-    return first.has_value() && *first == relation_oid;
+    return lookup_.FindRelation({it->second.name}) == relation_oid;
   }
 
   bool IsDefinitionVisible(uint32_t oid) const override {
@@ -195,11 +147,16 @@ class SnapshotCatalog final : public SystemCatalog {
   bool IsTypeVisible(uint32_t type_oid) const override {
     if (IsExtensionType(TypeId{type_oid}))
       return PlaceOfExtension(ExtensionOfType(TypeId{type_oid})).visible;
-    if (const DescriptorId relation = RelationOfRowType(type_oid)) return IsVisible(relation);
+    if (const DescriptorId relation = RelationOfRowType(type_oid)) {
+      const auto it = index_->relations.find(relation);
+      return it != index_->relations.end() &&
+             lookup_.FindType({it->second.name}, /*array=*/false) == RowTypeOid(relation);
+    }
     // An array type is where its elements are.
     const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(TypeId{type_oid})));
     if (it == index_->types.end()) return !IsOwnType(TypeId{type_oid});
-    return OwnTypeOid({it->second.type->name}) == static_cast<uint32_t>(it->second.type->type_id());
+    const TypeDescriptor& type = *it->second.type;
+    return TypeId{lookup_.FindType({type.name}, /*array=*/false)} == type.type_id();
   }
 
   std::optional<std::string> IndexDefinition(uint32_t index_oid, int column,
@@ -381,7 +338,7 @@ class SnapshotCatalog final : public SystemCatalog {
     const DescriptorId role = question.role.value_or(CurrentRole());
     uint32_t oid = question.oid;
     if (!question.object.empty()) {
-      ASSIGN_OR_RETURN(oid, RelationOid(SplitRelationName(question.object), question.object));
+      ASSIGN_OR_RETURN(oid, lookup_.RelationOid(question.object));
     }
     const std::optional<sql::Relation> relation = FindRelation(oid);
     if (!relation.has_value()) return std::optional<bool>();
@@ -428,7 +385,7 @@ class SnapshotCatalog final : public SystemCatalog {
 
   SqlResult<std::optional<std::string>> SerialSequence(std::string_view table_name,
                                                        std::string_view column) const override {
-    ASSIGN_OR_RETURN(const uint32_t oid, RelationOid(SplitRelationName(table_name), table_name));
+    ASSIGN_OR_RETURN(const uint32_t oid, lookup_.RelationOid(table_name));
     const TableDescriptor* table = FindTableById(snapshot_, oid);
     const ColumnDescriptor* found = table == nullptr ? nullptr : table->FindColumn(column);
     if (found == nullptr) {
@@ -517,34 +474,6 @@ class SnapshotCatalog final : public SystemCatalog {
     return found == index_->routines.end() ? nullptr : found->second;
   }
 
-  // "f", "s.f" or "f(integer,text)"; null: there is none.
-  const Routine* FindRoutine(std::string_view text) const {
-    const std::vector<std::string> parts = SplitRelationName(text.substr(0, text.find('(')));
-    std::vector<std::string> schemas;
-    if (parts.size() > 1) {
-      schemas = {parts[parts.size() - 2]};
-    } else {
-      if (!search_path_.has_value()) search_path_ = session_.search_path();
-      schemas = *search_path_;
-    }
-    for (const std::string& schema : schemas) {
-      for (const RoutinePtr& all : snapshot_.routines) {
-        const bool named = all->database_id == database_id_ && RoutineName(*all) == parts.back() &&
-                           SchemaName(snapshot_, all->schema_id) == schema;
-        if (!named) continue;
-        for (const Routine& routine : all->routines) {
-          if (HasArgumentTypes(routine, text)) return &routine;
-        }
-      }
-    }
-    if (const RoutinePtr all = BuiltinRoutine(parts.size() > 1 ? schemas[0] : "", parts.back())) {
-      for (const Routine& routine : all->routines) {
-        if (HasArgumentTypes(routine, text)) return &routine;
-      }
-    }
-    return nullptr;
-  }
-
   // Functions that are in the catalog alone.
   static std::optional<std::string> SystemRoutineText(uint32_t oid, RoutinePart part) {
     const SystemFunction* const function = FindSystemFunction(oid);
@@ -570,9 +499,9 @@ class SnapshotCatalog final : public SystemCatalog {
     if (all == nullptr) return std::nullopt;
     const std::string name = QuoteIdentifier(RoutineName(*all));
     std::string shown = signature ? *RoutineText(oid, RoutinePart::kSignature) : name;
-    const Routine* const first = FindRoutine(name);
-    const bool visible = first != nullptr && all->Find(first->oid) != nullptr;
-    if (visible) return shown;
+    const auto inputs = signature ? std::optional(DeclaredInputs(*all->Find(oid))) : std::nullopt;
+    const uint32_t first = lookup_.FindRoutine({std::string(RoutineName(*all))}, inputs);
+    if (all->Find(first) != nullptr) return shown;
     return QuoteIdentifier(SchemaName(snapshot_, all->schema_id)) + "." + shown;
   }
 
@@ -600,7 +529,8 @@ class SnapshotCatalog final : public SystemCatalog {
     const auto found = index_->relations.find(id);
     if (found == index_->relations.end()) return "record";
     const std::string name = QuoteIdentifier(found->second.name);
-    return IsVisible(id) ? name : QuoteIdentifier(found->second.schema) + "." + name;
+    return IsTypeVisible(RowTypeOid(id)) ? name
+                                         : QuoteIdentifier(found->second.schema) + "." + name;
   }
 
   std::optional<std::string> DomainCheckOrNotNull(uint32_t oid, bool pretty) const {
@@ -634,59 +564,14 @@ class SnapshotCatalog final : public SystemCatalog {
     return ElementOf(id) == TypeId::kInvalid ? name : name + "[]";
   }
 
-  // 0: there is none. The name of an array type is that of its elements behind a `_`, or before [].
-  uint32_t OwnTypeOid(const std::vector<std::string>& parts) const {
-    std::string_view name = parts.back();
-    bool array = false;
-    while (name.ends_with("[]")) {
-      name.remove_suffix(2);
-      array = true;
-    }
-    std::vector<std::string> schemas;
-    if (parts.size() > 1) {
-      schemas = {parts[parts.size() - 2]};
-    } else {
-      if (!search_path_.has_value()) search_path_ = session_.search_path();
-      schemas = *search_path_;
-    }
-    for (const std::string& schema : schemas) {
-      for (const auto& [oid, own] : index_->types) {
-        if (own.schema != schema) continue;
-        if (own.type->name == name) {
-          return array ? own.type->array_id() : static_cast<uint32_t>(own.type->type_id());
-        }
-        if (name.starts_with('_') && own.type->name == name.substr(1)) return own.type->array_id();
-      }
-    }
-    return 0;
-  }
-
-  SqlResult<uint32_t> RelationOid(const std::vector<std::string>& parts,
-                                  std::string_view text) const {
-    const std::string& name = parts.back();
-    std::vector<std::string> schemas = {kTemporarySchema, "pg_catalog"};
-    if (parts.size() > 1) {
-      schemas = {parts[parts.size() - 2]};
-    } else {
-      // The session asks its catalog which of them exist, so not before this is its catalog.
-      if (!search_path_.has_value()) search_path_ = session_.search_path();
-      schemas.insert(schemas.end(), search_path_->begin(), search_path_->end());
-    }
-    for (const std::string& schema : schemas) {
-      const auto it = index_->oids.find({schema, name});
-      if (it != index_->oids.end()) return it->second;
-    }
-    return errors::UndefinedTable(text);
-  }
-
   const CatalogSnapshot& snapshot_;
   DescriptorId database_id_;
   const FunctionHost& session_;
   const QueryTextsMaker make_texts_;
   mutable std::unique_ptr<QueryTexts> texts_;  // made when a view is looked at
   mutable std::unique_ptr<RelationFacts> facts_;
-  mutable std::optional<std::vector<std::string>> search_path_;
   const std::shared_ptr<const SnapshotIndex> index_;
+  const NameLookup lookup_;
 };
 
 }  // namespace

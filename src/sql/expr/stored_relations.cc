@@ -5,9 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
 #include "sql/expr/extension_names.h"
 #include "sql/stored/row_lists.h"
 #include "sql/types/text/text_search.h"
@@ -25,27 +23,6 @@ std::string ShownName(const FunctionDef& function, const RegNames& names, bool w
   std::string types;
   for (const TypeId type : function.params) types += (types.empty() ? "" : ",") + FormatType(type);
   return name + "(" + types + ")";
-}
-
-const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts,
-                               const RegNames& names) {
-  const std::string schema = parts.size() > 1 ? parts[parts.size() - 2] : "pg_catalog";
-  const auto overloads = FindFunctions(parts.back().substr(0, parts.back().find('(')));
-  if (overloads.empty()) return nullptr;
-  if (schema != "pg_catalog" && schema != "public") {
-    const std::string_view extension = ExtensionOfFunction(*overloads[0]);
-    if (extension.empty() || names.PlaceOfExtension(extension).schema != schema) return nullptr;
-  }
-  const size_t open = text.find('(');
-  if (open == std::string_view::npos) return overloads[0];
-  const std::string inside(text.substr(open + 1, text.rfind(')') - open - 1));
-  std::vector<TypeId> types;
-  for (const absl::string_view name : absl::StrSplit(inside, ',', absl::SkipWhitespace())) {
-    types.push_back(
-        TypeByName(std::string(absl::StripAsciiWhitespace(name))).value_or(TypeId::kInvalid));
-  }
-  const auto found = std::ranges::find(overloads, types, &FunctionDef::params);
-  return found == overloads.end() ? overloads[0] : *found;
 }
 
 namespace {

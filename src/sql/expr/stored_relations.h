@@ -29,10 +29,6 @@ std::string SqlForMessage(const StoredSql& sql);
 // The name of a function that the system has: with the schema of extensions, if one brings it and
 // the search path does not lead there.
 std::string ShownName(const FunctionDef& function, const RegNames& names, bool with_types = false);
-// Returns the built-in function that the text of a regproc or regprocedure names, or null. `parts`:
-// the text split at its dots. If no overload has the types in the text, returns the first one.
-const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts,
-                               const RegNames& names);
 
 // Begins the name of a call that stands for a user-defined operator.
 inline constexpr std::string_view kOperatorCall = "OPERATOR(";

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sql/catalog/describe/relation_name.h"
+#include "sql/catalog/describe/signature_text.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
 #include "sql/expr/operator_table.h"
@@ -30,16 +31,12 @@ std::optional<std::string> BuiltinOperatorName(uint32_t oid, bool with_operands)
 }
 
 // The types in "+(integer,integer)", without NONE.
-SqlResult<std::vector<TypeId>> OperandsIn(std::string_view text, const RegNames& types) {
-  const size_t open = text.find('(');
-  const size_t comma = text.find(',', open);
-  const size_t close = text.rfind(')');
-  if (comma == std::string_view::npos || close == std::string_view::npos || close < comma) {
+SqlResult<std::vector<TypeId>> OperandsIn(const SignatureText& signature, const RegNames& types) {
+  if (!signature.types.has_value() || signature.types->size() != 2) {
     return errors::Make("22P02", "expected two operand types in parentheses");
   }
   std::vector<TypeId> operands;
-  for (const std::string_view name :
-       {text.substr(open + 1, comma - open - 1), text.substr(comma + 1, close - comma - 1)}) {
+  for (const std::string_view name : *signature.types) {
     if (SplitRelationName(name).back() == "none") continue;
     ASSIGN_OR_RETURN(const uint32_t oid, types.OidOf(TypeId::kRegType, name));
     operands.push_back(TypeId{oid});
@@ -134,11 +131,11 @@ bool DefinitionNames::Reaches(const std::vector<std::string>& name, DescriptorId
 
 SqlResult<uint32_t> DefinitionNames::OperatorOid(std::string_view text, bool has_operands,
                                                  const RegNames& types) const {
-  const std::vector<std::string> name =
-      SplitRelationName(has_operands ? text.substr(0, text.find('(')) : text);
+  const SignatureText signature = SplitSignature(text);
+  const std::vector<std::string> name = has_operands ? signature.name : SplitRelationName(text);
   std::vector<TypeId> wanted;
   if (has_operands) {
-    ASSIGN_OR_RETURN(wanted, OperandsIn(text, types));
+    ASSIGN_OR_RETURN(wanted, OperandsIn(signature, types));
   }
   std::set<uint32_t> found;
   for (const FunctionDef* const def : FindOperators(name.back())) {

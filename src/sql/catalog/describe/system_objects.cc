@@ -7,7 +7,6 @@
 #include <string>
 #include <tuple>
 
-#include "absl/strings/ascii.h"
 #include "sql/catalog/rows/vector_classes.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/text/text_util.h"
@@ -116,18 +115,10 @@ const SystemFunction* FindSystemFunction(uint32_t oid) {
   return found == all.end() || found->oid != oid ? nullptr : &*found;
 }
 
-const SystemFunction* FindSystemFunction(std::string_view text) {
-  const size_t open = text.find('(');
-  const std::string_view name = text.substr(0, open);
-  std::string arguments;
-  for (const char c : open == std::string_view::npos ? "" : text.substr(open + 1)) {
-    if (c != ')' && !absl::ascii_isspace(c)) arguments.push_back(c);
-  }
-  for (const SystemFunction& function : SystemFunctions()) {
-    if (function.name != name) continue;
-    if (open == std::string_view::npos || ArgumentsOf(function, ",") == arguments) return &function;
-  }
-  return nullptr;
+const SystemFunction* FindSystemFunction(std::string_view name) {
+  const std::span<const SystemFunction> all = SystemFunctions();
+  const auto found = std::ranges::find(all, name, &SystemFunction::name);
+  return found == all.end() ? nullptr : &*found;
 }
 
 std::string ArgumentsOf(const SystemFunction& function, std::string_view separator) {

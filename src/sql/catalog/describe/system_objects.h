@@ -26,8 +26,8 @@ struct SystemFunction {
 std::span<const SystemFunction> SystemFunctions();
 // Null where there is none.
 const SystemFunction* FindSystemFunction(uint32_t oid);
-// The first of that name; "array_in(cstring,oid,integer)" is the one with these arguments.
-const SystemFunction* FindSystemFunction(std::string_view text);
+// The first of that name.
+const SystemFunction* FindSystemFunction(std::string_view name);
 // "cstring, oid, integer"
 std::string ArgumentsOf(const SystemFunction& function, std::string_view separator);
 

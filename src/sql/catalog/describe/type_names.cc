@@ -1,13 +1,9 @@
 #include "sql/catalog/describe/type_names.h"
 
-#include <algorithm>
-#include <string>
-#include <vector>
+#include <memory>
+#include <variant>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
 #include "sql/catalog/temporary.h"
-#include "sql/types/added_types.h"
 
 namespace steno::sql {
 namespace {
@@ -18,41 +14,6 @@ constexpr uint32_t kRowTypeBit = 0x2000'0000;
 constexpr uint32_t kCompositeOffset = 2;
 
 }  // namespace
-
-std::optional<TypeId> BuiltinTypeOf(std::string_view text) {
-  std::string name;
-  bool in_modifier = false;
-  bool space = false;
-  for (const char c : text) {
-    if (c == '(' || c == ')') in_modifier = c == '(';
-    if (in_modifier || c == ')' || absl::ascii_isspace(c)) {
-      space = !name.empty();
-      continue;
-    }
-    if (std::exchange(space, false) && absl::ascii_isalpha(c)) name += ' ';
-    name += absl::ascii_tolower(c);
-  }
-  return TypeByName(name);
-}
-
-bool HasArgumentTypes(const Routine& routine, std::string_view text) {
-  const size_t open = text.find('(');
-  if (open == std::string_view::npos) return true;
-  std::vector<TypeId> types;
-  const std::string inside(text.substr(open + 1, text.rfind(')') - open - 1));
-  const std::vector<std::string> names = absl::StrSplit(inside, ',', absl::SkipWhitespace());
-  types.reserve(names.size());
-  for (const std::string& name : names)
-    types.push_back(BuiltinTypeOf(name).value_or(TypeId::kInvalid));
-  std::vector<TypeId> inputs;
-  for (const Routine::Parameter& parameter : routine.parameters) {
-    if (parameter.mode != 'o' && parameter.mode != 't') inputs.push_back(parameter.type.id);
-  }
-  return std::ranges::equal(inputs, types, [](TypeId a, TypeId b) {
-    return a == b ||
-           ((b == TypeId::kInvalid || IsAddedType(b)) && (IsOwnType(a) || a == TypeId::kRecord));
-  });
-}
 
 uint32_t RowTypeOid(DescriptorId relation) {
   const uint32_t base = relation & kFirstTemporaryId;

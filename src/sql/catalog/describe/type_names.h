@@ -1,18 +1,11 @@
-// Types as the catalog's functions name and number them. Pure.
+// The composite types that tables and views define. Pure.
 #pragma once
 
-#include <optional>
-#include <string_view>
+#include <cstdint>
 
 #include "sql/catalog/descriptor.h"
 
 namespace steno::sql {
-
-// The built-in type that a text such as "Character  Varying(10)[]" names.
-std::optional<TypeId> BuiltinTypeOf(std::string_view text);
-
-// Whether the types in the text's parentheses, if it has any, are those of the routine's arguments.
-bool HasArgumentTypes(const Routine& routine, std::string_view text);
 
 // The OID of the composite type that a table or view defines; the next one is that of its array
 // type. Only casts and columns of that type have it: rows that are read from relations are records.

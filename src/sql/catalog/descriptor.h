@@ -107,6 +107,7 @@ struct IndexColumn {
   // whatever it says, and so the planner takes the index for no other order.
   bool nulls_moved = false;
   std::string operator_class;  // empty: the type's own
+  uint32_t collation = 0;      // as written, if it changes no key (rows/index_collation.h)
   friend bool operator==(const IndexColumn&, const IndexColumn&) = default;
 };
 

@@ -374,7 +374,7 @@ class Reader : public RecordReader {
       c.descending = Bool();
       if (version_ < 3) return c;
       c.nulls_moved = Bool();
-      c.operator_class = UnpackOperatorClass(String(), &index.method);
+      UnpackOperatorClass(String(), &index.method, &c);
       return c;
     });
     if (version_ >= 2) index.hidden = Bool();

@@ -112,13 +112,15 @@ TEST(DescriptorCodec, FieldsInOptionsAndOperatorClasses) {
   record.indexes.resize(2);
   record.indexes[0].primary = true;
   record.indexes[1].columns = {{.operator_class = "gin jsonb_path_ops"},
-                               {.operator_class = "gin "}};
+                               {.operator_class = "gin 950:"}};
   const auto table = DecodeRecordAs<TableDescriptor>(record);
   EXPECT_TRUE(table.streamed);
   EXPECT_FALSE(table.enforces_foreign_keys);
   EXPECT_EQ(table.options.size(), 2U);
   EXPECT_EQ(table.indexes[1].method, IndexMethodId::kGin);
   EXPECT_EQ(table.indexes[1].columns[0].operator_class, "jsonb_path_ops");
+  EXPECT_EQ(table.indexes[1].columns[1].operator_class, "");
+  EXPECT_EQ(table.indexes[1].columns[1].collation, 950U);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sql/catalog/foreign_key_switch.h"
@@ -43,17 +44,24 @@ void UnpackTableOptions(NamedValues stored, TableDescriptor* table) {
 }
 
 std::string PackOperatorClass(const IndexDescriptor& index, const IndexColumn& column) {
-  if (index.method == IndexMethodId::kBtree) return column.operator_class;
-  return std::string(MethodOf(index).name) + " " + column.operator_class;
+  std::string stored;
+  if (index.method != IndexMethodId::kBtree) stored = std::string(MethodOf(index).name) + " ";
+  if (column.collation != 0) stored += std::to_string(column.collation) + ":";
+  return stored + column.operator_class;
 }
 
-std::string UnpackOperatorClass(const std::string& stored, IndexMethodId* method) {
+void UnpackOperatorClass(std::string stored, IndexMethodId* method, IndexColumn* column) {
   const size_t end = stored.find(' ');
   const auto found =
       end == std::string::npos ? std::nullopt : FindIndexMethod(stored.substr(0, end));
-  if (!found.has_value()) return stored;
-  *method = *found;
-  return stored.substr(end + 1);
+  if (found.has_value()) {
+    *method = *found;
+    stored.erase(0, end + 1);
+  }
+  const size_t colon = stored.find(':');
+  if (colon != std::string::npos && absl::SimpleAtoi(stored.substr(0, colon), &column->collation))
+    stored.erase(0, colon + 1);
+  column->operator_class = std::move(stored);
 }
 
 NamedValues::value_type UnpackRoutineSetting(std::string name, std::string value) {

@@ -14,6 +14,7 @@
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/whole_rows.h"
+#include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/inverted_index.h"
 #include "sql/catalog/rows/vector_index.h"
@@ -156,6 +157,10 @@ class IndexBuilder {
       RETURN_IF_ERROR(CheckKeyType(column));
       ASSIGN_OR_RETURN(part.operator_class,
                        ClassNameOf(element.operator_class, column, create_.method));
+    }
+    if (!element.collation.empty() && collated == nullptr && format_ >= ClusterFormat::kEighth) {
+      ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(element.collation, view_));
+      if (EquivalentCollation(found.oid, column) != nullptr) part.collation = found.oid;
     }
     part.descending = element.direction == ast::SortItem::Direction::kDesc;
     const bool nulls_first = element.nulls == ast::SortItem::Nulls::kFirst;

@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
@@ -433,7 +434,9 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
         keys.push_back(column.only_in_indexes() ? 0 : part.column_id);
         classes.push_back(
             OperatorClassFor(MethodOf(index).oid, part.operator_class, column.type.id));
-        collations.push_back(CollationOidOf(context, column.type.id, column.collation));
+        const NamedCollation* const named = ShownCollation(table, index, part);
+        collations.push_back(CollationOidOf(context, column.type.id,
+                                            named != nullptr ? named->oid : column.collation));
         if (column.only_in_indexes()) {
           expressions +=
               (expressions.empty() ? "" : ", ") + TextInTable(column.default_expr, table);

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "fmt/format.h"
+#include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/pretty_text.h"
@@ -56,8 +57,8 @@ std::string TakeCollation(std::string* expr) {
 }
 
 // `whole`: as it stands in the definition of the index, with its order.
-std::string IndexColumnText(const TableDescriptor& table, const IndexColumn& part, bool whole,
-                            bool pretty) {
+std::string IndexColumnText(const TableDescriptor& table, const IndexDescriptor& index,
+                            const IndexColumn& part, bool whole, bool pretty) {
   const ColumnDescriptor& column =
       table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
   std::string out = QuoteIdentifier(column.name);
@@ -72,6 +73,8 @@ std::string IndexColumnText(const TableDescriptor& table, const IndexColumn& par
     if (!plain && !IsCall(out)) out = "(" + out + ")";
   }
   if (!whole) return out;
+  if (const NamedCollation* const named = ShownCollation(table, index, part))
+    collation = " COLLATE " + QuoteIdentifier(named->name);
   out += collation;
   if (const std::string_view given = part.operator_class; !given.empty()) {
     out.append(" ").append(given);
@@ -181,13 +184,14 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
                               std::string_view vector_prefix) {
   if (column > 0) {
     const auto at = static_cast<size_t>(column - 1);
-    if (at < index.columns.size()) return IndexColumnText(table, index.columns[at], false, pretty);
+    if (at < index.columns.size())
+      return IndexColumnText(table, index, index.columns[at], false, pretty);
     const size_t included = at - index.columns.size();
     return included < index.included.size() ? ColumnList(table, {index.included[included]}) : "";
   }
   std::string columns;
   for (const IndexColumn& part : index.columns) {
-    columns += (columns.empty() ? "" : ", ") + IndexColumnText(table, part, true, pretty);
+    columns += (columns.empty() ? "" : ", ") + IndexColumnText(table, index, part, true, pretty);
   }
   if (IsVectorMethod(MethodOf(index).name)) {
     const size_t class_size = index.columns[0].operator_class.size();
@@ -225,8 +229,8 @@ std::string ExclusionText(const TableDescriptor& table, const ConstraintDescript
     const auto part =
         std::ranges::find(index.columns, constraint.column_ids[i], &IndexColumn::column_id);
     if (part == index.columns.end()) continue;
-    out += (i == 0 ? "" : ", ") + IndexColumnText(table, *part, /*whole=*/true, pretty) + " WITH " +
-           constraint.operators[i];
+    out += (i == 0 ? "" : ", ") + IndexColumnText(table, index, *part, /*whole=*/true, pretty) +
+           " WITH " + constraint.operators[i];
   }
   out += ")" + IncludeText(table, &index);
   const std::string predicate = PredicateOf(table, index);

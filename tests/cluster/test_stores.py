@@ -146,6 +146,22 @@ class StoresTest(unittest.TestCase):
             with self.assertRaisesRegex(c.SqlError, "other objects depend on it"):
                 node.sql("DROP FUNCTION refuse()")
 
+    def test_index_collations_and_tableoid_are_stored_from_format_8(self) -> None:
+        def define(table: str) -> str:
+            self.node.sql(f'CREATE TABLE {table} (a text); CREATE INDEX ON {table} (a COLLATE "C"); '
+                          f"ALTER TABLE {table} ADD home oid GENERATED ALWAYS AS (tableoid) STORED; "
+                          f"CREATE POLICY own ON {table} USING (tableoid > 0)")
+            return self.node.sql(
+                "SELECT indexdef ~ 'COLLATE', qual ~ 'tableoid', generation_expression ~ 'tableoid' "
+                "FROM pg_indexes JOIN pg_policies USING (tablename) JOIN information_schema.columns "
+                f"ON table_name = tablename WHERE tablename = '{table}' AND column_name = 'home'")
+
+        self.check_opens_whole("format6.tar.xz")
+        self.node.sql("ALTER SYSTEM SET steno.format = 7")
+        self.assertEqual("f|f|f", define("early"))
+        self.node.sql("ALTER SYSTEM SET steno.format = 8")
+        self.assertEqual("t|t|t", define("late"))
+
     def test_replication_options_wait_for_format_8(self) -> None:
         statements = [
             "CREATE PUBLICATION whole FOR TABLE doubled WITH (publish_generated_columns = stored)",

@@ -12,8 +12,10 @@
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/row_query.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
@@ -48,6 +50,7 @@ struct RowCondition {
   ExprPtr bound;           // over ordinals, unless it is correlated
   std::set<int> ordinals;  // that it uses
   bool is_correlated = false;
+  bool reads_system_column = false;
 };
 
 // The first item of `query` is the condition.
@@ -75,6 +78,7 @@ SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
                    .alias = alias,
                    .bound = RemapColumns(*bound, [&](int id) { return id - columns[0]; }),
                    .is_correlated = !pending.subqueries.empty()};
+  out.reads_system_column = std::ranges::count(context->reads.system_rows, columns[0]) > 0;
   const std::set<ColumnId> used = ColumnsUsedBy(**bound, pending);
   for (size_t i = 0; i < columns.size(); ++i) {
     if (!table.columns[i].hidden && used.contains(columns[i]))
@@ -102,6 +106,13 @@ SqlResult<ExprPtr> AsQueryForEachRow(const BindContext& context, DescriptorId us
   for (const int ordinal : condition.ordinals) {
     const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
     row.push_back({column.name, MakeColumn(ordinal, column.type, column.name)});
+  }
+  if (condition.reads_system_column) {
+    const Type oid{TypeId::kOid};
+    row.push_back({std::string(kRowOidColumn),
+                   table.tree == nullptr
+                       ? MakeConstant(oid, Datum::Int(table.id))
+                       : MakeColumn(static_cast<int>(table.tree->tableoid()), oid, "tableoid")});
   }
   return QueryForEachRow("(" + condition.text + ")::boolean", Type{TypeId::kBool}, condition.alias,
                          row, call);
@@ -207,7 +218,8 @@ SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName&
   };
   if (AnyNode(**bound, is_column_of_row) || AnyNode(**bound, IsWholeRowReference))
     return DefinePolicyQuery(expr, name, table, settings, view);
-  return StoredWithColumnMarkers(*bound, table);
+  return StoredWithColumnMarkers(StoresTableOidByName(view) ? *bound : WithConstantTableOid(*bound),
+                                 table);
 }
 
 }  // namespace steno::sql

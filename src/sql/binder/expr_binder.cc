@@ -84,15 +84,30 @@ bool TestsParallelStreaming(const Scope* scope, const ast::Expr& operand, const 
 constexpr std::string_view kSystemColumnNames[] = {"tableoid", "ctid", "xmin",        "xmax",
                                                    "cmin",     "cmax", kHiddenKeyName};
 
-// Returns the table whose check names its `tableoid`, or null. In CREATE TABLE it has no id yet.
-const TableDescriptor* TableOfCheckedOid(const ast::ColumnRef& e, const Scope& scope,
-                                         std::string_view construct, const TextMode& mode) {
-  const bool in_check = construct == kCheckConstruct || mode.purpose == TextMode::Purpose::kRewrite;
-  if (!in_check || e.names.back() != "tableoid" || scope.tables().size() != 1) return nullptr;
+// Returns the table whose stored expression names its `tableoid`, or null. In CREATE TABLE it has
+// no id yet.
+const TableDescriptor* TableOfStoredOid(const ast::ColumnRef& e, const Scope& scope,
+                                        std::string_view construct, const CatalogView* view) {
+  const bool by_name = construct == kCheckConstruct || construct == kStoredConstruct ||
+                       (construct == kGenerationConstruct && StoresTableOidByName(view));
+  if (!by_name || e.names.back() != "tableoid" || scope.tables().size() != 1) return nullptr;
   const TableDescriptor* const table = scope.tables()[0].stored;
   // The stand-in for a domain's VALUE has no schema.
   if (table == nullptr || table->schema_id == 0 || table->tree != nullptr) return nullptr;
-  return e.names.size() == 1 || e.names == ast::Names{table->name, "tableoid"} ? table : nullptr;
+  const ast::Names full = {scope.tables()[0].schema, table->name, "tableoid"};
+  const bool names_it =
+      e.names.size() <= full.size() && std::equal(e.names.rbegin(), e.names.rend(), full.rbegin());
+  return names_it ? table : nullptr;
+}
+
+// Returns the column that `e` means if it is the `tableoid` of a policy's row, or else null.
+const ScopeColumn* FindRowOid(const ast::ColumnRef& e, const Scope& scope) {
+  if (e.names.back() != "tableoid") return nullptr;
+  ast::ColumnRef hidden;
+  hidden.names = e.names;
+  hidden.names.back() = kRowOidColumn;
+  const SqlResult<const ScopeColumn*> found = scope.Find(hidden);
+  return found.has_value() ? *found : nullptr;
 }
 
 }  // namespace
@@ -275,7 +290,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
     if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
-    if (const auto* table = TableOfCheckedOid(e, *scope_, options_.construct, context_.mode))
+    if (const auto* table = TableOfStoredOid(e, *scope_, options_.construct, context_.view))
       return MakeTableOid(table->id, e.position);
     const auto* system = std::ranges::find(kSystemColumnNames, e.names.back());
     if (system != std::end(kSystemColumnNames)) {
@@ -284,6 +299,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
         context_.names->columns.push_back({&e, {table->oid, 0, !table->schema.empty()}, ""});
       }
       if (table != nullptr) return SystemColumn(*table, *system, e.position);
+      if (const ScopeColumn* const oid = FindRowOid(e, *scope_)) found = oid;
     }
   }
   if (!found.has_value() && found.error().sqlstate == sqlstate::kUndefinedColumn &&

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/binder/closest_column.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -148,7 +149,7 @@ SqlResult<std::vector<ScopeColumn>> Scope::Expand(const ast::ColumnRef& ref) con
   for (const Scope* scope = this; scope != nullptr; scope = scope->parent_) {
     if (scope->FindTable(schema, table) == nullptr) continue;
     std::copy_if(scope->columns_.begin(), scope->columns_.end(), std::back_inserter(out),
-                 [&](const ScopeColumn& c) { return c.table == table; });
+                 [&](const ScopeColumn& c) { return c.table == table && c.name != kRowOidColumn; });
     return out;
   }
   return MissingTable(table, ref.position);

@@ -101,7 +101,7 @@ ExprPtr WithRowConstructors(const ExprPtr& e) {
   return made;
 }
 
-// A check stores `tableoid` by name, because partitions and restored tables have other OIDs.
+// `tableoid` is stored by name, because partitions and restored tables have other OIDs.
 ExprPtr WithTableOidAsColumn(const ExprPtr& e) {
   if (!IsTableOid(*e)) return nullptr;
   return MakeColumn(0, e->type, e->name);

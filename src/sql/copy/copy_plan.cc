@@ -11,6 +11,7 @@
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/optimizer/side_effects.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
@@ -28,6 +29,14 @@ SqlResult<ExprPtr> WithGenerationExpressions(const ExprPtr& condition, const Tab
     const auto at = static_cast<size_t>(ordinal);
     if (!table.columns[at].computed) continue;
     ASSIGN_OR_RETURN(generated[at], ComputationOf(table.columns[at], table, view));
+    const auto is_partition = [&table](const Expr& e) {
+      return e.kind == ExprKind::kColumn && static_cast<size_t>(e.index) == table.tree->tableoid();
+    };
+    if (table.tree != nullptr && AnyNode(*generated[at], is_partition)) {
+      return errors::Make(sqlstate::kInvalidColumnReference,
+                          "generated columns are not supported in COPY FROM WHERE conditions")
+          .WithDetail("Column \"" + table.columns[at].name + "\" depends on the row's partition.");
+    }
   }
   return Rewrite(condition, [&generated](const ExprPtr& e) {
     return e->kind == ExprKind::kColumn ? generated[static_cast<size_t>(e->index)] : nullptr;

@@ -4,7 +4,6 @@
 #include <memory>
 
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/table_oid.h"
 #include "sql/stored/reference.h"
 
 namespace steno::sql {
@@ -12,8 +11,6 @@ namespace steno::sql {
 // REQUIRES: column ids are ordinals.
 inline StoredSql StoredWithColumnMarkers(const ExprPtr& bound, const TableDescriptor& table) {
   const ExprPtr marked = Rewrite(bound, [&](const ExprPtr& node) -> ExprPtr {
-    // A policy can run as a query over its row, which has no system columns.
-    if (IsTableOid(*node)) return MakeConstant(node->type, node->value);
     if (node->kind != ExprKind::kColumn) return nullptr;
     auto column = std::make_shared<Expr>(*node);
     column->name = ToMarker(

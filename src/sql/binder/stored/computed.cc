@@ -7,6 +7,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/function.h"
@@ -25,7 +26,7 @@ struct Words {
 Words WordsFor(Computation what) {
   switch (what) {
     case Computation::kColumn:
-      return {"column generation expressions", "generation expression is not immutable"};
+      return {kGenerationConstruct, "generation expression is not immutable"};
     case Computation::kIndexExpression:
       return {"index expressions", "functions in index expression must be marked IMMUTABLE"};
     case Computation::kIndexPredicate:
@@ -123,7 +124,7 @@ SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
 SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
                           const TableDescriptor& table) {
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column.default_expr));
-  return BindOn(context, *parsed, "stored expressions", table);
+  return BindOn(context, *parsed, kStoredConstruct, table);
 }
 
 SqlResult<ExprPtr> CastTo(const BindContext& given, ExprPtr value, const ColumnDescriptor& column) {

@@ -11,6 +11,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/references.h"
 #include "sql/catalog/stored_query.h"
@@ -156,7 +157,7 @@ class FieldRenamer final : public ReferenceVisitor {
     }
     ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(WithoutColumnMarkers(sql)));
     Pending pending;
-    ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "stored expressions"});
+    ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = kStoredConstruct});
     ASSIGN_OR_RETURN(const ExprPtr bound, binder.Bind(*parsed));
     for (const TypeId target : TargetsOf(owner, sql))
       RETURN_IF_ERROR(search.CheckCast(*bound, target, view_));

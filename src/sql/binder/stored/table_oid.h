@@ -1,15 +1,28 @@
-// `tableoid` in a check: a constant for each table, which is stored by its name. Pure.
+// `tableoid` in a check, policy or generated column: a constant for each table, which is stored by
+// its name. Pure.
 #pragma once
 
 #include <memory>
 #include <string_view>
 
-#include "sql/catalog/descriptor.h"
+#include "sql/catalog/catalog_view.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/expr.h"
 
 namespace steno::sql {
 
 inline constexpr std::string_view kCheckConstruct = "check constraints";
+inline constexpr std::string_view kGenerationConstruct = "column generation expressions";
+inline constexpr std::string_view kStoredConstruct = "stored expressions";
+
+// A policy can run as a query over a subquery with its row (row_query.h). This column of the
+// subquery has the row's `tableoid`. Users cannot write its name, and the whole row omits it.
+inline constexpr std::string_view kRowOidColumn = kByIdSchema;
+
+// For policies and generated columns, in which release 0.4 cannot always read the name.
+inline bool StoresTableOidByName(const CatalogView* view) {
+  return view == nullptr || view->scope().usable_format >= ClusterFormat::kEighth;
+}
 
 inline ExprPtr MakeTableOid(DescriptorId table, int position) {
   auto oid = std::make_shared<Expr>(*MakeConstant(Type{TypeId::kOid}, Datum::Int(table)));
@@ -20,6 +33,13 @@ inline ExprPtr MakeTableOid(DescriptorId table, int position) {
 
 inline bool IsTableOid(const Expr& e) {
   return IsConstant(e) && e.type.id == TypeId::kOid && e.name == "tableoid";
+}
+
+// Returns `e` in the form that stores the OID instead of the name.
+inline ExprPtr WithConstantTableOid(const ExprPtr& e) {
+  return Rewrite(e, [](const ExprPtr& node) {
+    return IsTableOid(*node) ? MakeConstant(node->type, node->value) : nullptr;
+  });
 }
 
 }  // namespace steno::sql

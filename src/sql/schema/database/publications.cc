@@ -10,6 +10,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/column_markers.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -172,7 +173,7 @@ class PublicationChange {
       return errors::FeatureNotSupported("invalid publication WHERE expression")
           .WithDetail("Only immutable built-in functions and built-in types are allowed.");
     }
-    entry->filter = StoredWithColumnMarkers(filter, table);
+    entry->filter = StoredWithColumnMarkers(WithConstantTableOid(filter), table);
     return {};
   }
 

@@ -22,6 +22,21 @@ bool IsRecordOf(const Expr& e, const Expr& key) {
   return Equal(typed, key);
 }
 
+// Whether PostgreSQL turns `e` into a constant when it plans, for which it knows the parameters. A
+// call does not say whether a user's function is stable or immutable.
+// REQUIRES: it has no column and no volatile call.
+bool FoldsToConstant(const ExprPtr& e) {
+  const ExprPtr built_in = Rewrite(e, [](const ExprPtr& part) -> ExprPtr {
+    if (part->kind != ExprKind::kParameter && part->kind != ExprKind::kRoutine) return nullptr;
+    auto arguments = std::make_shared<Expr>();
+    arguments->kind = ExprKind::kRow;
+    arguments->type = part->type;
+    arguments->args = part->args;
+    return arguments;
+  });
+  return VolatilityOf(*built_in) == Volatility::kImmutable;
+}
+
 }  // namespace
 
 Grouping::Grouping(BindContext* context, const BoundFrom* from, Pending* pending, bool several_sets)
@@ -251,8 +266,8 @@ SqlResult<ExprPtr> Grouping::ReplaceValue(const ExprPtr& e) {
   if (e == nullptr || IsConstant(*e)) return e;
   // Like a constant, an uncorrelated subquery keeps its value, even in a set without its key.
   const auto is_subquery = [](const Expr& part) { return part.kind == ExprKind::kExecParam; };
-  const bool is_fixed =
-      IsRowIndependent(*e) && AnyNode(*e, is_subquery) && !AnyNode(*e, IsVolatileCall);
+  const bool is_fixed = IsRowIndependent(*e) && !AnyNode(*e, IsVolatileCall) &&
+                        (AnyNode(*e, is_subquery) || (set_ >= 0 && FoldsToConstant(e)));
   return is_fixed ? e : Replace(e);
 }
 

@@ -389,7 +389,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
     ASSIGN_OR_RETURN(call.filter, CoerceToBool(context_, std::move(filter), "FILTER"));
   }
   RETURN_IF_ERROR(AddOrder(context_, e, bind_inner, &call));
-  if (!e.distinct && !fold) RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &call.args));
+  if (!fold) RETURN_IF_ERROR(ApplyAggregateCasts(context_, name, &call));
   const AggregateCall over = WithSystemRows(call, context_, system_rows_before);
   ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(over, nested, e.position));
   if (!home->options_.allow_aggregates) {

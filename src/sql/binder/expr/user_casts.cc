@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/objects/definitions.h"
@@ -166,6 +167,23 @@ SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList
     SqlResult<ExprPtr> cast = to_text ? WithTextCast(context, arg) : WithJsonCast(context, arg);
     context.may_inline = may_inline;
     ASSIGN_OR_RETURN(arg, std::move(cast));
+  }
+  return {};
+}
+
+SqlStatus ApplyAggregateCasts(BindContext& context, std::string_view name, AggregateCall* call) {
+  if (!call->distinct) return ApplyOutputCasts(context, name, &call->args);
+  // The form below has no SQL text, and evaluates the arguments several times.
+  const auto is_volatile = [](const ExprPtr& arg) { return AnyNode(*arg, IsVolatileCall); };
+  if (context.log != nullptr || std::ranges::any_of(call->args, is_volatile)) return {};
+  const ExprList written = call->args;
+  RETURN_IF_ERROR(ApplyOutputCasts(context, name, &call->args));
+  if (call->args == written) return {};
+  // json has no equality. The aggregate gets the written values too, sorted, and skips repetitions.
+  call->distinct = false;
+  for (const ExprPtr& arg : written) {
+    call->args.push_back(arg);
+    call->order_by.push_back({.expr = arg});
   }
   return {};
 }

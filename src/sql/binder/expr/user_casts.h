@@ -5,6 +5,7 @@
 #pragma once
 
 #include "sql/binder/bind_context.h"
+#include "sql/expr/aggregate.h"
 #include "sql/parser/ast.h"
 #include "sql/types/implicit_casts.h"
 
@@ -17,6 +18,8 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
 // `||` and the functions that build JSON take any type, and convert it by its user-defined cast, if
 // it has one. Applies these casts to the arguments; does nothing for other names.
 SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList* args);
+// The same for a built-in aggregate. DISTINCT compares the values before their casts.
+SqlStatus ApplyAggregateCasts(BindContext& context, std::string_view name, AggregateCall* call);
 
 // Returns the implicit casts of the database if `error` says that types do not fit; else none.
 SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view);

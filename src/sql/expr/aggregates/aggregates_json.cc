@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/expr/aggregates/aggregate_lists.h"
+#include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
@@ -44,8 +45,9 @@ class JsonText : public Accumulator {
 };
 
 template <bool kSkipsNulls>
-class JsonAgg final : public JsonText {
+class JsonAgg : public JsonText {
  public:
+  static constexpr size_t kArguments = 1;
   using JsonText::JsonText;
   SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
     if (text_.empty()) text_ = "[";
@@ -63,8 +65,9 @@ class JsonAgg final : public JsonText {
 };
 
 template <bool kSkipsNulls, bool kUniqueKeys>
-class JsonObjectAgg final : public JsonText {
+class JsonObjectAgg : public JsonText {
  public:
+  static constexpr size_t kArguments = 2;
   using JsonText::JsonText;
   SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
     if (args[0].is_null()) return errors::InvalidParameterValue("field name must not be null");
@@ -98,8 +101,28 @@ class JsonObjectAgg final : public JsonText {
   size_t key_bytes_ = 0;
 };
 
+// DISTINCT over values that have a cast to json. A row has the converted arguments and then the
+// original ones, and arrives next to the rows with equal originals.
+template <typename T>
+class DistinctBeforeCast final : public T {
+ public:
+  using T::T;
+  SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
+    bool repeats = !last_.empty();
+    for (size_t i = T::kArguments; repeats && i < args.size(); ++i)
+      repeats = CompareNullsLast(this->types_[i].id, last_[i], args[i]) == 0;
+    if (repeats) return {};
+    last_.assign(args.begin(), args.end());
+    return T::Add(args, context);
+  }
+
+ private:
+  std::vector<Datum> last_;
+};
+
 template <typename T>
 AccumulatorPtr Make(Types types, Type result) {
+  if (types.size() > T::kArguments) return std::make_unique<DistinctBeforeCast<T>>(types, result);
   return std::make_unique<T>(types, result);
 }
 

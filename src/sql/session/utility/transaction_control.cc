@@ -49,6 +49,8 @@ Task<SqlStatus> EndBlock(const ast::TransactionStatement* end, const StatementCa
     if (end->chain) co_return OnlyInBlock(commits ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN");
     state->notices().Send(call->out, "WARNING", NoBlock());
   }
+  // As in PostgreSQL, COMMIT AND CHAIN keeps the modes of open savepoints.
+  if (committer == nullptr) txn.savepoints().RestoreModes();
   const SavedModes modes = end->chain ? SaveModes(state->settings()) : SavedModes();
   if (committer == nullptr) {
     co_await txn.Rollback();

@@ -61,6 +61,10 @@ void SavepointStack::RollbackTo(size_t level, SessionTxn* kv) {
   state_.RollbackTo(savepoint.state);
 }
 
+void SavepointStack::RestoreModes() {
+  if (!stack_.empty()) state_.Release(stack_.front().state);
+}
+
 std::vector<kv::Span> SavepointStack::EndTransaction() {
   stack_.clear();
   return std::exchange(garbage_, {});

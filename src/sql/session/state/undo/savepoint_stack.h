@@ -27,6 +27,8 @@ class SavepointStack {
   // row locks.
   void KeepLocks(size_t level, const SessionLocks::TransactionCounts& before, bool rows,
                  SessionTxn* kv);
+  // Returns to the transaction's own modes, which a READ ONLY inside a savepoint is no part of.
+  void RestoreModes();
   // Forgets all savepoints. Returns the spans of the tables and indexes whose creation was rolled
   // back, which are garbage whether or not the transaction has committed.
   std::vector<kv::Span> EndTransaction();

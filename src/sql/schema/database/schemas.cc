@@ -5,6 +5,7 @@
 
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/event/ddl_effects.h"
@@ -21,7 +22,9 @@ Task<SqlResult<std::optional<SchemaDescriptor>>> LockSchema(std::string name,
   const DescriptorId database = context->scope.database_id;
   CO_ASSIGN_OR_RETURN(const auto entry,
                       co_await Catalog::FindEntry(context->txn, database, name, /*lock=*/true));
-  if (!entry.has_value()) co_return std::optional<SchemaDescriptor>();
+  // Release 0.4 can rename pg_temp, which leaves a name without a schema.
+  if (!entry.has_value() || (IsTemporary(entry->id) && name != kTemporarySchema))
+    co_return std::optional<SchemaDescriptor>();
   CO_ASSIGN_OR_RETURN(const auto descriptor,
                       co_await Catalog::ReadDescriptor(context->txn, entry->id, /*lock=*/true));
   if (!descriptor.has_value() || !std::holds_alternative<SchemaDescriptor>(*descriptor)) {
@@ -283,6 +286,7 @@ Task<SqlStatus> DropSchemasOf(DescriptorId database, SchemaContext* context) {
   std::vector<SchemaDescriptor> schemas;
   std::vector<Relation> relations;
   for (const NamespaceEntry& entry : entries) {
+    if (IsTemporary(entry.id)) continue;  // see LockSchema
     if (entry.kind != NamespaceEntry::Kind::kSchema) {
       CO_ASSIGN_OR_RETURN(relations.emplace_back(), co_await LockRelation(entry.id, context));
       continue;
@@ -304,7 +308,9 @@ namespace {
 
 Task<SqlStatus> RenameSchema(CatalogObject object, std::string name, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(auto schema, co_await LockSchema(object.name, context));
-  if (!schema.has_value()) co_return errors::UndefinedSchema(object.name);
+  // As in PostgreSQL, pg_temp is only an alias for the session's schema.
+  if (!schema.has_value() || IsTemporary(schema->id))
+    co_return errors::UndefinedSchema(object.name);
   CO_RETURN_IF_ERROR(CheckSchemaName(name));
   CO_ASSIGN_OR_RETURN(const auto taken, co_await LockSchema(name, context));
   if (taken.has_value()) co_return errors::DuplicateSchema(name);

@@ -18,6 +18,7 @@
 #include "login/rule_files.h"
 #include "sql/types/errors.h"
 #include "sql/types/sqlstate.h"
+#include "sql/types/type.h"
 
 namespace steno::console {
 namespace {
@@ -117,9 +118,7 @@ Task<std::string> IdentityOfToken(login::RuleCheck check, const Login* login) {
 // `detail` is the reason for a refusal, or the identity in an accepted token.
 void LogConsoleLogin(std::string_view user, std::string_view peer, bool is_refused,
                      std::string_view detail) {
-  constexpr size_t kNameBytesMax = 64;
   constexpr size_t kDetailBytesMax = 1024;
-  user = user.substr(0, kNameBytesMax);
   detail = utf8::Truncate(detail, kDetailBytesMax);
   const std::string_view message = is_refused ? "console: login refused" : "console: login";
   LogEntry entry{
@@ -335,7 +334,7 @@ Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::s
 
 Task<bool> Console::Authenticate(Login* login, std::string secret, std::string peer,
                                  std::string* why) {
-  const std::string shown = absl::CEscape(login->user.substr(0, 64));
+  const std::string shown = absl::CEscape(login->user);
   const auto methods = co_await guard_.FindMethods(login->user, peer);
   if (!methods.has_value()) {
     if (MayLogRefusal()) {
@@ -428,6 +427,7 @@ Task<void> Console::WatchPasswords() {
 
 Task<http::Response> Console::LogIn(http::Request request) {
   Login login{.user = FieldOf(request.body, "user"), .database = {}, .verifier = {}};
+  login.user.resize(utf8::Truncate(login.user, sql::kNameLengthMax).size());
   const std::string password = FieldOf(request.body, "password");
   std::string why = "Wrong role name or password.";
   bool right = options_.insecure;

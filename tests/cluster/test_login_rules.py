@@ -124,6 +124,20 @@ class OneNodeTest(unittest.TestCase):
         self.assertEqual("password", self.log_in("127.0.0.4", user="root", replication="database"))
         self.assertIn("encrypted connections only", psql(self.node.url.replace("verify-full", "disable"), ""))
 
+    def test_long_names_are_cut_before_the_rules_see_them(self):
+        role, database = "r" * 62 + "é", "d" * 64
+        self.cluster.sql(f"CREATE ROLE {role} LOGIN PASSWORD 'sesame'")
+        self.cluster.sql(f"CREATE DATABASE {database}")
+        self.addCleanup(self.cluster.sql, f"DROP ROLE {role}")
+        self.addCleanup(self.cluster.sql, f"DROP DATABASE {database} WITH (FORCE)")
+        self.cluster.write(self.node, "hba", f"host all {role[:62]} 127.0.0.2/32 reject\n"
+                           f"host {database[:63]} all 127.0.0.3/32 reject\nhost all all all scram-sha-256\n")
+        for source, answer in ("127.0.0.2", "^28000"), ("127.0.0.3", "^28000"), ("127.0.0.4", "^password"):
+            self.assertRegex(log_in(self.node.sql_port, tls_context(self.certs), source, "sesame", user=role,
+                                    database=database), answer)
+        self.assertFalse(ConsoleClient(self.node, self.certs, "127.0.0.2").log_in(role, "sesame"))
+        self.assertTrue(ConsoleClient(self.node, self.certs, "127.0.0.4").log_in(role, "sesame"))
+
     def test_finding_the_port_is_no_refused_login(self):
         before = self.node.log_text().count("login refused")
         for port in f"127.0.0.1:{self.node.sql_port}", self.node.rpc:

@@ -4,9 +4,11 @@
 #include <algorithm>
 
 #include "base/log.h"
+#include "base/utf8.h"
 #include "net/pgwire/authenticate.h"
 #include "net/pgwire/connection.h"
 #include "sql/types/errors.h"
+#include "sql/types/type.h"
 
 namespace steno::pgwire {
 namespace {
@@ -33,13 +35,19 @@ void NegotiateVersion(const StartupMessage& startup, BackendWriter* writer) {
   }
 }
 
+// Cuts the name of a role or database as CREATE does. Authentication, login rules and the session
+// must all see this name.
+std::string_view AsIdentifier(std::string_view name) {
+  return utf8::Truncate(name, sql::kNameLengthMax);
+}
+
 sql::SessionOptions OptionsOf(const StartupMessage& startup) {
   sql::SessionOptions options;
   for (const auto& [name, value] : startup.parameters) {
     if (name == "user") {
-      options.user = value;
+      options.user = AsIdentifier(value);
     } else if (name == "database") {
-      options.database = value;
+      options.database = AsIdentifier(value);
     } else if (name != "replication" && !name.starts_with(kProtocolOptionPrefix)) {
       options.settings[std::string(name)] = value;
     }
@@ -127,7 +135,7 @@ bool Connection::CheckStartup(const StartupMessage& startup) {
     Fatal(Make(sqlstate::kFeatureNotSupported,
                fmt::format("unsupported frontend protocol {}.{}: server supports 3.0 to 3.0",
                            startup.version >> 16, startup.version & 0xffff)));
-  } else if (startup.Parameter("user").empty()) {
+  } else if (AsIdentifier(startup.Parameter("user")).empty()) {
     Fatal(Make(sqlstate::kInvalidAuthorization,
                "no PostgreSQL user name specified in startup packet"));
   } else if (IsTrue(startup.Parameter("replication"))) {

@@ -118,7 +118,7 @@ int64_t FinishBytes(kv::KeyView key, size_t value_bytes) {
   return unplaced.Contains(key) ? 128 + 2 * bytes : 0;
 }
 
-Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
+Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn, AwaitTurn await) {
   Finished finished;
   if (!ChangesKeys(*txn) && !Notifies(*txn)) co_return finished;
   const std::vector<kv::Write> changed = txn->BufferedWritesIn(SpansToFinish().key_rows);
@@ -129,7 +129,7 @@ Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn) {
     finished.refused = KeysError{Problem::kTooLarge, "a key and its value have 1.5 MiB at most"};
     co_return finished;
   }
-  CO_ASSIGN_OR_RETURN(Revisions revisions, co_await LockRevisions(keys, txn));
+  CO_ASSIGN_OR_RETURN(Revisions revisions, co_await LockRevisions(keys, txn, std::move(await)));
   finished.claim = keys->ClaimTurn(CommitAllowanceNs(*txn));
   KeyState state;
   if (!changed.empty()) CO_RETURN_IF_ERROR(co_await LoadCommitted(db, &changed, &state));

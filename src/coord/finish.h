@@ -17,7 +17,8 @@ struct Finished {
   RevisionClaim claim;               // to be kept until the transaction ends
 };
 // Puts the revision into what `txn` has buffered, and adds the history.
-Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn);
+Task<kv::KvResult<Finished>> Finish(kv::Db* db, Keys* keys, kv::Txn* txn,
+                                    AwaitTurn await = nullptr);
 bool ChangesKeys(const kv::Txn& txn);
 bool Notifies(const kv::Txn& txn);
 // Removes the notifications that `txn` has buffered, and returns the distinct ones in their order.

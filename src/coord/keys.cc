@@ -109,7 +109,7 @@ KeysError FromKvError(const kv::Error& error) {
   }
 }
 
-Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn) {
+Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn, AwaitTurn await) {
   const auto record = co_await txn->Get(
       RevisionsKey(),
       {.lock = kv::LockStrength::kExclusive, .wait = kv::WaitPolicy::kError, .newest = true});
@@ -118,7 +118,12 @@ Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn) {
     co_return RevisionsIn(*record);
   }
   if (record.error().kind != kv::ErrorKind::kLockNotAvailable) co_return record.error();
-  if (co_await keys->WillHaveTurn()) co_return co_await LockRevisions(txn);
+  const std::optional<bool> has_turn =
+      await != nullptr ? co_await await(keys->WillHaveTurn()) : co_await keys->WillHaveTurn();
+  if (!has_turn.has_value()) {
+    co_return kv::Error{.kind = kv::ErrorKind::kCancelled, .message = "interrupted"};
+  }
+  if (*has_turn) co_return co_await LockRevisions(txn);
   // Without the lock the commit finds out by itself whether another one was first.
   kv::Span point{RevisionsKey(), RevisionsKey() + '\0'};
   CO_ASSIGN_OR_RETURN(const kv::ScanPage page,

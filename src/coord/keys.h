@@ -197,8 +197,10 @@ Task<kv::KvResult<Revisions>> ReadRevisions(kv::Txn* txn);
 // whatever it has read before.
 // `version`: when they were written, if it is given.
 Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version = nullptr);
-// The same, but where the lock belongs to a node that has ended nobody waits for it.
-Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn);
+// Waits for Keys::WillHaveTurn, which others share. Returns nullopt if the caller has given up.
+using AwaitTurn = absl::AnyInvocable<Task<std::optional<bool>>(Task<bool>)>;
+// As LockRevisions, but where the lock belongs to a node that has ended nobody waits for it.
+Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn, AwaitTurn await = nullptr);
 // Reads the rows a few MiB at a time, and calls `visit` with the index and the value of each, in
 // order, until it returns false.
 using RowVisitor = std::function<bool(size_t, const std::optional<std::string>&)>;

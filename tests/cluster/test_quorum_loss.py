@@ -1,5 +1,6 @@
 """Without a quorum there is an error in bounded time; with it back, service, without a hand."""
 
+import concurrent.futures
 import threading
 import time
 import unittest
@@ -11,6 +12,36 @@ import cluster as c
 # A request looks for a leaseholder for 8 s (kv/api/limits.h); the rest is connecting and rounding up.
 ERROR_TIMEOUT_S = 20
 RECOVERY_TIMEOUT_S = 20
+# An interrupted statement must end before its request would fail anyway.
+INTERRUPT_TIMEOUT_S = 7.5
+
+# Statements that wait for something other than their transaction, each with what its session runs first.
+# These need the catalog, so they start while the lease lasts.
+EARLY_SIDE_WORK = (
+    ("SELECT", "CREATE TABLE u (a int)"),
+    ("SELECT", "CREATE INDEX CONCURRENTLY ON t (v)"),
+    ("SELECT", "SELECT pg_advisory_lock(1)"),
+)
+LATE_SIDE_WORK = (
+    ("PREPARE next AS SELECT nextval('s')", "EXECUTE next"),
+    ("PREPARE put AS SELECT setval('s', 5)", "EXECUTE put"),
+    ("PREPARE row_id AS INSERT INTO keyless VALUES (1)", "EXECUTE row_id"),
+    ("PREPARE advisory AS SELECT pg_try_advisory_xact_lock_shared(2)", "EXECUTE advisory"),
+    ("SELECT", "NOTIFY news"),
+    ("PREPARE sizes AS TABLE pg_stat_user_tables; BEGIN; EXECUTE sizes", "EXECUTE sizes"),
+    ("PREPARE slots AS TABLE pg_replication_slots; BEGIN; EXECUTE slots", "EXECUTE slots"),
+    ("PREPARE saved AS SELECT FROM t WHERE id = 1 FOR UPDATE; BEGIN; SAVEPOINT a", "EXECUTE saved"),
+)
+
+
+def outcome_of(connection, statement):
+    """The SQLSTATE and the message, or the first row."""
+    cursor = connection.cursor()
+    try:
+        cursor.execute(statement)
+    except psycopg2.Error as error:
+        return error.pgcode, error.diag.message_primary
+    return cursor.fetchone() if cursor.description else ()
 
 
 class QuorumLossTest(unittest.TestCase):
@@ -83,6 +114,68 @@ class QuorumLossTest(unittest.TestCase):
         connection.rollback()
         cursor.execute("TABLE kept")
         self.assertEqual([], cursor.fetchall())
+
+    def test_work_beside_a_transaction_can_be_interrupted(self):
+        c.wait_until(self.cluster.whole, c.START_TIMEOUT_S, "three replicas")
+        gateway = self.cluster.node(c.wait_until(self.cluster.leader, c.START_TIMEOUT_S, "a lease"))
+        others = [node for node in self.cluster.nodes if node is not gateway]
+        gateway.sql("CREATE SEQUENCE s; CREATE SEQUENCE early; CREATE TABLE keyless (a int)")
+        gateway.sql("SELECT nextval('s'), nextval('early') FROM t WHERE id = 1")
+
+        def connect(setup, timeout_ms=400):
+            connection = psycopg2.connect(gateway.url)
+            self.addCleanup(connection.close)
+            connection.autocommit = True
+            connection.cursor().execute(f"{setup}; SET statement_timeout = {timeout_ms}")
+            return connection
+
+        early, late = ([(statement, reason, connect(setup, timeout_ms)) for setup, statement in work
+                        for reason, timeout_ms in (("user request", 0), ("statement timeout", 400))]
+                       for work in (EARLY_SIDE_WORK, LATE_SIDE_WORK))
+        setter, taker, writer = connect("SELECT"), connect("SELECT"), connect("SELECT")
+        holder = connect("SELECT pg_advisory_lock(4)")
+        bystander = connect("PREPARE next AS SELECT nextval('s')", timeout_ms=0)
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(len(early + late) + 5))
+
+        for node in others:
+            node.pause()
+        # These get as far as their commits.
+        was_set = pool.submit(outcome_of, setter, "SELECT setval('early', 100)")
+        taken = pool.submit(outcome_of, taker, "SELECT pg_advisory_lock(3)")
+        unlocked = pool.submit(outcome_of, holder, "SELECT pg_advisory_unlock(4)")
+        written = pool.submit(outcome_of, writer, "ALTER SYSTEM SET steno.gc_ttl = '2h'")
+        running = [pool.submit(outcome_of, connection, statement) for statement, _, connection in early]
+        deadline = time.monotonic() + INTERRUPT_TIMEOUT_S
+        time.sleep(1.5)
+        running += [pool.submit(outcome_of, connection, statement) for statement, _, connection in late]
+        time.sleep(0.1)
+        shared = pool.submit(outcome_of, bystander, "EXECUTE next")
+        unfinished = [*running, was_set, taken, unlocked, written]
+        while unfinished and time.monotonic() < deadline:
+            for _, reason, connection in early + late:
+                if reason == "user request":
+                    connection.cancel()
+            unfinished = concurrent.futures.wait(unfinished, timeout=0.1).not_done
+        for node in others:
+            node.resume()
+
+        for (statement, reason, _), done in zip(early + late, running):
+            with self.subTest(statement, reason=reason):
+                self.assertNotIn(done, unfinished)
+                self.assertEqual(("57014", f"canceling statement due to {reason}"), done.result())
+        self.assertFalse(unfinished)
+        self.assertEqual("40003", written.result()[0])
+        self.assertNotEqual("57014", shared.result()[0])
+        self.assertEqual("57014", taken.result()[0])
+        self.assert_recovers()
+        # On a slow machine, the lease may have ended before it wrote anything.
+        if was_set.result()[0] != "40003":
+            self.assertEqual(("57014", "2"), (was_set.result()[0], gateway.sql("SELECT nextval('early')")))
+        self.assertEqual(("",), outcome_of(holder, "RESET ALL; SELECT pg_advisory_unlock_all()"))
+        take_all = "SELECT bool_and(pg_try_advisory_xact_lock(key)) FROM generate_series(1, 4) key"
+        c.wait_until(lambda: others[0].sql(take_all) == "t", RECOVERY_TIMEOUT_S, "the locks to be free")
+        self.assertEqual(("",), outcome_of(taker, "RESET ALL; SELECT pg_advisory_lock(3)"))
+        self.assertEqual("f", others[0].sql("SELECT pg_try_advisory_lock(3)"))
 
     def test_two_of_three_paused(self):
         for node in self.cluster.nodes[1:]:

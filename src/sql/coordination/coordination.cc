@@ -39,6 +39,13 @@ Row LogRow(const coord::LogRecord& entry) {
           coord::ToTimestamp(entry.appended_at_us)};
 }
 
+// Returns the last revision, or 0 after a failure, which leaves the outbox to the background.
+Task<int64_t> PlaceFromOutbox(coord::Coordination* all) {
+  if (const auto drained = co_await all->outbox.Drain(); !drained.has_value()) co_return 0;
+  const auto revisions = co_await all->keys.Last();
+  co_return revisions.has_value() ? revisions->last : 0;
+}
+
 }  // namespace
 
 // What it listens to, shared with the node's notifications.
@@ -163,8 +170,7 @@ Task<void> SessionCoordination::ReleaseAll() {
 // --- Reading behind a position ---
 
 Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadLog(CoordinationCall call) {
-  const std::unique_ptr<kv::Txn> txn =
-      host_.coordination->db->Begin({.label = "log", .read_only = true});
+  const std::unique_ptr<kv::Txn> txn = host_.db->Begin({.label = "log", .read_only = true});
   const auto page =
       co_await txn->Scan(coord::LogRows(call.name, call.number), {.max_rows = call.max});
   co_await txn->Rollback();
@@ -269,8 +275,9 @@ Task<SqlResult<int64_t>> SessionCoordination::ReadBehind(CoordinationCall call) 
     if (call.kind != CoordinationKind::kRead) call.number = std::max(call.number, upto);
     const Promise<bool> woken;
     if (call.kind == CoordinationKind::kWatch) {
-      const auto changes = co_await all.feed.Await({coord::KeyRange::Prefix(call.name)}, upto,
-                                                   /*ends=*/false, woken);
+      const auto changes =
+          co_await AwaitApart(&all.scope, all.feed.Await({coord::KeyRange::Prefix(call.name)}, upto,
+                                                         /*ends=*/false, woken));
       CO_RETURN_IF_ERROR(co_await host_.wait(woken, left_us));
       continue;
     }
@@ -402,14 +409,18 @@ Task<SqlStatus> SessionCoordination::FinishWrites(kv::Txn* txn) {
                  all.outbox.TakeOver(txn);
   if (uses_outbox_) co_return SqlStatus();
   if (coord::Notifies(*txn)) {
-    if (const auto drained = co_await all.outbox.Drain(); !drained.has_value()) {
-      kv::Error error = drained.error();
+    const auto drained = co_await AwaitApart(&all.scope, all.outbox.Drain());
+    if (!drained.has_value()) co_return InterruptibleStatement::CurrentError();
+    if (!drained->has_value()) {
+      kv::Error error = drained->error();
       // This transaction's own outcome is known.
       if (error.kind == kv::ErrorKind::kAmbiguous) error.kind = kv::ErrorKind::kUnavailable;
       co_return FromKvError(error);
     }
   }
-  const auto finished = co_await coord::Finish(all.db, &all.keys, txn);
+  const auto finished = co_await coord::Finish(host_.db, &all.keys, txn, [&all](Task<bool> turn) {
+    return AwaitApart(&all.scope, std::move(turn));
+  });
   if (!finished.has_value()) co_return FromKvError(finished.error());
   if (finished->refused.has_value()) co_return FromKeysError(*finished->refused);
   claim_ = finished->claim;
@@ -440,11 +451,8 @@ Task<SqlStatus> SessionCoordination::CommitBeside(kv::Txn* txn) {
 
 Task<void> SessionCoordination::AfterEnd(bool committed) {
   if (std::exchange(uses_outbox_, false) && committed) {
-    // If this fails, the nodes drain the outbox in the background.
-    if (const auto drained = co_await host_.coordination->outbox.Drain(); drained.has_value()) {
-      const auto revisions = co_await host_.coordination->keys.Last();
-      if (revisions.has_value()) placed_ = revisions->last;
-    }
+    coord::Coordination* const all = host_.coordination;
+    placed_ = (co_await AwaitApart(&all->scope, PlaceFromOutbox(all))).value_or(0);
   }
   if (committed) sent_ = std::max(sent_, placed_);
   if (committed && changed_ != 0) host_.coordination->hub.NoteOwn(changed_);

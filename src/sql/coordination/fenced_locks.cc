@@ -76,7 +76,7 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
     co_return std::move(allowed).error().WithHint("The name must begin with \"" + prefix +
                                                   "\" (steno.lock_prefix).");
   }
-  kv::Db* const db = host_.coordination->db;
+  kv::Db* const db = host_.db;
   CO_ASSIGN_OR_RETURN(const bool owners_known, co_await ReadHasFormat(db, host_.cluster_settings,
                                                                       kv::ClusterFormat::kEighth));
   if (shown != nullptr && coord::IsData(*shown, owners_known)) co_return allowed;
@@ -138,8 +138,9 @@ Task<SqlResult<bool>> FencedLocks::WaitInLine(coord::Lock lock, int64_t ttl_ms,
       renewed_us = now_us;
     }
     const Promise<bool> woken;
-    const auto ends = co_await all.feed.Await(line->Concerning(lock.token), line->revision,
-                                              /*ends=*/true, woken);
+    const auto ends = co_await AwaitApart(
+        &all.scope,
+        all.feed.Await(line->Concerning(lock.token), line->revision, /*ends=*/true, woken));
     CO_RETURN_IF_ERROR(co_await host_.wait(
         woken, std::min({left_us, allowed_us, renew_us, int64_t{kLookAgainMs * 1000}})));
   }

@@ -19,6 +19,7 @@ class SharedNotifications;
 // What it needs of its session. All outlive it.
 struct CoordinationHost {
   coord::Coordination* coordination = nullptr;  // null: everything is refused
+  kv::Db* db = nullptr;  // unlike that of `coordination`, it follows the session's interrupt
   const Settings* settings = nullptr;
   const kv::ClusterSettings* cluster_settings = nullptr;
   // Returns the session's KV transaction, which it begins if necessary.

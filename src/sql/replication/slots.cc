@@ -12,6 +12,7 @@
 #include "sql/replication/closing.h"
 #include "sql/replication/log_maintenance.h"
 #include "sql/services/cluster_format.h"
+#include "sql/services/interrupt/await_apart.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -310,12 +311,21 @@ Task<SqlStatus> SlotUse::Save() {
   return StoreSlot(state_, LeaseStep::kRenew);
 }
 
+// An interrupt must not keep the slot in use until its lease expires.
+static Task<SqlStatus> EndSlotUse(std::shared_ptr<SlotUse::State> state, LeaseStep step) {
+  std::optional<SqlStatus> stored =
+      co_await AwaitApart(state->env.scope, StoreSlot(state, step), {.grace_ns = kWriteGraceNs});
+  if (stored.has_value()) co_return *std::move(stored);
+  co_return errors::StatementCompletionUnknown(
+      "the interrupted change of the slot may still take effect");
+}
+
 Task<SqlStatus> SlotUse::Release() {
-  return StoreSlot(state_, LeaseStep::kRelease);
+  return EndSlotUse(state_, LeaseStep::kRelease);
 }
 
 Task<SqlStatus> SlotUse::Drop() {
-  return StoreSlot(state_, LeaseStep::kDrop);
+  return EndSlotUse(state_, LeaseStep::kDrop);
 }
 
 int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot) {

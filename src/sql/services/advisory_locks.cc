@@ -6,6 +6,7 @@
 #include "base/status_macros.h"
 #include "kv/api/txn_retries.h"
 #include "sql/catalog/catalog.h"
+#include "sql/services/interrupt/await_apart.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -151,7 +152,9 @@ void AdvisoryLocks::Lose(uint64_t member) {
   {
     absl::MutexLock lock(&mu_);
     if (member != member_) return;
-    for (const Hold& hold : held_) sessions.insert(hold.process);
+    for (const Hold& hold : held_) {
+      if (!IsUnwanted(hold)) sessions.insert(hold.process);
+    }
     held_.clear();
     to_release_.clear();
     ++member_;
@@ -197,6 +200,41 @@ Task<kv::KvResult<bool>> AdvisoryLocks::TryTake(Hold hold, uint64_t member) {
 
 Task<SqlResult<uint64_t>> AdvisoryLocks::Take(AdvisoryLock lock, int32_t process, bool shared) {
   const Hold hold{lock, process, shared};
+  {
+    absl::MutexLock guard(&mu_);
+    changing_[hold] = true;
+  }
+  std::optional<SqlResult<uint64_t>> member = co_await AwaitApart<SqlResult<uint64_t>>(
+      scope_, Acquire(hold), {}, std::bind_front(&AdvisoryLocks::UndoAcquire, this, hold));
+  absl::MutexLock guard(&mu_);
+  if (member.has_value()) {
+    changing_.erase(hold);
+    co_return *std::move(member);
+  }
+  if (const auto change = changing_.find(hold); change != changing_.end()) change->second = false;
+  co_return InterruptibleStatement::CurrentError();
+}
+
+Task<void> AdvisoryLocks::UndoAcquire(Hold hold, SqlResult<uint64_t> member) {
+  if (member.has_value() && *member != 0) co_return co_await GiveBack(hold);
+  absl::MutexLock guard(&mu_);
+  changing_.erase(hold);
+}
+
+bool AdvisoryLocks::IsUnwanted(const Hold& hold) const {
+  const auto change = changing_.find(hold);
+  return change == changing_.end() ? queued_.contains(hold) : !change->second;
+}
+
+bool AdvisoryLocks::WithdrawRelease(AdvisoryLock lock, int32_t process, bool shared) {
+  const Hold hold{lock, process, shared};
+  absl::MutexLock guard(&mu_);
+  // If the session fails to take it again, the background releases it.
+  if (queued_.erase(hold) > 0 && held_.erase(hold) > 0) to_release_[hold] = ++last_ticket_;
+  return !changing_.contains(hold);
+}
+
+Task<SqlResult<uint64_t>> AdvisoryLocks::Acquire(Hold hold) {
   uint64_t member = 0;
   bool start = false;
   for (;;) {
@@ -251,8 +289,7 @@ Task<bool> AdvisoryLocks::TryRelease(Hold hold, std::optional<uint64_t> ticket) 
   co_return committed.has_value();
 }
 
-Task<void> AdvisoryLocks::Release(AdvisoryLock lock, int32_t process, bool shared) {
-  const Hold hold{lock, process, shared};
+Task<void> AdvisoryLocks::GiveBack(Hold hold) {
   bool released = co_await TryRelease(hold);
   // Whatever has failed, others wait for the lock.
   for (kv::TxnRetries retries; !released && co_await retries.After(kv::ErrorKind::kRetry);) {
@@ -260,6 +297,35 @@ Task<void> AdvisoryLocks::Release(AdvisoryLock lock, int32_t process, bool share
   }
   absl::MutexLock guard(&mu_);
   if (held_.erase(hold) > 0 && !released) to_release_[hold] = ++last_ticket_;
+  changing_.erase(hold);
+}
+
+Task<void> AdvisoryLocks::GiveBackQueued(std::vector<Hold> holds) {
+  for (const Hold& hold : holds) {
+    {
+      absl::MutexLock guard(&mu_);
+      if (queued_.erase(hold) == 0) continue;
+      changing_[hold] = false;
+    }
+    co_await GiveBack(hold);
+  }
+}
+
+Task<void> AdvisoryLocks::Release(std::vector<std::pair<AdvisoryLock, bool>> locks,
+                                  int32_t process) {
+  // A transaction's locks go after its last statement, when no timeout runs any more.
+  constexpr Patience kPatience{.interrupt = nullptr, .limit_ns = kWriteGraceNs};
+  std::vector<Hold> holds;
+  {
+    absl::MutexLock guard(&mu_);
+    for (const auto& [lock, shared] : locks) {
+      queued_.insert(holds.emplace_back(Hold{lock, process, shared}));
+    }
+  }
+  for (bool is_in_time = true; is_in_time && !holds.empty(); holds.pop_back()) {
+    is_in_time = co_await AwaitApart(scope_, GiveBackQueued({holds.back()}), kPatience);
+  }
+  if (!holds.empty()) scope_->Spawn(executor_, GiveBackQueued(std::move(holds)));
 }
 
 Task<SqlStatus> AdvisoryLocks::GuardCommit(kv::Txn* txn, uint64_t member) {
@@ -282,6 +348,7 @@ std::vector<FunctionHost::LockInfo> AdvisoryLocks::List() const {
   absl::MutexLock guard(&mu_);
   std::vector<FunctionHost::LockInfo> list;
   for (const Hold& hold : held_) {
+    if (IsUnwanted(hold)) continue;
     list.push_back({hold.process, hold.lock.database, hold.lock.class_id, hold.lock.object_id,
                     hold.lock.object_part, hold.shared});
   }
@@ -290,8 +357,21 @@ std::vector<FunctionHost::LockInfo> AdvisoryLocks::List() const {
 
 // --- SessionLocks ---
 
+Task<SqlStatus> SessionLocks::AwaitGivenBack(AdvisoryLock lock, bool shared) {
+  for (int64_t waited_us = 0; !locks_->WithdrawRelease(lock, process_, shared);
+       waited_us += kPauseMaxMicros) {
+    if (waited_us >= kRequestTimeoutMs * 1000) {
+      co_return errors::Make(sqlstate::kCannotConnectNow,
+                             "an earlier request for the advisory lock has not ended");
+    }
+    CO_RETURN_IF_ERROR(co_await pause_(kPauseMaxMicros));
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlResult<int64_t>> SessionLocks::Take(AdvisoryCall call, AdvisoryLock lock) {
   const bool is_held = held_.contains({lock, call.shared});
+  if (!is_held) CO_RETURN_IF_ERROR(co_await AwaitGivenBack(lock, call.shared));
   for (int64_t micros = kFirstPauseMicros; !is_held;) {
     const SqlResult<uint64_t> member = co_await locks_->Take(lock, process_, call.shared);
     const bool waited = micros > kFirstPauseMicros;
@@ -378,16 +458,12 @@ Task<void> SessionLocks::UnlockAll() {
 }
 
 Task<void> SessionLocks::ReleaseUncounted() {
-  for (auto it = held_.begin(); it != held_.end();) {
-    const auto& [key, counts] = *it;
-    if (counts.session + counts.transaction > 0) {
-      ++it;
-      continue;
-    }
-    const auto [lock, shared] = key;
-    it = held_.erase(it);
-    co_await locks_->Release(lock, process_, shared);
+  std::vector<Held::key_type> uncounted;
+  for (const auto& [key, counts] : held_) {
+    if (counts.session + counts.transaction == 0) uncounted.push_back(key);
   }
+  for (const Held::key_type& key : uncounted) held_.erase(key);
+  if (!uncounted.empty()) co_await locks_->Release(std::move(uncounted), process_);
 }
 
 }  // namespace steno::sql

@@ -12,6 +12,9 @@
 //
 // Who waits asks again and again, up to 20 times a second; nobody stands in line. Cycles of waiting
 // sessions are found by sql/activity/deadlock_watch.h.
+//
+// A session may stop waiting for a change of a record, which then goes on alone and gives back what
+// it gets. Until it has ended, the session must not ask for that lock again.
 #pragma once
 
 #include <cstdint>
@@ -48,9 +51,12 @@ class AdvisoryLocks {
         member_(member) {}
 
   // The member that this node is, which holds it from now on; 0: others have it.
+  // REQUIRES: WithdrawRelease has just returned true.
   Task<SqlResult<uint64_t>> Take(AdvisoryLock lock, int32_t process, bool shared);
-  // Gives it back, later if it cannot be done now.
-  Task<void> Release(AdvisoryLock lock, int32_t process, bool shared);
+  // Gives the locks back, each with whether it is shared; later if that takes some seconds.
+  Task<void> Release(std::vector<std::pair<AdvisoryLock, bool>> locks, int32_t process);
+  // Takes the lock out of the queue of releases. Returns false if its release is in flight.
+  bool WithdrawRelease(AdvisoryLock lock, int32_t process, bool shared) ABSL_LOCKS_EXCLUDED(mu_);
   // Makes the transaction fail at its commit if what `member` holds is lost by then. 57P01 if it
   // is.
   static Task<SqlStatus> GuardCommit(kv::Txn* txn, uint64_t member);
@@ -65,6 +71,13 @@ class AdvisoryLocks {
   };
 
   uint64_t member() const ABSL_LOCKS_EXCLUDED(mu_);
+  // Take and Release, apart from the session.
+  Task<SqlResult<uint64_t>> Acquire(Hold hold);
+  Task<void> GiveBack(Hold hold);
+  Task<void> GiveBackQueued(std::vector<Hold> holds);
+  Task<void> UndoAcquire(Hold hold, SqlResult<uint64_t> member);
+  // Whether it is in held_ only until its release, or an abandoned request for it, has ended.
+  bool IsUnwanted(const Hold& hold) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // One attempt for `member`.
   Task<kv::KvResult<bool>> TryTake(Hold hold, uint64_t member);
   // With a ticket of to_release_, it does nothing if the lock has been taken again since.
@@ -88,6 +101,9 @@ class AdvisoryLocks {
   int64_t alive_until_ ABSL_GUARDED_BY(mu_) = 0;  // 0: there is no record
   bool renewing_ ABSL_GUARDED_BY(mu_) = false;
   std::set<Hold> held_ ABSL_GUARDED_BY(mu_);
+  // The changes in flight, with whether the session still wants the lock.
+  std::map<Hold, bool> changing_ ABSL_GUARDED_BY(mu_);
+  std::set<Hold> queued_ ABSL_GUARDED_BY(mu_);                // releases that have not begun
   std::map<Hold, uint64_t> to_release_ ABSL_GUARDED_BY(mu_);  // with a ticket for each failure
   uint64_t last_ticket_ ABSL_GUARDED_BY(mu_) = 0;
 };
@@ -143,6 +159,7 @@ class SessionLocks {
   using Held = std::map<std::pair<AdvisoryLock, bool>, Counts>;
 
   Task<SqlResult<int64_t>> Take(AdvisoryCall call, AdvisoryLock lock);
+  Task<SqlStatus> AwaitGivenBack(AdvisoryLock lock, bool shared);
 
   AdvisoryLocks* const locks_;
   const uint32_t database_;

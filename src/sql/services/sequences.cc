@@ -7,6 +7,7 @@
 #include "kv/api/limits.h"
 #include "kv/api/txn_retries.h"
 #include "sql/catalog/temporary.h"
+#include "sql/services/interrupt/await_apart.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -96,7 +97,9 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Look(KnownSequence known,
                                   "\" cannot be read");
 }
 
-Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known, ChangeFn change) {
+Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known, ChangeFn change,
+                                                             bool must_be_known) {
+  std::optional<kv::Error> ambiguous;
   // After an ambiguous commit values may be lost, which is allowed; none is returned twice.
   for (kv::TxnRetries retries({.repeats_ambiguous = true});;) {
     const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "sequence"});
@@ -113,12 +116,13 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known
       const auto committed = co_await txn->Commit();
       if (committed.has_value()) co_return std::optional(Stored{*changed, *committed});
       failure = committed.error();
+      if (must_be_known && failure->kind == kv::ErrorKind::kAmbiguous) ambiguous = failure;
     }
     if (failure->kind == kv::ErrorKind::kGuardFailed) co_return std::optional<Stored>();
     if (failure->kind == kv::ErrorKind::kLockNotAvailable) {
       co_return errors::Make(sqlstate::kLockNotAvailable, "the sequence is being moved");
     }
-    if (!co_await retries.After(failure->kind)) co_return FromKvError(*failure);
+    if (!co_await retries.After(failure->kind)) co_return FromKvError(ambiguous.value_or(*failure));
   }
 }
 
@@ -140,7 +144,7 @@ Task<Sequences::Answer<SequenceValue>> Sequences::ReadHere(KnownSequence known) 
 Task<Sequences::Answer<SequenceValue>> Sequences::Set(KnownSequence known, SequenceValue value) {
   ChangeFn set = [value](const Stored&) { return value; };
   CO_ASSIGN_OR_RETURN(const std::optional<Stored> stored,
-                      co_await Change(std::move(known), std::move(set)));
+                      co_await Change(std::move(known), std::move(set), /*must_be_known=*/true));
   if (!stored.has_value()) co_return std::optional<SequenceValue>();
   co_return std::optional(stored->value);
 }
@@ -229,7 +233,15 @@ Task<std::optional<SequenceAnswer>> Sequences::Forward(const KnownSequence& know
   co_return SequenceAnswer::Decode(answer.value_or(""));
 }
 
+// Other sessions may wait for its round, which an interrupt must therefore not end.
 Task<Sequences::Answer<Sequences::Runs>> Sequences::Next(KnownSequence known, int64_t count) {
+  auto answer = co_await AwaitApart(scope_, NextAnywhere(std::move(known), count));
+  if (!answer.has_value()) co_return InterruptibleStatement::CurrentError();
+  co_return *std::move(answer);
+}
+
+Task<Sequences::Answer<Sequences::Runs>> Sequences::NextAnywhere(KnownSequence known,
+                                                                 int64_t count) {
   if (auto answer = co_await Forward(known, count))
     co_return std::optional(std::move(answer->runs));
   co_return co_await NextHere(std::move(known), count);

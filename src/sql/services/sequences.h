@@ -57,9 +57,9 @@ class Sequences {
   // node, is unknown, or does not answer.
   using AskLeaseholder = std::function<Task<std::optional<std::string>>(kv::Key, std::string)>;
   // `is_remote` tells whether another node is known to lead a key. Both may be empty.
-  explicit Sequences(kv::Db* db, std::function<bool(kv::KeyView)> is_remote = nullptr,
-                     AskLeaseholder ask = nullptr)
-      : db_(db), is_remote_(std::move(is_remote)), ask_(std::move(ask)) {}
+  Sequences(kv::Db* db, TaskScope* scope, std::function<bool(kv::KeyView)> is_remote,
+            AskLeaseholder ask)
+      : db_(db), scope_(scope), is_remote_(std::move(is_remote)), ask_(std::move(ask)) {}
 
   // nullopt: the sequence is not as `known` any more. 55P03: SequenceMoveKey is locked.
   template <typename T>
@@ -69,12 +69,14 @@ class Sequences {
   // The next `count` values; fewer where the sequence ends.
   Task<Answer<Runs>> Next(KnownSequence known, int64_t count);
   Task<Answer<SequenceValue>> Read(KnownSequence known);
+  // 40003 if it fails but the value may have been set.
   Task<Answer<SequenceValue>> Set(KnownSequence known, SequenceValue value);
   // Answers another node's SequenceQuestion.
   Task<std::string> AnswerNode(std::string question);
 
  private:
   Task<std::optional<SequenceAnswer>> Forward(const KnownSequence& known, int64_t count);
+  Task<Answer<Runs>> NextAnywhere(KnownSequence known, int64_t count);
   Task<Answer<Runs>> NextHere(KnownSequence known, int64_t count);
   Task<Answer<SequenceValue>> ReadHere(KnownSequence known);
 
@@ -121,14 +123,15 @@ class Sequences {
     kv::Timestamp written;
   };
   // Changes the value in a transaction of its own: `change` gives the new one,
-  // or none to leave it.
+  // or none to leave it. With `must_be_known`, a failure after an ambiguous commit is 40003.
   using ChangeFn = std::function<std::optional<SequenceValue>(const Stored&)>;
-  Task<Answer<Stored>> Change(KnownSequence known, ChangeFn change);
+  Task<Answer<Stored>> Change(KnownSequence known, ChangeFn change, bool must_be_known = false);
   // `lock`: for who is going to change it.
   static Task<Answer<Stored>> Look(KnownSequence known, kv::LockStrength lock, kv::Txn* txn,
                                    std::optional<kv::Error>* failure);
 
   kv::Db* const db_;
+  TaskScope* const scope_;
   const std::function<bool(kv::KeyView)> is_remote_;
   const AskLeaseholder ask_;
   absl::Mutex mu_;

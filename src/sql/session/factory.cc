@@ -10,6 +10,7 @@
 #include "sql/catalog/objects/templates.h"
 #include "sql/exec/search/vector_indexes.h"
 #include "sql/schema/database/template_database.h"
+#include "sql/services/interrupt/interruptible_db.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/state/lookups/initial_settings_reader.h"
@@ -104,20 +105,21 @@ Executor* ControlExecutorOf(const SessionFactoryOptions& options) {
 SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFactoryOptions options)
     : connections_max_(options.connections_max),
       secret_(auth::RandomBytes(auth::kKeyBytes)),
-      row_ids_(db),
+      db_(std::make_unique<InterruptibleDb>(db, &scope_)),
+      row_ids_(db_.get()),
       sequences_(
-          db,
+          db_.get(), &scope_,
           [cluster = options.cluster](kv::KeyView key) {
             return cluster != nullptr && cluster->IsLedElsewhere(key);
           },
           [cluster = options.cluster](kv::Key key, std::string question) {
             return cluster->AskLeaseholder(std::move(key), std::move(question));
           }),
-      advisory_locks_(db, ControlExecutorOf(options), &scope_, options.rng.Next() | 1,
+      advisory_locks_(db_.get(), ControlExecutorOf(options), &scope_, options.rng.Next() | 1,
                       [this](int32_t process) { activities_.Terminate(process); }),
-      dropped_rows_(db, options.executor, &scope_, options.dropped_rows),
-      statistics_(db, options.executor, &scope_, options.memory, options.round_trip_us),
-      table_locks_(options.cluster == nullptr ? 0 : options.cluster->node(), db,
+      dropped_rows_(db_.get(), options.executor, &scope_, options.dropped_rows),
+      statistics_(db_.get(), options.executor, &scope_, options.memory, options.round_trip_us),
+      table_locks_(options.cluster == nullptr ? 0 : options.cluster->node(), db_.get(),
                    ControlExecutorOf(options), &scope_,
                    [this](NodeClaims told) { return cluster_view_.TellClaims(std::move(told)); }),
       notifications_(options.memory),
@@ -133,7 +135,8 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                      .statements = &statement_stats_,
                      .table_locks = &table_locks_}),
       deadlock_watch_(std::make_unique<DeadlockWatch>(&cluster_view_, options.executor, &scope_)),
-      services_{.db = db,
+      services_{.db = db_.get(),
+                .direct_db = db,
                 .catalog = catalog,
                 .executor = options.executor,
                 .control_executor = ControlExecutorOf(options),

@@ -96,7 +96,8 @@ class SessionFactoryImpl final : public SessionFactory {
   InitialSettings KeepOrRecall(std::optional<InitialSettings> read);
 
   const int connections_max_;
-  const std::string secret_;  // of a cluster that has none
+  const std::string secret_;          // of a cluster that has none
+  const std::unique_ptr<kv::Db> db_;  // an InterruptibleDb
   RowIds row_ids_;
   Sequences sequences_;
   Activities activities_;

@@ -134,7 +134,7 @@ std::optional<bool> PointReadPath::ReadAlone(const PreparedPtr& statement) {
     return asked ? read_.found : std::nullopt;
   }
   const std::optional<bool> found =
-      services_.db->TryGet(read_.key, statement->quick->guards(), &read_.value);
+      services_.direct_db->TryGet(read_.key, statement->quick->guards(), &read_.value);
   if (!found.has_value()) read_.lacking = statement;
   return found;
 }
@@ -151,7 +151,7 @@ Task<bool> PointReadPath::FetchRow() {
   bool abandoned = false;
   const kv::KvResult<std::optional<bool>> found = co_await RaceInterrupt<std::optional<bool>>(
       &state_.interrupt(), services_.scope, services_.executor, nullptr,
-      FetchInto(services_.db, read_.key, statement->quick, value), &abandoned);
+      FetchInto(services_.direct_db, read_.key, statement->quick, value), &abandoned);
   read_.fetched = found.has_value() ? *found : std::nullopt;
   if (read_.fetched.has_value()) {
     read_.value = std::move(*value);

@@ -8,7 +8,6 @@
 #include "base/utf8.h"
 #include "sql/activity/activity.h"
 #include "sql/parser/constants.h"
-#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 
@@ -22,11 +21,6 @@ std::string ActiveStatement::Describe() const {
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   return fmt::format("fingerprint={} statement={}",
                      static_cast<int64_t>(Checksum(WithoutComments(normalized))), line);
-}
-
-void ActiveStatement::ThrowIfCancelled() const {
-  SqlStatus status = interrupt_.Check();
-  if (!status.has_value()) AbortStatement(std::move(status).error());
 }
 
 }  // namespace steno::sql

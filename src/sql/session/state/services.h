@@ -41,7 +41,10 @@ inline constexpr int64_t kLargeChangeRows = kTxnLocksMax / 10;
 
 // What the sessions of a node share. All outlive them.
 struct SessionServices {
+  // A statement's interrupt ends its waits for this one: see InterruptibleDb.
   kv::Db* db = nullptr;
+  // Only for a session's own transaction and point reads, which handle interrupts themselves.
+  kv::Db* direct_db = nullptr;
   Catalog* catalog = nullptr;
   Executor* executor = nullptr;
   // For lease renewals, which must not wait behind statements. It runs no SQL.

@@ -98,6 +98,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
           [this](int64_t micros) { return PauseForAdvisoryLock(this, micros); },
           [this](bool waits) { NoteLockWait(waits); }),
       coordination_({.coordination = services->coordination,
+                     .db = services->db,
                      .settings = &settings_,
                      .cluster_settings = services->cluster_settings,
                      .transaction = [this] { return txn_.BeginKvIfNeeded(); },
@@ -175,9 +176,9 @@ int64_t SessionState::Now() const {
 
 Task<SqlStatus> SessionState::Pause(int64_t micros, Promise<bool> woken) {
   const TimerId timer = services_.executor->PostAfter(micros * 1000, [woken] { woken.Set(true); });
-  interrupt_->SetWaker([woken] { woken.Set(false); });
+  const Interrupt::WakerId waker = interrupt_->AddWaker([woken] { woken.Set(false); });
   co_await woken.GetFuture();
-  interrupt_->ClearWaker();
+  interrupt_->RemoveWaker(waker);
   services_.executor->CancelTimer(timer);
   co_return interrupt_->Check();
 }

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "sql/services/interrupt/await_apart.h"
+
 namespace steno::sql {
 namespace {
 
 // A commit of less is over before anybody could end it.
 constexpr int64_t kLongCommitBytesMin = 256 << 10;
-// Longer than a failover, so that a cancel request seldom leaves an outcome unknown.
-constexpr int64_t kCancelledCommitNs = 3'000'000'000;
 
 Task<void> GiveUp(std::shared_ptr<kv::Txn> txn) {
   co_await txn->Rollback();
@@ -16,6 +16,11 @@ Task<void> GiveUp(std::shared_ptr<kv::Txn> txn) {
 
 Task<void> StopWaitingOf(std::shared_ptr<kv::Txn> txn) {
   co_await txn->StopWaiting();
+}
+
+// Returns false if the statement is interrupted and the request gets no answer in time.
+Task<bool> AskToStop(std::shared_ptr<kv::Txn> txn, Interrupt* interrupt, TaskScope* scope) {
+  return AwaitApart(scope, StopWaitingOf(std::move(txn)), {interrupt, kWriteGraceNs});
 }
 
 using CommitOutcome = kv::KvResult<kv::Timestamp>;
@@ -36,16 +41,19 @@ void EndWaitIfCancelled(const std::weak_ptr<Interrupt>& weak,
                         .message = "the wait for the commit was cancelled"});
 }
 
-// An interrupt ends its waits for reservations, but never rolls it back. Leaves the waker set.
+// An interrupt ends its waits for reservations, but never rolls it back.
 Task<CommitOutcome> CommitSmall(std::shared_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
                                 TaskScope* scope, Executor* executor) {
   const Promise<CommitOutcome> promise;
-  interrupt->SetWaker([scope, executor, txn, promise, weak = std::weak_ptr(interrupt)] {
-    scope->Spawn(executor, StopWaitingOf(txn));
-    executor->PostAfter(kCancelledCommitNs, [weak, promise] { EndWaitIfCancelled(weak, promise); });
-  });
+  const auto waker =
+      interrupt->AddWaker([scope, executor, txn, promise, weak = std::weak_ptr(interrupt)] {
+        scope->Spawn(executor, StopWaitingOf(txn));
+        executor->PostAfter(kWriteGraceNs, [weak, promise] { EndWaitIfCancelled(weak, promise); });
+      });
   scope->Start(executor, CommitToPromise(std::move(txn), executor, promise));
-  co_return co_await promise.GetFuture();
+  CommitOutcome outcome = co_await promise.GetFuture();
+  interrupt->RemoveWaker(waker);
+  co_return outcome;
 }
 
 }  // namespace
@@ -56,8 +64,9 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
   }
   const bool takes_long = written_bytes_ >= kLongCommitBytesMin;
   const bool is_small = written_bytes_ > 0 && !takes_long && !loads_.has_records();
+  Interrupt::WakerId waker = 0;
   if (written_bytes_ > 0 && !is_small) {
-    interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_, takes_long] {
+    waker = interrupt_->AddWaker([scope = scope_, executor = executor_, txn = txn_, takes_long] {
       if (takes_long) scope->Start(executor, GiveUp(txn));
       scope->Spawn(executor, StopWaitingOf(txn));
     });
@@ -66,7 +75,7 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
                 : loads_.has_records() ? loads_.Commit(txn_.get())
                                        : txn_->Commit();
   kv::KvResult<kv::Timestamp> result = co_await commit;
-  if (written_bytes_ > 0) interrupt_->ClearWaker();
+  if (waker != 0) interrupt_->RemoveWaker(waker);
   // The commit may still be using the transaction.
   abandoned_ = !result.has_value() && result.error().kind == kv::ErrorKind::kAmbiguous;
   if (!result.has_value()) Note(result.error());
@@ -76,11 +85,11 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
 Task<kv::KvResult<std::optional<std::string>>> SessionTxn::ForwardUpdate(kv::Key key,
                                                                          std::string program) {
   // This only ends a wait for the lock. The outcome must be known, so the answer is still awaited.
-  interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_] {
+  const auto waker = interrupt_->AddWaker([scope = scope_, executor = executor_, txn = txn_] {
     scope->Spawn(executor, StopWaitingOf(txn));
   });
   auto result = co_await txn_->ForwardUpdate(std::move(key), std::move(program));
-  interrupt_->ClearWaker();
+  interrupt_->RemoveWaker(waker);
   if (!result.has_value()) Note(result.error());
   co_return result;
 }
@@ -114,11 +123,16 @@ Task<void> SessionTxn::Rollback() {
   co_await txn_->Rollback();
 }
 
+Task<void> SessionTxn::StopWaiting() {
+  co_await AskToStop(txn_, interrupt_.get(), scope_);
+}
+
 // The request to stop may arrive before the one that waits, so it is repeated.
 Task<bool> SessionTxn::Stop(Promise<bool> ended) {
   constexpr int64_t kPauseMaxNs = 1'000'000'000;
   for (int64_t pause_ns = 1'000'000; pause_ns < kPauseMaxNs && !ended.is_set(); pause_ns *= 2) {
-    co_await txn_->StopWaiting();
+    // A request that arrives late could stop a later operation.
+    if (!co_await AskToStop(txn_, interrupt_.get(), scope_)) co_return false;
     if (!ended.is_set()) co_await Sleep(pause_ns);
   }
   co_return ended.is_set();

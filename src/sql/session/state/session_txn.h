@@ -23,8 +23,8 @@
 #include "sql/activity/retry_watch.h"
 #include "sql/exec/memory_account.h"
 #include "sql/services/commit_hooks.h"
+#include "sql/services/interrupt/interrupt.h"
 #include "sql/services/open_loads.h"
-#include "sql/session/state/interrupt.h"
 #include "sql/settings/settings.h"
 
 namespace steno::sql {
@@ -163,7 +163,7 @@ class SessionTxn final : public kv::Txn {
     return Run(txn_->CatchUp(std::move(kept)));
   }
   void ValidateReadsIn(kv::Span rows) noexcept override { txn_->ValidateReadsIn(std::move(rows)); }
-  Task<void> StopWaiting() override { return txn_->StopWaiting(); }
+  Task<void> StopWaiting() override;
   kv::LockMarkPtr MarkLocks() noexcept override { return abandoned_ ? nullptr : txn_->MarkLocks(); }
   void ReleaseLocksSince(const kv::LockMark& mark,
                          const kv::TableModesInUse& tables) noexcept override {

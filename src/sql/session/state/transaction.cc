@@ -10,6 +10,7 @@
 #include "sql/exec/search/vector_indexes.h"
 #include "sql/replication/closing.h"
 #include "sql/services/dropped_rows.h"
+#include "sql/services/interrupt/await_apart.h"
 #include "sql/services/plan_cache.h"
 #include "sql/types/errors.h"
 
@@ -98,7 +99,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();
     options.as_of =
         is_stale_ ? services_->db->StaleReadTime(settings_->max_staleness_ms() * 1000) : as_of_;
-    std::unique_ptr<kv::Txn> txn = services_->db->Begin(std::move(options));
+    std::unique_ptr<kv::Txn> txn = services_->direct_db->Begin(std::move(options));
     txn = parts_.temporary->Wrap(std::move(txn));
     kv_ = NewKv(std::move(txn));
     // Cursors, COPY and DO choose no rules of their own.
@@ -172,7 +173,7 @@ void Transaction::SwapTimes() {
 
 kv::Txn* Transaction::KvAt(kv::Timestamp at) {
   std::unique_ptr<SessionTxn>& past = past_kvs_[at];
-  if (past == nullptr) past = NewKv(services_->db->Begin({.label = label_, .as_of = at}));
+  if (past == nullptr) past = NewKv(services_->direct_db->Begin({.label = label_, .as_of = at}));
   return past.get();
 }
 
@@ -273,7 +274,10 @@ Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
   kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
   if (committed.has_value()) {
     parts_.temporary->Commit();
-    if (publishes) co_await CloseAfterPublishing(ReplicationEnvOf(*services_));
+    if (publishes) {
+      co_await AwaitApart(services_->scope, CloseAfterPublishing(ReplicationEnvOf(*services_)),
+                          {.grace_ns = kWriteGraceNs});
+    }
     if (waits) co_await services_->db->AwaitClocksPast(*committed);
   } else if (NeedsPresent(is_stale_, committed.error().kind)) {
     needs_present_ = true;

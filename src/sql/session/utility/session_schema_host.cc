@@ -6,6 +6,7 @@
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/index/online_index.h"
 #include "sql/services/dropped_rows.h"
+#include "sql/services/interrupt/await_apart.h"
 #include "sql/services/statistics.h"
 #include "sql/session/utility/source_queries.h"
 #include "sql/types/errors.h"
@@ -74,6 +75,11 @@ Task<SqlStatus> SessionSchemaHost::CommitBeside(kv::Txn* txn) {
   if (!cleans_up_) co_return co_await state_.coordination().CommitBeside(txn);
   const auto committed = co_await txn->Commit();
   co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());
+}
+
+void SessionSchemaHost::BeginCleanUp() {
+  cleans_up_ = true;
+  InterruptibleStatement::HideInterrupt();
 }
 
 int64_t SessionSchemaHost::EstimateRows(TableKeyId table) {

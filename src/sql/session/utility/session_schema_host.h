@@ -38,7 +38,7 @@ class SessionSchemaHost final : public SchemaHost {
   SqlStatus CheckCancel() override;
   Task<SqlStatus> Pause(int64_t micros) override { return state_.Pause(micros); }
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
-  void BeginCleanUp() override { cleans_up_ = true; }
+  void BeginCleanUp() override;
   int64_t EstimateRows(TableKeyId table) override;
   Task<SqlStatus> ReserveRowIds(int64_t count) override { return state_.row_ids().Reserve(count); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(

@@ -15,6 +15,7 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/virtual/login_views.h"
+#include "sql/services/interrupt/await_apart.h"
 #include "sql/services/statistics.h"
 #include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
@@ -50,12 +51,31 @@ void HideTablespaceSizes(const CatalogSnapshot& catalog, DescriptorId user, Desc
   }
 }
 
+struct NodeAnswers {
+  ServerView view;
+  std::vector<uint32_t> silent;
+};
+
+Task<NodeAnswers> CollectAnswers(ClusterView* cluster, ClusterView::Question question) {
+  NodeAnswers answers;
+  answers.view = co_await cluster->Look(std::move(question), &answers.silent);
+  co_return answers;
+}
+
+Task<SqlResult<NodeAnswers>> AwaitAnswers(const SessionServices* services,
+                                          ClusterView::Question question) {
+  std::optional<NodeAnswers> answers = co_await AwaitApart(
+      services->scope, CollectAnswers(services->cluster_view, std::move(question)));
+  if (!answers.has_value()) co_return InterruptibleStatement::CurrentError();
+  co_return *std::move(answers);
+}
+
 }  // namespace
 
 Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
   const auto of_nodes = static_cast<ServerTopics>(
       topics & ~(kSettledTopic | kReplicationTopic | kLoginRulesTopic | kStatementHistoryTopic));
-  if (of_nodes != 0) co_await AskNodes(of_nodes);
+  if (of_nodes != 0) CO_RETURN_IF_ERROR(co_await AskNodes(of_nodes));
   monitor::Monitor* const monitor = services_.cluster_view->monitor();
   if ((topics & kLoginRulesTopic) != 0 && monitor != nullptr) {
     for (auto& [name, rows] : monitor->LoginViews()) view_.monitor[name] = std::move(rows);
@@ -74,7 +94,10 @@ Task<SqlStatus> ServerInspector::ReadStatementHistory() {
   monitor::Monitor* const recorded = services_.cluster_view->monitor();
   if (recorded == nullptr) co_return SqlStatus();
   const int64_t now_s = (state_.Now() + kPostgresEpochUs) / 1'000'000;
-  view_.statement_history = co_await recorded->ReadStatements(monitor::AllBuckets(now_s));
+  auto history =
+      co_await AwaitApart(services_.scope, recorded->ReadStatements(monitor::AllBuckets(now_s)));
+  if (!history.has_value()) co_return InterruptibleStatement::CurrentError();
+  view_.statement_history = *std::move(history);
   if (view_.statement_history == nullptr) {
     co_return errors::OutOfMemory("The statement history does not fit in --sql-memory.");
   }
@@ -84,7 +107,7 @@ Task<SqlStatus> ServerInspector::ReadStatementHistory() {
   co_return SqlStatus();
 }
 
-Task<void> ServerInspector::AskNodes(ServerTopics topics) {
+Task<SqlStatus> ServerInspector::AskNodes(ServerTopics topics) {
   ClusterView::Question question{.topics = topics};
   const LoadedCatalogPtr catalog = state_.names();
   const bool sizes = (topics & kTablesTopic) != 0 && catalog != nullptr;
@@ -97,38 +120,42 @@ Task<void> ServerInspector::AskNodes(ServerTopics topics) {
       }
     }
     co_await services_.statistics->Learn(std::move(tables));
+    CO_RETURN_IF_ERROR(state_.interrupt().Check());
   }
-  std::vector<uint32_t> silent;
-  view_ = co_await services_.cluster_view->Look(std::move(question), &silent);
+  CO_ASSIGN_OR_RETURN(NodeAnswers answers, co_await AwaitAnswers(&services_, std::move(question)));
+  view_ = std::move(answers.view);
   if (sizes) {
     SumSizes(*catalog->snapshot, &view_);
     HideTablespaceSizes(*catalog->snapshot, state_.settings().user().id, state_.database().id,
                         &view_);
   }
   // What tables take is told by whoever leads them now.
-  if ((topics & ~kTablesTopic) == 0) co_return;
+  if ((topics & ~kTablesTopic) == 0) co_return SqlStatus();
   // Functions cannot wait: whose sessions he may end, they ask of what is known here.
   if (state_.settings().user().id != kRootRoleId) {
     const SqlResult<RolesPtr> renewed = co_await state_.identity().LoadRoles();
     if (!renewed.has_value()) view_.backends.clear();
+    CO_RETURN_IF_ERROR(state_.interrupt().Check());
   }
   // A page of the console runs several queries, and names the unreachable nodes once.
-  if (IsConsoleSession(state_.options().process_id)) co_return;
-  for (const uint32_t node : silent) {
+  if (IsConsoleSession(state_.options().process_id)) co_return SqlStatus();
+  for (const uint32_t node : answers.silent) {
     state_.notices().Warn(
         errors::Make("01000", fmt::format("node {} does not answer: what it knows of its sessions "
                                           "is missing here",
                                           node)));
   }
+  co_return SqlStatus();
 }
 
 // A transaction's id is the time of its start. Nodes move their clocks above that of a message, so
 // whatever begins after a node was asked has a higher id than `settled`.
 Task<SqlStatus> ServerInspector::FindSettledTransactions() {
   int64_t settled = txn_.start_micros();
-  std::vector<uint32_t> silent;
   ClusterView::Question question{.topics = kSessionsTopic};
-  const ServerView view = co_await services_.cluster_view->Look(std::move(question), &silent);
+  CO_ASSIGN_OR_RETURN(const NodeAnswers answers,
+                      co_await AwaitAnswers(&services_, std::move(question)));
+  const auto& [view, silent] = answers;
   if (!silent.empty()) {
     co_return errors::Make(
         sqlstate::kCannotConnectNow,
@@ -189,7 +216,7 @@ Task<SqlResult<int64_t>> ServerInspector::CountSessionsIn(DescriptorId database,
   std::set<int32_t> first;
   for (int look = 1;; ++look) {
     state_.notices().DropWarnings();
-    co_await AskNodes(kSessionsTopic);
+    CO_RETURN_IF_ERROR(co_await AskNodes(kSessionsTopic));
     std::vector<BackendInfo> others = view_.backends;
     std::erase_if(others, [&](const BackendInfo& one) {
       return one.database_id != database || one.process_id == state_.options().process_id ||

@@ -26,7 +26,7 @@ class ServerInspector {
   Task<SqlResult<int64_t>> CountSessionsIn(DescriptorId database, bool end);
 
  private:
-  Task<void> AskNodes(ServerTopics topics);
+  Task<SqlStatus> AskNodes(ServerTopics topics);
   Task<SqlStatus> ReadStatementHistory();
   // Finds ServerView::settled_before, and lets the statement see what has committed before it.
   Task<SqlStatus> FindSettledTransactions();

@@ -1,7 +1,7 @@
 // Interrupt: how a cancel request or a timeout ends a statement that computes or waits.
 //
 //   Cancel(), Deadline ──► Raise ──┬─► the flag, which operators ask for once a batch
-//                                  └─► the waker of a KV wait that is under way
+//                                  └─► the wakers of the waits that are under way
 //
 // A KV operation cannot be taken back. RaceInterrupt waits for whichever comes first, the operation
 // or the interrupt; in the second case the operation goes on by itself in a TaskScope, together
@@ -16,6 +16,7 @@
 #include <functional>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -26,7 +27,7 @@
 
 namespace steno::sql {
 
-class Interrupt {
+class Interrupt : public std::enable_shared_from_this<Interrupt> {
  public:
   enum class Reason : uint8_t { kNone, kCancel, kTimeout, kLockTimeout };
 
@@ -47,8 +48,10 @@ class Interrupt {
   SqlStatus Check() const;
 
   // Calls `waker` once when raised; at once if it is already.
-  void SetWaker(std::function<void()> waker) ABSL_LOCKS_EXCLUDED(mu_);
-  void ClearWaker() ABSL_LOCKS_EXCLUDED(mu_);
+  using WakerId = uint64_t;
+  [[nodiscard]] WakerId AddWaker(std::function<void()> waker) ABSL_LOCKS_EXCLUDED(mu_);
+  // Does nothing for 0, or for a waker that has been called.
+  void RemoveWaker(WakerId id) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
   // `time`: 0 for none.
@@ -58,7 +61,8 @@ class Interrupt {
   Reason reason_ ABSL_GUARDED_BY(mu_) = Reason::kNone;
   uint64_t last_time_ ABSL_GUARDED_BY(mu_) = 0;
   std::array<uint64_t, 4> times_ ABSL_GUARDED_BY(mu_) = {};  // that run, by reason; 0: none
-  std::function<void()> waker_ ABSL_GUARDED_BY(mu_);
+  WakerId last_waker_ ABSL_GUARDED_BY(mu_) = 0;
+  std::vector<std::pair<WakerId, std::function<void()>>> wakers_ ABSL_GUARDED_BY(mu_);
 };
 
 // The time that a statement has, or a wait within it. Thread-compatible.
@@ -107,10 +111,9 @@ Task<kv::KvResult<T>> RaceInterrupt(Interrupt* interrupt, TaskScope* scope, Exec
   scope->Start(executor, internal::RunToPromise<kv::KvResult<T>>(std::move(keep),
                                                                  std::move(operation), promise));
   // Most operations have ended by now, and nobody has to be told how to end them.
-  const bool waits = !promise.is_set();
-  if (waits) interrupt->SetWaker(give_up);
+  const Interrupt::WakerId waker = promise.is_set() ? 0 : interrupt->AddWaker(give_up);
   kv::KvResult<T> result = co_await promise.GetFuture();
-  if (waits) interrupt->ClearWaker();
+  if (waker != 0) interrupt->RemoveWaker(waker);
   *abandoned = !result.has_value() && result.error().kind == kv::ErrorKind::kCancelled;
   co_return result;
 }

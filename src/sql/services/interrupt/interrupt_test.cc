@@ -1,4 +1,4 @@
-#include "sql/session/state/interrupt.h"
+#include "sql/services/interrupt/interrupt.h"
 
 #include <gtest/gtest.h>
 
@@ -52,9 +52,10 @@ TEST_F(InterruptTest, TimeIsUp) {
   int woken = 0;
   deadline_.Start(1500);
   EXPECT_EQ(timers_.delay_ns(), 1'500'000'000);
-  interrupt_->SetWaker([&] { ++woken; });
+  (void)interrupt_->AddWaker([&] { ++woken; });
+  (void)interrupt_->AddWaker([&] { ++woken; });
   timers_.RunNewest();
-  EXPECT_EQ(woken, 1);
+  EXPECT_EQ(woken, 2);
   EXPECT_EQ(interrupt_->Check().error().message, "canceling statement due to statement timeout");
   deadline_.Stop();
   EXPECT_EQ(interrupt_->reason(), Reason::kNone);
@@ -107,11 +108,10 @@ TEST_F(InterruptTest, TwoTimesRunBesideEachOther) {
 TEST_F(InterruptTest, AWakerThatComesLateIsCalledAtOnce) {
   int woken = 0;
   interrupt_->Cancel();
-  interrupt_->SetWaker([&] { ++woken; });
+  (void)interrupt_->AddWaker([&] { ++woken; });
   EXPECT_EQ(woken, 1);
   interrupt_->Arm();
-  interrupt_->SetWaker([&] { ++woken; });
-  interrupt_->ClearWaker();
+  interrupt_->RemoveWaker(interrupt_->AddWaker([&] { ++woken; }));
   interrupt_->Cancel();
   EXPECT_EQ(woken, 1);
 }

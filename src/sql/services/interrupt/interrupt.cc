@@ -1,4 +1,4 @@
-#include "sql/session/state/interrupt.h"
+#include "sql/services/interrupt/interrupt.h"
 
 #include "sql/types/errors.h"
 
@@ -22,15 +22,15 @@ void Interrupt::EndTime(Reason reason) {
 }
 
 void Interrupt::Raise(Reason reason, uint64_t time) {
-  std::function<void()> waker;
+  decltype(wakers_) wakers;
   {
     absl::MutexLock lock(&mu_);
     if (time != 0 && times_[static_cast<size_t>(reason)] != time) return;
     if (reason_ != Reason::kNone) return;
     reason_ = reason;
-    waker = std::exchange(waker_, nullptr);
+    wakers.swap(wakers_);
   }
-  if (waker) waker();
+  for (const auto& [id, waker] : wakers) waker();
 }
 
 Interrupt::Reason Interrupt::reason() const {
@@ -52,20 +52,21 @@ SqlStatus Interrupt::Check() const {
   return {};
 }
 
-void Interrupt::SetWaker(std::function<void()> waker) {
+Interrupt::WakerId Interrupt::AddWaker(std::function<void()> waker) {
   {
     absl::MutexLock lock(&mu_);
     if (reason_ == Reason::kNone) {
-      waker_ = std::move(waker);
-      return;
+      wakers_.emplace_back(++last_waker_, std::move(waker));
+      return last_waker_;
     }
   }
   waker();
+  return 0;
 }
 
-void Interrupt::ClearWaker() {
+void Interrupt::RemoveWaker(WakerId id) {
   absl::MutexLock lock(&mu_);
-  waker_ = nullptr;
+  std::erase_if(wakers_, [id](const auto& waker) { return waker.first == id; });
 }
 
 void Deadline::Start(int64_t timeout_ms) {

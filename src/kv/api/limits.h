@@ -10,8 +10,8 @@ namespace steno {
 inline constexpr int64_t kTxnBufferBytesMax = 64 << 20;
 // Writes that a transaction keeps in memory before they go to a file.
 inline constexpr int64_t kTxnMemoryBytesMax = 16 << 20;
-// Rows that one transaction locks. Beyond: it reads without locks, and its commit proves what it
-// has read.
+// Row locks that one transaction keeps. It releases further write locks as soon as they are
+// granted, takes no further shared ones, and validates these reads at commit.
 inline constexpr int64_t kTxnLocksMax = 100'000;
 // Read spans that a transaction remembers for refreshing before it merges neighbours.
 inline constexpr int64_t kTxnReadSpansMax = 1024;

@@ -339,7 +339,8 @@ struct BatchRequest {
   // See ScanOptions::program, and IsForwardedUpdate in request_info.h.
   std::string program = {};
   // With a single scan: the node tries to lock the page's rows, without waiting. It adds an
-  // EmptyReply if it has locked them all.
+  // EmptyReply if it has locked them all. With a staged bulk write: the range refuses to write rows
+  // that other transactions have locked.
   LockStrength locks_rows = LockStrength::kNone;
   // With a StageRequest, so that ranges that are written together can be led together.
   AnchorRange anchor = {};

@@ -64,7 +64,7 @@ struct GetOptions {
   // For a constraint, which concerns what is there now, whatever the view shows. Under SERIALIZABLE
   // these are the same. Without a lock, it reads at the time of the constraints' other reads.
   bool newest = false;
-  // Takes the lock even beyond kTxnLocksMax.
+  // Keeps the lock even beyond kTxnLocksMax.
   bool always_locks = false;
   // MultiGet may report the keys as absent without asking or locking. If one is present or locked,
   // the commit then fails with kRetry. REQUIRES: the caller writes the keys, and commits next.

@@ -233,6 +233,15 @@ bool ConcurrencyManager::IsLockedByOther(const TxnId& txn, KeyView key) const {
   return !state_->gaps.empty() && state_->gaps.IsHeldByOther(txn, Span::Point(Key(key)));
 }
 
+void ConcurrencyManager::NoteUse(const TxnId& txn, KeyView key, LockStrength strength) {
+  state_->locks.NoteUse(txn, key, strength);
+}
+
+std::optional<LockConflict> ConcurrencyManager::FindUser(const TxnId& txn, KeyView key,
+                                                         LockStrength strength) const {
+  return state_->locks.FindUser(txn, key, strength);
+}
+
 void ConcurrencyManager::AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const {
   state_->locks.AddExclusiveLockers(span, txns);
 }

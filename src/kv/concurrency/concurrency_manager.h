@@ -54,6 +54,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -169,6 +170,8 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
   void AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const;
 
   // See lock_table.h.
+  void NoteUse(const TxnId& txn, KeyView key, LockStrength strength);
+  std::optional<LockConflict> FindUser(const TxnId& txn, KeyView key, LockStrength strength) const;
   std::vector<kv::LockWait> WaitsFrom(const TxnId& txn) const;
   std::vector<kv::LockClaim> LockClaims(size_t max) const;
   // See LockTable::HasTxnSince.

@@ -31,6 +31,9 @@ struct LockWaiter {
 struct LockHolder {
   LockTxn* txn = nullptr;
   kv::LockSet held = 0;
+  // The held modes under which it has read the key. A request for the others may still be waiting
+  // for a latch or an intent.
+  kv::LockSet used = 0;
 };
 
 struct KeyLocks {

@@ -318,6 +318,7 @@ void LockTable::Unlock(const TxnId& txn, KeyView key, kv::LockSet modes, Effects
   LockHolder* const mine = FindHolder(held, holder);
   if (mine == nullptr) return;
   mine->held &= static_cast<kv::LockSet>(~modes);
+  mine->used &= mine->held;
   if (mine->held != 0) return GrantQueue(held, effects);
   held->holders.erase(held->holders.begin() + (mine - held->holders.data()));
   // From the end: whoever lets go of many begins with what was locked last.
@@ -363,6 +364,26 @@ bool LockTable::IsHeldByOther(const TxnId& txn, KeyView key) const {
   return found != keys_.end() &&
          std::ranges::any_of(found->second->holders,
                              [&txn](const LockHolder& holder) { return holder.txn->id != txn; });
+}
+
+void LockTable::NoteUse(const TxnId& txn, KeyView key, LockStrength strength) {
+  const auto found = keys_.find(key);
+  if (found == keys_.end()) return;
+  for (LockHolder& holder : found->second->holders) {
+    if (holder.txn->id == txn) holder.used |= holder.held & kv::SetOf(strength);
+  }
+}
+
+std::optional<LockConflict> LockTable::FindUser(const TxnId& txn, KeyView key,
+                                                LockStrength strength) const {
+  const auto found = keys_.find(key);
+  if (found == keys_.end()) return std::nullopt;
+  for (const LockHolder& holder : found->second->holders) {
+    if (holder.txn->id != txn && kv::LocksConflict(holder.used, strength)) {
+      return LockConflict{Key(key), holder.txn->label};
+    }
+  }
+  return std::nullopt;
 }
 
 bool LockTable::MayHaveOtherIn(const TxnId& txn, const Span& span) const {

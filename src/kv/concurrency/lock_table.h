@@ -32,6 +32,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -101,6 +102,10 @@ class LockTable {
   // The transaction was heard of.
   void Touch(const TxnId& txn, int64_t now_ns);
   bool IsHeldByOther(const TxnId& txn, KeyView key) const;
+  // The transaction has read the key under its lock of that strength, if it has one.
+  void NoteUse(const TxnId& txn, KeyView key, LockStrength strength);
+  // Returns another transaction that has read the key under a lock which conflicts with `strength`.
+  std::optional<LockConflict> FindUser(const TxnId& txn, KeyView key, LockStrength strength) const;
   // Adds who holds or awaits an exclusive row lock in the span. For more than one key it has to
   // look at all locks, so it adds nobody if there are very many.
   void AddExclusiveLockers(const Span& span, std::vector<TxnId>* txns) const;

@@ -1,5 +1,7 @@
 // BulkWrite and ClearSpan: into, and away with, keys that nobody else can reach.
 #include <algorithm>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "base/status_macros.h"
@@ -9,6 +11,21 @@
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
+namespace {
+
+// Returns the lock of another transaction that forbids the write. One on a key without a value
+// protects no row, and its holder's commit notices the write.
+absl::StatusOr<std::optional<kv::LockConflict>> FindLockAgainst(const kv::Write& write,
+                                                                const EvalContext& context) {
+  const kv::LockStrength needed =
+      write.value.has_value() ? kv::LockStrength::kExclusive : kv::LockStrength::kKeyExclusive;
+  auto conflict = context.locks->FindUser(context.txn->id, write.key, needed);
+  if (!conflict.has_value()) return conflict;
+  ASSIGN_OR_RETURN(const NewestVersions::Newest newest, NewestOf(write.key, context));
+  return newest.live ? conflict : std::nullopt;
+}
+
+}  // namespace
 
 EvalResult EvalBulkWrite(const kv::BulkWriteRequest& request, const EvalContext& context,
                          storage::WriteBatch* batch) {
@@ -22,6 +39,9 @@ EvalResult EvalBulkWrite(const kv::BulkWriteRequest& request, const EvalContext&
     if (!context.state->intents().Renew(context.txn->id, ts, write.key, context.now_ns)) {
       return kv::Refusal(kv::TxnAborted{"others have ended its commit"});
     }
+    if (!context.writes_unlocked) continue;
+    ASSIGN_OR_RETURN(auto conflict, FindLockAgainst(write, context));
+    if (conflict.has_value()) return kv::Refusal(*std::move(conflict));
   }
   if (request.must_be_absent) {
     std::vector<kv::KeyView> keys;

@@ -41,6 +41,8 @@ struct EvalContext {
   kv::Timestamp lease_began;
   bool lost_locks = false;
   const concurrency::ConcurrencyManager* locks = nullptr;  // null: nothing is locked
+  // The gateway has released locks of the rows that it writes in bulk (BatchRequest::locks_rows).
+  bool writes_unlocked = false;
   // What nobody may change yet, and up to when an earlier leaseholder may have promised the same of
   // any key; null: nothing was ever promised.
   QuietKeys* quiet = nullptr;

@@ -40,6 +40,15 @@ bool RefuseIfLocking(PendingRequest* parked, kv::Timestamp now) {
   return true;
 }
 
+// REQUIRES: the batch still has its latches, so that no write comes between its reads and this.
+void NoteUsedLocks(const kv::BatchRequest& batch, concurrency::ConcurrencyManager* locks) {
+  for (const kv::Request& request : batch.requests) {
+    const auto* const get = std::get_if<kv::GetRequest>(&request);
+    if (get == nullptr || get->lock == kv::LockStrength::kNone) continue;
+    locks->NoteUse(batch.txn.id, get->key, get->lock);
+  }
+}
+
 std::vector<kv::Reply> OneReply(kv::Reply reply) {
   std::vector<kv::Reply> replies;
   replies.push_back(std::move(reply));
@@ -322,6 +331,7 @@ void RequestPath::FinishReads(PendingRequest* pending) {
   if (refusal) return Finish(pending->id, *std::move(refusal));
   std::vector<kv::Reply> replies = reads.TakeReplies();
   if (gate_.WaitsWithPages(pending, replies)) return parts_.concurrency.Finish(pending->id);
+  NoteUsedLocks(pending->request, &parts_.concurrency);
   // New gaps could starve a request that waits for a recall, such as a split.
   if (!parked_.has_parked_at({}) && !parked_.has_woken()) gaps_.TryGrant(*pending, &replies);
   Finish(pending->id, std::move(replies));

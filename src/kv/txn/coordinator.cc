@@ -124,6 +124,9 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   if (OutdatesChecks(txn_, views_.checks().get(), options, get->version)) views_.RenewChecks();
   if (options.newest && !get->value.has_value()) gaps_.NoteFreed(key, get->version);
   const bool may_change = options.locks_only_absence && get->value.has_value();
+  if (options.lock != LockStrength::kNone && get->value.has_value() && !may_change) {
+    locks_.brief().NoteRow(key);
+  }
   if (txn_.is_weak() && options.lock != LockStrength::kNone && !key_share && !may_change) {
     // A read that began below the limit may have a view of its own, which no commit validates.
     if (!locks_.held().full() || !*counts) {
@@ -200,10 +203,14 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
                           .locks_only_absence = options.locks_only_absence,
                           .recurs = recurs,
                           .is_check = options.newest || options.only_presence};
-  CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
-                      co_await sender_.SendReads(view, std::move(requests), extras));
+  auto replies = co_await sender_.SendReads(view, std::move(requests), extras);
+  if (!replies.has_value()) {
+    locks_.EndBriefLocks(&replies.error());
+    co_return replies.error();
+  }
   bool counts = false;
-  KvResult<GetResult> result = TakeGet(*view, key, options, &replies[0], &counts);
+  KvResult<GetResult> result = TakeGet(*view, key, options, replies->data(), &counts);
+  locks_.EndBriefLocks(nullptr);
   if (txn_.writes().failure()) co_return txn_.Fail(*txn_.writes().failure());
   if (counts) view->AddKey(std::move(key), columns);
   co_return result;
@@ -261,8 +268,10 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
     };
     if (options.locks_max == 0) std::ranges::sort(asked, by_key);
   }
-  CO_RETURN_IF_ERROR(
-      co_await SendGets(std::move(keys), std::move(asked), options, at_once, &results));
+  const KvResult<bool> sent =
+      co_await SendGets(std::move(keys), std::move(asked), options, at_once, &results);
+  locks_.EndBriefLocks(sent.has_value() ? nullptr : &sent.error());
+  CO_RETURN_IF_ERROR(sent);
   co_return results;
 }
 

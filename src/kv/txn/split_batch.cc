@@ -182,6 +182,9 @@ class Cutter {
       it->second.batch.anchor = batch_.anchor;
       it->second.batch.companions = batch_.companions;
       it->second.batch.queueing = batch_.queueing;
+      if (std::holds_alternative<kv::BulkWriteRequest>(batch_.requests[0])) {
+        it->second.batch.locks_rows = batch_.locks_rows;
+      }
       // Two parts would read at two times.
       it->second.batch.txn.can_forward_read_ts = false;
       it->second.batch.txn.can_pass_newer = false;

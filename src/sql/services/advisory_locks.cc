@@ -336,9 +336,10 @@ Task<SqlStatus> AdvisoryLocks::GuardCommit(kv::Txn* txn, uint64_t member) {
   if (seen->front().value.has_value()) co_return SqlStatus();
   // The record may be newer than a SERIALIZABLE snapshot, which a locking read moves past it.
   txn->Use(txn->last_read(), {.last = {}, .unused = keys});
-  const auto record =
-      co_await txn->Get(MemberKey(member),
-                        {.lock = kv::LockStrength::kShared, .only_presence = true, .newest = true});
+  const auto record = co_await txn->Get(MemberKey(member), {.lock = kv::LockStrength::kShared,
+                                                            .only_presence = true,
+                                                            .newest = true,
+                                                            .always_locks = true});
   if (!record.has_value()) co_return FromKvError(record.error());
   if (!record->value.has_value()) co_return LocksLost();
   co_return SqlStatus();

@@ -144,6 +144,7 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .lease_began = parts_.lease.BeganAbove(),
       .lost_locks = parts_.concurrency.IsAborted(pending.request.txn.id),
       .locks = &parts_.concurrency,
+      .writes_unlocked = pending.request.locks_rows != kv::LockStrength::kNone,
       .quiet = is_bound ? &quiet_ : nullptr,
       .quiet_before = kv::Timestamp(is_bound ? parts_.raft.InheritedLeaseUntil() : 0),
       .may_promise = promises,

@@ -238,6 +238,7 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
 bool Committer::IsLarge() const {
   if (txn_.writes().has_overflow()) return true;
   if (context_->overflow == nullptr || txn_.writes().empty()) return false;
+  if (locks_.brief().MayIncludeAnyOf(txn_.writes())) return true;
   const Thresholds& max = context_->thresholds;
   if (txn_.writes().size() > max.command_keys || txn_.writes().bytes() > max.command_bytes)
     return true;
@@ -280,7 +281,7 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
   RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
                       sender_.known_guards());
   const KvResult<Timestamp> committed =
-      co_await commit.RunLarge(writes.get(), txn_.given_up(), last_step_);
+      co_await commit.RunLarge(writes.get(), &locks_.brief(), txn_.given_up(), last_step_);
   txn_.LetGo();
   if (!committed.has_value()) co_return committed;
   (void)context_->clock->Update(*committed);

@@ -56,7 +56,7 @@ class Committer {
   // read. True: the commit may be tried again.
   Task<bool> LockAgain(kv::BatchRequest* batch);
   Task<kv::KvResult<kv::Timestamp>> SendCommit(kv::BatchRequest batch, kv::Timestamp present_at);
-  // What has no place in memory, or would leave very many intents.
+  // What has no place in memory, would leave very many intents, or lacks the locks of its rows.
   bool IsLarge() const;
   Task<kv::KvResult<kv::Timestamp>> CommitLarge(kv::BatchRequest batch, kv::Timestamp present_at);
   // Lets those whose reservations a successful commit has passed find out that they must fail.

@@ -4,11 +4,15 @@
 //     ─► what it has read is proven up to T ─► its writes, as versions at T, some at a time
 //     ─► the record, STAGED(T) ─► told
 //
-// Nothing can refuse a write once the intents stand, so the long part is done once. The record
+// No conflict refuses a write once the intents stand, so the long part is done once. The record
 // comes last, and says that all of it is there; from then on everything is as with others. Whoever
 // meets an intent before that asks this gateway whether the commit goes on (open_commits.h), and
 // settles it where it does not. Others wait meanwhile who read at T or later in these spans, or
 // write there.
+//
+// The exception is a row whose lock the transaction has released (brief_locks.h): its write is
+// refused if another one has locked and read the row. Nobody can do that once the intents stand.
+// The commit fails instead of waiting, because the holder may be waiting for those intents.
 #include <algorithm>
 #include <deque>
 #include <utility>
@@ -41,9 +45,48 @@ constexpr size_t kChunksAtOnce = 4;
 
 using MaybeError = std::optional<Error>;
 
+// Cuts the writes into chunks. A range checks the locks of all rows of a chunk or of none, so a
+// chunk also ends where the indexes with released locks begin or end.
+class ChunkCutter {
+ public:
+  ChunkCutter(const Overflow* writes, const BriefLocks* released, size_t keys_max)
+      : reader_(writes, {kv::Key(), kv::keys::kGlobalMax}),
+        released_(*released),
+        keys_max_(keys_max) {}
+
+  // Fills the empty `chunk`. Returns whether more writes may follow.
+  KvResult<bool> Next(std::vector<kv::Write>* chunk) {
+    bool is_checked = false;
+    for (size_t bytes = 0; bytes < kBulkChunkBytes && chunk->size() < keys_max_;) {
+      if (!std::exchange(has_next_, false)) {
+        next_ = {};
+        const KvResult<bool> read = reader_.Next(&next_);
+        if (!read.has_value() || !*read) return read;
+      }
+      const bool was_checked = std::exchange(is_checked, released_.MayInclude(next_.key));
+      has_next_ = !chunk->empty() && is_checked != was_checked;
+      if (has_next_) break;
+      bytes += next_.key.size() + (next_.value.has_value() ? next_.value->size() : 0);
+      chunk->push_back(std::move(next_));
+    }
+    return true;
+  }
+
+ private:
+  Overflow::Reader reader_;
+  const BriefLocks& released_;
+  const size_t keys_max_;
+  kv::Write next_;
+  bool has_next_ = false;  // next_ was read, but belongs to the next chunk
+};
+
 Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError> done) {
   const RoutedResponse routed = co_await router->Send(chunk);
-  done.Set(routed.ok() ? std::nullopt : MaybeError(ToError(routed.refusal())));
+  MaybeError error = routed.ok() ? std::nullopt : MaybeError(ToError(routed.refusal()));
+  if (error.has_value() && error->kind == kv::ErrorKind::kLockNotAvailable) {
+    error->kind = kv::ErrorKind::kRetry;
+  }
+  done.Set(std::move(error));
 }
 
 }  // namespace
@@ -84,8 +127,9 @@ Task<MaybeError> RangedCommit::StageSpans() {
   co_return TooManyMoves();
 }
 
-Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bool>* given_up) {
-  Overflow::Reader reader(writes, {kv::Key(), kv::keys::kGlobalMax});
+Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const BriefLocks* released,
+                                    const std::atomic<bool>* given_up) {
+  ChunkCutter chunks(writes, released, context_->thresholds.chunk_keys);
   std::deque<Future<MaybeError>> under_way;
   MaybeError failed;
   size_t at_once = kChunksAtOnce;
@@ -103,22 +147,16 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
       continue;
     }
     kv::BulkWriteRequest chunk{.writes = {}, .staged = true};
-    for (size_t bytes = 0; more && bytes < kBulkChunkBytes &&
-                           chunk.writes.size() < context_->thresholds.chunk_keys;) {
-      kv::Write write;
-      const KvResult<bool> next = reader.Next(&write);
-      if (!next.has_value()) failed = next.error();
-      more = next.has_value() && *next;
-      if (!more) break;
-      bytes += write.key.size() + (write.value.has_value() ? write.value->size() : 0);
-      chunk.writes.push_back(std::move(write));
-    }
+    const KvResult<bool> next = chunks.Next(&chunk.writes);
+    if (!next.has_value()) failed = next.error();
+    more = next.has_value() && *next;
     if (chunk.writes.empty()) continue;
     // TxnState::BeginCommit has paid for the copies of one such key.
     at_once = std::ssize(chunk.writes.back().key) > kBulkChunkBytes ? 1 : kChunksAtOnce;
     kv::BatchRequest batch;
     batch.txn = batch_.txn;
     batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;
+    if (released->MayInclude(chunk.writes[0].key)) batch.locks_rows = kv::LockStrength::kExclusive;
     batch.requests.emplace_back(std::move(chunk));
     Promise<MaybeError> done;
     under_way.push_back(done.GetFuture());
@@ -129,6 +167,7 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
 }
 
 Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
+                                                   const BriefLocks* released,
                                                    const std::atomic<bool>* given_up,
                                                    kv::CommitStep last_step) {
   const OpenCommits::Mark under_way(context_->open_commits, batch_.txn.id);
@@ -141,7 +180,7 @@ Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
   for (const kv::Span& span : writes_.spans) anchor.Offer(span.start);
   SetAnchor(anchor);
   MaybeError error = co_await StageSpans();
-  if (!error.has_value()) error = co_await Fill(writes, given_up);
+  if (!error.has_value()) error = co_await Fill(writes, released, given_up);
   if (!error.has_value() && last_step != nullptr) {
     if (const KvResult<bool> done = co_await last_step(); !done.has_value()) error = done.error();
   }

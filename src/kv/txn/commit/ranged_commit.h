@@ -51,6 +51,7 @@
 #include "kv/api/txn.h"
 #include "kv/txn/commit/anchor_choice.h"
 #include "kv/txn/commit/commit_route.h"
+#include "kv/txn/lock/brief_locks.h"
 #include "kv/txn/txn_context.h"
 
 namespace steno::txn {
@@ -75,7 +76,7 @@ class RangedCommit {
   Task<kv::KvResult<kv::Timestamp>> Run(bool maybe_committed, bool may_stay);
   // The same for writes that are not in the request (large_commit.cc). Once `given_up` is set it
   // ends with kCancelled, if it has not come to its record. `last_step` may be null.
-  Task<kv::KvResult<kv::Timestamp>> RunLarge(const Overflow* writes,
+  Task<kv::KvResult<kv::Timestamp>> RunLarge(const Overflow* writes, const BriefLocks* released,
                                              const std::atomic<bool>* given_up,
                                              kv::CommitStep last_step);
   // It has failed before anything was written, as locks were lost with a lease. Then Unwritten()
@@ -93,7 +94,8 @@ class RangedCommit {
   using Outcome = kv::KvResult<kv::Timestamp>;
 
   Task<std::optional<kv::Error>> StageSpans();
-  Task<std::optional<kv::Error>> Fill(const Overflow* writes, const std::atomic<bool>* given_up);
+  Task<std::optional<kv::Error>> Fill(const Overflow* writes, const BriefLocks* released,
+                                      const std::atomic<bool>* given_up);
   // Returns the checks that have to pass for a commit at `to`.
   std::vector<kv::BatchRequest> ChecksFor(kv::Timestamp to);
   // Sends them, and moves `ts_` there if they pass.

@@ -34,6 +34,12 @@ bool LockLog::Has(const kv::Key& key) const {
   return modes_.contains(key) || std::ranges::find(unindexed, key, &Entry::key) != unindexed.end();
 }
 
+kv::LockSet LockLog::ModesOf(const kv::Key& key) {
+  Index();
+  const auto found = modes_.find(key);
+  return found == modes_.end() ? 0 : found->second;
+}
+
 void LockLog::Index() {
   for (size_t i = indexed_; i < entries_.size(); ++i) {
     kv::LockSet& modes = modes_[entries_[i].key];

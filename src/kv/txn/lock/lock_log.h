@@ -26,6 +26,7 @@ class LockLog {
   // REQUIRES: Add was given no guard since the place was reserved.
   void AddGuardAt(uint64_t place, const kv::Key& key);
   bool Has(const kv::Key& key) const;
+  kv::LockSet ModesOf(const kv::Key& key);
   uint64_t mark() const { return added_; }
   // The sum of ChargeForHeldKey.
   int64_t charge() const { return charge_; }

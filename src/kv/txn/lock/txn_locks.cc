@@ -33,6 +33,10 @@ struct LocksAt final : kv::LockMark {
   std::optional<std::vector<kv::Span>> checks;
 };
 
+bool IsForWriting(LockStrength lock) {
+  return lock == LockStrength::kExclusive || lock == LockStrength::kKeyExclusive;
+}
+
 // If it fails, the locks stay until the transaction ends.
 Task<void> SendUnlock(Router* router, kv::TxnId txn, std::vector<kv::KeyModes> keys,
                       size_t batch_keys, Promise<bool> done) {
@@ -61,6 +65,7 @@ void TxnLocks::NotePresent(const kv::Key& key, kv::Timestamp read_ts) {
 kv::KvResult<bool> TxnLocks::Charge(const kv::GetOptions& options) {
   const bool holds = options.lock != LockStrength::kNone || options.only_presence;
   if (!holds || memory_.Resize(log_.charge() + present_charge_)) return true;
+  EndBriefLocks(nullptr);
   return NoMemoryForKeys();
 }
 
@@ -92,7 +97,7 @@ void TxnLocks::KeepLockedRows(const std::vector<kv::Request>& requests,
                               bool locks_only_absence) {
   // Asking this node's own replica again is cheaper than copying every row.
   const auto* first = std::get_if<kv::GetRequest>(requests.data());
-  if (first == nullptr || first->lock == LockStrength::kNone) return;
+  if (first == nullptr || first->lock == LockStrength::kNone || brief_.are_asked()) return;
   RangeCache& ranges = context_->router->ranges();
   if (requests.size() == 1 && ranges.FindServedBy(context_->node, first->key)) return;
   for (size_t i = 0; i < replies.size(); ++i) {
@@ -100,7 +105,12 @@ void TxnLocks::KeepLockedRows(const std::vector<kv::Request>& requests,
   }
 }
 
-// What it has read without a lock its commit proves like everything else.
+bool TxnLocks::IsBeyondLimit(const kv::GetOptions& options) const {
+  if (options.wait != kv::WaitPolicy::kBlock || options.always_locks) return false;
+  return txn_.is_weak() ? held_.full() : txn_.locks_asked() > context_->thresholds.locks;
+}
+
+// What it has read without a lasting lock its commit proves like everything else.
 kv::GetOptions TxnLocks::Limited(kv::GetOptions options, std::span<const Key> keys) {
   const bool locks_rows = options.lock != LockStrength::kNone && !kv::IsOfTable(options.lock);
   if (txn_.is_weak() &&
@@ -133,8 +143,9 @@ kv::GetOptions TxnLocks::Limited(kv::GetOptions options, std::span<const Key> ke
   }
   if (options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) return options;
   txn_.CountLocks(keys.size());
-  if (options.always_locks) return options;
-  if (txn_.is_weak() ? held_.full() : txn_.locks_asked() > context_->thresholds.locks) {
+  // Single locks cannot be released before that feature.
+  if (IsBeyondLimit(options) &&
+      !(IsForWriting(options.lock) && context_->features->Has(kv::Feature::kPlacement))) {
     options.lock = LockStrength::kNone;
   }
   return options;
@@ -165,10 +176,15 @@ kv::GetOptions TxnLocks::WithRoomForPresence(kv::GetOptions options, size_t keys
 
 void TxnLocks::LogLock(const kv::Key& key, const kv::GetOptions& options) {
   if (options.lock != LockStrength::kNone) {
-    log_.Add(key, options.lock);
+    const bool writes = IsForWriting(options.lock);
+    // A lock that the transaction has from before its limit must stay.
+    if (writes && IsBeyondLimit(options) &&
+        (log_.ModesOf(key) & kv::SetOf(options.lock, LockStrength::kKeyExclusive)) == 0) {
+      brief_.Add(key, options.lock);
+    } else {
+      log_.Add(key, options.lock);
+    }
     claims_table_ |= kv::LocksConflict(options.lock, LockStrength::kTableRowExclusive);
-    const bool writes =
-        options.lock == LockStrength::kExclusive || options.lock == LockStrength::kKeyExclusive;
     if (writes) txn_.reservations().NoteWrite(key);
   } else if (options.only_presence && txn_.is_weak()) {
     log_.Add(key, LockStrength::kKeyShare);
@@ -204,7 +220,7 @@ bool TxnLocks::IsInsert(size_t keys, const kv::GetOptions& options) const {
   // There each statement sends a request anyway, to check the schema.
   if (txn_.options().isolation == kv::Isolation::kReadCommitted) return false;
   return keys == 1 && options.lock == LockStrength::kExclusive && options.newest &&
-         options.wait == kv::WaitPolicy::kBlock && !options.always_locks && !held_.full();
+         options.wait == kv::WaitPolicy::kBlock && !options.always_locks && !IsBeyondLimit(options);
 }
 
 LockStrength TxnLocks::LockWithScan(const std::vector<kv::Span>& spans,
@@ -304,6 +320,28 @@ void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesI
   unlogged_.TakeUnused(tables, &keys);
   if (keys.empty() || !txn_.may_hold_locks()) return;
   ForgetRows();
+  StartRelease(std::move(keys));
+}
+
+void TxnLocks::EndBriefLocks(const kv::Error* failure) {
+  if (!brief_.are_asked()) return;
+  std::vector<BriefLocks::Lock> asked = brief_.TakeAsked();
+  // The statement is retried, and finishes only if the rows that have changed stay locked.
+  if (failure != nullptr && failure->kind == kv::ErrorKind::kOldView) {
+    for (const BriefLocks::Lock& lock : asked) log_.Add(lock.key, lock.mode);
+    return;
+  }
+  if (!txn_.may_hold_locks()) return;
+  std::vector<kv::KeyModes> keys;
+  keys.reserve(asked.size());
+  // A range releases the newest locks fastest.
+  for (auto lock = asked.rbegin(); lock != asked.rend(); ++lock) {
+    keys.push_back({std::move(lock->key), kv::SetOf(lock->mode)});
+  }
+  StartRelease(std::move(keys));
+}
+
+void TxnLocks::StartRelease(std::vector<kv::KeyModes> keys) {
   const Promise<bool> done;
   releases_.push_back(done.GetFuture());
   context_->background->Start(context_->executor,

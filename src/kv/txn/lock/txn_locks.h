@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "kv/txn/lock/brief_locks.h"
 #include "kv/txn/lock/held_keys.h"
 #include "kv/txn/lock/insert_runs.h"
 #include "kv/txn/lock/lock_log.h"
@@ -29,8 +30,9 @@ class TxnLocks {
         memory_(txn->options().memory) {}
 
   // --- Choosing ---
-  // Returns the options with the lock that is to be taken: one that all nodes know, and none where
-  // the transaction has very many already, or for a foreign key to a table with read leases.
+  // Returns the options with the lock that is to be taken: one that all nodes know, and no shared
+  // one where the transaction has very many already, or for a foreign key to a table with read
+  // leases.
   kv::GetOptions Limited(kv::GetOptions options, std::span<const kv::Key> keys);
   // See GetOptions::table_is_locked.
   bool MayOmitRowLocks(const std::vector<kv::Key>& keys, const kv::GetOptions& options);
@@ -60,6 +62,8 @@ class TxnLocks {
   std::vector<Future<bool>> TakeReleases() { return std::exchange(releases_, {}); }
   // Tells deadlock detection that a request for these keys is sent.
   void BeginWait(const std::vector<kv::Key>& keys);
+  // Call it after each read. `failure` is its error, or null.
+  void EndBriefLocks(const kv::Error* failure);
   void NoteAnswer() { answered_ = true; }
   // Whether the operation in flight was given up, and its transaction rolled back. `locks`: what it
   // asks to lock, and gives back.
@@ -79,6 +83,7 @@ class TxnLocks {
 
   // --- For the commit ---
   HeldKeys& held() { return held_; }
+  BriefLocks& brief() { return brief_; }
   // At the weaker levels: the tables in which keys were to be locked, or read for a constraint.
   const std::set<uint32_t>& relied_tables() const { return relied_tables_; }
   // A statement relies on the guards. They belong to its savepoint, even if they are proven later.
@@ -107,7 +112,10 @@ class TxnLocks {
   Task<void> StopWaiting();
 
  private:
+  // Whether the transaction cannot keep a further lock with these options.
+  bool IsBeyondLimit(const kv::GetOptions& options) const;
   bool IsHeldUntilCommit(const kv::Guard& guard) const;
+  void StartRelease(std::vector<kv::KeyModes> keys);
 
   const TxnContext* const context_;
   TxnState& txn_;
@@ -118,6 +126,7 @@ class TxnLocks {
   LockedRows locked_rows_;
   InsertRuns runs_{&txn_};
   LockLog log_;
+  BriefLocks brief_;
   UnloggedLocks unlogged_;
   bool answered_ = false;  // an answer has come to a request for locks
   // It may wait for locks that LockBeside took, whose holders do not look for deadlocks.

@@ -148,8 +148,9 @@ class SnapshotCatalog final : public SystemCatalog {
     if (IsExtensionType(TypeId{type_oid}))
       return PlaceOfExtension(ExtensionOfType(TypeId{type_oid})).visible;
     if (const DescriptorId relation = RelationOfRowType(type_oid)) {
+      // Statements do not look past an index or a sequence of that name.
       const auto it = index_->relations.find(relation);
-      return it != index_->relations.end() &&
+      return it != index_->relations.end() && IsVisible(relation) &&
              lookup_.FindType({it->second.name}, /*array=*/false) == RowTypeOid(relation);
     }
     // An array type is where its elements are.

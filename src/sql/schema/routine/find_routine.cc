@@ -33,7 +33,7 @@ SqlResult<bool> HasType(const Routine::Parameter& parameter, const ast::TypeName
     return Uncollated(type->id) == parameter.type.id && own == parameter.row_of;
   }
   if (IsNeedsLoading(type.error())) return type.error();
-  const std::string schema = name.names.size() > 1 ? name.names[0] : "";
+  const std::string schema = name.names.size() > 1 ? name.names[name.names.size() - 2] : "";
   const SqlResult<Relation> relation = view->FindRelation("", schema, name.names.back());
   if (relation.has_value()) return IdOf(*relation) == parameter.row_of;
   return IsNeedsLoading(relation.error()) ? relation.error() : type.error();
@@ -67,10 +67,11 @@ SqlResult<bool> HasSignature(const Routine& routine, const ast::RoutineRef& ref,
   return true;
 }
 
-SqlError AmbiguousRoutine(const ast::RoutineRef& ref) {
+SqlError AmbiguousRoutine(const ast::RoutineRef& ref, ast::RoutineKind keyword) {
+  const char* const noun = keyword == ast::RoutineKind::kProcedure ? "procedure" : "function";
   return errors::Make(sqlstate::kAmbiguousFunction,
-                      fmt::format("function name \"{}\" is not unique", Dotted(ref.name)))
-      .WithHint("Specify the argument list to select the function unambiguously.");
+                      fmt::format("{} name \"{}\" is not unique", noun, Dotted(ref.name)))
+      .WithHint(fmt::format("Specify the argument list to select the {} unambiguously.", noun));
 }
 
 // Returns the OID, or 0. Unlike in PostgreSQL, procedures can differ in their OUT parameters alone,
@@ -79,7 +80,7 @@ SqlResult<DescriptorId> SelectOverload(const RoutineDescriptor& all, const ast::
                                        ast::RoutineKind keyword, CatalogView* view) {
   using enum SignatureForm;
   if (!ref.arguments.has_value()) {
-    if (all.routines.size() > 1) return AmbiguousRoutine(ref);
+    if (all.routines.size() > 1) return AmbiguousRoutine(ref, keyword);
     return all.routines[0].oid;
   }
   for (const SignatureForm form : ref.modes.empty() ? std::vector{kAsCalled, kInputs}
@@ -95,10 +96,16 @@ SqlResult<DescriptorId> SelectOverload(const RoutineDescriptor& all, const ast::
       std::erase_if(found,
                     [&](DescriptorId oid) { return all.Find(oid)->procedure != wants_procedure; });
     }
-    if (found.size() != 1) return AmbiguousRoutine(ref);
+    if (found.size() != 1) return AmbiguousRoutine(ref, keyword);
     return found[0];
   }
   return DescriptorId{0};
+}
+
+// Whether a signature without modes has matched a procedure although it lacks the OUT parameters.
+bool OmitsOutputs(const ast::RoutineRef& ref, const Routine& routine) {
+  return ref.arguments.has_value() && ref.modes.empty() &&
+         InputTypes(routine).size() != ref.arguments->size();
 }
 
 // Whether looking into a schema failed for a reason that makes the search path skip it.
@@ -121,6 +128,8 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
       searches ? context->scope.search_path : std::vector{ref->name.schema};
   ast::QualifiedName key = ref->name;
   key.name = RoutineKey(ref->name.name);
+  // It does not hide a routine of a later schema whose parameters the signature lists in full.
+  std::optional<FoundRoutine> partial;
   for (const std::string& schema : schemas) {
     key.schema = schema;
     const auto entry = co_await FindRelation(key, context);
@@ -136,9 +145,17 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
     };
     SqlStatus selected = co_await BindNames(std::move(select), context);
     CO_RETURN_IF_ERROR(selected);
-    if (found.oid != 0) co_return std::optional(found);
+    if (found.oid == 0) continue;
+    const bool is_partial = OmitsOutputs(*ref, found.routine());
+    if (!partial.has_value()) {
+      if (!is_partial) co_return std::optional(found);
+      partial = found;
+    } else if (!is_partial &&
+               (found.routine().procedure || keyword == ast::RoutineKind::kRoutine)) {
+      co_return AmbiguousRoutine(*ref, keyword);
+    }
   }
-  co_return std::optional<FoundRoutine>();
+  co_return partial;
 }
 
 }  // namespace steno::sql

@@ -198,7 +198,9 @@ def _alter_column(c: Context, table: Relation) -> Node:
              clause(head, c.pick(["SET NOT NULL", "DROP NOT NULL"])),
              clause(f"RENAME COLUMN {column.name} TO {c.pick(COLUMN_NAMES)}")]
     if column.declared in _WIDER:
-        forms += [clause(head, f"TYPE {_WIDER[column.declared]}")] * 2
+        keeps_scale = (column.family == "numeric" and not column.writable
+                       and not c.allows("generated-scale"))
+        forms += [clause(head, f"TYPE {column.declared if keeps_scale else _WIDER[column.declared]}")] * 2
     if len(table.columns) > 3:
         forms.append(clause(f"DROP COLUMN {column.name}", c.maybe(0.5, " CASCADE")))
     return c.pick(forms)

@@ -69,6 +69,17 @@ TEST_F(FailedLoads, AreFreedAfterTheGatewayCrashes) {
   EXPECT_EQ(StoredRows(table), 0);
 }
 
+TEST_F(FailedLoads, AreFreedInATablespaceHoweverSmall) {
+  EXPECT_EQ(Sql(1, "CREATE TABLESPACE apart"), "CREATE TABLESPACE");
+  Sql(1, "BEGIN");
+  EXPECT_EQ(Sql(1, "CREATE TABLE t TABLESPACE apart AS SELECT generate_series(1, 2)"), "SELECT 2");
+  Wait(kNsPerSecond);
+  EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 2);
+  cluster_.Crash(1, CrashKind::kProcess);
+  Wait(kFreedNs);
+  EXPECT_EQ(CountVersions(cluster_.engine(0), kv::keys::NamedTablespaces()), 0);
+}
+
 TEST_F(FailedLoads, DoNotIncludeOneThatCommittedBeforeTheCrash) {
   BeginLoad("t");
   EXPECT_EQ(Sql(1, "COMMIT"), "COMMIT");

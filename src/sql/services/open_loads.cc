@@ -52,9 +52,11 @@ bool OpenLoads::IsCreated(const kv::Key& index) const {
 
 Task<kv::KvResult<bool>> OpenLoads::Write(const std::shared_ptr<kv::Txn>& txn, kv::SortedRows rows,
                                           bool must_be_absent) {
-  const int64_t threshold = dropped_rows_->recorded_load_bytes();
   std::vector<Task<kv::KvResult<bool>>> records;
   for (const auto& [index, added] : BytesByIndex(rows)) {
+    // A single leftover row would keep a dropped tablespace, and its ranges, for ever.
+    const bool in_default = kv::keys::TablespaceOf(index) == kv::kDefaultTablespace;
+    const int64_t threshold = in_default ? dropped_rows_->recorded_load_bytes() : 0;
     const int64_t total = bytes_[index] += added;
     const bool crosses = total > threshold && total - added <= threshold;
     if (!crosses || !IsCreated(index)) continue;

@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: 561ac18c04816070
+# Digest: ee22be9b51a641f6
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1

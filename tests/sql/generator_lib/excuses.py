@@ -206,12 +206,13 @@ def has_only_orphans_of_triggers(check: Answer, script: list[str]) -> bool:
         row[0] in tables and row[2] == "foreign key without a referenced row" for row in check.rows)
 
 
-def denied_in_subquery(step: Step, steno: Answer, peer: Answer) -> str:
-    """Returns the relation that a subquery names and only Steno refuses to read, if there is one."""
+def denied_in_subquery(step: Step, steno: Answer, peer: Answer) -> list[str]:
+    """If only Steno refuses to read a relation, returns the names in subqueries that may lead to it."""
     denied = re.fullmatch(r"permission denied for (?:table|view|materialized view) (\w+)", steno.message)
     if peer.state or not denied:
-        return ""
-    return denied[1] if re.search(rf"\(SELECT .* (FROM|JOIN) {denied[1]}\b", str(step.statement)) else ""
+        return []
+    named = re.findall(r" (?:FROM|JOIN) (\w+)", str(step.statement).partition("(SELECT")[2])
+    return [denied[1]] * (denied[1] in named) + [name for name in named if re.fullmatch(r"[uv]\d+", name)]
 
 
 def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_block: bool) -> str:

@@ -24,6 +24,7 @@
 #include "base/check.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "kv/storage/mvcc_key.h"
 #include "kv/storage/rocks_backlog.h"
 #include "kv/storage/rocks_file_times.h"
 #include "kv/storage/rocks_ingester.h"
@@ -514,9 +515,11 @@ absl::Status RocksEngine::Reclaim(const EngineSpan& span) {
     return absl::OkStatus();
   }
   // Before RocksDB 8.1, CompactRange leaves a family out of its atomic flush if that is empty just
-  // before writes are stopped. Rows could then outlast a crash without their applied state.
+  // before writes are stopped. After a crash, rows and their applied state could then disagree. A
+  // running flush can empty either family, so each gets a tombstone for a key that is never used.
   WriteBatch filler;
-  filler.Delete(Cf::kLocal, "\x01");  // no record has this key
+  filler.Delete(Cf::kLocal, "\x01");
+  filler.Delete(Cf::kData, MvccBound("\x01"));
   RETURN_IF_ERROR(Write(std::move(filler)));
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;

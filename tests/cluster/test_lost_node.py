@@ -116,6 +116,9 @@ class LostNodeTest(unittest.TestCase):
             refused = self.node_command("decommission", name)
             self.assertEqual(1, refused.returncode, refused.stdout)
             self.assertIn(f"node {lost} has a replica of range 1", refused.stderr)
+        unmatched = self.node_command("decommission", f"localhost:{stopped.sql_port}")
+        self.assertEqual(0, unmatched.returncode, unmatched.stderr)
+        self.assertIn(f"is another name of it: steno node decommission {lost}", unmatched.stderr)
 
     def assert_forgotten(self, lost, successor):
         status = self.node_command("status")

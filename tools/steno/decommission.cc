@@ -66,6 +66,19 @@ absl::StatusOr<std::string> AskWhoAnswers(const std::string& name, const HostFla
   return AskNodeAddress(sql);
 }
 
+// A lost node cannot tell whether `name` is another name of its machine. This is no error, because
+// a scale-down that is repeated names nodes that have left.
+void WarnOfSilentNodes(const ClusterView& cluster, const std::string& name) {
+  const std::set<kv::NodeId> leaving = cluster.Decommissioning();
+  for (const NodeView& node : cluster.nodes) {
+    if (node.report.ok() || leaving.contains(node.node)) continue;
+    fmt::print(stderr,
+               "steno node decommission: node {0} at {1} does not answer, and is still a member. "
+               "If {2} is another name of it: steno node decommission {0}\n",
+               node.node.value(), node.address, name);
+  }
+}
+
 absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster, const std::string& name,
                                                 const HostFlags& flags) {
   std::set<kv::NodeId> found = NodesKnownAs(cluster, name);
@@ -84,6 +97,7 @@ absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster, cons
   if (!found.empty()) return found;
   RETURN_IF_ERROR(CheckKnowsMembers(cluster));
   fmt::print("node {} is none of the cluster's nodes: nothing to do\n", name);
+  if (name.find(':') != std::string::npos) WarnOfSilentNodes(cluster, name);
   return found;
 }
 

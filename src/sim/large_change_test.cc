@@ -131,6 +131,13 @@ TEST_F(BeyondLockLimit, IgnoresALockOnAnIndexEntry) {
   EXPECT_EQ(Sql(0, "COMMIT"), "COMMIT");
 }
 
+TEST_F(BeyondLockLimit, CommitsWithTheFirstAdvisoryLockOfItsNode) {
+  BeginLarge("SERIALIZABLE");
+  EXPECT_EQ(Sql(0, "UPDATE t SET n = 1 WHERE id > 195"), "UPDATE 5");
+  EXPECT_EQ(Sql(0, "SELECT pg_try_advisory_xact_lock(1)"), "t");
+  EXPECT_EQ(Sql(0, "COMMIT"), "COMMIT");
+}
+
 TEST_F(BeyondLockLimit, EndsItsWaitLikeOthers) {
   constexpr const char* kChange = "UPDATE t SET n = 1 WHERE id > 195";
   Hold("UPDATE");

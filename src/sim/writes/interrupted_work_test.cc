@@ -1,10 +1,12 @@
 // Work outside a session's transaction, while the cluster stalls for a few seconds.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <memory>
 #include <string>
 
 #include "sim/three_nodes_test_util.h"
+#include "sql/services/interrupt/await_apart.h"
 
 namespace steno::sim {
 namespace {
@@ -32,6 +34,20 @@ TEST_F(ShortStall, ACancelledStatementRemovesItsSlot) {
   EXPECT_EQ(StallFor(3 * kNsPerSecond / 2, created), "canceling statement due to user request");
   Wait(2 * kNsPerSecond);
   EXPECT_EQ(Sql(n, "SELECT count(*) FROM pg_replication_slots"), "0");
+}
+
+TEST_F(ShortStall, ACancelledStatementDoesNotRetryItsCommit) {
+  const int n = Leaseholder();
+  ASSERT_EQ(Sql(n, "CREATE SEQUENCE s"), "CREATE SEQUENCE");
+  ASSERT_EQ(Sql(n, "SELECT setval('s', 1)"), "1");
+  network_.Clog(SimCluster::id(n));
+  const auto put = Start(n, "SELECT setval('s', 2)");
+  Wait(kNsPerSecond / 10);
+  cluster_.gateway(n, 1).sql->Cancel();
+  Wait(sql::kWriteGraceNs - sql::kGraceNs / 2);
+  ASSERT_EQ(*put, "");
+  Wait(sql::kGraceNs);
+  EXPECT_THAT(*put, testing::HasSubstr("outcome of the transaction is unknown"));
 }
 
 TEST_F(ShortStall, ASessionTakesALockAgainWhoseReleaseIsQueued) {

@@ -9,6 +9,7 @@
 
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/temporary.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -131,6 +132,8 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
   // It does not hide a routine of a later schema whose parameters the signature lists in full.
   std::optional<FoundRoutine> partial;
   for (const std::string& schema : schemas) {
+    // Or the caller of a SECURITY DEFINER function could choose what its statements name.
+    if (searches && schema == kTemporarySchema) continue;
     key.schema = schema;
     const auto entry = co_await FindRelation(key, context);
     if (!entry.has_value() && searches && IsSkippedOnPath(entry.error())) continue;

@@ -1,6 +1,7 @@
 // Finds the routine that a statement names by its signature.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <string>
@@ -75,6 +76,46 @@ SqlError AmbiguousRoutine(const ast::RoutineRef& ref, ast::RoutineKind keyword) 
       .WithHint(fmt::format("Specify the argument list to select the {} unambiguously.", noun));
 }
 
+size_t CountOutputs(const Routine& routine) {
+  if (!routine.procedure) return 0;
+  return static_cast<size_t>(
+      std::ranges::count(routine.parameters, 'o', &Routine::Parameter::mode));
+}
+
+size_t CountWrittenOutputs(const ast::RoutineRef& ref) {
+  return static_cast<size_t>(std::ranges::count(ref.modes, ast::RoutineParameter::Mode::kOut));
+}
+
+// Whether a signature has matched a procedure only by writing its OUT parameters like inputs.
+bool HasUnmarkedOutputs(const ast::RoutineRef& ref, const Routine& routine) {
+  return ref.arguments->size() - CountWrittenOutputs(ref) >
+         InputTypes(routine).size() - CountOutputs(routine);
+}
+
+// Whether a signature that has matched `routine` can also be read in another form.
+bool IsLooseMatch(const ast::RoutineRef& ref, const Routine& routine) {
+  if (!ref.arguments.has_value() || CountOutputs(routine) == 0) return false;
+  return ref.modes.empty() || HasUnmarkedOutputs(ref, routine);
+}
+
+std::vector<SignatureForm> FormsOf(const ast::RoutineRef& ref) {
+  using enum SignatureForm;
+  if (ref.modes.empty()) return {kAsCalled, kInputs};
+  if (CountWrittenOutputs(ref) > 0) return {kWithModes, kInputs};
+  return {kWithModes, kInputs, kAsCalled};
+}
+
+SqlResult<std::vector<DescriptorId>> FindMatches(const RoutineDescriptor& all,
+                                                 const ast::RoutineRef& ref, SignatureForm form,
+                                                 CatalogView* view) {
+  std::vector<DescriptorId> found;
+  for (const Routine& routine : all.routines) {
+    ASSIGN_OR_RETURN(const bool matches, HasSignature(routine, ref, form, view));
+    if (matches) found.push_back(routine.oid);
+  }
+  return found;
+}
+
 // Returns the OID, or 0. Unlike in PostgreSQL, procedures can differ in their OUT parameters alone,
 // so the form that says most about the routine comes first.
 SqlResult<DescriptorId> SelectOverload(const RoutineDescriptor& all, const ast::RoutineRef& ref,
@@ -84,13 +125,8 @@ SqlResult<DescriptorId> SelectOverload(const RoutineDescriptor& all, const ast::
     if (all.routines.size() > 1) return AmbiguousRoutine(ref, keyword);
     return all.routines[0].oid;
   }
-  for (const SignatureForm form : ref.modes.empty() ? std::vector{kAsCalled, kInputs}
-                                                    : std::vector{kWithModes, kInputs, kAsCalled}) {
-    std::vector<DescriptorId> found;
-    for (const Routine& routine : all.routines) {
-      ASSIGN_OR_RETURN(const bool matches, HasSignature(routine, ref, form, view));
-      if (matches) found.push_back(routine.oid);
-    }
+  for (const SignatureForm form : FormsOf(ref)) {
+    ASSIGN_OR_RETURN(std::vector<DescriptorId> found, FindMatches(all, ref, form, view));
     if (found.empty()) continue;
     if (found.size() > 1 && keyword != ast::RoutineKind::kRoutine) {
       const bool wants_procedure = keyword == ast::RoutineKind::kProcedure;
@@ -98,15 +134,19 @@ SqlResult<DescriptorId> SelectOverload(const RoutineDescriptor& all, const ast::
                     [&](DescriptorId oid) { return all.Find(oid)->procedure != wants_procedure; });
     }
     if (found.size() != 1) return AmbiguousRoutine(ref, keyword);
+    if (form == kAsCalled && CountOutputs(*all.Find(found[0])) > 0) {
+      ASSIGN_OR_RETURN(const auto by_inputs, FindMatches(all, ref, kInputs, view));
+      if (!by_inputs.empty()) return AmbiguousRoutine(ref, keyword);
+    }
     return found[0];
   }
   return DescriptorId{0};
 }
 
-// Whether a signature without modes has matched a procedure although it lacks the OUT parameters.
-bool OmitsOutputs(const ast::RoutineRef& ref, const Routine& routine) {
-  return ref.arguments.has_value() && ref.modes.empty() &&
-         InputTypes(routine).size() != ref.arguments->size();
+// Whether a loose match hides a match in a later schema, because both read the signature alike.
+bool HidesMatch(const ast::RoutineRef& ref, const Routine& loose, const Routine& later) {
+  return CountOutputs(later) > 0 &&
+         HasUnmarkedOutputs(ref, loose) == HasUnmarkedOutputs(ref, later);
 }
 
 // Whether looking into a schema failed for a reason that makes the search path skip it.
@@ -129,8 +169,7 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
       searches ? context->scope.search_path : std::vector{ref->name.schema};
   ast::QualifiedName key = ref->name;
   key.name = RoutineKey(ref->name.name);
-  // It does not hide a routine of a later schema whose parameters the signature lists in full.
-  std::optional<FoundRoutine> partial;
+  std::optional<FoundRoutine> loose;
   for (const std::string& schema : schemas) {
     // Or the caller of a SECURITY DEFINER function could choose what its statements name.
     if (searches && schema == kTemporarySchema) continue;
@@ -149,16 +188,15 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
     SqlStatus selected = co_await BindNames(std::move(select), context);
     CO_RETURN_IF_ERROR(selected);
     if (found.oid == 0) continue;
-    const bool is_partial = OmitsOutputs(*ref, found.routine());
-    if (!partial.has_value()) {
-      if (!is_partial) co_return std::optional(found);
-      partial = found;
-    } else if (!is_partial &&
+    if (!loose.has_value()) {
+      if (!IsLooseMatch(*ref, found.routine())) co_return std::optional(found);
+      loose = found;
+    } else if (!HidesMatch(*ref, loose->routine(), found.routine()) &&
                (found.routine().procedure || keyword == ast::RoutineKind::kRoutine)) {
       co_return AmbiguousRoutine(*ref, keyword);
     }
   }
-  co_return partial;
+  co_return loose;
 }
 
 }  // namespace steno::sql

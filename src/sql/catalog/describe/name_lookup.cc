@@ -54,6 +54,14 @@ bool HasInputs(const FunctionDef& function, std::vector<TypeId> inputs) {
   return function.params == inputs;
 }
 
+// Whether calls find a built-in function with this signature before a user's, whoever owns that.
+bool IsOriginalBuiltin(const std::string& name, const NameLookup::Inputs& inputs) {
+  return std::ranges::any_of(FindFunctions(name), [&inputs](const FunctionDef* function) {
+    return function->params == inputs && function->added_in == ClusterFormat::kFirst &&
+           ExtensionOfFunction(*function).empty();
+  });
+}
+
 // Calls `visit` with each aggregate, window function and function that is only in the catalog.
 template <typename Visit>
 void ForEachOtherBuiltin(Visit visit) {
@@ -164,8 +172,10 @@ std::vector<TypeId> DeclaredInputs(const Routine& routine) {
 }
 
 uint32_t NameLookup::FindRoutine(const Name& name, const Inputs& inputs) const {
+  const bool is_built_in = name.size() == 1 && IsOriginalBuiltin(name[0], inputs);
   std::vector<RoutinePtr> candidates;
   for (const std::string& schema : SchemasFor(name)) {
+    if (is_built_in && !PrecedesBuiltIns(schema, snapshot_, session_)) continue;
     for (const RoutinePtr& all : snapshot_.routines) {
       if (all->database_id == session_.database_id() && RoutineName(*all) == name.back() &&
           SchemaName(snapshot_, all->schema_id) == schema)
@@ -175,9 +185,14 @@ uint32_t NameLookup::FindRoutine(const Name& name, const Inputs& inputs) const {
   if (RoutinePtr all = BuiltinRoutine(SchemaInName(name), name.back()))
     candidates.push_back(std::move(all));
   for (const RoutinePtr& all : candidates) {
+    const Routine* found = nullptr;
     for (const Routine& routine : all->routines) {
-      if (!inputs.has_value() || DeclaredInputs(routine) == *inputs) return routine.oid;
+      if (!inputs.has_value()) return routine.oid;
+      // Procedures can differ in OUT parameters alone. As in DDL, one without them comes first.
+      const bool is_closer = found == nullptr || routine.parameters.size() == inputs->size();
+      if (is_closer && DeclaredInputs(routine) == *inputs) found = &routine;
     }
+    if (found != nullptr) return found->oid;
   }
   return 0;
 }

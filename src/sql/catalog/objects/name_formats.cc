@@ -104,21 +104,29 @@ bool PrecedesBuiltIns(std::string_view schema, std::span<const std::string> path
   return catalog != path.end() && std::find(path.begin(), catalog, schema) != catalog;
 }
 
+bool PrecedesBuiltIns(std::string_view schema, const CatalogSnapshot& catalog,
+                      const FunctionHost& session) {
+  // A real session leaves pg_catalog out of search_path(), and a NoSession has no settings.
+  const std::optional<std::string> setting = session.setting("search_path");
+  if (!setting.has_value()) return PrecedesBuiltIns(schema, session.search_path());
+  std::vector<std::string> path = SplitNames(*setting).value_or(std::vector<std::string>());
+  if (const RoleDescriptor* const role = catalog.roles->Find(session.user_id())) {
+    std::ranges::replace(path, std::string("$user"), role->name);
+  }
+  return PrecedesBuiltIns(schema, path);
+}
+
 bool TypeHidesBuiltIn(const CatalogSnapshot& catalog, TypeId type, const FunctionHost& session,
                       ClusterFormat added_in) {
   const std::optional<Relation> found = ObjectOfType(catalog, type);
   if (!found.has_value()) return false;
   const Relation& object = *found;
   const DescriptorId user = session.user_id();
-  const std::string path = session.setting("search_path").value_or("");
   const DescriptorId owner = std::visit([](const auto& one) { return one->owner; }, object);
   if (owner == user || catalog.roles->IsSuperuser(owner)) return true;
-  std::vector<std::string> schemas = SplitNames(path).value_or(std::vector<std::string>());
-  if (const RoleDescriptor* const role = catalog.roles->Find(user)) {
-    std::ranges::replace(schemas, std::string("$user"), role->name);
-  }
   const auto schema = std::ranges::find(catalog.schemas, SchemaOf(object), &SchemaDescriptor::id);
-  if (schema != catalog.schemas.end() && PrecedesBuiltIns(schema->name, schemas)) return true;
+  if (schema != catalog.schemas.end() && PrecedesBuiltIns(schema->name, catalog, session))
+    return true;
   auto record = catalog.comments.find(NameRecordOf(NamedObjectOf(object, 0)));
   if (record == catalog.comments.end()) record = catalog.comments.find(NameRecordOf(NamedObject()));
   return record == catalog.comments.end() ||

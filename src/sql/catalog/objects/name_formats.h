@@ -31,6 +31,8 @@ Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, NamedObject object);
 
 // Whether `path` asks for the objects of `schema` before the built-in ones.
 bool PrecedesBuiltIns(std::string_view schema, std::span<const std::string> path);
+bool PrecedesBuiltIns(std::string_view schema, const CatalogSnapshot& catalog,
+                      const FunctionHost& session);
 
 // CatalogView::HidesBuiltIn for a user's type that is looked up while a statement runs; false if
 // there is no such type. A snapshot has no versions, so before format 8 every name counts as old.

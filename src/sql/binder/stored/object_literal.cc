@@ -84,7 +84,7 @@ SqlResult<MaybeObject> FindLiteralObject(const BindContext& context, TypeId type
   const CatalogSnapshot* const catalog = view.Snapshot();
   if (catalog == nullptr) return NeedsLoading();
   if (!is_number) {
-    const NoSession session(view.scope().database_id, view.scope().search_path);
+    const NoSession session(view.scope());
     const SqlResult<uint32_t> named = MakeSystemCatalog(catalog, &session)->OidOf(type, text);
     if (!named.has_value()) return MaybeObject();
     oid = *named;

@@ -99,7 +99,7 @@ SqlStatus LogObjectLiteral(BindContext& context, const Expr& e) {
   if (catalog == nullptr) return NeedsLoading();
   DescriptorId oid = is_named ? 0 : static_cast<DescriptorId>(constant.value.as_int());
   if (is_named) {
-    const NoSession session(context.view->scope().database_id, context.view->scope().search_path);
+    const NoSession session(context.view->scope());
     const auto found =
         MakeSystemCatalog(catalog, &session)->OidOf(type, constant.value.as_string());
     // The object may be created later. Until then, the cast reports the error when it runs.

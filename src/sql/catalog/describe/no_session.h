@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/function_host.h"
 #include "sql/types/errors.h"
@@ -18,9 +19,12 @@ class NoSession final : public FunctionHost {
  public:
   explicit NoSession(DescriptorId database, std::vector<std::string> search_path = {})
       : database_(database), search_path_(std::move(search_path)) {}
+  // Names resolve as they do in a statement of that scope.
+  explicit NoSession(const CatalogScope& scope)
+      : database_(scope.database_id), user_(scope.user), search_path_(scope.search_path) {}
   std::string database() const override { return ""; }
   uint32_t database_id() const override { return database_; }
-  uint32_t user_id() const override { return kRootRoleId; }
+  uint32_t user_id() const override { return user_; }
   SqlResult<std::string> current_user() const override { return kRootRole; }
   SqlResult<std::string> session_user() const override { return kRootRole; }
   std::vector<std::string> search_path() const override { return search_path_; }
@@ -41,6 +45,7 @@ class NoSession final : public FunctionHost {
 
  private:
   const DescriptorId database_;
+  const DescriptorId user_ = kRootRoleId;
   const std::vector<std::string> search_path_;
 };
 

@@ -308,6 +308,9 @@ SqlResult<ast::ExprPtr> ParseExpression(std::string_view sql, TextOrigin origin)
 }
 
 SqlResult<ast::TypeName> ParseTypeName(std::string_view sql) {
+  // No memory is reserved for this parse, which takes hundreds of bytes for each token.
+  constexpr size_t kTypeNameBytesMax = 16 << 10;
+  if (sql.size() > kTypeNameBytesMax) return errors::ProgramLimitExceeded("type name is too long");
   RETURN_IF_ERROR(CheckText(sql, TextOrigin::kUser));
   return Machine::OfThisThread().ParseOne(
       sql, [](SqlParser& parser) { return parser.sqlType(); },

@@ -14,6 +14,7 @@
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -208,6 +209,9 @@ SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& 
         return NeedsFormat(ClusterFormat::kBoundRoutines,
                            "a foreign key from an integer to numeric");
       continue;
+    }
+    if (SameKeys(Uncollated(own.type.id), Uncollated(referenced.type.id))) {
+      return Unsupported("a foreign key between columns of different collations");
     }
     const std::optional<Cast> cast = FindCast(own.type.id, referenced.type.id);
     if (cast.has_value() && cast->context == CastContext::kImplicit) {

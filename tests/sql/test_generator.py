@@ -156,6 +156,14 @@ class ExcuseTest(unittest.TestCase):
         self.assertTrue(self.is_excused("CALL run1(0)", denied, rows()))
         self.assertFalse(self.is_excused("CALL run1(0)", rows(), denied))
 
+    def test_a_refusal_must_be_known(self):
+        listed_one = Answer(state="0A000", message="correlated subqueries in ON CONFLICT are not supported")
+        other = Answer(state="0A000", message="joins are not supported")
+        self.assertTrue(self.is_excused("", listed_one, rows()))
+        self.assertFalse(self.is_excused("", other, rows()))
+        self.assertTrue(self.is_excused("", other, Answer(state="42P10")))
+        self.assertFalse(self.is_excused("", Answer(state="53200"), rows()))
+
     def test_a_plan_can_skip_only_a_function(self):
         for routine in ("inline_code_block", "run1(bigint)", "trigger2()"):
             denied = Answer(state="42501", context=f"PL/pgSQL function {routine} line 1 at SQL statement")

@@ -63,12 +63,20 @@ def _depends_on_plan(failed: Answer, other: Answer) -> bool:
     return failed.state.startswith("22") or bool(_PER_ROW.search(failed.message))
 
 
+def is_known_refusal(step: Step, steno: Answer) -> bool:
+    if step.optional_functions and steno.state in (REFUSED, *_MISSING):
+        return True
+    return steno.state == REFUSED and any(re.match(refusal, steno.message) for refusal in known.REFUSALS)
+
+
 def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     """Returns why the two may fail differently, if they may."""
     states = (steno.state, peer.state)
-    if steno.state == REFUSED or step.optional_functions and steno.state in _MISSING:
+    if is_known_refusal(step, steno):
         return f"refused: {steno.message}"
-    if peer.state == _TIMEOUT or _OUT_OF_MEMORY in states:
+    if steno.state == REFUSED and peer.state:
+        return f"PostgreSQL refuses it for another reason: {steno.message}"
+    if peer.state in (_TIMEOUT, _OUT_OF_MEMORY) or steno.state == _OUT_OF_MEMORY and step.optional_functions:
         return f"time or memory limit: {states} {str(step.statement)[:200]}"
     if steno.state == _TIMEOUT and re.search(r"^(?=.* JOIN ).*\bf\d+\(", str(step.statement)):
         return "a function that reads a table is slow if it runs for each row of a join"

@@ -11,6 +11,14 @@ AVOIDED: dict[str, str] = {
     "view-generated-default": "UPDATE of a view accepts DEFAULT for a generated column; PostgreSQL fails",
 }
 
+# What Steno may refuse with 0A000 although PostgreSQL runs it, as patterns of the start of the message.
+# The manual lists each of them.
+REFUSALS = (
+    "a foreign key between columns of different collations",
+    "correlated subqueries in ON CONFLICT are not supported",
+    "in a stored definition, syntax that implies a user-defined operator",
+)
+
 _CLOCK = r"\d\d?:\d\d(:\d\d(\.\d+)?)?([-+]\d\d(:\d\d)?|Z| UTC| [AP]M)?"
 _WELL_FORMED_TIME = (rf"\d+[-/ ](\d\d?|Jan|feb)[-/ ]\d+([ T]{_CLOCK})?( BC)?|{_CLOCK}|-?infinity"
                      rf"|epoch|P1Y(T2H)?|([-+]?\d+(\.\d+)? [a-z]+( |(?=')))+([-+]?{_CLOCK})?")

@@ -148,7 +148,8 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         remark = "" if steno is self._steno else " -- in another session"
         ours = self._send(steno, step, remark)
         single = not ours.results and not str(step.statement).startswith(("DO", "CALL"))
-        if ours.state == REFUSED and idle and single and steno.transaction_status == IDLE:
+        skips = ours.state == REFUSED and excuses.is_known_refusal(step, ours)
+        if skips and idle and single and steno.transaction_status == IDLE:
             # PostgreSQL skips the statement too, so that both keep the same data.
             self._statistics.excuses[f"refused: {ours.message}"] += 1
             return None

@@ -56,10 +56,18 @@ bool HasInputs(const FunctionDef& function, std::vector<TypeId> inputs) {
 
 // Whether calls find a built-in function with this signature before a user's, whoever owns that.
 bool IsOriginalBuiltin(const std::string& name, const NameLookup::Inputs& inputs) {
-  return std::ranges::any_of(FindFunctions(name), [&inputs](const FunctionDef* function) {
-    return function->params == inputs && function->added_in == ClusterFormat::kFirst &&
-           ExtensionOfFunction(*function).empty();
-  });
+  if (!inputs.has_value()) return false;
+  const auto is_original = [&inputs](const FunctionDef* function) {
+    return function->params == *inputs && !function->variadic &&
+           function->added_in == ClusterFormat::kFirst && ExtensionOfFunction(*function).empty();
+  };
+  // The shorter overload may stand for a default, and then PostgreSQL has no such signature.
+  const auto is_longer = [&inputs](const FunctionDef* function) {
+    return function->params.size() > inputs->size() &&
+           std::equal(inputs->begin(), inputs->end(), function->params.begin());
+  };
+  const auto overloads = FindFunctions(name);
+  return std::ranges::any_of(overloads, is_original) && std::ranges::none_of(overloads, is_longer);
 }
 
 // Calls `visit` with each aggregate, window function and function that is only in the catalog.
@@ -90,7 +98,11 @@ std::vector<std::string> NameLookup::SchemasFor(const Name& name) const {
 
 std::vector<uint32_t> NameLookup::RelationsNamed(const Name& name) const {
   std::vector<std::string> schemas = SchemasFor(name);
-  if (name.size() == 1) schemas.insert(schemas.begin(), {kTemporarySchema, "pg_catalog"});
+  if (name.size() == 1) {
+    schemas.insert(schemas.begin(), "pg_catalog");
+    if (std::ranges::count(schemas, kTemporarySchema) == 0)
+      schemas.insert(schemas.begin(), kTemporarySchema);
+  }
   std::vector<uint32_t> oids;
   for (const std::string& schema : schemas) {
     const auto it = index_.oids.find({schema, name.back()});
@@ -175,6 +187,7 @@ uint32_t NameLookup::FindRoutine(const Name& name, const Inputs& inputs) const {
   const bool is_built_in = name.size() == 1 && IsOriginalBuiltin(name[0], inputs);
   std::vector<RoutinePtr> candidates;
   for (const std::string& schema : SchemasFor(name)) {
+    if (name.size() == 1 && schema == kTemporarySchema) continue;
     if (is_built_in && !PrecedesBuiltIns(schema, snapshot_, session_)) continue;
     for (const RoutinePtr& all : snapshot_.routines) {
       if (all->database_id == session_.database_id() && RoutineName(*all) == name.back() &&

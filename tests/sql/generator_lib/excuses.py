@@ -199,6 +199,14 @@ def _inserts_by_trigger_of_given_view(step: Step, script: str) -> bool:
                for view in views)
 
 
+def _changes_view_of_another_role(steno: Answer, script: list[str]) -> bool:
+    """Returns whether Steno refuses a view with a subquery in its condition, in a script with roles."""
+    refused = re.fullmatch(r'cannot (?:insert into|update|delete from) view "(\w+)"', steno.message)
+    has_roles = any(re.search("SET (LOCAL )?ROLE | OWNER TO ", sql) for sql in script)
+    return refused is not None and has_roles and any(
+        re.match(rf"CREATE [A-Z ]*VIEW {refused[1]} .* WHERE .*\(SELECT ", sql) for sql in script)
+
+
 def _tables_with_before_triggers(script: str) -> set[str]:
     tables = set(re.findall(r"TRIGGER \w+ BEFORE .*? ON (\w+) FOR EACH ROW", script))
     for old, new in re.findall(r"ALTER TABLE (\w+) RENAME TO (\w+)", script):
@@ -232,6 +240,8 @@ def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_blo
     if not peer.state and steno.message.startswith("permission denied for table") and (
             _inserts_by_trigger_of_given_view(step, "\n".join(script))):
         return "an INSTEAD OF INSERT trigger needs the privileges of its view's query"
+    if _changes_view_of_another_role(steno, script):
+        return "only its owner can write to a view with a correlated subquery"
     if _checks_before_action(steno, peer, script):
         return "foreign key actions run before all checks"
     if not steno.state and peer.message.startswith("value for domain") and any(

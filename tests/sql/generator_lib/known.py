@@ -15,8 +15,11 @@ AVOIDED: dict[str, str] = {
 # The manual lists each of them.
 REFUSALS = (
     "a foreign key between columns of different collations",
-    "correlated subqueries in ON CONFLICT are not supported",
+    "a policy with a correlated subquery cannot be applied for the owner of a view",
+    "a user-defined operator over a (computed array|subquery)",
+    "correlated subqueries (in ON CONFLICT|over both sides in the condition of a full join)",
     "in a stored definition, syntax that implies a user-defined operator",
+    "several references to a WITH query that calls volatile functions",
 )
 
 _CLOCK = r"\d\d?:\d\d(:\d\d(\.\d+)?)?([-+]\d\d(:\d\d)?|Z| UTC| [AP]M)?"

@@ -161,15 +161,20 @@ def for_call(sql: str, fault: str, steno: Answer, peer: Answer) -> str:
     return ""
 
 
+def _count_updates(table_pattern: str, sql: str) -> int:
+    return len(re.findall(rf"UPDATE {table_pattern} |INSERT INTO {table_pattern} .* DO UPDATE "
+                          rf"|MERGE INTO {table_pattern} .* THEN UPDATE ", sql))
+
+
 def _checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str]) -> bool:
     """Returns whether only PostgreSQL fails, on a NOT VALID foreign key that an update leaves as it is."""
     failed = re.match(r'insert or update on table "(\w+)"', peer.message)
     sql = str(step.statement)
-    if steno.state or not failed or not re.search(rf"UPDATE ({failed[1]}|[uv]\d+) ", sql):
+    if steno.state or not failed or not _count_updates(rf"({failed[1]}|[uv]\d+)", sql):
         return False
     assigned = _assigned_columns(sql)
     # A block's second update of the table may assign the values that the key has.
-    repeated = "\n".join(script).rpartition("\nBEGIN")[2].count(f"UPDATE {failed[1]} ") > 1
+    repeated = _count_updates(failed[1], "\n".join(script).rpartition("\nBEGIN")[2]) > 1
     keys = re.findall(rf"ALTER TABLE {failed[1]} ADD FOREIGN KEY \((.*?)\).* NOT VALID", "\n".join(script))
     return any(f'_{key.replace(", ", "_")}_fkey' in peer.message
                and (repeated or assigned.isdisjoint(key.split(", "))) for key in keys)

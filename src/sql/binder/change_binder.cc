@@ -192,7 +192,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   std::string shown = alias;
   if (const ViewPtr view = AsView(*relation)) {
     const Unnoted unnoted(context);
-    ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context->view, context));
+    ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context));
     // Each is written by the owner of the one that it is seen through.
     for (const ViewPtr& one : target.view->views) {
       context->access.uses.push_back({one, context->user});

@@ -45,7 +45,8 @@ class SnapshotTexts final : public QueryTexts {
     ProvideCasts(view.query, &catalog);
     for (;;) {
       catalog.BeginAttempt();
-      const SqlResult<ViewTarget> target = ViewTargetOf(view, "update", &catalog);
+      const SqlResult<ViewTarget> target =
+          InspectViewTarget(view, FormatSettings::Default(), &catalog);
       if (target.has_value())
         return column < target->columns.size() && target->columns[column].ordinal >= 0;
       if (!IsNeedsLoading(target.error()) || !catalog.has_needs()) return false;

@@ -368,16 +368,19 @@ TablePtr TableOfView(const ViewDescriptor& view) {
 }
 
 SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,
-                                   CatalogView* catalog, BindContext* statement) {
-  if (statement != nullptr) {
-    SqlResult<ViewTarget> target = Reader(what, statement, /*inspects=*/false).Read(view);
-    if (target.has_value()) RETURN_IF_ERROR(CheckNotWrittenByServer(*target->table));
-    return target;
-  }
+                                   BindContext* statement) {
+  SqlResult<ViewTarget> target = Reader(what, statement, /*inspects=*/false).Read(view);
+  if (target.has_value()) RETURN_IF_ERROR(CheckNotWrittenByServer(*target->table));
+  return target;
+}
+
+SqlResult<ViewTarget> InspectViewTarget(const ViewDescriptor& view, const FormatSettings& settings,
+                                        CatalogView* catalog) {
   BindContext context = ContextOfStored(catalog);
+  context.settings = &settings;
   context.user = context.invoker = kRootRoleId;
   context.will_run = false;
-  return Reader(what, &context, /*inspects=*/true).Read(view);
+  return Reader("update", &context, /*inspects=*/true).Read(view);
 }
 
 }  // namespace steno::sql

@@ -60,9 +60,11 @@ bool HasInsteadOf(const ViewDescriptor& view, std::string_view what);
 TablePtr TableOfView(const ViewDescriptor& view);
 
 // 55000, with the reason, for a view that nothing can be written through: `what` is "insert into",
-// "update" or "delete from". The view's subqueries become part of `statement`; null: the target
-// is only inspected.
+// "update" or "delete from". The view's subqueries become part of `statement`.
 SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,
-                                   CatalogView* catalog, BindContext* statement = nullptr);
+                                   BindContext* statement);
+// The same for an UPDATE that will not run. Composite literals need the types of `settings`.
+SqlResult<ViewTarget> InspectViewTarget(const ViewDescriptor& view, const FormatSettings& settings,
+                                        CatalogView* catalog);
 
 }  // namespace steno::sql

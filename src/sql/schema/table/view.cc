@@ -279,7 +279,8 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
     }
   }
   std::function<SqlStatus()> see = [&]() -> SqlStatus {
-    const SqlResult<ViewTarget> target = ViewTargetOf(view, "update", context->view);
+    const SqlResult<ViewTarget> target =
+        InspectViewTarget(view, *context->eval->settings, context->view);
     if (!target.has_value() && IsNeedsLoading(target.error())) return target.error();
     view.updatable = target.has_value();
     if (view.updatable || view.check == ViewDescriptor::Check::kNone) return {};

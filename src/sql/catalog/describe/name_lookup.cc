@@ -54,20 +54,22 @@ bool HasInputs(const FunctionDef& function, std::vector<TypeId> inputs) {
   return function.params == inputs;
 }
 
+// Whether PostgreSQL has one function with defaults in place of the overloads of this name.
+bool HasDefaultsInPostgres(std::string_view name) {
+  constexpr std::string_view kNames[] = {
+      "is_normalized", "json_populate_record", "json_populate_recordset", "jsonb_insert",
+      "jsonb_set",     "jsonb_set_lax",        "make_interval",           "normalize",
+      "parse_ident",   "pg_terminate_backend"};
+  return name.starts_with("jsonb_path_") || std::ranges::count(kNames, name) > 0;
+}
+
 // Whether calls find a built-in function with this signature before a user's, whoever owns that.
 bool IsOriginalBuiltin(const std::string& name, const NameLookup::Inputs& inputs) {
-  if (!inputs.has_value()) return false;
-  const auto is_original = [&inputs](const FunctionDef* function) {
+  if (!inputs.has_value() || HasDefaultsInPostgres(name)) return false;
+  return std::ranges::any_of(FindFunctions(name), [&inputs](const FunctionDef* function) {
     return function->params == *inputs && !function->variadic &&
            function->added_in == ClusterFormat::kFirst && ExtensionOfFunction(*function).empty();
-  };
-  // The shorter overload may stand for a default, and then PostgreSQL has no such signature.
-  const auto is_longer = [&inputs](const FunctionDef* function) {
-    return function->params.size() > inputs->size() &&
-           std::equal(inputs->begin(), inputs->end(), function->params.begin());
-  };
-  const auto overloads = FindFunctions(name);
-  return std::ranges::any_of(overloads, is_original) && std::ranges::none_of(overloads, is_longer);
+  });
 }
 
 // Calls `visit` with each aggregate, window function and function that is only in the catalog.

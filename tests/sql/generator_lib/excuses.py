@@ -245,6 +245,9 @@ def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_blo
     if not peer.state and steno.message.startswith("permission denied for table") and (
             _inserts_by_trigger_of_given_view(step, "\n".join(script))):
         return "an INSTEAD OF INSERT trigger needs the privileges of its view's query"
+    if (steno.state, peer.state) == ("42830", "") and any(
+            re.fullmatch("CREATE UNIQUE INDEX .* WHERE true;", sql) for sql in script):
+        return "an index with WHERE true is partial, so a foreign key cannot reference it"
     if _changes_view_of_another_role(steno, script):
         return "only its owner can write to a view with a correlated subquery"
     if _checks_before_action(steno, peer, script):

@@ -61,7 +61,7 @@ SqlResult<bool> HasSignature(const Routine& routine, const ast::RoutineRef& ref,
   if (parameters.size() != written.size()) return false;
   for (size_t i = 0; i < written.size(); ++i) {
     if (with_modes && ref.IsOut(written[i]) != (parameters[i]->mode == 'o')) return false;
-    const SqlResult<bool> same = HasType(*parameters[i], (*ref.arguments)[written[i]], view);
+    SqlResult<bool> same = HasType(*parameters[i], (*ref.arguments)[written[i]], view);
     // The type of an OUT argument only chooses among overloads, so it need not exist.
     if (!same.has_value() && ref.IsOut(written[i]) && !IsNeedsLoading(same.error())) return false;
     if (!same.has_value() || !*same) return same;

@@ -300,11 +300,10 @@ TEST(SimSeeds, StreamsKeepACopy) {
   EXPECT_GE(counted["sql_stream: maintained"], 5U);
 }
 
-// No drawn seed has a stream, whose operation log holds whole rows. Seed 24003 loses its slot,
-// which docs/plan.md lists as a known issue.
+// No drawn seed has a stream, whose operation log holds whole rows.
 TEST(SimSeeds, StreamsAndBuildsKeepRowsInTheirRegions) {
   Counters counted;
-  const SimOptions options = {.seed = 24004,
+  const SimOptions options = {.seed = 24001,
                               .seeds = 3,
                               .ops = 200,
                               .faults = {"region", "alter", "movetable", "split"},

@@ -497,15 +497,7 @@ class StreamTest(unittest.TestCase):
             self.assertEqual([], self.sql(f"{changes} {condition}"))
         self.assertEqual(3, len(self.sql(f"{changes} NOT is_due()")))
 
-    def test_slot_outlives_row_versions(self) -> None:
-        self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
-        self.create_slot()
-        self.sql("ALTER SYSTEM SET steno.slot_retention = '7d'")
-        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")
-        for sql in ["INSERT INTO t VALUES (1, 1)", "INSERT INTO gone VALUES (5)", "TRUNCATE gone",
-                    "DROP TABLE gone", "ALTER TABLE t RENAME v TO w", "UPDATE t SET w = 2",
-                    "ALTER TABLE t DROP w", "DELETE FROM t"]:
-            self.sql(sql)
+    def wait_for_collection(self) -> None:
         (then,), = self.sql("SELECT now()::text")
         self.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
         self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.gc_ttl")
@@ -518,11 +510,47 @@ class StreamTest(unittest.TestCase):
                 return bool(error.pgcode == "72000")
             return False
 
-        self.sql("CREATE TABLE churn AS SELECT generate_series(1, 200) AS n")
+        self.sql("CREATE TABLE IF NOT EXISTS churn AS SELECT generate_series(1, 200) AS n")
         c.wait_until(is_collected, r.WAIT_S, "the collection of old versions")
+
+    def test_slot_outlives_row_versions(self) -> None:
+        self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
+        self.create_slot()
+        self.sql("ALTER SYSTEM SET steno.slot_retention = '7d'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")
+        for sql in ["INSERT INTO t VALUES (1, 1)", "INSERT INTO gone VALUES (5)", "TRUNCATE gone",
+                    "DROP TABLE gone", "ALTER TABLE t RENAME v TO w", "UPDATE t SET w = 2",
+                    "ALTER TABLE t DROP w", "DELETE FROM t"]:
+            self.sql(sql)
+        self.wait_for_collection()
         self.assertEqual(["t: INSERT: id:1 v:1", "gone: INSERT: id:5", "gone: TRUNCATE: (no-flags)",
                           "t: UPDATE: id:1 w:2", "t: DELETE: id:1"],
                          [line for line in self.consume() if not line.startswith("churn")])
+
+    def test_slot_retains_rows_of_a_table_that_was_briefly_not_logged(self) -> None:
+        self.sql(f"CREATE TABLESPACE {self.slot} WITH (regions = 'eu')")
+        self.sql("CREATE TABLE t (id int PRIMARY KEY)")
+        self.sql("CREATE TABLE churn AS SELECT generate_series(1, 200) AS n")
+        self.create_slot()
+        for sql in [f"ALTER TABLE t SET TABLESPACE {self.slot}", "INSERT INTO t VALUES (1)", "DELETE FROM t",
+                    "ALTER TABLE t SET TABLESPACE pg_default"]:
+            self.sql(sql)
+        self.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.gc_ttl")
+        # The slot holds back the collection, so there is no event to wait for.
+        for _ in range(60):
+            self.sql("UPDATE churn SET n = n + 1")
+            time.sleep(0.25)
+        self.assertEqual(["t: INSERT: id:1", "t: DELETE: id:1"],
+                         [line for line in self.consume() if not line.startswith("churn")])
+        self.wait_for_collection()
+
+    def test_new_slot_needs_no_rows_from_before_its_marks(self) -> None:
+        self.sql("CREATE TABLE t (id int PRIMARY KEY)")
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}_older', 'pgoutput')")
+        self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}_older')")
+        self.create_slot()
+        self.wait_for_collection()
 
 
 if __name__ == "__main__":

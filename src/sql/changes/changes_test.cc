@@ -9,6 +9,7 @@
 #include "sql/changes/confirmations.h"
 #include "sql/changes/pgoutput_reader.h"
 #include "sql/changes/replication_protocol.h"
+#include "sql/changes/unlogged_history.h"
 #include "sql/testing/test_catalog.h"
 
 namespace steno::sql {
@@ -131,6 +132,43 @@ TEST_F(ChangesTest, ReadsVersionsInTheCommitThatRemovesAMark) {
   const auto marked = CatalogOf(descriptor_);
   EXPECT_THAT(PlanCatalogCommit(*marked, *marked).kept, testing::IsEmpty());
   EXPECT_EQ(PlanCatalogCommit(*marked, *catalog_).kept.size(), 1);
+}
+
+TEST_F(ChangesTest, FindsTablesThatHadNoMarkBetweenTwoLooks) {
+  const DescriptorId database = descriptor_.database_id;
+  const auto replaced = [](kv::Key key, std::optional<std::string> old_value, uint64_t commit) {
+    return kv::Change{std::move(key), kv::Timestamp(commit), std::move(old_value), {}};
+  };
+  const auto unmarked_before = [&](uint64_t commit) {
+    return replaced(kv::keys::Descriptor(descriptor_.id), EncodeDescriptor(descriptor_), commit);
+  };
+  const auto published_before = [&](const Publications& publications, uint64_t commit) {
+    return replaced(kv::keys::Access(kPublicationsKind, database), EncodePublications(publications),
+                    commit);
+  };
+  Publications all(1);
+  all[0].all_tables = true;
+  CatalogSnapshot present;
+  const auto last = [&](const std::vector<kv::Change>& changes, Capture capture) {
+    return LastUnloggedTime({present, kv::Timestamp(9), changes}, database, capture)->raw();
+  };
+  constexpr Capture kPublished = Capture::kPublishedTables;
+
+  // The table was dropped.
+  EXPECT_EQ(last({unmarked_before(5)}, Capture::kAllTables), 5U);
+  EXPECT_EQ(last({unmarked_before(5)}, kPublished), 0U);
+  // It was published for a while.
+  present.tables.push_back(std::make_shared<const TableDescriptor>(descriptor_));
+  EXPECT_EQ(last({}, Capture::kAllTables), 9U);
+  EXPECT_EQ(last({}, kPublished), 0U);
+  EXPECT_EQ(last({published_before(all, 6), published_before({}, 5)}, kPublished), 6U);
+  // It got its mark with the publication, or only afterwards.
+  TableDescriptor marked = descriptor_;
+  marked.streamed = true;
+  present.tables[0] = std::make_shared<const TableDescriptor>(marked);
+  present.publications[database] = std::make_shared<const Publications>(all);
+  EXPECT_EQ(last({unmarked_before(5), published_before({}, 5)}, kPublished), 0U);
+  EXPECT_EQ(last({unmarked_before(6), published_before({}, 5)}, kPublished), 6U);
 }
 
 TEST_F(ChangesTest, OnlyInheritedRegionsAllowALog) {

@@ -314,19 +314,23 @@ bool IsInAnyOf(const Publications& publications, const TableDescriptor& table) {
   });
 }
 
+bool IsCapturedIn(const std::map<DescriptorId, TablePtr>& tables, const TableDescriptor& table,
+                  const Publications& publications, Capture capture) {
+  if (capture != Capture::kPublishedTables) return capture == Capture::kAllTables;
+  if (IsInAnyOf(publications, table)) return true;
+  const auto parent = tables.find(table.partition_of);
+  return parent != tables.end() && IsCapturedIn(tables, *parent->second, publications, capture);
+}
+
 Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database, Capture capture) {
-  std::map<DescriptorId, const TableDescriptor*> tables;
+  std::map<DescriptorId, TablePtr> tables;
   for (const TablePtr& table : snapshot.tables) {
-    if (table->database_id == database && IsPublishable(*table)) tables[table->id] = table.get();
+    if (table->database_id == database && IsPublishable(*table)) tables[table->id] = table;
   }
   const Tablespaces tablespaces = TablespacesOf(snapshot);
   Mismarked mismarked;
   for (const auto& [id, table] : tables) {
-    bool captured = capture == Capture::kAllTables;
-    for (auto at = tables.find(id); capture == Capture::kPublishedTables && at != tables.end();
-         at = tables.find(at->second->partition_of)) {
-      captured = captured || IsInAnyOf(PublicationsOf(snapshot, database), *at->second);
-    }
+    bool captured = IsCapturedIn(tables, *table, PublicationsOf(snapshot, database), capture);
     if (captured && IsKeptOutOfLog(*table, tablespaces)) {
       mismarked.kept_out.push_back(id);
       captured = false;

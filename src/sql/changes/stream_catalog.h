@@ -101,6 +101,9 @@ bool ComesFromLog(const TableDescriptor& table, const StreamCatalog& before,
 
 // Whether a publication names the table itself, its schema or all tables.
 bool IsInAnyOf(const Publications& publications, const TableDescriptor& table);
+// Whether a slot with `capture` can stream the table. `tables` must include its ancestors.
+bool IsCapturedIn(const std::map<DescriptorId, TablePtr>& tables, const TableDescriptor& table,
+                  const Publications& publications, Capture capture);
 
 struct Mismarked {
   std::vector<DescriptorId> unmarked;  // a slot can stream them, but they are not streamed tables

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
+#include <map>
 #include <span>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/log_format.h"
+#include "sql/changes/unlogged_history.h"
 #include "sql/replication/log_reader.h"
 #include "sql/replication/slots.h"
 #include "sql/schema/database/publications.h"
@@ -169,6 +172,34 @@ LogState NewLogState(kv::Timestamp now) {
   return {.released = now, .deleted = now, .archived = now, .due = {}};
 }
 
+// The log's state protects all row versions above `archived`. So the transaction that raises it to
+// `upto` hands that protection to the slots which need them. `changes` are newest first.
+Task<SqlStatus> ProtectVersionsForSlots(kv::Txn* txn, const LogRound* round,
+                                        const std::vector<kv::Change>* changes,
+                                        kv::Timestamp upto) {
+  if (round->slots.empty()) co_return SqlStatus();
+  const ReplicationEnv& env = round->env;
+  const std::unique_ptr<kv::Txn> reader =
+      env.db->Begin({.label = "replication", .read_only = true, .as_of = upto});
+  const auto present = co_await env.catalog->LoadSnapshot(reader.get());
+  co_await reader->Rollback();
+  CO_RETURN_IF_ERROR(present);
+  std::map<Capture, kv::Timestamp> last_unlogged;
+  for (const Slot& slot : round->slots) {
+    const auto [entry, is_new] = last_unlogged.try_emplace(slot.capture());
+    if (is_new) {
+      CO_ASSIGN_OR_RETURN(entry->second, LastUnloggedTime({**present, upto, *changes},
+                                                          round->database, slot.capture()));
+    }
+    // A slot without that position may need versions from before these changes.
+    const bool is_first = slot.logged_from == 0;
+    const kv::Timestamp last = is_first && entry->second.empty() ? upto : entry->second;
+    if (!is_first && last.raw() < std::max(slot.confirmed, slot.logged_from)) continue;
+    CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(txn, slot, last.Next().raw()));
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> ArchiveCatalog(kv::Txn* txn, LogRound* round, kv::Timestamp upto) {
   LogState& state = round->state;
   auto changes =
@@ -180,6 +211,8 @@ Task<SqlStatus> ArchiveCatalog(kv::Txn* txn, LogRound* round, kv::Timestamp upto
     changes = std::vector<kv::Change>();
   }
   CO_RETURN_IF_ERROR(changes);
+  std::ranges::stable_sort(*changes, std::greater(), &kv::Change::ts);
+  CO_RETURN_IF_ERROR(co_await ProtectVersionsForSlots(txn, round, &*changes, upto));
   for (kv::Change& change : *changes) {
     txn->Put(CatalogUndoPrefix(round->database, change.ts) + change.key,
              std::move(change.old_value).value_or(""));
@@ -289,15 +322,7 @@ Task<SqlResult<bool>> MaintainCatalog(const LogRound* round) {
   const DescriptorId database = round->database;
   MarkChange change{env, database, kMaintenanceProcess, /*streamed=*/true, Capture::kNone, ""};
   CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
-  CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
-  // A slot needs row versions up to the last mark. The next round extends this if it has to.
-  const bool logs_all = all_marked && tables.kept_out.empty();
-  const kv::Timestamp marked = env.db->Now().Plus(logs_all ? 1 : 3 * MaintenanceEveryUs(env));
-  for (const Slot& slot : round->slots) {
-    const bool lacked_marks = !tables.unmarked.empty() && slot.capture() == change.capture;
-    if (slot.logged_from != 0 && !lacked_marks && tables.kept_out.empty()) continue;
-    CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(env.db, slot, marked.raw()));
-  }
+  CO_RETURN_IF_ERROR(co_await ChangeMarks(&change, tables.unmarked));
   change.streamed = false;
   CO_RETURN_IF_ERROR(co_await ChangeMarks(&change, tables.needless));
   TxnStep step = [database](kv::Txn* txn) { return DeleteSpanIn(txn, LeadingEntriesOf(database)); };

@@ -4,6 +4,7 @@
 // - marks the tables that a slot can stream, where DDL or the slot's creation has not, and removes
 //   the marks that no slot needs, or that a tablespace forbids;
 // - copies the catalog's replaced values beside the log (log_reader.h);
+// - makes slots retain row versions if a table has had no mark since the last round;
 // - deletes what all slots have passed.
 #pragma once
 

@@ -83,8 +83,12 @@ void MoveSlot(uint64_t position, const Slot::Consumer& consumer, Slot* slot) {
 }
 
 // One transaction reads the source and writes the copy, so their history is retained without a gap.
-Task<SqlStatus> CopySlotIn(kv::Txn* txn, const SlotCopy* copy, SlotUser user, int64_t now_us,
-                           Slot* slot) {
+Task<SqlStatus> CopySlotIn(kv::Txn* txn, const SlotCopy* copy, SlotUser user,
+                           const ReplicationEnv* env, Slot* slot) {
+  // Otherwise the log's maintenance could protect row versions for the source and miss the copy.
+  if (HasOperationLogs(*env))
+    CO_RETURN_IF_ERROR(co_await OpenLog(txn, user.database, Capture::kNone));
+  const int64_t now_us = env->now_us();
   const SlotEdit read_source = [&](std::optional<Slot>* stored) -> SqlStatus {
     if (!SlotExists(*stored, now_us))
       return errors::UndefinedObject("replication slot", copy->source);
@@ -204,7 +208,7 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Copy(ReplicationEnv env, Slot
   CO_RETURN_IF_ERROR(CheckSlotName(copy.name));
   if (!copy.plugin.empty()) CO_RETURN_IF_ERROR(CheckPluginName(copy.plugin));
   Slot slot;
-  TxnStep step = [&](kv::Txn* txn) { return CopySlotIn(txn, &copy, user, env.now_us(), &slot); };
+  TxnStep step = [&](kv::Txn* txn) { return CopySlotIn(txn, &copy, user, &env, &slot); };
   CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(step)));
   co_return std::make_unique<SlotUse>(env, std::move(slot));
 }
@@ -334,14 +338,14 @@ int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot) {
   return std::min(env.slot_retention_us(), slot.ReadsOnlyLog() ? INT64_MAX : kVersionsUsMax);
 }
 
-Task<SqlStatus> NoteSlotIsLogged(kv::Db* db, Slot seen, uint64_t position) {
-  SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
+Task<SqlStatus> NoteSlotIsLogged(kv::Txn* txn, Slot seen, uint64_t position) {
+  const SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
     if (stored->has_value() && (*stored)->began == seen.began) {
       (*stored)->logged_from = std::max((*stored)->logged_from, position);
     }
     return {};
   };
-  co_return co_await EditSlot(db, seen.name, std::move(edit));
+  co_return co_await EditSlotIn(txn, seen.name, &edit);
 }
 
 Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records) {

@@ -79,7 +79,7 @@ class SlotUse {
 // Returns how far the slot may lag, in microseconds.
 int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot);
 // Records that all tables which the slot can carry are streamed tables from `position` on.
-Task<SqlStatus> NoteSlotIsLogged(kv::Db* db, Slot seen, uint64_t position);
+Task<SqlStatus> NoteSlotIsLogged(kv::Txn* txn, Slot seen, uint64_t position);
 // Marks the slots among `records` as lost that lag beyond their retention or are of an earlier
 // history epoch, and deletes the temporary slots of failed nodes.
 Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records);

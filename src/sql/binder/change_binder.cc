@@ -94,6 +94,8 @@ void ShowThroughView(BindContext* context, const ViewTarget& view, const std::st
                                    level.ends_barrier);
   }
   auto project = std::make_unique<LogicalProject>();
+  // Unlike a query, a change evaluates a view's column only where it names it.
+  project->computes_unused = false;
   for (const ColumnId id : from->plan->columns) {
     project->columns.push_back(id);
     project->exprs.push_back(context->columns.Ref(id));

@@ -35,8 +35,9 @@ void PruneProject(LogicalProject& project, const IdSet& required) {
   std::vector<ColumnId> columns;
   ExprList exprs;
   for (size_t i = 0; i < project.columns.size(); ++i) {
-    const bool stays = required.contains(project.columns[i]) ||
-                       VolatilityOf(*project.exprs[i]) == Volatility::kVolatile;
+    const bool stays =
+        required.contains(project.columns[i]) ||
+        (project.computes_unused && VolatilityOf(*project.exprs[i]) == Volatility::kVolatile);
     if (!stays) continue;
     columns.push_back(project.columns[i]);
     exprs.push_back(project.exprs[i]);

@@ -151,6 +151,7 @@ struct LogicalFilter final : LogicalNodeOf<LogicalKind::kFilter> {
 // columns[i] is exprs[i]; a column that passes through keeps its id.
 struct LogicalProject final : LogicalNodeOf<LogicalKind::kProject> {
   ExprList exprs;
+  bool computes_unused = true;  // if they are volatile
 };
 
 // Output: the input's columns, then one a call.

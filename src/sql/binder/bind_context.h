@@ -71,6 +71,15 @@ struct Subplans {
 
 // What the session has to know to run and cache the plan: see PlannedStatement.
 struct PlanTraits {
+  // For an expression that was bound in a context of its own, and becomes part of this plan.
+  void Add(const PlanTraits& part) {
+    const auto& [catalog, topics, is_cacheable, only_reads] = part;
+    needs_system_catalog |= catalog;
+    server_topics |= topics;
+    cacheable &= is_cacheable;
+    read_only &= only_reads;
+  }
+
   bool needs_system_catalog = false;
   uint16_t server_topics = 0;
   bool cacheable = true;

@@ -117,10 +117,7 @@ class LevelBinder {
         is_condition ? binder.BindBool(written, "WHERE") : binder.BindTyped(written);
     --context.limits.views;
     RETURN_IF_ERROR(bound);
-    // The expression becomes part of the statement's plan.
-    context_.traits.needs_system_catalog |= alone.traits.needs_system_catalog;
-    context_.traits.server_topics |= alone.traits.server_topics;
-    context_.traits.cacheable &= alone.traits.cacheable;
+    context_.traits.Add(alone.traits);
     for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
       if (columns.contains(id)) source_.read.insert(columns[id]->number);
     }

@@ -48,7 +48,7 @@ SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId t
     ASSIGN_OR_RETURN(value, ExplicitCast(builtin, std::move(value), text, position));
   }
   ASSIGN_OR_RETURN(value, ExplicitCast(builtin, std::move(value), Type{to}, position));
-  context.traits.needs_system_catalog |= builtin.traits.needs_system_catalog;
+  context.traits.Add(builtin.traits);
   return value;
 }
 

@@ -367,8 +367,7 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
     if (context_.log != nullptr) return array;
-    if (domain == nullptr)
-      return CheckedFields(std::move(array), *context_.settings, context_.view);
+    if (domain == nullptr) return CheckedFields(context_, std::move(array));
     return CastToDomain(context_, array, *domain);
   }
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
@@ -397,7 +396,7 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   if (context_.log != nullptr) {
     return domain == nullptr ? value : context_.log->NoteDomain(e, domain->id, value);
   }
-  return domain == nullptr ? CheckedFields(std::move(value), *context_.settings, context_.view)
+  return domain == nullptr ? CheckedFields(context_, std::move(value))
                            : CastToDomain(context_, value, *domain);
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "sql/binder/coerce.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/routine/routine_result.h"
@@ -621,6 +622,13 @@ Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
   if (checked == nullptr) co_return SqlStatus();
   CO_RETURN_IF_ERROR(runner_.limits_.Check(*checked));
   EvalContext eval = state_.NewEval();
+  std::shared_ptr<const LoadedCatalog> catalog;
+  if (UsesSystemCatalog(*checked)) {
+    state_.txn().BeginKvIfNeeded();
+    state_.txn().UseView();
+    CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
+    eval.catalog = catalog->functions.get();
+  }
   std::function<SqlStatus()> check = [&]() -> SqlStatus {
     RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
     return {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/coerce.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
@@ -155,6 +156,11 @@ bool HasCaseWithOperand(const Expr& check) {
   return AnyNode(check, [](const Expr& node) { return node.kind == ExprKind::kCase && node.flag; });
 }
 
+// Checks are bound apart from the statement that they become part of.
+void NoteNeedsOfChecks(BindContext& context, const Expr& checked) {
+  context.traits.needs_system_catalog |= UsesSystemCatalog(checked);
+}
+
 std::string NameOfCast(const TypeDescriptor& domain) {
   return TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
 }
@@ -212,9 +218,10 @@ SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
   return CheckedEarly(std::move(value), std::move(checked), settings);
 }
 
-SqlResult<ExprPtr> CastToDomain(const BindContext& context, const ExprPtr& value,
+SqlResult<ExprPtr> CastToDomain(BindContext& context, const ExprPtr& value,
                                 const TypeDescriptor& domain) {
   ASSIGN_OR_RETURN(ExprPtr checked, CheckedValue(value, domain, *context.settings, context.view));
+  if (checked != value) NoteNeedsOfChecks(context, *checked);
   if (checked != value || !context.mode.prints()) return checked;
   auto cast = std::make_shared<Expr>();
   cast->kind = ExprKind::kCheckParts;
@@ -224,10 +231,11 @@ SqlResult<ExprPtr> CastToDomain(const BindContext& context, const ExprPtr& value
   return ExprPtr(std::move(cast));
 }
 
-SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view) {
-  if (view == nullptr || !IsOwnType(value->type.id)) return value;
-  ASSIGN_OR_RETURN(ExprPtr checked, WithChecksOfParts(value, 0, view));
-  return CheckedEarly(std::move(value), std::move(checked), settings);
+SqlResult<ExprPtr> CheckedFields(BindContext& context, ExprPtr value) {
+  if (context.view == nullptr || !IsOwnType(value->type.id)) return value;
+  ASSIGN_OR_RETURN(ExprPtr checked, WithChecksOfParts(value, 0, context.view));
+  if (checked != value) NoteNeedsOfChecks(context, *checked);
+  return CheckedEarly(std::move(value), std::move(checked), *context.settings);
 }
 
 SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,

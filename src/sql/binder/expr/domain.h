@@ -26,11 +26,11 @@ SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
 
 // The same for a written cast. A stored expression keeps it even if there is nothing to check, so
 // that it depends on the domain, and obeys later constraints.
-SqlResult<ExprPtr> CastToDomain(const BindContext& context, const ExprPtr& value,
+SqlResult<ExprPtr> CastToDomain(BindContext& context, const ExprPtr& value,
                                 const TypeDescriptor& domain);
 
 // The same for the domains of the fields in a composite value, or in an array of such values.
-SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view);
+SqlResult<ExprPtr> CheckedFields(BindContext& context, ExprPtr value);
 
 // What rows of the table have to hold for the domains of their columns, over ordinals. The domains
 // are known to `view`.

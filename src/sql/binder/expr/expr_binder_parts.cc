@@ -211,8 +211,7 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
   ExprPtr populated = NamedRow(std::move(values), std::move(names), position);
   if (IsComposite(row->type.id)) {
     ASSIGN_OR_RETURN(populated, ExplicitCast(context_, std::move(populated), row->type, position));
-    ASSIGN_OR_RETURN(populated,
-                     CheckedFields(std::move(populated), *context_.settings, context_.view));
+    ASSIGN_OR_RETURN(populated, CheckedFields(context_, std::move(populated)));
   }
   if (!is_once) return populated;
   return WithOperand(document, MakeIsNull(source), populated);
@@ -252,7 +251,7 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const 
   if (passes_whole) {
     rows->args[1] = Node(ExprKind::kCoalesce, row->type, {row, rows->args[1]}, position);
   }
-  return CheckedFields(std::move(rows), *context_.settings, context_.view);
+  return CheckedFields(context_, std::move(rows));
 }
 
 const ScopeTable* ExprBinder::FindTable(const std::string& alias) const {

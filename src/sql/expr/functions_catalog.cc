@@ -9,6 +9,7 @@
 #include "sql/expr/pretty_text.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
+#include "sql/types/id_ranges.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/values.h"
 
@@ -80,7 +81,21 @@ Datum TypeIsVisible(CallFrame& f) {
 Datum DefinitionIsVisible(CallFrame& f) {
   return Datum::Bool(CatalogOf(f).IsDefinitionVisible(Oid(f, 0)));
 }
-// Functions are all in pg_catalog, which is always searched.
+// A name is printed with its schema exactly if the search path does not lead to the object.
+template <TypeId kNameType>
+Datum IsShownUnqualified(CallFrame& f) {
+  const std::optional<std::string> name = CatalogOf(f).NameOf(kNameType, Oid(f, 0));
+  if (!name.has_value()) return Datum::Null();
+  // pg_proc lists a function such as steno.lock in pg_catalog, with the dot in its name.
+  if (Oid(f, 0) < kPermanentIds.first) return Datum::Bool(true);
+  bool is_quoted = false;
+  for (const char c : *name) {
+    is_quoted = is_quoted != (c == '"');
+    if (!is_quoted && (c == '.' || c == '(')) return Datum::Bool(c == '(');
+  }
+  return Datum::Bool(true);
+}
+// Objects of these kinds are all in pg_catalog, which is always searched.
 Datum AlwaysVisible(CallFrame&) {
   return Datum::Bool(true);
 }
@@ -230,12 +245,12 @@ void AddCatalogFunctions(FunctionList* out) {
   };
   add("pg_table_is_visible", {kOid}, kBool, TableIsVisible);
   add("pg_type_is_visible", {kOid}, kBool, TypeIsVisible);
-  add("pg_function_is_visible", {kOid}, kBool, AlwaysVisible);
+  add("pg_function_is_visible", {kOid}, kBool, IsShownUnqualified<kRegProcedure>);
   for (std::string_view name :
        {"pg_operator_is_visible", "pg_ts_config_is_visible", "pg_ts_dict_is_visible"}) {
     add(name, {kOid}, kBool, DefinitionIsVisible);
   }
-  add("pg_collation_is_visible", {kOid}, kBool, AlwaysVisible);
+  add("pg_collation_is_visible", {kOid}, kBool, IsShownUnqualified<kRegCollation>);
   for (std::string_view name :
        {"pg_opclass_is_visible", "pg_opfamily_is_visible", "pg_conversion_is_visible",
         "pg_statistics_obj_is_visible", "pg_ts_parser_is_visible", "pg_ts_template_is_visible"}) {

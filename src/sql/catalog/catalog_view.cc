@@ -10,6 +10,7 @@
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/search_path.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -299,14 +300,13 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
     if (found != nullptr) return Relation(DescriptorOf(*found));
     if (!schema.empty()) return errors::UndefinedTable(Dotted(schema, name));
   }
-  const std::vector<std::string> only = {std::string(schema)};
-  for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
+  for (const std::string& candidate :
+       SchemasToSearch(schema, scope_.search_path, NameKind::kRelation)) {
     if (schema.empty() && candidate == kInformationSchema) {
       const VirtualTable* found = FindVirtualTable(kInformationSchemaId, name);
       if (found != nullptr) return Relation(DescriptorOf(*found));
       continue;
     }
-    if (candidate == kPgCatalog) continue;
     const Loaded* found = Look(candidate, name);
     if (found == nullptr) return NeedsLoading();
     if (found->is_index) {
@@ -342,8 +342,8 @@ const CatalogView::Loaded* CatalogView::Look(std::string_view schema, std::strin
 
 template <typename Ptr>
 SqlResult<Ptr> CatalogView::FindFirst(std::string_view schema, std::string_view key) {
-  const std::vector<std::string> only = {std::string(schema)};
-  for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
+  for (const std::string& candidate :
+       SchemasToSearch(schema, scope_.search_path, NameKind::kRelation)) {
     if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
     const Loaded* found = Look(candidate, key);
     if (found == nullptr) return NeedsLoading();
@@ -381,12 +381,10 @@ SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_vi
 template <typename Ptr>
 SqlResult<std::vector<Ptr>> CatalogView::FindEvery(std::string_view schema, std::string_view key) {
   std::vector<Ptr> out;
-  const std::vector<std::string> only = {std::string(schema)};
   bool missing = false;
-  for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
+  for (const std::string& candidate :
+       SchemasToSearch(schema, scope_.search_path, NameKind::kRoutine)) {
     if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
-    // Temporary functions are called by their full names, so that none takes another's place.
-    if (candidate == kTemporarySchema && schema.empty()) continue;
     const Loaded* found = Look(candidate, key);
     missing = missing || found == nullptr;
     if (found == nullptr || !found->relation.has_value()) continue;

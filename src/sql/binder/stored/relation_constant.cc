@@ -9,6 +9,7 @@
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/search_path.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -29,8 +30,8 @@ SqlResult<Found> FindIndex(const std::string& schema, const std::string& name, C
   const CatalogSnapshot* const catalog = view->Snapshot();
   if (catalog == nullptr) return NeedsLoading();
   const CatalogScope& scope = view->scope();
-  const std::vector<std::string> only = {schema};
-  for (const std::string& candidate : schema.empty() ? scope.search_path : only) {
+  for (const std::string& candidate :
+       SchemasToSearch(schema, scope.search_path, NameKind::kRelation)) {
     for (const TablePtr& table : catalog->tables) {
       const IndexDescriptor* const index = table->FindIndex(std::string_view(name));
       if (index == nullptr || table->database_id != scope.database_id) continue;

@@ -13,6 +13,7 @@
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/search_path.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/aggregates/window_function.h"
@@ -188,8 +189,8 @@ std::vector<TypeId> DeclaredInputs(const Routine& routine) {
 uint32_t NameLookup::FindRoutine(const Name& name, const Inputs& inputs) const {
   const bool is_built_in = name.size() == 1 && IsOriginalBuiltin(name[0], inputs);
   std::vector<RoutinePtr> candidates;
-  for (const std::string& schema : SchemasFor(name)) {
-    if (name.size() == 1 && schema == kTemporarySchema) continue;
+  for (const std::string& schema :
+       SchemasToSearch(SchemaInName(name), SchemasFor(name), NameKind::kRoutine)) {
     if (is_built_in && !PrecedesBuiltIns(schema, snapshot_, session_)) continue;
     for (const RoutinePtr& all : snapshot_.routines) {
       if (all->database_id == session_.database_id() && RoutineName(*all) == name.back() &&

@@ -8,6 +8,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/search_path.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -17,7 +18,9 @@
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"
+#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/string_types.h"
 
 namespace steno::sql {
@@ -97,8 +100,8 @@ Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaCo
 Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
                                                         SchemaContext* context, bool lock) {
   CO_RETURN_IF_ERROR(CheckDatabase(name, context->scope));
-  std::vector<std::string> candidates = context->scope.search_path;
-  if (!name.schema.empty()) candidates = {name.schema};
+  const std::vector<std::string> candidates =
+      SchemasToSearch(name.schema, context->scope.search_path, NameKind::kRelation);
   // Names of the system catalog go before all others.
   const bool system = name.schema.empty() ? FindVirtualTable(kPgCatalogId, name.name) != nullptr
                                           : IsSystemSchema(name.schema);
@@ -213,7 +216,16 @@ Task<SqlResult<std::optional<TableDescriptor>>> LockTable(ast::QualifiedName nam
 Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, SchemaContext* context) {
   auto taken = co_await Catalog::FindEntry(context->txn, schema_id, name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);
-  if (!taken->has_value()) co_return SqlStatus();
+  if (!taken->has_value()) {
+    if (FindVirtualTable(kPgCatalogId, name) != nullptr) {
+      context->notice("WARNING",
+                      errors::Make("01000", fmt::format("pg_catalog.{} hides \"{}\" wherever "
+                                                        "search_path lists pg_catalog",
+                                                        name, name))
+                          .WithHint("Qualify the name with its schema."));
+    }
+    co_return SqlStatus();
+  }
   if (name == CollationKey(NameInKey(name)))
     co_return errors::DuplicateObject("collation", NameInKey(name));
   if ((*taken)->kind == NamespaceEntry::Kind::kType) {
@@ -221,6 +233,14 @@ Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, Schema
                            fmt::format("type \"{}\" already exists", name));
   }
   co_return errors::DuplicateTable(name);
+}
+
+void WarnIfBuiltInTypeHides(const std::string& name, const SchemaContext& context) {
+  const std::optional<TypeId> built_in = TypeByName(name);
+  if (!built_in.has_value() || !IsExtensionType(*built_in) || IsAddedType(*built_in)) return;
+  const std::string message =
+      fmt::format("\"{0}\" and \"public.{0}\" mean the built-in type, and not this one", name);
+  context.notice("WARNING", errors::Make("01000", message).WithHint("Choose another name."));
 }
 
 SqlStatus CheckNotInUse(const TableDescriptor& table, std::string_view statement,

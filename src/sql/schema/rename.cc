@@ -133,6 +133,7 @@ Task<SqlStatus> RenameRelation(CatalogObject object, std::string name, SchemaCon
   CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(object.address.id, context));
   if (object.address.kind == ObjectKind::kCollation) name = CollationKey(name);
   CO_RETURN_IF_ERROR(co_await CheckNameIsFree(object.schema, name, context));
+  if (AsType(relation) != nullptr) WarnIfBuiltInTypeHides(name, *context);
   DeleteNamespaceEntry(context->txn, object.schema, NameOf(relation));
   PutNamespaceEntry(context->txn, object.schema, name, NamespaceEntryOf(relation));
   std::visit(

@@ -211,6 +211,8 @@ void PutChanged(Relation relation, SchemaContext* context);
 void PutNewTable(TableDescriptor table, SchemaContext* context);
 // 42P07, 42710. The name of a collation has its prefix.
 Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, SchemaContext* context);
+// For a type that gets this name. In PostgreSQL, only an extension would take it.
+void WarnIfBuiltInTypeHides(const std::string& name, const SchemaContext& context);
 // All rows of the table are gone: its indexes begin anew under new ids. The caller writes the
 // descriptor.
 Task<SqlStatus> ClearRows(TableDescriptor* table, SchemaContext* context);

@@ -4,13 +4,15 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/temporary.h"
+#include "sql/catalog/describe/name_lookup.h"
+#include "sql/catalog/search_path.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -155,6 +157,37 @@ bool IsSkippedOnPath(const SqlError& error) {
          error.sqlstate == sqlstate::kInsufficientPrivilege;
 }
 
+// PostgreSQL refuses a name without arguments if the path has overloads of it in several schemas.
+// Earlier releases take the first schema's. `schemas` is the rest of the path, from that one on.
+Task<SqlStatus> WarnOfOtherOverloads(const ast::RoutineRef* ref, const FoundRoutine* found,
+                                     ast::RoutineKind keyword, std::span<const std::string> schemas,
+                                     SchemaContext* context) {
+  const auto is_other = [found, keyword](const Routine& routine) {
+    const bool is_meant =
+        keyword == ast::RoutineKind::kRoutine || routine.procedure == found->routine().procedure;
+    return is_meant && DeclaredInputs(routine) != DeclaredInputs(found->routine());
+  };
+  ast::QualifiedName key = ref->name;
+  key.name = RoutineKey(ref->name.name);
+  for (const std::string& schema : schemas.subspan(1)) {
+    key.schema = schema;
+    const auto entry = co_await FindRelation(key, context, /*lock=*/false);
+    if (!entry.has_value() && IsSkippedOnPath(entry.error())) continue;
+    CO_RETURN_IF_ERROR(entry);
+    if (!entry->has_value()) continue;
+    CO_ASSIGN_OR_RETURN(const auto stored, co_await Catalog::ReadDescriptor(
+                                               context->txn, (*entry)->entry.id, /*lock=*/false));
+    const auto* const all = stored.has_value() ? std::get_if<RoutineDescriptor>(&*stored) : nullptr;
+    if (all == nullptr || std::ranges::none_of(all->routines, is_other)) continue;
+    SqlError warning = AmbiguousRoutine(*ref, keyword)
+                           .WithDetail(fmt::format("The one in schema {} is used.", schemas[0]));
+    warning.sqlstate = "01000";
+    context->notice("WARNING", std::move(warning));
+    break;
+  }
+  co_return SqlStatus();
+}
+
 }  // namespace
 
 Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* ref,
@@ -166,14 +199,12 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
   }
   const bool searches = ref->name.schema.empty();
   const std::vector<std::string> schemas =
-      searches ? context->scope.search_path : std::vector{ref->name.schema};
+      SchemasToSearch(ref->name.schema, context->scope.search_path, NameKind::kRoutine);
   ast::QualifiedName key = ref->name;
   key.name = RoutineKey(ref->name.name);
   std::optional<FoundRoutine> loose;
-  for (const std::string& schema : schemas) {
-    // Or the caller of a SECURITY DEFINER function could choose what its statements name.
-    if (searches && schema == kTemporarySchema) continue;
-    key.schema = schema;
+  for (size_t i = 0; i < schemas.size(); ++i) {
+    key.schema = schemas[i];
     const auto entry = co_await FindRelation(key, context);
     if (!entry.has_value() && searches && IsSkippedOnPath(entry.error())) continue;
     CO_RETURN_IF_ERROR(entry);
@@ -188,6 +219,10 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
     SqlStatus selected = co_await BindNames(std::move(select), context);
     CO_RETURN_IF_ERROR(selected);
     if (found.oid == 0) continue;
+    if (!ref->arguments.has_value()) {
+      CO_RETURN_IF_ERROR(co_await WarnOfOtherOverloads(ref, &found, keyword,
+                                                       std::span(schemas).subspan(i), context));
+    }
     if (!loose.has_value()) {
       if (!IsLooseMatch(*ref, found.routine())) co_return std::optional(found);
       loose = found;

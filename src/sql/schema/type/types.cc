@@ -69,6 +69,7 @@ Task<SqlStatus> NameNewType(ast::QualifiedName name, TypeDescriptor* type, Schem
       co_await Catalog::FindEntry(context->txn, type->schema_id, type->name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);
   if (taken->has_value()) co_return Exists("type", type->name);
+  WarnIfBuiltInTypeHides(type->name, *context);
   co_return SqlStatus();
 }
 

@@ -47,6 +47,8 @@ def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
     states = {steno.state, peer.state}
     if steno.message.startswith("multiple assignments to same column") and peer.state.startswith("42"):
         return True
+    if peer.message.startswith("multiple assignments to same column") and steno.state == "428C9":
+        return True
     if steno.message.startswith("JOIN/USING types") and peer.state == "42883":
         return True
     if all(state.startswith(_OF_ROWS) for state in states):

@@ -16,8 +16,9 @@ from .sessions import NODES
 SQL_MEMORY_MB = 16  # small enough for a cheap query to spill
 _FLAGS = (f"--sql-memory={SQL_MEMORY_MB}",)
 # Memoize reuses the rows of a LATERAL subquery even if it calls a volatile function.
+# A presorted aggregate loses the second key of ORDER BY x, x::text if x is citext.
 _PEER_SETTINGS = ("default_transaction_isolation = serializable\njit = off\nautovacuum = off\n"
-                  "enable_memoize = off\n")
+                  "enable_memoize = off\nenable_presorted_aggregate = off\n")
 _DEFAULT = "defaultdb"
 _TYPE_NAMES = """SELECT oid, typname FROM pg_type WHERE oid < 10000
                  UNION SELECT 'citext'::regtype::oid, 'citext'

@@ -31,6 +31,7 @@ BEGIN
 END $$;
 CREATE TRIGGER post AFTER INSERT OR UPDATE OR DELETE ON listed FOR EACH ROW EXECUTE FUNCTION post()
 """
+LISTED_COLUMNS = " (id, v)"
 TABLES = ["parent", "child", "listed", "keyless", 'other."Odd name"', "parts", "outbox"]
 ACTIONS = ["insert", "update", "delete", "truncate"]
 
@@ -43,7 +44,7 @@ class Generator:
         return ", ".join(action for action in ACTIONS if self.rng.random() < 0.8)
 
     def entry(self, table: str) -> str:
-        columns = " (id, v)" if table == "listed" else ""
+        columns = LISTED_COLUMNS if table == "listed" else ""
         return table + columns + self.rng.choice(["", "", " WHERE (id > 3)", " WHERE (id % 2 = 0)"])
 
     def publication(self, name: str) -> str:
@@ -53,8 +54,12 @@ class Generator:
         entries = [t if t == "parts" and not via_root else self.entry(t) for t in tables or ["outbox"]]
         choices = ["TABLE " + ", ".join(entries)] * 3 + ["TABLE parent, TABLES IN SCHEMA other"]
         target = "ALL TABLES" if name == "everything" else self.rng.choice(choices)
+        actions = self.actions()
+        if actions == "truncate":
+            # PostgreSQL then ignores a column list, and describes all columns. No row is sent.
+            target = target.replace(LISTED_COLUMNS, "")
         return (f"CREATE PUBLICATION {name} FOR {target} "
-                f"WITH (publish = '{self.actions()}', publish_via_partition_root = {via_root})")
+                f"WITH (publish = '{actions}', publish_via_partition_root = {via_root})")
 
     def value(self) -> str:
         return self.rng.choice(["NULL", "''", "'it''s'", "E'é\\n\"'", f"'{self.rng.random()}'",

@@ -11,6 +11,7 @@
 
 #include "kv/api/keys.h"
 #include "kv/cluster/placement.h"
+#include "kv/range/intents/staged.h"
 #include "kv/storage/mvcc_key.h"
 #include "kv/txn/range_directory.h"
 #include "sim/operator.h"
@@ -121,6 +122,19 @@ std::string FirstStrayKey(const storage::Engine& engine,
     }
   }
   return "";
+}
+
+// A record is kept until the expiry that its gateway chose. If that clock was an hour ahead, the
+// record outlasts the run. It blocks nobody once its transaction is aborted.
+bool IsAbortFromClockAhead(kv::KeyView local, std::string_view value, int64_t now_us) {
+  constexpr int64_t kHalfHourUs = 1'800'000'000;
+  kv::Key anchor;
+  kv::keys::ByKeyKind kind{};
+  if (!kv::keys::DecodeByKey(local, &anchor, &kind) || kind != kv::keys::ByKeyKind::kRecord)
+    return false;
+  const std::optional<range::StagedRecord> record = range::StagedRecord::Decode(value);
+  return record.has_value() && record->state == kv::RecordState::kAborted &&
+         record->expires_at.wall_us() > now_us + kHalfHourUs;
 }
 
 }  // namespace
@@ -323,7 +337,9 @@ std::vector<std::string> Convergence::WaitForCommits() {
       if (!cluster_->running(n)) continue;
       const auto it = cluster_->engine(n).NewIterator(storage::Cf::kLocal,
                                                       {.lower = all.start, .upper = all.end});
+      const int64_t now_us = cluster_->clock(n).WallUs();
       it->Seek(all.start);
+      while (it->Valid() && IsAbortFromClockAhead(it->key(), it->value(), now_us)) it->Next();
       if (it->Valid()) left = fmt::format("n{} has {}", n + 1, kv::Printable(it->key()));
       if (std::ranges::any_of(cluster_->Statuses(n), &store::RangeStatus::defers_writes)) {
         left = fmt::format("n{} keeps writes from its engine", n + 1);

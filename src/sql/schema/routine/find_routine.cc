@@ -182,7 +182,7 @@ Task<SqlStatus> WarnOfOtherOverloads(const ast::RoutineRef* ref, const FoundRout
     SqlError warning = AmbiguousRoutine(*ref, keyword)
                            .WithDetail(fmt::format("The one in schema {} is used.", schemas[0]));
     warning.sqlstate = "01000";
-    context->notice("WARNING", std::move(warning));
+    context->notice("WARNING", warning);
     break;
   }
   co_return SqlStatus();

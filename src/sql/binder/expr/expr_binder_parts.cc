@@ -583,7 +583,7 @@ SqlResult<ExprPtr> ExprBinder::AssignField(const ExprPtr& whole, const ast::Targ
   const bool is_built = whole->kind == ExprKind::kRow && whole->args.size() == fields.size();
   for (const NamedField& field : fields) {
     args.push_back(is_built ? whole->args[args.size()] : field.value);
-    if (field.name != name) continue;
+    if (found || field.name != name) continue;
     found = true;
     if (steps.size() > 1) {
       // Errors name the field as the column that has the part.

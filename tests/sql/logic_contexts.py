@@ -163,7 +163,7 @@ class NewSession(Context):
     name = "new_session"
     _SETTING = re.compile(r"(SET|RESET) (?!LOCAL|CONSTRAINTS|TRANSACTION)[^;]*$", re.IGNORECASE)
     _STATE = _any_of(r"\b(PREPARE|LISTEN|DISCARD|TEMP|TEMPORARY|HOLD|CACHE)\b", r"pg_temp", r"set_config",
-                     r"setseed", r"advisory", r"\bsteno\.\w+\(", r"\bSET (SESSION|ROLE)\b",
+                     r"setseed", r"set_limit", r"advisory", r"\bsteno\.\w+\(", r"\bSET (SESSION|ROLE)\b",
                      r"(^|;|\bBEGIN)\s*SET\b", r"\bALTER (ROLE|USER|DATABASE|SYSTEM)\b")
     conflicts = _any_of(r"currval|lastval|backend_pid|pg_prepared_statements")
 

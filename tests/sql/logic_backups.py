@@ -125,6 +125,7 @@ class RestorePoint:
 
     def _write(self, connection: wire.Connection) -> None:
         """New rows and tables must get ids that the restored ones do not have."""
+        _require(connection, "SET event_triggers = off")  # the file's may fail, or change its tables
         _require(connection, "CREATE TABLE public.written_after_restore AS SELECT generate_series(1, 100)")
         _compare("after a write", self._tables, {name: _rows_of(connection, name) for name in self._tables})
         _require(connection, "SET session_replication_role = replica")

@@ -28,6 +28,7 @@ class Answer:
     results: list[Result] = dataclasses.field(default_factory=list)
     state: str = ""
     message: str = ""
+    detail: str = ""
     context: str = ""  # the routines in which the error arose
     notices: list[str] = dataclasses.field(default_factory=list)
 
@@ -119,7 +120,7 @@ class Session(wire.Connection):
                 elif kind == b"E" and not answer.state:
                     fields = wire._fields(body)
                     answer.state, answer.message = fields["C"], fields["M"]
-                    answer.context = fields.get("W", "")
+                    answer.detail, answer.context = fields.get("D", ""), fields.get("W", "")
             self.transaction_status = message[1].decode()
         except wire.ConnectionLost as error:
             return Answer(state=LOST, message=str(error))

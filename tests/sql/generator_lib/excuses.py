@@ -182,6 +182,16 @@ def _checks_old_orphan(step: Step, steno: Answer, peer: Answer, script: list[str
                and (repeated or assigned.isdisjoint(key.split(", "))) for key in keys)
 
 
+def _checks_old_mixed_nulls(step: Step, steno: Answer, peer: Answer, script: list[str]) -> bool:
+    """Returns whether only PostgreSQL fails an update, on a partly NULL key that is NOT VALID."""
+    failed = re.match(r'insert or update on table "(\w+)"', peer.message)
+    if steno.state or not failed or not peer.detail.startswith("MATCH FULL does not allow mixing"):
+        return False
+    is_update = _count_updates(rf"({failed[1]}|[uv]\d+)", str(step.statement)) > 0
+    old_key = rf"ALTER TABLE {failed[1]} ADD .* MATCH FULL.* NOT VALID"
+    return is_update and any(re.match(old_key, sql) for sql in script)
+
+
 def _checks_before_action(steno: Answer, peer: Answer, script: list[str]) -> bool:
     """Returns whether only PostgreSQL fails, on a child that a later key's action may change."""
     failed = re.match(r'update or delete on table .* on table "(\w+)"', peer.message)
@@ -242,6 +252,8 @@ def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_blo
     """Returns why only one server fails, if the earlier statements explain it."""
     if in_block and _checks_old_orphan(step, steno, peer, script):
         return "PostgreSQL checks an unchanged key at a row's second update"
+    if _checks_old_mixed_nulls(step, steno, peer, script):
+        return "PostgreSQL checks an unchanged MATCH FULL key that is partly NULL"
     if (steno.state, peer.state) == ("", "2BP01") and _drops_joined_column(step, script):
         return "a function body or a policy does not depend on the columns of USING"
     if not peer.state and steno.message.startswith("permission denied for table") and (

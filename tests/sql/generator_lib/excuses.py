@@ -51,6 +51,10 @@ def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
         return True
     if steno.message.startswith("JOIN/USING types") and peer.state == "42883":
         return True
+    # PostgreSQL checks the arguments of a prepared statement before it looks its names up again.
+    if step.protocol in (Protocol.PREPARED, Protocol.EXECUTE) and steno.state in ("42P01", "42703") and (
+            peer.message.startswith("value for domain")):
+        return True
     if all(state.startswith(_OF_ROWS) for state in states):
         return not (step.exact_errors and str(step.statement).startswith("SELECT '"))
     # The grammar writes statements without regard to privileges, READ ONLY or a conflict target's index.

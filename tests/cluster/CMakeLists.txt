@@ -29,8 +29,8 @@ if(TARGET steno)
               damage disk_hang flag_precedence function_schema
               garbage_collection history ids init login_rules login_tokens logs overload
               lost_node new_tables node_down pgbench_kill placement_faults privileges ranges ready
-              replication replication_fall_back replication_streams scheduled_backups schema_changes
-              statement_history stores tablespaces time_zone_data
+              replication replication_fall_back replication_retention replication_streams
+              scheduled_backups schema_changes statement_history stores tablespaces time_zone_data
               vanished_client)
   set(working backup expiry_large priority
               index_builds large_table long_keys pushdown replication_kill replication_round_trips

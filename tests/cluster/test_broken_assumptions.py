@@ -1,16 +1,14 @@
 """What the cluster reports if its machines break their promises, and that the remedies work."""
 
-import pathlib
 import shutil
-import struct
 import subprocess
 import time
-import typing
 import unittest
 import urllib.error
 import urllib.request
 
 import cluster as c
+from clocks import control_clocks
 
 
 def complaint(node: c.Node) -> str:
@@ -26,21 +24,6 @@ def complaint(node: c.Node) -> str:
 
 def has_problem(node: c.Node, words: str) -> bool:
     return words in node.sql("SELECT problem FROM steno.node_problems")
-
-
-def control_clocks(cluster: c.Cluster) -> typing.Callable[[int], None]:
-    """Returns a function that sets all clocks some seconds ahead. Call this before the nodes start."""
-    library, offset = cluster.directory / "clock_offset.so", cluster.directory / "offset"
-    subprocess.run([shutil.which("clang-19") or "cc", "-shared", "-fPIC", "-o", library,
-                    pathlib.Path(__file__).with_name("clock_offset.c")], check=True)
-    offset.touch()
-    for node in cluster.nodes:
-        node.environment = {"LD_PRELOAD": str(library), "CLOCK_OFFSET": str(offset)}
-
-    def set_clocks(ahead_s: int) -> None:
-        with open(offset, "r+b") as file:
-            file.write(struct.pack("q", ahead_s * 1_000_000))
-    return set_clocks
 
 
 def resume_time(cluster: c.Cluster) -> subprocess.CompletedProcess:

@@ -19,6 +19,7 @@
 #include "sql/replication/slots.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/database/streaming.h"
+#include "sql/services/cluster_format.h"
 #include "sql/services/table_locks.h"
 
 namespace steno::sql {
@@ -184,6 +185,9 @@ Task<SqlStatus> ProtectVersionsForSlots(kv::Txn* txn, const LogRound* round,
   const auto present = co_await env.catalog->LoadSnapshot(reader.get());
   co_await reader->Rollback();
   CO_RETURN_IF_ERROR(present);
+  // Nodes of release 0.4 cannot read a slot that has this position.
+  const bool stores_begin = IsKnownToHaveFormat(env.settings, kv::ClusterFormat::kEighth);
+  const uint64_t begin = stores_begin ? round->state.archived.Next().raw() : 0;
   std::map<Capture, kv::Timestamp> last_unlogged;
   for (const Slot& slot : round->slots) {
     const auto [entry, is_new] = last_unlogged.try_emplace(slot.capture());
@@ -195,7 +199,7 @@ Task<SqlStatus> ProtectVersionsForSlots(kv::Txn* txn, const LogRound* round,
     const bool is_first = slot.logged_from == 0;
     const kv::Timestamp last = is_first && entry->second.empty() ? upto : entry->second;
     if (!is_first && last.raw() < std::max(slot.confirmed, slot.logged_from)) continue;
-    CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(txn, slot, last.Next().raw()));
+    CO_RETURN_IF_ERROR(co_await NoteUnloggedChanges(txn, slot, {begin, last.Next().raw()}));
   }
   co_return SqlStatus();
 }

@@ -82,6 +82,13 @@ void MoveSlot(uint64_t position, const Slot::Consumer& consumer, Slot* slot) {
   slot->consumer.confirmed = confirmed;
 }
 
+// Takes over what the log's maintenance has recorded in `stored`.
+void MergeMaintenance(const Slot& stored, Slot* own) {
+  own->lost = own->lost || stored.lost;
+  own->logged_from = std::max(own->logged_from, stored.logged_from);
+  own->unlogged_from = std::max(own->unlogged_from, stored.unlogged_from);
+}
+
 // One transaction reads the source and writes the copy, so their history is retained without a gap.
 Task<SqlStatus> CopySlotIn(kv::Txn* txn, const SlotCopy* copy, SlotUser user,
                            const ReplicationEnv* env, Slot* slot) {
@@ -131,8 +138,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
     if (!stored->has_value() || (*stored)->lease.token != own.lease.token) {
       return SlotLeaseExpired(own.name);
     }
-    own.lost = own.lost || (*stored)->lost;
-    own.logged_from = std::max(own.logged_from, (*stored)->logged_from);
+    MergeMaintenance(**stored, &own);
     MoveSlot((*stored)->confirmed, (*stored)->consumer, &own);
     own.lease.expires_us = state->env.now_us() + kUseLeaseUs;
     *stored = own;
@@ -144,8 +150,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
   absl::MutexLock lock(&state->mu);
   if (stored.has_value()) {
     state->slot.lease = own.lease;
-    state->slot.logged_from = std::max(state->slot.logged_from, own.logged_from);
-    state->slot.lost = state->slot.lost || own.lost;
+    MergeMaintenance(own, &state->slot);
   } else if (stored.error().sqlstate == sqlstate::kObjectInUse) {
     state->slot.lease.expires_us = 0;
     state->ended = true;
@@ -335,14 +340,18 @@ Task<SqlStatus> SlotUse::Drop() {
 int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot) {
   // Row versions are kept for a day at most.
   constexpr int64_t kVersionsUsMax = int64_t{23} * 3600 * 1'000'000;
-  return std::min(env.slot_retention_us(), slot.ReadsOnlyLog() ? INT64_MAX : kVersionsUsMax);
+  if (slot.ReadsOnlyLog()) return env.slot_retention_us();
+  const int64_t logged_us =
+      kv::Timestamp(slot.FirstUnlogged()).wall_us() - kv::Timestamp(slot.confirmed).wall_us();
+  return std::min(env.slot_retention_us(), logged_us + kVersionsUsMax);
 }
 
-Task<SqlStatus> NoteSlotIsLogged(kv::Txn* txn, Slot seen, uint64_t position) {
+Task<SqlStatus> NoteUnloggedChanges(kv::Txn* txn, Slot seen, UnloggedSpan changes) {
   const SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
-    if (stored->has_value() && (*stored)->began == seen.began) {
-      (*stored)->logged_from = std::max((*stored)->logged_from, position);
-    }
+    if (!stored->has_value() || (*stored)->began != seen.began) return {};
+    Slot& slot = **stored;
+    if (slot.ReadsOnlyLog()) slot.unlogged_from = std::max(slot.unlogged_from, changes.begin);
+    slot.logged_from = std::max(slot.logged_from, changes.end);
     return {};
   };
   co_return co_await EditSlotIn(txn, seen.name, &edit);

@@ -78,8 +78,15 @@ class SlotUse {
 
 // Returns how far the slot may lag, in microseconds.
 int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot);
-// Records that all tables which the slot can carry are streamed tables from `position` on.
-Task<SqlStatus> NoteSlotIsLogged(kv::Txn* txn, Slot seen, uint64_t position);
+
+// The positions between which commits may have changed tables that were not streamed tables.
+struct UnloggedSpan {
+  uint64_t begin = 0;  // 0: not known
+  uint64_t end = 0;    // exclusive
+};
+
+// Retains the row versions of these changes until the slot has passed them.
+Task<SqlStatus> NoteUnloggedChanges(kv::Txn* txn, Slot seen, UnloggedSpan changes);
 // Marks the slots among `records` as lost that lag beyond their retention or are of an earlier
 // history epoch, and deletes the temporary slots of failed nodes.
 Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records);

@@ -85,11 +85,13 @@ SqlStatus AddSlotConsumer(std::string_view bytes, Slot* slot) {
   const uint64_t began = ReadPosition(r);
   const uint64_t logged_from = ReadPosition(r);
   slot->failover = !r.AtEnd() && r.Bool();
+  const uint64_t unlogged_from = r.AtEnd() ? 0 : ReadPosition(r);
   if (!r.AtEnd()) return errors::DataCorrupted("a replication record cannot be read");
   if (written_at != slot->confirmed) return {};
   slot->consumer = consumer;
   slot->began = began;
   slot->logged_from = logged_from;
+  slot->unlogged_from = unlogged_from;
   return {};
 }
 
@@ -238,10 +240,11 @@ void PutSlot(kv::Txn* txn, const Slot& slot) {
   RecordWriter consumer = BeginReplicationRecord('c', slot.database);
   WritePositions(consumer, {slot.confirmed, slot.consumer.confirmed, slot.consumer.released_change,
                             slot.consumer.released_end, slot.began, slot.logged_from});
-  if (slot.failover) consumer.Bool(true);
+  if (slot.failover || slot.unlogged_from != 0) consumer.Bool(slot.failover);
+  if (slot.unlogged_from != 0) WritePositions(consumer, {slot.unlogged_from});
   txn->Put(SlotConsumerKey(slot.name), consumer.Take());
   if (slot.lost || slot.ReadsOnlyLog()) return txn->Delete(SlotProtectionKey(slot.name));
-  txn->Put(SlotProtectionKey(slot.name), std::to_string(slot.confirmed - 1));
+  txn->Put(SlotProtectionKey(slot.name), std::to_string(slot.FirstUnlogged() - 1));
 }
 
 void DeleteSlot(kv::Txn* txn, const std::string& name) {

@@ -14,6 +14,7 @@
 // "capture/DATABASE", which exists while the database has streamed tables or an operation log.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -62,9 +63,13 @@ struct Slot {
   // From this position on, all tables that it can carry are streamed tables. 0: not yet.
   uint64_t logged_from = 0;
   bool failover = false;  // only shown, because every slot survives one; needs format 8
+  // It needs no row versions for the changes before this position. Needs format 8.
+  uint64_t unlogged_from = 0;
 
   // Whether it reads nothing but the operation log, and so needs no old row versions.
   bool ReadsOnlyLog() const { return logged_from != 0 && confirmed >= logged_from; }
+  // The first position for which it may need row versions. REQUIRES: !ReadsOnlyLog().
+  uint64_t FirstUnlogged() const { return std::max(confirmed, unlogged_from); }
   Capture capture() const {
     return plugin == "pgoutput" ? Capture::kPublishedTables : Capture::kAllTables;
   }

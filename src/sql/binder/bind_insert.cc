@@ -236,7 +236,7 @@ class InsertBinder {
     for (size_t i = 0; i < row.size(); ++i) {
       if (row[i] != nullptr) continue;
       ASSIGN_OR_RETURN(row[i], target_.DefaultFor(static_cast<int>(i), context_.view));
-      if (UsesSystemCatalog(*row[i])) context_.traits.needs_system_catalog = true;
+      context_.traits.Add(LookupsOf(*row[i]));
     }
     return row;
   }

@@ -167,7 +167,7 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const St
   ConstraintDescriptor check;
   check.check_expr = StoredSql::Expression(WithOwnNames(stored, table));
   ASSIGN_OR_RETURN(ExprPtr condition, CheckOf(check, table, context->view));
-  context->traits.needs_system_catalog |= UsesSystemCatalog(*condition);
+  context->traits.Add(LookupsOf(*condition));
   return condition;
 }
 

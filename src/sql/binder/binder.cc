@@ -57,10 +57,8 @@ SqlStatus CheckHeights(const LogicalStatement& statement) {
 }
 
 // The checks and defaults of a change are bound apart from its statement.
-void NoteCatalogUses(const LogicalNode& change, BindContext* context) {
-  ForEachExpr(change, [context](const ExprPtr& e) {
-    context->traits.needs_system_catalog |= UsesSystemCatalog(*e);
-  });
+void NoteLookups(const LogicalNode& change, BindContext* context) {
+  ForEachExpr(change, [context](const ExprPtr& e) { context->traits.Add(LookupsOf(*e)); });
 }
 
 NamedReads TakeNamedReads(BindContext* context) {
@@ -90,11 +88,11 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   if (options.checks_access) RETURN_IF_ERROR(CheckAccess(context));
   if (!context.traits.read_only) {
     RETURN_IF_ERROR(LimitErrors(context, root.get()));
-    NoteCatalogUses(*root, &context);
+    NoteLookups(*root, &context);
     for (const LogicalCte& cte : context.subplans.ctes) {
       if (!cte.changes) continue;
       RETURN_IF_ERROR(LimitErrors(context, cte.plan.get()));
-      NoteCatalogUses(*cte.plan, &context);
+      NoteLookups(*cte.plan, &context);
     }
   }
   LogicalStatement out;

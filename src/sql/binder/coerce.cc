@@ -350,11 +350,18 @@ SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_vi
   return common;
 }
 
-bool UsesSystemCatalog(const Expr& e) {
-  return AnyNode(e, [](const Expr& n) {
-    if (n.kind == ExprKind::kFunction) return n.function->needs_catalog;
-    return n.kind == ExprKind::kCast && UsesCatalog(n.args[0]->type.id, n.type.id, nullptr);
+PlanTraits LookupsOf(const Expr& e) {
+  PlanTraits traits;
+  AnyNode(e, [&traits](const Expr& n) {
+    if (n.kind == ExprKind::kFunction) {
+      traits.needs_system_catalog |= n.function->needs_catalog;
+      traits.server_topics |= n.function->server_topics;
+    } else if (n.kind == ExprKind::kCast) {
+      traits.needs_system_catalog |= UsesCatalog(n.args[0]->type.id, n.type.id, nullptr);
+    }
+    return false;
   });
+  return traits;
 }
 
 SqlResult<ExprPtr> ResolveUnknown(BindContext& context, ExprPtr e) {

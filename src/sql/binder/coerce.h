@@ -35,8 +35,8 @@ SqlResult<ExprPtr> CoerceToInt8(BindContext& context, ExprPtr e, std::string_vie
 // Brings all to the type they share. `construct` as in CommonType.
 SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_view construct);
 
-// Whether evaluating it looks into the system catalog.
-bool UsesSystemCatalog(const Expr& e);
+// Returns what the session must load before it evaluates `e`, which was bound in another context.
+PlanTraits LookupsOf(const Expr& e);
 
 // For a place that takes any type: as ResolveUnknown, but a parameter whose type nothing has
 // decided yet is noted, as an error: PostgreSQL wants it decided where it stands first.

@@ -12,6 +12,7 @@
 #include "sql/exec/row_sieve.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/function.h"
+#include "sql/expr/server_view.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -102,8 +103,14 @@ class VirtualScanCursor : public Cursor {
     CO_RETURN_IF_ERROR(co_await ReadLastValues());
     const VirtualTable* table = FindVirtualTable(node_.table->id);
     CHECK(table != nullptr) << node_.table->name;
-    const VirtualContext context{*context_->snapshot, *context_->session, context_->database_id,
-                                 std::move(last_values_), context_->eval->catalog};
+    const ServerView none;
+    const ServerView& server = context_->eval->server == nullptr ? none : *context_->eval->server;
+    if (!server.Has(ServerTopicsOf(table->id))) {
+      co_return errors::Internal("a virtual table without the nodes' answers");
+    }
+    const VirtualContext context{
+        *context_->snapshot,   *context_->session,      server,
+        context_->database_id, std::move(last_values_), context_->eval->catalog};
     rows_ = context_->shared.virtual_rows[table->id] = VirtualRows::Of(*table, context);
     co_return SqlStatus();
   }

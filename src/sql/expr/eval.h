@@ -27,6 +27,7 @@ namespace steno::sql {
 
 class RoutineCalls;     // routine_calls.h
 class SpilledSubquery;  // spilled_subquery.h
+struct ServerView;      // server_view.h
 
 struct EvalContext {
   // Values of $1, $2, ...: of the types that the plan states.
@@ -42,6 +43,7 @@ struct EvalContext {
   const FormatSettings* settings = &FormatSettings::Default();
   FunctionHost* session = nullptr;         // null only in tests and constant folding
   const SystemCatalog* catalog = nullptr;  // see session_info.h
+  const ServerView* server = nullptr;      // null if no expression has server topics
   HostCalls* host_calls = nullptr;         // null: who evaluates cannot wait for them
   RoutineCalls* routines = nullptr;        // likewise, of functions that users made
 

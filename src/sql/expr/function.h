@@ -39,6 +39,10 @@ struct CallFrame {
   const Datum& arg(size_t i) const { return args[i]; }
   Type arg_type(size_t i) const { return call->args[i]->type; }
   Datum Fail(SqlError error) const { return context.Fail(std::move(error)); }
+  // 0A000 for a function that needs something which this evaluation lacks.
+  SqlError NotSupportedHere() const;
+  // Returns the view with the function's server_topics. If there is none, fails and returns null.
+  const ServerView* Server() const;
 };
 
 using Kernel = Datum (*)(CallFrame& frame);
@@ -71,7 +75,7 @@ struct FunctionDef {
   bool needs_catalog = false;  // uses EvalContext::catalog
   bool calls_host = false;     // uses EvalContext::host_calls
   bool of_extension = false;   // PostgreSQL has it in one: users may make another in its place
-  uint16_t server_topics = 0;  // of FunctionHost::server() that it uses (server_view.h)
+  uint16_t server_topics = 0;  // of EvalContext::server that it uses (server_view.h)
 
   // The parameters' names, for `name => value`; empty: they have none.
   std::vector<std::string_view> param_names = {};

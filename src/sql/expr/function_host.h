@@ -13,8 +13,8 @@
 
 namespace steno::sql {
 
+struct BackendInfo;  // server_view.h
 struct DdlEvent;
-struct ServerView;
 class RelationFacts;  // relation_facts.h
 
 // Thread-compatible: belongs to one session. Times are microseconds since 2000-01-01 UTC.
@@ -78,10 +78,8 @@ class FunctionHost {
   // For pg_cursors, ordered by name.
   virtual std::vector<CursorInfo> Cursors() const { return {}; }
 
-  // What the topics that the plan asks for say, as of the statement's begin (server_view.h).
-  virtual const ServerView& server() const;
   // pg_cancel_backend() and pg_terminate_backend(). False: there is no such session. 42501.
-  virtual SqlResult<bool> SignalBackend(int32_t /*process_id*/, bool /*terminates*/) {
+  virtual SqlResult<bool> SignalBackend(const BackendInfo& /*target*/, bool /*terminates*/) {
     return false;
   }
   // pg_stat_statements_reset(), on all nodes; 0 stands for any.

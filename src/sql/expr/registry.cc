@@ -10,6 +10,7 @@
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/missing_functions.h"
 #include "sql/expr/operator_table.h"
+#include "sql/expr/server_view.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
@@ -320,6 +321,18 @@ SqlResult<ResolvedCall> ResolveOperatorCall(std::string_view name,
   }
   return Resolve(candidates, arguments, &ResolveOperator, errors::UndefinedOperator(signature),
                  errors::AmbiguousOperator(signature), errors::AmbiguousOperator(signature));
+}
+
+SqlError CallFrame::NotSupportedHere() const {
+  return errors::FeatureNotSupported(std::string(call->function->name) +
+                                     "() is not supported in this place");
+}
+
+const ServerView* CallFrame::Server() const {
+  const ServerView* const server = context.server;
+  if (server != nullptr && server->Has(call->function->server_topics)) return server;
+  Fail(NotSupportedHere());
+  return nullptr;
 }
 
 }  // namespace steno::sql

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "sql/expr/function_host.h"
-
 namespace steno::sql {
 
 const BackendInfo* ServerView::FindBackend(int32_t process_id) const {
@@ -21,11 +19,6 @@ std::vector<int32_t> ServerView::BlockersOf(int32_t process_id) const {
   const auto repeated = std::ranges::unique(all);
   all.erase(repeated.begin(), repeated.end());
   return all;
-}
-
-const ServerView& FunctionHost::server() const {
-  static const ServerView nothing;
-  return nothing;
 }
 
 }  // namespace steno::sql

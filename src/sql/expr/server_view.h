@@ -5,7 +5,8 @@
 //                                                                              │
 //                 pg_stat_activity, pg_locks, pg_relation_size(), ... ◄────────┘
 //
-// Functions and virtual tables cannot wait, so what they show is there before them. Times are
+// Functions and virtual tables cannot wait, so what they show is there before them. Each
+// execution has its own view, because other statements can run while it is open. Times are
 // microseconds since 2000; 0: there is none.
 #pragma once
 
@@ -132,6 +133,7 @@ struct TableActivity {
 struct ReplicationRecords;  // catalog/replication_records.h
 
 struct ServerView {
+  ServerTopics topics = 0;            // the fields of all others are empty
   std::vector<BackendInfo> backends;  // ordered by process_id
   std::vector<ServerLock> locks;
   // Transactions that began before this have ended, and the statement sees what they have done.
@@ -156,6 +158,7 @@ struct ServerView {
   std::shared_ptr<const ReplicationRecords> replication;
   std::shared_ptr<const steno::monitor::StatementHistory> statement_history;
 
+  bool Has(ServerTopics wanted) const { return (topics & wanted) == wanted; }
   const BackendInfo* FindBackend(int32_t process_id) const;
   // Whom the session waits for.
   std::vector<int32_t> BlockersOf(int32_t process_id) const;

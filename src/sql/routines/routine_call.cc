@@ -381,12 +381,21 @@ Task<SqlResult<std::vector<Rows::Output>>> RoutineCall::OutputsOf(PlanPtr plan) 
   co_return outputs;
 }
 
+Task<SqlResult<Lookups>> RoutineCall::LoadLookupsOf(ExprPtr expression) {
+  const PlanTraits needs = LookupsOf(*expression);
+  const auto topics = static_cast<ServerTopics>(needs.server_topics & ~kSettledTopic);
+  if (!needs.needs_system_catalog && topics == 0) co_return Lookups();
+  state_.txn().BeginKvIfNeeded();
+  state_.txn().UseView();
+  co_return co_await catalog_.LoadLookups(needs.needs_system_catalog, topics);
+}
+
 Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
-                                                  const LoadedCatalog* catalog) {
+                                                  Lookups lookups) {
   CO_RETURN_IF_ERROR(runner_.limits_.Check(*expression));
   EvalContext eval = state_.NewEval();
   eval.parameters = std::move(parameters);
-  if (catalog != nullptr) eval.catalog = catalog->functions.get();
+  lookups.AttachTo(&eval);
   const Awaited awaited = Awaited::By({expression});
   Value value{expression->type, Datum()};
   if (awaited.nothing()) {
@@ -488,11 +497,11 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     AddUses(*plan, &compiled_.uses);
     for (const NamedType& one : statement->types) held_.Compare(one.type);
     held_.AddResult(expression->type, statement->types);
-    std::shared_ptr<const LoadedCatalog> catalog;
+    Lookups lookups;
     if (plan->needs_system_catalog) {
       state_.txn().BeginKvIfNeeded();
       state_.txn().UseView();
-      CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
+      CO_ASSIGN_OR_RETURN(lookups.catalog, co_await catalog_.LoadNames());
     }
     const StatementSnapshot snapshot(&state_.txn(), plan->needs_snapshot);
     // Like a statement, it shows its STABLE functions what has committed meanwhile. The condition
@@ -500,7 +509,7 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     const bool sees_more = state_.txn().looks_again() && reads_newest() && sql->id >= 0 &&
                            Awaited::By({expression}).routines;
     kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
-    SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
+    SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), lookups);
     state_.txn().EndInner(std::move(outer));
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
     if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(*value));
@@ -537,8 +546,8 @@ Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
   ExprPtr expression = query->plan->needs_system_catalog ? nullptr : OnlyExpression(*query->plan);
   if (expression != nullptr) {
     const StatementSnapshot snapshot(&state_.txn(), query->plan->needs_snapshot);
-    CO_ASSIGN_OR_RETURN(
-        Value value, co_await EvaluateAlone(std::move(expression), std::move(parameters), nullptr));
+    CO_ASSIGN_OR_RETURN(Value value, co_await EvaluateAlone(std::move(expression),
+                                                            std::move(parameters), Lookups()));
     co_return std::move(value.value);
   }
   CO_ASSIGN_OR_RETURN(Rows rows, co_await RunStatement(std::move(query), std::move(parameters), 1));
@@ -605,7 +614,8 @@ Task<SqlResult<Value>> RoutineCall::ApplyUserCast(Value value, TypeId type) {
   }
   ExprPtr cast = compiled_.casts.at(types);
   if (cast == nullptr) co_return value;
-  co_return co_await EvaluateAlone(std::move(cast), std::vector(1, value.value), nullptr);
+  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await LoadLookupsOf(cast));
+  co_return co_await EvaluateAlone(std::move(cast), std::vector(1, value.value), lookups);
 }
 
 Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
@@ -622,13 +632,8 @@ Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
   if (checked == nullptr) co_return SqlStatus();
   CO_RETURN_IF_ERROR(runner_.limits_.Check(*checked));
   EvalContext eval = state_.NewEval();
-  std::shared_ptr<const LoadedCatalog> catalog;
-  if (UsesSystemCatalog(*checked)) {
-    state_.txn().BeginKvIfNeeded();
-    state_.txn().UseView();
-    CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
-    eval.catalog = catalog->functions.get();
-  }
+  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await LoadLookupsOf(checked));
+  lookups.AttachTo(&eval);
   std::function<SqlStatus()> check = [&]() -> SqlStatus {
     RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
     return {};

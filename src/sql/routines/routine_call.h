@@ -78,9 +78,11 @@ class RoutineCall final : public plpgsql::Host {
   }
   // Whether the plan is evaluated without guards, and its dependencies are still to be checked.
   bool IsUnchecked(const PlannedStatement& plan) const;
-  // `catalog`: null where it asks nothing of it.
+  // For an expression that has no plan. Leaves out kSettledTopic, which only a statement can ask
+  // about, because that moves the transaction's view.
+  Task<SqlResult<Lookups>> LoadLookupsOf(ExprPtr expression);
   Task<SqlResult<plpgsql::Value>> EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
-                                                const LoadedCatalog* catalog);
+                                                Lookups lookups);
 
   RoutineRunner& runner_;
   SessionState& state_;

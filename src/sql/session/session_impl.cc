@@ -56,11 +56,9 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       portals_(&state_),
       catalog_(&state_),
       planner_(&state_, &catalog_, &portals_),
-      inspector_(&state_),
       monitor_(&state_, &catalog_, &statements_),
-      host_(&state_, &statements_, &portals_, &inspector_),
-      queries_(&state_, &catalog_, &planner_, &portals_, &inspector_, &monitor_,
-               monitor_.auditor()),
+      host_(&state_, &statements_, &portals_),
+      queries_(&state_, &catalog_, &planner_, &portals_, &monitor_, monitor_.auditor()),
       sources_(&state_, &catalog_, &planner_, &statements_, &portals_, &queries_),
       committer_(&state_, &portals_),
       runner_(Parts(), &monitor_),
@@ -77,11 +75,11 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
 }
 
 SessionParts SessionImpl::Parts() {
-  return {&state_.services(), &state_,           &state_.txn(),     &state_.settings(),
-          &state_.identity(), &state_.notices(), &state_.locks(),   &state_.coordination(),
-          &state_.tables(),   &statements_,      &portals_,         &catalog_,
-          &planner_,          &inspector_,       &queries_,         &committer_,
-          &routines_,         &sources_,         monitor_.auditor()};
+  return {&state_.services(), &state_,           &state_.txn(),   &state_.settings(),
+          &state_.identity(), &state_.notices(), &state_.locks(), &state_.coordination(),
+          &state_.tables(),   &statements_,      &portals_,       &catalog_,
+          &planner_,          &queries_,         &committer_,     &routines_,
+          &sources_,          monitor_.auditor()};
 }
 
 SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) {
@@ -504,7 +502,6 @@ Task<void> SessionImpl::EndMessage() {
   txn.EndMessage();
   state_.tables().EndMessage();
   monitor_.EndMessage();
-  if (idle) inspector_.ReleaseHistory();
   if (idle) co_await state_.coordination().CatchUp();
   state_.notices().DropWarnings();
   const TransactionStatus now = status();

@@ -117,7 +117,6 @@ class SessionImpl final : public Session {
   Portals portals_;
   SessionCatalog catalog_;
   SessionPlanner planner_;
-  ServerInspector inspector_;
   StatementMonitor monitor_;
   SessionHost host_;
   QueryRunner queries_;

@@ -15,8 +15,8 @@ namespace steno::sql {
 using SessionParts =
     std::tuple<const SessionServices*, SessionState*, Transaction*, Settings*, Identity*, Notices*,
                SessionLocks*, SessionCoordination*, SessionTables*, PreparedStatements*, Portals*,
-               SessionCatalog*, SessionPlanner*, ServerInspector*, QueryRunner*, Committer*,
-               RoutineRunner*, SourceQueries*, Auditor*>;
+               SessionCatalog*, SessionPlanner*, QueryRunner*, Committer*, RoutineRunner*,
+               SourceQueries*, Auditor*>;
 
 namespace statement_rule {
 enum : uint16_t {

@@ -156,11 +156,6 @@ bool HasCaseWithOperand(const Expr& check) {
   return AnyNode(check, [](const Expr& node) { return node.kind == ExprKind::kCase && node.flag; });
 }
 
-// Checks are bound apart from the statement that they become part of.
-void NoteNeedsOfChecks(BindContext& context, const Expr& checked) {
-  context.traits.needs_system_catalog |= UsesSystemCatalog(checked);
-}
-
 std::string NameOfCast(const TypeDescriptor& domain) {
   return TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
 }
@@ -221,7 +216,7 @@ SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
 SqlResult<ExprPtr> CastToDomain(BindContext& context, const ExprPtr& value,
                                 const TypeDescriptor& domain) {
   ASSIGN_OR_RETURN(ExprPtr checked, CheckedValue(value, domain, *context.settings, context.view));
-  if (checked != value) NoteNeedsOfChecks(context, *checked);
+  if (checked != value) context.traits.Add(LookupsOf(*checked));
   if (checked != value || !context.mode.prints()) return checked;
   auto cast = std::make_shared<Expr>();
   cast->kind = ExprKind::kCheckParts;
@@ -234,7 +229,7 @@ SqlResult<ExprPtr> CastToDomain(BindContext& context, const ExprPtr& value,
 SqlResult<ExprPtr> CheckedFields(BindContext& context, ExprPtr value) {
   if (context.view == nullptr || !IsOwnType(value->type.id)) return value;
   ASSIGN_OR_RETURN(ExprPtr checked, WithChecksOfParts(value, 0, context.view));
-  if (checked != value) NoteNeedsOfChecks(context, *checked);
+  if (checked != value) context.traits.Add(LookupsOf(*checked));
   return CheckedEarly(std::move(value), std::move(checked), *context.settings);
 }
 

@@ -31,7 +31,7 @@ Datum StringArray(TypeId element, const std::vector<std::string>& texts) {
 
 const ReplicationRecords& ReplicationOf(const VirtualContext& context) {
   static const auto* const none = new ReplicationRecords();
-  const auto& records = context.session.server().replication;
+  const auto& records = context.server.replication;
   return records == nullptr ? *none : *records;
 }
 
@@ -139,7 +139,7 @@ void FillStatReplication(const VirtualContext& context, RowMaker& row) {
   const bool sees_all =
       viewer != nullptr && (viewer->superuser || roles.Inherits(viewer->id, kReadAllStatsRole));
   for (const Slot& slot : records.slots) {
-    const BackendInfo* const backend = context.session.server().FindBackend(slot.lease.process_id);
+    const BackendInfo* const backend = context.server.FindBackend(slot.lease.process_id);
     if (!slot.lease.IsHeld(records.now_us) || !slot.stream.running || backend == nullptr) continue;
     const DescriptorId role = RoleIdOf(backend->user, roles);
     if (const RoleDescriptor* const named = roles.Find(role)) row.Text("usename", named->name);

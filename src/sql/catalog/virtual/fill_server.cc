@@ -98,7 +98,7 @@ bool SeesSessionsOf(const VirtualContext& context, DescriptorId role) {
 }
 
 void FillActivity(const VirtualContext& context, RowMaker& row) {
-  for (const BackendInfo& b : context.session.server().backends) {
+  for (const BackendInfo& b : context.server.backends) {
     const Roles& roles = *context.snapshot.roles;
     const DescriptorId role_id = RoleIdOf(b.user, roles);
     if (const RoleDescriptor* const role = roles.Find(role_id)) row.Text("usename", role->name);
@@ -144,7 +144,7 @@ bool BeginProgress(const VirtualContext& context, const ProgressInfo& command, R
 }
 
 void FillProgressCopy(const VirtualContext& context, RowMaker& row) {
-  for (const ProgressInfo& copy : context.session.server().progress) {
+  for (const ProgressInfo& copy : context.server.progress) {
     if (copy.command != ProgressInfo::Command::kCopy) continue;
     if (copy.counts.size() < ProgressInfo::kCounts) continue;
     if (BeginProgress(context, copy, row)) {
@@ -160,7 +160,7 @@ void FillProgressCopy(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillProgressCreateIndex(const VirtualContext& context, RowMaker& row) {
-  for (const ProgressInfo& build : context.session.server().progress) {
+  for (const ProgressInfo& build : context.server.progress) {
     if (build.command != ProgressInfo::Command::kCreateIndex) continue;
     if (build.counts.size() < ProgressInfo::kCounts) continue;
     if (BeginProgress(context, build, row)) {
@@ -190,7 +190,7 @@ std::string_view ModeOf(const ServerLock& lock) {
 }
 
 void FillLocks(const VirtualContext& context, RowMaker& row) {
-  for (const ServerLock& lock : context.session.server().locks) {
+  for (const ServerLock& lock : context.server.locks) {
     if (lock.relation == 0) {
       row.Text("locktype", "advisory")
           .Int("database", lock.database_id)

@@ -12,7 +12,7 @@ namespace steno::sql {
 namespace {
 
 void FillDatabaseStats(const VirtualContext& context, RowMaker& row) {
-  const ServerView& server = context.session.server();
+  const ServerView& server = context.server;
   for (const DatabaseDescriptor& database : context.snapshot.databases) {
     int64_t sessions = 0;
     for (const BackendInfo& backend : server.backends) {
@@ -50,7 +50,7 @@ class StatisticsReader {
 
 void FillEncryption(const VirtualContext& context, RowMaker& row) {
   const StatisticsReader reader(context);
-  for (const BackendInfo& b : context.session.server().backends) {
+  for (const BackendInfo& b : context.server.backends) {
     row.Int("pid", b.process_id);
     if (reader.Sees(RoleIdOf(b.user, *context.snapshot.roles))) {
       row.Bool("ssl", !b.tls_version.empty());
@@ -64,7 +64,7 @@ void FillEncryption(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillTableStats(const VirtualContext& context, RowMaker& row) {
-  const ServerView& server = context.session.server();
+  const ServerView& server = context.server;
   ForEachTable(context, [&](const TableDescriptor& table) {
     if (table.is_virtual) return;
     const auto found = server.tables.find(table.id);
@@ -112,7 +112,7 @@ void FillStatements(const VirtualContext& context, RowMaker& row) {
   const auto number = [&row](std::string_view column, double value) {
     row.Set(column, Datum::Double(value));
   };
-  for (const StatementInfo& s : context.session.server().statements) {
+  for (const StatementInfo& s : context.server.statements) {
     row.Int("userid", s.user_id).Int("dbid", s.database_id).Bool("toplevel", true);
     const bool seen = reader.Sees(s.user_id);
     if (seen) row.Int("queryid", s.query_id);
@@ -158,7 +158,7 @@ void FillTally(const monitor::Tally& tally, RowMaker& row) {
 
 template <bool kOfTransactions>
 void FillStatementHistory(const VirtualContext& context, RowMaker& row) {
-  const auto& history = context.session.server().statement_history;
+  const auto& history = context.server.statement_history;
   if (history == nullptr) return;
   const StatisticsReader reader(context);
   history->ForEachBucket([&](const monitor::StatementBucket& bucket) {

@@ -27,7 +27,7 @@ Datum DatumOfRuleCell(RuleCell kind, const std::string& cell) {
 // `columns` are in the order of the cells; see auth/rules/rule_rows.h.
 void FillRuleRows(const VirtualContext& context, const std::string& view, RuleColumns columns,
                   RowMaker& row) {
-  const monitor::Tables& tables = context.session.server().monitor;
+  const monitor::Tables& tables = context.server.monitor;
   const auto found = tables.find(view);
   if (found == tables.end()) return;
   for (const monitor::TextRow& cells : found->second) {

@@ -245,7 +245,7 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
   constexpr size_t kKeyColumns = 3;
   constexpr size_t kUserCell = 2;
   constexpr size_t kHintedTableCell = 4;
-  const monitor::Tables& tables = context.session.server().monitor;
+  const monitor::Tables& tables = context.server.monitor;
   const auto found = tables.find(std::string(table.name));
   const Roles& roles = *context.snapshot.roles;
   const RoleDescriptor* const reader = roles.Find(context.session.user_id());

@@ -21,9 +21,12 @@
 
 namespace steno::sql {
 
+struct ServerView;  // server_view.h
+
 struct VirtualContext {
   const CatalogSnapshot& snapshot;
   const FunctionHost& session;
+  const ServerView& server;  // has the topics that ServerTopicsOf returns for the table
   DescriptorId database_id;
   // By sequence, where it has given one; only pg_sequences shows them.
   std::map<DescriptorId, int64_t> last_values = {};

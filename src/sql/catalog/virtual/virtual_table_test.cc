@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "sql/expr/server_view.h"
 #include "sql/types/io.h"
 
 namespace steno::sql {
@@ -85,7 +86,8 @@ TEST(VirtualTables, RowsFitTheirColumns) {
   const CatalogSnapshot snapshot = Sample();
   const FakeSession session;
   const auto catalog = MakeSystemCatalog(&snapshot, &session);
-  const VirtualContext context{snapshot, session, kDefaultDatabaseId, {}, catalog.get()};
+  const ServerView server;
+  const VirtualContext context{snapshot, session, server, kDefaultDatabaseId, {}, catalog.get()};
   int rows = 0;
   for (const VirtualTable* table : AllVirtualTables()) {
     const TablePtr descriptor = DescriptorOf(*table);

@@ -94,14 +94,13 @@ class SessionTape final : public FunctionHost {
     return session_.PreparedStatements();
   }
   std::vector<CursorInfo> Cursors() const override { return session_.Cursors(); }
-  const ServerView& server() const override { return session_.server(); }
   Client client() const override { return session_.client(); }
   int trigger_depth() const override { return session_.trigger_depth(); }
   const DdlEvent* ddl_event() const override { return session_.ddl_event(); }
-  SqlResult<bool> SignalBackend(int32_t process_id, bool terminates) override {
+  SqlResult<bool> SignalBackend(const BackendInfo& target, bool terminates) override {
     SqlResult<bool> answer = false;
     const uint64_t found = Answer(Kind::kSignal, [&] {
-      answer = session_.SignalBackend(process_id, terminates);
+      answer = session_.SignalBackend(target, terminates);
       return static_cast<uint64_t>(answer.has_value() && *answer);
     });
     if (answer.has_value()) return found != 0;

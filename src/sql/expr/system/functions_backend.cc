@@ -28,9 +28,7 @@ AdvisoryCall AdvisoryCallOf(std::string_view name) {
 
 Datum Advisory(CallFrame& f) {
   if (f.context.host_calls == nullptr) {
-    return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
-                                              "() is not supported in this place")
-                      .WithHint("Call it in the select list of a subquery."));
+    return f.Fail(f.NotSupportedHere().WithHint("Call it in the select list of a subquery."));
   }
   AdvisoryCall call = AdvisoryCallOf(f.call->function->name);
   if (f.size == 1) {
@@ -51,7 +49,11 @@ Datum Advisory(CallFrame& f) {
 
 Datum SignalBackend(CallFrame& f, bool terminates) {
   const auto process_id = static_cast<int32_t>(f.arg(0).as_int());
-  const SqlResult<bool> done = f.context.session->SignalBackend(process_id, terminates);
+  const ServerView* const server = f.Server();
+  if (server == nullptr) return Datum::Null();
+  const BackendInfo* const target = server->FindBackend(process_id);
+  const SqlResult<bool> done =
+      target == nullptr ? false : f.context.session->SignalBackend(*target, terminates);
   if (!done.has_value()) return f.Fail(done.error());
   if (!*done) {
     f.context.session->Warn(errors::Make(
@@ -67,9 +69,10 @@ Datum TerminateBackend(CallFrame& f) {
 }
 
 Datum BlockingPids(CallFrame& f) {
+  const ServerView* const server = f.Server();
+  if (server == nullptr) return Datum::Null();
   std::vector<Datum> blockers;
-  for (const int32_t blocker :
-       f.context.session->server().BlockersOf(static_cast<int32_t>(f.arg(0).as_int()))) {
+  for (const int32_t blocker : server->BlockersOf(static_cast<int32_t>(f.arg(0).as_int()))) {
     blockers.push_back(Datum::Int(blocker));
   }
   return Datum::FromArray(ArrayValue::Of(kInt4, std::move(blockers)));

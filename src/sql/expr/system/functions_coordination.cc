@@ -144,9 +144,7 @@ bool SendsMessages(const ExprList& exprs) {
 
 Datum AskHost(CallFrame& f, const HostCall& call) {
   if (f.context.host_calls == nullptr) {
-    return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
-                                              "() is not supported in this place")
-                      .WithHint("Call it in the select list of a subquery."));
+    return f.Fail(f.NotSupportedHere().WithHint("Call it in the select list of a subquery."));
   }
   SqlResult<int64_t> answer = f.context.host_calls->Call(call);
   if (!answer.has_value()) return f.Fail(std::move(answer).error());

@@ -20,14 +20,15 @@ uint64_t In(const std::map<uint32_t, uint64_t>& sizes, uint32_t oid) {
 
 // `own`: without the table's further indexes, or these alone, or both.
 Datum SizeOf(CallFrame& f, bool own, bool indexes) {
+  const ServerView* const server = f.Server();
+  if (server == nullptr) return Datum::Null();
   const auto oid = static_cast<uint32_t>(f.arg(0).as_int());
   const bool exists =
       f.context.catalog != nullptr && f.context.catalog->NameOf(kRegClass, oid).has_value();
   if (!exists) return Datum::Null();
-  const ServerView& server = f.context.session->server();
   uint64_t bytes = 0;
-  if (own) bytes += In(server.relation_bytes, oid);
-  if (indexes) bytes += In(server.index_bytes, oid);
+  if (own) bytes += In(server->relation_bytes, oid);
+  if (indexes) bytes += In(server->index_bytes, oid);
   return Datum::Int(static_cast<int64_t>(bytes));
 }
 Datum RelationSize(CallFrame& f) {
@@ -67,8 +68,10 @@ SqlStatus CheckMaySeeDatabaseSize(const SystemCatalog& catalog, uint32_t databas
 }
 
 Datum DatabaseSize(CallFrame& f) {
+  const ServerView* const server = f.Server();
+  if (server == nullptr) return Datum::Null();
   const bool by_name = f.arg_type(0).id == kName;
-  for (const auto& [oid, bytes] : f.context.session->server().database_bytes) {
+  for (const auto& [oid, bytes] : server->database_bytes) {
     const bool meant = by_name
                            ? f.context.catalog != nullptr && f.context.catalog->DatabaseName(oid) ==
                                                                  std::string(f.arg(0).as_string())
@@ -83,12 +86,14 @@ Datum DatabaseSize(CallFrame& f) {
 
 // Nothing is in pg_global.
 Datum TablespaceSize(CallFrame& f) {
+  const ServerView* const server = f.Server();
+  if (server == nullptr) return Datum::Null();
   const bool by_name = f.call->function->params[0] == kName;
   const auto is = [&](std::string_view name, int64_t oid) {
     return by_name ? f.arg(0).as_string() == name : f.arg(0).as_int() == oid;
   };
   if (is("pg_global", 1664)) return Datum::Int(0);
-  for (const auto& [oid, tablespace] : f.context.session->server().tablespaces) {
+  for (const auto& [oid, tablespace] : server->tablespaces) {
     if (is(tablespace.name, oid)) return Datum::Int(static_cast<int64_t>(tablespace.bytes));
   }
   // The view omits those that the user may not see.

@@ -42,12 +42,9 @@ SqlResult<TxidSnapshot> ParseSnapshot(std::string_view text) {
 
 // Everything from the oldest open transaction on counts as not yet visible.
 Datum CurrentSnapshot(CallFrame& f) {
-  const int64_t settled = f.context.session->server().settled_before;
-  if (settled == 0) {
-    return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
-                                              "() is not supported in this place"));
-  }
-  return Datum::String(fmt::format("{}:{}:", settled, settled));
+  const ServerView* const server = f.Server();
+  if (server == nullptr) return Datum::Null();
+  return Datum::String(fmt::format("{0}:{0}:", server->settled_before));
 }
 
 template <int64_t TxidSnapshot::* kBound>

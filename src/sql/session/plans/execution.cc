@@ -9,11 +9,10 @@
 namespace steno::sql {
 
 Execution::Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings settings,
-                     FunctionHost* session, Identity* identity,
-                     std::shared_ptr<const LoadedCatalog> catalog)
+                     FunctionHost* session, Identity* identity, Lookups lookups)
     : identity_(*identity),
       plan_(std::move(plan)),
-      catalog_(std::move(catalog)),
+      lookups_(std::move(lookups)),
       settings_(settings) {
   eval_.parameters = std::move(parameters);
   eval_.settings = eval_.live_settings = &settings_;
@@ -21,10 +20,8 @@ Execution::Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings
   context_.eval = &eval_;
   context_.session = session;
   context_.database_id = session->database_id();
-  if (catalog_ != nullptr) {
-    eval_.catalog = catalog_->functions.get();
-    context_.snapshot = catalog_->snapshot.get();
-  }
+  lookups_.AttachTo(&eval_);
+  if (lookups_.catalog != nullptr) context_.snapshot = lookups_.catalog->snapshot.get();
 }
 
 Task<SqlStatus> Execution::Open() {
@@ -148,6 +145,9 @@ void Execution::Detach() {
   context_.shared.spilled_subqueries.clear();
   context_.txn = nullptr;
   view_ = nullptr;
+  // A statement history in it is charged to --sql-memory.
+  lookups_.server = nullptr;
+  lookups_.AttachTo(&eval_);
 }
 
 }  // namespace steno::sql

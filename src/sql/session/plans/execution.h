@@ -22,8 +22,7 @@ class Identity;
 class Execution {
  public:
   Execution(PlanPtr plan, std::vector<Datum> parameters, FormatSettings settings,
-            FunctionHost* session, Identity* identity,
-            std::shared_ptr<const LoadedCatalog> catalog);
+            FunctionHost* session, Identity* identity, Lookups lookups);
   Execution(const Execution&) = delete;
 
   ExecContext& context() { return context_; }
@@ -78,7 +77,7 @@ class Execution {
 
   Identity& identity_;
   const PlanPtr plan_;
-  const std::shared_ptr<const LoadedCatalog> catalog_;
+  Lookups lookups_;
   FormatSettings settings_;
   EvalContext eval_;
   ExecContext context_;

@@ -8,6 +8,7 @@
 #include "sql/deparse/view_texts.h"
 #include "sql/plan/partition_pruning.h"
 #include "sql/session/plans/system_time.h"
+#include "sql/session/state/lookups/server_inspector.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 
@@ -175,6 +176,18 @@ Task<SqlResult<LoadedCatalogPtr>> SessionCatalog::LoadNames() {
   CO_ASSIGN_OR_RETURN(LoadedCatalogPtr loaded, co_await Load());
   state_.set_names(loaded);
   co_return loaded;
+}
+
+Task<SqlResult<Lookups>> SessionCatalog::LoadLookups(bool needs_names, ServerTopics topics) {
+  Lookups lookups;
+  if (needs_names) {
+    CO_ASSIGN_OR_RETURN(lookups.catalog, co_await LoadNames());
+  }
+  if (topics != 0) {
+    CO_ASSIGN_OR_RETURN(ServerView view, co_await InspectServers(&state_, topics));
+    lookups.server = std::make_shared<const ServerView>(std::move(view));
+  }
+  co_return lookups;
 }
 
 Task<SqlStatus> SessionCatalog::LoadNamesFor(std::vector<Type> types) {

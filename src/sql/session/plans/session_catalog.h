@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/expr/server_view.h"
 #include "sql/session/state/session_state.h"
 
 namespace steno::sql {
@@ -41,6 +42,8 @@ class SessionCatalog {
   Task<SqlResult<LoadedCatalogPtr>> Load();
   // The same, and makes it SessionState::names().
   Task<SqlResult<LoadedCatalogPtr>> LoadNames();
+  // Calls LoadNames if `needs_names`, and asks the nodes about `topics`.
+  Task<SqlResult<Lookups>> LoadLookups(bool needs_names, ServerTopics topics);
   // Calls LoadNames if values of these types are read from names.
   Task<SqlStatus> LoadNamesFor(std::vector<Type> types);
   // Makes the session know the current labels and fields of the user-defined ones. Costs a read.

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/coerce.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/quick_point.h"
@@ -305,7 +306,6 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
   }
   CO_RETURN_IF_ERROR(co_await catalog_.RefreshTypes(statement->parameters));
   CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(statement->parameters));
-  EvalContext eval = state_.NewEval();
   std::vector<Datum> values;
   for (size_t i = 0; i < execute->args.size(); ++i) {
     ExprPtr value;
@@ -316,6 +316,12 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
     };
     SqlStatus bound = co_await catalog_.Bind(std::move(bind));
     CO_RETURN_IF_ERROR(bound);
+    const PlanTraits needs = LookupsOf(*value);
+    CO_ASSIGN_OR_RETURN(
+        const Lookups lookups,
+        co_await catalog_.LoadLookups(needs.needs_system_catalog, needs.server_topics));
+    EvalContext eval = state_.NewEval();
+    lookups.AttachTo(&eval);
     CO_ASSIGN_OR_RETURN(values.emplace_back(), EvaluateConstant(*value, eval));
   }
   co_return values;

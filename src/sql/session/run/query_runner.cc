@@ -285,17 +285,16 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
     CO_RETURN_IF_ERROR(readable);
   }
   if (auditor_.enabled()) CO_RETURN_IF_ERROR(co_await auditor_.RecordPlan(plan.get(), &parameters));
-  LoadedCatalogPtr catalog;
-  if (plan->needs_system_catalog) {
-    CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
+  Lookups lookups;
+  if (plan->needs_system_catalog || plan->server_topics != 0) {
+    CO_ASSIGN_OR_RETURN(
+        lookups, co_await catalog_.LoadLookups(plan->needs_system_catalog, plan->server_topics));
   }
-  if (plan->server_topics != 0)
-    CO_RETURN_IF_ERROR(co_await inspector_.Refresh(plan->server_topics));
   // These changes are buffered only at the statement's end, possibly after its steno.unlock().
   if (HasChangesInWith(*plan)) state_.coordination().NoteFencedWrite();
   auto execution =
       std::make_unique<Execution>(std::move(plan), std::move(parameters), state_.format(),
-                                  state_.host(), &state_.identity(), std::move(catalog));
+                                  state_.host(), &state_.identity(), std::move(lookups));
   ExecContext& context = execution->context();
   state_.PrepareExec(&context);
   execution->set_view(txn_.view());

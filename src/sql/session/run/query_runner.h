@@ -10,7 +10,6 @@
 #include "sql/session/run/auditor.h"
 #include "sql/session/run/statement_call.h"
 #include "sql/session/run/statement_monitor.h"
-#include "sql/session/state/lookups/server_inspector.h"
 
 namespace steno::sql {
 
@@ -18,15 +17,13 @@ class QueryRunner {
  public:
   // All outlive it.
   QueryRunner(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
-              Portals* portals, ServerInspector* inspector, StatementMonitor* monitor,
-              Auditor* auditor)
+              Portals* portals, StatementMonitor* monitor, Auditor* auditor)
       : state_(*state),
         services_(state->services()),
         txn_(state->txn()),
         catalog_(*catalog),
         planner_(*planner),
         portals_(*portals),
-        inspector_(*inspector),
         monitor_(*monitor),
         auditor_(*auditor) {}
 
@@ -63,7 +60,6 @@ class QueryRunner {
   SessionCatalog& catalog_;
   SessionPlanner& planner_;
   Portals& portals_;
-  ServerInspector& inspector_;
   StatementMonitor& monitor_;
   Auditor& auditor_;
 };

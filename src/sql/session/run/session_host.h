@@ -19,8 +19,8 @@ class SessionHost final : public FunctionHost {
  public:
   // All outlive it.
   SessionHost(SessionState* state, const sql::PreparedStatements* statements,
-              const Portals* portals, ServerInspector* inspector)
-      : state_(*state), statements_(*statements), portals_(*portals), inspector_(*inspector) {}
+              const Portals* portals)
+      : state_(*state), statements_(*statements), portals_(*portals) {}
 
   std::string database() const override { return state_.database().name; }
   uint32_t database_id() const override { return state_.database().id; }
@@ -62,9 +62,8 @@ class SessionHost final : public FunctionHost {
   std::vector<Setting> AllSettings() const override;
   std::vector<PreparedInfo> PreparedStatements() const override { return statements_.List(); }
   std::vector<CursorInfo> Cursors() const override { return portals_.List(statement_time()); }
-  const ServerView& server() const override { return inspector_.view(); }
-  SqlResult<bool> SignalBackend(int32_t process_id, bool terminates) override {
-    return inspector_.SignalBackend(process_id, terminates);
+  SqlResult<bool> SignalBackend(const BackendInfo& target, bool terminates) override {
+    return SignalSession(&state_, target, terminates);
   }
   void ResetStatements(uint32_t user, uint32_t database, int64_t query) override;
   Client client() const override;
@@ -77,7 +76,6 @@ class SessionHost final : public FunctionHost {
   SessionState& state_;
   const sql::PreparedStatements& statements_;
   const Portals& portals_;
-  ServerInspector& inspector_;
 };
 
 }  // namespace steno::sql

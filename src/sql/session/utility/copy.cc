@@ -104,17 +104,21 @@ Task<SqlResult<CopyTarget>> ChooseCopyTarget(const ast::CopyStatement* copy, Ses
   co_return target;
 }
 
-bool ChecksUseCatalog(const RowRules& rules) {
-  const auto uses = [](const CheckConstraint& check) {
-    return UsesSystemCatalog(*check.predicate);
-  };
-  return std::ranges::any_of(rules.checks, uses) ||
-         std::ranges::any_of(rules.leaves, ChecksUseCatalog);
+PlanTraits LookupsOfChecks(const RowRules& rules) {
+  PlanTraits traits;
+  for (const CheckConstraint& check : rules.checks) traits.Add(LookupsOf(*check.predicate));
+  for (const RowRules& leaf : rules.leaves) traits.Add(LookupsOfChecks(leaf));
+  return traits;
 }
 
-bool CopyUsesCatalog(const PlannedCopy& plan) {
-  const auto uses = [](const Assignment& filled) { return UsesSystemCatalog(*filled.value); };
-  return ChecksUseCatalog(plan.insert->rules) || std::ranges::any_of(plan.defaults, uses);
+PlanTraits LookupsOfCopy(const PlannedCopy& plan, const ExprPtr& condition) {
+  PlanTraits traits = LookupsOfChecks(plan.insert->rules);
+  for (const Assignment& filled : plan.defaults) traits.Add(LookupsOf(*filled.value));
+  for (const ExprPtr& value : plan.field_defaults) {
+    if (value != nullptr) traits.Add(LookupsOf(*value));
+  }
+  if (condition != nullptr) traits.Add(LookupsOf(*condition));
+  return traits;
 }
 
 Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* target,
@@ -155,12 +159,13 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
   CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
   SqlStatus named = co_await catalog->LoadNamesFor(std::move(types));
   CO_RETURN_IF_ERROR(named);
-  const bool uses_catalog = CopyUsesCatalog(plan);
-  if (uses_catalog) CO_RETURN_IF_ERROR(co_await catalog->LoadNames());
+  const PlanTraits needs = LookupsOfCopy(plan, condition);
+  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog->LoadLookups(
+                                                 needs.needs_system_catalog, needs.server_topics));
   const LoadedCatalogPtr kept = state->names();  // triggers may load another
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);
-  if (uses_catalog) eval.catalog = kept->functions.get();
+  lookups.AttachTo(&eval);
   ExecContext context;
   context.eval = &eval;
   state->PrepareExec(&context);

@@ -69,7 +69,7 @@ Task<SqlStatus> RunWithoutClient(std::function<Task<SqlStatus>(SchemaContext*)> 
   state->txn().Enter(state->Now());
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);
-  SessionSchemaHost host(state, {nullptr, nullptr, nullptr});
+  SessionSchemaHost host(state, {nullptr, nullptr});
   SchemaContext context = NewSchemaContext(state, &eval, &host);
   SchemaChanges changes;
   context.changes = &changes;
@@ -208,9 +208,8 @@ Task<SqlStatus> TendCrowdedCells(CrowdedCells cells, SessionState* state) {
 }
 
 Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
-                     SessionState* state, SourceQueries* sources, ServerInspector* inspector,
-                     PreparedStatements* statements, SessionCatalog* catalog,
-                     RoutineRunner* routines, Committer* committer) {
+                     SessionState* state, SourceQueries* sources, PreparedStatements* statements,
+                     SessionCatalog* catalog, RoutineRunner* routines, Committer* committer) {
   CO_RETURN_IF_ERROR(co_await state->identity().VerifyNotReplaced());
   CO_RETURN_IF_ERROR(co_await state->txn().writers().PublishAll());
   const SessionServices& services = state->services();
@@ -219,7 +218,7 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
   CO_ASSIGN_OR_RETURN(const ClusterFormat format,
                       co_await ReadFormat(services.db, services.cluster_settings));
   if (format < ClusterFormat::kEighth) row.events.mode = DdlEvents::Mode::kSilent;
-  const DdlCall ddl{statement, &row, {call, sources, inspector}, state, statements, format};
+  const DdlCall ddl{statement, &row, {call, sources}, state, statements, format};
   EventFiring::Define define = [&ddl](DdlEffects* effects, bool atomic) {
     return RunDefinitionOf(&ddl, effects, atomic);
   };

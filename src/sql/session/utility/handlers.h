@@ -102,9 +102,8 @@ SqlStatus RunUnlisten(const ast::UnlistenStatement* unlisten, const StatementCal
 
 // --- DDL and maintenance ---
 Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
-                     SessionState* state, SourceQueries* sources, ServerInspector* inspector,
-                     PreparedStatements* statements, SessionCatalog* catalog,
-                     RoutineRunner* routines, Committer* committer);
+                     SessionState* state, SourceQueries* sources, PreparedStatements* statements,
+                     SessionCatalog* catalog, RoutineRunner* routines, Committer* committer);
 Task<SqlStatus> RunVacuum(const ast::VacuumStatement* vacuum, const StatementCall* call,
                           SessionState* state, SessionCatalog* catalog);
 Task<SqlStatus> RunCheckpoint(const ast::Statement* statement, const StatementCall* call,

@@ -17,11 +17,9 @@ Task<SqlResult<std::vector<Datum>>> ArgumentsOfCall(const StatementCall* call,
                                                     SessionCatalog* catalog) {
   EvalContext eval = state->NewEval();
   eval.parameters = call->statement->ValuesOr(call->parameters);
-  LoadedCatalogPtr loaded;
-  if (plan->needs_system_catalog) {
-    CO_ASSIGN_OR_RETURN(loaded, co_await catalog->LoadNames());
-    eval.catalog = loaded->functions.get();
-  }
+  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog->LoadLookups(
+                                                 plan->needs_system_catalog, plan->server_topics));
+  lookups.AttachTo(&eval);
   ExecContext context;
   context.eval = &eval;
   state->PrepareExec(&context);

@@ -8,6 +8,7 @@
 #include "sql/services/dropped_rows.h"
 #include "sql/services/interrupt/await_apart.h"
 #include "sql/services/statistics.h"
+#include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/utility/source_queries.h"
 #include "sql/types/errors.h"
 
@@ -127,7 +128,7 @@ void SessionSchemaHost::SetOnCommit(DescriptorId table,
 }
 
 Task<SqlResult<int64_t>> SessionSchemaHost::CountSessions(DescriptorId database, bool end) {
-  return statement_.inspector->CountSessionsIn(database, end);
+  return CountSessionsIn(&state_, database, end);
 }
 
 Task<SqlResult<std::string>> SessionSchemaHost::ChangeSubscription(

@@ -21,7 +21,6 @@ class SessionSchemaHost final : public SchemaHost {
   struct Statement {
     const StatementCall* call;
     SourceQueries* sources;
-    ServerInspector* inspector;
   };
   // All outlive it.
   SessionSchemaHost(SessionState* state, Statement statement)

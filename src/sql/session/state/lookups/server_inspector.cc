@@ -70,46 +70,26 @@ Task<SqlResult<NodeAnswers>> AwaitAnswers(const SessionServices* services,
   co_return *std::move(answers);
 }
 
-}  // namespace
-
-Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
-  const auto of_nodes = static_cast<ServerTopics>(
-      topics & ~(kSettledTopic | kReplicationTopic | kLoginRulesTopic | kStatementHistoryTopic));
-  if (of_nodes != 0) CO_RETURN_IF_ERROR(co_await AskNodes(of_nodes));
-  monitor::Monitor* const monitor = services_.cluster_view->monitor();
-  if ((topics & kLoginRulesTopic) != 0 && monitor != nullptr) {
-    for (auto& [name, rows] : monitor->LoginViews()) view_.monitor[name] = std::move(rows);
-  }
-  if ((topics & kSettledTopic) != 0) CO_RETURN_IF_ERROR(co_await FindSettledTransactions());
-  if ((topics & kReplicationTopic) != 0) {
-    CO_ASSIGN_OR_RETURN(ReplicationRecords records, co_await ReadReplicationRecords(services_.db));
-    view_.replication = std::make_shared<const ReplicationRecords>(std::move(records));
-  }
-  if ((topics & kStatementHistoryTopic) != 0) CO_RETURN_IF_ERROR(co_await ReadStatementHistory());
-  co_return SqlStatus();
-}
-
-Task<SqlStatus> ServerInspector::ReadStatementHistory() {
-  ReleaseHistory();
-  monitor::Monitor* const recorded = services_.cluster_view->monitor();
+Task<SqlStatus> ReadStatementHistory(SessionState* state, ServerView* view) {
+  monitor::Monitor* const recorded = state->services().cluster_view->monitor();
   if (recorded == nullptr) co_return SqlStatus();
-  const int64_t now_s = (state_.Now() + kPostgresEpochUs) / 1'000'000;
-  auto history =
-      co_await AwaitApart(services_.scope, recorded->ReadStatements(monitor::AllBuckets(now_s)));
+  const int64_t now_s = (state->Now() + kPostgresEpochUs) / 1'000'000;
+  auto history = co_await AwaitApart(state->services().scope,
+                                     recorded->ReadStatements(monitor::AllBuckets(now_s)));
   if (!history.has_value()) co_return InterruptibleStatement::CurrentError();
-  view_.statement_history = *std::move(history);
-  if (view_.statement_history == nullptr) {
+  view->statement_history = *std::move(history);
+  if (view->statement_history == nullptr) {
     co_return errors::OutOfMemory("The statement history does not fit in --sql-memory.");
   }
-  for (const auto& [node, why] : view_.statement_history->absent()) {
-    state_.notices().Warn(errors::Make("01000", monitor::DescribeAbsence(node, why)));
+  for (const auto& [node, why] : view->statement_history->absent()) {
+    state->notices().Warn(errors::Make("01000", monitor::DescribeAbsence(node, why)));
   }
   co_return SqlStatus();
 }
 
-Task<SqlStatus> ServerInspector::AskNodes(ServerTopics topics) {
+Task<SqlResult<ServerView>> AskNodes(SessionState* state, ServerTopics topics) {
   ClusterView::Question question{.topics = topics};
-  const LoadedCatalogPtr catalog = state_.names();
+  const LoadedCatalogPtr catalog = state->names();
   const bool sizes = (topics & kTablesTopic) != 0 && catalog != nullptr;
   if (sizes) {
     std::vector<TableKeyId> tables;
@@ -119,42 +99,45 @@ Task<SqlStatus> ServerInspector::AskNodes(ServerTopics topics) {
         question.indexes.emplace_back(table->key_id(), index.id);
       }
     }
-    co_await services_.statistics->Learn(std::move(tables));
-    CO_RETURN_IF_ERROR(state_.interrupt().Check());
+    co_await state->services().statistics->Learn(std::move(tables));
+    CO_RETURN_IF_ERROR(state->interrupt().Check());
   }
-  CO_ASSIGN_OR_RETURN(NodeAnswers answers, co_await AwaitAnswers(&services_, std::move(question)));
-  view_ = std::move(answers.view);
+  CO_ASSIGN_OR_RETURN(NodeAnswers answers,
+                      co_await AwaitAnswers(&state->services(), std::move(question)));
+  ServerView view = std::move(answers.view);
   if (sizes) {
-    SumSizes(*catalog->snapshot, &view_);
-    HideTablespaceSizes(*catalog->snapshot, state_.settings().user().id, state_.database().id,
-                        &view_);
+    SumSizes(*catalog->snapshot, &view);
+    HideTablespaceSizes(*catalog->snapshot, state->settings().user().id, state->database().id,
+                        &view);
   }
   // What tables take is told by whoever leads them now.
-  if ((topics & ~kTablesTopic) == 0) co_return SqlStatus();
+  if ((topics & ~kTablesTopic) == 0) co_return view;
   // Functions cannot wait: whose sessions he may end, they ask of what is known here.
-  if (state_.settings().user().id != kRootRoleId) {
-    const SqlResult<RolesPtr> renewed = co_await state_.identity().LoadRoles();
-    if (!renewed.has_value()) view_.backends.clear();
-    CO_RETURN_IF_ERROR(state_.interrupt().Check());
+  if (state->settings().user().id != kRootRoleId) {
+    const SqlResult<RolesPtr> renewed = co_await state->identity().LoadRoles();
+    if (!renewed.has_value()) view.backends.clear();
+    CO_RETURN_IF_ERROR(state->interrupt().Check());
   }
   // A page of the console runs several queries, and names the unreachable nodes once.
-  if (IsConsoleSession(state_.options().process_id)) co_return SqlStatus();
+  if (IsConsoleSession(state->options().process_id)) co_return view;
   for (const uint32_t node : answers.silent) {
-    state_.notices().Warn(
+    state->notices().Warn(
         errors::Make("01000", fmt::format("node {} does not answer: what it knows of its sessions "
                                           "is missing here",
                                           node)));
   }
-  co_return SqlStatus();
+  co_return view;
 }
 
+// Returns ServerView::settled_before, and lets the statement see what has committed before it.
 // A transaction's id is the time of its start. Nodes move their clocks above that of a message, so
 // whatever begins after a node was asked has a higher id than `settled`.
-Task<SqlStatus> ServerInspector::FindSettledTransactions() {
-  int64_t settled = txn_.start_micros();
+Task<SqlResult<int64_t>> FindSettledTransactions(SessionState* state) {
+  Transaction& txn = state->txn();
+  int64_t settled = txn.start_micros();
   ClusterView::Question question{.topics = kSessionsTopic};
   CO_ASSIGN_OR_RETURN(const NodeAnswers answers,
-                      co_await AwaitAnswers(&services_, std::move(question)));
+                      co_await AwaitAnswers(&state->services(), std::move(question)));
   const auto& [view, silent] = answers;
   if (!silent.empty()) {
     co_return errors::Make(
@@ -163,29 +146,29 @@ Task<SqlStatus> ServerInspector::FindSettledTransactions() {
   }
   for (const BackendInfo& other : view.backends) {
     const bool is_open =
-        other.transaction_start != 0 && other.process_id != state_.options().process_id;
+        other.transaction_start != 0 && other.process_id != state->options().process_id;
     if (is_open) settled = std::min(settled, other.transaction_start);
   }
-  view_.settled_before = settled;
   // Some may have committed since the snapshot began.
-  const kv::Timestamp asked = services_.db->Now();
+  const kv::Timestamp asked = state->services().db->Now();
   // The caller of a STABLE function goes on in the current view, so that one has to move if it can.
-  const bool shares_view = txn_.looks_again() && txn_.snapshots().keeps_view;
-  if (!shares_view) txn_.BeginStatement();
-  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  const bool shares_view = txn.looks_again() && txn.snapshots().keeps_view;
+  if (!shares_view) txn.BeginStatement();
+  SessionTxn* const kv = txn.BeginKvIfNeeded();
   const auto moved = co_await kv->CatchUp({});
   if (!moved.has_value()) co_return FromKvError(moved.error());
-  if (shares_view && kv->read_timestamp() < asked) txn_.BeginStatement();
-  if (!txn_.looks_again() && kv->has_read() && kv->read_timestamp() < asked) {
+  if (shares_view && kv->read_timestamp() < asked) txn.BeginStatement();
+  if (!txn.looks_again() && kv->has_read() && kv->read_timestamp() < asked) {
     co_return errors::SerializationFailure("rows have changed since the transaction's snapshot");
   }
-  co_return SqlStatus();
+  co_return settled;
 }
 
-SqlStatus ServerInspector::CheckMaySignal(const BackendInfo& target, bool terminates) const {
-  const DescriptorId user = state_.settings().user().id;
+// 42501 if the user may not cancel or terminate that session.
+SqlStatus CheckMaySignal(SessionState* state, const BackendInfo& target, bool terminates) {
+  const DescriptorId user = state->settings().user().id;
   if (user == kRootRoleId) return {};
-  const RolesPtr roles = state_.identity().CachedRoles();
+  const RolesPtr roles = state->identity().CachedRoles();
   if (roles->IsSuperuser(user)) return {};
   const RoleDescriptor* const owner = roles->Find(RoleIdOf(target.user, *roles));
   if (owner != nullptr && owner->superuser) {
@@ -201,25 +184,50 @@ SqlStatus ServerInspector::CheckMaySignal(const BackendInfo& target, bool termin
       " or member of pg_signal_backend");
 }
 
-SqlResult<bool> ServerInspector::SignalBackend(int32_t process_id, bool terminates) {
-  const BackendInfo* const target = view_.FindBackend(process_id);
-  if (target == nullptr) return false;
-  RETURN_IF_ERROR(CheckMaySignal(*target, terminates));
-  return services_.cluster_view->Signal(process_id, terminates);
+}  // namespace
+
+Task<SqlResult<ServerView>> InspectServers(SessionState* state, ServerTopics topics) {
+  ServerView view;
+  const auto of_nodes = static_cast<ServerTopics>(
+      topics & ~(kSettledTopic | kReplicationTopic | kLoginRulesTopic | kStatementHistoryTopic));
+  if (of_nodes != 0) {
+    CO_ASSIGN_OR_RETURN(view, co_await AskNodes(state, of_nodes));
+  }
+  view.topics = topics;
+  monitor::Monitor* const monitor = state->services().cluster_view->monitor();
+  if ((topics & kLoginRulesTopic) != 0 && monitor != nullptr) {
+    for (auto& [name, rows] : monitor->LoginViews()) view.monitor[name] = std::move(rows);
+  }
+  if ((topics & kSettledTopic) != 0) {
+    CO_ASSIGN_OR_RETURN(view.settled_before, co_await FindSettledTransactions(state));
+  }
+  if ((topics & kReplicationTopic) != 0) {
+    CO_ASSIGN_OR_RETURN(ReplicationRecords records,
+                        co_await ReadReplicationRecords(state->services().db));
+    view.replication = std::make_shared<const ReplicationRecords>(std::move(records));
+  }
+  if ((topics & kStatementHistoryTopic) != 0)
+    CO_RETURN_IF_ERROR(co_await ReadStatementHistory(state, &view));
+  co_return view;
+}
+
+SqlResult<bool> SignalSession(SessionState* state, const BackendInfo& target, bool terminates) {
+  RETURN_IF_ERROR(CheckMaySignal(state, target, terminates));
+  return state->services().cluster_view->Signal(target.process_id, terminates);
 }
 
 // Sessions that were closed a moment ago may still be there: it waits for them as PostgreSQL does.
 // Clients that are ended may come back at once. These go when the database has gone.
-Task<SqlResult<int64_t>> ServerInspector::CountSessionsIn(DescriptorId database, bool end) {
+Task<SqlResult<int64_t>> CountSessionsIn(SessionState* state, DescriptorId database, bool end) {
   constexpr int kLooks = 50;
   constexpr int64_t kPauseUs = 100'000;
   std::set<int32_t> first;
   for (int look = 1;; ++look) {
-    state_.notices().DropWarnings();
-    CO_RETURN_IF_ERROR(co_await AskNodes(kSessionsTopic));
-    std::vector<BackendInfo> others = view_.backends;
+    state->notices().DropWarnings();
+    CO_ASSIGN_OR_RETURN(ServerView view, co_await AskNodes(state, kSessionsTopic));
+    std::vector<BackendInfo> others = std::move(view.backends);
     std::erase_if(others, [&](const BackendInfo& one) {
-      return one.database_id != database || one.process_id == state_.options().process_id ||
+      return one.database_id != database || one.process_id == state->options().process_id ||
              (end && look > 1 && !first.contains(one.process_id));
     });
     if (look == 1) {
@@ -228,12 +236,12 @@ Task<SqlResult<int64_t>> ServerInspector::CountSessionsIn(DescriptorId database,
     if (others.empty() || look == kLooks) co_return static_cast<int64_t>(others.size());
     for (const BackendInfo& one : others) {
       if (!end) break;
-      CO_RETURN_IF_ERROR(CheckMaySignal(one, /*terminates=*/true));
+      CO_RETURN_IF_ERROR(CheckMaySignal(state, one, /*terminates=*/true));
     }
     for (const BackendInfo& one : others) {
-      if (end) (void)services_.cluster_view->Signal(one.process_id, /*terminates=*/true);
+      if (end) (void)state->services().cluster_view->Signal(one.process_id, /*terminates=*/true);
     }
-    SqlStatus go_on = co_await state_.Pause(kPauseUs);
+    SqlStatus go_on = co_await state->Pause(kPauseUs);
     CO_RETURN_IF_ERROR(go_on);
   }
 }

@@ -1,5 +1,5 @@
-// ServerInspector: asks the cluster's nodes about their sessions, locks and tables, for statements
-// that show them, and signals other sessions. Thread-compatible.
+// Asks the cluster's nodes about their sessions, locks and tables, for statements that show them,
+// and signals other sessions. In all functions, `state` outlives the task.
 #pragma once
 
 #include <cstdint>
@@ -9,34 +9,11 @@
 
 namespace steno::sql {
 
-class ServerInspector {
- public:
-  // `state` outlives it.
-  explicit ServerInspector(SessionState* state)
-      : state_(*state), services_(state->services()), txn_(state->txn()) {}
-
-  // Fills view() with what a plan's server_topics name.
-  Task<SqlStatus> Refresh(ServerTopics topics);
-  const ServerView& view() const { return view_; }
-  // Frees the part of view() that is charged to --sql-memory, once the transaction has ended.
-  void ReleaseHistory() { view_.statement_history = nullptr; }
-  // FunctionHost::SignalBackend, for a session in view().
-  SqlResult<bool> SignalBackend(int32_t process_id, bool terminates);
-  // SchemaContext::count_sessions.
-  Task<SqlResult<int64_t>> CountSessionsIn(DescriptorId database, bool end);
-
- private:
-  Task<SqlStatus> AskNodes(ServerTopics topics);
-  Task<SqlStatus> ReadStatementHistory();
-  // Finds ServerView::settled_before, and lets the statement see what has committed before it.
-  Task<SqlStatus> FindSettledTransactions();
-  // 42501 if the user may not cancel or terminate that session.
-  SqlStatus CheckMaySignal(const BackendInfo& target, bool terminates) const;
-
-  SessionState& state_;
-  const SessionServices& services_;
-  Transaction& txn_;
-  ServerView view_;
-};
+// Returns a view of the topics. Sizes are those of the tables in SessionState::names().
+Task<SqlResult<ServerView>> InspectServers(SessionState* state, ServerTopics topics);
+// FunctionHost::SignalBackend.
+SqlResult<bool> SignalSession(SessionState* state, const BackendInfo& target, bool terminates);
+// SchemaContext::count_sessions.
+Task<SqlResult<int64_t>> CountSessionsIn(SessionState* state, DescriptorId database, bool end);
 
 }  // namespace steno::sql

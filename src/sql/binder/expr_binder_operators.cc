@@ -349,7 +349,14 @@ SqlResult<ExprPtr> ExprBinder::BindInList(const ast::InList& e) {
   if (!listed) {
     alone.insert(alone.begin(), members.begin(), members.end());
   } else {
-    ASSIGN_OR_RETURN(tests.emplace_back(), MakeInList(operand, std::move(members), common->id, e));
+    ASSIGN_OR_RETURN(const ExprPtr list, MakeInList(operand, std::move(members), common->id, e));
+    // A list prints as `= ANY (ARRAY[..])`, which would compare with the elements of arrays.
+    const bool is_split = context_.mode.prints() && ElementOf(common->id) != TypeId::kInvalid;
+    if (!is_split) tests.push_back(list);
+    for (size_t i = 1; is_split && i < list->args.size(); ++i) {
+      ASSIGN_OR_RETURN(tests.emplace_back(), MakeOperator(e.negated ? "<>" : "=", list->args[0],
+                                                          list->args[i], e.position));
+    }
   }
   for (ExprPtr& item : alone) {
     ASSIGN_OR_RETURN(ExprPtr compared,

@@ -124,8 +124,13 @@ class TablespacesTest(unittest.TestCase):
         c.wait_until(lambda: node.metric('steno_ranges_misplaced{kind="lease away from home"}') == 1, 60,
                      "the metric")
         problem = r"placement of tablespace away is not met by range \d+ \(lease away from home: .* c\)"
-        status = subprocess.run([c.binary(), "node", "status", "--insecure", f"--host={node.rpc}"],
-                                capture_output=True, text=True, timeout=60).stdout
+
+        def status_once_served():
+            status = subprocess.run([c.binary(), "node", "status", "--insecure", f"--host={node.rpc}"],
+                                    capture_output=True, text=True, timeout=60).stdout
+            return "no node serves it" not in status and status
+
+        status = c.wait_until(status_once_served, 60, "every range has a leaseholder")
         self.assertRegex(status, f"! {problem}.*a node that is down")
         self.assertNotIn("outside regions", status)
         self.assertRegex(node.sql("SELECT problem FROM steno.problems"), problem)

@@ -45,5 +45,22 @@ TEST_F(RaftBuffers, ABacklogDelaysOnlyLargeWrites) {
   EXPECT_GE(InsertConcurrently(1100), 8U);
 }
 
+TEST_F(RaftBuffers, ACommitOverSeveralRangesOutlastsTheClosedTimestamp) {
+  ASSERT_EQ(Sql(0, "ALTER SYSTEM SET steno.closed_timestamp_lag = '100ms'"), "ALTER SYSTEM");
+  ASSERT_EQ(Sql(0, "CREATE TABLE t (id int PRIMARY KEY, pad text)"), "CREATE TABLE");
+  ASSERT_EQ(Sql(0, "ALTER TABLE t SPLIT AT VALUES (2)"), "ALTER TABLE");
+  // Without stale readers, an open transaction holds the closed timestamp back.
+  ASSERT_EQ(Sql(1, "SET steno.max_staleness = '1s'"), "SET");
+  ASSERT_EQ(Sql(1, "SELECT count(*) FROM t"), "0");
+  Wait(5 * kNsPerSecond);
+  for (int n = 0; n < 3; ++n) cluster_.SimulateBacklog(n, true);
+  const auto result =
+      Start(0, "INSERT INTO t VALUES (1, repeat('x', 1000)), (2, repeat('x', 1000))");
+  Wait(300 * kNsPerMs);
+  EXPECT_EQ(*result, "") << "the backlog has not delayed it";
+  Wait(2 * kNsPerSecond);
+  EXPECT_EQ(*result, "INSERT 0 2");
+}
+
 }  // namespace
 }  // namespace steno::sim

@@ -6,6 +6,7 @@
 
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
+#include "kv/api/commit_expiry.h"
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/commit/anchor_choice.h"
@@ -170,7 +171,7 @@ Task<KvResult<Timestamp>> Committer::Commit() {
 
 Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestamp present_at) {
   auto& request = std::get<kv::CommitRequest>(batch.requests[0]);
-  request.expires_at = context_->clock->Now().Plus(kCommitExpiryUs);
+  request.expires_at = context_->clock->Now().Plus(kv::kCommitExpiryUs);
   if (last_step_ != nullptr) {
     if (const KvResult<bool> done = co_await last_step_(); !done.has_value()) {
       txn_.LetGo();
@@ -393,7 +394,7 @@ Task<kv::KvResult<std::optional<std::string>>> Committer::ForwardUpdate(kv::Key 
   batch.guards = sender_.GuardsToSend(batch.txn.read_ts);
   kv::CommitRequest commit{.writes = {},
                            .reads = views_.current()->ReadSpans(),
-                           .expires_at = context_->clock->Now().Plus(kCommitExpiryUs),
+                           .expires_at = context_->clock->Now().Plus(kv::kCommitExpiryUs),
                            .held = locks_.held().ToProve(/*proves_locks=*/false)};
   if (!sender_.known_guards().empty()) commit.latest = sender_.known_guards().until();
   batch.requests.emplace_back(kv::GetRequest{.key = key, .lock = kv::LockStrength::kExclusive});

@@ -39,10 +39,6 @@ class Committer {
   Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key, std::string program);
 
  private:
-  // How long a commit may take to begin. Its record is kept for as long, so that a repeated request
-  // is recognised; the router gives up before.
-  static constexpr int64_t kCommitExpiryUs = 20'000'000;
-
   // Takes those that the commit can prove by itself; others are left, to be proven before it.
   std::vector<kv::Guard> TakeGuardsForCommit();
   void AddSerializableReads(const std::vector<kv::Guard>& guards, kv::CommitRequest* commit);

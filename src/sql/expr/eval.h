@@ -43,7 +43,7 @@ struct EvalContext {
   const FormatSettings* settings = &FormatSettings::Default();
   FunctionHost* session = nullptr;         // null only in tests and constant folding
   const SystemCatalog* catalog = nullptr;  // see session_info.h
-  const ServerView* server = nullptr;      // null if no expression has server topics
+  const ServerView* server = nullptr;      // null in DDL, and if no expression has topics
   HostCalls* host_calls = nullptr;         // null: who evaluates cannot wait for them
   RoutineCalls* routines = nullptr;        // likewise, of functions that users made
 

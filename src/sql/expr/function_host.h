@@ -78,7 +78,8 @@ class FunctionHost {
   // For pg_cursors, ordered by name.
   virtual std::vector<CursorInfo> Cursors() const { return {}; }
 
-  // pg_cancel_backend() and pg_terminate_backend(). False: there is no such session. 42501.
+  // For pg_cancel_backend() and pg_terminate_backend(). Returns false if `target` was on this node
+  // and has ended. Fails with 42501 if the user may not signal it.
   virtual SqlResult<bool> SignalBackend(const BackendInfo& /*target*/, bool /*terminates*/) {
     return false;
   }

@@ -351,11 +351,13 @@ SqlResult<ExprPtr> ExprBinder::BindInList(const ast::InList& e) {
   } else {
     ASSIGN_OR_RETURN(const ExprPtr list, MakeInList(operand, std::move(members), common->id, e));
     // A list prints as `= ANY (ARRAY[..])`, which would compare with the elements of arrays.
-    const bool is_split = context_.mode.prints() && ElementOf(common->id) != TypeId::kInvalid;
-    if (!is_split) tests.push_back(list);
-    for (size_t i = 1; is_split && i < list->args.size(); ++i) {
-      ASSIGN_OR_RETURN(tests.emplace_back(), MakeOperator(e.negated ? "<>" : "=", list->args[0],
-                                                          list->args[i], e.position));
+    if (context_.mode.prints() && ElementOf(common->id) != TypeId::kInvalid) {
+      for (size_t i = 1; i < list->args.size(); ++i) {
+        ASSIGN_OR_RETURN(tests.emplace_back(), MakeOperator(e.negated ? "<>" : "=", list->args[0],
+                                                            list->args[i], e.position));
+      }
+    } else {
+      tests.push_back(list);
     }
   }
   for (ExprPtr& item : alone) {

@@ -15,6 +15,7 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/plan/logical.h"
+#include "sql/plan/lookup_needs.h"
 #include "sql/types/errors.h"
 #include "sql/types/format_settings.h"
 
@@ -74,10 +75,13 @@ struct PlanTraits {
   // For an expression that was bound in a context of its own, and becomes part of this plan.
   void Add(const PlanTraits& part) {
     const auto& [catalog, topics, is_cacheable, only_reads] = part;
-    needs_system_catalog |= catalog;
-    server_topics |= topics;
+    Add(LookupNeeds{.catalog = catalog, .topics = topics});
     cacheable &= is_cacheable;
     read_only &= only_reads;
+  }
+  void Add(LookupNeeds needs) {
+    needs_system_catalog |= needs.catalog;
+    server_topics |= needs.topics;
   }
 
   bool needs_system_catalog = false;

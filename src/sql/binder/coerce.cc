@@ -350,18 +350,17 @@ SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_vi
   return common;
 }
 
-PlanTraits LookupsOf(const Expr& e) {
-  PlanTraits traits;
-  AnyNode(e, [&traits](const Expr& n) {
+LookupNeeds LookupsOf(const Expr& e) {
+  LookupNeeds needs;
+  AnyNode(e, [&needs](const Expr& n) {
     if (n.kind == ExprKind::kFunction) {
-      traits.needs_system_catalog |= n.function->needs_catalog;
-      traits.server_topics |= n.function->server_topics;
+      needs.Add({.catalog = n.function->needs_catalog, .topics = n.function->server_topics});
     } else if (n.kind == ExprKind::kCast) {
-      traits.needs_system_catalog |= UsesCatalog(n.args[0]->type.id, n.type.id, nullptr);
+      needs.catalog |= UsesCatalog(n.args[0]->type.id, n.type.id, nullptr);
     }
     return false;
   });
-  return traits;
+  return needs;
 }
 
 SqlResult<ExprPtr> ResolveUnknown(BindContext& context, ExprPtr e) {

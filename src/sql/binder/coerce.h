@@ -8,6 +8,7 @@
 
 #include "sql/binder/bind_context.h"
 #include "sql/expr/expr.h"
+#include "sql/plan/lookup_needs.h"
 #include "sql/types/cast.h"
 #include "sql/types/sql_error.h"
 
@@ -36,7 +37,7 @@ SqlResult<ExprPtr> CoerceToInt8(BindContext& context, ExprPtr e, std::string_vie
 SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_view construct);
 
 // Returns what the session must load before it evaluates `e`, which was bound in another context.
-PlanTraits LookupsOf(const Expr& e);
+LookupNeeds LookupsOf(const Expr& e);
 
 // For a place that takes any type: as ResolveUnknown, but a parameter whose type nothing has
 // decided yet is noted, as an error: PostgreSQL wants it decided where it stands first.

@@ -382,12 +382,12 @@ Task<SqlResult<std::vector<Rows::Output>>> RoutineCall::OutputsOf(PlanPtr plan) 
 }
 
 Task<SqlResult<Lookups>> RoutineCall::LoadLookupsOf(ExprPtr expression) {
-  const PlanTraits needs = LookupsOf(*expression);
-  const auto topics = static_cast<ServerTopics>(needs.server_topics & ~kSettledTopic);
-  if (!needs.needs_system_catalog && topics == 0) co_return Lookups();
+  LookupNeeds needs = LookupsOf(*expression);
+  needs.topics = static_cast<ServerTopics>(needs.topics & ~kSettledTopic);
+  if (needs.empty()) co_return Lookups();
   state_.txn().BeginKvIfNeeded();
   state_.txn().UseView();
-  co_return co_await catalog_.LoadLookups(needs.needs_system_catalog, topics);
+  co_return co_await catalog_.LoadLookups(needs);
 }
 
 Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,

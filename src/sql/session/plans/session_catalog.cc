@@ -178,13 +178,13 @@ Task<SqlResult<LoadedCatalogPtr>> SessionCatalog::LoadNames() {
   co_return loaded;
 }
 
-Task<SqlResult<Lookups>> SessionCatalog::LoadLookups(bool needs_names, ServerTopics topics) {
+Task<SqlResult<Lookups>> SessionCatalog::LoadLookups(LookupNeeds needs) {
   Lookups lookups;
-  if (needs_names) {
+  if (needs.catalog) {
     CO_ASSIGN_OR_RETURN(lookups.catalog, co_await LoadNames());
   }
-  if (topics != 0) {
-    CO_ASSIGN_OR_RETURN(ServerView view, co_await InspectServers(&state_, topics));
+  if (needs.topics != 0) {
+    CO_ASSIGN_OR_RETURN(ServerView view, co_await InspectServers(&state_, needs.topics));
     lookups.server = std::make_shared<const ServerView>(std::move(view));
   }
   co_return lookups;

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/expr/server_view.h"
+#include "sql/plan/lookup_needs.h"
 #include "sql/session/state/session_state.h"
 
 namespace steno::sql {
@@ -42,8 +42,8 @@ class SessionCatalog {
   Task<SqlResult<LoadedCatalogPtr>> Load();
   // The same, and makes it SessionState::names().
   Task<SqlResult<LoadedCatalogPtr>> LoadNames();
-  // Calls LoadNames if `needs_names`, and asks the nodes about `topics`.
-  Task<SqlResult<Lookups>> LoadLookups(bool needs_names, ServerTopics topics);
+  // Calls LoadNames if the catalog is needed, and asks the nodes about the topics.
+  Task<SqlResult<Lookups>> LoadLookups(LookupNeeds needs);
   // Calls LoadNames if values of these types are read from names.
   Task<SqlStatus> LoadNamesFor(std::vector<Type> types);
   // Makes the session know the current labels and fields of the user-defined ones. Costs a read.

@@ -316,10 +316,8 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
     };
     SqlStatus bound = co_await catalog_.Bind(std::move(bind));
     CO_RETURN_IF_ERROR(bound);
-    const PlanTraits needs = LookupsOf(*value);
-    CO_ASSIGN_OR_RETURN(
-        const Lookups lookups,
-        co_await catalog_.LoadLookups(needs.needs_system_catalog, needs.server_topics));
+    const LookupNeeds needs = LookupsOf(*value);
+    CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog_.LoadLookups(needs));
     EvalContext eval = state_.NewEval();
     lookups.AttachTo(&eval);
     CO_ASSIGN_OR_RETURN(values.emplace_back(), EvaluateConstant(*value, eval));

@@ -286,9 +286,9 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   }
   if (auditor_.enabled()) CO_RETURN_IF_ERROR(co_await auditor_.RecordPlan(plan.get(), &parameters));
   Lookups lookups;
-  if (plan->needs_system_catalog || plan->server_topics != 0) {
-    CO_ASSIGN_OR_RETURN(
-        lookups, co_await catalog_.LoadLookups(plan->needs_system_catalog, plan->server_topics));
+  const LookupNeeds needs{.catalog = plan->needs_system_catalog, .topics = plan->server_topics};
+  if (!needs.empty()) {
+    CO_ASSIGN_OR_RETURN(lookups, co_await catalog_.LoadLookups(needs));
   }
   // These changes are buffered only at the statement's end, possibly after its steno.unlock().
   if (HasChangesInWith(*plan)) state_.coordination().NoteFencedWrite();

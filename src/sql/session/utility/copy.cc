@@ -104,21 +104,21 @@ Task<SqlResult<CopyTarget>> ChooseCopyTarget(const ast::CopyStatement* copy, Ses
   co_return target;
 }
 
-PlanTraits LookupsOfChecks(const RowRules& rules) {
-  PlanTraits traits;
-  for (const CheckConstraint& check : rules.checks) traits.Add(LookupsOf(*check.predicate));
-  for (const RowRules& leaf : rules.leaves) traits.Add(LookupsOfChecks(leaf));
-  return traits;
+LookupNeeds LookupsOfChecks(const RowRules& rules) {
+  LookupNeeds needs;
+  for (const CheckConstraint& check : rules.checks) needs.Add(LookupsOf(*check.predicate));
+  for (const RowRules& leaf : rules.leaves) needs.Add(LookupsOfChecks(leaf));
+  return needs;
 }
 
-PlanTraits LookupsOfCopy(const PlannedCopy& plan, const ExprPtr& condition) {
-  PlanTraits traits = LookupsOfChecks(plan.insert->rules);
-  for (const Assignment& filled : plan.defaults) traits.Add(LookupsOf(*filled.value));
+LookupNeeds LookupsOfCopy(const PlannedCopy& plan, const ExprPtr& condition) {
+  LookupNeeds needs = LookupsOfChecks(plan.insert->rules);
+  for (const Assignment& filled : plan.defaults) needs.Add(LookupsOf(*filled.value));
   for (const ExprPtr& value : plan.field_defaults) {
-    if (value != nullptr) traits.Add(LookupsOf(*value));
+    if (value != nullptr) needs.Add(LookupsOf(*value));
   }
-  if (condition != nullptr) traits.Add(LookupsOf(*condition));
-  return traits;
+  if (condition != nullptr) needs.Add(LookupsOf(*condition));
+  return needs;
 }
 
 Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* target,
@@ -159,9 +159,8 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
   CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
   SqlStatus named = co_await catalog->LoadNamesFor(std::move(types));
   CO_RETURN_IF_ERROR(named);
-  const PlanTraits needs = LookupsOfCopy(plan, condition);
-  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog->LoadLookups(
-                                                 needs.needs_system_catalog, needs.server_topics));
+  const LookupNeeds needs = LookupsOfCopy(plan, condition);
+  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog->LoadLookups(needs));
   const LoadedCatalogPtr kept = state->names();  // triggers may load another
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);

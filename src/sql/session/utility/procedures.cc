@@ -17,8 +17,8 @@ Task<SqlResult<std::vector<Datum>>> ArgumentsOfCall(const StatementCall* call,
                                                     SessionCatalog* catalog) {
   EvalContext eval = state->NewEval();
   eval.parameters = call->statement->ValuesOr(call->parameters);
-  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog->LoadLookups(
-                                                 plan->needs_system_catalog, plan->server_topics));
+  const LookupNeeds needs{.catalog = plan->needs_system_catalog, .topics = plan->server_topics};
+  CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog->LoadLookups(needs));
   lookups.AttachTo(&eval);
   ExecContext context;
   context.eval = &eval;

@@ -3,7 +3,6 @@ off, and while their clocks jump: what every client saw fits into one order of t
 
 import json
 import pathlib
-import shutil
 import struct
 import subprocess
 import sys
@@ -14,6 +13,7 @@ import append_client
 import cluster as c
 import hosts
 from append_history import Transaction, violations
+from clocks import build_clock_library
 from test_addresses import HostNode
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -73,10 +73,7 @@ class Machine(HostNode):
 class AppendTest(unittest.TestCase):
     def start(self) -> list[Machine]:
         cluster = self.enterContext(c.Cluster(nodes=3))
-        preload = cluster.directory / "clock_offset.so"
-        compiler = shutil.which("clang-19") or "cc"
-        subprocess.run([compiler, "-O1", "-shared", "-fPIC", "-o", preload, HERE / "clock_offset.c"],
-                       check=True)
+        preload = build_clock_library(cluster.directory)
         machines = [Machine(cluster.directory, host, preload)
                     for host in self.enterContext(hosts.Hosts(3))]
         cluster.nodes = machines

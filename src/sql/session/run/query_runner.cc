@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/check.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/statement_samples.h"
 #include "sql/catalog/objects/field_layout.h"
@@ -346,6 +347,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
       // A function does not come back for the other rows of its statement.
       const bool may_resume = call->totals != nullptr;
       if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot));
+      CHECK(call->portal != nullptr);  // a call with a row limit has one
       call->portal->rows += given;
       auditor_.NoteRows(given);
       co_return ExecuteOutcome::kSuspended;

@@ -225,6 +225,9 @@ void Quiescer::OnAnswer(kv::NodeId from, const StoreHeartbeat& answer) {
                                    [](const auto& credit) { return credit.first; });
     if (known == quiescence.credits.end()) known = &quiescence.credits.emplace_back();
     *known = {offer.follower, follower->credit};
+    // If its acknowledgements were lost, it counts as lagging until Raft hears from it again.
+    const auto* const progress = record.replica->raft().tracker().Find(offer.follower);
+    if (progress != nullptr && progress->match() != quiescence.index) WakeSoon(offer.range);
   }
   for (const kv::RangeId range : answer.ranges) {
     if (!follower->quiescent.contains(range)) {

@@ -71,6 +71,27 @@ TEST(Quiescer, AReadWakesNothingAndAWriteWakesItsRange) {
   for (int node = 1; node <= 3; ++node) EXPECT_FALSE(AllQuiescent(&group, node)) << node;
 }
 
+TEST(Quiescer, AFollowerWhoseAcknowledgementsWereLostCountsAsCurrentAgain) {
+  StoreGroup group({.nodes = 3});
+  Quiesce(&group);
+  // It gets the entry together with its commit index, and is muted before it can acknowledge it.
+  group.Cut(3, true);
+  ASSERT_TRUE(group.Put("first", "again"));
+  group.SetLogDelay(3, 50);
+  group.Cut(3, false);
+  const auto has_entry = [&] { return group.Status(3)->last_index == group.Status(1)->commit; };
+  ASSERT_TRUE(group.time().RunUntil(5'000, has_entry));
+  group.LimitFrames(3, 0);
+  group.time().Run(20'000);
+  ASSERT_TRUE(AllQuiescent(&group, 1));
+  ASSERT_EQ(group.Status(1)->voters_current, 2U);
+
+  group.LimitFrames(3, SIZE_MAX);
+  group.time().Run(20'000);
+  EXPECT_EQ(group.Status(1)->voters_current, 3U);
+  EXPECT_TRUE(AllQuiescent(&group, 1));
+}
+
 TEST(Quiescer, AnIsolatedLeaderStopsServingBeforeItsSuccessorBegins) {
   StoreGroup group({.nodes = 3});
   Quiesce(&group);

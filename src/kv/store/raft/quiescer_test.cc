@@ -85,6 +85,8 @@ TEST(Quiescer, AFollowerWhoseAcknowledgementsWereLostCountsAsCurrentAgain) {
   group.time().Run(20'000);
   ASSERT_TRUE(AllQuiescent(&group, 1));
   ASSERT_EQ(group.Status(1)->voters_current, 2U);
+  // Otherwise it would refuse the offer, which also wakes the leader.
+  ASSERT_EQ(group.Status(3)->applied, group.Status(1)->commit);
 
   group.LimitFrames(3, SIZE_MAX);
   group.time().Run(20'000);

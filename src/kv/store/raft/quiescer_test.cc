@@ -99,7 +99,9 @@ TEST(Quiescer, AnIsolatedLeaderStopsServingBeforeItsSuccessorBegins) {
   Quiesce(&group);
   ASSERT_TRUE(group.Status(1)->serves);
   group.Cut(1, true);
-  const auto has_successor = [&] { return group.Status(2)->leader || group.Status(3)->leader; };
+  const auto has_successor = [&] {
+    return group.Status(2).value().leader || group.Status(3).value().leader;
+  };
   ASSERT_TRUE(group.time().RunUntil(2'000, has_successor));
   EXPECT_FALSE(group.Status(1)->serves);
 }

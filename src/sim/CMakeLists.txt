@@ -1,10 +1,19 @@
 steno_module(NAME sim SUBDIRS regions writes COLD LABEL sim DEPS steno_server TEST_DEPS steno_testing)
-# The seeds are a test of their own, so that they run beside the others and can be left out.
+# The seeds are tests of their own, so that they run beside the others and can be left out. They are
+# sharded because the serial tests start only after them, and one process would leave cores idle.
 set_tests_properties(sim PROPERTIES ENVIRONMENT GTEST_FILTER=-SimSeeds.*)
-add_test(NAME sim_seeds COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test> --gtest_filter=SimSeeds.*
-         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(sim_seeds PROPERTIES LABELS sim TIMEOUT 4800 COST 100)
-if(NOT STENO_SANITIZE)
-  set_tests_properties(sim_seeds PROPERTIES ENVIRONMENT "${STENO_FAST_MALLOC}")
-endif()
-steno_test_needs(SPARE sim_seeds)
+set(seed_shards 4)
+math(EXPR last_shard "${seed_shards} - 1")
+foreach(shard RANGE ${last_shard})
+  set(test sim_seeds_${shard})
+  set(environment GTEST_TOTAL_SHARDS=${seed_shards} GTEST_SHARD_INDEX=${shard})
+  if(NOT STENO_SANITIZE)
+    list(APPEND environment ${STENO_FAST_MALLOC})
+  endif()
+  add_test(NAME ${test} COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test> --gtest_filter=SimSeeds.*
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  # The first shard has the longest case, so it starts first.
+  math(EXPR cost "100 - ${shard}")
+  set_tests_properties(${test} PROPERTIES LABELS sim TIMEOUT 4800 COST ${cost} ENVIRONMENT "${environment}")
+  steno_test_needs(SPARE ${test})
+endforeach()

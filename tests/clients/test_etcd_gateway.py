@@ -119,6 +119,23 @@ class EtcdGatewayTest(unittest.TestCase):
         self.assertEqual(lease, self.post("election/leader", name=encoded("chair"))["kv"]["lease"])
         self.post("lease/revoke", ID=lease)
 
+    def test_a_read_at_the_revision_of_a_lock_sees_the_writes_of_its_previous_holder(self):
+        name, key = encoded("/queue"), encoded("/guarded")
+        first, second = (self.post("lease/grant", TTL=600)["ID"] for _ in range(2))
+        held = self.post("lock/lock", name=name, lease=first)
+        waiter = self.connect(1)
+        waiter.request("POST", "/v3/lock/lock", json.dumps({"name": name, "lease": second}))
+        places = {"key": encoded("/queue/"), "range_end": encoded("/queue0")}
+        c.wait_until(lambda: self.post("kv/range", **places)["count"] == "2", 20, "the second place")
+        self.post("kv/put", key=key, value=encoded("by the first"))
+        self.post("lock/unlock", key=held["key"])
+        revision = json.loads(waiter.getresponse().read())["header"]["revision"]
+        self.assertEqual("1", self.post("kv/range", key=key, revision=revision).get("count"))
+        # Locking again does not wait, and must not go back to the revision of the place.
+        again = self.post("lock/lock", name=name, lease=second)
+        self.assertGreaterEqual(int(again["header"]["revision"]), int(revision))
+        self.post("lease/revoke", ID=second)
+
     def test_values_of_etcd_clients_are_closed_to_other_roles(self):
         sql = self.cluster.sql
         sql("CREATE ROLE visitor")

@@ -1,4 +1,5 @@
 // Lock and Election: the same line of keys that SQL's locks stand in.
+#include "absl/status/statusor.h"
 #include "net/etcd/services.h"
 #include "steno/etcd/election.pb.h"
 #include "steno/etcd/lock.pb.h"
@@ -23,9 +24,10 @@ Task<void> WaitFor(Executor* executor, Promise<bool> woken) {
   executor->CancelTimer(timer);
 }
 
-// Waits until the place is the first. An error too where the client has gone, or the place is lost.
-// `renews`: its lease is nobody else's.
-Task<absl::Status> WaitInLine(Host* host, h2::Call* call, coord::Lock lock, bool renews) {
+// Waits until the place is the first, and returns a revision at which it was. Fails if the client
+// has gone, or the place is lost. `renews`: its lease is nobody else's.
+Task<absl::StatusOr<int64_t>> WaitInLine(Host* host, h2::Call* call, coord::Lock lock,
+                                         bool renews) {
   for (;;) {
     coord::Coordination* const all = host->coordination();
     if (all == nullptr) co_return NoLeader();
@@ -39,17 +41,18 @@ Task<absl::Status> WaitInLine(Host* host, h2::Call* call, coord::Lock lock, bool
     if (line->Find(lock.token) == nullptr) {
       co_return ToStatus({coord::Problem::kNoSuchLease, ""});
     }
-    if (line->IsFirst(lock.token)) co_return absl::OkStatus();
+    if (line->IsFirst(lock.token)) co_return line->revision;
     const auto ends = co_await all->feed.Await(line->Concerning(lock.token), line->revision,
                                                /*ends=*/true, woken);
     co_await WaitFor(all->executor, woken);
   }
 }
 
-// Takes the last place in the line and waits until it is the first. A client without a lease gets
-// one, which lives until he has the lock, and for kOwnTtlMs from then on.
-Task<absl::Status> Hold(Host* host, coord::Coordination* all, h2::Call* call, std::string name,
-                        std::string value, int64_t lease, coord::Lock* lock) {
+// Takes the last place in the line, and then is like WaitInLine. A client without a lease gets one,
+// which lives until it has the lock, and for kOwnTtlMs from then on.
+Task<absl::StatusOr<int64_t>> Hold(Host* host, coord::Coordination* all, h2::Call* call,
+                                   std::string name, std::string value, int64_t lease,
+                                   coord::Lock* lock) {
   coord::KeysResult<coord::Lock> entered = coord::Lock();
   if (lease == 0) {
     entered = co_await all->locks.Enter(std::move(name), std::move(value), kOwnTtlMs);
@@ -66,8 +69,8 @@ Task<absl::Status> Hold(Host* host, coord::Coordination* all, h2::Call* call, st
   }
   if (!entered.has_value()) co_return ToStatus(entered.error());
   *lock = *std::move(entered);
-  if (lock->was_held) co_return absl::OkStatus();
-  const absl::Status held = co_await WaitInLine(host, call, *lock, /*renews=*/lease == 0);
+  if (lock->was_held) co_return lock->entered;
+  const auto held = co_await WaitInLine(host, call, *lock, /*renews=*/lease == 0);
   if (held.ok()) co_return held;
   // Nobody would know that it holds the lock.
   if (lease == 0) {
@@ -98,12 +101,13 @@ Task<absl::Status> Erase(const Host* host, coord::Coordination* all, std::string
 
 Task<absl::Status> Take(Host* host, Asked<v3lockpb::TakeRequest> asked, v3lockpb::TakeAnswer* out) {
   coord::Lock lock;
-  const absl::Status held = co_await Hold(host, asked.all, &asked.call, asked.request.name(), "",
-                                          asked.request.lease(), &lock);
-  if (!held.ok()) co_return held;
-  host->Fill(lock.token, out->mutable_header());
+  const auto held_at = co_await Hold(host, asked.all, &asked.call, asked.request.name(), "",
+                                     asked.request.lease(), &lock);
+  if (!held_at.ok()) co_return held_at.status();
+  // A read at this revision sees all writes of the previous holder.
+  host->Fill(*held_at, out->mutable_header());
   out->set_key(lock.key);
-  co_return held;
+  co_return absl::OkStatus();
 }
 
 // --- Elections ---
@@ -113,15 +117,15 @@ namespace el = v3electionpb;
 Task<absl::Status> Campaign(Host* host, Asked<el::RunRequest> asked, el::RunAnswer* out) {
   const el::RunRequest& request = asked.request;
   coord::Lock lock;
-  const absl::Status held = co_await Hold(host, asked.all, &asked.call, request.name(),
-                                          request.value(), request.lease(), &lock);
-  if (!held.ok()) co_return held;
+  const auto held_at = co_await Hold(host, asked.all, &asked.call, request.name(), request.value(),
+                                     request.lease(), &lock);
+  if (!held_at.ok()) co_return held_at.status();
   host->Fill(lock.token, out->mutable_header());
   out->mutable_place()->set_name(lock.name);
   out->mutable_place()->set_key(lock.key);
   out->mutable_place()->set_revision(lock.token);
   out->mutable_place()->set_lease(lock.lease);
-  co_return held;
+  co_return absl::OkStatus();
 }
 
 // The request names no place.

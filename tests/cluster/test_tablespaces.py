@@ -6,6 +6,7 @@ import threading
 import unittest
 
 import cluster as c
+from test_scaling import steno
 
 
 class TablespacesTest(unittest.TestCase):
@@ -247,6 +248,50 @@ class ConfinedStoreTest(unittest.TestCase):
         violation = "SELECT violation LIKE 'too few%' FROM steno.ranges WHERE tablespace = 'inside'"
         c.wait_until(lambda: survivor.sql(violation) == "t", c.START_TIMEOUT_S, "a move into a")
         self.assertGreater(int(survivor.sql("INSERT INTO t DEFAULT VALUES RETURNING id")), 1000)
+
+
+class DecommissionTest(unittest.TestCase):
+    """Each test removes the only node of the region c."""
+
+    def setUp(self):
+        self.cluster = self.enterContext(c.Cluster(nodes=5))
+        self.first, _, _, self.in_b, self.in_c = self.cluster.nodes
+        for node, region in zip(self.cluster.nodes, "aaabc"):
+            node.start(f"--region={region}")
+        c.wait_until(self.cluster.init, c.START_TIMEOUT_S, "init")
+        for node in self.cluster.nodes:
+            self.cluster.wait_serving(node)
+        located = "SELECT count(*) FROM steno.nodes WHERE locality LIKE 'region=%'"
+        c.wait_until(lambda: self.first.sql(located) == "5", c.START_TIMEOUT_S, "all regions")
+        c.wait_until(self.cluster.whole, c.START_TIMEOUT_S, "three replicas")
+
+    def decommission(self):
+        return steno(self.first, "node", "decommission", str(self.in_c.number()))
+
+    def assert_refused(self, tablespace):
+        refused = self.decommission()
+        self.assertEqual(1, refused.returncode, refused.stdout)
+        self.assertIn(f"options of tablespace {tablespace}.", refused.stderr)
+
+    def test_it_leaves_only_once_it_is_lost(self):
+        self.first.sql("ALTER TABLESPACE pg_default SET (survive = 'region')")
+        self.assert_refused("pg_default")
+        self.in_c.kill()
+        c.wait_until(lambda: self.decommission().returncode == 0, c.START_TIMEOUT_S, "its decommission")
+
+    def test_another_node_that_is_down_hides_no_option(self):
+        self.first.sql("ALTER TABLESPACE pg_default SET (survive = 'region')")
+        self.assertEqual(0, self.in_b.stop())
+        self.assert_refused("pg_default")
+
+    def test_a_dropped_tablespace_needs_no_node(self):
+        self.first.sql("CREATE TABLESPACE away WITH (home = 'c')")
+        self.first.sql("CREATE TABLE t (id int PRIMARY KEY) TABLESPACE away; INSERT INTO t VALUES (1)")
+        self.assert_refused("away")
+        self.first.sql("DROP TABLE t")
+        self.first.sql("DROP TABLESPACE away")
+        # The command may ask a replica that lags.
+        c.wait_until(lambda: self.decommission().returncode == 0, 20, "its decommission")
 
 
 if __name__ == "__main__":

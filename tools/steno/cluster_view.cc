@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <span>
@@ -10,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "kv/api/keys.h"
+#include "kv/api/placement_goal.h"
 
 namespace steno::tool {
 namespace {
@@ -124,6 +126,47 @@ kv::NodeRecords RecordsOf(const ClusterView& cluster) {
     if (records.contains(node)) records[node].status = kv::NodeStatus::kDecommissioning;
   }
   return records;
+}
+
+// Checks the options one by one too, so that one that is already unmet does not hide another.
+bool BecomesUnmeetable(const kv::PlacementGoal& goal, const std::vector<std::string>& before,
+                       const std::vector<std::string>& after) {
+  std::array parts = {goal, goal, goal};
+  parts[1].home.clear();
+  parts[2].survive = kv::Survive::kUnset;
+  return std::ranges::any_of(parts, [&](const kv::PlacementGoal& part) {
+    return !kv::WhyUnmeetable(part, before).has_value() &&
+           kv::WhyUnmeetable(part, after).has_value();
+  });
+}
+
+// Empty unless a tablespace's options need a running node in `leaving`. A node that is down may
+// return unless it leaves, and the nodes of a lost region can always be removed.
+std::string WhyTablespaceNeedsNodes(const ClusterView& cluster, const health::ClusterHealth& health,
+                                    const std::set<kv::NodeId>& leaving) {
+  const kv::NodeRecords records = RecordsOf(cluster);
+  std::vector<std::string> before;
+  std::vector<std::string> after;
+  for (const NodeView& node : cluster.nodes) {
+    const auto record = records.find(node.node);
+    if (record == records.end() || record->second.status == kv::NodeStatus::kDecommissioning)
+      continue;
+    const bool stays = !leaving.contains(node.node);
+    if (stays) after.push_back(record->second.locality);
+    if (stays || node.report.ok()) before.push_back(record->second.locality);
+  }
+  // A dropped tablespace has no name, but its ranges keep their goal until they are empty.
+  std::set<std::string> existing = {"pg_default"};
+  for (const auto& [id, name] : cluster.keys.tablespaces()) existing.insert(name);
+  const auto is_harmed = [&](const health::RangeHealth* range) {
+    return BecomesUnmeetable(range->descriptor.goal, before, after);
+  };
+  for (const auto& [name, ranges] : health::PlacedRanges(health, cluster.keys.tablespaces())) {
+    if (!existing.contains(name) || std::ranges::none_of(ranges, is_harmed)) continue;
+    return absl::StrCat("the remaining nodes could not meet the options of tablespace ", name,
+                        ". Add a node first, or change the options with ALTER TABLESPACE");
+  }
+  return "";
 }
 
 }  // namespace
@@ -242,7 +285,7 @@ std::string ClusterView::WhyNotDecommission(std::set<kv::NodeId> leaving) const 
     return absl::StrCat(holds, ", which needs ", range.NodesNeeded(), " replicas, but only ",
                         staying, " running nodes would remain. Add a node first");
   }
-  return "";
+  return WhyTablespaceNeedsNodes(*this, health, leaving);
 }
 
 }  // namespace steno::tool

@@ -36,7 +36,8 @@ struct ClusterView {
   std::set<kv::NodeId> Decommissioning() const;
   // How many ranges have a replica on the node.
   size_t ReplicasOn(kv::NodeId node) const;
-  // Why `leaving` cannot be decommissioned together; empty if they can.
+  // Why `leaving` cannot be decommissioned together; empty if they can. Besides pg_default, it
+  // checks the options of the tablespaces that `keys` names.
   std::string WhyNotDecommission(std::set<kv::NodeId> leaving) const;
 };
 

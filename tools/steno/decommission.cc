@@ -179,7 +179,7 @@ int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
     Refuse(fmt::format("\"{}\" is neither a node id nor HOST:PORT", name));
     return kExitUsage;
   }
-  const auto cluster = AskCluster(flags.host, flags.certificates());
+  auto cluster = AskCluster(flags.host, flags.certificates());
   if (!cluster.ok())
     return Refuse(fmt::format("{}: {}", flags.host, std::string(cluster.status().message())));
   std::set<kv::NodeId> nodes;
@@ -190,6 +190,9 @@ int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
     nodes.merge(*named);
   }
   if (nodes.empty()) return 0;
+  if (!options.cancel && !health::TablespacesToName(cluster->Health()).empty()) {
+    cluster->keys = KeyNames::Ask(*cluster, flags.certificates());
+  }
   if (const std::string why = cluster->WhyNotDecommission(nodes); !why.empty() && !options.cancel) {
     return Refuse(why);
   }

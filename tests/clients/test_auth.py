@@ -99,6 +99,18 @@ class AuthTest(unittest.TestCase):
         self.assertNotIn(PASSWORD, log)
         self.assertGreaterEqual(self.node.metric("steno_auth_failures_total"), 4)
 
+    def test_a_right_password_without_a_session_is_logged_and_is_no_failure(self) -> None:
+        self.node.sql(f"CREATE USER lost PASSWORD '{PASSWORD}'; "
+                      f"CREATE USER capped PASSWORD '{PASSWORD}' CONNECTION LIMIT 0")
+        failures = self.node.metric("steno_auth_failures_total")
+        for user, more, sqlstate in (("lost", "&dbname=nowhere", "3D000"),
+                                     ("lost", "&options=-cwork_mem%3Dmisplaced", "22023"),
+                                     ("capped", "", "53300")):
+            self.assertIn("FATAL", self.psql(self.url(user, more)).stderr)
+            self.assertRegex(self.node.log_text(), f"session refused user={user} .* sqlstate={sqlstate}")
+        self.assertNotIn("misplaced", self.node.log_text())
+        self.assertEqual(failures, self.node.metric("steno_auth_failures_total"))
+
     def test_a_pool_logs_in_after_wrong_passwords(self) -> None:
         self.node.sql(f"CREATE USER pool PASSWORD '{PASSWORD}'")
         for _ in range(5):

@@ -131,6 +131,19 @@ class LogsTest(unittest.TestCase):
         self.assertIn("pgwire: login user=root", cluster.nodes[0].log_text())
         self.assertNotIn("AUDIT", cluster.nodes[0].log_text())
 
+    def test_refused_sessions_are_audited_and_hide_no_failed_login(self):
+        self.cluster.start("--log-format=json", f"--audit-file={self.audit}")
+        for user, database in [("root", "nowhere")] * 150 + [("ghost", "defaultdb")]:
+            with socket.create_connection(("127.0.0.1", self.node.sql_port)) as client:
+                body = struct.pack(">i", 196608) + f"user\0{user}\0database\0{database}\0\0".encode()
+                client.sendall(struct.pack(">i", len(body) + 4) + body)
+                self.assertEqual(b"E", client.recv(1))
+        audited = entries_of(self.audit)
+        refused = only(audited, "pgwire: session refused")[-1]
+        self.assertEqual(("nowhere", "3D000"), (refused["dbname"], refused["state_code"]))
+        self.assertEqual(["ghost"], [entry["user"] for entry in only(audited, "pgwire: login refused")])
+        self.assertEqual([], only(entries_of(self.node.log), "pgwire: session refused"))
+
     def test_console_logins_are_audited(self):
         self.cluster.start("--log-format=json", f"--audit-file={self.audit}")
         address = f"http://127.0.0.1:{self.node.http_port}"

@@ -70,6 +70,8 @@ class ConnectionHost {
   virtual void EndLogin(const std::string& who, bool right) = 0;
   // For the log; the second of what was asked for without the right to it.
   virtual void NoteLogin(const Login& login) = 0;
+  // The client may log in, but gets no session, for example because its database is unknown.
+  virtual void NoteRefusedSession(const Login& login, const std::string& sqlstate) = 0;
   virtual void NoteDenial(const Login& login, const std::string& error) = 0;
   virtual SessionLimit& session_limit() = 0;
   // Moves `socket` to the executor of statements, and runs `task` there.
@@ -145,7 +147,7 @@ class Connection {
   // Returns false if the client must be disconnected.
   Task<bool> Authenticate(std::string database);
   // Tells the client and the log. False.
-  bool Refuse(const sql::SqlError& error, std::string why);
+  bool Refuse(const sql::SqlError& error);
 
   // Messages.
   Task<void> ServeAndFinish();

@@ -151,13 +151,17 @@ bool Connection::CheckStartup(const StartupMessage& startup) {
 
 bool Connection::RefuseAsTooMany() {
   host_->session_limit().CountRefusal();
-  Fatal(Make(sqlstate::kTooManyConnections, "sorry, too many clients already"));
-  return false;
+  return Refuse(Make(sqlstate::kTooManyConnections, "sorry, too many clients already"));
 }
 
-bool Connection::Refuse(const sql::SqlError& error, std::string why) {
-  login_.why_not = std::move(why);
-  host_->NoteLogin(login_);
+bool Connection::Refuse(const sql::SqlError& error) {
+  if (error.sqlstate.starts_with("28") || error.sqlstate == sqlstate::kInsufficientPrivilege) {
+    login_.why_not = error.message;
+    host_->NoteLogin(login_);
+  } else {
+    // The message can quote what the client has sent, such as a misplaced password.
+    host_->NoteRefusedSession(login_, error.sqlstate);
+  }
   Fatal(error);
   return false;
 }
@@ -201,14 +205,7 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   options.terminate = [this] { TerminateByAdmin(); };
   options.wake = [this] { socket_->Interrupt(); };
   auto session = co_await host_->sessions()->Open(std::move(options));
-  if (!session.has_value()) {
-    // He is who he says, and may not come in all the same; or the node cannot tell.
-    const std::string& state = session.error().sqlstate;
-    const bool refused = state.starts_with("28") || state == sqlstate::kInsufficientPrivilege;
-    if (refused) co_return Refuse(session.error(), session.error().message);
-    Fatal(session.error());
-    co_return false;
-  }
+  if (!session.has_value()) co_return Refuse(session.error());
   const auto settings = host_->sessions()->ReportedSettings(**session);
   const std::pair<std::string, std::string> superuser("is_superuser", "on");
   if (!started()) {

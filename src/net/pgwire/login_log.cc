@@ -53,6 +53,14 @@ void LogLogin(const Login& login, bool insecure) {
   only_audits ? WriteAudit(entry) : WriteLogAndAudit(entry);
 }
 
+void LogRefusedSession(const Login& login, std::string_view sqlstate, bool insecure) {
+  LogEntry entry = EntryOfLogin(LogLevel::kInfo, "pgwire: session refused", login);
+  entry.text += fmt::format(" method={} sqlstate={}", login.method, sqlstate);
+  entry.fields.push_back({"method", login.method});
+  entry.fields.push_back({"state_code", sqlstate});
+  insecure ? WriteAudit(entry) : WriteLogAndAudit(entry);
+}
+
 void LogDenial(const Login& login, std::string_view error) {
   LogEntry entry = EntryOfLogin(LogLevel::kInfo, "pgwire: refused", login);
   const std::string_view reason = LoggedReason(error);

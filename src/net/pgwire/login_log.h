@@ -7,8 +7,9 @@
 
 namespace steno::pgwire {
 
-// If the node is `insecure`, only the audit file gets successful logins.
+// If the node is `insecure`, only the audit file gets successful logins and refused sessions.
 void LogLogin(const Login& login, bool insecure);
+void LogRefusedSession(const Login& login, std::string_view sqlstate, bool insecure);
 void LogDenial(const Login& login, std::string_view error);
 
 }  // namespace steno::pgwire

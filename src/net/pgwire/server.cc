@@ -12,6 +12,7 @@
 #include "auth/brake.h"
 #include "base/check.h"
 #include "base/log.h"
+#include "base/logging/entry.h"
 #include "base/logging/line_limit.h"
 #include "login/rule_files.h"
 #include "net/pgwire/connection.h"
@@ -173,6 +174,11 @@ class Server::Impl : public ConnectionHost {
     }
     LogLogin(login, options_.insecure);
   }
+  void NoteRefusedSession(const Login& login, const std::string& sqlstate) override {
+    if (options_.insecure && !HasAuditFile()) return;
+    if (session_lines_.Admits(clock_.MonotonicNs()))
+      LogRefusedSession(login, sqlstate, options_.insecure);
+  }
   void NoteDenial(const Login& login, const std::string& error) override {
     if (denial_lines_.Admits(clock_.MonotonicNs())) LogDenial(login, error);
   }
@@ -307,6 +313,7 @@ class Server::Impl : public ConnectionHost {
   absl::Mutex login_mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(login_mu_);
   LineLimit login_lines_{"pgwire: refused logins"};
+  LineLimit session_lines_{"pgwire: refused sessions"};
   LineLimit denial_lines_{"pgwire: denials"};
   const std::shared_ptr<Watched> watched_ = std::make_shared<Watched>();
   absl::Mutex mu_;                                              // taken before a Connection's own

@@ -70,8 +70,8 @@ backup:
   # A Secret whose entry backup.key encrypts the backups. "": they are not encrypted. A location keeps
   # the key of its first backup, so change `to` along with it.
   encryptionSecret: ""
-  # How far back restore points are kept, such as 30d. Older ones are deleted after a full backup.
-  # "": for ever.
+  # How far back restore points are kept, such as 30d. Older ones are deleted after a full backup,
+  # so `full` needs a schedule. "": for ever.
   keep: ""
   # The rest is for CronJobs alone.
   # When: all data, and what has changed since. Any time between two can be restored as long as the

@@ -145,6 +145,15 @@ class Values(unittest.TestCase):
                 else:
                     self.assertNotIn("lifecycle", node)
 
+    def test_the_notes_warn_if_nothing_deletes_old_backups(self):
+        helm = chart.Chart(programs.find("helm"))
+        for change, warns in [({}, False), ({"full": ""}, True), ({"full": "", "keep": ""}, False)]:
+            with self.subTest(change):
+                done = helm.run("install", {**INSECURE, "backup": {**BACKUP, **change}},
+                                "--generate-name", "--dry-run=client")
+                self.assertEqual(0, done.returncode, done.stderr)
+                self.assertEqual(warns, "backup.keep deletes nothing" in done.stdout)
+
 
 if __name__ == "__main__":
     unittest.main()

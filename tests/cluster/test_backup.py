@@ -138,6 +138,18 @@ class PartialRestoreTest(unittest.TestCase):
         self.assertEqual("p|D\nt|O",
                          self.in_copy("SELECT tgrelid::regclass, tgenabled FROM pg_trigger ORDER BY 2"))
 
+    def test_a_new_name_stands_for_the_whole_row(self) -> None:
+        self.back_up("""
+            CREATE FUNCTION mark_of(r record) RETURNS text LANGUAGE plpgsql IMMUTABLE
+              AS $$BEGIN RETURN to_jsonb(r) ->> 'mark'; END$$;
+            CREATE TABLE t (mark text, CHECK (mark_of(t) <> 'bad'));
+            CREATE UNIQUE INDEX ON t (mark_of(t)) WHERE mark_of(t) <> 'any';
+            INSERT INTO t VALUES ('one'), ('any'), ('any')""")
+        steno(self.node, *self.restore, "--table=t", "--as=u")
+        for mark, sqlstate in ("bad", "23514"), ("one", "23505"):
+            with self.assertRaisesRegex(c.SqlError, sqlstate):
+                self.node.sql(f"INSERT INTO u VALUES ('{mark}')")
+
     def test_a_column_owns_two_sequences(self) -> None:
         self.back_up("CREATE TABLE t (a serial); CREATE SEQUENCE s START 50 OWNED BY t.a")
         steno(self.node, *self.restore, "--table=t", "--as=u")

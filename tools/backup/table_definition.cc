@@ -370,12 +370,15 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     parts.push_back(ColumnText(column));
     if (!column.computed) ordinals_.push_back(static_cast<int>(i));
   }
+  // Checks and indexes that use the whole row print it by the table's name.
+  sql::TableDescriptor shown = *table_;
+  shown.name = new_name;
   std::vector<uint32_t> with_constraint;
-  for (const sql::ConstraintDescriptor& constraint : table_->constraints) {
+  for (const sql::ConstraintDescriptor& constraint : shown.constraints) {
     if (constraint.kind == sql::ConstraintDescriptor::Kind::kForeignKey) continue;
     with_constraint.push_back(constraint.index_id);
     const std::string text = ShownDefinition(
-        sql::ConstraintDefinitionOf(*catalog_, *table_, constraint, false, *names_), *names_);
+        sql::ConstraintDefinitionOf(*catalog_, shown, constraint, false, *names_), *names_);
     // Under a new name the indexes of constraints need new ones too, which the cluster chooses.
     // But a partition must have its parent's checks under the same names.
     const bool keeps_name =
@@ -401,7 +404,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
                       ? " PARTITION BY " + sql::ShownSql(sql::PartitionKeyText(*table_), *names_)
                       : ""));
   for (const std::string& action : later) before_.push_back("ALTER TABLE " + name_ + " " + action);
-  AddIndexes(with_constraint, renamed);
+  AddIndexes(shown, with_constraint, renamed);
   AddOptions();
   AddRemarks();
   reader_ = std::make_unique<sql::RowReader>(table_.get(), &table_->primary(), ordinals_);
@@ -410,14 +413,15 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   for (const Sequence& sequence : sequences_) end_ = std::max(end_, sequence.key + '\0');
 }
 
-void TableDefinition::AddIndexes(const std::vector<uint32_t>& with_constraint, bool renamed) {
-  for (const sql::IndexDescriptor& index : table_->indexes) {
-    const bool own = table_->IsNamed(index) && !index.primary &&
+void TableDefinition::AddIndexes(const sql::TableDescriptor& shown,
+                                 const std::vector<uint32_t>& with_constraint, bool renamed) {
+  for (const sql::IndexDescriptor& index : shown.indexes) {
+    const bool own = shown.IsNamed(index) && !index.primary &&
                      index.state == sql::ElementState::kPublic &&
                      std::ranges::count(with_constraint, index.id) == 0;
-    if (!own || !sql::IsShown(*table_, index)) continue;
+    if (!own || !sql::IsShown(shown, index)) continue;
     const std::string text =
-        ShownDefinition(sql::IndexDefinitionOf(*catalog_, *table_, index, 0, false,
+        ShownDefinition(sql::IndexDefinitionOf(*catalog_, shown, index, 0, false,
                                                sql::ExtensionPrefix("vector", *names_)),
                         *names_);
     before_.push_back(fmt::format("CREATE {}INDEX {}ON {}{}", index.unique ? "UNIQUE " : "",

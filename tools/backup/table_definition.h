@@ -88,7 +88,8 @@ class TableDefinition {
   void AddSequences(const std::string& schema, const std::string& new_name, bool renamed);
   std::string ColumnText(const sql::ColumnDescriptor& column) const;
   bool UsesOwnIdentity(std::string_view text) const;
-  void AddIndexes(const std::vector<uint32_t>& with_constraint, bool renamed);
+  void AddIndexes(const sql::TableDescriptor& shown, const std::vector<uint32_t>& with_constraint,
+                  bool renamed);
   void AddOptions();
   void AddRemarks();
 

@@ -153,7 +153,8 @@ class RoundTrip(contextlib.ExitStack):
         self.databases += 1
         scratch = r.new_database(self.postgres.url, f"scratch{self.databases}")
         # The generator's PostgreSQL has its extensions in pg_catalog.
-        dump = self.client("pg_dump", "--no-subscriptions", url)
+        # Without row security, REFRESH fails for a view whose owner is subject to a policy.
+        dump = self.client("pg_dump", "--no-subscriptions", "--enable-row-security", url)
         self.load(scratch, re.sub(r"\bpublic\.(citext|gin_trgm_ops)\b", r"pg_catalog.\1", dump))
         for name, in r.rows(scratch, FALL_BACKS):
             r.rows(scratch, f"DROP PUBLICATION {name}")

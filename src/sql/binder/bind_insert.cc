@@ -569,7 +569,8 @@ class InsertBinder {
       ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));
       if (matches) node_->conflict_indexes.push_back(index.id);
     }
-    if (node_->conflict_indexes.empty()) {
+    // A dump creates functions before indexes.
+    if (node_->conflict_indexes.empty() && context_.will_run) {
       return errors::Make(sqlstate::kInvalidColumnReference,
                           "there is no unique or exclusion constraint matching the ON CONFLICT "
                           "specification");

@@ -195,6 +195,21 @@ void EmitGroupingKeys(const VirtualContext& context, DescriptorId view, RowMaker
     EmitDependency({kRewriteClass, RuleOid(view)}, {kConstraintClass, key}, 'n', row);
 }
 
+// Likewise for a standard body and the keys that it names in ON CONFLICT ON CONSTRAINT.
+void EmitNamedKeys(const VirtualContext& context, const Routine& routine, RowMaker& row) {
+  std::set<uint32_t> keys;
+  for (const Reference& name : routine.body.References()) {
+    if (name.kind != Reference::Kind::kConstraint) continue;
+    const TableDescriptor* const table = FindTableById(context.snapshot, name.id);
+    if (table == nullptr) continue;
+    const auto key =
+        std::ranges::find(table->constraints, name.part, &ConstraintDescriptor::index_id);
+    if (key != table->constraints.end()) keys.insert(key->oid);
+  }
+  for (const uint32_t key : keys)
+    EmitDependency({kRoutineClass, routine.oid}, {kConstraintClass, key}, 'n', row);
+}
+
 // By these pg_restore knows in which order it may make keys, indexes and foreign keys, several at a
 // time.
 void EmitKeys(const VirtualContext& context, const TableDescriptor& table, RowMaker& row) {
@@ -327,7 +342,9 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
   for (const Publication& publication : PublicationsOf(context.snapshot, context.database_id))
     EmitEntries(context, DependenciesOf(publication), nullptr, row);
   for (const RoutinePtr& routines : context.snapshot.routines) {
-    if (routines->database_id == context.database_id) EmitDependencies(context, routines, row);
+    if (routines->database_id != context.database_id) continue;
+    EmitDependencies(context, routines, row);
+    for (const Routine& routine : routines->routines) EmitNamedKeys(context, routine, row);
   }
   for (const DefinitionPtr& all : context.snapshot.definitions) {
     if (all->database_id == context.database_id) EmitDependencies(context, all, row);

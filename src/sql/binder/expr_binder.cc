@@ -110,6 +110,22 @@ const ScopeColumn* FindRowOid(const ast::ColumnRef& e, const Scope& scope) {
   return found.has_value() ? *found : nullptr;
 }
 
+// A view's definition has to show the column's name, and not how its value is computed.
+ExprPtr NoteSystemColumn(const BindContext& context, const ast::ColumnRef& e,
+                         const ScopeTable& table, const Scope& scope, const ExprPtr& value) {
+  if (context.names != nullptr && e.names.size() > 1) {
+    context.names->columns.push_back({&e, {table.oid, 0, !table.schema.empty()}, ""});
+  }
+  if (context.log == nullptr) return value;
+  for (const Scope* at = &scope; at != nullptr; at = at->parent()) {
+    const auto any = std::ranges::find(at->columns(), table.alias, &ScopeColumn::table);
+    if (any == at->columns().end()) continue;
+    const ScopeColumn column{.name = e.names.back(), .table = any->table, .id = any->id};
+    return context.log->NoteColumn(e, column, *at, value);
+  }
+  return value;
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
@@ -295,10 +311,10 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     const auto* system = std::ranges::find(kSystemColumnNames, e.names.back());
     if (system != std::end(kSystemColumnNames)) {
       ASSIGN_OR_RETURN(const ScopeTable* table, scope_->TableOf(e));
-      if (table != nullptr && context_.names != nullptr && e.names.size() > 1) {
-        context_.names->columns.push_back({&e, {table->oid, 0, !table->schema.empty()}, ""});
+      if (table != nullptr) {
+        ASSIGN_OR_RETURN(const ExprPtr value, SystemColumn(*table, *system, e.position));
+        return NoteSystemColumn(context_, e, *table, *scope_, value);
       }
-      if (table != nullptr) return SystemColumn(*table, *system, e.position);
       if (const ScopeColumn* const oid = FindRowOid(e, *scope_)) found = oid;
     }
   }

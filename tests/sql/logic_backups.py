@@ -17,7 +17,8 @@ _DEFINITIONS = """SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indexre
     UNION ALL SELECT oid::regtype::text FROM pg_type WHERE oid >= 16384 AND typtype IN ('d', 'e')"""
 # The restore of a database or table goes through SQL, which may refuse it. The manual lists these causes.
 _REFUSALS = {
-    "an old row violates a constraint": r"violates (check|foreign key) constraint",
+    "an old row violates a constraint": r"violates (check|foreign key) constraint|does not allow null",
+    "a function reads a materialized view too early": r"materialized view .* has not been populated",
 }
 
 Rows = dict[str, list[str]]  # by table

@@ -493,8 +493,10 @@ class BetweenBackups(Context):
 
     name = "backup"
     # They would keep the comparison from connecting or reading, or collect the history that it needs.
+    # A copy of a table has another tableoid, and that of a materialized view repeats its writes.
     conflicts = _any_of(r"\bALTER (SYSTEM|DATABASE|(ROLE|USER) (root|ALL|CURRENT_USER))\b",
-                        r"\bSUBSCRIPTION\b")
+                        r"\bSUBSCRIPTION\b", r"\bGENERATED ALWAYS AS \(.*\btableoid\b",
+                        r"\bAS 'INSERT\b[\s\S]*\bCREATE MATERIALIZED VIEW\b")
 
     def __init__(self) -> None:
         self._point: logic_backups.RestorePoint | None = None

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
 #include "sql/binder/closest_column.h"
 #include "sql/binder/stored/table_oid.h"
 #include "sql/types/errors.h"
@@ -19,6 +20,21 @@ SqlError OutOfReach(const std::string& table, const std::string& alias, int posi
       .WithHint("There is an entry for table \"" + alias +
                 "\", but it cannot be referenced from this part of the query.")
       .At(position);
+}
+
+// A column that is newer than a stored query may have the name of one of the query's aliases. The
+// table's whole row and the query's definition then need another name for it.
+std::string UnambiguousName(const ScopeColumn& column, const std::vector<ScopeColumn>& all) {
+  const auto is_taken = [&](const std::string& name) {
+    return std::ranges::any_of(
+        all, [&](const ScopeColumn& other) { return &other != &column && other.name == name; });
+  };
+  std::string name = column.name;
+  for (int i = 1; is_taken(name); ++i) {
+    const std::string suffix = "_" + std::to_string(i);
+    name = std::string(utf8::Truncate(column.name, kNameLengthMax - suffix.size())) + suffix;
+  }
+  return name;
 }
 
 }  // namespace
@@ -57,6 +73,7 @@ void Scope::HideColumnsAfter(uint32_t number) {
     if (column.source.number <= number) continue;
     column.is_new = true;
     column.in_star = column.bare = false;
+    column.name = UnambiguousName(column, columns_);
   }
 }
 

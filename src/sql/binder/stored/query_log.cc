@@ -3,26 +3,10 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/utf8.h"
 #include "sql/expr/expr_printer.h"
 
 namespace steno::sql {
 namespace {
-
-// A column that is newer than the query may have the name of one of the query's aliases.
-std::string UnambiguousName(const ScopeColumn& column, const Scope& scope) {
-  const auto is_taken = [&](const std::string& name) {
-    return std::ranges::any_of(scope.columns(), [&](const ScopeColumn& other) {
-      return &other != &column && other.name == name;
-    });
-  };
-  std::string name = column.name;
-  for (int i = 1; is_taken(name); ++i) {
-    const std::string suffix = "_" + std::to_string(i);
-    name = std::string(utf8::Truncate(column.name, kNameLengthMax - suffix.size())) + suffix;
-  }
-  return name;
-}
 
 // Finds what the binder has put aside for the plan. False: it is a plain column.
 bool FindPending(const Pending& pending, ColumnId column, QueryLog::Part* part) {
@@ -125,9 +109,11 @@ void QueryLog::NoteMember(const ast::TableRef& ref, const Scope& scope,
   Member member{.alias = scope.tables()[0].alias, .columns = {}};
   for (const ScopeColumn& column : scope.columns()) {
     owners_[{column.table, column.id}] = &ref;
-    member.columns.push_back({column.is_new ? UnambiguousName(column, scope) : column.name,
-                              columns.Get(column.id).type, column.source.relation == 0});
+    member.columns.push_back(
+        {column.name, columns.Get(column.id).type, column.source.relation == 0});
   }
+  // For its system columns, since it may have no others.
+  if (scope.tables()[0].first >= 0) owners_[{member.alias, scope.tables()[0].first}] = &ref;
   members[&ref] = std::move(member);
 }
 

@@ -111,19 +111,20 @@ const ScopeColumn* FindRowOid(const ast::ColumnRef& e, const Scope& scope) {
 }
 
 // A view's definition has to show the column's name, and not how its value is computed.
+// REQUIRES: `table` is an element of `scope` or of one of its parents.
 ExprPtr NoteSystemColumn(const BindContext& context, const ast::ColumnRef& e,
                          const ScopeTable& table, const Scope& scope, const ExprPtr& value) {
   if (context.names != nullptr && e.names.size() > 1) {
     context.names->columns.push_back({&e, {table.oid, 0, !table.schema.empty()}, ""});
   }
   if (context.log == nullptr) return value;
-  for (const Scope* at = &scope; at != nullptr; at = at->parent()) {
-    const auto any = std::ranges::find(at->columns(), table.alias, &ScopeColumn::table);
-    if (any == at->columns().end()) continue;
-    const ScopeColumn column{.name = e.names.back(), .table = any->table, .id = any->id};
-    return context.log->NoteColumn(e, column, *at, value);
-  }
-  return value;
+  const Scope* home = &scope;
+  const auto is_table = [&table](const ScopeTable& one) { return &one == &table; };
+  while (std::ranges::none_of(home->tables(), is_table)) home = home->parent();
+  const auto any = std::ranges::find(home->columns(), table.alias, &ScopeColumn::table);
+  const ColumnId id = any == home->columns().end() ? table.first : any->id;
+  return context.log->NoteColumn(e, {.name = e.names.back(), .table = table.alias, .id = id}, *home,
+                                 value);
 }
 
 }  // namespace
@@ -136,10 +137,11 @@ SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
   ASSIGN_OR_RETURN(ExprPtr bound, BindNode(e));
   const Pending* owner = pending_;
   for (const SubqueryPlace& place : context_.places) {
-    // GROUPING may belong to an outer query.
+    // GROUPING and aggregates may belong to an outer query.
     const Pending* const outer = place.binder->pending_;
     if (bound->kind == ExprKind::kColumn &&
-        std::ranges::count(outer->groupings, bound->index, &PendingGrouping::column) > 0)
+        (std::ranges::count(outer->groupings, bound->index, &PendingGrouping::column) > 0 ||
+         std::ranges::count(outer->aggregates, bound->index, &PendingAggregate::column) > 0))
       owner = outer;
   }
   return context_.log->Note(e, std::move(bound), *owner);

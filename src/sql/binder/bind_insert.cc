@@ -409,7 +409,7 @@ class InsertBinder {
     node_->conflict_action = conflict.update ? Action::kUpdate : Action::kNothing;
     RETURN_IF_ERROR(BindArbiter(conflict));
     RETURN_IF_ERROR(RefuseDeferrable([&](const ConstraintDescriptor& c) {
-      return node_->conflict_indexes.empty() ||
+      return (conflict.arbiter.empty() && conflict.constraint.empty()) ||
              std::ranges::count(node_->conflict_indexes, c.index_id) > 0;
     }));
     // INSTEAD OF triggers take the rows, and a view has no keys that they could conflict under.

@@ -41,7 +41,9 @@ class Generator:
         self.rng = random.Random(seed)
 
     def actions(self) -> str:
-        return ", ".join(action for action in ACTIONS if self.rng.random() < 0.8)
+        chosen = ", ".join(action for action in ACTIONS if self.rng.random() < 0.8)
+        # With only TRUNCATE, PostgreSQL ignores a column list, and describes all columns. No row is sent.
+        return "delete, truncate" if chosen == "truncate" else chosen
 
     def entry(self, table: str) -> str:
         columns = LISTED_COLUMNS if table == "listed" else ""
@@ -54,12 +56,8 @@ class Generator:
         entries = [t if t == "parts" and not via_root else self.entry(t) for t in tables or ["outbox"]]
         choices = ["TABLE " + ", ".join(entries)] * 3 + ["TABLE parent, TABLES IN SCHEMA other"]
         target = "ALL TABLES" if name == "everything" else self.rng.choice(choices)
-        actions = self.actions()
-        if actions == "truncate":
-            # PostgreSQL then ignores a column list, and describes all columns. No row is sent.
-            target = target.replace(LISTED_COLUMNS, "")
         return (f"CREATE PUBLICATION {name} FOR {target} "
-                f"WITH (publish = '{actions}', publish_via_partition_root = {via_root})")
+                f"WITH (publish = '{self.actions()}', publish_via_partition_root = {via_root})")
 
     def value(self) -> str:
         return self.rng.choice(["NULL", "''", "'it''s'", "E'é\\n\"'", f"'{self.rng.random()}'",

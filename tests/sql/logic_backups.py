@@ -18,7 +18,8 @@ _DEFINITIONS = """SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indexre
 # The restore of a database or table goes through SQL, which may refuse it. The manual lists these causes.
 _REFUSALS = {
     "an old row violates a constraint": r"violates (check|foreign key) constraint|does not allow null",
-    "a function reads a materialized view too early": r"materialized view .* has not been populated",
+    "a function reads a materialized view too early":
+        r"(?s)has not been populated.*CONTEXT: .*function",
 }
 
 Rows = dict[str, list[str]]  # by table

@@ -44,6 +44,7 @@ class SelectBinder {
     RETURN_IF_ERROR(CheckLengths());
     RETURN_IF_ERROR(BindFrom());
     RETURN_IF_ERROR(BindWhere());
+    ReserveTableOids(select_.group_by, &context_, &from_.scope);
     pending_.named_windows = &select_.windows;
     RETURN_IF_ERROR(BindItems());
     RETURN_IF_ERROR(BindDistinctOn());
@@ -346,6 +347,7 @@ class SelectBinder {
     for (const ast::Expr* e : group_by.keys) {
       ASSIGN_OR_RETURN(keys.emplace_back(), BindGroupKey(*e));
     }
+    ProjectTableOids(context_, &from_);
     RETURN_IF_ERROR(ProjectGrouped(keys));
     const bool several_sets = group_by.sets.size() > 1;
     Grouping grouping(&context_, &from_, &pending_, several_sets);

@@ -50,8 +50,9 @@ bool HasEffects(const LogicalNode& node) {
 bool HasColumn(const Scope& scope, ColumnId id) {
   return std::ranges::count(scope.columns(), id, &ScopeColumn::id) > 0 ||
          std::ranges::any_of(scope.tables(), [id](const ScopeTable& table) {
-           return id == table.present || (table.stored != nullptr && id >= table.first &&
-                                          id - table.first < std::ssize(table.stored->columns));
+           return id == table.present || id == table.grouped_oid ||
+                  (table.stored != nullptr && id >= table.first &&
+                   id - table.first < std::ssize(table.stored->columns));
          });
 }
 

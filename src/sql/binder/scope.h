@@ -55,6 +55,8 @@ struct ScopeTable {
   ColumnId first = -1;
   // Whether the row was there before INSERT .. ON CONFLICT DO UPDATE. -1: nobody tells.
   ColumnId updated = -1;
+  // The column that has its `tableoid` if grouping sets may turn that into NULL; -1: none.
+  ColumnId grouped_oid = -1;
 };
 
 class Scope {
@@ -77,6 +79,7 @@ class Scope {
   void SetPresent(ColumnId id) { tables_.back().present = id; }
   // ScopeTable::updated of the table that was added last.
   void SetUpdated(ColumnId id) { tables_.back().updated = id; }
+  void SetGroupedOid(size_t table, ColumnId id) { tables_[table].grouped_oid = id; }
   // Notes that its only table is a recursive reference.
   void SetRecursive() { tables_.back().recursive = true; }
   // Notes that `*` leaves out the last columns.

@@ -58,16 +58,27 @@ SqlStatus CheckNoMarker(std::string_view text) {
       .WithHint("Write chr(2) instead.");
 }
 
+Reference ReferenceToKey(const TableDescriptor& table, const ConstraintDescriptor& key,
+                         bool with_oid) {
+  return {Reference::Kind::kConstraint, table.id, key.index_id,
+          with_oid ? std::to_string(key.oid) : ""};
+}
+
+const ConstraintDescriptor* FindKey(const TableDescriptor& table, const Reference& name) {
+  const auto key = std::ranges::find_if(table.constraints, [&](const ConstraintDescriptor& c) {
+    return name.detail.empty() ? c.index_id == name.part : std::to_string(c.oid) == name.detail;
+  });
+  return key == table.constraints.end() ? nullptr : &*key;
+}
+
 std::string NameInRelation(const Relation& relation, const Reference& name) {
   if (name.kind == Reference::Kind::kOwnName) return QuoteIdentifier(NameOf(relation));
   if (name.kind == Reference::Kind::kColumn) {
     return QuoteIdentifier(ColumnName(relation, name.part));
   }
   const TablePtr table = AsTable(relation);
-  if (table == nullptr) return QuoteIdentifier("?");
-  const auto found =
-      std::ranges::find(table->constraints, name.part, &ConstraintDescriptor::index_id);
-  return QuoteIdentifier(found == table->constraints.end() ? "?" : found->name);
+  const ConstraintDescriptor* const key = table == nullptr ? nullptr : FindKey(*table, name);
+  return QuoteIdentifier(key == nullptr ? "?" : key->name);
 }
 
 std::string NameById(const Reference& name) {

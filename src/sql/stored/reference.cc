@@ -72,7 +72,8 @@ std::optional<Occurrence> MarkerAt(std::string_view text, size_t at) {
     return found;
   }
   if (TakePrefix(&rest, ".") && !TakeNumber(&rest, &reference.part)) return std::nullopt;
-  if (reference.kind == Kind::kRoutine && TakePrefix(&rest, ".")) {
+  const bool has_detail = reference.kind == Kind::kRoutine || reference.kind == Kind::kConstraint;
+  if (has_detail && TakePrefix(&rest, ".")) {
     reference.detail = rest;
     return found;
   }

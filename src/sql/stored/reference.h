@@ -20,9 +20,10 @@ struct Reference {
     // In FROM. `part`: its last column when the query was defined, so that names in the query
     // cannot mean later columns; 0 in queries of release 0.3.
     kRelation = 'r',
-    kOwnName = 'n',     // a relation's name as an alias, or before a dot
-    kColumn = 'c',      // `part`: its number
-    kConstraint = 'x',  // of a table. `part`: the id of its index
+    kOwnName = 'n',  // a relation's name as an alias, or before a dot
+    kColumn = 'c',   // `part`: its number
+    // Of a table. `part`: the id of its index. `detail`: its OID; empty before format 8.
+    kConstraint = 'x',
     kType = 't',
     kLabel = 'l',      // of an enum. `detail`: its sort position (types/own_types.h)
     kCollation = 'k',  // `part`: its rules (types/text/collation.h)

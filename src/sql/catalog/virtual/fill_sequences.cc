@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/vector_classes.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/relation_facts.h"
 #include "sql/types/extension_types.h"
@@ -202,9 +203,7 @@ void EmitNamedKeys(const VirtualContext& context, const Routine& routine, RowMak
     if (name.kind != Reference::Kind::kConstraint) continue;
     const TableDescriptor* const table = FindTableById(context.snapshot, name.id);
     if (table == nullptr) continue;
-    const auto key =
-        std::ranges::find(table->constraints, name.part, &ConstraintDescriptor::index_id);
-    if (key != table->constraints.end()) keys.insert(key->oid);
+    if (const ConstraintDescriptor* const key = FindKey(*table, name)) keys.insert(key->oid);
   }
   for (const uint32_t key : keys)
     EmitDependency({kRoutineClass, routine.oid}, {kConstraintClass, key}, 'n', row);

@@ -23,6 +23,7 @@ import wire
 
 _QUERY = re.compile(r"[(\s]*(SELECT|VALUES|TABLE)\b", re.IGNORECASE)
 _CHANGE = re.compile(r"(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
+_SETS_ROLE = re.compile(r"set_config\('(role|session_auth)")
 _WITH = re.compile(r"WITH\b", re.IGNORECASE)
 
 
@@ -164,6 +165,7 @@ class NewSession(Context):
     _SETTING = re.compile(r"(SET|RESET) (?!LOCAL|CONSTRAINTS|TRANSACTION)[^;]*$", re.IGNORECASE)
     _STATE = _any_of(r"\b(PREPARE|LISTEN|DISCARD|TEMP|TEMPORARY|HOLD|CACHE)\b", r"pg_temp", r"set_config",
                      r"setseed", r"set_limit", r"advisory", r"\bsteno\.\w+\(", r"\bSET (SESSION|ROLE)\b",
+                     r"_replication_slot\(.*\btrue\)",  # a temporary slot
                      r"(^|;|\bBEGIN)\s*SET\b", r"\bALTER (ROLE|USER|DATABASE|SYSTEM)\b")
     conflicts = _any_of(r"currval|lastval|backend_pid|pg_prepared_statements")
 
@@ -268,7 +270,8 @@ class UnderPolicy(Context):
 
     name = "policy"
     conflicts = _any_of(r"\b(CREATE|ALTER) (ROLE|USER|POLICY)\b", r"\bREVOKE\b", r"ROW LEVEL SECURITY",
-                        r"current_user|current_role|session_user", r"\blo_\w+\(")
+                        r"current_user|current_role|session_user", r"\blo_\w+\(",
+                        r"CREATE OPERATOR = \(LEFTARG = int,")
     _TABLES = """SELECT relname, oid::pg_catalog.regclass FROM pg_catalog.pg_class
         WHERE relkind IN ('r', 'p') AND relnamespace = 2200"""
 
@@ -373,7 +376,7 @@ class BesideCursor(Context):
                 session.require("CLOSE beside")
             return result
 
-        _skip_if(re.search(r"set_config\('(role|session_auth)", statement.sql), "changes the role")
+        _skip_if(_SETS_ROLE.search(statement.sql), "changes the role")
         return _in_transaction(session, beside_cursor)
 
 
@@ -399,11 +402,14 @@ class Replayed(Context):
     """
 
     name = "replay"
+    # They would see the context's own table and its writes.
+    conflicts = _any_of(r"\bEVENT TRIGGER\b", r"\bpg_logical_slot_")
 
     def run(self, statement: Statement, send: Send) -> wire.Result:
         _require_repeatable(statement)
         _skip_if(_CATALOG.search(statement.sql), "reads the catalog")
         _require_root(statement)
+        _skip_if(_SETS_ROLE.search(statement.sql), "changes the role")
         session = statement.session
         sequences = session.rehearser.read_sequences()
         with self._conflict_table(session) as other:

@@ -138,6 +138,16 @@ class DatabasesTest(unittest.TestCase):
         self.assertIn("does not exist", psql("copied", "TABLE seed"))
         self.assertIn("cannot drop a template database", run("dropdb", "template1"))
 
+    def test_a_copied_function_finds_its_key(self) -> None:
+        self.addCleanup(run, "dropdb", "--if-exists", "copied")
+        run("createdb", "shop")
+        self.assertEqual("", psql("shop", """
+            CREATE TABLE item (id int CONSTRAINT once PRIMARY KEY);
+            CREATE FUNCTION put() RETURNS int BEGIN ATOMIC
+                INSERT INTO item VALUES (1) ON CONFLICT ON CONSTRAINT once DO NOTHING RETURNING id; END"""))
+        run("createdb", "--template=shop", "copied")
+        self.assertEqual("1|", psql("copied", "SELECT put(), put()"))
+
     def test_marked_as_a_template(self) -> None:
         self.addCleanup(run, "dropuser", "runner")
         self.addCleanup(run, "dropdb", "--if-exists", "copied")

@@ -13,7 +13,6 @@
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
-#include "sql/catalog/stored_query.h"
 
 namespace steno::sql {
 namespace {
@@ -495,9 +494,11 @@ class InsertBinder {
         }
         node_->conflict_indexes.push_back(c.index_id);
         if (context_.names != nullptr) {
-          const bool with_oid = context_.view->scope().usable_format >= ClusterFormat::kEighth;
+          const bool by_oid = context_.view->scope().usable_format >= ClusterFormat::kEighth;
           context_.names->others.push_back(
-              {&conflict.constraint, ReferenceToKey(*table_, c, with_oid)});
+              {&conflict.constraint,
+               by_oid ? Reference{Reference::Kind::kKey, table_->id, c.oid}
+                      : Reference{Reference::Kind::kConstraint, table_->id, c.index_id}});
         }
         std::set<int> read;
         for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));

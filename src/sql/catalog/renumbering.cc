@@ -96,7 +96,8 @@ void Renumbering::VisitSql(const ReferenceOwner&, StoredSql* sql) {
     if (literal == TypeId::kRegRole) return;
     const bool is_container = literal == TypeId::kRegNamespace && groups_.contains(reference->id);
     reference->id = is_container ? PlaceId(reference->id) : Id(reference->id);
-    if (reference->kind == kRoutine || reference->kind == kObject) VisitId(&reference->part);
+    if (reference->kind == kRoutine || reference->kind == kObject || reference->kind == kKey)
+      VisitId(&reference->part);
   });
 }
 

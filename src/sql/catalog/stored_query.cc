@@ -58,15 +58,10 @@ SqlStatus CheckNoMarker(std::string_view text) {
       .WithHint("Write chr(2) instead.");
 }
 
-Reference ReferenceToKey(const TableDescriptor& table, const ConstraintDescriptor& key,
-                         bool with_oid) {
-  return {Reference::Kind::kConstraint, table.id, key.index_id,
-          with_oid ? std::to_string(key.oid) : ""};
-}
-
 const ConstraintDescriptor* FindKey(const TableDescriptor& table, const Reference& name) {
   const auto key = std::ranges::find_if(table.constraints, [&](const ConstraintDescriptor& c) {
-    return name.detail.empty() ? c.index_id == name.part : std::to_string(c.oid) == name.detail;
+    if (name.kind == Reference::Kind::kKey) return c.oid == name.part;
+    return name.kind == Reference::Kind::kConstraint && c.index_id == name.part;
   });
   return key == table.constraints.end() ? nullptr : &*key;
 }

@@ -21,11 +21,7 @@ StoredQuery WithUses(StoredSql query);
 // they stay in a definition that is stored again, and nothing is looked up by them.
 SqlStatus CheckNoMarker(std::string_view text);
 
-// TRUNCATE and rewrites give a key's index a new id, so the reference also has the key's OID if
-// every node can read it.
-Reference ReferenceToKey(const TableDescriptor& table, const ConstraintDescriptor& key,
-                         bool with_oid);
-// Returns null if the key has been dropped.
+// Returns the constraint that `name` stands for; null if it is gone, or `name` is of another kind.
 const ConstraintDescriptor* FindKey(const TableDescriptor& table, const Reference& name);
 
 // The name, as SQL, of the column, the constraint or the relation itself that `name` stands for.

@@ -14,7 +14,7 @@ using Kind = Reference::Kind;
 
 constexpr char kBegin = '\x02';
 constexpr char kEnd = '\x03';
-constexpr std::string_view kMarkerLetters = "rncxtlkfvbpeuw";
+constexpr std::string_view kMarkerLetters = "rncxytlkfvbpeuw";
 constexpr size_t kNone = std::string_view::npos;
 
 constexpr uint32_t kRegClassOid = 2205;
@@ -72,8 +72,7 @@ std::optional<Occurrence> MarkerAt(std::string_view text, size_t at) {
     return found;
   }
   if (TakePrefix(&rest, ".") && !TakeNumber(&rest, &reference.part)) return std::nullopt;
-  const bool has_detail = reference.kind == Kind::kRoutine || reference.kind == Kind::kConstraint;
-  if (has_detail && TakePrefix(&rest, ".")) {
+  if (reference.kind == Kind::kRoutine && TakePrefix(&rest, ".")) {
     reference.detail = rest;
     return found;
   }

@@ -22,8 +22,9 @@ struct Reference {
     kRelation = 'r',
     kOwnName = 'n',  // a relation's name as an alias, or before a dot
     kColumn = 'c',   // `part`: its number
-    // Of a table. `part`: the id of its index. `detail`: its OID; empty before format 8.
+    // A table's constraint, before format 8. `part`: the id of its index, which TRUNCATE changes.
     kConstraint = 'x',
+    kKey = 'y',  // the same from format 8 on. `part`: its OID
     kType = 't',
     kLabel = 'l',      // of an enum. `detail`: its sort position (types/own_types.h)
     kCollation = 'k',  // `part`: its rules (types/text/collation.h)

@@ -167,8 +167,8 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     }
     if (name.kind == Kind::kRoutine) return RoutineInQuery(snapshot, name.part, names);
     if (name.kind == Kind::kLateBound) return "";
-    if (name.kind != Kind::kOwnName && name.kind != Kind::kColumn && name.kind != Kind::kConstraint)
-      return ToMarker(name);
+    const bool is_key = name.kind == Kind::kConstraint || name.kind == Kind::kKey;
+    if (name.kind != Kind::kOwnName && name.kind != Kind::kColumn && !is_key) return ToMarker(name);
     const std::optional<Relation> relation = find(name.id);
     if (!relation.has_value()) return unknown;
     return NameInRelation(*relation, name);

@@ -547,12 +547,29 @@ class DumpedAndRestored(Context):
             session.require("DROP DATABASE in_context WITH (FORCE)")
 
 
+class CopiedAsTemplate(Context):
+    """A copy of the database that the file leaves has the same schema, although its OIDs differ."""
+
+    name = "template"
+    # A template with values of these types is refused with 0A000.
+    conflicts = _any_of(r"CREATE TABLE \w+ \((.*, )?\w+ reg(class|type|proc)")
+
+    def finish(self, session: Session, port: int) -> None:
+        session.require("CREATE DATABASE in_context TEMPLATE defaultdb")
+        try:
+            schema_dump.check_same(port, "defaultdb", "in_context")
+        except schema_dump.DumpError as error:
+            raise ContextError(str(error)) from error
+        finally:
+            session.require("DROP DATABASE in_context WITH (FORCE)")
+
+
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.
 CONTEXTS: dict[str, type[Context]] = {context.name: context for context in (
     BetweenBackups, WithSmallThresholds, InTablespace, AtLowPriority, WithoutQuickWrites,
     AtReadCommitted, AtRepeatableRead, AfterTemporaryTable, NewSession, AfterSearchPath, UnderPolicy,
     Replayed, AfterRollback, *_PLANNER_CONTEXTS, BesideCursor,
-    UnusedWith, ThroughExecute, DumpedAndRestored)}
+    UnusedWith, ThroughExecute, DumpedAndRestored, CopiedAsTemplate)}
 
 
 def applies(name: str, text: str) -> bool:

@@ -45,3 +45,9 @@ def check_round_trip(port: int, source: str, target: str) -> None:
                      for text in (first, dump(port, target)))
     if before != after:
         raise DumpError("\n".join(difflib.unified_diff(before, after, "dumped", "restored", lineterm="")))
+
+
+def check_same(port: int, original: str, copy: str) -> None:
+    before, after = (dump(port, database).splitlines() for database in (original, copy))
+    if before != after:
+        raise DumpError("\n".join(difflib.unified_diff(before, after, original, copy, lineterm="")))

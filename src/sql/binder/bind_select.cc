@@ -315,23 +315,8 @@ class SelectBinder {
 
   // Sets that are grouped by are made below the groups, all others above them.
   SqlStatus ProjectGrouped(const ExprList& keys) {
-    std::set<ColumnId> used;
-    for (const ExprPtr& key : keys) CollectColumns(*key, &used);
-    std::vector<PendingSet> grouped;
-    for (size_t i = pending_.sets.size(); i > 0; --i) {
-      const auto set = pending_.sets.begin() + static_cast<std::ptrdiff_t>(i - 1);
-      if (!used.contains(set->column)) continue;
-      CollectColumns(*set->call, &used);  // sets of sets, which come first
-      grouped.insert(grouped.begin(), std::move(*set));
-      pending_.sets.erase(set);
-    }
+    ASSIGN_OR_RETURN(const std::vector<PendingSet> grouped, TakeGroupedSets(keys, &pending_));
     if (grouped.empty()) return {};
-    for (const PendingAggregate& aggregate : pending_.aggregates) {
-      if (!used.contains(aggregate.column)) continue;
-      return errors::Make(sqlstate::kGroupingError,
-                          "aggregate functions are not allowed in GROUP BY")
-          .At(aggregate.position);
-    }
     ExprList calls;
     for (const PendingSet& set : grouped) calls.push_back(set.call);
     RETURN_IF_ERROR(queries_.Attach(&pending_, &from_.plan, calls));

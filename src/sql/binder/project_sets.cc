@@ -55,6 +55,26 @@ void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {
   }
 }
 
+SqlResult<std::vector<PendingSet>> TakeGroupedSets(const ExprList& keys, Pending* pending) {
+  std::set<ColumnId> used;
+  for (const ExprPtr& key : keys) CollectColumns(*key, &used);
+  std::vector<PendingSet> grouped;
+  for (size_t i = pending->sets.size(); i > 0; --i) {
+    const auto set = pending->sets.begin() + static_cast<std::ptrdiff_t>(i - 1);
+    if (!used.contains(set->column)) continue;
+    CollectColumns(*set->call, &used);  // sets of sets, which come first
+    grouped.insert(grouped.begin(), std::move(*set));
+    pending->sets.erase(set);
+  }
+  if (grouped.empty()) return grouped;
+  for (const PendingAggregate& aggregate : pending->aggregates) {
+    if (!used.contains(aggregate.column)) continue;
+    return errors::Make(sqlstate::kGroupingError, "aggregate functions are not allowed in GROUP BY")
+        .At(aggregate.position);
+  }
+  return grouped;
+}
+
 void ReuseGroupedSets(const std::vector<PendingSet>& grouped, const ExprList& keys,
                       const std::vector<ExprPtr*>& readers, std::vector<PendingSet>* sets) {
   std::map<ColumnId, ColumnId> twins;

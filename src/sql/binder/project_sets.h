@@ -16,6 +16,10 @@ SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view);
 // calls that they are for.
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan);
 
+// Removes the sets that the keys of GROUP BY use from `pending`, and returns them. 42803 if they
+// need an aggregate.
+SqlResult<std::vector<PendingSet>> TakeGroupedSets(const ExprList& keys, Pending* pending);
+
 // Calls that may be volatile are separate sets even if they are equal. Makes `readers` use a key of
 // GROUP BY where they repeat it, and removes the `sets` that this leaves unused. `grouped` are
 // those of the keys. A reader may point to null.

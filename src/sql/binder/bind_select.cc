@@ -4,6 +4,7 @@
 //   DISTINCT, ORDER BY, FOR UPDATE, LIMIT
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "sql/binder/check_access.h"
@@ -44,7 +45,7 @@ class SelectBinder {
     RETURN_IF_ERROR(CheckLengths());
     RETURN_IF_ERROR(BindFrom());
     RETURN_IF_ERROR(BindWhere());
-    ReserveTableOids(select_.group_by, &context_, &from_.scope);
+    ReserveSystemConstants(select_.group_by, &context_, &from_.scope);
     pending_.named_windows = &select_.windows;
     RETURN_IF_ERROR(BindItems());
     RETURN_IF_ERROR(BindDistinctOn());
@@ -189,7 +190,9 @@ class SelectBinder {
         }
         continue;
       }
+      const size_t system_rows = context_.reads.system_rows.size();
       ASSIGN_OR_RETURN(ExprPtr e, binder.Bind(*item.expr));
+      if (context_.reads.system_rows.size() > system_rows) system_items_.insert(items_.size());
       if (options_.resolve_unknown) {
         ASSIGN_OR_RETURN(e, ResolveUnknown(context_, std::move(e)));
       }
@@ -229,6 +232,9 @@ class SelectBinder {
     std::optional<size_t> found;
     for (size_t i = 0; i < names_.size(); ++i) {
       if (names_[i] != ref.names[0]) continue;
+      // Unlike in PostgreSQL, a system column does not hide an unrelated item, such as `a AS xmin`.
+      if (columns_first && system_items_.contains(i) && from_.scope.HasSystemColumn(ref))
+        return std::nullopt;
       if (found.has_value() && !Equal(*items_[*found], *items_[i])) {
         return errors::Make(sqlstate::kAmbiguousColumn,
                             std::string(construct) + " \"" + ref.names[0] + "\" is ambiguous")
@@ -332,7 +338,7 @@ class SelectBinder {
     for (const ast::Expr* e : group_by.keys) {
       ASSIGN_OR_RETURN(keys.emplace_back(), BindGroupKey(*e));
     }
-    ProjectTableOids(context_, &from_);
+    ProjectSystemConstants(context_, &from_);
     RETURN_IF_ERROR(ProjectGrouped(keys));
     const bool several_sets = group_by.sets.size() > 1;
     Grouping grouping(&context_, &from_, &pending_, several_sets);
@@ -663,6 +669,7 @@ class SelectBinder {
   LogicalPtr plan_;
   ExprList items_;
   std::map<size_t, const ast::Expr*> written_items_;  // by position; not those of `*`
+  std::set<size_t> system_items_;  // the positions of those that read a system column
   std::vector<std::string> names_;
   ExprPtr having_;
   std::vector<SortRequest> distinct_on_;

@@ -81,9 +81,6 @@ bool TestsParallelStreaming(const Scope* scope, const ast::Expr& operand, const 
   return found.has_value() && (*found)->source.relation == kPgSubscriptionOid;
 }
 
-constexpr std::string_view kSystemColumnNames[] = {"tableoid", "ctid", "xmin",        "xmax",
-                                                   "cmin",     "cmax", kHiddenKeyName};
-
 // Returns the table whose stored expression names its `tableoid`, or null. In CREATE TABLE it has
 // no id yet.
 const TableDescriptor* TableOfStoredOid(const ast::ColumnRef& e, const Scope& scope,
@@ -310,11 +307,10 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
     if (const auto* table = TableOfStoredOid(e, *scope_, options_.construct, context_.view))
       return MakeTableOid(table->id, e.position);
-    const auto* system = std::ranges::find(kSystemColumnNames, e.names.back());
-    if (system != std::end(kSystemColumnNames)) {
+    if (IsSystemColumnName(e.names.back()) || e.names.back() == kHiddenKeyName) {
       ASSIGN_OR_RETURN(const ScopeTable* table, scope_->TableOf(e));
       if (table != nullptr) {
-        ASSIGN_OR_RETURN(const ExprPtr value, SystemColumn(*table, *system, e.position));
+        ASSIGN_OR_RETURN(const ExprPtr value, SystemColumn(*table, e.names.back(), e.position));
         return NoteSystemColumn(context_, e, *table, *scope_, value);
       }
       if (const ScopeColumn* const oid = FindRowOid(e, *scope_)) found = oid;

@@ -415,11 +415,13 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
   }
   PendingGrouping call;
   call.position = e.position;
+  const size_t system_rows_before = context_.reads.system_rows.size();
   for (const ast::FunctionCall::Argument& arg : e.args) {
     ASSIGN_OR_RETURN(call.args.emplace_back(), BindTyped(*arg.value));
   }
   AggregateCall over;
   over.args = call.args;
+  over = WithSystemRows(std::move(over), context_, system_rows_before);
   ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(over, Pending(), e.position));
   if (!home->options_.allow_aggregates) {
     return errors::Make(sqlstate::kGroupingError, "grouping operations are not allowed in " +

@@ -50,7 +50,7 @@ bool HasEffects(const LogicalNode& node) {
 bool HasColumn(const Scope& scope, ColumnId id) {
   return std::ranges::count(scope.columns(), id, &ScopeColumn::id) > 0 ||
          std::ranges::any_of(scope.tables(), [id](const ScopeTable& table) {
-           return id == table.present || id == table.grouped_oid ||
+           return id == table.present || table.IsGroupedConstant(id) ||
                   (table.stored != nullptr && id >= table.first &&
                    id - table.first < std::ssize(table.stored->columns));
          });

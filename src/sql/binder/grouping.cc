@@ -39,28 +39,36 @@ bool FoldsToConstant(const ExprPtr& e) {
 
 }  // namespace
 
-void ReserveTableOids(const ast::ExprList& group_by, BindContext* context, Scope* scope) {
+void ReserveSystemConstants(const ast::ExprList& group_by, BindContext* context, Scope* scope) {
   const auto has_sets = [](const ast::ExprPtr& e) {
     return e->kind == ast::ExprKind::kGroupingSet;
   };
   if (std::ranges::none_of(group_by, has_sets)) return;
   for (size_t i = 0; i < scope->tables().size(); ++i) {
     const ScopeTable& table = scope->tables()[i];
+    if (table.stored == nullptr) continue;
+    const auto reserve = [&](std::string_view name, TypeId type) {
+      const ColumnId id = context->columns.Add(
+          {.name = std::string(name), .table = table.alias, .type = Type{type}});
+      scope->SetGroupedConstant(i, name, id);
+    };
     // In the other cases the value already depends on a column.
-    if (table.stored == nullptr || table.stored->tree != nullptr || table.nullable) continue;
-    scope->SetGroupedOid(
-        i, context->columns.Add(
-               {.name = "tableoid", .table = table.alias, .type = Type{TypeId::kOid}}));
+    if (table.stored->tree == nullptr && !table.nullable) reserve("tableoid", TypeId::kOid);
+    reserve("xmax", TypeId::kXid);
+    reserve("cmin", TypeId::kCid);
+    reserve("cmax", TypeId::kCid);
   }
 }
 
-void ProjectTableOids(const BindContext& context, BoundFrom* from) {
+void ProjectSystemConstants(const BindContext& context, BoundFrom* from) {
   auto project = std::make_unique<LogicalProject>();
   for (const ScopeTable& table : from->scope.tables()) {
-    if (table.grouped_oid < 0 || std::ranges::count(context.reads.system_rows, table.first) == 0)
-      continue;
-    project->columns.push_back(table.grouped_oid);
-    project->exprs.push_back(MakeConstant(Type{TypeId::kOid}, Datum::Int(table.oid)));
+    if (std::ranges::count(context.reads.system_rows, table.first) == 0) continue;
+    for (const auto& [name, id] : table.grouped_constants) {
+      project->columns.push_back(id);
+      project->exprs.push_back(MakeConstant(context.columns.Ref(id)->type,
+                                            Datum::Int(name == "tableoid" ? table.oid : 0)));
+    }
   }
   if (project->columns.empty()) return;
   for (const ColumnId id : from->plan->columns) {
@@ -121,7 +129,8 @@ void Grouping::SetSets(std::vector<std::vector<int>> sets, bool distinct) {
 
 bool Grouping::DependsOnGroups(ColumnId id) const {
   // It is the same in all rows.
-  if (std::ranges::count(from_.scope.tables(), id, &ScopeTable::grouped_oid) > 0) return true;
+  const auto has_constant = [id](const ScopeTable& table) { return table.IsGroupedConstant(id); };
+  if (std::ranges::any_of(from_.scope.tables(), has_constant)) return true;
   const auto grouped = [&](ColumnId c) {
     const auto is_column = [&](int number) {
       const Expr& key = *exprs_[static_cast<size_t>(number)];

@@ -12,11 +12,11 @@
 
 namespace steno::sql {
 
-// An unpartitioned table's `tableoid` is a constant, but must become NULL in the grouping sets that
-// lack it. If `group_by` has sets, this gives each such table a column for it.
-void ReserveTableOids(const ast::ExprList& group_by, BindContext* context, Scope* scope);
+// `xmax`, `cmin`, `cmax` and an unpartitioned table's `tableoid` are constants, but must become
+// NULL in the grouping sets that lack them. If `group_by` has sets, this gives each one a column.
+void ReserveSystemConstants(const ast::ExprList& group_by, BindContext* context, Scope* scope);
 // Computes those columns for the tables whose system columns the query reads.
-void ProjectTableOids(const BindContext& context, BoundFrom* from);
+void ProjectSystemConstants(const BindContext& context, BoundFrom* from);
 
 class Grouping {
  public:

@@ -39,6 +39,15 @@ std::string UnambiguousName(const ScopeColumn& column, const std::vector<ScopeCo
 
 }  // namespace
 
+bool ScopeTable::IsGroupedConstant(ColumnId id) const {
+  return std::ranges::any_of(grouped_constants, [id](const auto& one) { return one.second == id; });
+}
+
+bool IsSystemColumnName(std::string_view name) {
+  constexpr std::string_view kNames[] = {"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"};
+  return std::ranges::count(kNames, name) > 0;
+}
+
 const ScopeTable* Scope::FindTable(std::string_view schema, std::string_view alias) const {
   const auto it = std::find_if(tables_.begin(), tables_.end(), [&](const ScopeTable& t) {
     return t.alias == alias && (schema.empty() || t.schema == schema);
@@ -65,6 +74,13 @@ SqlResult<const ScopeTable*> Scope::TableOf(const ast::ColumnRef& ref) const {
     if (found != nullptr) return found->oid != 0 ? found : nullptr;
   }
   return nullptr;
+}
+
+bool Scope::HasSystemColumn(const ast::ColumnRef& ref) const {
+  if (!IsSystemColumnName(ref.names.back())) return false;
+  const SqlResult<const ScopeTable*> table = TableOf(ref);
+  return table.has_value() &&
+         std::ranges::any_of(tables_, [&](const ScopeTable& one) { return &one == *table; });
 }
 
 void Scope::HideColumnsAfter(uint32_t number) {

@@ -1,6 +1,7 @@
 // Names that expressions can refer to: the columns of FROM, and those of the queries around it.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,9 +56,13 @@ struct ScopeTable {
   ColumnId first = -1;
   // Whether the row was there before INSERT .. ON CONFLICT DO UPDATE. -1: nobody tells.
   ColumnId updated = -1;
-  // The column that has its `tableoid` if grouping sets may turn that into NULL; -1: none.
-  ColumnId grouped_oid = -1;
+  // The columns that have its constant system columns if grouping sets may turn those into NULL.
+  std::map<std::string_view, ColumnId> grouped_constants = {};
+
+  bool IsGroupedConstant(ColumnId id) const;
 };
+
+bool IsSystemColumnName(std::string_view name);
 
 class Scope {
  public:
@@ -71,6 +76,8 @@ class Scope {
   // The stored or virtual table that `ref` qualifies a system column with, or the only one; null:
   // none. 42702 where there are several.
   SqlResult<const ScopeTable*> TableOf(const ast::ColumnRef& ref) const;
+  // Whether `ref` is a system column of one of this query's own tables.
+  bool HasSystemColumn(const ast::ColumnRef& ref) const;
   // Notes that these tables are a side of a join, which extends it with NULLs if `nullable`.
   void SetJoined(bool nullable);
   // Notes that no table has a row where the column `present` is NULL.
@@ -79,7 +86,10 @@ class Scope {
   void SetPresent(ColumnId id) { tables_.back().present = id; }
   // ScopeTable::updated of the table that was added last.
   void SetUpdated(ColumnId id) { tables_.back().updated = id; }
-  void SetGroupedOid(size_t table, ColumnId id) { tables_[table].grouped_oid = id; }
+  // REQUIRES: `name` outlives the scope.
+  void SetGroupedConstant(size_t table, std::string_view name, ColumnId id) {
+    tables_[table].grouped_constants[name] = id;
+  }
   // Notes that its only table is a recursive reference.
   void SetRecursive() { tables_.back().recursive = true; }
   // Notes that `*` leaves out the last columns.

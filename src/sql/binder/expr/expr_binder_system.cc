@@ -50,8 +50,8 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
   if (name == "tableoid" && table.stored != nullptr && table.stored->tree != nullptr) {
     const auto ordinal = static_cast<ColumnId>(table.stored->tree->tableoid());
     value = context_.columns.Ref(table.first + ordinal);
-  } else if (name == "tableoid" && table.grouped_oid >= 0) {
-    value = context_.columns.Ref(table.grouped_oid);
+  } else if (table.grouped_constants.contains(name)) {
+    value = context_.columns.Ref(table.grouped_constants.at(name));
   } else if (name == "tableoid") {
     value = MakeConstant(Type{TypeId::kOid}, Datum::Int(table.oid));
   } else if (name == "cmin" || name == "cmax") {

@@ -9,6 +9,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
+#include "sql/binder/scope.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_walk.h"
@@ -61,9 +62,7 @@ struct UnmarkedFinder : TreeWalk<UnmarkedFinder> {
     return false;
   }
   bool Enter(const ast::ColumnRef& ref) {
-    static constexpr std::string_view kSystem[] = {"tableoid", "ctid", "xmin",
-                                                   "xmax",     "cmin", "cmax"};
-    if (ref.names.size() > 1 && (in_key || std::ranges::count(kSystem, ref.names.back()) > 0)) {
+    if (ref.names.size() > 1 && (in_key || IsSystemColumnName(ref.names.back()))) {
       tables.insert(ref.names[ref.names.size() - 2]);
     }
     return false;

@@ -103,8 +103,11 @@ Task<MaybeError> RangedCommit::StageSpans() {
     batch.requests.emplace_back(kv::StageSpansRequest{owner_, writes_.spans});
     const RoutedResponse routed = co_await context_->router->Send(batch);
     if (routed.ok()) {
-      // The writes move the leaseholders' clocks to `at`, which must not take them far ahead.
-      const int64_t early_us = at.wall_us() - context_->clock->Now().wall_us() - kAheadUs;
+      // The writes move the leaseholders' clocks to `at`, which must not take them far ahead. The
+      // allowance counts from the wall clock, or else those of successive commits would add up.
+      const int64_t allowed_us =
+          std::max(context_->clock->Now().wall_us(), context_->clock->clock().WallUs() + kAheadUs);
+      const int64_t early_us = at.wall_us() - allowed_us;
       if (early_us > 0) co_await Sleep(early_us * 1000);
       if (const auto refusal = co_await Validate(at)) co_return ToError(*refusal);
       co_return std::nullopt;

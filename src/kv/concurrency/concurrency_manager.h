@@ -44,7 +44,7 @@
 // reason. Held locks order transactions so that they do not fail each other; they carry no promise.
 //
 // A transaction whose gateway is silent for kTxnSilenceMsMax is ended: its locks go to those who
-// wait, and its later requests are refused with TxnAborted for kTxnAbortedMemoryMs. It is alive
+// wait, and its later requests are refused with TxnAborted for kTxnAbortedMemoryMs. It is not ended
 // while one of its requests waits here. Once forgotten, it may go on without its locks; validation
 // protects the others still.
 //

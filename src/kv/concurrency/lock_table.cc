@@ -145,7 +145,6 @@ LockTable::Result LockTable::Acquire(RequestId request, const TxnId& txn, std::s
   CHECK(txn.valid() && lock.strength != LockStrength::kNone);
   now_ns_ = std::max(now_ns_, now_ns);
   LockTxn* const owner = GetTxn(txn, label, now_ns);
-  owner->last_seen_ns = std::max(owner->last_seen_ns, now_ns);
   KeyLocks* key = GetKey(lock.key);
   if (!Grantable(key, owner, lock.strength) && EndSilentHolders(key, owner, now_ns, effects)) {
     key = GetKey(lock.key);
@@ -212,9 +211,9 @@ void LockTable::GrantQueue(KeyLocks* key, Effects* effects) {
       ++i;
       continue;
     }
+    // A grant is no sign of life: gateways send heartbeats while they wait. Otherwise each waiter
+    // of a crashed gateway would keep the lock for the whole timeout, one after the other.
     Hold(key, next->txn, next->strength);
-    // It was alive while it waited; its silence is counted from here.
-    next->txn->last_seen_ns = std::max(next->txn->last_seen_ns, now_ns_);
     effects->granted.push_back(next->request);
     Dequeue(next);
   }

@@ -69,7 +69,8 @@ class LockTable {
   explicit LockTable(Options options);
   ~LockTable();
 
-  // REQUIRES: the request does not wait here. `effects`: of ending silent holders.
+  // REQUIRES: the request does not wait here. `effects`: of ending silent holders. It is no Touch,
+  // because a request takes its next lock whether or not its gateway still runs.
   Result Acquire(RequestId request, const TxnId& txn, std::string_view label, const LockSpec& lock,
                  int64_t now_ns, Effects* effects);
   // Adds an exclusive lock that was promised, even beyond the limit, unless the transaction is

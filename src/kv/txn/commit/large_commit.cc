@@ -80,6 +80,16 @@ class ChunkCutter {
   bool has_next_ = false;  // next_ was read, but belongs to the next chunk
 };
 
+// The writes move the leaseholders' clocks to `at`. If no wall clock showed that time yet, later
+// commits would be above the uncertainty interval of a slow reader, and the leads would add up.
+Task<void> SleepUntil(hlc::HybridClock* clock, Timestamp at) {
+  const int64_t early_us = at.wall_us() - clock->Now().wall_us();
+  if (early_us <= 0) co_return;
+  // A clock with a lead runs slower than timers do.
+  const hlc::LeadingClock& wall = clock->clock();
+  co_await Sleep((wall.ToMachineUs(wall.WallUs() + early_us) - wall.MachineUs()) * 1000);
+}
+
 Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError> done) {
   const RoutedResponse routed = co_await router->Send(chunk);
   MaybeError error = routed.ok() ? std::nullopt : MaybeError(ToError(routed.refusal()));
@@ -103,12 +113,7 @@ Task<MaybeError> RangedCommit::StageSpans() {
     batch.requests.emplace_back(kv::StageSpansRequest{owner_, writes_.spans});
     const RoutedResponse routed = co_await context_->router->Send(batch);
     if (routed.ok()) {
-      // The writes move the leaseholders' clocks to `at`, which must not take them far ahead. The
-      // allowance counts from the wall clock, or else those of successive commits would add up.
-      const int64_t allowed_us =
-          std::max(context_->clock->Now().wall_us(), context_->clock->clock().WallUs() + kAheadUs);
-      const int64_t early_us = at.wall_us() - allowed_us;
-      if (early_us > 0) co_await Sleep(early_us * 1000);
+      co_await SleepUntil(context_->clock, at);
       if (const auto refusal = co_await Validate(at)) co_return ToError(*refusal);
       co_return std::nullopt;
     }

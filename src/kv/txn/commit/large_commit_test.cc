@@ -120,14 +120,14 @@ TEST_F(LargeCommitTest, WritesInSeveralRangesAtOnce) {
   EXPECT_EQ(result, "3000b");
 }
 
-// Each commit is 50 ms ahead of the clock, and takes less than that.
-TEST_F(LargeCommitTest, ManyInARowDoNotMoveTheClockFurtherAhead) {
+// Each commit chooses a time 50 ms ahead, and its writes take less than that.
+TEST_F(LargeCommitTest, DoesNotMoveTimestampsAheadOfTheWallClock) {
   for (int i = 0; i < 30; ++i) {
     kv::Db& db = all_.db(i % 2 == 0 ? 11 : 12);
     std::string result;
     all_.Run(Keep(WriteAll(&db, "a", kRows / 3), &result));
     ASSERT_EQ(result, "committed");
-    ASSERT_LE(db.Now().wall_us() - all_.time().clock().WallUs(), 50'000) << "commit " << i;
+    ASSERT_LE(db.Now().wall_us(), all_.time().clock().WallUs()) << "commit " << i;
   }
 }
 

@@ -532,19 +532,26 @@ class BetweenBackups(Context):
             self._point.check(self._rng, count)
 
 
+@contextlib.contextmanager
+def _database_from(template: str, session: Session) -> Iterator[str]:
+    """Creates a database for a comparison of dumps, and drops it afterwards."""
+    session.require(f"CREATE DATABASE in_context TEMPLATE {template}")
+    try:
+        yield "in_context"
+    except schema_dump.DumpError as error:
+        raise ContextError(str(error)) from error
+    finally:
+        session.require("DROP DATABASE in_context WITH (FORCE)")
+
+
 class DumpedAndRestored(Context):
     """The schema that the file leaves can be dumped, and restored into an empty database."""
 
     name = "dump"
 
     def finish(self, session: Session, port: int) -> None:
-        session.require("CREATE DATABASE in_context TEMPLATE template0")
-        try:
-            schema_dump.check_round_trip(port, "defaultdb", "in_context")
-        except schema_dump.DumpError as error:
-            raise ContextError(str(error)) from error
-        finally:
-            session.require("DROP DATABASE in_context WITH (FORCE)")
+        with _database_from("template0", session) as empty:
+            schema_dump.check_round_trip(port, "defaultdb", empty)
 
 
 class CopiedAsTemplate(Context):
@@ -555,13 +562,8 @@ class CopiedAsTemplate(Context):
     conflicts = _any_of(r"CREATE TABLE \w+ \((.*, )?\w+ reg(class|type|proc)")
 
     def finish(self, session: Session, port: int) -> None:
-        session.require("CREATE DATABASE in_context TEMPLATE defaultdb")
-        try:
-            schema_dump.check_same(port, "defaultdb", "in_context")
-        except schema_dump.DumpError as error:
-            raise ContextError(str(error)) from error
-        finally:
-            session.require("DROP DATABASE in_context WITH (FORCE)")
+        with _database_from("defaultdb", session) as copy:
+            schema_dump.check_same(port, "defaultdb", copy)
 
 
 # Outermost first: those that need the idle session, then those that open a block, then those that edit text.

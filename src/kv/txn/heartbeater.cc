@@ -59,8 +59,8 @@ Task<void> Heartbeater::Run() {
       }
       const int64_t now_ns = clock_->MonotonicNs();
       for (auto& [id, txn] : txns_) {
-        if (txn.under_way || now_ns - txn.last_ns < kHeartbeatIntervalNs) continue;
-        txn.under_way = true;
+        if (now_ns < txn.awaited_until_ns || now_ns - txn.last_ns < kHeartbeatIntervalNs) continue;
+        txn.awaited_until_ns = now_ns + kAwaitNs;
         due.emplace_back(txn.meta, has_one ? std::vector<kv::Span>() : txn.locks.ToSpans());
       }
     }
@@ -82,7 +82,7 @@ Task<void> Heartbeater::Beat(kv::TxnMeta meta, std::vector<kv::Span> locks) {
   absl::MutexLock lock(&mu_);
   const auto it = txns_.find(id);
   if (it == txns_.end()) co_return;
-  it->second.under_way = false;
+  it->second.awaited_until_ns = 0;
   if (!response.ok()) co_return;
   Vouched& txn = it->second;
   const int64_t now_ns = clock_->MonotonicNs();

@@ -45,11 +45,13 @@ class Heartbeater {
 
  private:
   static constexpr int64_t kSpansMax = 64;
+  // A range that does not answer must not stop the heartbeats to the others.
+  static constexpr int64_t kAwaitNs = 2 * kHeartbeatIntervalNs;
   struct Vouched {
     kv::TxnMeta meta;
     int64_t last_ns;
     int64_t longest_silence_ns = 0;
-    bool under_way = false;  // a heartbeat is
+    int64_t awaited_until_ns = 0;  // how long the next heartbeat waits for the answer to the last
     SpanSet locks{kSpansMax};
   };
 

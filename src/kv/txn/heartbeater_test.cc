@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <variant>
 
 #include "kv/api/limits.h"
 #include "kv/txn/store_gateways_test_util.h"
@@ -29,6 +30,31 @@ Task<void> KeepLockingInAnotherRange(StoreGateways* all) {
 TEST(Heartbeater, KeepsLocksWhileTheTransactionIsBusyInAnotherRange) {
   StoreGateways all("m");
   all.Run(KeepLockingInAnotherRange(&all));
+}
+
+constexpr kv::GetOptions kLock{.lock = kv::LockStrength::kExclusive};
+
+Task<void> IdleWithLocksInBothRanges(StoreGateways* all) {
+  const std::unique_ptr<kv::Txn> idle = all->db(11).Begin({});
+  EXPECT_TRUE((co_await idle->Get("a", kLock)).has_value());
+  EXPECT_TRUE((co_await idle->Get("z", kLock)).has_value());
+  co_await Sleep(2 * kTxnSilenceMsMax * kNsPerMs);
+  const std::unique_ptr<kv::Txn> other = all->db(12).Begin({});
+  const kv::GetOptions at_once{.lock = kv::LockStrength::kExclusive,
+                               .wait = kv::WaitPolicy::kError};
+  EXPECT_FALSE((co_await other->Get("a", at_once)).has_value());
+  co_await other->Rollback();
+  co_await idle->Rollback();
+}
+
+TEST(Heartbeater, KeepsLocksWhileAnotherRangeDoesNotAnswer) {
+  StoreGateways all("m");
+  all.delay_ns = [](const kv::BatchRequest& request) {
+    const bool is_stuck = request.range == kv::RangeId(2) &&
+                          std::holds_alternative<kv::HeartbeatRequest>(request.requests[0]);
+    return is_stuck ? 3 * kTxnSilenceMsMax * kNsPerMs : 0;
+  };
+  all.Run(IdleWithLocksInBothRanges(&all));
 }
 
 }  // namespace

@@ -107,6 +107,7 @@ bool RequestPath::ReadWithoutLatches(PendingRequest* pending) {
 
 // Each attempt has an id of its own, because the concurrency manager is done with the earlier one.
 void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
+  const bool is_repeated = pending->id.valid();
   const RequestId id = pending->id = RequestId(next_request_++);
   PendingRequest& added = *(requests_[id] = std::move(pending));
   if (auto refusal = CheckRead(parts_, added.request)) return Respond(id, *std::move(refusal));
@@ -114,6 +115,7 @@ void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
   if (auto refusal = gate_.WhyNotLockAtOnce(added)) return Respond(id, *std::move(refusal));
   if (gate_.WaitsToLock(&added)) return DrainResumed();
   concurrency::RequestSpec spec = Declare(added.request, parts_.lease.answered_early());
+  spec.is_repeated = is_repeated;
   if (gaps_.Waits(added.request, spec)) return ParkUntilTick(&added);
   HandleOutcome(id, parts_.concurrency.Sequence(id, std::move(spec), parts_.NowNs()));
   DrainResumed();

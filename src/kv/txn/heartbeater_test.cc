@@ -57,5 +57,31 @@ TEST(Heartbeater, KeepsLocksWhileAnotherRangeDoesNotAnswer) {
   all.Run(IdleWithLocksInBothRanges(&all));
 }
 
+Task<void> LockAndRollBack(kv::Db* db) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({});
+  EXPECT_TRUE((co_await txn->Get("a", kLock)).has_value());
+  co_await txn->Rollback();
+}
+
+// Each waiter meets the new version, so the range sequences its request a second time.
+Task<void> CommitAheadOfCrashedWaiters(StoreGateways* all) {
+  const std::unique_ptr<kv::Txn> holder = all->db(11).Begin({});
+  EXPECT_TRUE((co_await holder->Get("a", kLock)).has_value());
+  for (int i = 0; i < 5; ++i) all->Spawn(LockAndRollBack(&all->db(12)));
+  co_await Sleep(100 * kNsPerMs);
+  all->Crash(12);
+  // This moves the commit above the waiters' timestamps.
+  const std::unique_ptr<kv::Txn> reader = all->db(11).Begin({});
+  EXPECT_TRUE((co_await reader->Get("a", {})).has_value());
+  holder->Put("a", "new");
+  EXPECT_TRUE((co_await holder->Commit()).has_value());
+  co_await LockAndRollBack(&all->db(11));
+}
+
+TEST(Heartbeater, WaitersOfACrashedGatewayEndWithinOneTimeout) {
+  StoreGateways all("m");
+  all.Run(CommitAheadOfCrashedWaiters(&all), kTxnSilenceMsMax + 2'000);
+}
+
 }  // namespace
 }  // namespace steno::txn

@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: ee22be9b51a641f6
+# Digest: 839d7491fe985b4b
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1

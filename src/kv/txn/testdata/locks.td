@@ -122,5 +122,5 @@ still waiting
 committed
 none
 none
-242
-242
+245
+245

@@ -172,6 +172,9 @@ class RowEvaluator {
   }
 
   Datum EvalCall(const Expr& e) {
+    // The failure may be an earlier operand's wait for a user's function, whose place this call
+    // would take on every attempt.
+    if (context_.failed) return Datum::Null();
     if (SpilledSubquery* const spilled = SpilledSubqueryOf(e)) return EvalSpilled(e, spilled);
     absl::InlinedVector<Datum, 4> args;
     args.reserve(e.args.size());

@@ -221,10 +221,14 @@ class Client:
              "-d", node.url],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
-    def run(self, sql: str) -> str:
-        """What the server says to it, its errors included."""
+    def send(self, sql: str) -> None:
+        """Does not wait for the answer."""
         self.process.stdin.write(f"{sql};\n\\echo END\n")
         self.process.stdin.flush()
+
+    def run(self, sql: str) -> str:
+        """What the server says to it, its errors included."""
+        self.send(sql)
         lines = []
         for line in self.process.stdout:
             if line == "END\n":

@@ -138,6 +138,22 @@ class TableLocksTest(unittest.TestCase):
             self.assertLess(time.monotonic() - started, 20)
         self.assertEqual("7", writes.sql("SELECT n FROM t WHERE id = 1"))
 
+    def test_timeouts_of_a_crashed_nodes_waiters_do_not_add_up(self) -> None:
+        """Each waiter meets the holder's commit, so the leaseholder retries it and refreshes its scan."""
+        waiters = 8
+        change = "UPDATE t SET n = n + 1 WHERE id BETWEEN 1 AND 2"
+        stays = self.cluster.node(self.cluster.leader())
+        crashes = next(node for node in self.cluster.nodes if node is not stays)
+        waiting = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+        with c.Client(stays) as holder:
+            holder.run("BEGIN; UPDATE t SET n = 7 WHERE id = 1")
+            for _ in range(waiters):
+                self.enterContext(c.Client(crashes)).send(f"BEGIN; {change}")
+            c.wait_until(lambda: stays.sql(waiting) == str(waiters), 20, "all wait for the row")
+            crashes.kill()
+            self.assertEqual("", holder.run("COMMIT"))
+            self.assertEqual("", holder.run(f"SET lock_timeout = '20s'; {change}"))
+
     def test_ends_in_time_while_a_node_stands_still(self) -> None:
         leader = self.cluster.leader()
         silent, other = [node for node in self.cluster.nodes if node.number() != leader]

@@ -88,7 +88,7 @@ SequenceResult ConcurrencyManager::Sequence(RequestId id, RequestSpec spec, int6
       return Refused(TxnAborted{absl::StrCat("its gateway was silent for more than ",
                                              s.options.txn_silence_ms / 1000, " s")});
     }
-    if (!spec.is_repeated) s.locks.Touch(spec.txn, s.now_ns);
+    if (spec.proves_gateway_alive) s.locks.Touch(spec.txn, s.now_ns);
   }
   if (spec.locks.empty()) {
     if (s.latches.Acquire(id, spec.latches)) return Proceed{};

@@ -67,8 +67,8 @@ struct RequestSpec {
   // A commit is never refused as TxnAborted here: an earlier copy of it may be on its way through
   // the log, and then that answer would be a lie. Its validation decides.
   bool commit = false;
-  // The range sequences it again, which does not show that its gateway still runs.
-  bool is_repeated = false;
+  // False if it may not have come from the gateway just now, such as a second attempt.
+  bool proves_gateway_alive = true;
   absl::InlinedVector<LatchSpec, 2> latches;
   absl::InlinedVector<LockSpec, 1> locks;  // taken in this order
 };

@@ -115,7 +115,9 @@ void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
   if (auto refusal = gate_.WhyNotLockAtOnce(added)) return Respond(id, *std::move(refusal));
   if (gate_.WaitsToLock(&added)) return DrainResumed();
   concurrency::RequestSpec spec = Declare(added.request, parts_.lease.answered_early());
-  spec.is_repeated = is_repeated;
+  // This node sends a refresh by itself after a lock wait (kv::BatchRequest::refreshes).
+  spec.proves_gateway_alive =
+      !is_repeated && !std::holds_alternative<kv::RefreshRequest>(added.first());
   if (gaps_.Waits(added.request, spec)) return ParkUntilTick(&added);
   HandleOutcome(id, parts_.concurrency.Sequence(id, std::move(spec), parts_.NowNs()));
   DrainResumed();

@@ -38,7 +38,7 @@ SqlResult<BoundFrom> QueryBinder::BindFromList(const std::vector<ast::TableRefPt
   RETURN_IF_ERROR(out.scope.Append(first.scope));
   int height = out.plan == nullptr ? 0 : TreeHeight(*out.plan);
   for (const ast::TableRefPtr& ref : from) {
-    ASSIGN_OR_RETURN(BoundFrom item, BindTableRef(*ref, parent, &out.scope));
+    ASSIGN_OR_RETURN(BoundFrom item, BindTableRef(*ref, parent, &out.scope, /*nullable=*/false));
     height = std::max(height, TreeHeight(*item.plan)) + 1;
     if (out.plan == nullptr) {
       out.plan = std::move(item.plan);
@@ -62,15 +62,15 @@ SqlResult<BoundFrom> QueryBinder::BindFromList(const std::vector<ast::TableRefPt
 }
 
 SqlResult<BoundFrom> QueryBinder::BindTableRef(const ast::TableRef& ref, const Scope* outer,
-                                               const Scope* lateral) {
-  if (context_.log == nullptr) return BindRef(ref, outer, lateral);
-  ASSIGN_OR_RETURN(BoundFrom from, BindRef(ref, outer, lateral));
+                                               const Scope* lateral, bool nullable) {
+  if (context_.log == nullptr) return BindRef(ref, outer, lateral, nullable);
+  ASSIGN_OR_RETURN(BoundFrom from, BindRef(ref, outer, lateral, nullable));
   context_.log->NoteMember(ref, from.scope, context_.columns);
   return from;
 }
 
 SqlResult<BoundFrom> QueryBinder::BindRef(const ast::TableRef& ref, const Scope* outer,
-                                          const Scope* lateral) {
+                                          const Scope* lateral, bool nullable) {
   switch (ref.kind) {
     case ast::TableRefKind::kTable:
       return BindNamed(ast::As<ast::TableName>(ref), outer);
@@ -79,7 +79,7 @@ SqlResult<BoundFrom> QueryBinder::BindRef(const ast::TableRef& ref, const Scope*
     case ast::TableRefKind::kFunction:
       return BindFunctionRef(ast::As<ast::FunctionRef>(ref), lateral);
     case ast::TableRefKind::kJoin:
-      return BindJoin(ast::As<ast::Join>(ref), outer, lateral);
+      return BindJoin(ast::As<ast::Join>(ref), outer, lateral, nullable);
   }
   return errors::Internal("unknown kind of table reference");
 }

@@ -191,17 +191,21 @@ SqlResult<LogicalPtr> CombineSides(JoinType type, LogicalPtr left, LogicalPtr ri
 }
 
 SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* outer,
-                                           const Scope* lateral) {
+                                           const Scope* lateral, bool nullable) {
   if (!join.alias.name.empty() && context_.names != nullptr) {
     return Unsupported("an alias of a join in a view is", join.position);
   }
-  ASSIGN_OR_RETURN(BoundFrom left, BindTableRef(*join.left, outer, lateral));
+  const JoinType type = TypeOf(join.type);
+  const bool extends_left = type == JoinType::kRight || type == JoinType::kFull;
+  const bool extends_right = type == JoinType::kLeft || type == JoinType::kFull;
+  ASSIGN_OR_RETURN(BoundFrom left,
+                   BindTableRef(*join.left, outer, lateral, nullable || extends_left));
   Scope inner(lateral);
   RETURN_IF_ERROR(inner.Append(left.scope));
-  ASSIGN_OR_RETURN(BoundFrom right, BindTableRef(*join.right, outer, &inner));
-  const JoinType type = TypeOf(join.type);
-  if (type == JoinType::kRight || type == JoinType::kFull) MarkPresence(context_, &left);
-  if (type == JoinType::kLeft || type == JoinType::kFull) MarkPresence(context_, &right);
+  ASSIGN_OR_RETURN(BoundFrom right,
+                   BindTableRef(*join.right, outer, &inner, nullable || extends_right));
+  if (nullable || extends_left) MarkPresence(context_, &left);
+  if (nullable || extends_right) MarkPresence(context_, &right);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
   if (context_.names != nullptr && (join.natural || !names.empty())) {
@@ -227,8 +231,8 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
     }
     if (!join.using_alias.empty()) out.scope.AddTable({.alias = join.using_alias});
   }
-  left.scope.SetJoined(type == JoinType::kRight || type == JoinType::kFull);
-  right.scope.SetJoined(type == JoinType::kLeft || type == JoinType::kFull);
+  left.scope.SetJoined(extends_left);
+  right.scope.SetJoined(extends_right);
   RETURN_IF_ERROR(out.scope.Append(left.scope));
   RETURN_IF_ERROR(out.scope.Append(right.scope));
   Pending pending;

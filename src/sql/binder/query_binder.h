@@ -124,9 +124,11 @@ class QueryBinder {
   // `*plan` is joined laterally. `exprs` are what reads them.
   SqlStatus AttachBefore(Pending* pending, LogicalPtr* plan, const ExprList& exprs);
 
+  // `nullable`: an outer join around it may give NULLs in place of its rows.
   SqlResult<BoundFrom> BindTableRef(const ast::TableRef& ref, const Scope* outer,
-                                    const Scope* lateral);
-  SqlResult<BoundFrom> BindRef(const ast::TableRef& ref, const Scope* outer, const Scope* lateral);
+                                    const Scope* lateral, bool nullable);
+  SqlResult<BoundFrom> BindRef(const ast::TableRef& ref, const Scope* outer, const Scope* lateral,
+                               bool nullable);
   SqlResult<BoundFrom> BindNamed(const ast::TableName& ref, const Scope* outer);
   // bind_variable.cc
   SqlResult<std::optional<BoundFrom>> BindVariableRows(const ast::TableName& ref);
@@ -143,7 +145,8 @@ class QueryBinder {
   SqlResult<BoundFrom> BindSubqueryRef(const ast::SubqueryRef& ref, const Scope* outer,
                                        const Scope* lateral);
   SqlResult<BoundFrom> BindFunctionRef(const ast::FunctionRef& ref, const Scope* lateral);
-  SqlResult<BoundFrom> BindJoin(const ast::Join& join, const Scope* outer, const Scope* lateral);
+  SqlResult<BoundFrom> BindJoin(const ast::Join& join, const Scope* outer, const Scope* lateral,
+                                bool nullable);
   SqlStatus BindUsing(const ast::Join& join, const std::vector<std::string>& names, BoundFrom* left,
                       BoundFrom* right, ExprPtr* condition, std::vector<MergedColumn>* merged);
   // A query as a member of FROM, under `alias`.

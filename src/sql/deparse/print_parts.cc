@@ -83,10 +83,11 @@ void QueryPrinter::Column(const Part& part, bool whole_type) {
   if (alias != aliases_.end()) Add(QuoteIdentifier(alias->second), ".");
   if (!part.column.empty()) return Add(QuoteIdentifier(part.column));
   out_ += '*';
-  if (!whole_type || part.table->kind != ast::TableRefKind::kTable) return;
+  if (!whole_type) return;
   // By itself it would stand for all of its columns.
+  if (part.table->kind != ast::TableRefKind::kTable) return Add("::record");
   const ast::QualifiedName& name = ast::As<ast::TableName>(*part.table).name;
-  if (name.schema != kByIdSchema) return;
+  if (name.schema != kByIdSchema) return Add("::record");
   const auto oid = static_cast<uint32_t>(std::stoul(name.name));
   Add("::", names_.NameOf(TypeId::kRegClass, oid).value_or(name.name));
 }

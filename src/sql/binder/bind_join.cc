@@ -109,6 +109,11 @@ void MarkPresence(BindContext& context, BoundFrom* side) {
   side->scope.SetPresent(project.columns.back());
 }
 
+// Above a nested join with an alias, the projection of MarkPresence would prevent join reordering.
+bool IsLeaf(const ast::TableRef& side) {
+  return side.kind != ast::TableRefKind::kJoin;
+}
+
 JoinType TypeOf(ast::Join::Type type) {
   switch (type) {
     case ast::Join::Type::kLeft:
@@ -204,8 +209,8 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   RETURN_IF_ERROR(inner.Append(left.scope));
   ASSIGN_OR_RETURN(BoundFrom right,
                    BindTableRef(*join.right, outer, &inner, nullable || extends_right));
-  if (nullable || extends_left) MarkPresence(context_, &left);
-  if (nullable || extends_right) MarkPresence(context_, &right);
+  if (extends_left || (nullable && IsLeaf(*join.left))) MarkPresence(context_, &left);
+  if (extends_right || (nullable && IsLeaf(*join.right))) MarkPresence(context_, &right);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
   if (context_.names != nullptr && (join.natural || !names.empty())) {

@@ -349,11 +349,14 @@ class SelectBinder {
       const size_t item = named.value_or(std::ranges::find_if(items_, is_key) - items_.begin());
       const bool may_differ = several_sets || AnyNode(*keys[i], IsVolatileCall);
       items.push_back(may_differ && item < items_.size() ? &items_[item] : nullptr);
+      if (named.has_value() && written_items_.contains(*named))
+        group_by.keys[i] = written_items_.at(*named);
     }
     std::vector<int> numbers(keys.size());
     for (size_t i = 0; i < keys.size(); ++i) {
       numbers[i] =
           items[i] != nullptr ? grouping.AddItem(keys[i], items[i]) : grouping.Add(keys[i]);
+      if (group_by.keys[i]->kind == ast::ExprKind::kColumnRef) grouping.MarkAsColumn(numbers[i]);
     }
     if (!several_sets) return grouping;
     for (std::vector<int>& set : group_by.sets) {

@@ -119,6 +119,12 @@ int Grouping::AddSeparate(ExprPtr expr) {
   return number;
 }
 
+void Grouping::MarkAsColumn(int number) {
+  const Expr& key = *exprs_[static_cast<size_t>(number)];
+  if (key.kind != ExprKind::kColumn && !IsRowIndependent(key))
+    computed_columns_.insert(static_cast<size_t>(number));
+}
+
 void Grouping::SetSets(std::vector<std::vector<int>> sets, bool distinct) {
   for (std::vector<int>& set : sets) {
     std::ranges::sort(set);
@@ -175,21 +181,22 @@ std::string Grouping::NameOf(ColumnId id) const {
 }
 
 // Its plan goes on top of the groups, and so refers to their columns.
-static void ReplaceColumnIn(LogicalNode& node, ColumnId column, const ExprPtr& value) {
+static void ReplaceInPlan(LogicalNode& node, const Expr& old, const ExprPtr& value) {
   ForEachColumnExpr(node, [&](ExprPtr& e) {
     if (e == nullptr) return;
-    e = Rewrite(e, [&](const ExprPtr& part) {
-      return part->kind == ExprKind::kColumn && part->index == column ? value : ExprPtr();
-    });
+    e = Rewrite(e, [&](const ExprPtr& part) { return Equal(*part, old) ? value : ExprPtr(); });
   });
-  for (LogicalPtr& input : node.inputs) ReplaceColumnIn(*input, column, value);
+  for (LogicalPtr& input : node.inputs) ReplaceInPlan(*input, old, value);
 }
 
 SqlStatus Grouping::CheckSubquery(PendingSubquery* subquery, int position) {
   for (const PendingGrouping& call : pending_.groupings) {
     if (!FreeColumns(*subquery->plan).contains(call.column)) continue;
     ASSIGN_OR_RETURN(const ExprPtr bits, ReplaceGrouping(call));
-    ReplaceColumnIn(*subquery->plan, call.column, bits);
+    ReplaceInPlan(*subquery->plan, *context_.columns.Ref(call.column), bits);
+  }
+  for (const size_t number : computed_columns_) {
+    ReplaceInPlan(*subquery->plan, *exprs_[number], context_.columns.Ref(ids_[number]));
   }
   for (ColumnId free : FreeColumns(*subquery->plan)) {
     if (!local_.contains(free) || Covers(free)) continue;

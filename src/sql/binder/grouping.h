@@ -28,6 +28,9 @@ class Grouping {
   // The same for an item of the select list. Equal items are different keys: they may be volatile,
   // or a grouping set may lack one. *item becomes the value of its own key.
   int AddItem(const ExprPtr& expr, ExprPtr* item);
+  // Notes that the key was written as a column's name. A subquery may then use it although it is
+  // computed from other columns, as `ctid` or a whole row is.
+  void MarkAsColumn(int number);
   // The combinations to group by, of numbers that Add gave.
   void SetSets(std::vector<std::vector<int>> sets, bool distinct);
   // `e` in terms of the groups. 42803 `column "t.a" must appear in the GROUP BY clause or be used
@@ -71,8 +74,9 @@ class Grouping {
   std::set<ColumnId> local_;
   std::map<int, const ExprPtr*> items_;  // by the number of their key
   std::vector<ExprPtr> exprs_;
-  std::vector<ColumnId> ids_;     // below the aggregation
-  std::vector<ColumnId> groups_;  // above it
+  std::set<size_t> computed_columns_;  // numbers of keys; see MarkAsColumn
+  std::vector<ColumnId> ids_;          // below the aggregation
+  std::vector<ColumnId> groups_;       // above it
   std::vector<std::vector<int>> sets_;
   std::map<ColumnId, ExprList> direct_arguments_;  // that depend on the set, by their aggregate
   ColumnId set_ = -1;  // the number of the group's set; -1: there are no sets

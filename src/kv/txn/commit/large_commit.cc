@@ -1,8 +1,8 @@
 // The commit of a transaction whose writes are in a file, so that there may be any number of them:
 //
 //   T, a moment ahead of all clocks ─► an intent for each span that it writes in
-//     ─► what it has read is proven up to T ─► its writes, as versions at T, some at a time
-//     ─► the record, STAGED(T) ─► told
+//     ─► a wait until this clock shows T ─► what it has read is proven up to T
+//     ─► its writes, as versions at T, some at a time ─► the record, STAGED(T) ─► told
 //
 // No conflict refuses a write once the intents stand, so the long part is done once. The record
 // comes last, and says that all of it is there; from then on everything is as with others. Whoever

@@ -109,7 +109,7 @@ void MarkPresence(BindContext& context, BoundFrom* side) {
   side->scope.SetPresent(project.columns.back());
 }
 
-// Above a nested join with an alias, the projection of MarkPresence would prevent join reordering.
+// Whether the projection of MarkPresence can go above `side` without preventing join reordering.
 bool IsLeaf(const ast::TableRef& side) {
   return side.kind != ast::TableRefKind::kJoin;
 }

@@ -200,7 +200,6 @@ void EmitGroupingKeys(const VirtualContext& context, DescriptorId view, RowMaker
 void EmitNamedKeys(const VirtualContext& context, const Routine& routine, RowMaker& row) {
   std::set<uint32_t> keys;
   for (const Reference& name : routine.body.References()) {
-    if (name.kind != Reference::Kind::kConstraint && name.kind != Reference::Kind::kKey) continue;
     const TableDescriptor* const table = FindTableById(context.snapshot, name.id);
     if (table == nullptr) continue;
     if (const ConstraintDescriptor* const key = FindKey(*table, name)) keys.insert(key->oid);

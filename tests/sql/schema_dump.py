@@ -43,11 +43,14 @@ def check_round_trip(port: int, source: str, target: str) -> None:
     restore(port, target, first)
     before, after = (sorted(re.findall(r"^-- Name: .*", text, re.MULTILINE))
                      for text in (first, dump(port, target)))
-    if before != after:
-        raise DumpError("\n".join(difflib.unified_diff(before, after, "dumped", "restored", lineterm="")))
+    _check_equal(before, after, "dumped", "restored")
 
 
 def check_same(port: int, original: str, copy: str) -> None:
     before, after = (dump(port, database).splitlines() for database in (original, copy))
+    _check_equal(before, after, original, copy)
+
+
+def _check_equal(before: list[str], after: list[str], old_name: str, new_name: str) -> None:
     if before != after:
-        raise DumpError("\n".join(difflib.unified_diff(before, after, original, copy, lineterm="")))
+        raise DumpError("\n".join(difflib.unified_diff(before, after, old_name, new_name, lineterm="")))

@@ -221,8 +221,16 @@ SqlResult<ExprPtr> ExprBinder::BindIsDistinct(const ast::IsDistinct& e) {
   ASSIGN_OR_RETURN(ExprPtr own,
                    UserOperator(&context_, this, "=", e.position).IsDistinct({left, right}));
   if (own != nullptr) return e.negated ? MakeNot(std::move(own)) : own;
-  ASSIGN_OR_RETURN(ExprPtr equal, MakeComparison(ExprKind::kIsDistinct, "=", std::move(left),
-                                                 std::move(right), e.position));
+  SqlResult<ExprPtr> compared = MakeComparison(ExprKind::kIsDistinct, "=", left, right, e.position);
+  if (!compared.has_value() && !IsNeedsLoading(compared.error())) {
+    // A comparison with NULL needs no operator, which `json` lacks, for example.
+    const auto is_null = [](const Expr& side) {
+      return IsNullConstant(side) && side.type.id == TypeId::kUnknown;
+    };
+    if (is_null(*right)) return MakeIsNull(std::move(left), !e.negated);
+    if (is_null(*left)) return MakeIsNull(std::move(right), !e.negated);
+  }
+  ASSIGN_OR_RETURN(const ExprPtr equal, std::move(compared));
   auto out = std::make_shared<Expr>(*equal);
   out->type = kPredicateType;
   out->negated = e.negated;

@@ -7,6 +7,7 @@
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/expr/function.h"
+#include "sql/types/compare.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/values.h"
 
@@ -164,11 +165,21 @@ bool Grouping::DependsOnGroups(ColumnId id) const {
 }
 
 bool Grouping::Covers(ColumnId id) {
-  if (std::find(ids_.begin(), ids_.end(), id) != ids_.end()) return true;
+  if (std::ranges::count(ids_, id) > 0 || carried_.contains(id)) return true;
   if (!DependsOnGroups(id)) return false;
+  if (!IsComparable(context_.columns.Get(id).type.id)) {
+    carried_[id] = context_.columns.Add(ColumnInfo(context_.columns.Get(id)));
+    return true;
+  }
   const int number = Add(context_.columns.Ref(id));
   for (std::vector<int>& set : sets_) set.push_back(number);
   return true;
+}
+
+ColumnId Grouping::Above(ColumnId id) const {
+  if (const auto carried = carried_.find(id); carried != carried_.end()) return carried->second;
+  const auto key = std::ranges::find(ids_, id);
+  return key == ids_.end() ? id : groups_[static_cast<size_t>(key - ids_.begin())];
 }
 
 // As FROM names it, else as where it comes from does.
@@ -204,11 +215,8 @@ SqlStatus Grouping::CheckSubquery(PendingSubquery* subquery, int position) {
                         "subquery uses ungrouped column \"" + NameOf(free) + "\" from outer query")
         .At(position);
   }
-  if (set_ < 0) return {};
-  RenameColumns(subquery->plan.get(), [this](ColumnId id) {
-    const auto it = std::ranges::find(ids_, id);
-    return it == ids_.end() ? id : groups_[static_cast<size_t>(it - ids_.begin())];
-  });
+  if (set_ < 0 && carried_.empty()) return {};
+  RenameColumns(subquery->plan.get(), [this](ColumnId id) { return Above(id); });
   return {};
 }
 
@@ -290,8 +298,7 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
     }
     if (local_.contains(e->index)) {
       if (!Covers(e->index)) return errors::Grouping(NameOf(e->index)).At(e->position);
-      const auto number = std::ranges::find(ids_, e->index) - ids_.begin();
-      return context_.columns.Ref(groups_[static_cast<size_t>(number)]);
+      return context_.columns.Ref(Above(e->index));
     }
     const auto subquery = pending_.subqueries.find(e->index);
     if (subquery != pending_.subqueries.end()) {
@@ -355,8 +362,12 @@ SqlStatus Grouping::AddDirectArguments(const PendingAggregate& aggregate) {
 
 ExprPtr Grouping::InSet(const ExprPtr& grouped, size_t set) const {
   return Rewrite(grouped, [&](const ExprPtr& e) -> ExprPtr {
+    if (e->kind != ExprKind::kColumn) return nullptr;
+    for (const auto& [below, above] : carried_) {
+      if (above == e->index) return context_.columns.Ref(below);
+    }
     const auto key = std::ranges::find(groups_, e->index);
-    if (e->kind != ExprKind::kColumn || key == groups_.end()) return nullptr;
+    if (key == groups_.end()) return nullptr;
     const auto number = static_cast<int>(key - groups_.begin());
     if (std::ranges::count(sets_[set], number) == 0) return MakeNull(e->type);
     return context_.columns.Ref(ids_[static_cast<size_t>(number)]);
@@ -414,6 +425,14 @@ LogicalPtr Grouping::Build(LogicalPtr input, const Pending& pending) const {
   aggregate->groups = ids_;
   aggregate->columns = groups_;
   aggregate->sets = sets_;
+  for (const auto& [below, above] : carried_) {
+    const ExprPtr value = context_.columns.Ref(below);
+    AggregateCall& call = aggregate->calls.emplace_back();
+    call.aggregate = FindAggregates("any_value").front();
+    call.type = value->type;
+    call.args = {value};
+    aggregate->columns.push_back(above);
+  }
   auto chosen = std::make_unique<LogicalProject>();
   for (const PendingAggregate& a : pending.aggregates) {
     if (direct_arguments_.contains(a.column)) {

@@ -53,6 +53,8 @@ class Grouping {
   std::string NameOf(ColumnId id) const;
   // Whether the groups have a column of FROM; adds it where they decide its value.
   bool Covers(ColumnId id);
+  // Returns the column that has the value of `id` above the aggregation; `id` if there is none.
+  ColumnId Above(ColumnId id) const;
   // Whether the column's table is grouped by its primary key, which decides the column too.
   bool DependsOnGroups(ColumnId id) const;
   SqlStatus CheckSubquery(PendingSubquery* subquery, int position);
@@ -77,6 +79,9 @@ class Grouping {
   std::set<size_t> computed_columns_;  // numbers of keys; see MarkAsColumn
   std::vector<ColumnId> ids_;          // below the aggregation
   std::vector<ColumnId> groups_;       // above it
+  // Columns that a primary key decides, but whose type has no equality, such as `json`. An
+  // aggregate passes each on, from its id below to the one above.
+  std::map<ColumnId, ColumnId> carried_;
   std::vector<std::vector<int>> sets_;
   std::map<ColumnId, ExprList> direct_arguments_;  // that depend on the set, by their aggregate
   ColumnId set_ = -1;  // the number of the group's set; -1: there are no sets

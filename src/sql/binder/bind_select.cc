@@ -14,6 +14,7 @@
 #include "sql/binder/locking.h"
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/cursor_keys.h"
+#include "sql/binder/query/distinct_on.h"
 #include "sql/binder/query/grouping_sets.h"
 #include "sql/binder/query/item_domain.h"
 #include "sql/binder/query/same_item.h"
@@ -294,7 +295,10 @@ class SelectBinder {
         return key;
       }
     }
-    key.expr = std::move(bound);
+    const auto repeated = std::ranges::find_if(distinct_on_, [&](const SortRequest& other) {
+      return other.expr != nullptr && pending_.repeated.Match(other.expr, bound);
+    });
+    key.expr = repeated == distinct_on_.end() ? std::move(bound) : repeated->expr;
     return key;
   }
 
@@ -544,7 +548,8 @@ class SelectBinder {
       made.emplace_back(key.expr, add(key.expr, "?column?"));
       return made.back().second;
     };
-    for (const SortRequest& key : distinct_on_) distinct_columns_.push_back(column_of(key));
+    for (const SortRequest& key : distinct_on_)
+      distinct_keys_.push_back({column_of(key), key.position});
     for (const SortRequest& key : order_by_) {
       sort_keys_.push_back({column_of(key), key.descending, key.nulls_first});
     }
@@ -565,7 +570,7 @@ class SelectBinder {
   SqlStatus AddDistinctAndSort() {
     const bool on = select_.distinct == ast::Select::Distinct::kOn;
     if (select_.distinct == ast::Select::Distinct::kDistinct) AddDistinct(output_);
-    if (on) RETURN_IF_ERROR(OrderForDistinctOn());
+    if (on) RETURN_IF_ERROR(OrderForDistinctOn(distinct_keys_, &sort_keys_));
     if (!sort_keys_.empty()) {
       auto sort = std::make_unique<LogicalSort>();
       sort->columns = plan_->columns;
@@ -573,40 +578,12 @@ class SelectBinder {
       sort->inputs.push_back(std::move(plan_));
       plan_ = std::move(sort);
     }
-    if (on) AddDistinct(distinct_columns_);
+    if (on) {
+      std::vector<ColumnId> columns;
+      for (const DistinctKey& key : distinct_keys_) columns.push_back(key.column);
+      AddDistinct(std::move(columns));
+    }
     ProjectSets(postponed_sets_, &plan_);
-    return {};
-  }
-
-  // Where the key of DISTINCT ON is written that comes too late in ORDER BY, after the one of
-  // number `other`, or not at all.
-  int PositionOfLate(size_t other, const std::set<ColumnId>& wanted) const {
-    const auto late =
-        std::find_if(sort_keys_.begin() + static_cast<std::ptrdiff_t>(other), sort_keys_.end(),
-                     [&](const LogicalSortKey& key) { return wanted.contains(key.column); });
-    size_t i = 0;
-    while (late == sort_keys_.end() ? !wanted.contains(distinct_columns_[i])
-                                    : distinct_columns_[i] != late->column) {
-      ++i;
-    }
-    return distinct_on_[i].position;
-  }
-
-  // The keys of DISTINCT ON come first in the order.
-  SqlStatus OrderForDistinctOn() {
-    std::vector<LogicalSortKey> keys;
-    std::set<ColumnId> wanted(distinct_columns_.begin(), distinct_columns_.end());
-    const size_t matched = wanted.size();
-    for (size_t i = 0; i < sort_keys_.size() && i < matched; ++i) {
-      if (!wanted.contains(sort_keys_[i].column)) {
-        return errors::Make(sqlstate::kInvalidColumnReference,
-                            "SELECT DISTINCT ON expressions must match initial ORDER BY "
-                            "expressions")
-            .At(PositionOfLate(i, wanted));
-      }
-      wanted.erase(sort_keys_[i].column);
-    }
-    for (ColumnId id : wanted) sort_keys_.push_back({id, false, false});
     return {};
   }
 
@@ -681,7 +658,7 @@ class SelectBinder {
   std::vector<ast::LockingClause> locking_;
   std::vector<LogicalLock::Target> locks_;
   std::vector<ColumnId> output_;
-  std::vector<ColumnId> distinct_columns_;
+  std::vector<DistinctKey> distinct_keys_;
   std::vector<LogicalSortKey> sort_keys_;
 };
 

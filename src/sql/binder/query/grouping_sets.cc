@@ -1,5 +1,7 @@
 #include "sql/binder/query/grouping_sets.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "sql/types/errors.h"
@@ -51,17 +53,15 @@ class Expander {
  private:
   // (a, b) are two keys, ROW(a, b) is one.
   Set KeysOf(const ast::Expr& e) {
-    Set keys;
-    const auto add = [&](const ast::Expr& key) {
-      keys.push_back(static_cast<int>(out_.keys.size()));
-      out_.keys.push_back(&key);
-    };
     const bool list = e.kind == ast::ExprKind::kRow && !ast::As<ast::RowExpr>(e).explicit_row;
     if (!list) {
-      add(e);
-      return keys;
+      out_.keys.push_back(&e);
+      return {static_cast<int>(out_.keys.size()) - 1};
     }
-    for (const ast::ExprPtr& field : ast::As<ast::RowExpr>(e).fields) add(*field);
+    Set keys;
+    for (const ast::ExprPtr& field : ast::As<ast::RowExpr>(e).fields) {
+      std::ranges::copy(KeysOf(*field), std::back_inserter(keys));
+    }
     return keys;
   }
 

@@ -5,6 +5,7 @@
 #include <list>
 #include <map>
 
+#include "absl/strings/str_cat.h"
 #include "base/utf8.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
@@ -121,6 +122,19 @@ size_t AppendHexCharacter(std::string_view text, Translated* out) {
   return digits.size();
 }
 
+// Appends an octal escape, given from its first digit on. Returns its digit count, or 0 for a back
+// reference: a single digit other than 0, or a number up to `groups` without a leading 0.
+size_t AppendOctalCharacter(std::string_view text, size_t groups, Translated* out) {
+  size_t number = SIZE_MAX;
+  const char* end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+  if (!text.starts_with('0') && (end - text.data() < 2 || number <= groups)) return 0;
+  // The value has at most three digits, and fits a byte.
+  const std::string_view digits = text.substr(0, text[0] <= '3' ? 3 : 2);
+  end = std::from_chars(digits.data(), digits.data() + digits.size(), number, 8).ptr;
+  if (end != digits.data()) absl::StrAppend(&out->pattern, "\\x{", absl::Hex(number), "}");
+  return static_cast<size_t>(end - digits.data());
+}
+
 // Appends \xhhh, \uwxyz or \Ustuvwxyz, given from its letter on. Returns its digit count, or 0.
 size_t AppendCodePoint(std::string_view escape, Translated* out) {
   if (escape[0] == 'x') return AppendHexCharacter(escape.substr(1), out);
@@ -189,6 +203,14 @@ SqlResult<std::string_view> TakeOptions(std::string_view pattern, Flags* flags) 
   return pattern;
 }
 
+// Returns the length of the comment or ignored space that `text` starts with, or 0.
+size_t IgnoredLength(std::string_view text, const Flags& flags) {
+  if (text.starts_with("(?#")) return std::min(text.find(')'), text.size() - 1) + 1;
+  if (!flags.expanded) return 0;
+  if (text[0] == '#') return std::min(text.find('\n'), text.size());
+  return absl::ascii_isspace(text[0]) ? 1 : 0;
+}
+
 SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, Flags* flags) {
   ASSIGN_OR_RETURN(pattern, TakeOptions(pattern, flags));
   Translated out{.unicode_classes = unicode_classes};
@@ -197,6 +219,7 @@ SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, 
     return out;
   }
   bool in_brackets = false;
+  size_t groups = 0;
   for (size_t i = 0; i < pattern.size(); ++i) {
     const char c = pattern[i];
     const char next = i + 1 < pattern.size() ? pattern[i + 1] : '\0';
@@ -205,6 +228,8 @@ SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, 
       if (AppendClassEscape(next, in_brackets, &out)) continue;
       if (const size_t digits = AppendCodePoint(pattern.substr(i), &out)) {
         i += digits;
+      } else if (const size_t octal = AppendOctalCharacter(pattern.substr(i), groups, &out)) {
+        i += octal - 1;
       } else if (in_brackets) {
         out.pattern.append({c, next});
       } else {
@@ -226,15 +251,13 @@ SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, 
       out.pattern.push_back(c);
       continue;
     }
-    if (flags->expanded && absl::ascii_isspace(c)) continue;
-    if (flags->expanded && c == '#') {
-      while (i + 1 < pattern.size() && pattern[i + 1] != '\n') ++i;
+    if (const size_t ignored = IgnoredLength(pattern.substr(i), *flags)) {
+      i += ignored - 1;
       continue;
     }
-    if (c == '(' && next == '?' && i + 2 < pattern.size() &&
-        (pattern[i + 2] == '=' || pattern[i + 2] == '!' || pattern[i + 2] == '<')) {
-      out.backtracks = true;
-    }
+    const std::string_view start = pattern.substr(i, 3);
+    if (c == '(' && next != '?') ++groups;
+    if (start == "(?=" || start == "(?!" || start == "(?<") out.backtracks = true;
     if (c == '?' && i > 0 &&
         std::string_view("*+?}").find(pattern[i - 1]) != std::string_view::npos) {
       out.non_greedy = true;

@@ -347,6 +347,10 @@ class RowEvaluator {
 
   // ARRAY[[1,2],[3,4]]: the elements are arrays of equal shape.
   Datum NestArrays(ArrayValue array, const std::vector<Datum>& values) {
+    const auto is_empty = [](const Datum& v) {
+      return v.is_null() || v.as_array().elements.empty();
+    };
+    if (std::ranges::all_of(values, is_empty)) return Datum::FromArray(std::move(array));
     for (const Datum& v : values) {
       const bool fits =
           !v.is_null() &&
@@ -359,7 +363,6 @@ class RowEvaluator {
       const auto& elements = v.as_array().elements;
       array.elements.insert(array.elements.end(), elements.begin(), elements.end());
     }
-    if (array.elements.empty()) return Datum::FromArray(std::move(array));
     array.dimensions = values[0].as_array().dimensions;
     if (array.dimensions.size() >= kArrayDimensionsMax) {
       return context_.Fail(errors::ProgramLimitExceeded(

@@ -217,6 +217,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   bool nulls_not_distinct = constraint->nulls_not_distinct;
   std::vector<uint32_t> included;
   DescriptorId inherited_from = 0;
+  bool is_identity = false;
   if (!constraint->using_index.empty()) {
     CO_ASSIGN_OR_RETURN(const IndexDescriptor* given, IndexForKey(constraint->using_index, *table));
     const ast::ConstraintAttributes& attributes = constraint->attributes;
@@ -229,6 +230,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
     nulls_not_distinct = !primary && given->nulls_not_distinct;
     if (name.empty()) name = given->name;
     included = given->included;
+    is_identity = given->oid == table->identity_index;
     columns = TakeIndex(*given, table, context);
     DropUnusedComputed(table);
     if (defers) {
@@ -248,6 +250,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   CO_ASSIGN_OR_RETURN(
       made, co_await NameKey(std::move(made), std::move(name), columns, &before, &index, context));
   if (index.primary) {
+    if (is_identity) table->identity_index = index.oid;
     co_return co_await AddPrimaryKey(std::move(index), std::move(made), &before, table, context);
   }
   std::vector<uint32_t> ids = {index.id};

@@ -5,6 +5,7 @@
 #include <list>
 #include <map>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "base/utf8.h"
 #include "sql/types/errors.h"
@@ -91,9 +92,12 @@ struct Translated {
 bool IsPlainBoundary(char escape, std::string_view before, std::string_view after) {
   if (escape == 'M') {
     if (before.ends_with("\\w") || before.ends_with("\\w+")) return true;
-    const size_t size = before.size();
-    return size > 0 && absl::ascii_isalnum(before[size - 1]) &&
-           (size < 2 || before[size - 2] != '\\');
+    size_t word = before.size();
+    while (word > 0 && absl::ascii_isalnum(before[word - 1])) --word;
+    if (word == before.size()) return false;
+    if (word == 0 || before[word - 1] != '\\') return true;
+    // The last character may belong to an escape, and numeric ones have several.
+    return before.size() - word > 1 && !absl::StrContains("0123456789xuUc", before[word]);
   }
   const size_t atom = after.starts_with("\\w")                          ? 2
                       : !after.empty() && absl::ascii_isalnum(after[0]) ? 1
@@ -122,17 +126,22 @@ size_t AppendHexCharacter(std::string_view text, Translated* out) {
   return digits.size();
 }
 
-// Appends an octal escape, given from its first digit on. Returns its digit count, or 0 for a back
-// reference: a single digit other than 0, or a number up to `groups` without a leading 0.
-size_t AppendOctalCharacter(std::string_view text, size_t groups, Translated* out) {
+// Appends an octal escape, or a back reference of several digits, given from its first digit on.
+// Returns its digit count; 0 for other escapes. `groups` is the number of those opened before it.
+size_t AppendNumberedEscape(std::string_view text, size_t groups, Translated* out) {
   size_t number = SIZE_MAX;
   const char* end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  if (!text.starts_with('0') && (end - text.data() < 2 || number <= groups)) return 0;
-  // The value has at most three digits, and fits a byte.
-  const std::string_view digits = text.substr(0, text[0] <= '3' ? 3 : 2);
-  end = std::from_chars(digits.data(), digits.data() + digits.size(), number, 8).ptr;
-  if (end != digits.data()) absl::StrAppend(&out->pattern, "\\x{", absl::Hex(number), "}");
-  return static_cast<size_t>(end - digits.data());
+  if (!text.starts_with('0') && end - text.data() < 2) return 0;
+  if (!text.starts_with('0') && number <= groups) {
+    out->backtracks = true;
+    StrAppend(&out->pattern, "\\g{", number, "}");
+  } else {
+    // The value has at most three digits, and fits a byte.
+    const std::string_view digits = text.substr(0, text[0] <= '3' ? 3 : 2);
+    end = std::from_chars(digits.data(), digits.data() + digits.size(), number, 8).ptr;
+    if (end != digits.data()) absl::StrAppend(&out->pattern, "\\x{", absl::Hex(number), "}");
+  }
+  return static_cast<size_t>(end - text.data());
 }
 
 // Appends \xhhh, \uwxyz or \Ustuvwxyz, given from its letter on. Returns its digit count, or 0.
@@ -228,8 +237,9 @@ SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, 
       if (AppendClassEscape(next, in_brackets, &out)) continue;
       if (const size_t digits = AppendCodePoint(pattern.substr(i), &out)) {
         i += digits;
-      } else if (const size_t octal = AppendOctalCharacter(pattern.substr(i), groups, &out)) {
-        i += octal - 1;
+      } else if (const size_t length =
+                     AppendNumberedEscape(pattern.substr(i), in_brackets ? 0 : groups, &out)) {
+        i += length - 1;
       } else if (in_brackets) {
         out.pattern.append({c, next});
       } else {

@@ -1,11 +1,13 @@
 #include "sql/binder/grouping.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/expr/function.h"
 #include "sql/types/compare.h"
 #include "sql/types/evaluation_scope.h"
@@ -36,6 +38,13 @@ bool FoldsToConstant(const ExprPtr& e) {
     return arguments;
   });
   return VolatilityOf(*built_in) == Volatility::kImmutable;
+}
+
+void RewritePlan(LogicalNode& node, const std::function<ExprPtr(const ExprPtr&)>& replace) {
+  ForEachColumnExpr(node, [&](ExprPtr& e) {
+    if (e != nullptr) e = Rewrite(e, replace);
+  });
+  for (LogicalPtr& input : node.inputs) RewritePlan(*input, replace);
 }
 
 }  // namespace
@@ -122,7 +131,8 @@ int Grouping::AddSeparate(ExprPtr expr) {
 
 void Grouping::MarkAsColumn(int number) {
   const Expr& key = *exprs_[static_cast<size_t>(number)];
-  if (key.kind != ExprKind::kColumn && !IsRowIndependent(key))
+  const auto is_local = [this](const Expr& e) { return IsLocalColumn(e); };
+  if (key.kind != ExprKind::kColumn && AnyNode(key, is_local))
     computed_columns_.insert(static_cast<size_t>(number));
 }
 
@@ -164,22 +174,45 @@ bool Grouping::DependsOnGroups(ColumnId id) const {
   return false;
 }
 
-bool Grouping::Covers(ColumnId id) {
-  if (std::ranges::count(ids_, id) > 0 || carried_.contains(id)) return true;
-  if (!DependsOnGroups(id)) return false;
-  if (!IsComparable(context_.columns.Get(id).type.id)) {
-    carried_[id] = context_.columns.Add(ColumnInfo(context_.columns.Get(id)));
-    return true;
-  }
-  const int number = Add(context_.columns.Ref(id));
-  for (std::vector<int>& set : sets_) set.push_back(number);
-  return true;
+bool Grouping::IsLocalColumn(const Expr& e) const {
+  return e.kind == ExprKind::kColumn && local_.contains(e.index);
 }
 
-ColumnId Grouping::Above(ColumnId id) const {
-  if (const auto carried = carried_.find(id); carried != carried_.end()) return carried->second;
-  const auto key = std::ranges::find(ids_, id);
-  return key == ids_.end() ? id : groups_[static_cast<size_t>(key - ids_.begin())];
+ColumnId Grouping::Carry(const ExprPtr& value) {
+  for (const auto& [column, known] : carried_) {
+    if (Equal(*known, *value)) return column;
+  }
+  const ColumnId column =
+      context_.columns.Add(value->kind == ExprKind::kColumn
+                               ? ColumnInfo(context_.columns.Get(value->index))
+                               : ColumnInfo{.name = "row", .table = {}, .type = value->type});
+  carried_[column] = value;
+  return column;
+}
+
+std::optional<ColumnId> Grouping::Above(ColumnId id) {
+  if (const auto key = std::ranges::find(ids_, id); key != ids_.end())
+    return groups_[static_cast<size_t>(key - ids_.begin())];
+  if (!DependsOnGroups(id)) return std::nullopt;
+  if (!IsComparable(context_.columns.Get(id).type.id)) return Carry(context_.columns.Ref(id));
+  const int number = Add(context_.columns.Ref(id));
+  for (std::vector<int>& set : sets_) set.push_back(number);
+  return groups_[static_cast<size_t>(number)];
+}
+
+SqlResult<ExprPtr> Grouping::AsKey(const ExprPtr& e, size_t number) const {
+  const ExprPtr& key = exprs_[number];
+  if (pending_.repeated.Match(key, e)) return context_.columns.Ref(groups_[number]);
+  if (!IsRecordOf(*e, *key)) return ExprPtr();
+  return CoerceArgument(context_, context_.columns.Ref(groups_[number]), TypeId::kRecord);
+}
+
+ExprPtr Grouping::AsDependentRow(const ExprPtr& e) {
+  const bool is_decided = set_ >= 0 && IsWholeRowReference(*e) &&
+                          std::ranges::all_of(e->args, [this](const ExprPtr& field) {
+                            return IsLocalColumn(*field) && DependsOnGroups(field->index);
+                          });
+  return is_decided ? context_.columns.Ref(Carry(e)) : nullptr;
 }
 
 // As FROM names it, else as where it comes from does.
@@ -192,31 +225,59 @@ std::string Grouping::NameOf(ColumnId id) const {
 }
 
 // Its plan goes on top of the groups, and so refers to their columns.
-static void ReplaceInPlan(LogicalNode& node, const Expr& old, const ExprPtr& value) {
-  ForEachColumnExpr(node, [&](ExprPtr& e) {
-    if (e == nullptr) return;
-    e = Rewrite(e, [&](const ExprPtr& part) { return Equal(*part, old) ? value : ExprPtr(); });
-  });
-  for (LogicalPtr& input : node.inputs) ReplaceInPlan(*input, old, value);
+SqlStatus Grouping::CheckSubquery(PendingSubquery* subquery, int position) {
+  LogicalNode& plan = *subquery->plan;
+  for (const PendingGrouping& call : pending_.groupings) {
+    if (!FreeColumns(plan).contains(call.column)) continue;
+    ASSIGN_OR_RETURN(const ExprPtr bits, ReplaceGrouping(call));
+    RewritePlan(plan, [&](const ExprPtr& e) {
+      return e->kind == ExprKind::kColumn && e->index == call.column ? bits : nullptr;
+    });
+  }
+  SqlStatus status;
+  for (const size_t number : computed_columns_) {
+    RewritePlan(plan, [&](const ExprPtr& e) -> ExprPtr {
+      SqlResult<ExprPtr> key = AsKey(e, number);
+      if (key.has_value()) return *std::move(key);
+      status = std::move(key).error();
+      return nullptr;
+    });
+  }
+  RETURN_IF_ERROR(status);
+  if (set_ >= 0) RewritePlan(plan, [this](const ExprPtr& e) { return AsDependentRow(e); });
+  std::map<ColumnId, ColumnId> renamed;
+  for (const ColumnId free : FreeColumns(plan)) {
+    if (!local_.contains(free) && std::ranges::count(ids_, free) == 0) continue;
+    const std::optional<ColumnId> above = Above(free);
+    if (!above.has_value()) {
+      return errors::Make(sqlstate::kGroupingError, "subquery uses ungrouped column \"" +
+                                                        NameOf(free) + "\" from outer query")
+          .At(position);
+    }
+    if (*above != free) renamed[free] = *above;
+  }
+  if (renamed.empty()) return {};
+  RenameColumns(&plan, [&](ColumnId id) { return renamed.contains(id) ? renamed.at(id) : id; });
+  return {};
 }
 
-SqlStatus Grouping::CheckSubquery(PendingSubquery* subquery, int position) {
-  for (const PendingGrouping& call : pending_.groupings) {
-    if (!FreeColumns(*subquery->plan).contains(call.column)) continue;
-    ASSIGN_OR_RETURN(const ExprPtr bits, ReplaceGrouping(call));
-    ReplaceInPlan(*subquery->plan, *context_.columns.Ref(call.column), bits);
+SqlStatus Grouping::MoveBelow(PendingSubquery* subquery, int position) const {
+  for (const ColumnId free : FreeColumns(*subquery->plan)) {
+    const auto number = std::ranges::find(groups_, free) - groups_.begin();
+    const auto lacks_it = [number](const std::vector<int>& set) {
+      return std::ranges::count(set, number) == 0;
+    };
+    if (free == set_ || (number < std::ssize(groups_) && std::ranges::any_of(sets_, lacks_it))) {
+      return Unsupported("a subquery before WITHIN GROUP that depends on the grouping set is",
+                         position);
+    }
   }
-  for (const size_t number : computed_columns_) {
-    ReplaceInPlan(*subquery->plan, *exprs_[number], context_.columns.Ref(ids_[number]));
-  }
-  for (ColumnId free : FreeColumns(*subquery->plan)) {
-    if (!local_.contains(free) || Covers(free)) continue;
-    return errors::Make(sqlstate::kGroupingError,
-                        "subquery uses ungrouped column \"" + NameOf(free) + "\" from outer query")
-        .At(position);
-  }
-  if (set_ < 0 && carried_.empty()) return {};
-  RenameColumns(subquery->plan.get(), [this](ColumnId id) { return Above(id); });
+  RewritePlan(*subquery->plan, [this](const ExprPtr& e) -> ExprPtr {
+    if (e->kind != ExprKind::kColumn) return nullptr;
+    if (carried_.contains(e->index)) return carried_.at(e->index);
+    const auto key = std::ranges::find(groups_, e->index);
+    return key == groups_.end() ? nullptr : exprs_[static_cast<size_t>(key - groups_.begin())];
+  });
   return {};
 }
 
@@ -288,17 +349,18 @@ void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr
 
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   for (size_t i = 0; i < exprs_.size(); ++i) {
-    if (pending_.repeated.Match(exprs_[i], e)) return context_.columns.Ref(groups_[i]);
-    if (IsRecordOf(*e, *exprs_[i]))
-      return CoerceArgument(context_, context_.columns.Ref(groups_[i]), TypeId::kRecord);
+    ASSIGN_OR_RETURN(ExprPtr key, AsKey(e, i));
+    if (key != nullptr) return key;
   }
+  if (ExprPtr row = AsDependentRow(e)) return row;
   if (e->kind == ExprKind::kColumn) {
     for (const PendingGrouping& call : pending_.groupings) {
       if (call.column == e->index) return ReplaceGrouping(call);
     }
     if (local_.contains(e->index)) {
-      if (!Covers(e->index)) return errors::Grouping(NameOf(e->index)).At(e->position);
-      return context_.columns.Ref(Above(e->index));
+      const std::optional<ColumnId> above = Above(e->index);
+      if (!above.has_value()) return errors::Grouping(NameOf(e->index)).At(e->position);
+      return context_.columns.Ref(*above);
     }
     const auto subquery = pending_.subqueries.find(e->index);
     if (subquery != pending_.subqueries.end()) {
@@ -353,6 +415,13 @@ SqlStatus Grouping::AddDirectArguments(const PendingAggregate& aggregate) {
       return std::move(grouped).error().WithDetail(
           "Direct arguments of an ordered-set aggregate must use only grouped columns.");
     }
+    std::set<ColumnId> columns;
+    CollectColumns(**grouped, &columns);
+    for (const ColumnId id : columns) {
+      const auto subquery = pending_.subqueries.find(id);
+      if (subquery == pending_.subqueries.end()) continue;
+      RETURN_IF_ERROR(MoveBelow(&subquery->second, written->position));
+    }
     has_key = has_key || !IsRowIndependent(**grouped);
     arguments.push_back(*std::move(grouped));
   }
@@ -363,9 +432,7 @@ SqlStatus Grouping::AddDirectArguments(const PendingAggregate& aggregate) {
 ExprPtr Grouping::InSet(const ExprPtr& grouped, size_t set) const {
   return Rewrite(grouped, [&](const ExprPtr& e) -> ExprPtr {
     if (e->kind != ExprKind::kColumn) return nullptr;
-    for (const auto& [below, above] : carried_) {
-      if (above == e->index) return context_.columns.Ref(below);
-    }
+    if (carried_.contains(e->index)) return carried_.at(e->index);
     const auto key = std::ranges::find(groups_, e->index);
     if (key == groups_.end()) return nullptr;
     const auto number = static_cast<int>(key - groups_.begin());
@@ -425,13 +492,12 @@ LogicalPtr Grouping::Build(LogicalPtr input, const Pending& pending) const {
   aggregate->groups = ids_;
   aggregate->columns = groups_;
   aggregate->sets = sets_;
-  for (const auto& [below, above] : carried_) {
-    const ExprPtr value = context_.columns.Ref(below);
+  for (const auto& [column, value] : carried_) {
     AggregateCall& call = aggregate->calls.emplace_back();
     call.aggregate = FindAggregates("any_value").front();
     call.type = value->type;
     call.args = {value};
-    aggregate->columns.push_back(above);
+    aggregate->columns.push_back(column);
   }
   auto chosen = std::make_unique<LogicalProject>();
   for (const PendingAggregate& a : pending.aggregates) {

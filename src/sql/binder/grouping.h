@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -51,13 +52,22 @@ class Grouping {
  private:
   int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;
-  // Whether the groups have a column of FROM; adds it where they decide its value.
-  bool Covers(ColumnId id);
-  // Returns the column that has the value of `id` above the aggregation; `id` if there is none.
-  ColumnId Above(ColumnId id) const;
+  bool IsLocalColumn(const Expr& e) const;
+  // Returns the column that has the value of `id` above the aggregation, and adds one if the groups
+  // decide that value. Returns nothing if `id` is ungrouped.
+  std::optional<ColumnId> Above(ColumnId id);
+  // Returns the column of an aggregate that passes `value` on, which is the same in a whole group.
+  ColumnId Carry(const ExprPtr& value);
+  // Returns the group's value if `e` is the key of that number, or else null.
+  SqlResult<ExprPtr> AsKey(const ExprPtr& e, size_t number) const;
+  // A whole row that its primary key decides keeps the fields that a grouping set lacks. Returns
+  // null for other expressions.
+  ExprPtr AsDependentRow(const ExprPtr& e);
   // Whether the column's table is grouped by its primary key, which decides the column too.
   bool DependsOnGroups(ColumnId id) const;
   SqlStatus CheckSubquery(PendingSubquery* subquery, int position);
+  // Makes a checked subquery read the input rows again, as an aggregate's argument must.
+  SqlStatus MoveBelow(PendingSubquery* subquery, int position) const;
   // AND and OR are flattened, which may have dissolved keys among the arguments of `e`. `args` are
   // the results of Replace for these. A key takes the place of its parts if they were written as
   // one condition, or while an argument has failed.
@@ -79,9 +89,9 @@ class Grouping {
   std::set<size_t> computed_columns_;  // numbers of keys; see MarkAsColumn
   std::vector<ColumnId> ids_;          // below the aggregation
   std::vector<ColumnId> groups_;       // above it
-  // Columns that a primary key decides, but whose type has no equality, such as `json`. An
-  // aggregate passes each on, from its id below to the one above.
-  std::map<ColumnId, ColumnId> carried_;
+  // By their column above the aggregation: values that a primary key decides but that cannot be
+  // keys, for example because `json` has no equality.
+  std::map<ColumnId, ExprPtr> carried_;
   std::vector<std::vector<int>> sets_;
   std::map<ColumnId, ExprList> direct_arguments_;  // that depend on the set, by their aggregate
   ColumnId set_ = -1;  // the number of the group's set; -1: there are no sets

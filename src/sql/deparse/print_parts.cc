@@ -163,15 +163,15 @@ void QueryPrinter::RowWithQuery(const Part& part) {
 void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   const AggregateCall& bound = *part.call;
   const auto own = log_.aggregates.find(&call);
-  const bool json = IsJsonAggregate(bound.aggregate);
+  const bool json = bound.aggregate != nullptr && IsJsonAggregate(bound.aggregate);
   const bool pairs = bound.aggregate == JsonAggregate(/*object=*/true);
   // Where PostgreSQL has them, so that it can restore a dump.
-  const bool of_vectors = own == log_.aggregates.end() && bound.aggregate != nullptr &&
-                          IsVectorType(bound.aggregate->result);
-  if (of_vectors) Add(QuoteIdentifier(names_.PlaceOfExtension("vector").schema), ".");
-  if (own == log_.aggregates.end() && bound.aggregate != nullptr &&
-      bound.aggregate->result == kCitextType && HasCitextOverload(bound.aggregate->name))
-    Add(ExtensionPrefix("citext", names_));
+  if (own == log_.aggregates.end() && bound.aggregate != nullptr) {
+    if (IsVectorType(bound.aggregate->result))
+      Add(QuoteIdentifier(names_.PlaceOfExtension("vector").schema), ".");
+    if (bound.aggregate->result == kCitextType && HasCitextOverload(bound.aggregate->name))
+      Add(ExtensionPrefix("citext", names_));
+  }
   Add(json                           ? std::string(bound.aggregate->name)
       : own != log_.aggregates.end() ? own->second
                                      : QuoteIdentifier(call.name.back()),

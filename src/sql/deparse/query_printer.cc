@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/query/grouping_sets.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/parser/ast_print.h"
@@ -371,45 +372,42 @@ void QueryPrinter::GroupBy(const ast::Select& select) {
   Clause(" GROUP BY ", 1);
   if (select.group_by_distinct) out_ += "DISTINCT ";
   const bool sets = HasSets(select);
-  bool first = true;
   for (const ast::ExprPtr& e : select.group_by) {
-    if (!std::exchange(first, false)) out_ += ", ";
-    if (sets || e->kind != ast::ExprKind::kRow) {
+    if (e != select.group_by[0]) out_ += ", ";
+    if (sets) {
       GroupingSet(*e, select, /*bare=*/true);
-      continue;
+    } else {
+      GroupKeys(*e, select);
     }
-    for (const ast::ExprPtr& field : ast::As<ast::RowExpr>(*e).fields) {
-      if (field != ast::As<ast::RowExpr>(*e).fields[0]) out_ += ", ";
-      Key(KeyOf(*field, select));
-    }
+  }
+}
+
+void QueryPrinter::GroupKeys(const ast::Expr& e, const ast::Select& select) {
+  bool first = true;
+  for (const ast::Expr* key : GroupKeysOf(e)) {
+    if (!std::exchange(first, false)) out_ += ", ";
+    Key(KeyOf(*key, select));
   }
 }
 
 // `bare`: a single key needs no parentheses.
 void QueryPrinter::GroupingSet(const ast::Expr& e, const ast::Select& select, bool bare) {
-  const auto list = [&](const ast::ExprList& members, auto write) {
-    for (const ast::ExprPtr& member : members) {
-      if (member != members[0]) out_ += ", ";
-      write(*member);
-    }
-    out_ += ')';
-  };
-  if (e.kind == ast::ExprKind::kRow) {
-    out_ += '(';
-    return list(ast::As<ast::RowExpr>(e).fields,
-                [&](const ast::Expr& key) { Key(KeyOf(key, select)); });
-  }
   if (e.kind != ast::ExprKind::kGroupingSet) {
-    if (!bare) out_ += '(';
-    Key(KeyOf(e, select));
-    if (!bare) out_ += ')';
+    const bool is_list = !bare || GroupKeysOf(e).size() > 1;
+    if (is_list) out_ += '(';
+    GroupKeys(e, select);
+    if (is_list) out_ += ')';
     return;
   }
   const auto& set = ast::As<ast::GroupingSet>(e);
   static constexpr std::string_view kWords[] = {"(", "ROLLUP(", "CUBE(", "GROUPING SETS ("};
   out_ += kWords[static_cast<int>(set.type)];
   const bool sets = set.type == ast::GroupingSet::Type::kSets;
-  list(set.args, [&](const ast::Expr& member) { GroupingSet(member, select, !sets); });
+  for (const ast::ExprPtr& member : set.args) {
+    if (member != set.args[0]) out_ += ", ";
+    GroupingSet(*member, select, !sets);
+  }
+  out_ += ')';
 }
 
 void QueryPrinter::Tail(const ast::Query& query) {

@@ -85,6 +85,7 @@ class QueryPrinter final : public ExprPrinter {
   void CycleMark(const ast::Expr& value);
   void Windows(const ast::Select& select);
   void GroupBy(const ast::Select& select);
+  void GroupKeys(const ast::Expr& e, const ast::Select& select);
   void GroupingSet(const ast::Expr& e, const ast::Select& select, bool bare);
   void Tail(const ast::Query& query);
   void Locking(const ast::Query& query);

@@ -51,16 +51,11 @@ class Expander {
   }
 
  private:
-  // (a, b) are two keys, ROW(a, b) is one.
   Set KeysOf(const ast::Expr& e) {
-    const bool list = e.kind == ast::ExprKind::kRow && !ast::As<ast::RowExpr>(e).explicit_row;
-    if (!list) {
-      out_.keys.push_back(&e);
-      return {static_cast<int>(out_.keys.size()) - 1};
-    }
     Set keys;
-    for (const ast::ExprPtr& field : ast::As<ast::RowExpr>(e).fields) {
-      std::ranges::copy(KeysOf(*field), std::back_inserter(keys));
+    for (const ast::Expr* key : GroupKeysOf(e)) {
+      keys.push_back(static_cast<int>(out_.keys.size()));
+      out_.keys.push_back(key);
     }
     return keys;
   }
@@ -98,6 +93,15 @@ class Expander {
 };
 
 }  // namespace
+
+std::vector<const ast::Expr*> GroupKeysOf(const ast::Expr& e) {
+  if (e.kind != ast::ExprKind::kRow || ast::As<ast::RowExpr>(e).explicit_row) return {&e};
+  std::vector<const ast::Expr*> keys;
+  for (const ast::ExprPtr& field : ast::As<ast::RowExpr>(e).fields) {
+    std::ranges::copy(GroupKeysOf(*field), std::back_inserter(keys));
+  }
+  return keys;
+}
 
 SqlResult<GroupBy> ExpandGroupBy(const ast::ExprList& items) {
   GroupBy out;

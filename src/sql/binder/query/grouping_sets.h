@@ -18,4 +18,7 @@ struct GroupBy {
 // 54001 beyond 4,096 combinations, 54011 for a CUBE of more than 12 keys.
 SqlResult<GroupBy> ExpandGroupBy(const ast::ExprList& items);
 
+// Returns the keys of an item that is no grouping set: (a, (b, c)) has three, ROW(a, b) is one.
+std::vector<const ast::Expr*> GroupKeysOf(const ast::Expr& e);
+
 }  // namespace steno::sql

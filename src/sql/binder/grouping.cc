@@ -124,6 +124,7 @@ int Grouping::AddSeparate(ExprPtr expr) {
             : context_.columns.Add({.name = ToPgText(*expr), .table = {}, .type = expr->type}));
   groups_.push_back(set_ < 0 ? ids_.back()
                              : context_.columns.Add(ColumnInfo(context_.columns.Get(ids_.back()))));
+  if (groups_.back() != ids_.back() || !plain) KeepRowShape(&context_, *expr, groups_.back());
   const auto number = static_cast<int>(exprs_.size());
   exprs_.push_back(std::move(expr));
   return number;
@@ -186,6 +187,7 @@ ColumnId Grouping::Carry(const ExprPtr& value) {
       context_.columns.Add(value->kind == ExprKind::kColumn
                                ? ColumnInfo(context_.columns.Get(value->index))
                                : ColumnInfo{.name = "row", .table = {}, .type = value->type});
+  KeepRowShape(&context_, *value, column);
   carried_[column] = value;
   return column;
 }
@@ -368,7 +370,8 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
     }
     return e;
   }
-  if (e->args.empty()) return e;
+  // An outer query's whole row has all its fields, whatever the keys are.
+  if (e->args.empty() || (IsWholeRowReference(*e) && !IsLocalColumn(*e->args[0]))) return e;
   std::vector<SqlResult<ExprPtr>> args;
   args.reserve(e->args.size());
   for (const ExprPtr& arg : e->args) args.push_back(ReplaceValue(arg));

@@ -278,6 +278,10 @@ TEST(SimSeeds, FaultsBeginAlthoughBackgroundJobsKeepWriting) {
   EXPECT_EQ(RunSeeds(1390015, 1, {"all"}, {"sql_stream", "history"}), 0);
 }
 
+TEST(SimSeeds, LogMaintenanceEndsAfterTheLastSlot) {
+  EXPECT_EQ(RunSeeds(731796240, 1, {"all"}, {"sql_stream"}), 0);
+}
+
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;

@@ -241,6 +241,11 @@ Task<SqlStatus> BeginRoundIn(kv::Txn* txn, LogRound* round) {
   std::erase_if(round->slots, [round](const Slot& slot) {
     return slot.database != round->database || slot.lost;
   });
+  CO_ASSIGN_OR_RETURN(const auto captures, co_await LoadCaptures(txn));
+  const auto found = captures.find(round->database);
+  // Another node has just removed the log. Creating it again would start rounds on further nodes.
+  round->is_due = stored.has_value() || found != captures.end() || !round->slots.empty();
+  if (!round->is_due) co_return SqlStatus();
   Capture capture = Capture::kNone;
   kv::Timestamp passed = now;
   for (const Slot& slot : round->slots) {
@@ -251,8 +256,6 @@ Task<SqlStatus> BeginRoundIn(kv::Txn* txn, LogRound* round) {
   state.due = now.Plus(MaintenanceEveryUs(env) * 9 / 10);
   CO_RETURN_IF_ERROR(co_await ArchiveCatalog(txn, round, now));
   PutLogState(txn, round->database, state);
-  CO_ASSIGN_OR_RETURN(const auto captures, co_await LoadCaptures(txn));
-  const auto found = captures.find(round->database);
   if (found == captures.end() || found->second != capture)
     PutCapture(txn, round->database, capture);
   co_return SqlStatus();

@@ -13,6 +13,8 @@ namespace {
 // hundredths of a core, MiB and replicas.
 constexpr Weights kGapMin = {20, 256, 1};
 constexpr Weights kGapPercentMin = {25, 10, 10};
+// In replicas: one node gains one, and another loses one.
+constexpr int64_t kGapOfOneMove = 2;
 constexpr std::array<const char*, kMeasures> kBalanceReasons = {"load", "bytes", "replica count"};
 
 class Balancer {
@@ -23,6 +25,8 @@ class Balancer {
       nodes_.push_back(&node);
       for (size_t m = 0; m < kMeasures; ++m) matters_[m] |= node.total[m] > kGapMin[m];
     }
+    for (const Layout::Range& range : layout->ranges())
+      followed_.insert(range.facts->report.gateway);
   }
 
   void Balance(Measure measure) {
@@ -48,8 +52,9 @@ class Balancer {
   }
 
  private:
-  static bool Differ(Measure m, const Layout::Node& high, const Layout::Node& low) {
-    const int64_t gap = high.total[m] - low.total[m];
+  static bool Differ(Measure m, const Layout::Node& high, const Layout::Node& low,
+                     int64_t allowance = 0) {
+    const int64_t gap = high.total[m] - low.total[m] - allowance;
     return gap > kGapMin[m] && 200 * gap > kGapPercentMin[m] * (high.total[m] + low.total[m]);
   }
 
@@ -93,6 +98,10 @@ class Balancer {
     Layout::Range* best = nullptr;
     std::tuple<int64_t, bool> best_rank;
     bool keeps_spread = false;
+    // A range may have come here for another's lease: its partner's, or that of range 1, whose node
+    // runs the cluster's jobs. If that lease left to make room, the range would chase it for ever.
+    const bool keeps_leases = measure == kCount && followed_.contains(from->facts.id) &&
+                              !Differ(kCount, *from, *to, kGapOfOneMove);
     // Neighbors often belong to one hot table, so each move starts its search somewhere else.
     const size_t count = from->ranges.size();
     const size_t first = static_cast<size_t>(to->total[kCount] + to->facts.id.value()) * 7919;
@@ -104,6 +113,7 @@ class Balancer {
       if (weight == 0 || 2 * weight > gap || !range->MayAdd(to) || !range->IsStable()) continue;
       if (Harms(measure, *range, *from, *to)) continue;
       if (measure == kCount && range->facts->report.gateway == from->facts.id) continue;
+      if (keeps_leases && range->facts->leader == from->facts.id) continue;
       // Moving a follower needs no lease transfer.
       const std::tuple rank(weight, range->facts->leader != from->facts.id);
       if (best != nullptr && rank <= best_rank) continue;
@@ -119,6 +129,7 @@ class Balancer {
   std::vector<Layout::Node*> nodes_;
   // Whether any node has enough of a measure for two nodes to differ in it.
   std::array<bool, kMeasures> matters_ = {};
+  std::set<kv::NodeId> followed_;  // the nodes that some range wants a replica on
   // No range of the node can go to the zone without becoming less safe.
   std::set<std::pair<const Layout::Node*, size_t>> hopeless_;
 };

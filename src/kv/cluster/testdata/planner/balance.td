@@ -85,6 +85,15 @@ settle
 ----
 1 moves, 1 ranges, replicas: 0 1 1 1
 
+# The lease that it may have followed stays there, although other nodes have two replicas fewer.
+reset
+nodes 7
+ranges 1 on=(4 5 6)
+ranges 1 on=(1 2 3) gateway=4
+settle
+----
+1 moves, 2 ranges, replicas: 0 1 1 2 1 1 0
+
 # But one gateway does not attract more than its share.
 reset
 nodes 9

@@ -56,6 +56,9 @@ REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
 PAIR_DEFAULT = re.compile(r"DEFAULT ROW\((?:(\d+)|NULL::integer), (?:'(\w+)'|NULL)::text\)(?=::public\.pair)")
 # Steno converts a date to compare it with a timestamp. PostgreSQL has operators for that pair.
 WIDENED_DATE = re.compile(r"\(('[^']*'::date)\)::timestamp without time zone")
+# Steno stores the bounds of partitions as keys, which drop a number's trailing zeros.
+BOUND = re.compile(r"^ALTER TABLE .* ATTACH PARTITION .*$", re.MULTILINE)
+TRAILING_ZEROS = re.compile(r"(\.\d*[1-9])0+\b")
 
 
 def comparable(dump: str) -> list[str]:
@@ -162,6 +165,7 @@ class RoundTrip(contextlib.ExitStack):
         if self.version >= 17:
             r.rows(scratch, WITHOUT_MAINTAIN)
         dump = PAIR_DEFAULT.sub(r"DEFAULT '(\1,\2)'", self.client("pg_dump", scratch))
+        dump = BOUND.sub(lambda line: TRAILING_ZEROS.sub(r"\1", line[0]), dump)
         return comparable(WIDENED_DATE.sub(r"\1", dump)) + list(map(str, r.rows(url, ROLES)))
 
     def assert_ends_equal(self, what: str) -> None:

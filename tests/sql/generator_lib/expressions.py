@@ -82,7 +82,9 @@ STABLE_FORMS = {
     "timestamp": ["($timestamptz)::timestamp"],
     "timestamptz": ["($timestamptz $sign $interval)", "($timestamp)::timestamptz", "($date)::timestamptz",
                     "date_trunc('$unit', $timestamptz)"],
-    "interval": ["age($timestamptz, $timestamptz)"],  # declared immutable, but reads the time zone
+    # age() is declared immutable, but reads the time zone. The stable sum keeps PostgreSQL from
+    # folding it into a cached plan, where it would keep an earlier zone's result.
+    "interval": ["age($timestamptz + interval '0', $timestamptz)"],
     "jsonb": ["to_jsonb($any)", "jsonb_build_object('a', $any)"],
     "pair": ["ROW($int, $text)::pair"],
 }

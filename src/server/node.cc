@@ -147,6 +147,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
           .system_id = options_.system_id,
           .region = std::string(kv::RegionOf(options_.locality)),
           .large_change_rows = options_.large_change_rows,
+          .txn_locks_max = options_.thresholds.locks,
           .is_far_from_catalog = [this] { return db_->IsFarFromCatalog(); },
           .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); }});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {

@@ -37,6 +37,19 @@ TEST_F(LargeChangeWithTableLock, ReadsNoRowTwice) {
   EXPECT_LT(Reads() - before, 100U);
 }
 
+TEST_F(LargeChangeWithTableLock, IsNotTakenByCommittedBatches) {
+  const auto done = Start(0,
+                          "DO 'BEGIN FOR i IN 1..4 LOOP"
+                          " UPDATE t SET n = n + 1 WHERE id BETWEEN i * 10 AND i * 10 + 4;"
+                          " PERFORM pg_sleep(1); COMMIT; END LOOP; END'");
+  Sql(1, "SET lock_timeout = 100");
+  while (done->empty()) {
+    Wait(kNsPerSecond / 4);
+    ASSERT_EQ(Sql(1, "UPDATE t SET n = n + 1 WHERE id = 200"), "UPDATE 1");
+  }
+  EXPECT_EQ(*done, "DO");
+}
+
 TEST_F(LargeChange, LosesNoConcurrentUpdate) {
   int expected = 0;
   for (const std::string level : {"SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"}) {
@@ -158,6 +171,21 @@ TEST_F(BeyondLockLimit, EndsItsWaitLikeOthers) {
   const auto other = Start(1, "UPDATE t SET n = 1 WHERE id = 1");
   Wait(5 * kNsPerSecond);
   EXPECT_TRUE(*changed == "deadlock detected" || *other == "deadlock detected");
+}
+
+TEST_F(BeyondLockLimit, LocksTheTableWhenItIsRetried) {
+  const auto done = Start(0,
+                          "UPDATE t SET n = n + 1 WHERE id <= 8;"
+                          "UPDATE t SET n = n + 1 WHERE id BETWEEN 9 AND 16;"
+                          "SELECT 'done' FROM pg_sleep(0.5)");
+  int others = 0;
+  while (done->empty()) {
+    Wait(kNsPerSecond / 5);
+    others += Sql(1, "UPDATE t SET n = n + 10 WHERE id = 16") == "UPDATE 1" ? 1 : 0;
+  }
+  EXPECT_EQ(*done, "done");
+  EXPECT_LT(others, 10);
+  EXPECT_EQ(Sql(1, "SELECT n FROM t WHERE id = 16"), std::to_string(10 * others + 1));
 }
 
 TEST_F(BeyondLockLimit, KeepsOnlyItsEarlierLocks) {

@@ -163,7 +163,8 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .sources = options.sources,
                 .system_id = options.system_id,
                 .region = options.region,
-                .large_change_rows = options.large_change_rows},
+                .large_change_rows = options.large_change_rows,
+                .txn_locks_max = options.txn_locks_max},
       rng_(options.rng) {
   activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);
   own_sessions_.Spawn(

@@ -53,6 +53,7 @@ struct SessionFactoryOptions {
   uint64_t system_id = 0;   // identifies the cluster to consumers of changes
   std::string region = {};  // what steno.region shows
   int64_t large_change_rows = kLargeChangeRows;
+  int64_t txn_locks_max = kTxnLocksMax;
   // See kv::GetOptions::recurs. If empty, it never is.
   std::function<bool()> is_far_from_catalog = nullptr;
   // Returns the round trip to the farthest node. May be empty.

@@ -80,6 +80,7 @@ struct SessionServices {
   uint64_t system_id = 0;
   std::string region = {};  // of this node
   int64_t large_change_rows = kLargeChangeRows;
+  int64_t txn_locks_max = kTxnLocksMax;
 };
 
 struct ReplicationEnv;  // sql/replication/environment.h

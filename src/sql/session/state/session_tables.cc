@@ -340,6 +340,11 @@ void SessionTables::EndStep() {
   services_.table_locks->EndClaims(uses_->process(), uses_->Save().modes);
 }
 
+void SessionTables::ForgetAttempts() {
+  attempts_ = {};
+  past_lock_limit_.clear();
+}
+
 Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   Transaction& transaction = tables_.txn_;
   SessionTxn* const txn = transaction.BeginKvIfNeeded();
@@ -353,11 +358,17 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   }
   for (const TableDescriptor* one : stored)
     locks.tables.push_back(kv::keys::TableSpan(one->key_id()));
+  // A procedure that commits in batches repeats its statement, but does not retry it.
+  const int64_t commits = transaction.ended().commits;
+  if (std::exchange(tables_.commits_before_attempts_, commits) != commits) tables_.ForgetAttempts();
   const Attempts& attempts = tables_.attempts_;
   const int64_t large = tables_.services_.large_change_rows;
   const bool starves =
       attempts.statement == statement_ && attempts.last != txn->id() && attempts.rows > large;
-  if (needs_table_ || starves) {
+  const auto past_limit = tables_.past_lock_limit_.find(statement_);
+  const bool lost_locks =
+      past_limit != tables_.past_lock_limit_.end() && past_limit->second != txn->id();
+  if (needs_table_ || starves || lost_locks) {
     for (const TableDescriptor* one : stored) {
       CO_RETURN_IF_ERROR(co_await tables_.Lock(one, kAgainstWriters, kv::WaitPolicy::kBlock));
     }
@@ -387,6 +398,10 @@ void SessionTables::LargeChange::End(bool failed) {
   }
   Attempts& attempts = tables_.attempts_;
   if (locks.asked == 0 || tables_.txn_.looks_again()) return;
+  auto& [counted_txn, rows] = tables_.changed_rows_;
+  rows = (std::exchange(counted_txn, txn->id()) == txn->id() ? rows : 0) + locks.asked;
+  if (rows > tables_.services_.txn_locks_max)
+    tables_.past_lock_limit_.emplace(statement_, txn->id());
   if (attempts.statement != statement_) {
     if (locks.asked < attempts.rows) return;
     attempts = {.statement = statement_};

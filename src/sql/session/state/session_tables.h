@@ -5,8 +5,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "sql/activity/retry_watch.h"
@@ -65,7 +67,7 @@ class SessionTables final : public TableLocker {
   TableUses* uses() const { return uses_.get(); }
   // Describes the current transaction, or else the last one.
   TxnShape& shape() { return shape_; }
-  void EndMessage() { attempts_ = {}; }
+  void EndMessage() { ForgetAttempts(); }
 
  private:
   // The rows that a statement has locked, in transactions that then had to start over.
@@ -75,6 +77,7 @@ class SessionTables final : public TableLocker {
     int64_t rows = 0;
   };
 
+  void ForgetAttempts();
   Task<SqlStatus> Claim(DescriptorId table, kv::LockStrength mode);
   // Waits for the claimed tables of the plan that are not in *locked yet.
   Task<SqlStatus> WaitForClaimed(const PlannedStatement* plan, std::set<DescriptorId>* locked);
@@ -93,6 +96,11 @@ class SessionTables final : public TableLocker {
   const std::shared_ptr<Interrupt> interrupt_;
   const std::shared_ptr<TableUses> uses_;
   Attempts attempts_;
+  int64_t commits_before_attempts_ = 0;
+  std::pair<kv::TxnId, int64_t> changed_rows_;  // by all statements of that transaction
+  // Statements that could not keep their row locks, with the transaction in which they first ran.
+  // Two retried transactions would otherwise keep failing each other's commits.
+  std::map<const void*, kv::TxnId> past_lock_limit_;
   TxnShape shape_;
 };
 

@@ -337,6 +337,19 @@ std::string ReplayLine(const SimOptions& options, uint64_t seed) {
       options.hold_faults ? " --hold-faults" : "", options.regions ? " --regions" : "");
 }
 
+// The transactions of sql_replace take turns at a whole table, and each can be slow. So their waits
+// count from the end of the last one.
+void RestartTableQueue(const std::vector<Clients::Request>& open,
+                       std::map<Clients::Request, int64_t>* first_seen_ns) {
+  const auto takes_turns = [](const auto& seen) { return seen.first.workload == "sql_replace"; };
+  const auto has_ended = [&](const auto& seen) {
+    return takes_turns(seen) && std::ranges::none_of(open, [&](const Clients::Request& request) {
+             return request.client == seen.first.client && request.op == seen.first.op;
+           });
+  };
+  if (std::ranges::any_of(*first_seen_ns, has_ended)) std::erase_if(*first_seen_ns, takes_turns);
+}
+
 // A failed CHECK ends the process: the replay line is ready before it happens.
 char replay_on_abort[512];
 void PrintReplay(int) {
@@ -474,6 +487,7 @@ class Run {
       const std::vector<Clients::Request> open = clients_.OpenRequests();
       if (now_ns >= stop_ns) clients_.Stop();
       if (clients_.all_begun() && open.empty()) break;
+      RestartTableQueue(open, &first_seen_ns);
       for (const Clients::Request& request : open) {
         const int64_t waited_ns = now_ns - first_seen_ns.emplace(request, now_ns).first->second;
         if (waited_ns > 0) ++cluster_.counters()["seconds waited under held faults"];

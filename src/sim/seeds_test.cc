@@ -240,6 +240,11 @@ TEST(SimSeeds, RequestsEndWhileFaultsLast) {
   EXPECT_GT(counted["seconds waited under held faults"], 0U);
 }
 
+TEST(SimSeeds, ReplaysBeyondTheLockLimitEnd) {
+  Counters counted;
+  EXPECT_EQ(RunSim({.seed = 726052692, .hold_faults = true}, &counted), 0);
+}
+
 TEST(SimSeeds, CoordinationCallsEndWhileFaultsLast) {
   Counters counted;
   const SimOptions options = {

@@ -42,10 +42,11 @@ TEST_F(LargeChangeWithTableLock, IsNotTakenByCommittedBatches) {
                           "DO 'BEGIN FOR i IN 1..4 LOOP"
                           " UPDATE t SET n = n + 1 WHERE id BETWEEN i * 10 AND i * 10 + 4;"
                           " PERFORM pg_sleep(1); COMMIT; END LOOP; END'");
-  Sql(1, "SET lock_timeout = 100");
   while (done->empty()) {
     Wait(kNsPerSecond / 4);
-    ASSERT_EQ(Sql(1, "UPDATE t SET n = n + 1 WHERE id = 200"), "UPDATE 1");
+    const int64_t began_ns = scheduler_.now_ns();
+    EXPECT_EQ(Sql(1, "UPDATE t SET n = n + 1 WHERE id > 198"), "UPDATE 2");
+    ASSERT_LT(scheduler_.now_ns() - began_ns, kNsPerSecond / 5);
   }
   EXPECT_EQ(*done, "DO");
 }
@@ -174,16 +175,21 @@ TEST_F(BeyondLockLimit, EndsItsWaitLikeOthers) {
 }
 
 TEST_F(BeyondLockLimit, LocksTheTableWhenItIsRetried) {
-  const auto done = Start(0,
-                          "UPDATE t SET n = n + 1 WHERE id <= 8;"
-                          "UPDATE t SET n = n + 1 WHERE id BETWEEN 9 AND 16;"
-                          "SELECT 'done' FROM pg_sleep(0.5)");
+  Sql(0, "CREATE TABLE small AS SELECT g AS id, 0 AS n FROM generate_series(1, 2) g");
+  Sql(0, "ALTER TABLE small ADD PRIMARY KEY (id)");
+  const auto done =
+      Start(0,
+            "UPDATE t SET n = n + 1 WHERE id <= 8;"
+            "UPDATE t SET n = n + 1 WHERE id BETWEEN 9 AND 16;"
+            "UPDATE small SET n = n + 1 WHERE id IN (0, 1);"
+            "SELECT count(*) FROM pg_sleep(0.5), pg_locks WHERE mode = 'ExclusiveLock'"
+            " AND locktype = 'relation'");
   int others = 0;
   while (done->empty()) {
     Wait(kNsPerSecond / 5);
     others += Sql(1, "UPDATE t SET n = n + 10 WHERE id = 16") == "UPDATE 1" ? 1 : 0;
   }
-  EXPECT_EQ(*done, "done");
+  EXPECT_EQ(*done, "1");
   EXPECT_LT(others, 10);
   EXPECT_EQ(Sql(1, "SELECT n FROM t WHERE id = 16"), std::to_string(10 * others + 1));
 }

@@ -345,6 +345,17 @@ void SessionTables::ForgetAttempts() {
   past_lock_limit_.clear();
 }
 
+void SessionTables::CountChangedRows(DescriptorId table, int64_t rows) {
+  changed_.rows[table] += rows;
+  changed_.all_rows += rows;
+  if (changed_.all_rows <= services_.txn_locks_max) return;
+  // A few rows, which a trigger or another role's function may have changed, lock no table.
+  const int64_t many = std::min(services_.large_change_rows, services_.txn_locks_max);
+  for (const auto& [id, count] : changed_.rows) {
+    if (count > many) past_lock_limit_.emplace(id, changed_.txn);
+  }
+}
+
 Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   Transaction& transaction = tables_.txn_;
   SessionTxn* const txn = transaction.BeginKvIfNeeded();
@@ -365,12 +376,19 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   const int64_t large = tables_.services_.large_change_rows;
   const bool starves =
       attempts.statement == statement_ && attempts.last != txn->id() && attempts.rows > large;
-  const auto past_limit = tables_.past_lock_limit_.find(statement_);
+  table_ = table->id;
+  ChangedTables& changed = tables_.changed_;
+  if (changed.txn != txn->id()) changed = {.txn = txn->id()};
+  const auto past_limit = tables_.past_lock_limit_.find(table_);
   const bool lost_locks =
       past_limit != tables_.past_lock_limit_.end() && past_limit->second != txn->id();
   if (needs_table_ || starves || lost_locks) {
     for (const TableDescriptor* one : stored) {
+      // Each Lock refreshes all reads, which a loop of small statements cannot afford.
+      const bool is_locked = changed.locked.contains(one->id) && tables_.KeepsWritersOff(one->id);
+      if (is_locked && !needs_table_ && !starves) continue;
       CO_RETURN_IF_ERROR(co_await tables_.Lock(one, kAgainstWriters, kv::WaitPolicy::kBlock));
+      changed.locked.insert(one->id);
     }
     locks.covered = true;
   } else if (transaction.looks_again() && !transaction.changes().changed &&
@@ -398,10 +416,7 @@ void SessionTables::LargeChange::End(bool failed) {
   }
   Attempts& attempts = tables_.attempts_;
   if (locks.asked == 0 || tables_.txn_.looks_again()) return;
-  auto& [counted_txn, rows] = tables_.changed_rows_;
-  rows = (std::exchange(counted_txn, txn->id()) == txn->id() ? rows : 0) + locks.asked;
-  if (rows > tables_.services_.txn_locks_max)
-    tables_.past_lock_limit_.emplace(statement_, txn->id());
+  tables_.CountChangedRows(table_, locks.asked);
   if (attempts.statement != statement_) {
     if (locks.asked < attempts.rows) return;
     attempts = {.statement = statement_};

@@ -8,7 +8,6 @@
 #include <map>
 #include <memory>
 #include <set>
-#include <utility>
 #include <vector>
 
 #include "sql/activity/retry_watch.h"
@@ -58,6 +57,7 @@ class SessionTables final : public TableLocker {
    private:
     SessionTables& tables_;
     const void* const statement_;
+    DescriptorId table_ = 0;
     SessionTxn::RowLocks outer_;
     kv::LockMarkPtr locks_before_;  // the first attempt, because attempts keep their locks
     TableUses::Mark uses_before_;
@@ -77,7 +77,16 @@ class SessionTables final : public TableLocker {
     int64_t rows = 0;
   };
 
+  // What the changes of one KV transaction have locked.
+  struct ChangedTables {
+    kv::TxnId txn;
+    int64_t all_rows = 0;
+    std::map<DescriptorId, int64_t> rows = {};
+    std::set<DescriptorId> locked = {};
+  };
+
   void ForgetAttempts();
+  void CountChangedRows(DescriptorId table, int64_t rows);
   Task<SqlStatus> Claim(DescriptorId table, kv::LockStrength mode);
   // Waits for the claimed tables of the plan that are not in *locked yet.
   Task<SqlStatus> WaitForClaimed(const PlannedStatement* plan, std::set<DescriptorId>* locked);
@@ -97,10 +106,10 @@ class SessionTables final : public TableLocker {
   const std::shared_ptr<TableUses> uses_;
   Attempts attempts_;
   int64_t commits_before_attempts_ = 0;
-  std::pair<kv::TxnId, int64_t> changed_rows_;  // by all statements of that transaction
-  // Statements that could not keep their row locks, with the transaction in which they first ran.
-  // Two retried transactions would otherwise keep failing each other's commits.
-  std::map<const void*, kv::TxnId> past_lock_limit_;
+  ChangedTables changed_;
+  // The tables with many changes by a transaction that could not keep its row locks, and that
+  // transaction. Its retry locks them, or two such retries could keep failing each other's commits.
+  std::map<DescriptorId, kv::TxnId> past_lock_limit_;
   TxnShape shape_;
 };
 

@@ -38,17 +38,16 @@ TEST_F(LargeChangeWithTableLock, ReadsNoRowTwice) {
 }
 
 TEST_F(LargeChangeWithTableLock, IsNotTakenByCommittedBatches) {
-  const auto done = Start(0,
-                          "DO 'BEGIN FOR i IN 1..4 LOOP"
-                          " UPDATE t SET n = n + 1 WHERE id BETWEEN i * 10 AND i * 10 + 4;"
-                          " PERFORM pg_sleep(1); COMMIT; END LOOP; END'");
-  while (done->empty()) {
-    Wait(kNsPerSecond / 4);
-    const int64_t began_ns = scheduler_.now_ns();
-    EXPECT_EQ(Sql(1, "UPDATE t SET n = n + 1 WHERE id > 198"), "UPDATE 2");
-    ASSERT_LT(scheduler_.now_ns() - began_ns, kNsPerSecond / 5);
-  }
-  EXPECT_EQ(*done, "DO");
+  Sql(0, "SET default_transaction_isolation = 'serializable'");
+  Sql(0, "CREATE TABLE seen (locks bigint)");
+  EXPECT_EQ(Sql(0,
+                "DO 'BEGIN FOR i IN 1..4 LOOP"
+                " UPDATE t SET n = n + 1 WHERE id > i * 10 AND id < i * 10 + 5;"
+                " INSERT INTO seen SELECT count(*) FROM pg_locks"
+                "  WHERE mode = ''ExclusiveLock'' AND locktype = ''relation'';"
+                " COMMIT; END LOOP; END'"),
+            "DO");
+  EXPECT_EQ(Sql(0, "SELECT array_agg(locks) FROM seen"), "{0,0,0,0}");
 }
 
 TEST_F(LargeChange, LosesNoConcurrentUpdate) {

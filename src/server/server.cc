@@ -517,10 +517,12 @@ bool Server::Impl::WaitUntilReady(int64_t timeout_ms) {
 void Server::Impl::Drain() {
   LOG_INFO("server: draining");
   Node* node;
+  storage::Engine* engine;
   {
     absl::MutexLock lock(&mu_);
     draining_ = true;
     node = node_.get();
+    engine = store_.engine.get();
     if (node != nullptr) node->AnnounceDrain();
   }
   // First, so that clients of other nodes notice nothing, and this node's are served meanwhile.
@@ -541,7 +543,11 @@ void Server::Impl::Drain() {
     tasks_.Spawn(executor_.get(), drain(sql_server_.get(), options_.drain_timeout_ms, drained));
     drained->WaitMs(options_.drain_timeout_ms + 1'000);
   }
-  if (node != nullptr) handed_over->WaitMs(options_.drain_timeout_ms);
+  if (node != nullptr) {
+    handed_over->WaitMs(options_.drain_timeout_ms);
+    const absl::Status flushed = PersistRegionsOfStore(engine);
+    if (!flushed.ok()) LOG_WARN("server: cannot flush the store error={}", flushed.ToString());
+  }
   Stop();
 }
 

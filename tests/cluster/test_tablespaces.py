@@ -182,7 +182,6 @@ class ConfinedStoreTest(unittest.TestCase):
         self.cluster.wait_serving(node)
 
     def test_it_starts_in_no_other_region(self):
-        c.wait_until(lambda: any(self.first.store.rglob("*.sst")), 30, "a flush")
         self.first.stop()
         self.first.start("--region=b")
         self.assertEqual(1, self.first.wait())

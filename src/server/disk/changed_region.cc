@@ -24,4 +24,12 @@ absl::Status CheckRegionOfStore(const storage::Reader& store, kv::NodeId node,
   return absl::OkStatus();
 }
 
+absl::Status PersistRegionsOfStore(storage::Engine* store) {
+  for (const kv::RangeId id : range::RangesIn(*store)) {
+    const std::optional<range::RangeDescriptor> descriptor = range::ReadDescriptor(*store, id);
+    if (descriptor.has_value() && !descriptor->goal.regions.empty()) return store->Flush();
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace steno::server

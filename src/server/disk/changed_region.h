@@ -13,4 +13,8 @@ namespace steno::server {
 absl::Status CheckRegionOfStore(const storage::Reader& store, kv::NodeId node,
                                 std::string_view locality);
 
+// The check above runs before the Raft log is replayed, so it sees flushed descriptors only.
+// Flushes the store if it has a confined replica.
+absl::Status PersistRegionsOfStore(storage::Engine* store);
+
 }  // namespace steno::server

@@ -92,13 +92,28 @@ class Expander {
   GroupBy& out_;
 };
 
+bool IsList(const ast::Expr& e) {
+  return e.kind == ast::ExprKind::kRow && !ast::As<ast::RowExpr>(e).explicit_row;
+}
+
+bool HasLiteral(const ast::Expr& list) {
+  return std::ranges::any_of(ast::As<ast::RowExpr>(list).fields, [](const ast::ExprPtr& field) {
+    return IsList(*field) ? HasLiteral(*field) : field->kind == ast::ExprKind::kLiteral;
+  });
+}
+
 }  // namespace
 
 std::vector<const ast::Expr*> GroupKeysOf(const ast::Expr& e) {
-  if (e.kind != ast::ExprKind::kRow || ast::As<ast::RowExpr>(e).explicit_row) return {&e};
+  if (!IsList(e)) return {&e};
   std::vector<const ast::Expr*> keys;
   for (const ast::ExprPtr& field : ast::As<ast::RowExpr>(e).fields) {
-    std::ranges::copy(GroupKeysOf(*field), std::back_inserter(keys));
+    // As a key of its own, a literal would be a position in the select list, or an error.
+    if (IsList(*field) && HasLiteral(*field)) {
+      keys.push_back(field.get());
+    } else {
+      std::ranges::copy(GroupKeysOf(*field), std::back_inserter(keys));
+    }
   }
   return keys;
 }

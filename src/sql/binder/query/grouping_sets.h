@@ -19,6 +19,7 @@ struct GroupBy {
 SqlResult<GroupBy> ExpandGroupBy(const ast::ExprList& items);
 
 // Returns the keys of an item that is no grouping set: (a, (b, c)) has three, ROW(a, b) is one.
+// An inner list that contains a literal is one key too.
 std::vector<const ast::Expr*> GroupKeysOf(const ast::Expr& e);
 
 }  // namespace steno::sql

@@ -80,8 +80,8 @@ class PatternSplitter {
       Add(Part::kText, character);
       rest_.remove_prefix(character.size());
     }
-    // S behind all digits, where no point comes.
-    if (out_.sign == SignPlace::kBefore && digits_before_sign_ == out_.whole) {
+    // S behind all digits, where no point comes. Digits behind V never count as before it.
+    if (out_.sign == SignPlace::kBefore && digits_before_sign_ == out_.whole + out_.shift) {
       out_.sign = SignPlace::kBehind;
     }
     return std::move(out_);
@@ -260,6 +260,8 @@ class NumberPrinter {
 
   std::string Print() {
     for (const Item& item : pattern_.items) Print(item);
+    // S and PR attach to the digits, so they print nothing in a template without any.
+    if (!begun_) return std::move(out_);
     const bool signed_behind = pattern_.sign == SignPlace::kBehind;
     const bool closes = pattern_.sign == SignPlace::kBrackets && !(positive_brackets_ && fill());
     if (signed_behind) out_.insert(end_, 1, SignCharacter());

@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "sql/binder/change/foreign_keys.h"
-#include "sql/binder/stored/define_view.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/rows/table_stats.h"
@@ -19,6 +18,7 @@
 #include "sql/schema/table/column_aliases.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
+#include "sql/schema/table/view_queries.h"
 #include "sql/schema/type/dropped_collations.h"
 #include "sql/types/errors.h"
 #include "sql/types/range/own_ranges.h"
@@ -523,26 +523,6 @@ Task<SqlStatus> Drop(std::vector<Relation> relations, std::string what, ast::Dro
   co_return SqlStatus();
 }
 
-// Returns whether the view's GROUP BY relies on the table's primary key.
-Task<SqlResult<bool>> GroupsByKey(Relation view, const TableDescriptor* table,
-                                  SchemaContext* context) {
-  CatalogView catalog(context->scope);
-  const CatalogView::ActingAs unchecked(&catalog, kRootRoleId);
-  catalog.ReadAnew();
-  std::set<DescriptorId> tables;
-  const StoredQuery& query = AsView(view) != nullptr ? AsView(view)->query : AsTable(view)->query;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(tables, TablesGroupedByKey(query, &catalog));
-    return {};
-  };
-  CatalogView* const outer = std::exchange(context->view, &catalog);
-  const SqlStatus bound = co_await BindNames(std::move(bind), context);
-  context->view = outer;
-  // Other faults of the query are not the key's; a failed read of the catalog is the statement's.
-  if (!bound.has_value() && catalog.has_needs()) co_return bound.error();
-  co_return tables.contains(table->id);
-}
-
 // A function's body has no entries for the columns that it only gives aliases to.
 Task<SqlResult<bool>> DependsOnColumn(DependencyEntry entry, const TableDescriptor* table,
                                       uint32_t column_id, kv::Txn* txn) {
@@ -567,7 +547,7 @@ Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
   for (const DependencyEntry& entry : entries) {
     if (entry.kind != DependencyKind::kView || !seen.insert(entry.dependent).second) continue;
     CO_ASSIGN_OR_RETURN(Relation view, co_await LockRelation(entry.dependent, context));
-    CO_ASSIGN_OR_RETURN(const bool depends, co_await GroupsByKey(view, table, context));
+    CO_ASSIGN_OR_RETURN(const bool depends, co_await GroupsByKey(view, table->id, context));
     if (!depends) continue;
     going.push_back(std::move(view));
     views.push_back(entry);

@@ -294,14 +294,12 @@ void CollectUses(const LogicalNode& node, const ColumnTable& columns,
   for (const LogicalPtr& input : node.inputs) CollectUses(*input, columns, uses);
 }
 
-std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement& plan) {
+// Returns the objects that the query names, each with the columns or overloads that it uses.
+// Columns that have an alias may be missing.
+std::map<DescriptorId, std::set<uint32_t>> NamedUsesOf(const NameLog& log,
+                                                       const LogicalStatement& plan) {
   std::map<DescriptorId, std::set<uint32_t>> uses;
-  for (const NameLog::Relation& relation : log.relations) {
-    // Column aliases go by position, so dropping one of these columns would shift them.
-    const size_t aliased = std::min(relation.ref->alias.columns.size(), relation.columns.size());
-    const std::span<const uint32_t> columns = std::span(relation.columns).first(aliased);
-    uses[relation.id].insert(columns.begin(), columns.end());
-  }
+  for (const NameLog::Relation& relation : log.relations) uses[relation.id];
   for (const NameLog::Type& type : log.types) uses[type.id];
   for (const NameLog::Collation& collation : log.collations) uses[collation.id];
   for (const DescriptorId constant : log.constants) uses[constant];
@@ -333,6 +331,17 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
   for (const LogicalInitPlan& init : plan.init_plans) CollectUses(*init.plan, plan.columns, &uses);
   for (const LogicalCte& cte : plan.ctes) {
     if (cte.plan != nullptr) CollectUses(*cte.plan, plan.columns, &uses);
+  }
+  return uses;
+}
+
+std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement& plan) {
+  std::map<DescriptorId, std::set<uint32_t>> uses = NamedUsesOf(log, plan);
+  for (const NameLog::Relation& relation : log.relations) {
+    // Column aliases go by position, so dropping one of these columns would shift them.
+    const size_t aliased = std::min(relation.ref->alias.columns.size(), relation.columns.size());
+    const std::span<const uint32_t> columns = std::span(relation.columns).first(aliased);
+    uses[relation.id].insert(columns.begin(), columns.end());
   }
   std::vector<StoredQuery::Use> out;
   for (const auto& [relation, ids] : uses) {
@@ -498,6 +507,18 @@ SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, C
   options.names = &log;
   RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
   return std::move(log.grouped_by_key);
+}
+
+SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
+                                 CatalogView* view) {
+  ASSIGN_OR_RETURN(const ast::QueryPtr tree, ParseStoredQuery(query, view));
+  NameLog log;
+  BindOptions options;
+  options.checks_access = false;
+  options.names = &log;
+  ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
+  return NamedUsesOf(log, plan)[relation].contains(column) ||
+         std::ranges::count(plan.reads.columns, std::pair(relation, column)) > 0;
 }
 
 // The columns of a function in FROM have the names of its type's fields.

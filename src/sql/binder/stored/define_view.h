@@ -27,6 +27,10 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
 // catalog does not record these dependencies.
 SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, CatalogView* view);
 
+// The query's `uses` do not tell: they include the columns that only have an alias.
+SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
+                                 CatalogView* view);
+
 // Returns the query to store before the field is renamed.
 SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
                                      const FormatSettings& settings, CatalogView* view);

@@ -24,6 +24,7 @@
 #include "sql/schema/table/field_users.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/sequence.h"
+#include "sql/schema/table/view_queries.h"
 #include "sql/types/errors.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/text/collation.h"
@@ -334,6 +335,8 @@ Task<SqlStatus> CheckNotInView(const TableDescriptor* table, uint32_t column,
   for (const DependencyEntry& entry : entries) {
     if (entry.kind != DependencyKind::kView || entry.object_part != column) continue;
     CO_ASSIGN_OR_RETURN(const Relation view, co_await LockRelation(entry.dependent, context));
+    CO_ASSIGN_OR_RETURN(const bool reads, co_await ReadsColumn(view, table->id, column, context));
+    if (!reads) continue;
     co_return errors::FeatureNotSupported("cannot alter type of a column used by a view or rule")
         .WithDetail(fmt::format(
             "rule _RETURN on {} {} depends on column \"{}\"",

@@ -80,7 +80,7 @@ struct SessionServices {
   uint64_t system_id = 0;
   std::string region = {};  // of this node
   int64_t large_change_rows = kLargeChangeRows;
-  int64_t txn_locks_max = kTxnLocksMax;
+  int64_t txn_locks_max = kTxnLocksMax;  // the KV layer's limit, for LargeChange
 };
 
 struct ReplicationEnv;  // sql/replication/environment.h

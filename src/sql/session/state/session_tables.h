@@ -42,7 +42,8 @@ class SessionTables final : public TableLocker {
   void EndStep() override;
 
   // A statement that updates or deletes too many rows to lock each of them, or to get through
-  // between other writers, locks the table on its next attempt. This follows one such statement.
+  // between other writers, locks the table on its next attempt. So does the retry of a transaction
+  // that has passed the lock limit, for its heavily changed tables. This follows one statement.
   class LargeChange {
    public:
     // `statement` identifies it among the statements of its message.

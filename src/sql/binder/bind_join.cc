@@ -63,6 +63,18 @@ SqlResult<LogicalPtr> MergeSides(BindContext& context, JoinType type,
   return LogicalPtr(std::move(project));
 }
 
+std::vector<StoredColumn> SourcesOf(const std::vector<std::string>& names, const BoundFrom& left,
+                                    const BoundFrom& right) {
+  std::vector<StoredColumn> sources;
+  for (const BoundFrom* const side : {&left, &right}) {
+    for (const ScopeColumn& column : side->scope.columns()) {
+      if (column.bare && std::ranges::count(names, column.name) > 0)
+        sources.push_back(column.source);
+    }
+  }
+  return sources;
+}
+
 // The names of the columns that both sides of a NATURAL join have.
 std::vector<std::string> CommonNames(const Scope& left, const Scope& right) {
   std::vector<std::string> names;
@@ -213,9 +225,8 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   if (extends_right || (nullable && IsLeaf(*join.right))) MarkPresence(context_, &right);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
-  if (context_.names != nullptr && (join.natural || !names.empty())) {
-    context_.names->natural_joins.push_back({&join, names});
-  }
+  if (context_.names != nullptr && (join.natural || !names.empty()))
+    context_.names->natural_joins.push_back({&join, names, SourcesOf(names, left, right)});
   if (context_.log != nullptr) context_.log->merged[&join] = names;
   ExprPtr condition;
   std::vector<MergedColumn> merged;

@@ -321,6 +321,8 @@ std::map<DescriptorId, std::set<uint32_t>> NamedUsesOf(const NameLog& log,
   }
   for (const NameLog::Function& function : log.functions)
     std::ranges::for_each(function.sources, add);
+  for (const NameLog::NaturalJoin& join : log.natural_joins)
+    std::ranges::for_each(join.sources, add);
   for (const NameLog::List& list : log.lists) {
     for (const NameLog::Item& item : list.items) {
       for (const ScopeColumn& column : item.star) add(column.source);
@@ -521,18 +523,43 @@ SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation
          std::ranges::count(plan.reads.columns, std::pair(relation, column)) > 0;
 }
 
+// Gives the function's first `count` columns their present names as aliases.
+static void AliasColumnsOf(const NameLog::Function& function, ptrdiff_t count) {
+  ast::Alias& alias = const_cast<ast::FunctionRef*>(function.ref)->alias;
+  const ast::Expr& call = *function.ref->members[0].call;
+  if (alias.name.empty() && call.kind == ast::ExprKind::kFunctionCall)
+    alias.name = ast::As<ast::FunctionCall>(call).name.back();
+  alias.columns.assign(function.columns.begin(), function.columns.begin() + count);
+}
+
 // The columns of a function in FROM have the names of its type's fields.
 static bool AliasFunctionColumns(const NameLog& log, const std::string& field) {
   bool changed = false;
   for (const NameLog::Function& one : log.functions) {
-    ast::Alias& alias = const_cast<ast::FunctionRef*>(one.ref)->alias;
-    const ast::Expr& call = *one.ref->members[0].call;
     if (!one.has_fields || std::ranges::count(one.columns, field) == 0 ||
-        std::ranges::count(alias.columns, field) > 0)
+        std::ranges::count(one.ref->alias.columns, field) > 0)
       continue;
-    if (alias.name.empty() && call.kind == ast::ExprKind::kFunctionCall)
-      alias.name = ast::As<ast::FunctionCall>(call).name.back();
-    alias.columns = one.columns;
+    AliasColumnsOf(one, std::ssize(one.columns));
+    changed = true;
+  }
+  return changed;
+}
+
+// For functions that return the rows of the relation.
+static bool AliasJoinedFunctionColumns(const NameLog& log, const FieldRename& rename) {
+  const auto is_renamed = [&rename](const StoredColumn& source) {
+    return source.relation == IdOf(*rename.relation) && source.number == rename.column;
+  };
+  bool changed = false;
+  for (const NameLog::Function& one : log.functions) {
+    const ptrdiff_t position = std::ranges::find(one.columns, rename.from) - one.columns.begin();
+    if (position == std::ssize(one.columns) || position < std::ssize(one.ref->alias.columns))
+      continue;
+    const auto joins_by_it = [&](const NameLog::NaturalJoin& join) {
+      return IsOperand(*one.ref, *join.join) && std::ranges::any_of(join.sources, is_renamed);
+    };
+    if (std::ranges::none_of(log.natural_joins, joins_by_it)) continue;
+    AliasColumnsOf(one, position + 1);
     changed = true;
   }
   return changed;
@@ -558,8 +585,9 @@ static bool AliasJoinColumns(const NameLog& log, const FieldRename& rename) {
 
 bool KeepColumnNames(const NameLog& log, const FieldRename& rename) {
   if (rename.only_finds) return false;
-  return rename.relation.has_value() ? AliasJoinColumns(log, rename)
-                                     : AliasFunctionColumns(log, rename.from);
+  if (!rename.relation.has_value()) return AliasFunctionColumns(log, rename.from);
+  const bool of_functions = AliasJoinedFunctionColumns(log, rename);
+  return AliasJoinColumns(log, rename) || of_functions;
 }
 
 SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,

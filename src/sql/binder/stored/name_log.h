@@ -52,6 +52,7 @@ struct NameLog {
   struct NaturalJoin {
     const ast::Join* join;
     std::vector<std::string> columns;
+    std::vector<StoredColumn> sources;  // of those columns, on both sides
   };
   struct Column {
     const ast::ColumnRef* ref;

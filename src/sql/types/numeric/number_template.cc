@@ -52,11 +52,12 @@ struct NumberTemplate {
   std::vector<Item> items;
   int whole = 0;        // digits before the point
   int fraction = 0;     // and behind it
-  int shift = 0;        // digits behind V
+  int shift = 0;        // the 9s behind V
   int first_zero = -1;  // the place of the first 0 before the point; -1: there is none
   int last_zero = 0;    // so many digits end with the last 0
   SignPlace sign = SignPlace::kDefault;
   bool sign_apart = false;  // it has MI, PL or SG
+  bool has_v = false;
   bool fill = false;
   bool point = false;
   bool scientific = false;
@@ -80,7 +81,7 @@ class PatternSplitter {
       Add(Part::kText, character);
       rest_.remove_prefix(character.size());
     }
-    // S behind all digits, where no point comes. Digits behind V never count as before it.
+    // S behind all digits, where no point comes. The 9s behind V never count as before it.
     if (out_.sign == SignPlace::kBefore && digits_before_sign_ == out_.whole + out_.shift) {
       out_.sign = SignPlace::kBehind;
     }
@@ -149,7 +150,7 @@ class PatternSplitter {
     }
     if (Take("V")) {
       if (out_.point) return Error("cannot use \"V\" and decimal point together");
-      shifting_ = true;
+      out_.has_v = true;
       return true;
     }
     return false;
@@ -165,12 +166,13 @@ class PatternSplitter {
       return Error(StrCat("\"", std::string_view(name), "\" must be ahead of \"PR\""));
     }
     Add(part);
-    if (shifting_) {
+    // As in PostgreSQL, a 0 behind V is an ordinary digit.
+    if (out_.has_v && part == Part::kDigit) {
       ++out_.shift;
     } else {
       ++(out_.point ? out_.fraction : out_.whole);
     }
-    if (part != Part::kZero || shifting_) return true;
+    if (part != Part::kZero) return true;
     if (!out_.point && out_.first_zero < 0) out_.first_zero = out_.whole - 1;
     out_.last_zero = out_.whole + out_.fraction;
     return true;
@@ -178,7 +180,7 @@ class PatternSplitter {
 
   SqlResult<bool> Point() {
     if (out_.point) return Error("multiple decimal points");
-    if (shifting_) return Error("cannot use \"V\" and decimal point together");
+    if (out_.has_v) return Error("cannot use \"V\" and decimal point together");
     out_.point = true;
     return Plain(Part::kPoint);
   }
@@ -207,7 +209,7 @@ class PatternSplitter {
     const bool digits_only = std::ranges::all_of(out_.items, [](const Item& item) {
       return item.part == Part::kDigit || item.part == Part::kZero || item.part == Part::kPoint;
     });
-    if (!digits_only || out_.fill || shifting_ || out_.sign != SignPlace::kDefault) {
+    if (!digits_only || out_.fill || out_.has_v || out_.sign != SignPlace::kDefault) {
       return Error("\"EEEE\" is incompatible with other formats")
           .WithDetail("\"EEEE\" may only be used together with digit and decimal point patterns.");
     }
@@ -218,7 +220,6 @@ class PatternSplitter {
   std::string_view rest_;
   NumberTemplate out_;
   bool small_ = false;  // the last keyword was written in small letters
-  bool shifting_ = false;
   bool has_s_ = false;
   int digits_before_sign_ = -1;
 };
@@ -465,7 +466,7 @@ class NumberReader {
     ASSIGN_OR_RETURN(Numeric value, Numeric::Parse(sign_ + digits_));
     const int precision = std::max(pattern_.whole + pattern_.shift + fraction_, 1);
     ASSIGN_OR_RETURN(value, value.ApplyTypmod(NumericTypmod(precision, fraction_)));
-    if (pattern_.shift > 0) {
+    if (pattern_.has_v) {
       ASSIGN_OR_RETURN(const Numeric factor, NumericPower(Numeric(10), Numeric(-pattern_.shift)));
       ASSIGN_OR_RETURN(value, Numeric::Multiply(value, factor));
     }

@@ -37,17 +37,17 @@ TEST_F(LargeChangeWithTableLock, ReadsNoRowTwice) {
   EXPECT_LT(Reads() - before, 100U);
 }
 
-TEST_F(LargeChangeWithTableLock, IsNotTakenByCommittedBatches) {
+TEST_F(LargeChangeWithTableLock, IsNotTakenByBatchesThatCommitOrRollBack) {
   Sql(0, "SET default_transaction_isolation = 'serializable'");
-  Sql(0, "CREATE TABLE seen (locks bigint)");
-  EXPECT_EQ(Sql(0,
-                "DO 'BEGIN FOR i IN 1..4 LOOP"
-                " UPDATE t SET n = n + 1 WHERE id > i * 10 AND id < i * 10 + 5;"
-                " INSERT INTO seen SELECT count(*) FROM pg_locks"
-                "  WHERE mode = ''ExclusiveLock'' AND locktype = ''relation'';"
-                " COMMIT; END LOOP; END'"),
-            "DO");
-  EXPECT_EQ(Sql(0, "SELECT array_agg(locks) FROM seen"), "{0,0,0,0}");
+  for (const std::string end : {"COMMIT", "ROLLBACK"}) {
+    EXPECT_EQ(Sql(0,
+                  "DO 'BEGIN FOR i IN 1..4 LOOP"
+                  " UPDATE t SET n = n + 1 WHERE id > i * 10 AND id < i * 10 + 5;"
+                  " ASSERT NOT EXISTS (SELECT FROM pg_locks"
+                  "  WHERE mode = ''ExclusiveLock'' AND locktype = ''relation'');" +
+                      end + "; END LOOP; END'"),
+              "DO");
+  }
 }
 
 TEST_F(LargeChange, LosesNoConcurrentUpdate) {

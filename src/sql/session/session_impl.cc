@@ -500,7 +500,7 @@ Task<void> SessionImpl::EndMessage() {
   // A failed transaction keeps its locks only if it may continue from a savepoint.
   if (idle || (txn.failed() && txn.savepoints().empty())) co_await state_.locks().EndTransaction();
   txn.EndMessage();
-  state_.tables().EndMessage();
+  state_.tables().ForgetAttempts();
   monitor_.EndMessage();
   if (idle) co_await state_.coordination().CatchUp();
   state_.notices().DropWarnings();

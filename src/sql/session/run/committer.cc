@@ -87,6 +87,7 @@ Task<SqlStatus> Committer::EndInProcedure(bool commit, bool chain) {
     ended = co_await Commit();
   } else {
     co_await txn_.Rollback();
+    state_.tables().ForgetAttempts();
   }
   co_await state_.locks().EndTransaction();
   txn_.undoable().Settle();

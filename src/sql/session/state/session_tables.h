@@ -68,7 +68,8 @@ class SessionTables final : public TableLocker {
   TableUses* uses() const { return uses_.get(); }
   // Describes the current transaction, or else the last one.
   TxnShape& shape() { return shape_; }
-  void EndMessage() { ForgetAttempts(); }
+  // Called if what follows is no retry: after a message, and after the client's ROLLBACK.
+  void ForgetAttempts();
 
  private:
   // The rows that a statement has locked, in transactions that then had to start over.
@@ -86,7 +87,6 @@ class SessionTables final : public TableLocker {
     std::set<DescriptorId> locked = {};
   };
 
-  void ForgetAttempts();
   void CountChangedRows(DescriptorId table, int64_t rows);
   Task<SqlStatus> Claim(DescriptorId table, kv::LockStrength mode);
   // Waits for the claimed tables of the plan that are not in *locked yet.

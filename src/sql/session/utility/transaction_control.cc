@@ -54,6 +54,7 @@ Task<SqlStatus> EndBlock(const ast::TransactionStatement* end, const StatementCa
   const SavedModes modes = end->chain ? SaveModes(state->settings()) : SavedModes();
   if (committer == nullptr) {
     co_await txn.Rollback();
+    state->tables().ForgetAttempts();
   } else {
     // After a failure the advisory locks stay for a replay: TxnDriver releases them.
     CO_RETURN_IF_ERROR(co_await committer->Commit());

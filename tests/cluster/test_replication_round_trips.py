@@ -56,6 +56,9 @@ REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
 PAIR_DEFAULT = re.compile(r"DEFAULT ROW\((?:(\d+)|NULL::integer), (?:'(\w+)'|NULL)::text\)(?=::public\.pair)")
 # Steno converts a date to compare it with a timestamp. PostgreSQL has operators for that pair.
 WIDENED_DATE = re.compile(r"\(('[^']*'::date)\)::timestamp without time zone")
+WIDENED_COLUMN = re.compile(r"\((\w+)\)::timestamp with(?:out)? time zone")
+COMPARISON = r" (?:[<>=]|<=|>=|<>|IS DISTINCT FROM) "
+COMPARED_COLUMN = re.compile(f"{WIDENED_COLUMN.pattern}{COMPARISON}|{COMPARISON}{WIDENED_COLUMN.pattern}")
 # Steno stores the bounds of partitions as keys, which drop a number's trailing zeros.
 BOUND = re.compile(r"^ALTER TABLE .* ATTACH PARTITION .*$", re.MULTILINE)
 TRAILING_ZEROS = re.compile(r"(\.\d*[1-9])0+\b")
@@ -166,6 +169,7 @@ class RoundTrip(contextlib.ExitStack):
             r.rows(scratch, WITHOUT_MAINTAIN)
         dump = PAIR_DEFAULT.sub(r"DEFAULT '(\1,\2)'", self.client("pg_dump", scratch))
         dump = BOUND.sub(lambda line: TRAILING_ZEROS.sub(r"\1", line[0]), dump)
+        dump = COMPARED_COLUMN.sub(lambda comparison: WIDENED_COLUMN.sub(r"\1", comparison[0]), dump)
         return comparable(WIDENED_DATE.sub(r"\1", dump)) + list(map(str, r.rows(url, ROLES)))
 
     def assert_ends_equal(self, what: str) -> None:

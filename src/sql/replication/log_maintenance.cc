@@ -361,8 +361,10 @@ bool HasOperationLogs(const ReplicationEnv& env) {
 Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture) {
   CO_ASSIGN_OR_RETURN(const auto state, co_await GetLogState(txn, database, /*lock=*/true));
   PutLogState(txn, database, state.value_or(NewLogState(txn->read_timestamp())));
-  CO_ASSIGN_OR_RETURN(auto captures, co_await LoadCaptures(txn));
-  if (captures[database] < capture) PutCapture(txn, database, capture);
+  CO_ASSIGN_OR_RETURN(const auto captures, co_await LoadCaptures(txn));
+  // Once the slots are gone, maintenance finds the log only by this record.
+  const auto found = captures.find(database);
+  if (found == captures.end() || found->second < capture) PutCapture(txn, database, capture);
   co_return SqlStatus();
 }
 

@@ -95,6 +95,9 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     if not steno.state and peer.state == "23514" and " FOR VALUES " in str(step.statement) and (
             peer.message.startswith("value for domain")):
         return "a partition's bound need not be a value of the key's domain"
+    if not peer.state and steno.message.startswith("updated partition constraint for default") and (
+            re.search(r" ATTACH PARTITION \w+ FOR VALUES IN \(.*\bNULL\b", str(step.statement))):
+        return "PostgreSQL attaches a list with NULL although the default partition has its other values"
     if not steno.state and peer.message.startswith("value for domain") and any(
             re.fullmatch("(INSERT 0|UPDATE|MERGE) 0", result.tag) for result in steno.results):
         return "a column's domain is checked only if a row is written"

@@ -103,6 +103,8 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return "a column's domain is checked only if a row is written"
     if step.protocol == Protocol.RESUME and set(states) == {"34000", "25P02"}:
         return "only one server opened the portal before the transaction failed"
+    if step.protocol == Protocol.RESUME and states in (("25P02", ""), ("34000", "")) and not peer.results:
+        return "PostgreSQL runs a portal whose Bind has failed as an empty query"
     if states == ("42P17", "") and _COMPARES_COMPOSITES.search(str(step.statement)):
         return "an index or generated column cannot compare composite values"
     if peer.message == "subquery has too few columns" and ")::pair " in str(step.statement):

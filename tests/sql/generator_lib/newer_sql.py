@@ -1,5 +1,6 @@
 """Productions of the statements of PostgreSQL 16 to 18, and of volatile calls in unusual places."""
 
+import re
 from collections.abc import Iterator
 
 from . import statements
@@ -53,10 +54,13 @@ def json_table(c: Context) -> Iterator[Step]:
     scope.add(table, "x")
     columns = ["n FOR ORDINALITY", "a numeric", "b jsonb", "c text PATH '$' DEFAULT 'none' ON ERROR",
                "d bool EXISTS PATH '$.a'", "NESTED '$.b[*]' COLUMNS (e int PATH '$')"]
+    join, document = c.pick(["JOIN", "LEFT JOIN"]), Expressions(c).make("jsonb", scope)
+    # Outside a subquery, PostgreSQL assigns no collations here, and then misorders rows with strings.
+    if re.search(r"\) [<>]=? \(", str(document)):
+        document = clause("(SELECT ", document, ")")
     yield from statements.send_query(c, clause(
-        f"SELECT x.a, j.* FROM {table.name} AS x {c.pick(['JOIN', 'LEFT JOIN'])} JSON_TABLE(",
-        Expressions(c).make("jsonb", scope), ", '$[*]' COLUMNS (", listed(c.some(columns, 1, 4)),
-        ")) AS j ON true"))
+        f"SELECT x.a, j.* FROM {table.name} AS x {join} JSON_TABLE(", document, ", '$[*]' COLUMNS (",
+        listed(c.some(columns, 1, 4)), ")) AS j ON true"))
 
 
 def virtual_column(c: Context) -> Iterator[Step]:

@@ -51,6 +51,10 @@ def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
         return True
     if steno.message.startswith("JOIN/USING types") and peer.state == "42883":
         return True
+    # A parameter in VALUES is text, which several clauses may then misuse.
+    if states == {"42804", "42883"} and step.protocol != Protocol.SIMPLE and (
+            "(VALUES " in str(step.statement) and " text" in steno.message and " text" in peer.message):
+        return True
     # PostgreSQL checks the arguments of a prepared statement before it looks its names up again.
     if step.protocol in (Protocol.PREPARED, Protocol.EXECUTE) and steno.state in ("42P01", "42703") and (
             peer.message.startswith("value for domain")):

@@ -260,6 +260,25 @@ class SchemaChangesTest(unittest.TestCase):
         self.changes.sql("GRANT SELECT ON logbook TO PUBLIC")
         self.assertEqual("", client.run("BEGIN; SAVEPOINT s; INSERT INTO logbook VALUES (2); COMMIT"))
 
+    def test_a_function_that_runs_before_any_read_after_a_savepoint(self):
+        self.changes.sql("""
+            CREATE TABLE noted (a INT); CREATE TABLE calls (a INT PRIMARY KEY);
+            CREATE FUNCTION note(p INT) RETURNS INT LANGUAGE sql AS 'INSERT INTO noted VALUES (p); SELECT p';
+            CREATE FUNCTION add_call(p INT) RETURNS void LANGUAGE sql AS 'INSERT INTO calls VALUES (note(p))';
+            CREATE TABLE fired (a INT PRIMARY KEY);
+            CREATE FUNCTION on_insert() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN INSERT INTO noted VALUES (NEW.a); RETURN NEW; END';
+            CREATE TRIGGER early BEFORE INSERT ON fired FOR EACH ROW EXECUTE FUNCTION on_insert()""")
+        client = self.enterContext(c.Client(self.uses))
+        for n, sql in enumerate(("INSERT INTO calls VALUES (note({}))", "SELECT FROM add_call({})",
+                                 "INSERT INTO fired VALUES ({})")):
+            with self.subTest(sql):
+                client.run(sql.format(2 * n))
+                self.changes.sql("GRANT SELECT ON calls, fired TO PUBLIC")
+                self.changes.sql("REVOKE SELECT ON calls, fired FROM PUBLIC")
+                self.assertEqual("", client.run(f"BEGIN; SAVEPOINT s; {sql.format(2 * n + 1)}; COMMIT"))
+        self.assertEqual("6", client.run("SELECT count(*) FROM noted"))
+
     def test_a_prepared_insert_that_reads_nothing(self):
         self.changes.sql("CREATE TABLE prepared (a INT)")
         client = self.enterContext(c.Client(self.uses))

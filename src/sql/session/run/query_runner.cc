@@ -279,7 +279,10 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   catalog_.AddGuards(*plan, parameters);
   if (!state_.routines().is_running()) state_.routines().NoteGuarded(plan);
   const bool may_have_waited = kv->costs().requests != requests;
-  if (may_have_waited && co_await catalog_.IsOutdated(plan.get()))
+  // Once a function has run a statement, only a replay could make up for an outdated plan.
+  const bool checks_first = plan->calls_routines &&
+                            state_.routines().NeedsValidation(plan, txn_.savepoints().depth() > 0);
+  if ((may_have_waited || checks_first) && co_await catalog_.IsOutdated(plan.get()))
     co_return FromKvError(*kv->error());
   if (!txn_.writers().empty()) {
     SqlStatus readable = co_await txn_.writers().Publish(plan->dependencies);

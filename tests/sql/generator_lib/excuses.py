@@ -12,6 +12,7 @@ _NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it as
 _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
+_WRONG_TUPLE = re.compile(r"attribute \d+ of type \w+ has wrong type")  # an internal check, with 42804
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
                       "|invalid range bound flags|null character not permitted")
@@ -90,7 +91,7 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return f"time or memory limit: {states} {str(step.statement)[:200]}"
     if steno.state == _TIMEOUT and re.search(r"^(?=.* JOIN ).*\bf\d+\(", str(step.statement)):
         return "a function that reads a table is slow if it runs for each row of a join"
-    if peer.state in (REFUSED, INTERNAL, _NO_COLLATION):
+    if peer.state in (REFUSED, INTERNAL, _NO_COLLATION) or _WRONG_TUPLE.fullmatch(peer.message):
         return "PostgreSQL cannot run it"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"

@@ -13,7 +13,8 @@ from .nodes import Node, clause
 from .queries import Queries
 from .steps import Step, ddl, read
 
-_DICTIONARIES = ["simple", "english_stem", "german_stem"]
+# Not German, whose stemmer differs between PostgreSQL 15 and 18.
+_DICTIONARIES = ["simple", "english_stem", "swedish_stem"]
 _TOKEN_TYPES = ["asciiword", "word", "numword", "uint", "asciihword"]
 
 

@@ -545,8 +545,10 @@ static bool AliasFunctionColumns(const NameLog& log, const std::string& field) {
   return changed;
 }
 
-// For functions that return the rows of the relation.
+// For functions that return the rows of the relation. This is safe only in a view: a body or a
+// policy does not depend on these columns, so dropping one would shift the aliases.
 static bool AliasJoinedFunctionColumns(const NameLog& log, const FieldRename& rename) {
+  if (rename.only_finds || !rename.relation.has_value()) return false;
   const auto is_renamed = [&rename](const StoredColumn& source) {
     return source.relation == IdOf(*rename.relation) && source.number == rename.column;
   };
@@ -585,9 +587,8 @@ static bool AliasJoinColumns(const NameLog& log, const FieldRename& rename) {
 
 bool KeepColumnNames(const NameLog& log, const FieldRename& rename) {
   if (rename.only_finds) return false;
-  if (!rename.relation.has_value()) return AliasFunctionColumns(log, rename.from);
-  const bool of_functions = AliasJoinedFunctionColumns(log, rename);
-  return AliasJoinColumns(log, rename) || of_functions;
+  return rename.relation.has_value() ? AliasJoinColumns(log, rename)
+                                     : AliasFunctionColumns(log, rename.from);
 }
 
 SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
@@ -603,7 +604,8 @@ SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename
   FieldSearch search{&rename};
   options.field_search = &search;
   RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
-  if (!KeepColumnNames(log, rename) && !search.IsIn(*tree)) return query;
+  const bool of_functions = AliasJoinedFunctionColumns(log, rename);
+  if (!KeepColumnNames(log, rename) && !of_functions && !search.IsIn(*tree)) return query;
   return StoredQueryOf(*tree, options, view, &rename);
 }
 

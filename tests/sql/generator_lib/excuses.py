@@ -91,8 +91,10 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return f"time or memory limit: {states} {str(step.statement)[:200]}"
     if steno.state == _TIMEOUT and re.search(r"^(?=.* JOIN ).*\bf\d+\(", str(step.statement)):
         return "a function that reads a table is slow if it runs for each row of a join"
-    if peer.state in (REFUSED, INTERNAL, _NO_COLLATION) or _WRONG_TUPLE.fullmatch(peer.message):
+    if peer.state in (REFUSED, INTERNAL, _NO_COLLATION):
         return "PostgreSQL cannot run it"
+    if _WRONG_TUPLE.fullmatch(peer.message) and " RETURNING " in str(step.statement):
+        return "PostgreSQL mistakes the type of a partition's generated column in RETURNING"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"
     if "(USING expression)" in steno.message and re.search(" DO UPDATE .* WHERE ", str(step.statement)):

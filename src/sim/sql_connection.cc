@@ -191,6 +191,12 @@ Task<sql::SqlStatus> SqlConnection::RunPrepared(std::string text,
                                                 int64_t portion, sql::ResultSink* sink) {
   auto name = prepared_.find(text);
   if (name == prepared_.end()) {
+    // A driver bounds its cache too. The session charges statements to the node's memory, which
+    // some seeds make small, so a workload with literals in its text would fill that.
+    constexpr size_t kPreparedMax = 110;
+    if (prepared_.size() == kPreparedMax) {
+      for (const auto& [known, old] : std::exchange(prepared_, {})) session_->CloseStatement(old);
+    }
     std::string fresh = fmt::format("s{}", prepared_.size());
     sql::SqlStatus parsed = co_await session_->Parse(fresh, text, {});
     CO_RETURN_IF_ERROR(parsed);

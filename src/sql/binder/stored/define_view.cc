@@ -591,8 +591,9 @@ bool KeepColumnNames(const NameLog& log, const FieldRename& rename) {
                                      : AliasFunctionColumns(log, rename.from);
 }
 
-SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
-                                     const FormatSettings& settings, CatalogView* view) {
+SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, bool is_view,
+                                     const FieldRename& rename, const FormatSettings& settings,
+                                     CatalogView* view) {
   if (!rename.MayAffect(query.text)) return query;
   ASSIGN_OR_RETURN(const ast::QueryPtr tree,
                    ParseStoredQuery({WithoutOwnAliases(query.text), query.uses}, view));
@@ -604,7 +605,7 @@ SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename
   FieldSearch search{&rename};
   options.field_search = &search;
   RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
-  const bool of_functions = AliasJoinedFunctionColumns(log, rename);
+  const bool of_functions = is_view && AliasJoinedFunctionColumns(log, rename);
   if (!KeepColumnNames(log, rename) && !of_functions && !search.IsIn(*tree)) return query;
   return StoredQueryOf(*tree, options, view, &rename);
 }

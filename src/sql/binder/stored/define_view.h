@@ -31,9 +31,11 @@ SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, C
 SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
                                  CatalogView* view);
 
-// Returns the query to store before the field is renamed.
-SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
-                                     const FormatSettings& settings, CatalogView* view);
+// Returns the query to store before the field is renamed. `is_view` is false for the condition of a
+// policy, and true for a materialized view too.
+SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, bool is_view,
+                                     const FieldRename& rename, const FormatSettings& settings,
+                                     CatalogView* view);
 
 struct NameLog;  // name_log.h
 // Where the tree of the log finds a column by its name, in USING or from a function in FROM, adds

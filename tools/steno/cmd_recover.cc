@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <chrono>
 #include <cstdio>
 #include <map>
 #include <memory>
@@ -45,6 +46,31 @@ absl::StatusOr<std::vector<cluster::ReportedReplica>> ReportedReplicasOf(const N
   return replicas;
 }
 
+std::vector<uint32_t> NumbersOf(const std::set<kv::NodeId>& nodes) {
+  std::vector<uint32_t> numbers;
+  numbers.reserve(nodes.size());
+  for (const kv::NodeId node : nodes) numbers.push_back(node.value());
+  return numbers;
+}
+
+void PrintPlan(const cluster::Survivors& survivors, const KeyNames& keys) {
+  fmt::print("Nodes that do not answer: {}\n", fmt::join(NumbersOf(survivors.lost), ", "));
+  const std::vector<cluster::RecoveredRange> plan = survivors.Plan();
+  if (plan.empty()) fmt::print("An earlier recovery has yet to remove these nodes.\n");
+  for (const auto& [descriptor, source] : plan) {
+    if (source == nullptr) {
+      fmt::print("keys {}: no replica has survived; ALL OF THEIR DATA IS LOST\n",
+                 keys.Describe(descriptor.span));
+      continue;
+    }
+    fmt::print(
+        "range {}, keys {}: continues from node {}, whose log ends at entry {} ({} not known "
+        "to be committed); any later writes are lost\n",
+        source->descriptor.id.value(), keys.Describe(descriptor.span), source->node.value(),
+        source->last_index, source->last_index - source->commit);
+  }
+}
+
 class RpcRecoveryHost final : public cluster::RecoveryHost {
  public:
   explicit RpcRecoveryHost(const HostFlags& flags) : flags_(flags) {}
@@ -73,7 +99,14 @@ class RpcRecoveryHost final : public cluster::RecoveryHost {
   absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) override {
     return Run(flags_.host, {.lost_nodes = {lost.begin(), lost.end()}});
   }
+  void ShowFurtherPlan(const cluster::Survivors& survivors) override {
+    fmt::print("Lagging replicas have caught up, and more ranges turn out to have no quorum.\n");
+    PrintPlan(survivors, KeyNames::Ask(view_, flags_.certificates()));
+  }
   void Pause(int64_t ms) override { Event().WaitMs(ms); }
+  int64_t MonotonicMs() override {
+    return std::chrono::steady_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+  }
 
   // As of the last AskSurvivors.
   const ClusterView& view() const { return view_; }
@@ -100,13 +133,6 @@ std::set<kv::NodeId> StillHeard(const ClusterView& view, const std::set<kv::Node
   return heard;
 }
 
-std::vector<uint32_t> NumbersOf(const std::set<kv::NodeId>& nodes) {
-  std::vector<uint32_t> numbers;
-  numbers.reserve(nodes.size());
-  for (const kv::NodeId node : nodes) numbers.push_back(node.value());
-  return numbers;
-}
-
 // Fails if a node runs that this command cannot reach, because the recovery would remove it.
 absl::StatusOr<cluster::Survivors> AskUntilLossIsCertain(RpcRecoveryHost* host) {
   const absl::Time deadline = absl::Now() + kHeardAfterLoss;
@@ -125,24 +151,6 @@ absl::StatusOr<cluster::Survivors> AskUntilLossIsCertain(RpcRecoveryHost* host) 
           fmt::join(NumbersOf(heard), ", ")));
     }
     host->Pause(kAskSurvivorsEveryMs);
-  }
-}
-
-void PrintPlan(const cluster::Survivors& survivors, const KeyNames& keys) {
-  fmt::print("Nodes that do not answer: {}\n", fmt::join(NumbersOf(survivors.lost), ", "));
-  const std::vector<cluster::RecoveredRange> plan = survivors.Plan();
-  if (plan.empty()) fmt::print("An earlier recovery has yet to remove these nodes.\n");
-  for (const auto& [descriptor, source] : plan) {
-    if (source == nullptr) {
-      fmt::print("keys {}: no replica has survived; ALL OF THEIR DATA IS LOST\n",
-                 keys.Describe(descriptor.span));
-      continue;
-    }
-    fmt::print(
-        "range {}, keys {}: continues from node {}, whose log ends at entry {} ({} not known "
-        "to be committed); any later writes are lost\n",
-        source->descriptor.id.value(), keys.Describe(descriptor.span), source->node.value(),
-        source->last_index, source->last_index - source->commit);
   }
 }
 

@@ -29,6 +29,13 @@ std::vector<kv::Span> TakeRest(const kv::Span& span, std::map<kv::Key, kv::Key>*
   return rest;
 }
 
+// Whether `newest`, a descriptor of the same range, shows that the replica has been removed.
+bool WasRemoved(const SurvivingReplica& replica, const range::RangeDescriptor& newest) {
+  if (newest.generation == replica.descriptor.generation) return false;
+  const range::ReplicaDescriptor* const self = replica.descriptor.FindNode(replica.node);
+  return self == nullptr || newest.Find(self->id) == nullptr;
+}
+
 }  // namespace
 
 bool WasRecovered(const range::RangeDescriptor& descriptor) {
@@ -70,12 +77,15 @@ std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& re
     plan.push_back({std::move(descriptor), source});
   };
   std::map<kv::Key, kv::Key> taken;
+  std::map<kv::RangeId, const range::RangeDescriptor*> newest_by_range;
   for (const SurvivingReplica* replica : best_first) {
     const range::RangeDescriptor& descriptor = replica->descriptor;
     std::set<kv::NodeId> voting = survivors;
     for (const kv::NodeId node : replica->absent_from) voting.erase(node);
-    // If it has a quorum, it catches up by itself with the splits that it has missed.
-    const bool recovers = HasQuorum(descriptor, voting);
+    const range::RangeDescriptor* const newest =
+        newest_by_range.emplace(descriptor.id, &descriptor).first->second;
+    // A member of a range with a quorum catches up by itself with the splits that it has missed.
+    const bool recovers = HasQuorum(descriptor, voting) && !WasRemoved(*replica, *newest);
     for (const kv::Span& span : TakeRest(descriptor.span, &taken)) {
       if (!recovers) add(descriptor, span, replica->node, replica);
     }

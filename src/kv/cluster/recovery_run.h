@@ -29,6 +29,7 @@ struct Survivors {
   std::set<kv::NodeId> lost;
   std::vector<SurvivingReplica> replicas;
   bool is_applying = false;
+  bool all_keys_are_led = false;  // by leaders that have applied what their predecessors left
   int64_t asked_at_us = 0;
 
   // `reports` has an entry for each of the `members` that answers.
@@ -55,11 +56,16 @@ class RecoveryHost {
   // At the node of the descriptor's only replica.
   virtual absl::Status Adopt(const range::RangeDescriptor& descriptor) = 0;
   virtual absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) = 0;
+  // Tells the operator of ranges that were not in the first plan, before they are recovered.
+  virtual void ShowFurtherPlan(const Survivors& survivors) = 0;
   virtual void Pause(int64_t ms) = 0;
+  virtual int64_t MonotonicMs() = 0;
 };
 
 // Returns DataLoss if no recovery is possible.
 absl::Status CheckRecoverable(const Survivors& survivors);
+// Returns OK only once every key has a leader. A lagging replica can seem to have a quorum until it
+// catches up, so the ranges that turn out to have none are recovered in further rounds.
 // REQUIRES: survivors.HasWork(), and CheckRecoverable passes.
 absl::Status RunRecovery(RecoveryHost* host, Survivors survivors);
 

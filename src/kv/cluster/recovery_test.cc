@@ -105,6 +105,14 @@ TEST(Recovery, FillsWhatANewerRangeLeavesFromAReplicaThatMissedTheSplits) {
       ElementsAre("same from g on n2", "same from \\x02 on n1", "new from m on n1"));
 }
 
+TEST(Recovery, ARemovedReplicaDoesNotCatchUpWithSplits) {
+  const SurvivingReplica behind = Survivor(1, 1, {}, 1, {1, 2, 3});
+  EXPECT_THAT(Recovered({behind, Survivor(2, 1, {"", "m"}, 2, {1, 2, 3})}), ElementsAre());
+  SurvivingReplica alone = Survivor(2, 1, {"", "m"}, 5, {2});
+  alone.descriptor.replicas[0].id = raft::ReplicaId(4);
+  EXPECT_THAT(Recovered({behind, alone}), ElementsAre("new from m on n1"));
+}
+
 TEST(Recovery, MakesAnEmptyRangeWhereNothingSurvives) {
   EXPECT_THAT(Recovered({Survivor(1, 1, {"", "m"}, 2, {1, 2, 3})}),
               ElementsAre("empty from m on n1"));

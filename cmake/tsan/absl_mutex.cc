@@ -1,4 +1,4 @@
-// Tells the thread sanitizer about absl::Mutex and absl::CondVar.
+// Tells the thread sanitizer about absl::Mutex, absl::CondVar and absl::Notification.
 //
 // Debian builds Abseil without the sanitizer, which then sees neither the atomics inside a mutex
 // nor that it orders anything, and reports every guarded variable as a race. A program that links
@@ -65,6 +65,12 @@ template <typename Fn>
 bool Wait(void* mu, Fn next) {
   Unlock(mu, 0, [] {});
   return Lock(mu, 0, next);
+}
+
+// The atomic flag of an absl::Notification, which follows its mutex. HasBeenNotified is inline, so
+// the sanitizer sees it acquire this address.
+void* FlagOf(void* notification) {
+  return static_cast<char*>(notification) + sizeof(intptr_t);
 }
 
 }  // namespace
@@ -151,3 +157,23 @@ STENO_METHOD(_ZN4absl7debian37CondVar4WaitEPNS0_5MutexE, void, void*, void*)
 // Its memory may become another mutex. Callers know the destructor by either of two names.
 STENO_DESTROY(_ZN4absl7debian35MutexD1Ev)
 STENO_DESTROY(_ZN4absl7debian35MutexD2Ev)
+
+// A wait that begins after Notify only reads the flag, and takes no lock.
+STENO_METHOD(_ZN4absl7debian312Notification6NotifyEv, void, void*)(void* notification) {
+  __tsan_release(FlagOf(notification));
+  Next__ZN4absl7debian312Notification6NotifyEv()(notification);
+}
+STENO_METHOD(_ZNK4absl7debian312Notification19WaitForNotificationEv, void, void*)
+(void* notification) {
+  Next__ZNK4absl7debian312Notification19WaitForNotificationEv()(notification);
+  __tsan_acquire(FlagOf(notification));
+}
+
+#define STENO_NOTIFIED_UNTIL(symbol)                                            \
+  STENO_METHOD(symbol, bool, void*, Moment)(void* notification, Moment until) { \
+    const bool is_notified = Next_##symbol()(notification, until);              \
+    if (is_notified) __tsan_acquire(FlagOf(notification));                      \
+    return is_notified;                                                         \
+  }
+STENO_NOTIFIED_UNTIL(_ZNK4absl7debian312Notification30WaitForNotificationWithTimeoutENS0_8DurationE)
+STENO_NOTIFIED_UNTIL(_ZNK4absl7debian312Notification31WaitForNotificationWithDeadlineENS0_4TimeE)

@@ -279,8 +279,7 @@ TEST(BlockingThread, TellsWhatItRuns) {
   absl::Notification begun;
   absl::Notification go;
   absl::Notification done;
-  // The thread sanitizer does not see the order that Abseil's prebuilt Notification gives.
-  std::atomic<uint64_t> in_done = 1;
+  uint64_t in_done = 1;
   thread.Run(
       [&] {
         begun.Notify();
@@ -294,7 +293,7 @@ TEST(BlockingThread, TellsWhatItRuns) {
   EXPECT_EQ(thread.Running(), 1u);
   go.Notify();
   done.WaitForNotification();
-  EXPECT_EQ(in_done.load(), 0u);
+  EXPECT_EQ(in_done, 0u);
 }
 
 // Holds a thread of `executor` until told to let it go.

@@ -16,6 +16,7 @@
 #include "sql/schema/database/publications.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/column_aliases.h"
+#include "sql/schema/table/field_users.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/view_queries.h"
@@ -619,7 +620,7 @@ Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::Dro
                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table->id));
   std::vector<Relation> owned;
-  std::vector<DependencyEntry> views;
+  CO_ASSIGN_OR_RETURN(auto views, co_await UsersOfColumnAlias(table, column_id, context));
   for (const DependencyEntry& entry : entries) {
     CO_ASSIGN_OR_RETURN(const bool depends,
                         co_await DependsOnColumn(entry, table, column_id, context->txn));

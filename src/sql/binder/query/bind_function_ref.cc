@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "sql/binder/expr/bind_json.h"
+#include "sql/binder/expr/user_casts.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/field_search.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/expr/function.h"
@@ -25,6 +27,7 @@ struct FromCall {
   std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
   DescriptorId relation = 0;          // whose columns they are; 0: of none
   DescriptorId sources_in = 0;        // the same, also for built-in functions
+  DescriptorId row_type = 0;          // the composite or row type whose fields they are, or 0
   bool named_by_alias = false;        // f() AS x has a column x
   bool plain_value = false;           // not a row of columns
   bool may_grow = false;              // its row type may get more columns
@@ -153,6 +156,8 @@ class FromCalls {
                      binder_.PopulatedRows(name, row, std::move(document), position_));
     RETURN_IF_ERROR(CheckNoSetPending());
     AddRecords(std::move(rows), columns.empty() ? own : columns);
+    if (const TypeId type = DeclaredTypeOf(*row); IsComposite(type))
+      calls_.back().row_type = static_cast<DescriptorId>(EnumOf(type));
     return {};
   }
 
@@ -206,6 +211,7 @@ class FromCalls {
     for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.type);
     AddRecords(unnest.args[0], columns);
     calls_.back().sources_in = RelationOfRowType(id);
+    calls_.back().row_type = id;
     return {};
   }
 
@@ -233,6 +239,10 @@ class FromCalls {
                           : RelationOfRowType(static_cast<uint32_t>(routine->result.id));
       out->sources_in = out->relation;
       out->may_grow = out->relation != 0 || IsComposite(routine->result.id);
+      if (out->may_grow) {
+        out->row_type = out->relation != 0 ? RowTypeId(out->relation)
+                                           : static_cast<DescriptorId>(EnumOf(routine->result.id));
+      }
     }
     for (const Routine::Parameter& parameter : routine->parameters) {
       if (!IsOutput(parameter)) continue;
@@ -326,6 +336,42 @@ SqlResult<ast::Names> AliasesOfCalls(const ast::Names& written,
   return aliases;
 }
 
+// Returns how many columns of each call have an alias in the query.
+std::vector<size_t> CountAliasesOfCalls(const ast::Names& written,
+                                        const std::vector<FromCall>& calls) {
+  const bool has_ends = std::ranges::count(written, kEndOfRowAlias) > 0;
+  std::vector<size_t> counts;
+  auto next = written.begin();
+  for (const FromCall& call : calls) {
+    const ptrdiff_t left = std::find(next, written.end(), kEndOfRowAlias) - next;
+    const ptrdiff_t count = std::min(left, std::ssize(call.names));
+    counts.push_back(static_cast<size_t>(count));
+    next += count;
+    if (has_ends && next != written.end()) ++next;
+  }
+  return counts;
+}
+
+// Aliases go by position, so dropping a column or field that has one would shift the later ones.
+SqlResult<std::vector<StoredColumn>> FindAliasedColumns(const ast::FunctionRef& ref,
+                                                        const std::vector<FromCall>& calls,
+                                                        BindContext* context) {
+  std::vector<StoredColumn> aliased;
+  const std::vector<size_t> counts = CountAliasesOfCalls(ref.alias.columns, calls);
+  for (size_t i = 0; i < calls.size(); ++i) {
+    if (calls[i].row_type == 0 || counts[i] == 0) continue;
+    if (context->field_search != nullptr)
+      RETURN_IF_ERROR(context->field_search->CheckAliases(calls[i].row_type, counts[i]));
+    const DescriptorId id = RelationOfRowType(calls[i].row_type);
+    if (id == 0) continue;
+    ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(id));
+    std::vector<uint32_t> numbers = ColumnNumbersOf(relation);
+    numbers.resize(std::min(numbers.size(), counts[i]));
+    for (const uint32_t number : numbers) aliased.push_back({id, number, false});
+  }
+  return aliased;
+}
+
 SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall>& calls,
                          ast::Names names, const ast::Names& aliases, BindContext* context) {
   std::copy_n(aliases.begin(), std::min(aliases.size(), names.size()), names.begin());
@@ -337,13 +383,13 @@ SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall
     if (may_shift) logged.widths.push_back(call.names.size());
     logged.has_fields |= call.may_grow && call.sources_in == 0;
     if (call.sources_in == 0) continue;
-    // Dropping a column that has an alias would shift the later ones.
     ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(call.sources_in));
     for (const uint32_t number : ColumnNumbersOf(relation)) {
       if (!is_positional && logged.sources.size() == aliases.size()) break;
       logged.sources.push_back({call.sources_in, number, false});
     }
   }
+  ASSIGN_OR_RETURN(logged.aliased, FindAliasedColumns(ref, calls, context));
   context->names->functions.push_back(std::move(logged));
   return {};
 }

@@ -321,6 +321,20 @@ SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
   return marked.value_or(routine.body);
 }
 
+SqlResult<bool> BodyAliasesColumn(const Routine& routine, std::string_view name,
+                                  DescriptorId relation, uint32_t column, CatalogView* view) {
+  if (!HasMarkedNames(routine.body)) return false;
+  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, FormatSettings::Default(), view));
+  NameLog log;
+  body.options.names = &log;
+  for (const ParsedStatement& one : body.statements) {
+    if (!IsBindable(*one.statement, routine)) continue;
+    if (!IsLateBound(routine)) MarkStored(one.statement.get());
+    RETURN_IF_ERROR(BindStatement(*one.statement, body.options, view));
+  }
+  return AliasesFunctionColumn(log, relation, column);
+}
+
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view) {
   ASSIGN_OR_RETURN(const SqlBody body, ReadSqlBody(routine, name, settings, view));

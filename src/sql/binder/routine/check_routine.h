@@ -28,6 +28,9 @@ SqlResult<std::optional<StoredSql>> BindStandardBody(const Routine& routine, std
 SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
                                   const FieldRename& rename, const FormatSettings& settings,
                                   CatalogView* view);
+// QueryAliasesColumn (define_view.h) for such a body.
+SqlResult<bool> BodyAliasesColumn(const Routine& routine, std::string_view name,
+                                  DescriptorId relation, uint32_t column, CatalogView* view);
 
 // The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`, with markers
 // for the names of their columns. 42P17 for rows that its events do not have.

@@ -449,6 +449,22 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   return out;
 }
 
+struct LoggedQuery {
+  ast::QueryPtr tree;
+  NameLog log;  // points into `tree`
+  LogicalStatement plan;
+};
+
+SqlResult<LoggedQuery> BindWithLog(const StoredQuery& query, CatalogView* view) {
+  LoggedQuery out;
+  ASSIGN_OR_RETURN(out.tree, ParseStoredQuery(query, view));
+  BindOptions options;
+  options.checks_access = false;
+  options.names = &out.log;
+  ASSIGN_OR_RETURN(out.plan, BindQueryStatement(*out.tree, options, view));
+  return out;
+}
+
 }  // namespace
 
 std::vector<uint32_t> ColumnNumbersOf(const Relation& relation) {
@@ -502,25 +518,30 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
 
 SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, CatalogView* view) {
   if (query.text.bytes().find("GROUP BY") == std::string::npos) return std::set<DescriptorId>();
-  ASSIGN_OR_RETURN(const ast::QueryPtr tree, ParseStoredQuery(query, view));
-  NameLog log;
-  BindOptions options;
-  options.checks_access = false;
-  options.names = &log;
-  RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
-  return std::move(log.grouped_by_key);
+  ASSIGN_OR_RETURN(LoggedQuery bound, BindWithLog(query, view));
+  return std::move(bound.log.grouped_by_key);
 }
 
 SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
                                  CatalogView* view) {
-  ASSIGN_OR_RETURN(const ast::QueryPtr tree, ParseStoredQuery(query, view));
-  NameLog log;
-  BindOptions options;
-  options.checks_access = false;
-  options.names = &log;
-  ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
-  return NamedUsesOf(log, plan)[relation].contains(column) ||
-         std::ranges::count(plan.reads.columns, std::pair(relation, column)) > 0;
+  ASSIGN_OR_RETURN(const LoggedQuery bound, BindWithLog(query, view));
+  return NamedUsesOf(bound.log, bound.plan)[relation].contains(column) ||
+         std::ranges::count(bound.plan.reads.columns, std::pair(relation, column)) > 0;
+}
+
+bool AliasesFunctionColumn(const NameLog& log, DescriptorId relation, uint32_t column) {
+  const auto is_it = [&](const StoredColumn& source) {
+    return source.relation == relation && source.number == column;
+  };
+  return std::ranges::any_of(log.functions, [&](const NameLog::Function& one) {
+    return std::ranges::any_of(one.aliased, is_it);
+  });
+}
+
+SqlResult<bool> QueryAliasesColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
+                                   CatalogView* view) {
+  ASSIGN_OR_RETURN(const LoggedQuery bound, BindWithLog(query, view));
+  return AliasesFunctionColumn(bound.log, relation, column);
 }
 
 // Gives the function's first `count` columns their present names as aliases.
@@ -545,8 +566,7 @@ static bool AliasFunctionColumns(const NameLog& log, const std::string& field) {
   return changed;
 }
 
-// For functions that return the rows of the relation. This is safe only in a view: a body or a
-// policy does not depend on these columns, so dropping one would shift the aliases.
+// For functions that return the rows of the relation.
 static bool AliasJoinedFunctionColumns(const NameLog& log, const FieldRename& rename) {
   if (rename.only_finds || !rename.relation.has_value()) return false;
   const auto is_renamed = [&rename](const StoredColumn& source) {
@@ -591,9 +611,8 @@ bool KeepColumnNames(const NameLog& log, const FieldRename& rename) {
                                      : AliasFunctionColumns(log, rename.from);
 }
 
-SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, bool is_view,
-                                     const FieldRename& rename, const FormatSettings& settings,
-                                     CatalogView* view) {
+SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
+                                     const FormatSettings& settings, CatalogView* view) {
   if (!rename.MayAffect(query.text)) return query;
   ASSIGN_OR_RETURN(const ast::QueryPtr tree,
                    ParseStoredQuery({WithoutOwnAliases(query.text), query.uses}, view));
@@ -605,7 +624,7 @@ SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, bool is_view,
   FieldSearch search{&rename};
   options.field_search = &search;
   RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
-  const bool of_functions = is_view && AliasJoinedFunctionColumns(log, rename);
+  const bool of_functions = AliasJoinedFunctionColumns(log, rename);
   if (!KeepColumnNames(log, rename) && !of_functions && !search.IsIn(*tree)) return query;
   return StoredQueryOf(*tree, options, view, &rename);
 }

@@ -27,17 +27,21 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
 // catalog does not record these dependencies.
 SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, CatalogView* view);
 
-// The query's `uses` do not tell: they include the columns that only have an alias.
+// Returns false if the query only gives the column an alias, although that is among its `uses`.
 SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
                                  CatalogView* view);
 
-// Returns the query to store before the field is renamed. `is_view` is false for the condition of a
-// policy, and true for a materialized view too.
-SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, bool is_view,
-                                     const FieldRename& rename, const FormatSettings& settings,
-                                     CatalogView* view);
+// Returns whether the query gives the column an alias where a function in FROM returns it.
+SqlResult<bool> QueryAliasesColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
+                                   CatalogView* view);
+
+// Returns the query to store before the field is renamed.
+SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename& rename,
+                                     const FormatSettings& settings, CatalogView* view);
 
 struct NameLog;  // name_log.h
+// QueryAliasesColumn for the tree of the log.
+bool AliasesFunctionColumn(const NameLog& log, DescriptorId relation, uint32_t column);
 // Where the tree of the log finds a column by its name, in USING or from a function in FROM, adds
 // column aliases that keep today's names. Returns whether it added any. REQUIRES: as PutMarkers.
 bool KeepColumnNames(const NameLog& log, const FieldRename& rename);

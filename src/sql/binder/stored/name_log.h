@@ -124,7 +124,8 @@ struct NameLog {
     // call, and the columns of relations that are among them.
     std::vector<size_t> widths = {};
     std::vector<StoredColumn> sources = {};
-    bool has_fields = false;  // some columns are the fields of a composite type
+    bool has_fields = false;                 // some columns are the fields of a composite type
+    std::vector<StoredColumn> aliased = {};  // columns of relations that the query gives aliases to
   };
   bool expands_fields = false;  // the caller replaces (row).* in select lists
   std::vector<Relation> relations;

@@ -55,8 +55,7 @@ class FieldRenamer final : public ReferenceVisitor {
   }
 
   void VisitQuery(const ReferenceOwner&, StoredQuery* query) override {
-    if (status_.has_value())
-      Replace(RenameInQuery(*query, /*is_view=*/true, rename_, settings_, view_), query);
+    if (status_.has_value()) Replace(RenameInQuery(*query, rename_, settings_, view_), query);
   }
 
  private:
@@ -78,8 +77,8 @@ class FieldRenamer final : public ReferenceVisitor {
       case StoredSql::Form::kExpression:
         return RenameInExpression(owner, sql);
       case StoredSql::Form::kQuery: {
-        ASSIGN_OR_RETURN(StoredQuery query, RenameInQuery(WithUses(sql), /*is_view=*/false, rename_,
-                                                          settings_, view_));
+        ASSIGN_OR_RETURN(StoredQuery query,
+                         RenameInQuery(WithUses(sql), rename_, settings_, view_));
         return std::move(query.text);
       }
       case StoredSql::Form::kBody:

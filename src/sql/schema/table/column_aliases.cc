@@ -30,6 +30,15 @@ size_t CountColumnAliases(std::string_view text) {
 
 }  // namespace
 
+bool MayHaveColumnAliases(const StoredSql& sql) {
+  const std::string_view text = sql.bytes();
+  for (size_t at = text.find(" AS "); at != std::string_view::npos;
+       at = text.find(" AS ", at + 1)) {
+    if (CountColumnAliases(text.substr(at)) > 0) return true;
+  }
+  return false;
+}
+
 bool HasAliasForColumn(const StoredSql& sql, const TableDescriptor& table, uint32_t column_id) {
   size_t position = 0;
   for (const ColumnDescriptor& column : table.columns) {

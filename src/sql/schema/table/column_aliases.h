@@ -9,6 +9,9 @@
 
 namespace steno::sql {
 
+// Returns false if the text certainly has no list of column aliases.
+bool MayHaveColumnAliases(const StoredSql& sql);
+// Finds only the aliases that follow the table's name.
 bool HasAliasForColumn(const StoredSql& sql, const TableDescriptor& table, uint32_t column_id);
 
 }  // namespace steno::sql

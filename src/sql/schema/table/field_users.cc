@@ -11,6 +11,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/table/view_queries.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -143,6 +144,21 @@ Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std
   co_return errors::Make(code, fmt::format("cannot {} column \"{}\" because {} {} uses it", verb,
                                            column, KindOf(users[0]), ShownName(users[0])))
       .WithHint("Drop what uses it, and create that again afterwards.");
+}
+
+Task<SqlResult<std::vector<DependencyEntry>>> UsersOfColumnAlias(const TableDescriptor* table,
+                                                                 uint32_t column,
+                                                                 SchemaContext* context) {
+  const Relation owner = std::make_shared<const TableDescriptor>(*table);
+  CO_ASSIGN_OR_RETURN(auto users, co_await IndirectUsersOf(owner, context));
+  users.push_back(owner);
+  std::vector<DependencyEntry> entries;
+  for (const Relation& user : users) {
+    CO_ASSIGN_OR_RETURN(const auto parts,
+                        co_await PartsThatAliasColumn(user, table->id, column, context));
+    entries.insert(entries.end(), parts.begin(), parts.end());
+  }
+  co_return entries;
 }
 
 Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,

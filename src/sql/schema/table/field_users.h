@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "sql/catalog/dependencies.h"
 #include "sql/schema/statements.h"
@@ -28,6 +29,12 @@ Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field
 // dependency entry. `verb` and `code` are for the error.
 Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std::string verb,
                                          const char* code, SchemaContext* context);
+
+// Returns the policies and function bodies that give the column an alias where a function in FROM
+// returns it. They have no dependency entry for it, but dropping it would shift their aliases.
+Task<SqlResult<std::vector<DependencyEntry>>> UsersOfColumnAlias(const TableDescriptor* table,
+                                                                 uint32_t column,
+                                                                 SchemaContext* context);
 
 // 0A000 if a RETURN or BEGIN ATOMIC body uses the column, which is about to change its type.
 Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,

@@ -1,8 +1,10 @@
-// Facts about a view's query that the catalog does not record, found by binding it again.
+// Facts about stored queries that the catalog does not record, found by binding them again.
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
+#include "sql/catalog/dependencies.h"
 #include "sql/schema/statements.h"
 
 namespace steno::sql {
@@ -13,5 +15,12 @@ Task<SqlResult<bool>> GroupsByKey(Relation view, DescriptorId table, SchemaConte
 // Returns false if the view depends on the column only because it gives it an alias.
 Task<SqlResult<bool>> ReadsColumn(Relation view, DescriptorId table, uint32_t column,
                                   SchemaContext* context);
+
+// Returns the parts of `user`, policies or function bodies, that give the table's column an alias
+// where a function in FROM returns it.
+Task<SqlResult<std::vector<DependencyEntry>>> PartsThatAliasColumn(Relation user,
+                                                                   DescriptorId table,
+                                                                   uint32_t column,
+                                                                   SchemaContext* context);
 
 }  // namespace steno::sql

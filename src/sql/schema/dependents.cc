@@ -537,7 +537,31 @@ Task<SqlResult<bool>> DependsOnColumn(DependencyEntry entry, const TableDescript
   co_return routine != nullptr&& HasAliasForColumn(routine->body, *table, column_id);
 }
 
+Task<SqlResult<std::vector<Relation>>> LockViewsAmong(std::vector<DependencyEntry> entries,
+                                                      SchemaContext* context) {
+  std::vector<Relation> views;
+  for (const DependencyEntry& entry : entries) {
+    if (entry.kind != DependencyKind::kView) continue;
+    CO_ASSIGN_OR_RETURN(views.emplace_back(), co_await LockRelation(entry.dependent, context));
+  }
+  co_return views;
+}
+
 }  // namespace
+
+Task<SqlStatus> DropUsersOfField(TypePtr type, std::string field, ast::DropBehavior behavior,
+                                 SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(auto users, co_await UsersOfShiftedAliases(type, field, context));
+  if (users.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(auto views, co_await LockViewsAmong(users, context));
+  std::string what = fmt::format("column {} of composite type {}", QuoteIdentifier(field),
+                                 QuoteIdentifier(type->name));
+  CO_RETURN_IF_ERROR(co_await Drop(std::move(views), std::move(what), behavior, nullptr, 0,
+                                   std::move(users), {}, context));
+  CO_ASSIGN_OR_RETURN(const auto left, co_await LockIfThere(type->id, context));
+  if (left.has_value() && AsType(*left)->fields == type->fields) co_return SqlStatus();
+  co_return Unsupported("a cascade that changes the type being altered");
+}
 
 Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
                                  ast::DropBehavior behavior, SchemaContext* context) {
@@ -619,8 +643,10 @@ Task<SqlStatus> DropIdentitySequence(Relation sequence, TableDescriptor* table,
 Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::DropBehavior behavior,
                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table->id));
-  std::vector<Relation> owned;
-  CO_ASSIGN_OR_RETURN(auto views, co_await UsersOfColumnAlias(table, column_id, context));
+  const Relation owner = std::make_shared<const TableDescriptor>(*table);
+  const std::string column = ColumnName(*table, column_id);
+  CO_ASSIGN_OR_RETURN(auto views, co_await UsersOfShiftedAliases(owner, column, context));
+  CO_ASSIGN_OR_RETURN(auto owned, co_await LockViewsAmong(views, context));
   for (const DependencyEntry& entry : entries) {
     CO_ASSIGN_OR_RETURN(const bool depends,
                         co_await DependsOnColumn(entry, table, column_id, context->txn));
@@ -632,9 +658,8 @@ Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::Dro
   }
   if (owned.empty() && views.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(table->schema_id, context));
-  const std::string what =
-      fmt::format("column {} of table {}{}", QuoteIdentifier(ColumnName(*table, column_id)), prefix,
-                  QuoteIdentifier(table->name));
+  const std::string what = fmt::format("column {} of table {}{}", QuoteIdentifier(column), prefix,
+                                       QuoteIdentifier(table->name));
   co_return co_await Drop(std::move(owned), what, behavior, table, column_id, std::move(views), {},
                           context);
 }

@@ -246,6 +246,9 @@ Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
 // Drops the sequence of a column of *table that is no identity any more. 2BP01 if it is in use.
 Task<SqlStatus> DropIdentitySequence(Relation sequence, TableDescriptor* table,
                                      SchemaContext* context);
+// Drops what would read another field once `field` has gone from the composite type, as above.
+Task<SqlStatus> DropUsersOfField(TypePtr type, std::string field, ast::DropBehavior behavior,
+                                 SchemaContext* context);
 // Drops what belongs to a column that is about to go from *table, as above.
 Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::DropBehavior behavior,
                             SchemaContext* context);

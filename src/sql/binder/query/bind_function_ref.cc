@@ -9,9 +9,9 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/field_search.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/values.h"
@@ -27,10 +27,11 @@ struct FromCall {
   std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
   DescriptorId relation = 0;          // whose columns they are; 0: of none
   DescriptorId sources_in = 0;        // the same, also for built-in functions
-  DescriptorId row_type = 0;          // the composite or row type whose fields they are, or 0
   bool named_by_alias = false;        // f() AS x has a column x
   bool plain_value = false;           // not a row of columns
   bool may_grow = false;              // its row type may get more columns
+  // The composite or row type whose fields they are; 0 if the call does not tell which.
+  std::optional<DescriptorId> row_type = {};
 };
 
 // The row type that a query names, as the last argument of functions that ask for it.
@@ -156,8 +157,7 @@ class FromCalls {
                      binder_.PopulatedRows(name, row, std::move(document), position_));
     RETURN_IF_ERROR(CheckNoSetPending());
     AddRecords(std::move(rows), columns.empty() ? own : columns);
-    if (const TypeId type = DeclaredTypeOf(*row); IsComposite(type))
-      calls_.back().row_type = static_cast<DescriptorId>(EnumOf(type));
+    calls_.back().row_type = CompositeIdOf(DeclaredTypeOf(*row));
     return {};
   }
 
@@ -239,10 +239,8 @@ class FromCalls {
                           : RelationOfRowType(static_cast<uint32_t>(routine->result.id));
       out->sources_in = out->relation;
       out->may_grow = out->relation != 0 || IsComposite(routine->result.id);
-      if (out->may_grow) {
-        out->row_type = out->relation != 0 ? RowTypeId(out->relation)
-                                           : static_cast<DescriptorId>(EnumOf(routine->result.id));
-      }
+      out->row_type =
+          out->relation != 0 ? RowTypeId(out->relation) : CompositeIdOf(routine->result.id);
     }
     for (const Routine::Parameter& parameter : routine->parameters) {
       if (!IsOutput(parameter)) continue;
@@ -336,40 +334,21 @@ SqlResult<ast::Names> AliasesOfCalls(const ast::Names& written,
   return aliases;
 }
 
-// Returns how many columns of each call have an alias in the query.
-std::vector<size_t> CountAliasesOfCalls(const ast::Names& written,
-                                        const std::vector<FromCall>& calls) {
-  const bool has_ends = std::ranges::count(written, kEndOfRowAlias) > 0;
-  std::vector<size_t> counts;
+std::vector<NameLog::AliasedRow> AliasedRowsOf(const ast::Names& written,
+                                               const std::vector<FromCall>& calls) {
+  std::vector<NameLog::AliasedRow> rows;
   auto next = written.begin();
   for (const FromCall& call : calls) {
     const ptrdiff_t left = std::find(next, written.end(), kEndOfRowAlias) - next;
     const ptrdiff_t count = std::min(left, std::ssize(call.names));
-    counts.push_back(static_cast<size_t>(count));
+    if (call.row_type.has_value() && count > 0) {
+      rows.push_back({*call.row_type, call.names, static_cast<size_t>(next - written.begin()),
+                      static_cast<size_t>(count)});
+    }
     next += count;
-    if (has_ends && next != written.end()) ++next;
+    if (next != written.end() && *next == kEndOfRowAlias) ++next;
   }
-  return counts;
-}
-
-// Aliases go by position, so dropping a column or field that has one would shift the later ones.
-SqlResult<std::vector<StoredColumn>> FindAliasedColumns(const ast::FunctionRef& ref,
-                                                        const std::vector<FromCall>& calls,
-                                                        BindContext* context) {
-  std::vector<StoredColumn> aliased;
-  const std::vector<size_t> counts = CountAliasesOfCalls(ref.alias.columns, calls);
-  for (size_t i = 0; i < calls.size(); ++i) {
-    if (calls[i].row_type == 0 || counts[i] == 0) continue;
-    if (context->field_search != nullptr)
-      RETURN_IF_ERROR(context->field_search->CheckAliases(calls[i].row_type, counts[i]));
-    const DescriptorId id = RelationOfRowType(calls[i].row_type);
-    if (id == 0) continue;
-    ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(id));
-    std::vector<uint32_t> numbers = ColumnNumbersOf(relation);
-    numbers.resize(std::min(numbers.size(), counts[i]));
-    for (const uint32_t number : numbers) aliased.push_back({id, number, false});
-  }
-  return aliased;
+  return rows;
 }
 
 SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall>& calls,
@@ -383,13 +362,14 @@ SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall
     if (may_shift) logged.widths.push_back(call.names.size());
     logged.has_fields |= call.may_grow && call.sources_in == 0;
     if (call.sources_in == 0) continue;
+    // Dropping a column that has an alias would shift the later ones.
     ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(call.sources_in));
     for (const uint32_t number : ColumnNumbersOf(relation)) {
       if (!is_positional && logged.sources.size() == aliases.size()) break;
       logged.sources.push_back({call.sources_in, number, false});
     }
   }
-  ASSIGN_OR_RETURN(logged.aliased, FindAliasedColumns(ref, calls, context));
+  logged.aliased = AliasedRowsOf(ref.alias.columns, calls);
   context->names->functions.push_back(std::move(logged));
   return {};
 }

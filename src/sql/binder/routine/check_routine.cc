@@ -321,9 +321,8 @@ SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
   return marked.value_or(routine.body);
 }
 
-SqlResult<bool> BodyAliasesColumn(const Routine& routine, std::string_view name,
-                                  DescriptorId relation, uint32_t column, CatalogView* view) {
-  if (!HasMarkedNames(routine.body)) return false;
+SqlResult<bool> ShiftsAliasOfBody(const Routine& routine, std::string_view name,
+                                  const DroppedField& field, CatalogView* view) {
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, FormatSettings::Default(), view));
   NameLog log;
   body.options.names = &log;
@@ -332,7 +331,7 @@ SqlResult<bool> BodyAliasesColumn(const Routine& routine, std::string_view name,
     if (!IsLateBound(routine)) MarkStored(one.statement.get());
     RETURN_IF_ERROR(BindStatement(*one.statement, body.options, view));
   }
-  return AliasesFunctionColumn(log, relation, column);
+  return ShiftsUsedAlias(log, field, view);
 }
 
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,

@@ -12,7 +12,8 @@
 
 namespace steno::sql {
 
-struct FieldRename;  // stored/field_search.h
+struct DroppedField;  // stored/shifted_aliases.h
+struct FieldRename;   // stored/field_search.h
 
 // The statements of a function in SQL: names, types, and what the last one gives. 42P13.
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
@@ -28,9 +29,9 @@ SqlResult<std::optional<StoredSql>> BindStandardBody(const Routine& routine, std
 SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
                                   const FieldRename& rename, const FormatSettings& settings,
                                   CatalogView* view);
-// QueryAliasesColumn (define_view.h) for such a body.
-SqlResult<bool> BodyAliasesColumn(const Routine& routine, std::string_view name,
-                                  DescriptorId relation, uint32_t column, CatalogView* view);
+// ShiftsUsedAlias for such a body.
+SqlResult<bool> ShiftsAliasOfBody(const Routine& routine, std::string_view name,
+                                  const DroppedField& field, CatalogView* view);
 
 // The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`, with markers
 // for the names of their columns. 42P17 for rows that its events do not have.

@@ -529,19 +529,10 @@ SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation
          std::ranges::count(bound.plan.reads.columns, std::pair(relation, column)) > 0;
 }
 
-bool AliasesFunctionColumn(const NameLog& log, DescriptorId relation, uint32_t column) {
-  const auto is_it = [&](const StoredColumn& source) {
-    return source.relation == relation && source.number == column;
-  };
-  return std::ranges::any_of(log.functions, [&](const NameLog::Function& one) {
-    return std::ranges::any_of(one.aliased, is_it);
-  });
-}
-
-SqlResult<bool> QueryAliasesColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
+SqlResult<bool> ShiftsAliasOfQuery(const StoredQuery& query, const DroppedField& field,
                                    CatalogView* view) {
   ASSIGN_OR_RETURN(const LoggedQuery bound, BindWithLog(query, view));
-  return AliasesFunctionColumn(bound.log, relation, column);
+  return ShiftsUsedAlias(bound.log, field, view);
 }
 
 // Gives the function's first `count` columns their present names as aliases.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/binder/stored/field_search.h"
+#include "sql/binder/stored/shifted_aliases.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/parser/ast.h"
 #include "sql/types/format_settings.h"
@@ -31,8 +32,8 @@ SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const StoredQuery& query, C
 SqlResult<bool> QueryReadsColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
                                  CatalogView* view);
 
-// Returns whether the query gives the column an alias where a function in FROM returns it.
-SqlResult<bool> QueryAliasesColumn(const StoredQuery& query, DescriptorId relation, uint32_t column,
+// ShiftsUsedAlias for a stored query.
+SqlResult<bool> ShiftsAliasOfQuery(const StoredQuery& query, const DroppedField& field,
                                    CatalogView* view);
 
 // Returns the query to store before the field is renamed.
@@ -40,8 +41,6 @@ SqlResult<StoredQuery> RenameInQuery(const StoredQuery& query, const FieldRename
                                      const FormatSettings& settings, CatalogView* view);
 
 struct NameLog;  // name_log.h
-// QueryAliasesColumn for the tree of the log.
-bool AliasesFunctionColumn(const NameLog& log, DescriptorId relation, uint32_t column);
 // Where the tree of the log finds a column by its name, in USING or from a function in FROM, adds
 // column aliases that keep today's names. Returns whether it added any. REQUIRES: as PutMarkers.
 bool KeepColumnNames(const NameLog& log, const FieldRename& rename);

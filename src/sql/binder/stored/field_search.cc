@@ -116,13 +116,6 @@ SqlStatus FieldSearch::CheckCast(const Expr& operand, TypeId target, CatalogView
       .WithHint("Find that definition in pg_depend, drop it, and create it again afterwards.");
 }
 
-SqlStatus FieldSearch::CheckAliases(DescriptorId type, size_t count) const {
-  if (type != rename->type || rename->dropped_position.value_or(count) >= count) return {};
-  return errors::FeatureNotSupported("cannot drop attribute \"" + rename->from +
-                                     "\" because a definition gives it a column alias")
-      .WithHint("Find that definition in pg_depend, drop it, and create it again afterwards.");
-}
-
 bool FieldSearch::IsIn(const ast::Query& query) const {
   return !FieldUsesIn(query, *this).empty();
 }

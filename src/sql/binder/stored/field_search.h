@@ -43,8 +43,6 @@ struct FieldSearch {
   SqlStatus Note(const Expr& row, const std::string& written, CatalogView* view);
   // 0A000 if the cast gives a dropped field a value by its position.
   SqlStatus CheckCast(const Expr& operand, TypeId target, CatalogView* view) const;
-  // 0A000 if a dropped field is among the first `count` of `type`, which have aliases in FROM.
-  SqlStatus CheckAliases(DescriptorId type, size_t count) const;
   bool IsIn(const ast::Query& query) const;
   bool IsIn(const ast::Statement& statement) const;
   // These two return whether the tree has any use.

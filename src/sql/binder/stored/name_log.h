@@ -116,6 +116,13 @@ struct NameLog {
     ast::Names function;
     bool by_element = false;
   };
+  // A call in FROM whose columns are the fields of a row type, and have aliases.
+  struct AliasedRow {
+    DescriptorId type;  // the composite type, or a RowTypeId; 0 if only `fields` identify it
+    std::vector<std::string> fields;
+    size_t first;  // the position of its first alias in the list
+    size_t count;
+  };
   // Functions in FROM, with the names that their columns have.
   struct Function {
     const ast::FunctionRef* ref;
@@ -124,8 +131,8 @@ struct NameLog {
     // call, and the columns of relations that are among them.
     std::vector<size_t> widths = {};
     std::vector<StoredColumn> sources = {};
-    bool has_fields = false;                 // some columns are the fields of a composite type
-    std::vector<StoredColumn> aliased = {};  // columns of relations that the query gives aliases to
+    bool has_fields = false;  // some columns are the fields of a composite type
+    std::vector<AliasedRow> aliased = {};
   };
   bool expands_fields = false;  // the caller replaces (row).* in select lists
   std::vector<Relation> relations;

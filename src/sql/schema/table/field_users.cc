@@ -146,16 +146,17 @@ Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std
       .WithHint("Drop what uses it, and create that again afterwards.");
 }
 
-Task<SqlResult<std::vector<DependencyEntry>>> UsersOfColumnAlias(const TableDescriptor* table,
-                                                                 uint32_t column,
-                                                                 SchemaContext* context) {
-  const Relation owner = std::make_shared<const TableDescriptor>(*table);
+Task<SqlResult<std::vector<DependencyEntry>>> UsersOfShiftedAliases(Relation owner,
+                                                                    std::string field,
+                                                                    SchemaContext* context) {
+  const DroppedField dropped{AsType(owner) != nullptr ? IdOf(owner) : RowTypeId(IdOf(owner)),
+                             std::move(field)};
   CO_ASSIGN_OR_RETURN(auto users, co_await IndirectUsersOf(owner, context));
   users.push_back(owner);
   std::vector<DependencyEntry> entries;
   for (const Relation& user : users) {
     CO_ASSIGN_OR_RETURN(const auto parts,
-                        co_await PartsThatAliasColumn(user, table->id, column, context));
+                        co_await PartsWithShiftedAliases(user, &dropped, context));
     entries.insert(entries.end(), parts.begin(), parts.end());
   }
   co_return entries;

@@ -30,11 +30,11 @@ Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field
 Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std::string verb,
                                          const char* code, SchemaContext* context);
 
-// Returns the policies and function bodies that give the column an alias where a function in FROM
-// returns it. They have no dependency entry for it, but dropping it would shift their aliases.
-Task<SqlResult<std::vector<DependencyEntry>>> UsersOfColumnAlias(const TableDescriptor* table,
-                                                                 uint32_t column,
-                                                                 SchemaContext* context);
+// Returns the views, policies and bodies in which dropping a column or field of `owner` would move
+// an alias of a function's columns. The catalog has no such entries, and these name no object.
+Task<SqlResult<std::vector<DependencyEntry>>> UsersOfShiftedAliases(Relation owner,
+                                                                    std::string field,
+                                                                    SchemaContext* context);
 
 // 0A000 if a RETURN or BEGIN ATOMIC body uses the column, which is about to change its type.
 Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,

@@ -36,11 +36,11 @@ const StoredQuery& QueryOfView(const Relation& view) {
   return AsView(view) != nullptr ? AsView(view)->query : AsTable(view)->query;
 }
 
-Task<SqlResult<bool>> ConditionAliasesColumn(const StoredSql* condition, DescriptorId table,
-                                             uint32_t column, SchemaContext* context) {
-  if (!condition->is_query() || !MayHaveColumnAliases(*condition)) co_return false;
-  Question question = [=](CatalogView* catalog) {
-    return QueryAliasesColumn(WithUses(*condition), table, column, catalog);
+Task<SqlResult<bool>> ShiftsAliasIn(StoredQuery query, const DroppedField* field,
+                                    SchemaContext* context) {
+  if (!query.text.is_query() || !MayHaveColumnAliases(query.text)) co_return false;
+  Question question = [&](CatalogView* catalog) {
+    return ShiftsAliasOfQuery(query, *field, catalog);
   };
   co_return co_await Ask(std::move(question), /*if_invalid=*/false, context);
 }
@@ -63,33 +63,37 @@ Task<SqlResult<bool>> ReadsColumn(Relation view, DescriptorId table, uint32_t co
   return Ask(std::move(question), /*if_invalid=*/true, context);
 }
 
-Task<SqlResult<std::vector<DependencyEntry>>> PartsThatAliasColumn(Relation user,
-                                                                   DescriptorId table,
-                                                                   uint32_t column,
-                                                                   SchemaContext* context) {
+Task<SqlResult<std::vector<DependencyEntry>>> PartsWithShiftedAliases(Relation user,
+                                                                      const DroppedField* field,
+                                                                      SchemaContext* context) {
   std::vector<DependencyEntry> parts;
+  const auto add = [&](DependencyKind kind, uint32_t part) {
+    parts.push_back({.kind = kind, .dependent = IdOf(user), .dependent_part = part});
+  };
   if (const RoutinePtr all = AsRoutine(user)) {
     for (const Routine& routine : all->routines) {
       if (!routine.has_standard_body() || !MayHaveColumnAliases(routine.body)) continue;
       Question question = [&](CatalogView* catalog) {
-        return BodyAliasesColumn(routine, RoutineName(*all), table, column, catalog);
+        return ShiftsAliasOfBody(routine, RoutineName(*all), *field, catalog);
       };
-      CO_ASSIGN_OR_RETURN(const bool aliases,
+      CO_ASSIGN_OR_RETURN(const bool in_body,
                           co_await Ask(std::move(question), /*if_invalid=*/false, context));
-      if (aliases)
-        parts.push_back({table, column, DependencyKind::kSignature, all->id, routine.oid});
+      if (in_body) add(DependencyKind::kSignature, routine.oid);
     }
   }
+  if (AsTable(user) == nullptr && AsView(user) == nullptr) co_return parts;
+  CO_ASSIGN_OR_RETURN(const bool in_view,
+                      co_await ShiftsAliasIn(QueryOfView(user), field, context));
+  if (in_view) add(DependencyKind::kView, 0);
   if (AsTable(user) == nullptr) co_return parts;
   CO_ASSIGN_OR_RETURN(const RelationAccess access,
                       co_await ReadRelationAccess(context->txn, IdOf(user)));
   for (const Policy& policy : access.policies) {
     CO_ASSIGN_OR_RETURN(const bool in_using,
-                        co_await ConditionAliasesColumn(&policy.visible, table, column, context));
+                        co_await ShiftsAliasIn(WithUses(policy.visible), field, context));
     CO_ASSIGN_OR_RETURN(const bool in_check,
-                        co_await ConditionAliasesColumn(&policy.allowed, table, column, context));
-    if (in_using || in_check)
-      parts.push_back({table, column, DependencyKind::kPolicy, IdOf(user), policy.oid});
+                        co_await ShiftsAliasIn(WithUses(policy.allowed), field, context));
+    if (in_using || in_check) add(DependencyKind::kPolicy, policy.oid);
   }
   co_return parts;
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sql/binder/stored/shifted_aliases.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/schema/statements.h"
 
@@ -16,11 +17,10 @@ Task<SqlResult<bool>> GroupsByKey(Relation view, DescriptorId table, SchemaConte
 Task<SqlResult<bool>> ReadsColumn(Relation view, DescriptorId table, uint32_t column,
                                   SchemaContext* context);
 
-// Returns the parts of `user`, policies or function bodies, that give the table's column an alias
-// where a function in FROM returns it.
-Task<SqlResult<std::vector<DependencyEntry>>> PartsThatAliasColumn(Relation user,
-                                                                   DescriptorId table,
-                                                                   uint32_t column,
-                                                                   SchemaContext* context);
+// Returns the parts of `user` in which the drop would move a column alias that they use: a view's
+// query, policies, or function bodies. The entries name no object.
+Task<SqlResult<std::vector<DependencyEntry>>> PartsWithShiftedAliases(Relation user,
+                                                                      const DroppedField* field,
+                                                                      SchemaContext* context);
 
 }  // namespace steno::sql

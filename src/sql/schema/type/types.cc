@@ -304,6 +304,8 @@ Task<SqlResult<std::string>> CreateComposite(const ast::CreateCompositeStatement
 }
 
 Task<SqlStatus> DropField(TypeDescriptor type, std::string name, SchemaContext* context) {
+  const TypePtr stored = std::make_shared<const TypeDescriptor>(type);
+  CO_RETURN_IF_ERROR(co_await DropUsersOfField(stored, name, ast::DropBehavior::kCascade, context));
   CO_RETURN_IF_ERROR(co_await EraseField(std::move(name), &type, context));
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return SqlStatus();
@@ -313,14 +315,17 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
                                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockComposite(alter->name, context));
   const TypeDescriptor before = type;
-  if (std::ranges::count(alter->actions, AlterAction::Type::kAddColumn, &AlterAction::type) > 0) {
-    TypePtr stored = std::make_shared<const TypeDescriptor>(before);
-    CO_RETURN_IF_ERROR(co_await CheckNoLostMembers(std::move(stored), context));
-  }
+  const TypePtr stored = std::make_shared<const TypeDescriptor>(before);
+  if (std::ranges::count(alter->actions, AlterAction::Type::kAddColumn, &AlterAction::type) > 0)
+    CO_RETURN_IF_ERROR(co_await CheckNoLostMembers(stored, context));
   for (const AlterAction& action : alter->actions) {
     if (action.type == AlterAction::Type::kAddColumn) continue;
     const bool drops = action.type == AlterAction::Type::kDropColumn;
-    if (!drops) CO_RETURN_IF_ERROR(co_await CheckNoColumns(&before, context));
+    if (drops) {
+      CO_RETURN_IF_ERROR(co_await DropUsersOfField(stored, action.name, action.behavior, context));
+    } else {
+      CO_RETURN_IF_ERROR(co_await CheckNoColumns(&before, context));
+    }
     CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(&before, action.name, drops, context));
     if (drops) CO_RETURN_IF_ERROR(co_await EraseField(action.name, &type, context));
   }

@@ -76,7 +76,7 @@ class SimRecovery final : public cluster::RecoveryHost {
   absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) override {
     return Send(Host(), {.lost_nodes = {lost.begin(), lost.end()}});
   }
-  void ShowFurtherPlan(const cluster::Survivors&) override {}
+  void ShowChangedPlan(const cluster::Survivors&) override {}
   int64_t MonotonicMs() override { return scheduler_->now_ns() / kNsPerMs; }
   void Pause(int64_t ms) override { scheduler_->RunUntil(scheduler_->now_ns() + ms * kNsPerMs); }
 

@@ -199,11 +199,13 @@ class ScalingTest(LoadedClusterTest):
         c.wait_until(lambda: all(n.metric("steno_range_replicas_quiescent") ==
                                  n.metric("steno_range_replicas") for n in self.cluster.alive()),
                      TIMEOUT_S, "the moves have ended")
+        lost = sorted(catalog - {behind.number()})
         for node in set(self.cluster.alive()) - {spare}:
             node.kill()
         behind.start()
-        c.wait_until(lambda: "Nothing was changed" in steno(behind, "debug", "recover").stdout,
-                     TIMEOUT_S, "the survivors answer")
+        silent = f"Nodes that do not answer: {', '.join(map(str, lost))}\n"
+        c.wait_until(lambda: silent in steno(behind, "debug", "recover").stdout, TIMEOUT_S,
+                     "the survivors answer")
         applied = steno(behind, "debug", "recover", "--apply")
         self.assertEqual(0, applied.returncode, applied.stderr)
         self.assertEqual(spare.sql("TABLE t ORDER BY 1"), behind.sql("TABLE t ORDER BY 1"))

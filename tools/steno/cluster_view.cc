@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
 #include <iterator>
 #include <map>
 #include <span>
@@ -177,8 +178,15 @@ absl::StatusOr<ClusterView> AskCluster(const std::string& host,
   if (!first.ok()) return first.status();
   ClusterView view;
   view.nodes.push_back({.node = first->self.node, .address = host, .report = first});
-  for (const rpc::PeerReport& peer : first->peers)
-    view.nodes.push_back(AskNode(peer.address, first->cluster_id, certificates));
+  // In turn, a silent node would put seconds between two reports, and a range that moved meanwhile
+  // could be missing from both.
+  std::vector<std::future<NodeView>> peers;
+  peers.reserve(first->peers.size());
+  for (const rpc::PeerReport& peer : first->peers) {
+    peers.push_back(
+        std::async(std::launch::async, AskNode, peer.address, first->cluster_id, certificates));
+  }
+  for (std::future<NodeView>& peer : peers) view.nodes.push_back(peer.get());
   std::ranges::sort(view.nodes, {}, &NodeView::node);
   return view;
 }

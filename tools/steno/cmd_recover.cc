@@ -99,8 +99,8 @@ class RpcRecoveryHost final : public cluster::RecoveryHost {
   absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) override {
     return Run(flags_.host, {.lost_nodes = {lost.begin(), lost.end()}});
   }
-  void ShowFurtherPlan(const cluster::Survivors& survivors) override {
-    fmt::print("Lagging replicas have caught up, and more ranges turn out to have no quorum.\n");
+  void ShowChangedPlan(const cluster::Survivors& survivors) override {
+    fmt::print("Replicas have caught up with their logs. These ranges are recovered next:\n");
     PrintPlan(survivors, KeyNames::Ask(view_, flags_.certificates()));
   }
   void Pause(int64_t ms) override { Event().WaitMs(ms); }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <functional>
-#include <optional>
+#include <tuple>
 #include <utility>
 
 #include "base/status_macros.h"
@@ -17,9 +17,10 @@ constexpr int kRecoverAttemptsMax = 200;
 constexpr int kRecoverRoundsMax = 10;
 constexpr int64_t kRecoverPauseMs = 100;
 constexpr int64_t kRecoverStepMsMax = 120'000;
-constexpr int64_t kAwaitLeadersMsMax = 30'000;
-// Nodes answer at different times, so a range that moves or merges can seem lost for a moment.
-constexpr int64_t kLossIsCertainMs = 2'000;
+constexpr int64_t kSettleMsMax = 60'000;
+// Nodes answer at different times, so a range that moves or merges can seem lost for a moment. A
+// plan counts only once all reports have agreed on it for this long.
+constexpr int64_t kPlanIsCertainMs = 1'000;
 
 // A replica whose node was down may name voters that have left its range since. One that merely
 // waits for a split or a snapshot is reported, because a request for its vote creates it.
@@ -52,44 +53,116 @@ absl::Status RetryWhileUnavailable(RecoveryHost* host, const std::function<absl:
   return status;
 }
 
-// The entries behind a survivor's commit index may have been acknowledged, so they are kept. They
-// may split ranges, so the plan is made again afterwards.
-absl::Status ApplyLogTails(RecoveryHost* host, Survivors* survivors) {
-  for (const auto& [descriptor, source] : survivors->Plan()) {
-    if (source == nullptr || source->descriptor.span != descriptor.span) continue;
-    RETURN_IF_ERROR(RetryWhileUnavailable(
-        host, [&] { return host->CommitLog(source->node, source->descriptor.id); }));
+// The keys of each range of a plan, and the node, range and generation that it continues from.
+using PlanSummary = std::vector<std::tuple<kv::Key, kv::Key, kv::NodeId, kv::RangeId, uint64_t>>;
+
+PlanSummary SummaryOf(const Survivors& survivors) {
+  PlanSummary summary;
+  for (const auto& [descriptor, source] : survivors.Plan()) {
+    const SurvivingReplica none;
+    const SurvivingReplica& from = source != nullptr ? *source : none;
+    summary.emplace_back(descriptor.span.start, descriptor.span.end, from.node, from.descriptor.id,
+                         from.descriptor.generation);
   }
-  const std::set<kv::NodeId> lost = survivors->lost;
-  for (int attempt = 0; attempt == 0 || (survivors->is_applying && attempt < kRecoverAttemptsMax);
-       ++attempt) {
-    host->Pause(kRecoverPauseMs);
-    ASSIGN_OR_RETURN(*survivors, host->AskSurvivors());
-  }
-  if (survivors->lost == lost) return absl::OkStatus();
-  return absl::AbortedError("the set of nodes that answer has changed; run the command again");
+  return summary;
 }
 
-enum class Outcome : uint8_t { kAllLed, kMoreLost, kUnknown };
+class RecoveryRun {
+ public:
+  RecoveryRun(RecoveryHost* host, Survivors survivors)
+      : host_(host),
+        survivors_(std::move(survivors)),
+        nodes_(survivors_.nodes),
+        lost_(survivors_.lost),
+        shown_(SummaryOf(survivors_)) {}
 
-// Updates `survivors` if more ranges are lost.
-absl::StatusOr<Outcome> AwaitLeaders(RecoveryHost* host, Survivors* survivors) {
-  const int64_t deadline_ms = host->MonotonicMs() + kAwaitLeadersMsMax;
-  std::optional<int64_t> lost_since_ms;
-  for (; host->MonotonicMs() < deadline_ms; host->Pause(kRecoverPauseMs)) {
-    ASSIGN_OR_RETURN(Survivors now, host->AskSurvivors());
-    if (now.all_keys_are_led && now.Plan().empty()) return Outcome::kAllLed;
-    if (now.nodes != survivors->nodes || now.Plan().empty()) {
-      lost_since_ms.reset();
-    } else if (!lost_since_ms.has_value()) {
-      lost_since_ms = host->MonotonicMs();
-    } else if (host->MonotonicMs() - *lost_since_ms >= kLossIsCertainMs) {
-      *survivors = std::move(now);
-      return Outcome::kMoreLost;
+  absl::Status Run() {
+    for (int round = 0; round < kRecoverRoundsMax; ++round) {
+      ASSIGN_OR_RETURN(State state, Settle());
+      if (state == State::kHasPlan) {
+        RETURN_IF_ERROR(ApplyLogTails());
+        ASSIGN_OR_RETURN(state, Settle());
+      }
+      if (state == State::kAllLed) return RemoveLostNodes();
+      if (state == State::kUnsettled) break;
+      RETURN_IF_ERROR(AdoptPlan());
     }
+    if (has_adopted_) RETURN_IF_ERROR(RemoveLostNodes());
+    return absl::UnavailableError(
+        "some ranges still have no leader; check steno node status, and run the command again");
   }
-  return Outcome::kUnknown;
-}
+
+ private:
+  enum class State : uint8_t { kAllLed, kHasPlan, kUnsettled };
+
+  // Returns false, and keeps the last reports, if a survivor has not answered.
+  absl::StatusOr<bool> AskAgain() {
+    host_->Pause(kRecoverPauseMs);
+    ASSIGN_OR_RETURN(Survivors now, host_->AskSurvivors());
+    if (!has_adopted_ && now.lost != lost_) {
+      return absl::AbortedError("the set of nodes that answer has changed; run the command again");
+    }
+    if (!std::ranges::includes(now.nodes, nodes_)) return false;
+    survivors_ = std::move(now);
+    return true;
+  }
+
+  // Asks until every key has a leader, or until the plan of `survivors_` is certain.
+  absl::StatusOr<State> Settle() {
+    int64_t since_ms = host_->MonotonicMs();
+    const int64_t deadline_ms = since_ms + kSettleMsMax;
+    PlanSummary last = SummaryOf(survivors_);
+    while (host_->MonotonicMs() < deadline_ms) {
+      ASSIGN_OR_RETURN(const bool is_complete, AskAgain());
+      if (!is_complete) continue;
+      PlanSummary plan = SummaryOf(survivors_);
+      if (plan.empty() && survivors_.all_keys_are_led) return State::kAllLed;
+      if (plan != last) {
+        last = std::move(plan);
+        since_ms = host_->MonotonicMs();
+      } else if (!plan.empty() && host_->MonotonicMs() - since_ms >= kPlanIsCertainMs) {
+        return State::kHasPlan;
+      }
+    }
+    return State::kUnsettled;
+  }
+
+  // The entries behind a survivor's commit index may have been acknowledged, so they are kept. They
+  // may split ranges, which changes the plan.
+  absl::Status ApplyLogTails() {
+    for (const auto& [descriptor, source] : survivors_.Plan()) {
+      if (source == nullptr || source->descriptor.span != descriptor.span) continue;
+      RETURN_IF_ERROR(RetryWhileUnavailable(
+          host_, [&] { return host_->CommitLog(source->node, source->descriptor.id); }));
+    }
+    for (int attempt = 0; attempt == 0 || (survivors_.is_applying && attempt < kRecoverAttemptsMax);
+         ++attempt) {
+      RETURN_IF_ERROR(AskAgain().status());
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status AdoptPlan() {
+    if (std::exchange(shown_, {}) != SummaryOf(survivors_)) host_->ShowChangedPlan(survivors_);
+    RETURN_IF_ERROR(CheckRecoverable(survivors_));
+    has_adopted_ = true;
+    for (const RecoveredRange& range : survivors_.Plan()) {
+      RETURN_IF_ERROR(RetryWhileUnavailable(host_, [&] { return host_->Adopt(range.descriptor); }));
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status RemoveLostNodes() {
+    return RetryWhileUnavailable(host_, [this] { return host_->RemoveNodes(lost_); });
+  }
+
+  RecoveryHost* const host_;
+  Survivors survivors_;
+  const std::set<kv::NodeId> nodes_;
+  const std::set<kv::NodeId> lost_;
+  PlanSummary shown_;
+  bool has_adopted_ = false;
+};
 
 }  // namespace
 
@@ -142,22 +215,7 @@ absl::Status CheckRecoverable(const Survivors& survivors) {
 }
 
 absl::Status RunRecovery(RecoveryHost* host, Survivors survivors) {
-  std::set<kv::NodeId> lost;
-  Outcome outcome = Outcome::kMoreLost;
-  for (int round = 0; outcome == Outcome::kMoreLost && round < kRecoverRoundsMax; ++round) {
-    if (round > 0) host->ShowFurtherPlan(survivors);
-    RETURN_IF_ERROR(ApplyLogTails(host, &survivors));
-    RETURN_IF_ERROR(CheckRecoverable(survivors));
-    for (const RecoveredRange& range : survivors.Plan()) {
-      RETURN_IF_ERROR(RetryWhileUnavailable(host, [&] { return host->Adopt(range.descriptor); }));
-    }
-    lost.insert(survivors.lost.begin(), survivors.lost.end());
-    ASSIGN_OR_RETURN(outcome, AwaitLeaders(host, &survivors));
-  }
-  RETURN_IF_ERROR(RetryWhileUnavailable(host, [&] { return host->RemoveNodes(lost); }));
-  if (outcome == Outcome::kAllLed) return absl::OkStatus();
-  return absl::UnavailableError(
-      "some ranges still have no leader; check steno node status, and run the command again");
+  return RecoveryRun(host, std::move(survivors)).Run();
 }
 
 }  // namespace steno::cluster

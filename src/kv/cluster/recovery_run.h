@@ -56,8 +56,8 @@ class RecoveryHost {
   // At the node of the descriptor's only replica.
   virtual absl::Status Adopt(const range::RangeDescriptor& descriptor) = 0;
   virtual absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) = 0;
-  // Tells the operator of ranges that were not in the first plan, before they are recovered.
-  virtual void ShowFurtherPlan(const Survivors& survivors) = 0;
+  // Shows the operator a plan that is about to be applied, if it is not the first one.
+  virtual void ShowChangedPlan(const Survivors& survivors) = 0;
   virtual void Pause(int64_t ms) = 0;
   virtual int64_t MonotonicMs() = 0;
 };

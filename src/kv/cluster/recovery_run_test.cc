@@ -1,0 +1,90 @@
+#include "kv/cluster/recovery_run.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "kv/api/keys.h"
+
+namespace steno::cluster {
+namespace {
+
+using ::testing::ElementsAre;
+
+// Node 1 survives, and node 2 is lost. Its reports leave out the ranges that `is_missing` names.
+class ScriptedHost final : public RecoveryHost {
+ public:
+  std::function<bool(char start, int ask)> is_missing;
+  int64_t ask_ms = 0;
+  bool has_leaders = true;
+  std::vector<std::string> steps;
+
+  absl::Status Run() { return RunRecovery(this, *AskSurvivors()); }
+
+ private:
+  absl::StatusOr<Survivors> AskSurvivors() override {
+    const std::vector<kv::Key> borders = {kv::Key(kv::keys::kGlobalMin), "a", "b", "c", "d", "e",
+                                          kv::Key(kv::keys::kGlobalMax)};
+    std::vector<ReportedReplica> replicas;
+    for (size_t i = 0; i + 1 < borders.size(); ++i) {
+      if (!adopted_.contains(borders[i]) && is_missing(borders[i][0], asks_)) continue;
+      range::RangeDescriptor range{.id = kv::RangeId(i + 1), .span = {borders[i], borders[i + 1]}};
+      range.replicas.push_back({kv::NodeId(1), raft::ReplicaId(1)});
+      replicas.push_back({.range = range.id, .descriptor = range, .serves = has_leaders});
+    }
+    ++asks_;
+    now_ms_ += ask_ms;
+    return Survivors::Of({kv::NodeId(1), kv::NodeId(2)}, {{kv::NodeId(1), replicas}}, 0);
+  }
+  absl::Status CommitLog(kv::NodeId, kv::RangeId) override { return Record("commit"); }
+  absl::Status Adopt(const range::RangeDescriptor& descriptor) override {
+    adopted_.insert(descriptor.span.start);
+    return Record("adopt " + descriptor.span.start);
+  }
+  absl::Status RemoveNodes(const std::set<kv::NodeId>&) override { return Record("remove"); }
+  void ShowChangedPlan(const Survivors&) override { steps.emplace_back("show"); }
+  void Pause(int64_t ms) override { now_ms_ += ms; }
+  int64_t MonotonicMs() override { return now_ms_; }
+
+  absl::Status Record(std::string step) {
+    steps.push_back(std::move(step));
+    return absl::OkStatus();
+  }
+
+  std::set<kv::Key> adopted_;
+  int asks_ = 0;
+  int64_t now_ms_ = 0;
+};
+
+TEST(RecoveryRun, DoesNotEmptyRangesThatSlowReportsMissInTurn) {
+  ScriptedHost host;
+  host.ask_ms = 5'000;
+  host.is_missing = [](char start, int ask) {
+    return start == 'a' || (ask < 6 && start == "ce"[ask % 2]);
+  };
+  EXPECT_EQ(host.Run(), absl::OkStatus());
+  EXPECT_THAT(host.steps, ElementsAre("show", "adopt a", "remove"));
+}
+
+TEST(RecoveryRun, ShowsAndRecoversRangesThatAreLostLater) {
+  ScriptedHost host;
+  host.is_missing = [&host](char start, int) {
+    return start == 'a' || (start == 'c' && !host.steps.empty());
+  };
+  EXPECT_EQ(host.Run(), absl::OkStatus());
+  EXPECT_THAT(host.steps, ElementsAre("adopt a", "show", "adopt c", "remove"));
+}
+
+TEST(RecoveryRun, FailsIfARangeGetsNoLeader) {
+  ScriptedHost host;
+  host.has_leaders = false;
+  host.is_missing = [](char start, int) { return start == 'a'; };
+  EXPECT_TRUE(absl::IsUnavailable(host.Run()));
+  EXPECT_THAT(host.steps, ElementsAre("adopt a", "remove"));
+}
+
+}  // namespace
+}  // namespace steno::cluster

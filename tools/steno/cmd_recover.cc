@@ -69,6 +69,8 @@ void PrintPlan(const cluster::Survivors& survivors, const KeyNames& keys) {
         source->descriptor.id.value(), keys.Describe(descriptor.span), source->node.value(),
         source->last_index, source->last_index - source->commit);
   }
+  // An interrupted run leaves no other record of what it has lost.
+  std::fflush(stdout);
 }
 
 class RpcRecoveryHost final : public cluster::RecoveryHost {

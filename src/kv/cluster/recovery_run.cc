@@ -14,7 +14,7 @@ namespace steno::cluster {
 namespace {
 
 constexpr int kRecoverAttemptsMax = 200;
-constexpr int kRecoverRoundsMax = 10;
+constexpr int kRecoverRoundsMax = 30;
 constexpr int64_t kRecoverPauseMs = 100;
 constexpr int64_t kRecoverStepMsMax = 120'000;
 constexpr int64_t kSettleMsMax = 60'000;
@@ -72,22 +72,18 @@ class RecoveryRun {
   RecoveryRun(RecoveryHost* host, Survivors survivors)
       : host_(host),
         survivors_(std::move(survivors)),
-        nodes_(survivors_.nodes),
         lost_(survivors_.lost),
         shown_(SummaryOf(survivors_)) {}
 
   absl::Status Run() {
+    PlanSummary committed;
     for (int round = 0; round < kRecoverRoundsMax; ++round) {
-      ASSIGN_OR_RETURN(State state, Settle());
-      if (state == State::kHasPlan) {
-        RETURN_IF_ERROR(ApplyLogTails());
-        ASSIGN_OR_RETURN(state, Settle());
-      }
+      ASSIGN_OR_RETURN(const State state, Settle());
       if (state == State::kAllLed) return RemoveLostNodes();
       if (state == State::kUnsettled) break;
-      RETURN_IF_ERROR(AdoptPlan());
+      const PlanSummary plan = SummaryOf(survivors_);
+      RETURN_IF_ERROR(std::exchange(committed, plan) == plan ? AdoptPlan() : ApplyLogTails());
     }
-    if (has_adopted_) RETURN_IF_ERROR(RemoveLostNodes());
     return absl::UnavailableError(
         "some ranges still have no leader; check steno node status, and run the command again");
   }
@@ -95,14 +91,19 @@ class RecoveryRun {
  private:
   enum class State : uint8_t { kAllLed, kHasPlan, kUnsettled };
 
-  // Returns false, and keeps the last reports, if a survivor has not answered.
+  // Returns false, and keeps the last reports, unless exactly the lost nodes are silent.
   absl::StatusOr<bool> AskAgain() {
     host_->Pause(kRecoverPauseMs);
     ASSIGN_OR_RETURN(Survivors now, host_->AskSurvivors());
-    if (!has_adopted_ && now.lost != lost_) {
+    // Such a node may have been given replicas, which its removal would lose.
+    const bool has_returned =
+        std::ranges::any_of(lost_, [&now](kv::NodeId node) { return now.nodes.contains(node); });
+    if ((has_returned && !has_removed_) || (now.lost != lost_ && !has_adopted_)) {
       return absl::AbortedError("the set of nodes that answer has changed; run the command again");
     }
-    if (!std::ranges::includes(now.nodes, nodes_)) return false;
+    if (has_returned || !std::ranges::includes(lost_, now.lost) ||
+        !std::ranges::includes(now.nodes, survivors_.nodes))
+      return false;
     survivors_ = std::move(now);
     return true;
   }
@@ -149,19 +150,25 @@ class RecoveryRun {
     for (const RecoveredRange& range : survivors_.Plan()) {
       RETURN_IF_ERROR(RetryWhileUnavailable(host_, [&] { return host_->Adopt(range.descriptor); }));
     }
-    return absl::OkStatus();
+    // At once, before a lost node can return. It is unavailable if more ranges are lost.
+    const absl::Status removed = host_->RemoveNodes(lost_);
+    is_finished_ = removed.ok();
+    has_removed_ |= removed.ok();
+    return absl::IsUnavailable(removed) ? absl::OkStatus() : removed;
   }
 
   absl::Status RemoveLostNodes() {
+    if (is_finished_) return absl::OkStatus();
     return RetryWhileUnavailable(host_, [this] { return host_->RemoveNodes(lost_); });
   }
 
   RecoveryHost* const host_;
   Survivors survivors_;
-  const std::set<kv::NodeId> nodes_;
   const std::set<kv::NodeId> lost_;
   PlanSummary shown_;
   bool has_adopted_ = false;
+  bool has_removed_ = false;
+  bool is_finished_ = false;  // RemoveNodes has succeeded since the last adoption
 };
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +20,9 @@ using ::testing::ElementsAre;
 class ScriptedHost final : public RecoveryHost {
  public:
   std::function<bool(char start, int ask)> is_missing;
+  // The other members once a step has been taken, and whether they answer.
+  std::map<kv::NodeId, bool> later_members;
+  int failing_removals = 0;
   int64_t ask_ms = 0;
   bool has_leaders = true;
   std::vector<std::string> steps;
@@ -37,14 +42,23 @@ class ScriptedHost final : public RecoveryHost {
     }
     ++asks_;
     now_ms_ += ask_ms;
-    return Survivors::Of({kv::NodeId(1), kv::NodeId(2)}, {{kv::NodeId(1), replicas}}, 0);
+    std::set<kv::NodeId> members = {kv::NodeId(1), kv::NodeId(2)};
+    std::map<kv::NodeId, std::vector<ReportedReplica>> reports = {{kv::NodeId(1), replicas}};
+    for (const auto& [node, answers] : later_members) {
+      if (steps.empty()) break;
+      members.insert(node);
+      if (answers) reports[node];
+    }
+    return Survivors::Of(std::move(members), reports, 0);
   }
   absl::Status CommitLog(kv::NodeId, kv::RangeId) override { return Record("commit"); }
   absl::Status Adopt(const range::RangeDescriptor& descriptor) override {
     adopted_.insert(descriptor.span.start);
     return Record("adopt " + descriptor.span.start);
   }
-  absl::Status RemoveNodes(const std::set<kv::NodeId>&) override { return Record("remove"); }
+  absl::Status RemoveNodes(const std::set<kv::NodeId>&) override {
+    return failing_removals-- > 0 ? absl::UnavailableError("no range") : Record("remove");
+  }
   void ShowChangedPlan(const Survivors&) override { steps.emplace_back("show"); }
   void Pause(int64_t ms) override { now_ms_ += ms; }
   int64_t MonotonicMs() override { return now_ms_; }
@@ -75,7 +89,28 @@ TEST(RecoveryRun, ShowsAndRecoversRangesThatAreLostLater) {
     return start == 'a' || (start == 'c' && !host.steps.empty());
   };
   EXPECT_EQ(host.Run(), absl::OkStatus());
-  EXPECT_THAT(host.steps, ElementsAre("adopt a", "show", "adopt c", "remove"));
+  EXPECT_THAT(host.steps, ElementsAre("adopt a", "remove", "show", "adopt c", "remove"));
+}
+
+TEST(RecoveryRun, LeavesTheRangesOfAnotherNodeThatFallsSilent) {
+  ScriptedHost host;
+  host.later_members = {{kv::NodeId(3), false}};
+  host.is_missing = [&host](char start, int) {
+    return start == 'a' || (start == 'c' && !host.steps.empty());
+  };
+  EXPECT_TRUE(absl::IsUnavailable(host.Run()));
+  EXPECT_THAT(host.steps, ElementsAre("adopt a", "remove"));
+}
+
+TEST(RecoveryRun, RepeatsTheRemovalUnlessTheNodeHasReturned) {
+  for (const bool returns : {false, true}) {
+    ScriptedHost host;
+    host.later_members = {{kv::NodeId(2), returns}};
+    host.failing_removals = 2;
+    host.is_missing = [](char start, int) { return start == 'a'; };
+    EXPECT_EQ(host.Run().code(), returns ? absl::StatusCode::kAborted : absl::StatusCode::kOk);
+    EXPECT_EQ(host.steps.back(), returns ? "adopt a" : "remove");
+  }
 }
 
 TEST(RecoveryRun, FailsIfARangeGetsNoLeader) {

@@ -42,12 +42,14 @@ def _plpgsql(c: Context, family: str, scope: Scope) -> Node:
     expressions = Queries(c).expressions
     inner = Scope([*scope.columns, Node(family, "result", column=True)], volatility=scope.volatility,
                   calls=False)
+    # In PostgreSQL, INTO fills a composite variable field by field, even from one composite value.
+    fields = ".*" if family == "pair" else ""
     steps = [clause("IF (", expressions.make("bool", inner, 1), ") THEN RETURN ", _result(c, family, inner),
                     "; END IF;"),
              clause("FOR i IN 1..2 LOOP result := ", _result(c, family, inner), "; END LOOP;"),
              clause("BEGIN IF (", expressions.make("bool", inner, 1), ") THEN RAISE 'rejected'; END IF; "
                     "EXCEPTION WHEN raise_exception THEN result := NULL; END;"),
-             clause("SELECT ", _result(c, family, scope), " INTO result;")]
+             clause("SELECT (", _result(c, family, scope), f"){fields} INTO result;")]
     return clause(f"DECLARE result {widest(family)} := ", _result(c, family, scope), "; BEGIN ",
                   listed(c.some(steps, 0, 2), " "), " RETURN result; END")
 

@@ -203,7 +203,8 @@ class Incidents : public ThreeNodesTest, public testing::WithParamInterface<uint
     if (rng_.Chance(1, 2)) Reboot(DrawRunning());
     EndIncidents();
     Wait(6 * kNsPerSecond);
-    ASSERT_EQ(recovery_.Run().status(), absl::OkStatus());
+    ASSERT_EQ(recovery_.Run().status(), absl::OkStatus())
+        << Convergence(&scheduler_, &cluster_).DescribeReplicas();
     durable_.clear();
     applications_run_ = true;
     for (auto& [n, client] : clients_) client.agreed_ns = scheduler_.now_ns();

@@ -91,7 +91,8 @@ class RecoveryRun {
  private:
   enum class State : uint8_t { kAllLed, kHasPlan, kUnsettled };
 
-  // Returns false, and keeps the last reports, unless exactly the lost nodes are silent.
+  // Returns false, and keeps the last reports, if another silent node may hold what seems lost. A
+  // survivor that has restarted learns of some nodes only from the recovered catalog.
   absl::StatusOr<bool> AskAgain() {
     host_->Pause(kRecoverPauseMs);
     ASSIGN_OR_RETURN(Survivors now, host_->AskSurvivors());
@@ -101,9 +102,9 @@ class RecoveryRun {
     if ((has_returned && !has_removed_) || (now.lost != lost_ && !has_adopted_)) {
       return absl::AbortedError("the set of nodes that answer has changed; run the command again");
     }
-    if (has_returned || !std::ranges::includes(lost_, now.lost) ||
-        !std::ranges::includes(now.nodes, survivors_.nodes))
-      return false;
+    const bool others_answer = std::ranges::includes(lost_, now.lost) &&
+                               std::ranges::includes(now.nodes, survivors_.nodes);
+    if (has_returned || (!others_answer && !now.Plan().empty())) return false;
     survivors_ = std::move(now);
     return true;
   }

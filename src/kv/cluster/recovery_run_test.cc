@@ -102,6 +102,13 @@ TEST(RecoveryRun, LeavesTheRangesOfAnotherNodeThatFallsSilent) {
   EXPECT_THAT(host.steps, ElementsAre("adopt a", "remove"));
 }
 
+TEST(RecoveryRun, SucceedsBesideASilentNodeThatHoldsNothing) {
+  ScriptedHost host;
+  host.later_members = {{kv::NodeId(3), false}};
+  host.is_missing = [](char start, int) { return start == 'a'; };
+  EXPECT_EQ(host.Run(), absl::OkStatus());
+}
+
 TEST(RecoveryRun, RepeatsTheRemovalUnlessTheNodeHasReturned) {
   for (const bool returns : {false, true}) {
     ScriptedHost host;

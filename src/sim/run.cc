@@ -531,7 +531,11 @@ class Run {
     for (std::string& what : convergence.WriteEverywhere()) Violation(std::move(what));
     network_.MendAll();
     recovery_ns_ = scheduler_.now_ns() - begin_ns;
-    if (violations_.empty() && !clients_.WaitUntilIdle(begin_ns + kRecoveryNs)) {
+    // Transactions that queue for a lock end one at a time, and each replay takes about 20 round
+    // trips.
+    constexpr int64_t kQueueRoundTrips = 300;
+    const int64_t queue_ns = kQueueRoundTrips * std::ranges::max(drawn_.round_trips_us) * 1000;
+    if (violations_.empty() && !clients_.WaitUntilIdle(begin_ns + kRecoveryNs + queue_ns)) {
       Violation("an operation neither ended nor failed after all faults were over");
     }
     while (tablespaces_.is_busy() && violations_.empty()) {

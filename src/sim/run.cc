@@ -554,7 +554,8 @@ class Run {
     for (const auto& workload : workloads_) {
       auto read = [w = workload.get()](Gateway gateway) { return w->ReadFinal(gateway); };
       if (!convergence.RunUntilTrue(convergence.first(), read, scheduler_.now_ns() + read_ns)) {
-        Violation(fmt::format("{}: the last state cannot be read", workload->name()));
+        Violation(fmt::format("{}: the last state cannot be read{}", workload->name(),
+                              convergence.DescribeReplicas()));
         return;  // the read may still be running in the session that the other checks use
       }
       for (std::string& what : workload->Check()) Violation(std::move(what));

@@ -22,6 +22,12 @@ void PlanFactors(Layout* layout) {
 
 }  // namespace
 
+Plan PlanEndsOfMerges(const PlannerInput& input) {
+  Layout layout(input);
+  FinishMerges(&layout, input.now);
+  return layout.TakePlan();
+}
+
 Plan MakePlan(const PlannerInput& input) {
   Layout layout(input);
   FinishMerges(&layout, input.now);

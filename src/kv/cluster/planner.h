@@ -104,5 +104,7 @@ struct Plan {
 };
 
 Plan MakePlan(const PlannerInput& input);
+// Only the orders that complete or abort the merges in progress. They need no policy.
+Plan PlanEndsOfMerges(const PlannerInput& input);
 
 }  // namespace steno::cluster

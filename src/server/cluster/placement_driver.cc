@@ -28,6 +28,10 @@ constexpr int64_t kPolicyPeriodNsMin = 2'000'000'000;
 constexpr int64_t kPolicyPeriodPerRecordNs = 2'000'000;
 constexpr int64_t kTablespacesPeriodNsMin = 200'000'000;
 constexpr int64_t kTablespacesPeriodPerRecordNs = 200'000;
+// A frozen range can hold the record of a commit that the reads of the settings or the policy wait
+// for. So merges are ended without them: once the format has been unknown for this long, and for at
+// most this long after a failed read of the policy.
+constexpr int64_t kEndMergesNs = 5'000'000'000;
 constexpr int64_t kRoundPerRangeNs = 20'000;
 
 }  // namespace
@@ -70,6 +74,7 @@ struct PlacementDriver::Term {
   uint64_t table_version = 0;  // that nodes_in_use is of
   // Whether another plan might differ from the last one, or that one has left work.
   bool needs_plan = true;
+  int64_t ends_merges_until_ns = INT64_MIN;
 };
 
 PlacementDriver::PlacementDriver(const Context& context, Rng rng)
@@ -123,7 +128,10 @@ Task<void> PlacementDriver::Run() {
   std::unique_ptr<Term> term;
   for (;;) {
     int64_t pause_ns = kCalmRoundNs / 2;
-    if (context_.registry->enabled() && context_.store->range_counts().leads_first) {
+    const bool awaits_format = !context_.registry->knows_format() &&
+                               context_.clock->MonotonicNs() - started_ns_ > kEndMergesNs;
+    if ((context_.registry->enabled() || awaits_format) &&
+        context_.store->range_counts().leads_first) {
       if (term == nullptr)
         term = std::make_unique<Term>(rng_.Next() >> 1, context_.clock->MonotonicNs());
       pause_ns = co_await Round(term.get());
@@ -140,8 +148,18 @@ Task<void> PlacementDriver::Run() {
 
 Task<int64_t> PlacementDriver::Round(Term* term) {
   co_await Exchange(term);
-  co_await RefreshPolicy(term);
-  co_await RefreshTablespaces(term);
+  if (!context_.registry->enabled()) {
+    EndMerges(term);
+    co_return kBusyRoundNs;
+  }
+  if (context_.clock->MonotonicNs() < term->ends_merges_until_ns && EndMerges(term)) {
+    co_return kBusyRoundNs;
+  }
+  const bool has_policy = co_await RefreshPolicy(term);
+  const bool has_tablespaces = co_await RefreshTablespaces(term);
+  if (!has_policy || !has_tablespaces) {
+    term->ends_merges_until_ns = context_.clock->MonotonicNs() + kEndMergesNs;
+  }
   const std::optional<kv::NodeRecords> records = context_.registry->records();
   if (!records.has_value() || !term->policy.has_value()) co_return kBusyRoundNs;
   term->table.Expire(context_.clock->MonotonicNs());
@@ -190,42 +208,54 @@ Task<void> PlacementDriver::Exchange(Term* term) {
   }
 }
 
+bool PlacementDriver::EndMerges(Term* term) {
+  cluster::Plan plan = cluster::PlanEndsOfMerges(
+      {.nodes = term->nodes, .ranges = term->table.All(), .now = context_.db->Now()});
+  stats_.orders += plan.orders.size();
+  for (cluster::PlannedOrder& planned : plan.orders) {
+    term->stores[planned.leader].next.orders.push_back(std::move(planned.order));
+  }
+  return !plan.orders.empty();
+}
+
 // If it cannot be read now, the planner goes on with the last one.
-Task<void> PlacementDriver::RefreshPolicy(Term* term) {
+Task<bool> PlacementDriver::RefreshPolicy(Term* term) {
   const int64_t now_ns = context_.clock->MonotonicNs();
   if (term->policy.has_value()) {
     const auto records = static_cast<int64_t>(term->table.size() + term->policy->indexes.size());
     const int64_t period_ns = term->needs_plan ? records * kPolicyPeriodPerRecordNs / 8
                                                : records * kPolicyPeriodPerRecordNs;
-    if (now_ns - term->policy->read_ns < std::max(kPolicyPeriodNsMin, period_ns)) co_return;
+    if (now_ns - term->policy->read_ns < std::max(kPolicyPeriodNsMin, period_ns)) co_return true;
   }
   kv::KvResult<PlacementPolicy> policy = co_await PlacementPolicy::Read(context_.db, now_ns);
-  if (!policy.has_value()) co_return;
+  if (!policy.has_value()) co_return false;
   term->policy = *std::move(policy);
   term->needs_plan = true;
+  co_return true;
 }
 
-Task<void> PlacementDriver::RefreshTablespaces(Term* term) {
+Task<bool> PlacementDriver::RefreshTablespaces(Term* term) {
   const int64_t now_ns = context_.clock->MonotonicNs();
   TablespacePolicy& known = term->tablespaces;
   if (!kv::HasFormat(*context_.settings, kv::ClusterFormat::kEighth)) {
     known.read_ns = now_ns;  // there are none
-    co_return;
+    co_return true;
   }
   const int64_t period_ns = std::max(
       kTablespacesPeriodNsMin, std::ssize(known.goals.records) * kTablespacesPeriodPerRecordNs);
-  if (!known.goals.read_at.empty() && now_ns - known.read_ns < period_ns) co_return;
+  if (!known.goals.read_at.empty() && now_ns - known.read_ns < period_ns) co_return true;
   kv::KvResult<TablespacePolicy> read = co_await TablespacePolicy::Read(context_.db, now_ns);
   if (!read.has_value()) {
     if (!std::exchange(known.goals.read_at, {}).empty()) {
       LOG_WARN("planner: tablespaces cannot be read reason={}", read.error().message);
     }
-    co_return;
+    co_return false;
   }
   if (known.goals.read_at.empty() || read->goals.records != known.goals.records) {
     term->needs_plan = true;
   }
   known = *std::move(read);
+  co_return true;
 }
 
 std::vector<cluster::NodeFacts> PlacementDriver::FactsOfNodes(

@@ -76,8 +76,11 @@ class PlacementDriver {
   // Returns the pause until the next round.
   Task<int64_t> Round(Term* term);
   Task<void> Exchange(Term* term);
-  Task<void> RefreshPolicy(Term* term);
-  Task<void> RefreshTablespaces(Term* term);
+  // Returns whether it has given an order.
+  bool EndMerges(Term* term);
+  // Returns false if the read has failed.
+  Task<bool> RefreshPolicy(Term* term);
+  Task<bool> RefreshTablespaces(Term* term);
   std::vector<cluster::NodeFacts> FactsOfNodes(Term* term, const kv::NodeRecords& records) const;
   Task<void> Plan(Term* term, cluster::ExpectedLoads loads);
   void Audit(Term* term);

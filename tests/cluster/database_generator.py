@@ -35,6 +35,12 @@ _KEYS_TO_PARTITIONED = """
 SELECT conrelid::regclass, conname FROM pg_constraint JOIN pg_partitioned_table ON partrelid = confrelid
 WHERE conparentid = 0 AND conname ~ '_fkey[0-9]+$'"""
 
+# Their functions may run only once later rows qualify, and then lack a privilege.
+_CALLING_VIEWS = """
+SELECT DISTINCT ev_class::regclass FROM pg_rewrite w JOIN pg_class c ON c.oid = ev_class
+JOIN pg_depend ON objid = w.oid AND refclassid = 'pg_proc'::regclass
+WHERE relkind = 'm' AND relowner <> 'root'::regrole"""
+
 
 class RandomDatabase:
     def __init__(self, seed: int, postgres: r.Postgres, steno_port: int) -> None:
@@ -52,6 +58,8 @@ class RandomDatabase:
             for view, in source.rows("SELECT matviewname FROM pg_matviews WHERE ispopulated ORDER BY 1"):
                 if source.query(f"REFRESH MATERIALIZED VIEW {view}").state:
                     source.rows(f"REFRESH MATERIALIZED VIEW {view} WITH NO DATA")
+            for view, in source.rows(_CALLING_VIEWS):
+                source.rows(f"REFRESH MATERIALIZED VIEW {view} WITH NO DATA")
             for table, in source.rows(_KEYLESS):
                 source.rows(f"ALTER TABLE {table} REPLICA IDENTITY FULL")
             for table, key in source.rows(_KEYS_TO_PARTITIONED):

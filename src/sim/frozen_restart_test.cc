@@ -30,8 +30,16 @@ class FrozenRestart : public ThreeNodesTest {
     ADD_FAILURE() << "the commit has ended before the crash, ok=" << committed.has_value();
   }
 
+  static Task<void> ReadUntilServed(kv::Db* db, kv::Key key) {
+    for (;;) {
+      const auto txn = db->Begin({.label = "test", .read_only = true});
+      const auto read = co_await txn->Get(key, {});
+      if (read.has_value()) co_return;
+    }
+  }
+
   // All nodes restart while a commit has an intent in `span`, which is in range 1.
-  void ExpectToServeAgain(const kv::Span& span) {
+  void ExpectToServeAgain(const kv::Span& span, int readers_per_node = 0) {
     ASSERT_EQ(Sql(0, "CREATE TABLE t (id int PRIMARY KEY)"), "CREATE TABLE");
     ASSERT_EQ(Sql(0, "ALTER TABLE t SPLIT AT VALUES (1)"), "ALTER TABLE");
     ASSERT_EQ(Sql(0, "ALTER TABLE t UNSPLIT ALL"), "ALTER TABLE");
@@ -43,6 +51,11 @@ class FrozenRestart : public ThreeNodesTest {
     Wait(30 * kNsPerMs);
     for (const int n : cluster_.members()) cluster_.Crash(n, CrashKind::kProcess);
     for (const int n : cluster_.members()) cluster_.Restart(n);
+    for (int reader = 0; reader < readers_per_node; ++reader) {
+      for (const int n : cluster_.members()) {
+        cluster_.SpawnClient(n, ReadUntilServed(cluster_.node(n).db(), span.start + "x"));
+      }
+    }
     Wait(kRecoveryNs);
     EXPECT_FALSE(FindFrozen().has_value());
     EXPECT_EQ(Sql(0, "INSERT INTO t VALUES (1)"), "INSERT 0 1");
@@ -55,6 +68,10 @@ TEST_F(FrozenRestart, TheSettingsCannotBeRead) {
 
 TEST_F(FrozenRestart, ThePolicyCannotBeRead) {
   ExpectToServeAgain(kv::keys::Descriptors());
+}
+
+TEST_F(FrozenRestart, ManyClientsWaitForTheSameCommit) {
+  ExpectToServeAgain(kv::keys::Descriptors(), /*readers_per_node=*/40);
 }
 
 }  // namespace

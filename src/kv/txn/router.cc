@@ -352,6 +352,7 @@ Task<RoutedResponse> Router::Send(const BatchRequest& batch, const ReadTime* tim
 Task<RoutedResponse> Router::Route(const BatchRequest& batch, const ReadTime* time,
                                    bool maybe_executed) {
   const int64_t began_ns = options_.clock->MonotonicNs();
+  Blocker blocker;
   for (;;) {
     const std::optional<kv::RangeId> range = options_.ranges->WholeRange(batch);
     if (!range.has_value()) {
@@ -367,6 +368,7 @@ Task<RoutedResponse> Router::Route(const BatchRequest& batch, const ReadTime* ti
     RoutedResponse routed = co_await SendTo(*range, batch, time, &maybe_executed);
     if (routed.ok()) co_return routed;
     const char* why = nullptr;
+    int64_t since_ns = began_ns;
     if (const auto* wrong = std::get_if<kv::WrongRange>(&routed.refusal())) {
       if (options_.ranges->Learn(wrong->ranges) || options_.ranges->WholeRange(batch) != range ||
           co_await LookUp(batch, wrong->ranges))
@@ -376,14 +378,15 @@ Task<RoutedResponse> Router::Route(const BatchRequest& batch, const ReadTime* ti
       const auto* intent = std::get_if<kv::IntentInWay>(&routed.refusal());
       if (intent == nullptr || intent->yield) co_return routed;
       kv::IntentInWay in_way = *intent;
-      if (co_await Settle(std::move(in_way))) {
+      if (co_await SettleOrWait(std::move(in_way), &blocker)) {
         // Its sender has to stage the spans in the other ranges again while it waits.
         if (std::holds_alternative<kv::StageSpansRequest>(batch.requests[0])) co_return routed;
         continue;
       }
       why = "another transaction's commit could not be settled";
+      since_ns = blocker.since_ns;
     }
-    if (options_.clock->MonotonicNs() - began_ns >= options_.timeout_ms * kNsPerMs) {
+    if (options_.clock->MonotonicNs() - since_ns >= options_.timeout_ms * kNsPerMs) {
       const bool open = maybe_executed && kv::InfoOf(batch.requests[0]).writes;
       routed.response = open ? Refusal(kv::Ambiguous{why}) : Refusal(kv::Unavailable{why});
       co_return routed;

@@ -12,7 +12,8 @@
 //
 // An intent that is in the way for long belongs to a transaction whose gateway may have ended. The
 // router settles it (recovery.cc), and sends the request again. A StageSpansRequest returns to its
-// sender instead, which must keep the spans in its other ranges alive.
+// sender instead, which must keep the spans in its other ranges alive. One request at a time
+// settles a transaction, and its failure counts for all that wait for it.
 //
 // It goes on for kRequestTimeoutMs of looking; waiting for an answer that comes does not count, for
 // a request may wait for locks. Then it refuses with Unavailable and says what it met last.
@@ -50,7 +51,7 @@
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
-#include "absl/container/flat_hash_set.h"
+#include "absl/container/flat_hash_map.h"
 #include "absl/container/inlined_vector.h"
 #include "absl/synchronization/mutex.h"
 #include "base/rng.h"
@@ -176,6 +177,14 @@ class Router {
 
  private:
   class Attempts;
+  // The result of one attempt to settle a transaction; empty while it runs. Guarded by `mu_`.
+  using Settlement = std::optional<bool>;
+  // The transaction that is in one request's way.
+  struct Blocker {
+    kv::TxnId txn = {};
+    int64_t since_ns = 0;  // no attempt to settle it has succeeded since
+    std::shared_ptr<const Settlement> awaited = nullptr;
+  };
 
   // `maybe_executed`: the batch is part of one whose answer was lost before its range split.
   Task<RoutedResponse> Route(const kv::BatchRequest& batch, const ReadTime* time,
@@ -198,6 +207,9 @@ class Router {
   int64_t PauseNs(int64_t pause_us);
 
   // recovery.cc
+  // If another request is settling the transaction, pauses and returns true. The next call with the
+  // same `blocker` returns false if that attempt has failed.
+  Task<bool> SettleOrWait(kv::IntentInWay intent, Blocker* blocker);
   Task<std::optional<kv::RecordReply>> SettleRecord(const kv::IntentInWay& intent);
   // Returns false if intents may be left. REQUIRES: the record is final.
   Task<bool> ResolveAll(kv::IntentInWay intent, kv::RecordReply record);
@@ -212,7 +224,7 @@ class Router {
   // The same for LookForNearerReplicas.
   std::map<kv::RangeId, int64_t> looked_ns_ ABSL_GUARDED_BY(mu_);
   // Being settled; whoever meets another intent of them waits.
-  absl::flat_hash_set<kv::TxnId> settling_ ABSL_GUARDED_BY(mu_);
+  absl::flat_hash_map<kv::TxnId, std::shared_ptr<Settlement>> settling_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace steno::txn

@@ -162,5 +162,60 @@ TEST(Router, RemembersALostAnswerAfterASplit) {
   }
 }
 
+// Every read meets one transaction's intent, whose record cannot be reached until `decided_ns`.
+struct NodeWithIntent : NodeSender {
+  Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId, kv::BatchRequest batch) override {
+    if (!std::holds_alternative<kv::GetRequest>(batch.requests[0])) {
+      if (!refuses_at_once) co_return std::nullopt;
+      co_return kv::BatchResponse{.result = kv::Refusal(kv::DiskFull{})};
+    }
+    co_await Sleep(std::exchange(first_wait_ns, 200'000'000));
+    if (clock->MonotonicNs() >= decided_ns) {
+      co_return kv::BatchResponse{.result = std::vector<kv::Reply>{kv::GetReply{}}};
+    }
+    kv::IntentInWay intent;
+    intent.key = intent.owner.anchor = "k";
+    intent.txn = {1, 1};
+    co_return kv::BatchResponse{.result = kv::Refusal(intent)};
+  }
+
+  const Clock* clock = nullptr;
+  int64_t first_wait_ns = 0;
+  int64_t decided_ns = INT64_MAX;
+  bool refuses_at_once = false;
+};
+
+class RouterBehindIntent : public testing::Test {
+ protected:
+  RouterBehindIntent() { node_.clock = &time_.clock(); }
+
+  VirtualTime time_;
+  VirtualExecutor executor_{&time_, 1};
+  NodeWithIntent node_;
+  RangeCache cache_{{.range = kv::RangeId(1), .replicas = {kv::NodeId(1)}, .leaseholder = {}}};
+  Router router_{{.nodes = &node_, .ranges = &cache_, .clock = &time_.clock()}, Rng(1)};
+  TaskScope scope_;
+};
+
+TEST_F(RouterBehindIntent, AllWaitersFailWithinTwoTimeouts) {
+  std::vector<std::optional<bool>> answered(40);
+  for (std::optional<bool>& one : answered) {
+    scope_.Spawn(&executor_, GetThrough(&router_, "k", &one));
+    time_.Run(25);
+  }
+  time_.Run(2 * kRequestTimeoutMs + 1000);
+  EXPECT_EQ(answered, std::vector<std::optional<bool>>(40, false));
+}
+
+TEST_F(RouterBehindIntent, AnEarlierWaitForALockDoesNotCount) {
+  node_.refuses_at_once = true;
+  node_.first_wait_ns = 2 * kRequestTimeoutMs * 1'000'000;
+  node_.decided_ns = time_.clock().MonotonicNs() + node_.first_wait_ns + 1'000'000'000;
+  std::optional<bool> answered;
+  scope_.Spawn(&executor_, GetThrough(&router_, "k", &answered));
+  time_.Run(3 * kRequestTimeoutMs);
+  EXPECT_EQ(answered, true);
+}
+
 }  // namespace
 }  // namespace steno::txn

@@ -9,6 +9,7 @@
 //
 // Each step holds whatever the transaction's own gateway does meanwhile: the record changes only if
 // it is still staged at the time that was looked at.
+#include <memory>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -87,12 +88,25 @@ Task<std::optional<RecordReply>> Router::SettleRecord(const kv::IntentInWay& int
 }
 
 Task<bool> Router::Settle(kv::IntentInWay intent) {
-  bool mine = false;
+  Blocker blocker;
+  co_return co_await SettleOrWait(std::move(intent), &blocker);
+}
+
+Task<bool> Router::SettleOrWait(kv::IntentInWay intent, Blocker* blocker) {
+  const int64_t now_ns = options_.clock->MonotonicNs();
+  if (blocker->txn != intent.txn) *blocker = {.txn = intent.txn, .since_ns = now_ns};
+  const auto mine = std::make_shared<Settlement>();
   {
     absl::MutexLock lock(&mu_);
-    mine = settling_.insert(intent.txn).second;
+    const std::shared_ptr<const Settlement> last = std::exchange(blocker->awaited, nullptr);
+    if (last != nullptr && last->has_value()) {
+      if (!**last) co_return false;
+      blocker->since_ns = now_ns;
+    }
+    const auto [running, is_mine] = settling_.emplace(intent.txn, mine);
+    if (!is_mine) blocker->awaited = running->second;
   }
-  if (!mine) {
+  if (blocker->awaited != nullptr) {
     co_await Sleep(PauseNs(IsLarge(intent) ? kLargePauseUs : kOthersPauseUs));
     co_return true;
   }
@@ -116,7 +130,9 @@ Task<bool> Router::Settle(kv::IntentInWay intent) {
   } else if (record.has_value()) {
     settled = co_await ResolveAll(intent, *std::move(record));
   }
+  if (settled) *blocker = {};
   absl::MutexLock lock(&mu_);
+  *mine = settled;
   settling_.erase(intent.txn);
   co_return settled;
 }

@@ -161,7 +161,10 @@ Task<int64_t> PlacementDriver::Round(Term* term) {
     term->ends_merges_until_ns = context_.clock->MonotonicNs() + kEndMergesNs;
   }
   const std::optional<kv::NodeRecords> records = context_.registry->records();
-  if (!records.has_value() || !term->policy.has_value()) co_return kBusyRoundNs;
+  if (!records.has_value() || !term->policy.has_value()) {
+    EndMerges(term);
+    co_return kBusyRoundNs;
+  }
   term->table.Expire(context_.clock->MonotonicNs());
   if (std::exchange(term->table_version, term->table.version()) != term->table.version()) {
     term->nodes_in_use = term->table.NodesInUse();

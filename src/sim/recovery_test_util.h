@@ -70,8 +70,10 @@ class SimRecovery final : public cluster::RecoveryHost {
   absl::Status CommitLog(kv::NodeId node, kv::RangeId range) override {
     return Send(SimCluster::machine(node), {.commit_range = range});
   }
-  absl::Status Adopt(const range::RangeDescriptor& descriptor) override {
-    return Send(SimCluster::machine(descriptor.replicas[0].node), {.adopt = descriptor.Encode()});
+  absl::Status Adopt(const std::vector<range::RangeDescriptor>& pieces) override {
+    rpc::RecoverStep step;
+    for (const range::RangeDescriptor& piece : pieces) step.adopt.push_back(piece.Encode());
+    return Send(SimCluster::machine(pieces[0].replicas[0].node), std::move(step));
   }
   absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) override {
     return Send(Host(), {.lost_nodes = {lost.begin(), lost.end()}});

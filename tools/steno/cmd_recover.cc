@@ -95,8 +95,10 @@ class RpcRecoveryHost final : public cluster::RecoveryHost {
   absl::Status CommitLog(kv::NodeId node, kv::RangeId range) override {
     return Run(addresses_.at(node), {.commit_range = range});
   }
-  absl::Status Adopt(const range::RangeDescriptor& descriptor) override {
-    return Run(addresses_.at(descriptor.replicas[0].node), {.adopt = descriptor.Encode()});
+  absl::Status Adopt(const std::vector<range::RangeDescriptor>& pieces) override {
+    rpc::RecoverStep step;
+    for (const range::RangeDescriptor& piece : pieces) step.adopt.push_back(piece.Encode());
+    return Run(addresses_.at(pieces[0].replicas[0].node), step);
   }
   absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) override {
     return Run(flags_.host, {.lost_nodes = {lost.begin(), lost.end()}});

@@ -38,8 +38,9 @@ struct RecoveredRange {
 // thousand replica moves, which a cluster of one or two nodes does not make.
 bool WasRecovered(const range::RangeDescriptor& descriptor);
 
-// Returns the ranges to adopt, in the order in which to do so. `survivors` is not empty. New ranges
-// are numbered from `now_us`, because those of an earlier recovery may have left only tombstones.
+// Returns the ranges to adopt, in the order in which to do so; those with the same source follow
+// each other in key order. `survivors` is not empty. New ranges are numbered from `now_us`, because
+// those of an earlier recovery may have left only tombstones.
 std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
                                          const std::set<kv::NodeId>& survivors, int64_t now_us);
 

@@ -67,6 +67,19 @@ PlanSummary SummaryOf(const Survivors& survivors) {
   return summary;
 }
 
+using Pieces = std::vector<range::RangeDescriptor>;
+
+// An adoption removes its source, so a later run could not find the rows of the remaining pieces.
+std::vector<Pieces> GroupBySource(const std::vector<RecoveredRange>& plan) {
+  std::vector<Pieces> groups;
+  const SurvivingReplica* last = nullptr;
+  for (const auto& [descriptor, source] : plan) {
+    if (std::exchange(last, source) != source || source == nullptr) groups.emplace_back();
+    groups.back().push_back(descriptor);
+  }
+  return groups;
+}
+
 class RecoveryRun {
  public:
   RecoveryRun(RecoveryHost* host, Survivors survivors)
@@ -144,13 +157,18 @@ class RecoveryRun {
     return absl::OkStatus();
   }
 
+  absl::Status Adopt(const Pieces& pieces) {
+    const absl::Status status = RetryWhileUnavailable(host_, [&] { return host_->Adopt(pieces); });
+    if (!absl::IsInvalidArgument(status) || pieces.size() == 1) return status;
+    for (const range::RangeDescriptor& piece : pieces) RETURN_IF_ERROR(Adopt({piece}));
+    return absl::OkStatus();
+  }
+
   absl::Status AdoptPlan() {
     if (std::exchange(shown_, {}) != SummaryOf(survivors_)) host_->ShowChangedPlan(survivors_);
     RETURN_IF_ERROR(CheckRecoverable(survivors_));
     has_adopted_ = true;
-    for (const RecoveredRange& range : survivors_.Plan()) {
-      RETURN_IF_ERROR(RetryWhileUnavailable(host_, [&] { return host_->Adopt(range.descriptor); }));
-    }
+    for (const Pieces& pieces : GroupBySource(survivors_.Plan())) RETURN_IF_ERROR(Adopt(pieces));
     // At once, before a lost node can return. It is unavailable if more ranges are lost.
     const absl::Status removed = host_->RemoveNodes(lost_);
     is_finished_ = removed.ok();

@@ -25,6 +25,9 @@ class ScriptedHost final : public RecoveryHost {
   int failing_removals = 0;
   int64_t ask_ms = 0;
   bool has_leaders = true;
+  // Until the first adoption, there is also a replica of [a, e) without a quorum.
+  bool has_stale_replica = false;
+  bool is_old = false;  // of release 0.4
   std::vector<std::string> steps;
 
   absl::Status Run() { return RunRecovery(this, *AskSurvivors()); }
@@ -38,7 +41,13 @@ class ScriptedHost final : public RecoveryHost {
       if (!adopted_.contains(borders[i]) && is_missing(borders[i][0], asks_)) continue;
       range::RangeDescriptor range{.id = kv::RangeId(i + 1), .span = {borders[i], borders[i + 1]}};
       range.replicas.push_back({kv::NodeId(1), raft::ReplicaId(1)});
+      range.generation = 1;
       replicas.push_back({.range = range.id, .descriptor = range, .serves = has_leaders});
+    }
+    if (has_stale_replica && adopted_.empty()) {
+      range::RangeDescriptor stale{.id = kv::RangeId(2), .span = {"a", "e"}};
+      stale.replicas = {{kv::NodeId(1), raft::ReplicaId(1)}, {kv::NodeId(2), raft::ReplicaId(2)}};
+      replicas.push_back({.range = stale.id, .descriptor = stale});
     }
     ++asks_;
     now_ms_ += ask_ms;
@@ -52,9 +61,14 @@ class ScriptedHost final : public RecoveryHost {
     return Survivors::Of(std::move(members), reports, 0);
   }
   absl::Status CommitLog(kv::NodeId, kv::RangeId) override { return Record("commit"); }
-  absl::Status Adopt(const range::RangeDescriptor& descriptor) override {
-    adopted_.insert(descriptor.span.start);
-    return Record("adopt " + descriptor.span.start);
+  absl::Status Adopt(const std::vector<range::RangeDescriptor>& pieces) override {
+    if (is_old && pieces.size() > 1) return absl::InvalidArgumentError("cannot be decoded");
+    std::string step = "adopt";
+    for (const range::RangeDescriptor& piece : pieces) {
+      adopted_.insert(piece.span.start);
+      step += " " + piece.span.start;
+    }
+    return Record(step);
   }
   absl::Status RemoveNodes(const std::set<kv::NodeId>&) override {
     return failing_removals-- > 0 ? absl::UnavailableError("no range") : Record("remove");
@@ -117,6 +131,21 @@ TEST(RecoveryRun, RepeatsTheRemovalUnlessTheNodeHasReturned) {
     host.is_missing = [](char start, int) { return start == 'a'; };
     EXPECT_EQ(host.Run().code(), returns ? absl::StatusCode::kAborted : absl::StatusCode::kOk);
     EXPECT_EQ(host.steps.back(), returns ? "adopt a" : "remove");
+  }
+}
+
+TEST(RecoveryRun, AdoptsThePiecesOfOneReplicaTogether) {
+  for (const bool is_old : {false, true}) {
+    ScriptedHost host;
+    host.has_stale_replica = true;
+    host.is_old = is_old;
+    host.is_missing = [](char start, int) { return start == 'a' || start == 'c' || start == 'e'; };
+    EXPECT_EQ(host.Run(), absl::OkStatus());
+    if (is_old) {
+      EXPECT_THAT(host.steps, ElementsAre("adopt a", "adopt c", "adopt e", "remove"));
+    } else {
+      EXPECT_THAT(host.steps, ElementsAre("adopt a c", "adopt e", "remove"));
+    }
   }
 }
 

@@ -238,12 +238,18 @@ void Store::ForceCommit(kv::RangeId range, std::function<void(absl::Status)> don
   });
 }
 
-void Store::Adopt(range::RangeDescriptor descriptor, std::function<void(absl::Status)> done) {
-  if (descriptor.replicas.size() != 1 || descriptor.replicas[0].node != options_.node) {
-    return done(absl::InvalidArgumentError("the descriptor is for another node"));
+void Store::Adopt(std::vector<range::RangeDescriptor> pieces,
+                  std::function<void(absl::Status)> done) {
+  for (size_t i = 0; i < pieces.size(); ++i) {
+    if (pieces[i].replicas.size() != 1 || pieces[i].replicas[0].node != options_.node) {
+      return done(absl::InvalidArgumentError("the descriptor is for another node"));
+    }
+    if (i > 0 && pieces[i].span.start < pieces[i - 1].span.end) {
+      return done(absl::InvalidArgumentError("the descriptors are not in key order"));
+    }
   }
-  strand_.Dispatch([this, descriptor = std::move(descriptor), done = std::move(done)] {
-    done(lifecycle_.Adopt(descriptor));
+  strand_.Dispatch([this, pieces = std::move(pieces), done = std::move(done)] {
+    done(lifecycle_.Adopt(pieces));
   });
 }
 

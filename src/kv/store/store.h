@@ -85,7 +85,7 @@ class Store {
 
   // The steps of a recovery from a lost quorum (kv/cluster/recovery.h). Call `done` on the strand.
   void ForceCommit(kv::RangeId range, std::function<void(absl::Status)> done);
-  void Adopt(range::RangeDescriptor descriptor, std::function<void(absl::Status)> done);
+  void Adopt(std::vector<range::RangeDescriptor> pieces, std::function<void(absl::Status)> done);
 
   // See StoreHealth. Calls `done` on the strand.
   void ResumeTime(std::function<void(absl::StatusOr<int64_t>)> done);

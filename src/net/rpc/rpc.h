@@ -146,7 +146,7 @@ struct StatusReport {
 // One step of `steno debug recover`; see rpc.proto.
 struct RecoverStep {
   kv::RangeId commit_range = {};
-  std::string adopt = {};
+  std::vector<std::string> adopt = {};
   std::vector<kv::NodeId> lost_nodes = {};
 };
 struct GossipReport {

@@ -232,7 +232,9 @@ class AdminService : public v1::Admin::CallbackService {
                                     v1::RecoverResponse*) override {
     if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-    RecoverStep step{kv::RangeId(request->commit_range()), request->adopt()};
+    RecoverStep step{.commit_range = kv::RangeId(request->commit_range()),
+                     .adopt = {request->adopt_pieces().begin(), request->adopt_pieces().end()}};
+    if (step.adopt.empty() && !request->adopt().empty()) step.adopt = {request->adopt()};
     for (const uint32_t node : request->lost_nodes()) step.lost_nodes.emplace_back(node);
     handlers_.recover(std::move(step),
                       [reactor](const absl::Status& status) { reactor->Finish(ToGrpc(status)); });

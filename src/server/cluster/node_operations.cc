@@ -54,8 +54,12 @@ Task<void> FinishAdoption(Node* node, range::RangeDescriptor descriptor, kv::Tim
 }
 
 // Clients can reach the range as soon as it is adopted, and must not get ids from its old counters.
-Task<void> AdoptRange(Node* node, StoreDirectory directory, range::RangeDescriptor descriptor,
-                      std::function<void(absl::Status)> done) {
+Task<void> AdoptPieces(Node* node, StoreDirectory directory,
+                       std::vector<range::RangeDescriptor> pieces,
+                       std::function<void(absl::Status)> done) {
+  // It includes the keys between the pieces, which at worst skips ids needlessly.
+  range::RangeDescriptor descriptor = pieces.front();
+  descriptor.span.end = pieces.back().span.end;
   std::string path = absl::StrCat(directory.path, "/", kAdoptionFilePrefix, descriptor.id.value(),
                                   "-", descriptor.generation);
   ByteWriter content;
@@ -68,7 +72,7 @@ Task<void> AdoptRange(Node* node, StoreDirectory directory, range::RangeDescript
   }
   if (HasIdCounters(descriptor)) node->front().set_refuses_ids(true);
   const Promise<absl::Status> adopted;
-  node->store().Adopt(descriptor,
+  node->store().Adopt(std::move(pieces),
                       [adopted](absl::Status status) { adopted.Set(std::move(status)); });
   const absl::Status status = co_await adopted.GetFuture();
   const kv::Timestamp adopted_at = node->db()->Now();
@@ -81,6 +85,17 @@ Task<void> AdoptRange(Node* node, StoreDirectory directory, range::RangeDescript
   if (!status.ok()) co_return;
   co_await FinishAdoption(node, std::move(descriptor), adopted_at, directory.files,
                           std::move(path));
+}
+
+std::optional<std::vector<range::RangeDescriptor>> DecodePieces(
+    const std::vector<std::string>& encoded) {
+  std::vector<range::RangeDescriptor> pieces;
+  for (const std::string& bytes : encoded) {
+    std::optional<range::RangeDescriptor> piece = range::RangeDescriptor::Decode(bytes);
+    if (!piece.has_value()) return std::nullopt;
+    pieces.push_back(*std::move(piece));
+  }
+  return pieces;
 }
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
@@ -121,8 +136,8 @@ Task<void> RunRecoverStep(Node* node, StoreDirectory directory, rpc::RecoverStep
     const auto removed =
         co_await RemoveLostNodes(node, std::move(step.lost_nodes), std::move(forget));
     done(removed.has_value() ? absl::OkStatus() : absl::UnavailableError(removed.error().message));
-  } else if (auto descriptor = range::RangeDescriptor::Decode(step.adopt)) {
-    co_await AdoptRange(node, std::move(directory), *std::move(descriptor), std::move(done));
+  } else if (auto pieces = DecodePieces(step.adopt)) {
+    co_await AdoptPieces(node, std::move(directory), *std::move(pieces), std::move(done));
   } else {
     done(absl::InvalidArgumentError("the descriptor cannot be decoded"));
   }

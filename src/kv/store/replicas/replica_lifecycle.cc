@@ -33,6 +33,18 @@ bool IsFromLeader(const raft::Message& message) {
          message.type == raft::MessageType::kHeartbeat;
 }
 
+// Writes the state of a snapshot from a later term, so that the old log is dropped.
+void PutAdopted(const range::RangeDescriptor& descriptor, storage::RaftLog* log,
+                storage::WriteBatch* batch) {
+  const kv::RangeId range = descriptor.id;
+  const uint64_t term = RangeLog(log, range, raft::ConfState()).InitialState().hard_state.term;
+  range::AppliedState applied{
+      .index = log->LastIndex(range.value()) + 2, .term = term + 1, .conf = {}};
+  applied.conf.voters = {descriptor.replicas[0].id};
+  batch->Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(range), descriptor.Encode());
+  batch->Put(storage::Cf::kLocal, kv::keys::RangeApplied(range), applied.Encode());
+}
+
 }  // namespace
 
 ReplicaLifecycle::ReplicaLifecycle(const StoreParts& parts, RaftScheduler* scheduler,
@@ -372,43 +384,40 @@ void ReplicaLifecycle::OnSnapshotIngested(const range::Replica& replica) {
   if (replica.initialized()) reaper_.Sweep(replica.descriptor().span);
 }
 
-absl::Status ReplicaLifecycle::Adopt(const range::RangeDescriptor& descriptor) {
-  const kv::RangeId range = descriptor.id;
+absl::Status ReplicaLifecycle::Adopt(const std::vector<range::RangeDescriptor>& pieces) {
   std::map<kv::RangeId, raft::ReplicaId> sources;
-  bool is_busy = !parts_.pipeline.idle() || parts_.replicas.AnyAwaitsSplit() ||
-                 parts_.replicas.PhaseOf(range) == RangePhase::kDestroying;
-  for (const range::Replica* replica : parts_.replicas.all()) {
-    const range::RangeDescriptor& own = replica->descriptor();
-    if (own == descriptor) return absl::OkStatus();
-    if (replica->range() != range &&
-        !(replica->initialized() && own.span.Overlaps(descriptor.span)))
-      continue;
-    is_busy = is_busy || !scheduler_->IsQuiet(*replica) || replica->defers_writes();
-    sources[replica->range()] = raft::ReplicaId(own.next_replica_id);
+  bool is_busy = !parts_.pipeline.idle() || parts_.replicas.AnyAwaitsSplit();
+  for (const range::RangeDescriptor& piece : pieces) {
+    is_busy = is_busy || parts_.replicas.PhaseOf(piece.id) == RangePhase::kDestroying;
+    for (const range::Replica* replica : parts_.replicas.all()) {
+      const range::RangeDescriptor& own = replica->descriptor();
+      if (own == piece) return absl::OkStatus();
+      const bool overlaps = replica->initialized() && own.span.Overlaps(piece.span);
+      if (replica->range() != piece.id && !overlaps) continue;
+      is_busy = is_busy || !scheduler_->IsQuiet(*replica) || replica->defers_writes();
+      sources[replica->range()] = raft::ReplicaId(own.next_replica_id);
+    }
   }
   if (is_busy) return absl::UnavailableError("the replica is busy");
+  storage::WriteBatch batch;
   for (const auto& [source, tombstone] : sources) {
     Remove(source);
-    if (source != range) reaper_.Add(source, tombstone);
+    if (std::ranges::find(pieces, source, &range::RangeDescriptor::id) != pieces.end()) continue;
+    // The reaper writes it later, and a crash before that would leave two replicas of some keys.
+    PutTombstone(*parts_.options.engine, source, tombstone, &batch);
+    reaper_.Add(source, tombstone);
   }
-  // As after a snapshot from a later term, so that the old log is dropped.
-  const raft::HardState hard_state =
-      RangeLog(parts_.options.log, range, raft::ConfState()).InitialState().hard_state;
-  range::AppliedState applied{.index = parts_.options.log->LastIndex(range.value()) + 2,
-                              .term = hard_state.term + 1,
-                              .conf = {}};
-  applied.conf.voters = {descriptor.replicas[0].id};
-  storage::WriteBatch batch;
-  batch.Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(range), descriptor.Encode());
-  batch.Put(storage::Cf::kLocal, kv::keys::RangeApplied(range), applied.Encode());
+  for (const range::RangeDescriptor& piece : pieces) PutAdopted(piece, parts_.options.log, &batch);
   absl::Status status = parts_.options.engine->Write(std::move(batch));
   if (status.ok()) status = parts_.options.engine->Flush();
   if (!status.ok()) {
     parts_.options.on_fatal(status);
     return status;
   }
-  LOG_WARN("store: recovered by an operator {}", descriptor.ToString());
-  Create(range, descriptor.replicas[0].id);
+  for (const range::RangeDescriptor& piece : pieces) {
+    LOG_WARN("store: recovered by an operator {}", piece.ToString());
+    Create(piece.id, piece.replicas[0].id);
+  }
   return absl::OkStatus();
 }
 

@@ -62,9 +62,10 @@ class ReplicaLifecycle {
   void OnMerged(kv::RangeId right) { Destroy(right, kMergedAway); }
   // Cleans up what the snapshot in the engine has made obsolete; `replica` has its old state.
   void OnSnapshotIngested(const range::Replica& replica);
-  // Makes this node the only replica of `descriptor`, with whatever the engine holds of its keys,
-  // in place of the replicas that hold them now (kv/cluster/recovery.h). Unavailable: try again.
-  absl::Status Adopt(const range::RangeDescriptor& descriptor);
+  // Makes this node the only replica of each piece, with whatever the engine holds of its keys, in
+  // place of the replicas that hold them now (kv/cluster/recovery.h). A crash leaves all pieces or
+  // none. Unavailable: try again.
+  absl::Status Adopt(const std::vector<range::RangeDescriptor>& pieces);
   // Call it about once a second.
   void DeleteRemains() { reaper_.Run(); }
   // Frees the disk space of deleted keys.

@@ -62,6 +62,14 @@ raft::ReplicaId ReadTombstone(const storage::Reader& reader, kv::RangeId range) 
   return raft::ReplicaId(id);
 }
 
+void PutTombstone(const storage::Reader& reader, kv::RangeId range, raft::ReplicaId tombstone,
+                  storage::WriteBatch* batch) {
+  ByteWriter w;
+  w.U8(kTombstoneVersion);
+  w.U64(std::max(tombstone, ReadTombstone(reader, range)).value());
+  batch->Put(storage::Cf::kLocal, TombstoneKey(range), w.str());
+}
+
 struct ReplicaReaper::Round {
   std::map<kv::RangeId, raft::ReplicaId> tombstones;
   std::vector<kv::Span> spans;  // afterwards: those that held rows
@@ -76,10 +84,7 @@ struct ReplicaReaper::Round {
                   [&](const kv::Span& span) { return !DeleteVersions(*engine, span, &batch); });
     for (const auto& [range, tombstone] : tombstones) {
       RETURN_IF_ERROR(DeleteLocalKeys(*engine, kv::keys::RangeLocal(range), &batch));
-      ByteWriter w;
-      w.U8(kTombstoneVersion);
-      w.U64(std::max(tombstone, ReadTombstone(*engine, range)).value());
-      batch.Put(storage::Cf::kLocal, TombstoneKey(range), w.str());
+      PutTombstone(*engine, range, tombstone, &batch);
     }
     if (batch.empty()) return absl::OkStatus();
     RETURN_IF_ERROR(engine->Write(std::move(batch)));

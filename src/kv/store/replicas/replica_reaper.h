@@ -24,6 +24,9 @@ inline constexpr raft::ReplicaId kMergedAway(UINT64_MAX);
 
 // Invalid if the range has none.
 raft::ReplicaId ReadTombstone(const storage::Reader& reader, kv::RangeId range);
+// Keeps a higher tombstone that `reader` has.
+void PutTombstone(const storage::Reader& reader, kv::RangeId range, raft::ReplicaId tombstone,
+                  storage::WriteBatch* batch);
 // Where all tombstones are. They belong to the store, not to a range's replicated state.
 kv::Span TombstoneSpan();
 

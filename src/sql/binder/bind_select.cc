@@ -46,7 +46,10 @@ class SelectBinder {
     RETURN_IF_ERROR(CheckLengths());
     RETURN_IF_ERROR(BindFrom());
     RETURN_IF_ERROR(BindWhere());
-    ReserveSystemConstants(select_.group_by, &context_, &from_.scope);
+    if (HasGroupingSets(select_.group_by)) {
+      ReserveSystemConstants(&context_, &from_.scope);
+      if (!context_.mode.prints()) pending_.written.Enable();
+    }
     pending_.named_windows = &select_.windows;
     RETURN_IF_ERROR(BindItems());
     RETURN_IF_ERROR(BindDistinctOn());
@@ -290,7 +293,8 @@ class SelectBinder {
     RETURN_IF_ERROR(CheckDecided(*bound));
     if (context_.log == nullptr) bound = OrderedBy(std::move(bound));
     for (size_t i = 0; i < items_.size(); ++i) {
-      if (Equal(*items_[i], *bound)) {
+      const bool needs_item = select_.distinct == ast::Select::Distinct::kDistinct;
+      if (needs_item ? Equal(*items_[i], *bound) : pending_.written.AreSame(items_[i], bound)) {
         key.item = i;
         return key;
       }
@@ -349,7 +353,9 @@ class SelectBinder {
     std::vector<ExprPtr*> items;  // by key; null unless it must be told from equal items
     for (size_t i = 0; i < keys.size(); ++i) {
       ASSIGN_OR_RETURN(const auto named, ItemFor(*group_by.keys[i], "GROUP BY", true));
-      const auto is_key = [&](const ExprPtr& item) { return Equal(*item, *keys[i]); };
+      const auto is_key = [&](const ExprPtr& item) {
+        return pending_.written.AreSame(item, keys[i]);
+      };
       const size_t item = named.value_or(std::ranges::find_if(items_, is_key) - items_.begin());
       const bool may_differ = several_sets || AnyNode(*keys[i], IsVolatileCall);
       items.push_back(may_differ && item < items_.size() ? &items_[item] : nullptr);

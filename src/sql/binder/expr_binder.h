@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/expr/written_forms.h"
 #include "sql/binder/query/repeated_subqueries.h"
 #include "sql/binder/scope.h"
 #include "sql/expr/aggregate.h"
@@ -71,9 +72,17 @@ struct Pending {
   std::vector<PendingWindow> windows;
   std::vector<PendingGrouping> groupings;
   RepeatedSubqueries repeated;
+  WrittenForms written;
   ExprList dissolved;  // each AND or OR whose arguments went into the one around it
   // The members of the WINDOW clause, or null.
   const std::vector<ast::NamedWindow>* named_windows = nullptr;
+
+  // The arguments before WITHIN GROUP are compared with this query's keys.
+  Pending ForAggregateArguments() const {
+    Pending nested;
+    nested.written = written;
+    return nested;
+  }
 };
 
 // Notes for `(column).field` which fields column `id` has, whose value is `e`.
@@ -149,7 +158,8 @@ class ExprBinder {
   // `(row).*`. 0A000 where only the value knows its fields.
   SqlResult<std::vector<NamedField>> BindAllFields(const ast::Indirection& e);
   // The same of a value that is bound.
-  SqlResult<std::vector<NamedField>> FieldsOf(const ExprPtr& value, int position) const;
+  SqlResult<std::vector<NamedField>> FieldsOf(const ExprPtr& value, int position,
+                                              bool as_argument = false) const;
   // The rows that json_populate_record(row, document) or a related function gives, as an array.
   SqlResult<ExprPtr> PopulatedRows(const std::string& function, const ExprPtr& row,
                                    ExprPtr document, int position);

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <utility>
 
@@ -343,7 +342,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   inner_options.allow_sets = false;
   inner_options.windows = Options::Windows::kInAggregate;
   const size_t system_rows_before = context_.reads.system_rows.size();
-  Pending nested;
+  Pending nested = pending_->ForAggregateArguments();
   ExprBinder inner(&context_, scope_, queries_, &nested, inner_options);
   const auto bind_inner = [&](const ast::Expr& arg) -> SqlResult<ExprPtr> {
     SqlResult<ExprPtr> bound = inner.Bind(arg);
@@ -432,9 +431,9 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
     RETURN_IF_ERROR(
         CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "GROUPING of an outer query"));
   for (const PendingGrouping& known : home->pending_->groupings) {
-    const bool same =
-        std::equal(known.args.begin(), known.args.end(), call.args.begin(), call.args.end(), Same);
-    if (same) return context_.columns.Ref(known.column);
+    if (std::ranges::equal(known.args, call.args,
+                           std::bind_front(&WrittenForms::AreSame, &home->pending_->written)))
+      return context_.columns.Ref(known.column);
   }
   call.column =
       context_.columns.Add({.name = "grouping", .table = {}, .type = Type{TypeId::kInt4}});

@@ -49,11 +49,7 @@ void RewritePlan(LogicalNode& node, const std::function<ExprPtr(const ExprPtr&)>
 
 }  // namespace
 
-void ReserveSystemConstants(const ast::ExprList& group_by, BindContext* context, Scope* scope) {
-  const auto has_sets = [](const ast::ExprPtr& e) {
-    return e->kind == ast::ExprKind::kGroupingSet;
-  };
-  if (std::ranges::none_of(group_by, has_sets)) return;
+void ReserveSystemConstants(BindContext* context, Scope* scope) {
   for (size_t i = 0; i < scope->tables().size(); ++i) {
     const ScopeTable& table = scope->tables()[i];
     if (table.stored == nullptr) continue;
@@ -99,8 +95,9 @@ Grouping::Grouping(BindContext* context, const BoundFrom* from, Pending* pending
 }
 
 int Grouping::Add(ExprPtr expr) {
+  const ExprPtr written = pending_.written.Of(expr);
   for (size_t i = 0; i < exprs_.size(); ++i) {
-    if (pending_.repeated.Match(exprs_[i], expr)) return static_cast<int>(i);
+    if (pending_.repeated.Match(written_[i], written)) return static_cast<int>(i);
   }
   return AddSeparate(std::move(expr));
 }
@@ -126,6 +123,7 @@ int Grouping::AddSeparate(ExprPtr expr) {
                              : context_.columns.Add(ColumnInfo(context_.columns.Get(ids_.back()))));
   if (groups_.back() != ids_.back() || !plain) KeepRowShape(&context_, *expr, groups_.back());
   const auto number = static_cast<int>(exprs_.size());
+  written_.push_back(pending_.written.Of(expr));
   exprs_.push_back(std::move(expr));
   return number;
 }
@@ -203,7 +201,7 @@ std::optional<ColumnId> Grouping::Above(ColumnId id) {
 }
 
 SqlResult<ExprPtr> Grouping::AsKey(const ExprPtr& e, size_t number) const {
-  const ExprPtr& key = exprs_[number];
+  const ExprPtr& key = (form_ == KeyForm::kWritten ? written_ : exprs_)[number];
   if (pending_.repeated.Match(key, e)) return context_.columns.Ref(groups_[number]);
   if (!IsRecordOf(*e, *key)) return ExprPtr();
   return CoerceArgument(context_, context_.columns.Ref(groups_[number]), TypeId::kRecord);
@@ -283,19 +281,28 @@ SqlStatus Grouping::MoveBelow(PendingSubquery* subquery, int position) const {
   return {};
 }
 
+std::optional<size_t> Grouping::FindKey(const ExprPtr& e) const {
+  for (const auto& [keys, wanted] :
+       {std::pair(&written_, pending_.written.Of(e)), std::pair(&exprs_, e)}) {
+    for (size_t i = 0; i < keys->size(); ++i) {
+      if (pending_.repeated.Match((*keys)[i], wanted)) return i;
+    }
+  }
+  return std::nullopt;
+}
+
 SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
   const Type type{TypeId::kInt4};
   std::vector<size_t> numbers;
   for (const ExprPtr& arg : call.args) {
-    size_t number = 0;
-    while (number < exprs_.size() && !pending_.repeated.Match(exprs_[number], arg)) ++number;
-    if (number == exprs_.size()) {
+    const std::optional<size_t> number = FindKey(arg);
+    if (!number.has_value()) {
       return errors::Make(sqlstate::kGroupingError,
                           "arguments to GROUPING must be grouping expressions of the associated "
                           "query level")
           .At(arg->position != 0 ? arg->position : call.position);
     }
-    numbers.push_back(number);
+    numbers.push_back(*number);
   }
   if (set_ < 0) return MakeConstant(type, Datum::Int(0));
   std::vector<Datum> bits;
@@ -349,7 +356,17 @@ void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr
   }
 }
 
+SqlResult<ExprPtr> Grouping::ReplaceEitherForm(const ExprPtr& e) {
+  form_ = KeyForm::kWritten;
+  SqlResult<ExprPtr> grouped = Replace(pending_.written.Of(e));
+  form_ = KeyForm::kBound;
+  if (!grouped.has_value()) grouped = Replace(e);
+  form_.reset();
+  return grouped;
+}
+
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
+  if (!form_.has_value() && !pending_.written.empty()) return ReplaceEitherForm(e);
   for (size_t i = 0; i < exprs_.size(); ++i) {
     ASSIGN_OR_RETURN(ExprPtr key, AsKey(e, i));
     if (key != nullptr) return key;

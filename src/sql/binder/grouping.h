@@ -3,6 +3,7 @@
 // of a set that it does not belong to, and so is another column than the one below.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,8 +15,8 @@
 namespace steno::sql {
 
 // `xmax`, `cmin`, `cmax` and an unpartitioned table's `tableoid` are constants, but must become
-// NULL in the grouping sets that lack them. If `group_by` has sets, this gives each one a column.
-void ReserveSystemConstants(const ast::ExprList& group_by, BindContext* context, Scope* scope);
+// NULL in the grouping sets that lack them. This gives each one a column.
+void ReserveSystemConstants(BindContext* context, Scope* scope);
 // Computes those columns for the tables whose system columns the query reads.
 void ProjectSystemConstants(const BindContext& context, BoundFrom* from);
 
@@ -50,6 +51,13 @@ class Grouping {
   LogicalPtr Build(LogicalPtr input, const Pending& pending) const;
 
  private:
+  // Which form of the keys a running Replace compares with: see WrittenForms.
+  enum class KeyForm : uint8_t { kWritten, kBound };
+
+  // Replace for the written form of `e`. If that is not grouped, the bound one may be.
+  SqlResult<ExprPtr> ReplaceEitherForm(const ExprPtr& e);
+  // Returns the number of the key that is written like `e`, or else of one that equals it.
+  std::optional<size_t> FindKey(const ExprPtr& e) const;
   int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;
   bool IsLocalColumn(const Expr& e) const;
@@ -86,6 +94,8 @@ class Grouping {
   std::set<ColumnId> local_;
   std::map<int, const ExprPtr*> items_;  // by the number of their key
   std::vector<ExprPtr> exprs_;
+  std::vector<ExprPtr> written_;  // of `exprs_`
+  std::optional<KeyForm> form_;
   std::set<size_t> computed_columns_;  // numbers of keys; see MarkAsColumn
   std::vector<ColumnId> ids_;          // below the aggregation
   std::vector<ColumnId> groups_;       // above it

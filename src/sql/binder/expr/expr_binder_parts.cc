@@ -192,7 +192,8 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
     return Node(ExprKind::kSubscript, row->type,
                 {std::move(rows), MakeConstant(Type{TypeId::kInt4}, Datum::Int(1))}, position);
   }
-  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields,
+                   FieldsOf(row, position, /*as_argument=*/true));
   const ExprPtr source = is_once ? MakeCaseTest(document->type) : document;
   ExprList values;
   std::vector<Datum> names;
@@ -219,7 +220,8 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
 
 SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const ExprPtr& row,
                                              ExprPtr document, int position) {
-  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields,
+                   FieldsOf(row, position, /*as_argument=*/true));
   ExprList values;
   std::vector<Datum> names;
   const bool passes_whole =
@@ -354,7 +356,8 @@ SqlResult<ExprList> ExprBinder::BindValuesRow(const ast::ExprList& row) {
 }
 
 SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPtr& value,
-                                                                    int position) const {
+                                                                    int position,
+                                                                    bool as_argument) const {
   if (!IsRowType(value->type.id)) {
     return errors::Make(sqlstate::kWrongObjectType,
                         "type " + FormatType(value->type) + " is not composite")
@@ -379,8 +382,11 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
     for (size_t i = 0; i < row->args.size(); ++i) {
       const std::string name = FieldName(*row, i);
       const bool whole = value->kind == ExprKind::kRow || value->negated;
-      out.push_back(
-          {name, whole ? row->args[i] : FieldNode(value, i, name, row->args[i]->type, position)});
+      ExprPtr field = FieldNode(value, i, name, row->args[i]->type, position);
+      // As in PostgreSQL, `(t).a` is the column itself, but a function takes the whole row.
+      const bool is_column = IsWholeRow(*value) && !as_argument;
+      if (whole) field = is_column ? row->args[i] : pending_->written.Note(row->args[i], field);
+      out.push_back({name, std::move(field)});
     }
     return out;
   }

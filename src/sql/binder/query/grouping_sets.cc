@@ -118,6 +118,10 @@ std::vector<const ast::Expr*> GroupKeysOf(const ast::Expr& e) {
   return keys;
 }
 
+bool HasGroupingSets(const ast::ExprList& items) {
+  return std::ranges::count(items, ast::ExprKind::kGroupingSet, &ast::Expr::kind) > 0;
+}
+
 SqlResult<GroupBy> ExpandGroupBy(const ast::ExprList& items) {
   GroupBy out;
   out.sets = {{}};

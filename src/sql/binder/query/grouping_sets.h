@@ -15,6 +15,8 @@ struct GroupBy {
   std::vector<std::vector<int>> sets;
 };
 
+bool HasGroupingSets(const ast::ExprList& items);
+
 // 54001 beyond 4,096 combinations, 54011 for a CUBE of more than 12 keys.
 SqlResult<GroupBy> ExpandGroupBy(const ast::ExprList& items);
 

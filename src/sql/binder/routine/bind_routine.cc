@@ -668,7 +668,7 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
                                            ExprList args, int position) {
   ASSIGN_OR_RETURN(ExprPtr inlined,
                    InlineRoutine(&context_, pending_, options_, routine, type, args));
-  if (inlined != nullptr) return inlined;
+  if (inlined != nullptr && !pending_->written.is_enabled()) return inlined;
   const std::optional<Routine> concrete = WithResultTypes(routine, args);
   ASSIGN_OR_RETURN(RoutineResult result, ResultOf(concrete.value_or(routine), context_.view));
   if (routine.result.id == TypeId::kRecord && routine.result_row_of != 0) {
@@ -685,6 +685,7 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
       MakeRoutineCall(called, std::move(name), RoutineFunction(routine.strict, routine.returns_set),
                       type, std::move(args), position);
   context_.routine_results.insert_or_assign(routine.oid, std::move(result));
+  if (inlined != nullptr) return pending_->written.Note(std::move(inlined), call);
   if (!routine.returns_set) return call;
   return PlaceSet(std::move(call), std::string(RoutineName(*all)));
 }

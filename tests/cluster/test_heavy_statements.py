@@ -25,7 +25,7 @@ BEHIND_TIMEOUT_S = 100
 GIVEN_UP = ("40003", "57P03")
 # One cursor's step computes for long: nothing between its rows could give way.
 MATCHING = ("SELECT count(*) FROM generate_series(1, 10000000) x"
-            " WHERE (repeat('a', 3000) || x::text) ~ '(a*)*b$'")
+            " WHERE (repeat('a', 30000) || x::text) ~ '(a*)*b'")
 
 
 class HeavyStatementsTest(unittest.TestCase):

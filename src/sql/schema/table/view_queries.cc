@@ -119,16 +119,16 @@ Task<SqlResult<std::vector<DependencyEntry>>> PartsWithShiftedAliases(Relation u
                                                                       SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto questions, co_await AliasQuestionsOf(user, field, context));
   std::vector<DependencyEntry> parts;
+  std::optional<uint32_t> warned;
   for (const AliasQuestion& one : questions) {
     const DependencyEntry& part = one.first;
     // A policy has two conditions.
     if (!parts.empty() && parts.back().dependent_part == part.dependent_part) continue;
     CO_ASSIGN_OR_RETURN(const std::optional<bool> shifts, co_await Ask(one.second, context));
-    if (!shifts.has_value()) {
-      CO_RETURN_IF_ERROR(co_await WarnOfUncheckedAliases(user, part, context));
-    } else if (*shifts) {
-      parts.push_back(part);
-    }
+    if (shifts.value_or(false)) parts.push_back(part);
+    if (shifts.has_value() || std::exchange(warned, part.dependent_part) == part.dependent_part)
+      continue;
+    CO_RETURN_IF_ERROR(co_await WarnOfUncheckedAliases(user, part, context));
   }
   co_return parts;
 }

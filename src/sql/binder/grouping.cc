@@ -95,11 +95,24 @@ Grouping::Grouping(BindContext* context, const BoundFrom* from, Pending* pending
 }
 
 int Grouping::Add(ExprPtr expr) {
-  const ExprPtr written = pending_.written.Of(expr);
-  for (size_t i = 0; i < exprs_.size(); ++i) {
-    if (pending_.repeated.Match(written_[i], written)) return static_cast<int>(i);
+  const std::optional<size_t> known = FindWrittenKey(expr);
+  return known.has_value() ? static_cast<int>(*known) : AddSeparate(std::move(expr));
+}
+
+std::optional<size_t> Grouping::FindWrittenKey(const ExprPtr& e) const {
+  const ExprPtr written = pending_.written.Of(e);
+  for (size_t i = 0; i < written_.size(); ++i) {
+    if (pending_.repeated.Match(written_[i], written)) return i;
   }
-  return AddSeparate(std::move(expr));
+  return std::nullopt;
+}
+
+std::optional<size_t> Grouping::FindKey(const ExprPtr& e) const {
+  std::optional<size_t> found = pending_.written.empty() ? std::nullopt : FindWrittenKey(e);
+  for (size_t i = 0; i < exprs_.size() && !found.has_value(); ++i) {
+    if (pending_.repeated.Match(exprs_[i], e)) found = i;
+  }
+  return found;
 }
 
 int Grouping::AddItem(const ExprPtr& expr, ExprPtr* item) {
@@ -191,6 +204,8 @@ ColumnId Grouping::Carry(const ExprPtr& value) {
 }
 
 std::optional<ColumnId> Grouping::Above(ColumnId id) {
+  // An earlier key that was simplified to the column has its place in `ids_`.
+  if (const auto own = FindWrittenKey(context_.columns.Ref(id))) return groups_[*own];
   if (const auto key = std::ranges::find(ids_, id); key != ids_.end())
     return groups_[static_cast<size_t>(key - ids_.begin())];
   if (!DependsOnGroups(id)) return std::nullopt;
@@ -201,10 +216,30 @@ std::optional<ColumnId> Grouping::Above(ColumnId id) {
 }
 
 SqlResult<ExprPtr> Grouping::AsKey(const ExprPtr& e, size_t number) const {
-  const ExprPtr& key = (form_ == KeyForm::kWritten ? written_ : exprs_)[number];
+  const ExprPtr& key = exprs_[number];
   if (pending_.repeated.Match(key, e)) return context_.columns.Ref(groups_[number]);
   if (!IsRecordOf(*e, *key)) return ExprPtr();
   return CoerceArgument(context_, context_.columns.Ref(groups_[number]), TypeId::kRecord);
+}
+
+SqlResult<ExprPtr> Grouping::AsAnyKey(const ExprPtr& e) const {
+  if (const auto number = FindKey(e)) return context_.columns.Ref(groups_[*number]);
+  for (size_t i = 0; i < exprs_.size(); ++i) {
+    if (IsRecordOf(*e, *exprs_[i])) return AsKey(e, i);
+  }
+  return ExprPtr();
+}
+
+SqlResult<ExprPtr> Grouping::AsFieldOfKey(const ExprPtr& written) const {
+  if (written->kind != ExprKind::kField) return ExprPtr();
+  ASSIGN_OR_RETURN(ExprPtr row, AsAnyKey(written->args[0]));
+  if (row == nullptr) {
+    ASSIGN_OR_RETURN(row, AsFieldOfKey(written->args[0]));
+  }
+  if (row == nullptr) return row;
+  auto field = std::make_shared<Expr>(*written);
+  field->args = {std::move(row)};
+  return ExprPtr(std::move(field));
 }
 
 ExprPtr Grouping::AsDependentRow(const ExprPtr& e) {
@@ -281,16 +316,6 @@ SqlStatus Grouping::MoveBelow(PendingSubquery* subquery, int position) const {
   return {};
 }
 
-std::optional<size_t> Grouping::FindKey(const ExprPtr& e) const {
-  for (const auto& [keys, wanted] :
-       {std::pair(&written_, pending_.written.Of(e)), std::pair(&exprs_, e)}) {
-    for (size_t i = 0; i < keys->size(); ++i) {
-      if (pending_.repeated.Match((*keys)[i], wanted)) return i;
-    }
-  }
-  return std::nullopt;
-}
-
 SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
   const Type type{TypeId::kInt4};
   std::vector<size_t> numbers;
@@ -356,21 +381,13 @@ void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr
   }
 }
 
-SqlResult<ExprPtr> Grouping::ReplaceEitherForm(const ExprPtr& e) {
-  form_ = KeyForm::kWritten;
-  SqlResult<ExprPtr> grouped = Replace(pending_.written.Of(e));
-  form_ = KeyForm::kBound;
-  if (!grouped.has_value()) grouped = Replace(e);
-  form_.reset();
-  return grouped;
-}
-
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
-  if (!form_.has_value() && !pending_.written.empty()) return ReplaceEitherForm(e);
-  for (size_t i = 0; i < exprs_.size(); ++i) {
-    ASSIGN_OR_RETURN(ExprPtr key, AsKey(e, i));
-    if (key != nullptr) return key;
+  if (pending_.written.Has(e) && !FindWrittenKey(e).has_value()) {
+    ASSIGN_OR_RETURN(ExprPtr field, AsFieldOfKey(pending_.written.Of(e)));
+    if (field != nullptr) return field;
   }
+  ASSIGN_OR_RETURN(ExprPtr key, AsAnyKey(e));
+  if (key != nullptr) return key;
   if (ExprPtr row = AsDependentRow(e)) return row;
   if (e->kind == ExprKind::kColumn) {
     for (const PendingGrouping& call : pending_.groupings) {

@@ -3,7 +3,6 @@
 // of a set that it does not belong to, and so is another column than the one below.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -51,12 +50,9 @@ class Grouping {
   LogicalPtr Build(LogicalPtr input, const Pending& pending) const;
 
  private:
-  // Which form of the keys a running Replace compares with: see WrittenForms.
-  enum class KeyForm : uint8_t { kWritten, kBound };
-
-  // Replace for the written form of `e`. If that is not grouped, the bound one may be.
-  SqlResult<ExprPtr> ReplaceEitherForm(const ExprPtr& e);
-  // Returns the number of the key that is written like `e`, or else of one that equals it.
+  // Returns the number of the key that is written like `e`: see WrittenForms.
+  std::optional<size_t> FindWrittenKey(const ExprPtr& e) const;
+  // The same, or else of a key that equals `e` once both are simplified.
   std::optional<size_t> FindKey(const ExprPtr& e) const;
   int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;
@@ -68,6 +64,10 @@ class Grouping {
   ColumnId Carry(const ExprPtr& value);
   // Returns the group's value if `e` is the key of that number, or else null.
   SqlResult<ExprPtr> AsKey(const ExprPtr& e, size_t number) const;
+  // The same for any key.
+  SqlResult<ExprPtr> AsAnyKey(const ExprPtr& e) const;
+  // The same if `written` selects a field of a key.
+  SqlResult<ExprPtr> AsFieldOfKey(const ExprPtr& written) const;
   // A whole row that its primary key decides keeps the fields that a grouping set lacks. Returns
   // null for other expressions.
   ExprPtr AsDependentRow(const ExprPtr& e);
@@ -94,8 +94,7 @@ class Grouping {
   std::set<ColumnId> local_;
   std::map<int, const ExprPtr*> items_;  // by the number of their key
   std::vector<ExprPtr> exprs_;
-  std::vector<ExprPtr> written_;  // of `exprs_`
-  std::optional<KeyForm> form_;
+  std::vector<ExprPtr> written_;       // of `exprs_`
   std::set<size_t> computed_columns_;  // numbers of keys; see MarkAsColumn
   std::vector<ColumnId> ids_;          // below the aggregation
   std::vector<ColumnId> groups_;       // above it

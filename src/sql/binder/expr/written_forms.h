@@ -19,6 +19,7 @@ class WrittenForms {
 
   // Returns an expression equal to `simplified`, which Of turns into `written`.
   ExprPtr Note(ExprPtr simplified, const ExprPtr& written);
+  bool Has(const ExprPtr& e) const { return is_enabled() && forms_->contains(e); }
   // Returns `e` without the noted simplifications.
   ExprPtr Of(const ExprPtr& e) const;
   bool AreSame(const ExprPtr& a, const ExprPtr& b) const { return Equal(*Of(a), *Of(b)); }

@@ -124,15 +124,27 @@ std::string FirstStrayKey(const storage::Engine& engine,
   return "";
 }
 
+std::optional<range::StagedRecord> AsRecord(kv::KeyView local, std::string_view value) {
+  kv::Key anchor;
+  kv::keys::ByKeyKind kind{};
+  if (!kv::keys::DecodeByKey(local, &anchor, &kind) || kind != kv::keys::ByKeyKind::kRecord)
+    return std::nullopt;
+  return range::StagedRecord::Decode(value);
+}
+
+std::string DescribeLeftover(kv::KeyView local, std::string_view value, int64_t now_us) {
+  const std::optional<range::StagedRecord> record = AsRecord(local, value);
+  if (!record.has_value()) return kv::Printable(local);
+  return fmt::format("{}, a record in state {} that expires in {} ms", kv::Printable(local),
+                     static_cast<int>(record->state),
+                     (record->expires_at.wall_us() - now_us) / 1000);
+}
+
 // A record is kept until the expiry that its gateway chose. If that clock was an hour ahead, the
 // record outlasts the run. It blocks nobody once its transaction is aborted.
 bool IsAbortFromClockAhead(kv::KeyView local, std::string_view value, int64_t now_us) {
   constexpr int64_t kHalfHourUs = 1'800'000'000;
-  kv::Key anchor;
-  kv::keys::ByKeyKind kind{};
-  if (!kv::keys::DecodeByKey(local, &anchor, &kind) || kind != kv::keys::ByKeyKind::kRecord)
-    return false;
-  const std::optional<range::StagedRecord> record = range::StagedRecord::Decode(value);
+  const std::optional<range::StagedRecord> record = AsRecord(local, value);
   return record.has_value() && record->state == kv::RecordState::kAborted &&
          record->expires_at.wall_us() > now_us + kHalfHourUs;
 }
@@ -326,8 +338,9 @@ std::vector<std::string> Convergence::CheckTables() {
 }
 
 std::vector<std::string> Convergence::WaitForCommits() {
-  // Records are kept for as long as requests may come late.
-  constexpr int64_t kSettledNs = 120 * kNsPerSecond;
+  // Records are kept for as long as requests may come late. The last commit can be a refresh of
+  // statistics, which follows the clients' writes by a minute.
+  constexpr int64_t kSettledNs = (60 + 120) * kNsPerSecond;
   const kv::Span all = kv::keys::ByKey({"", kv::keys::kGlobalMax});
   const int64_t deadline_ns = scheduler_->now_ns() + kSettledNs;
   std::string left;
@@ -340,7 +353,8 @@ std::vector<std::string> Convergence::WaitForCommits() {
       const int64_t now_us = cluster_->clock(n).WallUs();
       it->Seek(all.start);
       while (it->Valid() && IsAbortFromClockAhead(it->key(), it->value(), now_us)) it->Next();
-      if (it->Valid()) left = fmt::format("n{} has {}", n + 1, kv::Printable(it->key()));
+      if (it->Valid())
+        left = fmt::format("n{} has {}", n + 1, DescribeLeftover(it->key(), it->value(), now_us));
       if (std::ranges::any_of(cluster_->Statuses(n), &store::RangeStatus::defers_writes)) {
         left = fmt::format("n{} keeps writes from its engine", n + 1);
       }

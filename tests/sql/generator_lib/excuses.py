@@ -56,8 +56,8 @@ def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
     if states == {"42804", "42883"} and step.protocol != Protocol.SIMPLE and (
             "(VALUES " in str(step.statement) and " text" in steno.message and " text" in peer.message):
         return True
-    # PostgreSQL checks the arguments of a prepared statement before it looks its names up again.
-    if step.protocol in (Protocol.PREPARED, Protocol.EXECUTE) and steno.state in ("42P01", "42703") and (
+    # PostgreSQL checks the arguments before READ ONLY, and before it looks the statement's names up again.
+    if step.protocol != Protocol.SIMPLE and steno.state in ("25006", "42P01", "42703") and (
             peer.message.startswith("value for domain")):
         return True
     if all(state.startswith(_OF_ROWS) for state in states):

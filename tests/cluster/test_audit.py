@@ -212,5 +212,20 @@ class AuditTest(unittest.TestCase):
             self.connect().execute("SET pgaudit.log = 'reads'")
 
 
+class AuditOnSeveralNodesTest(unittest.TestCase):
+    def test_the_client_gets_the_entry_of_a_statement_whose_plan_was_stale(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        cluster.nodes[0].sql("CREATE TABLE t (a int)")
+        options = "-c pgaudit.log=read -c pgaudit.log_client=on -c pgaudit.log_level=notice"
+        connection = psycopg2.connect(cluster.nodes[1].url, options=options)
+        self.addCleanup(connection.close)
+        connection.autocommit = True
+        connection.cursor().execute("TABLE t")
+        cluster.nodes[0].sql("ALTER TABLE t ADD b int")
+        connection.cursor().execute("TABLE t")
+        self.assertEqual(["1", "2"], [notice.split(",")[1] for notice in connection.notices])
+
+
 if __name__ == "__main__":
     unittest.main()

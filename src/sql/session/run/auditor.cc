@@ -372,8 +372,17 @@ void Auditor::Write(const AuditEntry& entry, Frame* frame) {
     return;
   }
   const std::string& level = settings.log_level;
-  client->OnNotice(level.starts_with("debug") ? "DEBUG" : absl::AsciiStrToUpper(level),
-                   errors::Make("00000", line));
+  Notice notice{level.starts_with("debug") ? "DEBUG" : absl::AsciiStrToUpper(level), line};
+  client->OnNotice(notice.severity, errors::Make("00000", line));
+  if (!frames_.empty()) frames_.back().notices.push_back(std::move(notice));
+}
+
+void Auditor::ResendNotices(size_t mark) {
+  ResultSink* const client = state_.notices().client();
+  for (size_t i = mark; client != nullptr && i < notice_mark(); ++i) {
+    const Notice& notice = frames_.back().notices[i];
+    client->OnNotice(notice.severity, errors::Make("00000", notice.line));
+  }
 }
 
 }  // namespace steno::sql

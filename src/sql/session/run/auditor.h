@@ -52,7 +52,16 @@ class Auditor {
     if (!frames_.empty()) frames_.back().statement.rows = rows;
   }
 
+  // A retry takes back the statement's notices, but does not write their entries again. So it sends
+  // again those that came after `mark`.
+  size_t notice_mark() const { return frames_.empty() ? 0 : frames_.back().notices.size(); }
+  void ResendNotices(size_t mark);
+
  private:
+  struct Notice {
+    std::string severity;
+    std::string line;
+  };
   // A statement that is running.
   struct Frame {
     AuditSettings settings;  // as of its start, so that it cannot turn its own entries off
@@ -68,6 +77,7 @@ class Auditor {
     std::set<DescriptorId> called;
     std::vector<AuditEntry> added;  // so that a retry of the statement repeats none
     std::vector<AuditEntry> delayed;
+    std::vector<Notice> notices;  // sent to the client
   };
 
   Task<void> TryApplySettings();

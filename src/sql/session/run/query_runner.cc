@@ -462,6 +462,14 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
   co_return outcome;
 }
 
+void QueryRunner::ForgetStalePlan(PreparedStatement* statement, const PlannedStatement& plan,
+                                  const kv::Key& guard) {
+  // A trigger or function has added the guard, and the plan does not list what it uses.
+  if (!IsGuardOf(plan, guard)) services_.catalog->ForgetAll(services_.db->Now());
+  if (!state_.routines().is_running()) state_.routines().BeginStatement();
+  ForgetPlan(statement, guard, services_);
+}
+
 Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
   PreparedStatement* const statement = call->statement.get();
   SessionTables::LargeChange large(&state_.tables(), statement);
@@ -490,6 +498,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const int64_t bytes_before = kv->buffered_bytes();
     const kv::SavepointToken before = undoes ? kv->CreateSavepoint() : 0;
     const ResultBuffer::Mark output = call->out->mark();
+    const size_t audited = auditor_.notice_mark();
     const UndoableState::Checkpoint checkpoint = txn_.undoable().Save();
     const CursorPositions cursors = state_.routines().SaveCursors();
     const int64_t inner_before = txn_.inner_statements();
@@ -518,14 +527,10 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;
     if (!state_.routines().RestoreCursors(cursors)) co_return outcome;
     call->out->CutBack(output);
+    if (call->out == state_.notices().client()) auditor_.ResendNotices(audited);
     txn_.undoable().Restore(checkpoint);
     state_.RefreshFormat();
-    if (failure == FailureKind::kStalePlan) {
-      // A trigger or function has added the guard, and the plan does not list what it uses.
-      if (!IsGuardOf(*plan, kv->error()->key)) services_.catalog->ForgetAll(services_.db->Now());
-      if (!state_.routines().is_running()) state_.routines().BeginStatement();
-      ForgetPlan(statement, kv->error()->key, services_);
-    }
+    if (failure == FailureKind::kStalePlan) ForgetStalePlan(statement, *plan, kv->error()->key);
     catalog_.Unload();
     kv->ForgetError();
     if (!txn_.looks_again() || !txn_.snapshots().keeps_view || !plan->read_only)

@@ -41,6 +41,8 @@ class QueryRunner {
 
  private:
   Task<Outcome> RunWithRetries(const StatementCall* call);
+  void ForgetStalePlan(PreparedStatement* statement, const PlannedStatement& plan,
+                       const kv::Key& guard);
   // One attempt, with the check of its guards.
   Task<Outcome> Execute(const StatementCall* call, PlanPtr plan, std::vector<Datum> parameters);
   // Continues a portal that has begun.

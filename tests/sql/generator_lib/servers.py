@@ -19,6 +19,9 @@ _FLAGS = (f"--sql-memory={SQL_MEMORY_MB}",)
 # A presorted aggregate loses the second key of ORDER BY x, x::text if x is citext.
 _PEER_SETTINGS = ("default_transaction_isolation = serializable\njit = off\nautovacuum = off\n"
                   "enable_memoize = off\nenable_presorted_aggregate = off\n")
+# These support functions make `range @> NULL` a constant if the range is empty or unbounded.
+_PEER_SETUP = """UPDATE pg_proc SET prosupport = 0
+                 WHERE proname IN ('range_contains_elem', 'elem_contained_by_range')"""
 _DEFAULT = "defaultdb"
 _TYPE_NAMES = """SELECT oid, typname FROM pg_type WHERE oid < 10000
                  UNION SELECT 'citext'::regtype::oid, 'citext'
@@ -34,6 +37,7 @@ class Servers:
         self._databases = 0
         self._type_names: dict[bool, dict[int, str]] = {True: {}, False: {}}
         with contextlib.closing(self._admin()) as ours, contextlib.closing(self.peer()) as theirs:
+            theirs.rows(_PEER_SETUP)
             for extension in ("citext", "pg_trgm", "ltree"):
                 theirs.rows(f"CREATE EXTENSION {extension} SCHEMA pg_catalog")
             # Long runs would pile up the ranges of dropped tables otherwise.

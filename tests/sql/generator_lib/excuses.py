@@ -2,6 +2,7 @@
 
 import math
 import re
+from collections.abc import Callable
 
 from . import known
 from .client import INTERNAL, REFUSED, RETRY, Answer, Result
@@ -21,6 +22,17 @@ _IN_FUNCTION = re.compile(r'^(SQL|PL/pgSQL) function (?!inline_code_block|"?(run
 _STRICTER_IN_STENO = re.compile(r"multiple assignments to same column|\(USING expression\)"
                                 "|permission denied for (table|view|materialized view)")
 _COMPARES_COMPOSITES = re.compile(r" duos .*\bw\b(?!\)\.)|::pair\b")
+# Among the given views and those that they read, the ones whose owner may not read the relation.
+_VIEWS_THAT_MAY_NOT_READ = """
+    WITH RECURSIVE reads AS (
+        SELECT ev_class AS reader, refobjid AS source FROM pg_rewrite r
+        JOIN pg_depend ON classid = r.tableoid AND objid = r.oid AND refclassid = 'pg_class'::regclass),
+    used AS (SELECT oid FROM pg_class WHERE relname = ANY ('{{{views}}}')
+             UNION SELECT source FROM used JOIN reads ON reader = used.oid)
+    SELECT relname FROM used JOIN pg_class USING (oid) JOIN reads ON reader = oid
+    WHERE relkind = 'v' AND source = to_regclass('{relation}')
+      AND coalesce(reloptions::text, '') NOT LIKE '%security_invoker%'
+      AND NOT has_any_column_privilege(relowner, source, 'SELECT')"""
 
 
 def for_rows(sql: str, steno: Result, peer: Result) -> str:
@@ -255,13 +267,18 @@ def has_only_orphans_of_triggers(check: Answer, script: list[str]) -> bool:
         row[0] in tables and row[2] == "foreign key without a referenced row" for row in check.rows)
 
 
-def denied_in_subquery(step: Step, steno: Answer, peer: Answer) -> list[str]:
-    """If only Steno refuses to read a relation, returns the names in subqueries that may lead to it."""
+def is_denied_in_subquery(step: Step, steno: Answer, peer: Answer, ask_peer: Callable[[str], Answer]) -> bool:
+    """Returns whether only Steno refuses to read a relation, which PostgreSQL agrees may not be read."""
     denied = re.fullmatch(r"permission denied for (?:table|view|materialized view) (\w+)", steno.message)
     if peer.state or not denied:
-        return []
-    named = re.findall(r" (?:FROM|JOIN) (\w+)", str(step.statement).partition("(SELECT")[2])
-    return [denied[1]] * (denied[1] in named) + [name for name in named if re.fullmatch(r"[uv]\d+", name)]
+        return False
+    sql = str(step.statement)
+    views = ",".join(re.findall(r" (?:FROM|JOIN|USING) ([uv]\d+)\b", sql))
+    if ask_peer(_VIEWS_THAT_MAY_NOT_READ.format(views=views, relation=denied[1])).rows:
+        return True
+    named = re.findall(r" (?:FROM|JOIN) (\w+)", sql.partition("(SELECT")[2])
+    return any(ask_peer(f"EXPLAIN SELECT FROM {name}").message == steno.message
+               for name in named if name == denied[1] or re.fullmatch(r"[uv]\d+", name))
 
 
 def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_block: bool) -> str:

@@ -168,8 +168,7 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         if verdict.is_other_state and (
                 excuse := excuses.by_script(step, ours, theirs, self._script, in_block=not idle)):
             verdict = compare.Verdict(excuse=excuse)
-        if verdict.is_other_state and any(peer.query(f"EXPLAIN SELECT FROM {name}").message == ours.message
-                                          for name in excuses.denied_in_subquery(step, ours, theirs)):
+        if verdict.is_other_state and excuses.is_denied_in_subquery(step, ours, theirs, peer.query):
             verdict = compare.Verdict(excuse="PostgreSQL skips the privileges of a subquery that it removes")
         if verdict.fault:
             return self._failure(verdict.fault, ours, theirs)

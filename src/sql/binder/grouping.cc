@@ -108,11 +108,14 @@ std::optional<size_t> Grouping::FindWrittenKey(const ExprPtr& e) const {
 }
 
 std::optional<size_t> Grouping::FindKey(const ExprPtr& e) const {
-  std::optional<size_t> found = pending_.written.empty() ? std::nullopt : FindWrittenKey(e);
-  for (size_t i = 0; i < exprs_.size() && !found.has_value(); ++i) {
-    if (pending_.repeated.Match(exprs_[i], e)) found = i;
+  const std::optional<size_t> written = FindWrittenKey(e);
+  if (written.has_value() || pending_.written.empty()) return written;
+  for (const ExprList* keys : {&written_, &exprs_}) {
+    for (size_t i = 0; i < keys->size(); ++i) {
+      if (pending_.repeated.Match((*keys)[i], e)) return i;
+    }
   }
-  return found;
+  return std::nullopt;
 }
 
 int Grouping::AddItem(const ExprPtr& expr, ExprPtr* item) {
@@ -230,16 +233,23 @@ SqlResult<ExprPtr> Grouping::AsAnyKey(const ExprPtr& e) const {
   return ExprPtr();
 }
 
-SqlResult<ExprPtr> Grouping::AsFieldOfKey(const ExprPtr& written) const {
-  if (written->kind != ExprKind::kField) return ExprPtr();
-  ASSIGN_OR_RETURN(ExprPtr row, AsAnyKey(written->args[0]));
-  if (row == nullptr) {
-    ASSIGN_OR_RETURN(row, AsFieldOfKey(written->args[0]));
+SqlResult<ExprPtr> Grouping::AsFieldOfKey(const ExprPtr& e) {
+  AbortIfCancelled();
+  for (const WrittenForms::Form* form = pending_.written.Find(e); form != nullptr;
+       form = pending_.written.Find(form->simplified)) {
+    if (form->source->kind != ExprKind::kField) continue;
+    const ExprPtr& source_row = form->source->args[0];
+    ASSIGN_OR_RETURN(ExprPtr row, AsAnyKey(source_row));
+    if (row == nullptr) row = AsDependentRow(source_row);
+    if (row == nullptr) {
+      ASSIGN_OR_RETURN(row, AsFieldOfKey(source_row));
+    }
+    if (row == nullptr) continue;
+    auto field = std::make_shared<Expr>(*form->source);
+    field->args = {std::move(row)};
+    return ExprPtr(std::move(field));
   }
-  if (row == nullptr) return row;
-  auto field = std::make_shared<Expr>(*written);
-  field->args = {std::move(row)};
-  return ExprPtr(std::move(field));
+  return ExprPtr();
 }
 
 ExprPtr Grouping::AsDependentRow(const ExprPtr& e) {
@@ -382,8 +392,8 @@ void Grouping::ReplaceDissolvedKeys(const Expr& e, std::vector<SqlResult<ExprPtr
 }
 
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
-  if (pending_.written.Has(e) && !FindWrittenKey(e).has_value()) {
-    ASSIGN_OR_RETURN(ExprPtr field, AsFieldOfKey(pending_.written.Of(e)));
+  if (pending_.written.Find(e) != nullptr && !FindWrittenKey(e).has_value()) {
+    ASSIGN_OR_RETURN(ExprPtr field, AsFieldOfKey(e));
     if (field != nullptr) return field;
   }
   ASSIGN_OR_RETURN(ExprPtr key, AsAnyKey(e));

@@ -52,7 +52,8 @@ class Grouping {
  private:
   // Returns the number of the key that is written like `e`: see WrittenForms.
   std::optional<size_t> FindWrittenKey(const ExprPtr& e) const;
-  // The same, or else of a key that equals `e` once both are simplified.
+  // The same, or else of a key that equals `e` once both are simplified. Among those, it prefers
+  // one that was not simplified.
   std::optional<size_t> FindKey(const ExprPtr& e) const;
   int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;
@@ -66,8 +67,8 @@ class Grouping {
   SqlResult<ExprPtr> AsKey(const ExprPtr& e, size_t number) const;
   // The same for any key.
   SqlResult<ExprPtr> AsAnyKey(const ExprPtr& e) const;
-  // The same if `written` selects a field of a key.
-  SqlResult<ExprPtr> AsFieldOfKey(const ExprPtr& written) const;
+  // The same if `e` was simplified from a field of a key, or of a row that the keys decide.
+  SqlResult<ExprPtr> AsFieldOfKey(const ExprPtr& e);
   // A whole row that its primary key decides keeps the fields that a grouping set lacks. Returns
   // null for other expressions.
   ExprPtr AsDependentRow(const ExprPtr& e);

@@ -12,20 +12,27 @@ namespace steno::sql {
 
 class WrittenForms {
  public:
+  struct Form {
+    ExprPtr simplified;  // may have a form of its own
+    ExprPtr source;      // the call or field; its operands are simplified
+    ExprPtr written;     // the same with operands as they were written
+  };
+
   // Until then, Note keeps nothing. Later copies share their notes.
   void Enable() { forms_ = std::make_shared<Forms>(); }
   bool is_enabled() const { return forms_ != nullptr; }
   bool empty() const { return forms_ == nullptr || forms_->empty(); }
 
-  // Returns an expression equal to `simplified`, which Of turns into `written`.
-  ExprPtr Note(ExprPtr simplified, const ExprPtr& written);
-  bool Has(const ExprPtr& e) const { return is_enabled() && forms_->contains(e); }
+  // Returns an expression equal to `simplified`, which remembers `source`.
+  ExprPtr Note(ExprPtr simplified, ExprPtr source);
+  // Returns null unless Note has returned `e`.
+  const Form* Find(const ExprPtr& e) const;
   // Returns `e` without the noted simplifications.
   ExprPtr Of(const ExprPtr& e) const;
   bool AreSame(const ExprPtr& a, const ExprPtr& b) const { return Equal(*Of(a), *Of(b)); }
 
  private:
-  using Forms = std::map<ExprPtr, ExprPtr>;  // by the identity of the simplified node
+  using Forms = std::map<ExprPtr, Form>;  // by the identity of Note's result
 
   std::shared_ptr<Forms> forms_;
 };

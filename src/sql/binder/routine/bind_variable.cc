@@ -20,6 +20,14 @@ void UseParameters(const Expr& e, BindContext* context) {
   for (const ExprPtr& arg : e.args) UseParameters(*arg, context);
 }
 
+ExprPtr AtPosition(const ExprPtr& value, int position, const Pending* pending) {
+  // A copy would lose the written form of an inlined call's argument.
+  if (pending != nullptr && pending->written.Find(value) != nullptr) return value;
+  auto copy = std::make_shared<Expr>(*value);
+  copy->position = position;
+  return copy;
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::FindVariable(const ast::Names& names, int position) {
@@ -27,9 +35,7 @@ SqlResult<ExprPtr> ExprBinder::FindVariable(const ast::Names& names, int positio
   ASSIGN_OR_RETURN(const ExprPtr found, context_.variables->Find(names));
   if (found == nullptr) return ExprPtr();
   UseParameters(*found, &context_);
-  auto copy = std::make_shared<Expr>(*found);
-  copy->position = position;
-  return ExprPtr(std::move(copy));
+  return AtPosition(found, position, pending_);
 }
 
 SqlResult<ExprPtr> ExprBinder::FindArgument(int number, int position) {
@@ -37,9 +43,7 @@ SqlResult<ExprPtr> ExprBinder::FindArgument(int number, int position) {
   ASSIGN_OR_RETURN(const ExprPtr found, context_.variables->FindParameter(number));
   if (found == nullptr) return ExprPtr();
   UseParameters(*found, &context_);
-  auto copy = std::make_shared<Expr>(*found);
-  copy->position = position;
-  return ExprPtr(std::move(copy));
+  return AtPosition(found, position, pending_);
 }
 
 // `column`: what the name stands for without variables.

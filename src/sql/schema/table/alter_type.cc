@@ -1,7 +1,7 @@
 // ALTER COLUMN TYPE.
 //
-// Strings that may be longer, or become text, change the descriptor alone. All else writes the
-// table anew: a value is stored by its type, and entries of indexes begin with it.
+// Only the descriptor changes if the stored bytes stay valid, as for a varchar that may be longer.
+// Otherwise the table is rewritten, because a value and its index entries are stored by its type.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,6 +27,7 @@
 #include "sql/schema/table/view_queries.h"
 #include "sql/types/errors.h"
 #include "sql/types/format_settings.h"
+#include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -135,8 +136,8 @@ class TypeChange {
   }
 
   bool Rewrites() const {
-    return computed_ || old_keys_ || std::ranges::any_of(conversions_, [](const Conversion& c) {
-             return !KeepsBytes(*c.value, c.ordinal);
+    return computed_ || old_keys_ || std::ranges::any_of(conversions_, [this](const Conversion& c) {
+             return !KeepsBytes(*c.value, c.ordinal) || !KeepsKeys(c.ordinal);
            });
   }
 
@@ -196,6 +197,17 @@ class TypeChange {
   bool Changes(uint32_t column_id) const { return std::ranges::count(column_ids_, column_id) > 0; }
   bool ChangesAny(const std::vector<uint32_t>& ids) const {
     return std::ranges::any_of(ids, [&](uint32_t id) { return Changes(id); });
+  }
+
+  // A key leaves out the scale of a numeric(p, s) and the blanks of a char(n), which the reader
+  // takes from the type. So the keys change even if the new type needs no cast.
+  bool KeepsKeys(int ordinal) const {
+    const ColumnDescriptor& column = before_.columns[static_cast<size_t>(ordinal)];
+    const Type to = table_.columns[static_cast<size_t>(ordinal)].type;
+    if (IsWider(column.type, to) || !KeyMayLose(column.type)) return true;
+    return std::ranges::none_of(before_.indexes, [&](const IndexDescriptor& index) {
+      return std::ranges::count(index.columns, column.id, &IndexColumn::column_id) > 0;
+    });
   }
 
   SqlStatus SetExpression(const AlterAction& action, int ordinal) {

@@ -139,6 +139,8 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     if steno.message.startswith("multiple assignments to same column") and re.search(
             r"INSERT INTO [uv]\d+ .*\bDEFAULT\b", str(step.statement)):
         return "DEFAULT counts as an assignment if a view shows a column twice"
+    if states == ("", "42P10") and re.search(r" ON CONFLICT \(\(+\s*(CASE|COALESCE)\b", str(step.statement)):
+        return "PostgreSQL misses a conflict target's index if it folds the expression to a column"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if _may_have_two_errors(step, steno, peer):

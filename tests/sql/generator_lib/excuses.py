@@ -149,7 +149,7 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return "deferred triggers do not block ALTER TABLE"
     if step.exact_errors:
         return ""
-    if not steno.state and peer.state == "55006" and peer.message.startswith("cannot CREATE INDEX"):
+    if states in (("", "55006"), ("23505", "55006")) and peer.message.startswith("cannot CREATE INDEX"):
         return "cursors and deferred triggers do not block CREATE INDEX"
     if _depends_on_plan(steno, peer) or _depends_on_plan(peer, steno):
         return "the plan decides whether it fails"

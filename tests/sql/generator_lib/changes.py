@@ -215,7 +215,7 @@ class Changes:
                       condition, optional(" AND ", self._expressions.condition(scope)))
 
     def _merge_update(self, table: Relation, scope: Scope) -> Part:
-        # PostgreSQL also adds a row that changes partitions to the transition tables of the other actions.
+        # PostgreSQL puts a row that changes partitions into the transition tables of the other actions.
         if self._c.may_capture_moved_rows and table.kind != "r":
             return "DO NOTHING"
         return clause("UPDATE SET ", self._assignments(table, scope))

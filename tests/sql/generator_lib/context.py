@@ -29,7 +29,7 @@ class Context:
         # PostgreSQL loses a security barrier's condition in a change that reaches an INSTEAD OF trigger
         # below it. So a script has only one of these.
         self.has_barrier_over_view = self.has_instead_trigger = False
-        # A partitioned table has a transition table for INSERT or DELETE.
+        # A partitioned table has a transition table.
         self.may_capture_moved_rows = False
         self._included = included
         self._counters: collections.Counter[str] = collections.Counter()

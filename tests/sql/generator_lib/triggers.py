@@ -60,7 +60,7 @@ def create_trigger(c: Context) -> Iterator[Step]:
         code = _record("TG_WHEN") + " RETURN NULL;"
     else:
         events = events[:1]
-        c.may_capture_moved_rows |= table.kind == "p" and events != ["UPDATE"]
+        c.may_capture_moved_rows |= table.kind == "p"
         version = {"INSERT": "NEW", "DELETE": "OLD"}.get(events[0]) or c.pick(["OLD", "NEW"])
         timing, each = "AFTER", clause(f"REFERENCING {version} TABLE AS changed_rows FOR EACH STATEMENT")
         code = f" INSERT INTO {JOURNAL} SELECT TG_NAME, r::text FROM changed_rows AS r; RETURN NULL;"

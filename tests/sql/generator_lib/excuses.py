@@ -14,6 +14,7 @@ _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _WRONG_TUPLE = re.compile(r"attribute \d+ of type \w+ has wrong type")  # an internal check, with 42804
+_STALE_TYPE = re.compile(r"type of parameter \d+ .* does not match that when preparing the plan .*")
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
                       "|invalid range bound flags|null character not permitted")
@@ -107,6 +108,8 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return "PostgreSQL cannot run it"
     if _WRONG_TUPLE.fullmatch(peer.message) and " RETURNING " in str(step.statement):
         return "PostgreSQL mistakes the type of a partition's generated column in RETURNING"
+    if _STALE_TYPE.fullmatch(peer.message):
+        return "PostgreSQL keeps a trigger function's plan after a column changes its type"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"
     if "(USING expression)" in steno.message and re.search(" DO UPDATE .* WHERE ", str(step.statement)):

@@ -49,6 +49,15 @@ class Lifter {
       std::erase_if(all, [](const ExprPtr* e) { return !HasAwaitedCall(**e); });
       ComputeBelow(node, all);
     }
+    if (node.kind == LogicalKind::kWindow) PassInputColumns(As<LogicalWindow>(node));
+  }
+
+  // The input may have gained columns, for this window or for one directly below it.
+  static void PassInputColumns(LogicalWindow& window) {
+    std::vector<ColumnId> columns = window.inputs[0]->columns;
+    columns.insert(columns.end(), window.columns.end() - std::ssize(window.calls),
+                   window.columns.end());
+    window.columns = std::move(columns);
   }
 
   // A function in the arguments of an aggregate must not run for rows that its FILTER rejects.
@@ -130,10 +139,6 @@ class Lifter {
     project->exprs.insert(project->exprs.end(), exprs.begin(), exprs.end());
     project->inputs.push_back(std::move(node.inputs[0]));
     node.inputs[0] = std::move(project);
-    // A window gives what it gets, too.
-    if (node.kind != LogicalKind::kWindow) return;
-    node.columns.insert(node.columns.begin() + static_cast<ptrdiff_t>(below.size()), added.begin(),
-                        added.end());
   }
 
   LogicalStatement& statement_;

@@ -108,8 +108,12 @@ std::optional<size_t> Grouping::FindWrittenKey(const ExprPtr& e) const {
 }
 
 std::optional<size_t> Grouping::FindKey(const ExprPtr& e) const {
-  const std::optional<size_t> written = FindWrittenKey(e);
-  if (written.has_value() || pending_.written.empty()) return written;
+  for (ExprPtr step = e; step != nullptr;) {
+    if (const std::optional<size_t> number = FindWrittenKey(step)) return number;
+    const WrittenForms::Form* const form = pending_.written.Find(step);
+    step = form != nullptr ? form->simplified : nullptr;
+  }
+  if (pending_.written.empty()) return std::nullopt;
   for (const ExprList* keys : {&written_, &exprs_}) {
     for (size_t i = 0; i < keys->size(); ++i) {
       if (pending_.repeated.Match((*keys)[i], e)) return i;

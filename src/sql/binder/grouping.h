@@ -52,8 +52,8 @@ class Grouping {
  private:
   // Returns the number of the key that is written like `e`: see WrittenForms.
   std::optional<size_t> FindWrittenKey(const ExprPtr& e) const;
-  // The same, or else of a key that equals `e` once both are simplified. Among those, it prefers
-  // one that was not simplified.
+  // The same, or else of a key that equals `e` once both are simplified. It tries each step of that
+  // simplification, and then prefers a key that was not simplified.
   std::optional<size_t> FindKey(const ExprPtr& e) const;
   int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;

@@ -22,7 +22,7 @@ namespace {
 enum class Drift : uint8_t {
   kNever,
   kWithRelease,
-  kAnyTime,  // settings, time zone data, collations, user-defined functions
+  kAnyTime,  // settings, time zone data, collations, user-defined functions, added fields
 };
 
 bool HasFixedOrder(const ExprPtr& value) {
@@ -77,13 +77,28 @@ bool MayNameTimeZone(const Expr& node) {
   return has_moment && has_text;
 }
 
+// A stored value stops being NOT NULL once its type gains a field.
+bool CountsFields(const Expr& node) {
+  return node.kind == ExprKind::kIsNull && node.negated && IsComposite(node.args[0]->type.id) &&
+         node.args[0]->kind != ExprKind::kRow;
+}
+
+// Evaluation asks the session for the fields, which has only those of types that a view has loaded.
+SqlStatus LoadCountedFields(const Expr& node, CatalogView* view) {
+  if (CountsFields(node))
+    RETURN_IF_ERROR(view->FindType(static_cast<DescriptorId>(EnumOf(node.args[0]->type.id))));
+  for (const ExprPtr& arg : node.args) RETURN_IF_ERROR(LoadCountedFields(*arg, view));
+  return {};
+}
+
 Drift DriftOf(const Expr& value) {
   const auto uses_host_data = [](const Expr& node) {
     const auto is_collated = [](const ExprPtr& arg) { return IsCollated(arg->type.id); };
     return MayNameTimeZone(node) ||
            (node.function != nullptr && std::ranges::any_of(node.args, is_collated));
   };
-  if (VolatilityOf(value) != Volatility::kImmutable || AnyNode(value, uses_host_data)) {
+  if (VolatilityOf(value) != Volatility::kImmutable || AnyNode(value, uses_host_data) ||
+      AnyNode(value, CountsFields)) {
     return Drift::kAnyTime;
   }
   const bool varies = AnyNode(value, [](const Expr& node) { return !IsFixedNode(node); });
@@ -164,6 +179,7 @@ SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table,
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].only_in_indexes()) continue;
     ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
+    if (view != nullptr) RETURN_IF_ERROR(LoadCountedFields(*value, view));
     values.push_back({static_cast<int>(i), std::move(value)});
   }
   return values;

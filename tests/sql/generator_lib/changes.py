@@ -217,7 +217,10 @@ class Changes:
     def _merge_update(self, table: Relation, scope: Scope) -> Part:
         # PostgreSQL puts a row that changes partitions into the transition tables of the other actions.
         if self._c.may_capture_moved_rows and table.kind != "r":
-            return "DO NOTHING"
+            table = dataclasses.replace(table, columns=[
+                column for column in table.writable_columns if column.name not in table.partition_keys])
+            if table.kind != "p" or not table.columns:
+                return "DO NOTHING"
         return clause("UPDATE SET ", self._assignments(table, scope))
 
     def _merge(self, table: Relation) -> Node:

@@ -15,6 +15,7 @@ _MISSING = ("42883", "42704")  # a function, operator or type
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _WRONG_TUPLE = re.compile(r"attribute \d+ of type \w+ has wrong type")  # an internal check, with 42804
 _STALE_TYPE = re.compile(r"type of parameter \d+ .* does not match that when preparing the plan .*")
+_FOLDED_TARGET = re.compile(r" ON CONFLICT \(+\s*(CASE\s+WHEN \(*(true|false|NULL)\b|COALESCE\(NULL\b)")
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
                       "|invalid range bound flags|null character not permitted")
@@ -23,7 +24,8 @@ _IN_FUNCTION = re.compile(r'^(SQL|PL/pgSQL) function (?!inline_code_block|"?(run
 _STRICTER_IN_STENO = re.compile(r"multiple assignments to same column|\(USING expression\)"
                                 "|permission denied for (table|view|materialized view)")
 _COMPARES_COMPOSITES = re.compile(r" duos .*\bw\b(?!\)\.)|::pair\b")
-# Among the given views and those that they read, the ones whose owner may not read the relation.
+# Among the given views and those that they read, the ones with a subquery whose owner may not read the
+# relation.
 _VIEWS_THAT_MAY_NOT_READ = """
     WITH RECURSIVE reads AS (
         SELECT ev_class AS reader, refobjid AS source FROM pg_rewrite r
@@ -31,7 +33,7 @@ _VIEWS_THAT_MAY_NOT_READ = """
     used AS (SELECT oid FROM pg_class WHERE relname = ANY ('{{{views}}}')
              UNION SELECT source FROM used JOIN reads ON reader = used.oid)
     SELECT relname FROM used JOIN pg_class USING (oid) JOIN reads ON reader = oid
-    WHERE relkind = 'v' AND source = to_regclass('{relation}')
+    WHERE relkind = 'v' AND pg_get_viewdef(oid) LIKE '%( SELECT %' AND source = to_regclass('{relation}')
       AND coalesce(reloptions::text, '') NOT LIKE '%security_invoker%'
       AND NOT has_any_column_privilege(relowner, source, 'SELECT')"""
 
@@ -108,8 +110,6 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return "PostgreSQL cannot run it"
     if _WRONG_TUPLE.fullmatch(peer.message) and " RETURNING " in str(step.statement):
         return "PostgreSQL mistakes the type of a partition's generated column in RETURNING"
-    if _STALE_TYPE.fullmatch(peer.message):
-        return "PostgreSQL keeps a trigger function's plan after a column changes its type"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"
     if "(USING expression)" in steno.message and re.search(" DO UPDATE .* WHERE ", str(step.statement)):
@@ -142,7 +142,7 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     if steno.message.startswith("multiple assignments to same column") and re.search(
             r"INSERT INTO [uv]\d+ .*\bDEFAULT\b", str(step.statement)):
         return "DEFAULT counts as an assignment if a view shows a column twice"
-    if states == ("", "42P10") and re.search(r" ON CONFLICT \(\(+\s*(CASE|COALESCE)\b", str(step.statement)):
+    if states == ("", "42P10") and _FOLDED_TARGET.search(str(step.statement)):
         return "PostgreSQL misses a conflict target's index if it folds the expression to a column"
     if peer.state == "42P18":
         return "a parameter without a type is text"
@@ -290,6 +290,9 @@ def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_blo
     """Returns why only one server fails, if the earlier statements explain it."""
     if in_block and _checks_old_orphan(step, steno, peer, script):
         return "PostgreSQL checks an unchanged key at a row's second update"
+    if _STALE_TYPE.fullmatch(peer.message) and not steno.state.startswith("XX") and any(
+            re.search(r" ALTER COLUMN \w+ TYPE ", sql) for sql in script):
+        return "PostgreSQL keeps a function's plan after a column changes its type"
     if _checks_old_mixed_nulls(step, steno, peer, script):
         return "PostgreSQL checks an unchanged MATCH FULL key that is partly NULL"
     if (steno.state, peer.state) == ("", "2BP01") and _drops_joined_column(step, script):

@@ -19,6 +19,9 @@ SELECT (SELECT json_agg(json_build_object(
     'name', c.relname, 'kind', c.relkind, 'parent', (SELECT inhparent::regclass::text FROM pg_inherits
                                                      WHERE inhrelid = c.oid),
     'bound', pg_get_expr(c.relpartbound, c.oid), 'updatable', pg_relation_is_updatable(c.oid, true) = 28,
+    'partition_keys', (SELECT json_agg(attname) FROM pg_partition_tree(c.oid)
+                       JOIN pg_partitioned_table ON partrelid = relid
+                       JOIN pg_attribute ON attrelid = relid AND attnum = ANY (partattrs)),
     'columns', (SELECT json_agg(json_build_array(attname, format_type(atttypid, atttypmod),
                     format_type(atttypid, NULL), attnotnull,
                     attgenerated = '' AND pg_column_is_updatable(c.oid, attnum, true)) ORDER BY attnum)
@@ -72,6 +75,7 @@ class Relation:
     updatable: bool = True
     parent: str = ""  # of a partition
     bound: str = ""
+    partition_keys: list[str] = dataclasses.field(default_factory=list)  # at any level
 
     @property
     def is_long(self) -> bool:
@@ -144,7 +148,7 @@ def _relation(row: dict[str, Any]) -> Relation:
     indexes = [Index(name, unique, predicate or "", [(key, datatypes.family_of(t)) for key, t in keys])
                for name, unique, predicate, keys in row["indexes"] or []]
     return Relation(row["name"], row["kind"], columns, indexes, row["updatable"], row["parent"] or "",
-                    row["bound"] or "")
+                    row["bound"] or "", row["partition_keys"] or [])
 
 
 def parse(relations: str | None, routines: str | None) -> Schema:

@@ -104,6 +104,7 @@ bool IsWrapped(const ExecContext& context) {
 }  // namespace
 
 bool ConcernsReadersOnly(const SqlError& error) {
+  if (error.needs_rollback) return false;
   return error.sqlstate.starts_with("21") || error.sqlstate.starts_with("22");
 }
 

@@ -338,7 +338,28 @@ class CallersView {
   kv::ViewPtr view_;  // null: its statements restore it, or an outer STABLE function does
 };
 
+// The result differs once the transaction has written, or has changed a setting.
+std::pair<int64_t, size_t> CountChanges(SessionState* state) {
+  const SessionTxn* const kv = state->txn().kv();
+  return {kv == nullptr ? 0 : kv->written_bytes(), state->settings().Mark()};
+}
+
 }  // namespace
+
+Task<SqlStatus> RoutineRunner::InvokeChecked(CompiledRoutine* compiled, Frame* frame,
+                                             const TransitionTables* tables, Output* out) {
+  const auto changes_before = CountChanges(&state_);
+  SqlStatus run = co_await InvokeBody(compiled, frame, tables, out);
+  // The checks may call functions, so they run with the function's role and settings.
+  if (run.has_value() && ReturnsDomain(*compiled)) {
+    RoutineCall host(this, compiled, nullptr);
+    run = co_await CheckResultDomains(compiled, &out->rows, &host);
+  }
+  if (run.has_value() || CountChanges(&state_) == changes_before) co_return run;
+  SqlError error = std::move(run).error();
+  error.needs_rollback = true;
+  co_return error;
+}
 
 Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
@@ -388,12 +409,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (!clauses.empty()) state_.RefreshFormat();
   ++depth_;
   committing_ += out->may_commit ? 1 : 0;
-  if (run.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
-  // The checks may call functions, so they run with the function's role and settings.
-  if (run.has_value() && ReturnsDomain(*compiled)) {
-    RoutineCall host(this, compiled.get(), nullptr);
-    run = co_await CheckResultDomains(compiled.get(), &out->rows, &host);
-  }
+  if (run.has_value()) run = co_await InvokeChecked(compiled.get(), frame, tables, out);
   committing_ -= out->may_commit ? 1 : 0;
   if (--depth_ == 0) {
     SqlStatus handed_over = cursors_.HandOver(run.has_value());

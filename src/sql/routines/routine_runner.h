@@ -155,6 +155,9 @@ class RoutineRunner final : public SessionRoutines {
   // Runs it over the parameters in the frame.
   Task<SqlStatus> Invoke(CompiledPtr compiled, plpgsql::Frame* frame,
                          const TransitionTables* tables, Output* out);
+  // Runs the body and checks its result. Sets SqlError::needs_rollback.
+  Task<SqlStatus> InvokeChecked(CompiledRoutine* compiled, plpgsql::Frame* frame,
+                                const TransitionTables* tables, Output* out);
   Task<SqlStatus> InvokeBody(CompiledRoutine* compiled, plpgsql::Frame* frame,
                              const TransitionTables* tables, Output* out);
   Task<SqlResult<Output>> CallWith(const Expr* call, std::vector<Datum> args, CompiledPtr* compiled,

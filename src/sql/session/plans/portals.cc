@@ -184,7 +184,7 @@ std::vector<FunctionHost::CursorInfo> Portals::List(int64_t now) const {
 }
 
 // A portal that fails here has its failure told to whom fetches from it. What also ends the running
-// statement, an interrupt or a failure of the transaction, is given at once.
+// statement is returned at once: an interrupt, a failure of the transaction, or a half-done call.
 Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
   const auto active = portal->Activate();
   PortalRun run(&state_, portal);
@@ -192,7 +192,7 @@ Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
   const SessionSequences::Current current = state_.sequences().current();
   SqlStatus finished = co_await portal->execution->FinishAhead();
   state_.sequences().set_current(current);
-  if (finished.has_value()) co_return finished;
+  if (finished.has_value() || finished.error().needs_rollback) co_return finished;
   CO_RETURN_IF_ERROR(state_.interrupt().Check());
   co_return txn_.BeginKvIfNeeded()->error().has_value() ? finished : SqlStatus();
 }

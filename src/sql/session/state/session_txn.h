@@ -153,6 +153,7 @@ class SessionTxn final : public kv::Txn {
     return txn_->BufferedWritesIn(span);
   }
   Task<kv::KvResult<bool>> BulkWrite(kv::SortedRows rows, bool must_be_absent) override {
+    bulk_bytes_ += static_cast<int64_t>(rows.bytes().size());
     if (!settings_.fence().empty()) hooks_.NoteFencedWrite();
     return Run(loads_.Write(txn_, std::move(rows), must_be_absent));
   }
@@ -187,8 +188,8 @@ class SessionTxn final : public kv::Txn {
   kv::TxnCosts costs() const override { return txn_->costs(); }
   bool has_read() const override { return txn_->has_read(); }
 
-  // Grows with each Put and Delete.
-  int64_t written_bytes() const { return written_bytes_; }
+  // Grows with each Put, Delete and BulkWrite.
+  int64_t written_bytes() const { return written_bytes_ + bulk_bytes_; }
 
   // For LockBeside, which may outlast the session's interest in it.
   const std::shared_ptr<kv::Txn>& shared() const { return txn_; }
@@ -268,7 +269,8 @@ class SessionTxn final : public kv::Txn {
   OpenLoads loads_;
   TxnShape& shape_;
   CommitHooks& hooks_;
-  int64_t written_bytes_ = 0;
+  int64_t written_bytes_ = 0;  // by Put and Delete
+  int64_t bulk_bytes_ = 0;
   bool abandoned_ = false;
   bool dead_ = false;
   bool has_savepoint_ = false;

@@ -176,7 +176,8 @@ class ApplyCursor : public Cursor {
 
   // Answers that nobody asks for may fail, and there may be no memory for them.
   static SqlResult<Answers> GiveUp(const SqlError& error) {
-    if (ConcernsReadersOnly(error) || error.sqlstate == sqlstate::kOutOfMemory) return Answers();
+    const bool lacks_memory = error.sqlstate == sqlstate::kOutOfMemory && !error.needs_rollback;
+    if (ConcernsReadersOnly(error) || lacks_memory) return Answers();
     return error;
   }
 

@@ -338,26 +338,23 @@ class CallersView {
   kv::ViewPtr view_;  // null: its statements restore it, or an outer STABLE function does
 };
 
-// The result differs once the transaction has written, or has changed a setting.
-std::pair<int64_t, size_t> CountChanges(SessionState* state) {
-  const SessionTxn* const kv = state->txn().kv();
-  return {kv == nullptr ? 0 : kv->written_bytes(), state->settings().Mark()};
-}
-
 }  // namespace
 
 Task<SqlStatus> RoutineRunner::InvokeChecked(CompiledRoutine* compiled, Frame* frame,
                                              const TransitionTables* tables, Output* out) {
-  const auto changes_before = CountChanges(&state_);
+  Transaction& txn = state_.txn();
+  const int64_t bytes_before = txn.savepoints().KeptBytes(txn.kv());
+  const UndoableState::Checkpoint before = txn.undoable().Mark();
   SqlStatus run = co_await InvokeBody(compiled, frame, tables, out);
   // The checks may call functions, so they run with the function's role and settings.
   if (run.has_value() && ReturnsDomain(*compiled)) {
     RoutineCall host(this, compiled, nullptr);
     run = co_await CheckResultDomains(compiled, &out->rows, &host);
   }
-  if (run.has_value() || CountChanges(&state_) == changes_before) co_return run;
+  if (run.has_value()) co_return run;
   SqlError error = std::move(run).error();
-  error.needs_rollback = true;
+  error.needs_rollback = txn.savepoints().KeptBytes(txn.kv()) != bytes_before ||
+                         txn.undoable().HasChangedSince(before);
   co_return error;
 }
 

@@ -18,6 +18,8 @@ class CommitHooks {
     size_t listens = 0;
     size_t fences = 0;
     int64_t commit_bytes = 0;
+
+    bool operator==(const Marks&) const = default;
   };
   virtual Marks Mark() const = 0;
   virtual void RollbackTo(Marks mark) = 0;

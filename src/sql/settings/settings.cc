@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -494,16 +495,6 @@ void Settings::Put(bool local, const std::string& name, std::optional<std::strin
   }
 }
 
-void Settings::Undo(const Change& change) {
-  Values& values = change.local ? local_ : session_;
-  if (change.before.has_value()) {
-    values[change.name] = *change.before;
-  } else {
-    values.erase(change.name);
-  }
-  Apply(change.name);
-}
-
 void Settings::BeginTransaction() {
   in_transaction_ = true;
   if (!default_isolation_.empty()) {
@@ -515,11 +506,29 @@ void Settings::BeginTransaction() {
   Apply("transaction_read_only");
 }
 
+bool Settings::HasChangedSince(size_t mark) const {
+  std::set<std::pair<bool, std::string_view>> seen;
+  for (size_t i = mark; i < log_.size(); ++i) {
+    const Change& change = log_[i];
+    if (!seen.emplace(change.local, change.name).second) continue;
+    const Values& values = change.local ? local_ : session_;
+    const auto now = values.find(change.name);
+    if (now == values.end() ? change.before.has_value() : change.before != now->second) return true;
+  }
+  return false;
+}
+
 void Settings::RollbackTo(size_t mark) {
   while (log_.size() > mark) {
     const Change change = std::move(log_.back());
     log_.pop_back();
-    Undo(change);
+    Values& values = change.local ? local_ : session_;
+    if (change.before.has_value()) {
+      values[change.name] = *change.before;
+    } else {
+      values.erase(change.name);
+    }
+    Apply(change.name);
   }
 }
 

@@ -111,6 +111,8 @@ class Settings {
   // --- Transactions ---
   void BeginTransaction();
   size_t Mark() const { return log_.size(); }
+  // Returns false if every setting has its value of that time again.
+  bool HasChangedSince(size_t mark) const;
   void RollbackTo(size_t mark);
   void Commit();
   void Rollback();
@@ -183,7 +185,6 @@ class Settings {
   void Store(const std::string& name, std::string value, bool local);
   void Put(bool local, const std::string& name, std::optional<std::string> value);
   void Apply(const std::string& name);
-  void Undo(const Change& change);
 
   DescriptorId login_id_ = kRootRoleId;
   FindRole find_role_;

@@ -43,8 +43,10 @@ bool EndsStatement(const SqlError& error) {
          std::ranges::count(kClasses, state.substr(0, 2)) > 0;
 }
 
-// PostgreSQL calls no function for a deleted row, so no error of a function may keep the row.
+// PostgreSQL calls no function for a deleted row, so no error of a function may keep the row,
+// unless going on would commit half of the function's changes.
 bool FallsBackToSearch(const SqlError& error, bool is_deletion) {
+  if (error.needs_rollback) return false;
   return is_deletion ? !EndsStatement(error) : IsErrorOfExpression(error);
 }
 

@@ -132,6 +132,11 @@ void DeferredChecks::Truncate(size_t size, RowBuffer* rows) {
   }
 }
 
+bool DeferredChecks::HasChangedSince(const Mark& mark) const {
+  return mark.checks != checks_.size() || mark.triggers != triggers_.size() ||
+         mark.fired.count != fired_.count || mark.modes != modes_;
+}
+
 void DeferredChecks::CutBack(const Mark& mark) {
   Truncate(mark.checks, &checks_);
   Truncate(mark.triggers, &triggers_);

@@ -58,6 +58,8 @@ class DeferredChecks {
   struct Modes {
     std::optional<bool> all;
     std::map<DescriptorId, bool> one;
+
+    bool operator==(const Modes&) const = default;
   };
   // A trigger fires for its rows in order, so one place tells which of them are done.
   struct Fired {
@@ -71,6 +73,7 @@ class DeferredChecks {
     Modes modes;
   };
   Mark mark() const { return {checks_.size(), triggers_.size(), fired_, modes_}; }
+  bool HasChangedSince(const Mark& mark) const;
   void CutBack(const Mark& mark);
 
  private:

@@ -9,7 +9,7 @@ namespace steno::sql {
 void SavepointStack::Push(std::string name, SessionTxn* kv) {
   const kv::SavepointToken token = kv->CreateSavepoint();
   stack_.push_back({std::move(name), token, state_.Mark(), changes_, kv->MarkLocks(),
-                    parts_.table_uses->Save(), parts_.locks->SaveCounts()});
+                    parts_.table_uses->Save(), parts_.locks->SaveCounts(), KeptBytes(kv)});
   kv->set_has_savepoint(true);
 }
 
@@ -49,6 +49,7 @@ void SavepointStack::RollbackTo(size_t level, SessionTxn* kv) {
   const Entry& savepoint = stack_.back();
   kv->ForgetError();
   kv->RollbackTo(savepoint.token);
+  undone_bytes_ = kv->written_bytes() - savepoint.kept_bytes;
   parts_.table_uses->Rewind(savepoint.table_locks, kv, savepoint.row_locks.get());
   parts_.locks->RestoreCounts(savepoint.advisory_locks);
   const SchemaChanges& then = savepoint.changes;
@@ -65,8 +66,13 @@ void SavepointStack::RestoreModes() {
   if (!stack_.empty()) state_.Release(stack_.front().state);
 }
 
+int64_t SavepointStack::KeptBytes(const SessionTxn* kv) const {
+  return (kv == nullptr ? 0 : kv->written_bytes()) - undone_bytes_;
+}
+
 std::vector<kv::Span> SavepointStack::EndTransaction() {
   stack_.clear();
+  undone_bytes_ = 0;
   return std::exchange(garbage_, {});
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,9 @@ class SavepointStack {
                  SessionTxn* kv);
   // Returns to the transaction's own modes, which a READ ONLY inside a savepoint is no part of.
   void RestoreModes();
+  // Like SessionTxn::written_bytes, but without the writes that were rolled back to a savepoint.
+  // Only its differences have a meaning.
+  int64_t KeptBytes(const SessionTxn* kv) const;
   // Forgets all savepoints. Returns the spans of the tables and indexes whose creation was rolled
   // back, which are garbage whether or not the transaction has committed.
   std::vector<kv::Span> EndTransaction();
@@ -45,6 +49,7 @@ class SavepointStack {
     kv::LockMarkPtr row_locks;  // null: the transaction was over
     TableUses::Mark table_locks;
     SessionLocks::TransactionCounts advisory_locks;
+    int64_t kept_bytes = 0;
   };
 
   // Ends the savepoint and those inside it.
@@ -58,6 +63,7 @@ class SavepointStack {
   SchemaChanges& changes_;
   std::vector<Entry> stack_;
   std::vector<kv::Span> garbage_;
+  int64_t undone_bytes_ = 0;
 };
 
 }  // namespace steno::sql

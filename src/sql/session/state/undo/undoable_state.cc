@@ -15,6 +15,11 @@ UndoableState::Checkpoint UndoableState::Mark() {
           .large_objects = {.by_descriptor = {}, .opened = large_objects_.opened}};
 }
 
+bool UndoableState::HasChangedSince(const Checkpoint& checkpoint) const {
+  return settings_.HasChangedSince(checkpoint.settings) ||
+         deferred_.HasChangedSince(checkpoint.deferred) || parts_.hooks->Mark() != checkpoint.hooks;
+}
+
 void UndoableState::RollbackTo(const Checkpoint& checkpoint) {
   large_objects_.CloseSince(checkpoint.large_objects.opened);
   settings_.RollbackTo(checkpoint.settings);

@@ -49,6 +49,8 @@ class UndoableState {
 
   // For a savepoint. A rollback keeps sequence values, session locks and large object positions.
   Checkpoint Mark();
+  // Whether a commit would keep something that RollbackTo undoes.
+  bool HasChangedSince(const Checkpoint& checkpoint) const;
   void RollbackTo(const Checkpoint& checkpoint);
   // Unlike other settings, READ ONLY ends with the savepoint in which it was set.
   void Release(const Checkpoint& checkpoint);

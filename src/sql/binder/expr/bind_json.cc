@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "sql/binder/coerce.h"
-#include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
@@ -159,13 +158,6 @@ SqlResult<Type> JsonBinder::ResultType(const Clauses& clauses) {
   TypePtr domain;
   ASSIGN_OR_RETURN(const Type type, BindType(name, context_.view, &domain));
   if (domain != nullptr) return Unsupported("a domain as a result of SQL/JSON is", name.position);
-  // ON ERROR would have to catch a failed check.
-  const ExprPtr any_value = MakeColumn(0, type, "value");
-  ASSIGN_OR_RETURN(const ExprPtr checked, CheckedFields(context_, any_value));
-  if (checked != any_value) {
-    return Unsupported("a result of SQL/JSON with a domain's constraints on a field is",
-                       name.position);
-  }
   if (type.id == TypeId::kRecord || type.id == TypeId::kVoid || type.id == TypeId::kUnknown ||
       type.id == TypeId::kAny || IsPolymorphic(type.id)) {
     return errors::FeatureNotSupported(

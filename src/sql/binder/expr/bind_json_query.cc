@@ -3,6 +3,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/bind_json.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/parser/has_subquery.h"
 #include "sql/types/json/json.h"
 #include "sql/types/values.h"
@@ -78,7 +79,8 @@ SqlResult<ExprPtr> JsonBinder::Query(const ast::FunctionCall& e) {
     ASSIGN_OR_RETURN(type, ResultType(clauses));
   }
   RETURN_IF_ERROR(AddStep(step, clauses, std::move(path), type, &args));
-  return MakeJsonCall(JsonConstruct::kQuery, type, std::move(args), e.position);
+  ExprPtr call = MakeJsonCall(JsonConstruct::kQuery, type, std::move(args), e.position);
+  return CheckedFields(context_, std::move(call));
 }
 
 SqlResult<ExprPtr> JsonBinder::Table(const ast::FunctionCall& e) {
@@ -178,6 +180,12 @@ SqlStatus JsonBinder::AddColumn(const Clauses& column, ExprList* args) {
     return {};
   }
   ASSIGN_OR_RETURN(const Type type, ResultType(column));
+  const ExprPtr any_value = MakeColumn(0, type, column.name);
+  ASSIGN_OR_RETURN(const ExprPtr checked, CheckedFields(context_, any_value));
+  if (checked != any_value) {
+    return Unsupported("a column of JSON_TABLE with a domain's constraints on a field is",
+                       column.type.position);
+  }
   std::string member = "$.";
   AppendJsonString(column.name, &member);
   ASSIGN_OR_RETURN(ExprPtr path, column.path != nullptr

@@ -8,6 +8,7 @@
 
 #include "sql/exec/buffers/join_table.h"
 #include "sql/exec/buffers/kept_rows.h"
+#include "sql/exec/early_work.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/work_table.h"
@@ -145,11 +146,12 @@ class ApplyCursor : public Cursor {
   }
 
   Task<SqlResult<Answers>> ReadBatched(size_t end) {
+    const EarlyWork work(context_->routines);
     const SqlResult<Batch> keys = DistinctKeys(end);
-    if (!keys.has_value()) co_return GiveUp(keys.error());
+    if (!keys.has_value()) co_return GiveUp(work, keys.error());
     auto table = std::make_shared<WorkTable>(node_, context_);
     const SqlStatus added = keys->rows() == 0 ? SqlStatus() : table->Add(*keys);
-    if (!added.has_value()) co_return GiveUp(added.error());
+    if (!added.has_value()) co_return GiveUp(work, added.error());
     runs_ += static_cast<int64_t>(keys->rows());
     context_->shared.work_tables[node_.work_table] = std::move(table);
     SqlResult<Answers> answers = co_await ReadAnswers(node_.batched.get());
@@ -159,6 +161,7 @@ class ApplyCursor : public Cursor {
 
   // Returns null if the right side has to answer row by row.
   Task<SqlResult<Answers>> ReadAnswers(const PhysicalNode* plan) {
+    const EarlyWork work(context_->routines);
     const CursorPtr cursor = OpenNode(*plan, context_);
     auto answers =
         std::make_unique<JoinTable>(node_.right_keys, plan->types.size(), context_, &node_);
@@ -168,16 +171,16 @@ class ApplyCursor : public Cursor {
       SqlResult<bool> more = co_await cursor->Next(&batch);
       if (more.has_value() && !*more) break;
       if (more.has_value()) more = answers->Add(batch, /*may_spill=*/false);
-      if (!more.has_value()) co_return GiveUp(more.error());
+      if (!more.has_value()) co_return GiveUp(work, more.error());
     }
     answers->Seal();
     co_return std::move(answers);
   }
 
   // Answers that nobody asks for may fail, and there may be no memory for them.
-  static SqlResult<Answers> GiveUp(const SqlError& error) {
-    const bool lacks_memory = error.sqlstate == sqlstate::kOutOfMemory && !error.needs_rollback;
-    if (ConcernsReadersOnly(error) || lacks_memory) return Answers();
+  static SqlResult<Answers> GiveUp(const EarlyWork& work, const SqlError& error) {
+    const bool lacks_memory = error.sqlstate == sqlstate::kOutOfMemory && !work.has_effects();
+    if (work.MayPostpone(error) || lacks_memory) return Answers();
     return error;
   }
 

@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/calls/planned_writers.h"
+#include "sql/exec/early_work.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/paced.h"
@@ -103,11 +104,6 @@ bool IsWrapped(const ExecContext& context) {
 
 }  // namespace
 
-bool ConcernsReadersOnly(const SqlError& error) {
-  if (error.needs_rollback) return false;
-  return error.sqlstate.starts_with("21") || error.sqlstate.starts_with("22");
-}
-
 Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* context) {
   context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), std::nullopt);
   context->eval->exec_param_errors.clear();
@@ -120,10 +116,11 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
   const bool calls_first = plan->calls_routines && !plan->init_plans.empty();
   if (calls_first) planned.Register(*plan->root, context->writers);
   for (const InitPlan& init : plan->init_plans) {
+    const EarlyWork work(context->routines);
     SqlResult<Datum> value = co_await RunInitPlan(init, context);
     if (value.has_value()) {
       context->eval->exec_params[static_cast<size_t>(init.exec_param)] = *std::move(value);
-    } else if (ConcernsReadersOnly(value.error())) {
+    } else if (work.MayPostpone(value.error())) {
       context->eval->exec_param_errors.emplace(init.exec_param, std::move(value).error());
     } else {
       co_return std::move(value).error();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/exec/calls/routines.h"
+#include "sql/exec/early_work.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/sliced_input.h"
@@ -67,9 +68,10 @@ class FilterCursor : public Cursor {
 
   Task<SqlResult<bool>> Next(Batch* out) override {
     if (precondition_ != nullptr) {
+      const EarlyWork work(context_->routines);
       const SqlResult<bool> holds = co_await PreconditionHolds();
       // Such an error is raised below, if a row gets as far as that part of the predicate.
-      if (holds.has_value() ? !*holds : !ConcernsReadersOnly(holds.error())) co_return holds;
+      if (holds.has_value() ? !*holds : !work.MayPostpone(holds.error())) co_return holds;
       precondition_ = nullptr;
     }
     for (;;) {

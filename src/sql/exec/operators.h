@@ -105,10 +105,6 @@ class RowQueue {
 // them.
 int64_t RowsThatDecide(ApplyNode::Mode mode);
 
-// Whether a statement that never reads the value may go on: the error is about values, and neither
-// about the transaction nor about what the statement may use.
-bool ConcernsReadersOnly(const SqlError& error);
-
 // The rows of `in` that `selection` lists.
 Batch Select(const Batch& in, const std::vector<uint32_t>& selection);
 Batch Slice(const Batch& in, size_t begin, size_t end);

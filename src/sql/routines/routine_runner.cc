@@ -8,6 +8,7 @@
 #include "sql/catalog/access/role_rules.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/routines/call_effects.h"
 #include "sql/routines/routine_call.h"
 #include "sql/routines/table_use.h"
 #include "sql/schema/routine/routine_body.h"
@@ -342,20 +343,11 @@ class CallersView {
 
 Task<SqlStatus> RoutineRunner::InvokeChecked(CompiledRoutine* compiled, Frame* frame,
                                              const TransitionTables* tables, Output* out) {
-  Transaction& txn = state_.txn();
-  const int64_t bytes_before = txn.savepoints().KeptBytes(txn.kv());
-  const UndoableState::Checkpoint before = txn.undoable().Mark();
   SqlStatus run = co_await InvokeBody(compiled, frame, tables, out);
+  if (!run.has_value() || !ReturnsDomain(*compiled)) co_return run;
   // The checks may call functions, so they run with the function's role and settings.
-  if (run.has_value() && ReturnsDomain(*compiled)) {
-    RoutineCall host(this, compiled, nullptr);
-    run = co_await CheckResultDomains(compiled, &out->rows, &host);
-  }
-  if (run.has_value()) co_return run;
-  SqlError error = std::move(run).error();
-  error.needs_rollback = txn.savepoints().KeptBytes(txn.kv()) != bytes_before ||
-                         txn.undoable().HasChangedSince(before);
-  co_return error;
+  RoutineCall host(this, compiled, nullptr);
+  co_return co_await CheckResultDomains(compiled, &out->rows, &host);
 }
 
 Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
@@ -380,6 +372,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   const KeepView view(&state_.txn(), !is_volatile);
   if (routine.security_definer && is_volatile && portals_.HasCallsLeft(routine.owner))
     CO_RETURN_IF_ERROR(co_await FinishCursorsBefore(compiled.get()));
+  const CallEffects effects(&state_, &portals_);
+  const int64_t calls_before = calls_with_effects_;
   Settings::Actor owner;
   if (routine.security_definer || SetsAuditing(routine) || IsConfined(routine, state_.settings())) {
     CO_ASSIGN_OR_RETURN(owner, co_await FindRoutineOwner(&routine, &state_));
@@ -418,10 +412,12 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (other_path) state_.set_names(catalog);
   definer.reset();  // undoes the settings of a restricted function
   if (!clauses.empty() || other_path || owner.restricted) state_.RefreshFormat();
+  SqlStatus left;
   if (has_path || owner.restricted)
-    CO_RETURN_IF_ERROR(
-        LeaveFunctionPath(acting_path, run.has_value() && !owner.restricted, &state_));
-  co_return run;
+    left = LeaveFunctionPath(acting_path, run.has_value() && !owner.restricted, &state_);
+  // A trigger belongs to its change, which completes even if the subquery that reads it fails.
+  calls_with_effects_ = calls_before + (!compiled->result.is_trigger && effects.Exist() ? 1 : 0);
+  co_return left.has_value() ? run : left;
 }
 
 Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,

@@ -81,6 +81,7 @@ class RoutineRunner final : public SessionRoutines {
   Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
   Task<SqlResult<RowBuffer>> CallRows(const Expr* call, std::vector<Datum> args,
                                       bool as_columns) override;
+  int64_t calls_with_effects() const override { return calls_with_effects_; }
   Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                         std::function<Task<SqlStatus>()> work) override;
   Task<SqlStatus> FireStatement(ChangedRows change, char timing, const RowBuffer* old_rows,
@@ -155,7 +156,7 @@ class RoutineRunner final : public SessionRoutines {
   // Runs it over the parameters in the frame.
   Task<SqlStatus> Invoke(CompiledPtr compiled, plpgsql::Frame* frame,
                          const TransitionTables* tables, Output* out);
-  // Runs the body and checks its result. Sets SqlError::needs_rollback.
+  // Runs the body and checks its result.
   Task<SqlStatus> InvokeChecked(CompiledRoutine* compiled, plpgsql::Frame* frame,
                                 const TransitionTables* tables, Output* out);
   Task<SqlStatus> InvokeBody(CompiledRoutine* compiled, plpgsql::Frame* frame,
@@ -211,6 +212,7 @@ class RoutineRunner final : public SessionRoutines {
   int calls_ = 0;       // of CallWith, also before their functions begin
   int committing_ = 0;  // running procedures and blocks that may commit
   int trigger_depth_ = 0;
+  int64_t calls_with_effects_ = 0;
   const DdlEvent* ddl_event_ = nullptr;
 };
 

@@ -44,7 +44,8 @@ class TemporaryStore {
   // Changes with whatever may change what a statement means.
   uint64_t version() const { return version_; }
   // Whether the open transaction has changed a definition.
-  bool has_catalog_changes() const { return !undo_.empty(); }
+  // Counts the changes to definitions that are neither committed nor rolled back.
+  size_t catalog_changes() const { return undo_.size(); }
   // `count` ids that nothing else in the session has: the first.
   DescriptorId AllocateIds(uint32_t count) { return std::exchange(next_id_, next_id_ + count); }
   void SetOnCommit(DescriptorId table, OnCommit action) { on_commit_[table] = action; }

@@ -42,9 +42,6 @@ struct SqlError {
   int inner_position = 0;
   // Where in the statement's text, in characters from 1; 0: nowhere.
   int position = 0;
-  // It has stopped a function that had already changed something. Only a rollback undoes that, so
-  // the error must not be postponed or ignored.
-  bool needs_rollback = false;
 
   SqlError&& WithDetail(std::string text) && {
     detail = std::move(text);

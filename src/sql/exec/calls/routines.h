@@ -68,6 +68,8 @@ class RoutineHost {
   // their fields for columns; else each is one value.
   virtual Task<SqlResult<RowBuffer>> CallRows(const Expr* call, std::vector<Datum> args,
                                               bool as_columns) = 0;
+  // Grows with each call, failed or not, that leaves something for a rollback to undo.
+  virtual int64_t calls_with_effects() const = 0;
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
   // build, the functions cannot leave anything behind in another role's session. kRemoval computes

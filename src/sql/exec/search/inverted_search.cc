@@ -9,6 +9,7 @@
 #include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/rows/inverted_index.h"
+#include "sql/exec/early_work.h"
 #include "sql/exec/operators.h"
 #include "sql/optimizer/cost.h"
 #include "sql/types/errors.h"
@@ -241,9 +242,10 @@ class CandidateSearch {
 Task<SqlResult<std::optional<std::vector<kv::Span>>>> FindCandidates(const ScanNode* scan,
                                                                      ExecContext* context) {
   using Points = std::optional<std::vector<kv::Span>>;
+  const EarlyWork work(context->routines);
   const SqlResult<TokenQuery> query = QueryOfSearch(*scan->table, *scan->search, context->eval);
   // The filter raises the same error, if a row gets that far.
-  if (!query.has_value() && ConcernsReadersOnly(query.error())) co_return Points();
+  if (!query.has_value() && work.MayPostpone(query.error())) co_return Points();
   CO_RETURN_IF_ERROR(query);
   CandidateSearch search(*scan->table, *query, context);
   CO_ASSIGN_OR_RETURN(const CandidateSearch::Rows rows,

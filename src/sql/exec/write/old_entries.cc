@@ -16,6 +16,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/calls/routines.h"
+#include "sql/exec/early_work.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/write/key_presence.h"
 #include "sql/exec/write/unique_lookup.h"
@@ -43,10 +44,8 @@ bool EndsStatement(const SqlError& error) {
          std::ranges::count(kClasses, state.substr(0, 2)) > 0;
 }
 
-// PostgreSQL calls no function for a deleted row, so no error of a function may keep the row,
-// unless going on would commit half of the function's changes.
+// PostgreSQL calls no function for a deleted row, so no error of a function may keep the row.
 bool FallsBackToSearch(const SqlError& error, bool is_deletion) {
-  if (error.needs_rollback) return false;
   return is_deletion ? !EndsStatement(error) : IsErrorOfExpression(error);
 }
 
@@ -198,6 +197,7 @@ Task<SqlResult<std::vector<Row>>> OldEntries::ComputeEach(std::span<const Row> r
         ASSIGN_OR_RETURN(value, EvaluateOn(*indexed.value, out[i], *context_.eval));
         return {};
       };
+      const EarlyWork work(context_.routines);
       SqlStatus computed;
       if (calls) {
         computed = co_await EvaluateWithHostCalls(nullptr, context_.eval, nullptr,
@@ -205,7 +205,8 @@ Task<SqlResult<std::vector<Row>>> OldEntries::ComputeEach(std::span<const Row> r
       } else {
         computed = compute();
       }
-      if (!computed.has_value() && !FallsBackToSearch(computed.error(), is_deletion)) {
+      if (!computed.has_value() &&
+          (work.has_effects() || !FallsBackToSearch(computed.error(), is_deletion))) {
         co_return std::move(computed).error();
       }
       if (!computed.has_value()) failed_[i] = true;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/exec/early_work.h"
 #include "sql/exec/write/change_queue.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -157,8 +158,14 @@ SqlResult<Portal*> Portals::Get(const std::string& name) {
 
 void Portals::Add(Portal portal) {
   portal.context.savepoints = txn_.savepoints().depth();
+  portal.serial = ++last_serial_;
   std::string name = portal.name;
   portals_.insert_or_assign(std::move(name), std::move(portal));
+}
+
+bool Portals::HasAddedSince(uint64_t serial) const {
+  const auto is_new = [serial](const auto& entry) { return entry.second.serial > serial; };
+  return last_serial_ != serial && std::ranges::any_of(portals_, is_new);
 }
 
 bool Portals::HasCursorsOfTransaction() const {
@@ -184,15 +191,16 @@ std::vector<FunctionHost::CursorInfo> Portals::List(int64_t now) const {
 }
 
 // A portal that fails here has its failure told to whom fetches from it. What also ends the running
-// statement is returned at once: an interrupt, a failure of the transaction, or a half-done call.
+// statement is returned at once: an interrupt, a failure of the transaction, or half-done work.
 Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
   const auto active = portal->Activate();
   PortalRun run(&state_, portal);
   CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
   const SessionSequences::Current current = state_.sequences().current();
+  const EarlyWork work(&state_.routines());
   SqlStatus finished = co_await portal->execution->FinishAhead();
   state_.sequences().set_current(current);
-  if (finished.has_value() || finished.error().needs_rollback) co_return finished;
+  if (finished.has_value() || work.has_effects()) co_return finished;
   CO_RETURN_IF_ERROR(state_.interrupt().Check());
   co_return txn_.BeginKvIfNeeded()->error().has_value() ? finished : SqlStatus();
 }

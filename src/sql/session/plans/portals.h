@@ -1,6 +1,7 @@
 // The portals and cursors of a session, and how the end of a transaction or savepoint ends them.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -23,6 +24,7 @@ struct ParameterSource {
 // A statement with its parameters, to be executed as a whole or in pieces; also a cursor.
 struct Portal {
   std::string name;
+  uint64_t serial = 0;  // set by Portals::Add
   PreparedPtr statement;
   std::vector<Datum> parameters;
   std::shared_ptr<const ParameterSource> parameter_source;  // null: they cannot be stale
@@ -139,6 +141,9 @@ class Portals {
   SqlResult<Portal*> Get(const std::string& name);
   // Replaces one of the same name. It belongs to the innermost savepoint.
   void Add(Portal portal);
+  uint64_t last_serial() const { return last_serial_; }
+  // Whether a portal that was added after the one with that serial is still open.
+  bool HasAddedSince(uint64_t serial) const;
   void Erase(const std::string& name) { portals_.erase(name); }
   void Clear() { portals_.clear(); }
   // Whether the end of the KV transaction would close a cursor.
@@ -180,6 +185,7 @@ class Portals {
   SessionState& state_;
   Transaction& txn_;
   std::map<std::string, Portal> portals_;
+  uint64_t last_serial_ = 0;
 };
 
 }  // namespace steno::sql

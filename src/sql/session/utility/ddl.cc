@@ -132,7 +132,7 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   EvalContext eval = state->NewEval(&settings);
   SessionSchemaHost host(state, ddl->parts);
   TemporaryLayouts& layouts = state->types().in_temporary_tables();
-  if (!state->temporary().has_catalog_changes()) layouts.Prune(state->temporary());
+  if (state->temporary().catalog_changes() == 0) layouts.Prune(state->temporary());
   SchemaContext context = NewSchemaContext(state, &eval, &host);
   if (ddl->row->CreatesTemporary()) {
     CO_ASSIGN_OR_RETURN(context.db, host.BeginTemporary());

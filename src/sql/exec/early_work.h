@@ -1,6 +1,6 @@
-// EarlyWork: work that runs before anything needs its result, such as a subquery or the rest of a
-// cursor. If it fails, the error may wait until something does. That is wrong once a function has
-// changed something in it, because the transaction would commit half of the work.
+// EarlyWork: work that runs before anything needs its result, such as a subquery. If it fails,
+// the error may wait until something does. That is wrong once a user-defined function has changed
+// something in it, because the transaction would commit half of the work.
 //
 // Thread-compatible.
 #pragma once

@@ -17,6 +17,7 @@ namespace {
 using Kind = Statement::Kind;
 
 bool Matches(const Branch& handler, const SqlError& error) {
+  if (!error.may_be_caught) return false;
   return std::ranges::any_of(handler.conditions, [&](const std::string& condition) {
     // A cancel, and a failed assertion, are for those who name them.
     if (condition == "others") {

@@ -42,6 +42,8 @@ struct SqlError {
   int inner_position = 0;
   // Where in the statement's text, in characters from 1; 0: nowhere.
   int position = 0;
+  // False if it is not about the running statement, so that a PL/pgSQL handler would misread it.
+  bool may_be_caught = true;
 
   SqlError&& WithDetail(std::string text) && {
     detail = std::move(text);

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/exec/early_work.h"
 #include "sql/exec/write/change_queue.h"
+#include "sql/session/plans/call_effects.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 
@@ -57,6 +57,16 @@ bool MayHaveLockedAhead(const Portal& portal) {
   // The input of a volatile function is read to its end first.
   return !plan.read_only &&
          BuffersLockedRows(*plan.root, plan.calls_routines || !plan.ctes.empty());
+}
+
+// With the cause's own code, the client would take it for an error of its running statement.
+SqlError FailedAhead(const Portal& portal, const SqlError& cause) {
+  SqlError error = errors::Make(
+      "55000", fmt::format("cursor \"{}\" failed after its functions made changes", portal.name));
+  error.detail = fmt::format("{} (SQLSTATE {})", cause.message, cause.sqlstate);
+  error.hint = "A change first runs open cursors to their end. Close the cursor before it.";
+  error.context = cause.context;
+  return error;
 }
 
 }  // namespace
@@ -197,12 +207,18 @@ Task<SqlStatus> Portals::ReadAhead(Portal* portal) {
   PortalRun run(&state_, portal);
   CO_RETURN_IF_ERROR(co_await run.Begin(ContextScope::Trigger::kAhead));
   const SessionSequences::Current current = state_.sequences().current();
-  const EarlyWork work(&state_.routines());
+  const CallEffects effects(&state_, this);
   SqlStatus finished = co_await portal->execution->FinishAhead();
   state_.sequences().set_current(current);
-  if (finished.has_value() || work.has_effects()) co_return finished;
+  if (finished.has_value()) co_return finished;
   CO_RETURN_IF_ERROR(state_.interrupt().Check());
-  co_return txn_.BeginKvIfNeeded()->error().has_value() ? finished : SqlStatus();
+  const bool has_kv_error = txn_.BeginKvIfNeeded()->error().has_value();
+  if (!effects.Exist()) co_return has_kv_error ? finished : SqlStatus();
+  SqlError error = std::move(finished).error();
+  // Errors after which a retry may succeed keep their code.
+  if (!has_kv_error && !error.sqlstate.starts_with("40")) error = FailedAhead(*portal, error);
+  error.may_be_caught = false;
+  co_return error;
 }
 
 std::vector<std::string> Portals::ListUnopened(const Portal* running) const {

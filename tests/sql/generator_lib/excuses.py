@@ -59,6 +59,18 @@ def _assigned_columns(sql: str) -> set[str]:
     return {column for target in targets for column in target.split(", ")}
 
 
+def _may_write_no_row(step: Step, answer: Answer) -> bool:
+    sql = str(step.statement)
+    main = sql.rpartition(".*) ")[2] if sql.startswith("WITH changed AS (") else ""
+    if main == "SELECT count(*) FROM changed":
+        return answer.rows == [["0"]]
+    # These two hide the count. Without a row, PostgreSQL checks only parameters.
+    if main == "SELECT 1" or main.startswith("SELECT * FROM changed UNION ALL "):
+        return step.protocol != Protocol.SIMPLE
+    tag = "SELECT 0" if main == "SELECT * FROM changed" else "(INSERT 0|UPDATE|MERGE) 0"
+    return any(re.fullmatch(tag, result.tag) for result in answer.results)
+
+
 def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
     states = {steno.state, peer.state}
     if steno.message.startswith("multiple assignments to same column") and peer.state.startswith("42"):
@@ -120,8 +132,7 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     if not peer.state and steno.message.startswith("updated partition constraint for default") and (
             re.search(r" ATTACH PARTITION \w+ FOR VALUES IN \(.*\bNULL\b", str(step.statement))):
         return "PostgreSQL attaches a list with NULL although the default partition has its other values"
-    if not steno.state and peer.message.startswith("value for domain") and any(
-            re.fullmatch("(INSERT 0|UPDATE|MERGE) 0", result.tag) for result in steno.results):
+    if not steno.state and peer.message.startswith("value for domain") and _may_write_no_row(step, steno):
         return "a column's domain is checked only if a row is written"
     if step.protocol == Protocol.RESUME and set(states) == {"34000", "25P02"}:
         return "only one server opened the portal before the transaction failed"

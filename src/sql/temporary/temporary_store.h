@@ -43,7 +43,6 @@ class TemporaryStore {
   std::optional<std::string> NamesAsKey() const;
   // Changes with whatever may change what a statement means.
   uint64_t version() const { return version_; }
-  // Whether the open transaction has changed a definition.
   // Counts the changes to definitions that are neither committed nor rolled back.
   size_t catalog_changes() const { return undo_.size(); }
   // `count` ids that nothing else in the session has: the first.

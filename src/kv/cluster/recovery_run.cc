@@ -158,7 +158,7 @@ class RecoveryRun {
   }
 
   absl::Status Adopt(const Pieces& pieces) {
-    const absl::Status status = RetryWhileUnavailable(host_, [&] { return host_->Adopt(pieces); });
+    absl::Status status = RetryWhileUnavailable(host_, [&] { return host_->Adopt(pieces); });
     if (!absl::IsInvalidArgument(status) || pieces.size() == 1) return status;
     for (const range::RangeDescriptor& piece : pieces) RETURN_IF_ERROR(Adopt({piece}));
     return absl::OkStatus();

@@ -25,11 +25,30 @@ def overwrite(file: pathlib.Path, offset: int) -> None:
         f.write(b"damaged!")
 
 
-def damage(node: c.Node) -> None:
+def damage(node: c.Node) -> pathlib.Path:
     """Overwrites some bytes in the middle of the node's largest table file, while it runs."""
     file = c.wait_until(lambda: max((node.store / "state").glob("*.sst"), default=None,
                                     key=lambda path: path.stat().st_size), 30, "a table file")
     overwrite(file, file.stat().st_size // 2)
+    return file
+
+
+def wait_for_rebuild(node: c.Node, file: pathlib.Path) -> None:
+    """Damages the node again if a compaction had already read the block, and replaces `file`."""
+    def has_begun() -> bool:
+        nonlocal file
+        was_replaced = not file.exists()
+        if "its data comes from other nodes" in node.log_text():
+            return True
+        if was_replaced:
+            file = damage(node)
+        return False
+
+    try:
+        c.wait_until(has_begun, REBUILD_TIMEOUT_S, "an empty store")
+    except TimeoutError as error:
+        error.add_note(f"damaged {file.name}; the log ends:\n{node.log_text()[-4000:]}")
+        raise
 
 
 def damaged(node: c.Node) -> bool:
@@ -63,13 +82,12 @@ class DamageTest(unittest.TestCase):
         number = c.wait_until(cluster.leader, 20, "one node leads")
         broken = cluster.node(number)
         others = [node for node in cluster.nodes if node is not broken]
-        damage(broken)
+        file = damage(broken)
         for node in cluster.nodes:
             self.check_rows(node)
         # If its leases had moved before these reads, only an audit meets the damage.
         others[0].sql("ALTER SYSTEM SET steno.audit_interval = '3s'")
-        c.wait_until(lambda: "its data comes from other nodes" in broken.log_text(),
-                     REBUILD_TIMEOUT_S, "an empty store")
+        wait_for_rebuild(broken, file)
         others[0].sql("ALTER SYSTEM RESET steno.audit_interval")
         c.wait_until(lambda: broken.health() == 200 and len(cluster.replicas()) == 3,
                      REBUILD_TIMEOUT_S, "three replicas again")
@@ -100,10 +118,9 @@ class DamageTest(unittest.TestCase):
         fill(cluster)
         broken = next(node for node in cluster.nodes if node.number() == int(holders()))
         other = next(node for node in cluster.nodes if node is not broken)
-        damage(broken)
+        file = damage(broken)
         other.sql("ALTER SYSTEM SET steno.audit_interval = '3s'")
-        c.wait_until(lambda: "its data comes from other nodes" in broken.log_text(),
-                     REBUILD_TIMEOUT_S, "an empty store")
+        wait_for_rebuild(broken, file)
         self.assertEqual("1", other.sql("SELECT a FROM single"))
 
     def test_a_node_that_cannot_open_its_store_is_rebuilt_by_its_peers(self) -> None:

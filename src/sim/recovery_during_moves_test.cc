@@ -50,7 +50,8 @@ TEST_P(RecoveryDuringMoves, ServesAllKeys) {
   if (spare < 0) GTEST_SKIP() << "the catalog is moving";
   const int behind = with_catalog[rng_.Between(0, std::ssize(with_catalog) - 1)];
   cluster_.Crash(behind, CrashKind::kProcess);
-  Start(spare, "ALTER TABLE t SPLIT AT VALUES (1), (2), (3), (4), (5), (6), (7), (8), (9)");
+  const auto split =
+      Start(spare, "ALTER TABLE t SPLIT AT VALUES (1), (2), (3), (4), (5), (6), (7), (8), (9)");
   WaitUpTo(20'000);
   for (const int n : with_catalog) {
     if (n != behind) cluster_.Lose(n);
@@ -59,6 +60,9 @@ TEST_P(RecoveryDuringMoves, ServesAllKeys) {
   WaitUpTo(3'000);
 
   ASSERT_EQ(recovery_.Run().status(), absl::OkStatus());
+  // The next statement uses the same session, which runs only one at a time.
+  for (int i = 0; i < 1200 && split->empty(); ++i) Wait(100 * kNsPerMs);
+  ASSERT_FALSE(split->empty());
   EXPECT_EQ(Sql(spare, "INSERT INTO t SELECT generate_series(0, 9)"), "INSERT 0 10");
   EXPECT_EQ(Sql(behind, "SELECT count(*) FROM t"), "10");
 }

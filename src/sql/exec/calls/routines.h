@@ -68,7 +68,7 @@ class RoutineHost {
   // their fields for columns; else each is one value.
   virtual Task<SqlResult<RowBuffer>> CallRows(const Expr* call, std::vector<Datum> args,
                                               bool as_columns) = 0;
-  // Grows with each call, failed or not, that leaves something for a rollback to undo.
+  // Counts calls, failed or not, that leave something for a rollback to undo, except triggers.
   virtual int64_t calls_with_effects() const = 0;
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index

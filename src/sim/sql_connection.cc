@@ -146,8 +146,12 @@ Task<std::optional<SqlRows>> SqlConnection::RunAtOnce(const std::string& text,
 }
 
 Task<SqlAnswer> SqlConnection::Run(std::string text, std::vector<SqlParameter> parameters) {
+  BeginStatement();
   const sql::SqlStatus opened = co_await Open();
-  if (!opened.has_value()) co_return opened.error();
+  if (!opened.has_value()) {
+    running_ = false;
+    co_return opened.error();
+  }
   const std::string asked = fmt::format("client {}: {}", client_, WithLiterals(text, parameters));
   observe_(asked);
   std::optional<SqlRows> at_once = co_await RunAtOnce(text, parameters);
@@ -166,6 +170,7 @@ Task<SqlAnswer> SqlConnection::Run(std::string text, std::vector<SqlParameter> p
 
 Task<SqlAnswer> SqlConnection::RunInPortions(std::string text, int64_t portion) {
   CHECK(session_ != nullptr && session_->status() != sql::TransactionStatus::kIdle);
+  BeginStatement();
   const std::string asked = fmt::format("client {}, {} rows at a time: {}", client_, portion, text);
   observe_(asked);
   CollectingSink sink(session_.get());
@@ -175,8 +180,15 @@ Task<SqlAnswer> SqlConnection::RunInPortions(std::string text, int64_t portion) 
   co_return Answer(asked, status, std::move(sink.result()));
 }
 
+void SqlConnection::BeginStatement() {
+  // A session would not notice, and the statements would corrupt each other's memory.
+  CHECK(!running_) << "client " << client_ << " is still running another statement";
+  running_ = true;
+}
+
 SqlAnswer SqlConnection::Answer(const std::string& asked, const sql::SqlStatus& status,
                                 SqlRows rows) {
+  running_ = false;
   ++answers_;
   if (!status.has_value()) {
     observe_(fmt::format("{}: {} {}", asked, status.error().sqlstate, status.error().message));

@@ -75,6 +75,7 @@ class SqlConnection {
   // `portion`: 0 for all rows at once.
   Task<sql::SqlStatus> RunPrepared(std::string text, std::vector<SqlParameter> parameters,
                                    int64_t portion, sql::ResultSink* sink);
+  void BeginStatement();
   SqlAnswer Answer(const std::string& asked, const sql::SqlStatus& status, SqlRows rows);
 
   sql::SessionFactory* const sessions_;
@@ -83,6 +84,7 @@ class SqlConnection {
   std::optional<std::string> user_;
   std::unique_ptr<sql::Session> session_;
   bool use_prepared_ = false;
+  bool running_ = false;
   std::map<std::string, std::string> prepared_;  // text -> name
   uint64_t runs_ = 0;
   uint64_t answers_ = 0;

@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "sql/catalog/sql_retries.h"
 #include "sql/expr/function_host.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
@@ -27,9 +28,7 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   DdlTableLocks outer_locks =
       std::exchange(context->table_locks, {context->table_locks.locker, locking, {}, {}});
   kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
-  CatalogView view(context->scope);
-  view.ReadAnew();
-  CatalogView* const outer_view = std::exchange(context->view, &view);
+  const ScopedView view(context);
   context->relations.clear();
   context->roles = nullptr;
   SqlStatus done = co_await step();
@@ -42,7 +41,6 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   if (context->table_locks.locker != nullptr) context->table_locks.locker->EndStep();
   context->table_locks = std::move(outer_locks);
   context->txn = outer_txn;
-  context->view = outer_view;
   context->relations.clear();
   context->roles = nullptr;
   co_return done;

@@ -10,6 +10,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/cron_script.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -18,11 +19,8 @@ namespace {
 Task<SqlStatus> RunEachOf(std::string script, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::vector<ParsedStatement> statements, Parse(script));
   for (const ParsedStatement& one : statements) {
-    CatalogView view(context->scope);
-    view.ReadAnew();
-    CatalogView* const outer = std::exchange(context->view, &view);
+    const ScopedView view(context);
     SqlResult<std::string> done = co_await RunSchemaStatement(one.statement.get(), context);
-    context->view = outer;
     if (done.has_value()) continue;
     SqlError error = std::move(done).error();
     error.position = 0;  // it is not in the client's statement

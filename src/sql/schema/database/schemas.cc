@@ -12,6 +12,7 @@
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -192,14 +193,10 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   std::vector<std::string> path = context->scope.search_path;
   path.insert(path.begin(), schema.name);
   std::swap(path, context->scope.search_path);
-  CatalogView* const view = context->view;
   for (const SchemaElement& element : elements) {
     // What an earlier one has made is to be found.
-    CatalogView inside(context->scope);
-    inside.ReadAnew();
-    context->view = &inside;
+    const ScopedView inside(context);
     SqlResult<std::string> made = co_await RunSchemaStatement(element.statement, context);
-    context->view = view;
     CO_RETURN_IF_ERROR(made);
   }
   context->scope.search_path = std::move(path);

@@ -10,6 +10,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/schema/event/listed_objects.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -349,13 +350,10 @@ Task<SqlStatus> NoteSubject(const DdlEvents* events, SchemaContext* context) {
   CatalogObjects& changed = context->effects->changed;
   if (events->object.has_value()) {
     // The statement's own view may remember that the object was missing.
-    CatalogView view(context->scope);
-    view.ReadAnew();
-    CatalogView* const outer = std::exchange(context->view, &view);
+    const ScopedView view(context);
     const ObjectCommand command;
     const ObjectRef* const ref = &*events->object;
     const ResolvedObject found = co_await OperationsOf(ref->kind).resolve(&command, ref, context);
-    context->view = outer;
     CO_RETURN_IF_ERROR(found);
     if (found->has_value()) changed.push_back(**found);
   }

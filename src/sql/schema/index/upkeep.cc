@@ -12,6 +12,7 @@
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/index/table_check.h"
 #include "sql/schema/index/vector_upkeep.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -122,23 +123,14 @@ class UpkeepTargets {
 class WithoutSearchPath {
  public:
   explicit WithoutSearchPath(SchemaContext* context)
-      : context_(*context),
-        path_(std::exchange(context->scope.search_path, {})),
-        view_(context->scope),
-        outer_(std::exchange(context->view, &view_)) {
-    view_.ReadAnew();
-  }
-  ~WithoutSearchPath() {
-    context_.view = outer_;
-    context_.scope.search_path = std::move(path_);
-  }
+      : context_(*context), path_(std::exchange(context->scope.search_path, {})), view_(context) {}
+  ~WithoutSearchPath() { context_.scope.search_path = std::move(path_); }
   WithoutSearchPath(const WithoutSearchPath&) = delete;
 
  private:
   SchemaContext& context_;
   std::vector<std::string> path_;
-  CatalogView view_;
-  CatalogView* const outer_;
+  ScopedView view_;
 };
 
 // With `verbose`, reports the table every few seconds, and when it is done.

@@ -19,6 +19,7 @@
 #include "sql/schema/routine/members.h"
 #include "sql/schema/routine/routine_body.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
 #include "sql/types/errors.h"
@@ -428,11 +429,8 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
   PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
   if (calls.has_value()) co_return tag;
   // Checks the body again, now that it can find its own function.
-  CatalogView with_itself(context->scope);
-  with_itself.ReadAnew();
-  CatalogView* const outer = std::exchange(context->view, &with_itself);
+  const ScopedView with_itself(context);
   SqlStatus checked = co_await BindNames(define, context);
-  context->view = outer;
   CO_RETURN_IF_ERROR(checked);
   CO_RETURN_IF_ERROR(calls);
   co_return tag;

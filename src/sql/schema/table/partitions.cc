@@ -11,6 +11,7 @@
 #include "sql/exec/write/partition_writer.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/types/errors.h"
 
@@ -19,12 +20,8 @@ namespace {
 
 // The statement's own view keeps the descriptors that it has seen first.
 Task<SqlStatus> BindAnew(std::function<SqlStatus()> bind, SchemaContext* context) {
-  CatalogView view(context->scope);
-  view.ReadAnew();
-  CatalogView* const outer = std::exchange(context->view, &view);
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  context->view = outer;
-  co_return bound;
+  const ScopedView view(context);
+  co_return co_await BindNames(std::move(bind), context);
 }
 
 SqlError NotPartitioned(const TableDescriptor& table) {

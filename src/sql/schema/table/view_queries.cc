@@ -11,6 +11,7 @@
 #include "sql/binder/stored/define_view.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/schema/table/column_aliases.h"
 #include "sql/types/errors.h"
 
@@ -21,20 +22,17 @@ using Question = std::function<SqlResult<bool>(CatalogView*)>;
 
 // Returns nullopt for a query that can no longer be bound.
 Task<SqlResult<std::optional<bool>>> Ask(Question question, SchemaContext* context) {
-  CatalogView catalog(context->scope);
-  const CatalogView::ActingAs unchecked(&catalog, kRootRoleId);
-  catalog.ReadAnew();
+  ScopedView catalog(context);
+  const CatalogView::ActingAs unchecked(catalog.get(), kRootRoleId);
   bool answer = false;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(answer, question(&catalog));
+    ASSIGN_OR_RETURN(answer, question(catalog.get()));
     return {};
   };
-  CatalogView* const outer = std::exchange(context->view, &catalog);
   const SqlStatus bound = co_await BindNames(std::move(bind), context);
-  context->view = outer;
   if (bound.has_value()) co_return std::optional(answer);
   // A failed read of the catalog fails the statement.
-  if (catalog.has_needs()) co_return bound.error();
+  if (catalog.get()->has_needs()) co_return bound.error();
   co_return std::optional<bool>();
 }
 

@@ -332,7 +332,7 @@ std::string Connection::Literal(std::string_view text) {
   return out;
 }
 
-CancelOnInterrupt::CancelOnInterrupt(PGconn* conn) {
+CancelOnInterrupt::CancelOnInterrupt(PGconn* conn) : outer_(g_cancel) {
   g_fired = 0;
   g_cancel = PQgetCancel(conn);
   struct sigaction action{};
@@ -342,9 +342,9 @@ CancelOnInterrupt::CancelOnInterrupt(PGconn* conn) {
 }
 
 CancelOnInterrupt::~CancelOnInterrupt() {
-  signal(SIGINT, SIG_DFL);
+  if (outer_ == nullptr) signal(SIGINT, SIG_DFL);
   PGcancel* const cancel = g_cancel;
-  g_cancel = nullptr;
+  g_cancel = outer_;
   PQfreeCancel(cancel);
 }
 

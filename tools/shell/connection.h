@@ -100,12 +100,16 @@ class Connection {
   std::string tool_options_;
 };
 
-// While one lives, SIGINT cancels what runs on `conn`; `fired()` says whether it did.
+// While one lives, SIGINT cancels what runs on `conn`; `fired()` says whether it did. It can nest.
 class CancelOnInterrupt {
  public:
   explicit CancelOnInterrupt(PGconn* conn);
   ~CancelOnInterrupt();
+  CancelOnInterrupt(const CancelOnInterrupt&) = delete;
   static bool fired();
+
+ private:
+  PGcancel* const outer_;
 };
 
 // The table of a result of rows.

@@ -32,7 +32,6 @@ bool AskServer(const shell::ConnectionOptions& options, CheckPath path, const st
   if (error.empty() && path == CheckPath::kInherited) error = connection.UseInheritedPath();
   if (error.empty()) {
     PQsetNoticeReceiver(connection.raw(), &PrintCheckProgress, nullptr);
-    const shell::CancelOnInterrupt cancel(connection.raw());
     if (connection.Select(sql, answer, &error)) return true;
   }
   std::fprintf(stderr, "steno: %s", error.c_str());

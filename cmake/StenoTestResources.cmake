@@ -26,6 +26,14 @@ file(CONFIGURE OUTPUT ${CTEST_RESOURCE_SPEC_FILE} CONTENT [[
             "waiting": [{"id": "0", "slots": @steno_waiting_slots@}]}]}
 ]] @ONLY)
 
+# Sets a test's time limit. Sanitizers make the code several times slower.
+function(steno_test_timeout test seconds)
+  if(STENO_SANITIZE)
+    math(EXPR seconds "4 * ${seconds}")
+  endif()
+  set_tests_properties(${test} PROPERTIES TIMEOUT ${seconds})
+endfunction()
+
 function(steno_test_needs need)
   set(alone OFF)
   if(need STREQUAL "MACHINE")

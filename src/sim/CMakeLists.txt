@@ -14,6 +14,7 @@ foreach(shard RANGE ${last_shard})
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   # The first shard has the longest case, so it starts first.
   math(EXPR cost "100 - ${shard}")
-  set_tests_properties(${test} PROPERTIES LABELS sim TIMEOUT 4800 COST ${cost} ENVIRONMENT "${environment}")
+  set_tests_properties(${test} PROPERTIES LABELS sim COST ${cost} ENVIRONMENT "${environment}")
+  steno_test_timeout(${test} 4800)
   steno_test_needs(SPARE ${test})
 endforeach()

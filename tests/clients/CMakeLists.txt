@@ -8,8 +8,8 @@ if(TARGET steno)
     string(REPLACE "test_" "clients_" name ${stem})
     add_test(NAME ${name} COMMAND ${STENO_DEBIAN_PYTHON} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS clients TIMEOUT 600
-                         ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    set_tests_properties(${name} PROPERTIES LABELS clients ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_timeout(${name} 600)
     steno_test_needs(CORE ${name})
   endforeach()
   # It loads TPC-C and runs benchmarks for fixed times.

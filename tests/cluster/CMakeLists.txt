@@ -12,8 +12,8 @@ if(TARGET steno)
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS cluster TIMEOUT 1500
-                         ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    set_tests_properties(${name} PROPERTIES LABELS cluster ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_timeout(${name} 1500)
     steno_test_needs(MACHINE ${name})
   endforeach()
   # A machine with few cores would have only one shard.

@@ -10,8 +10,8 @@ if(TARGET steno)
     string(REGEX REPLACE "^test_" "sql_" name ${stem})
     add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS sql TIMEOUT 2400
-                         ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    set_tests_properties(${name} PROPERTIES LABELS sql ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_timeout(${name} 2400)
     steno_test_needs(CORE ${name})
     if(name MATCHES "^sql_logic")
       set_tests_properties(${name} PROPERTIES COST 80) # long, so it starts early

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/scoped_value.h"
 #include "base/status_macros.h"
 #include "sql/exec/calls/routines.h"
 #include "sql/exec/calls/session_tape.h"
@@ -83,7 +84,6 @@ Task<SqlStatus> EvaluateInPlan(ExecContext* plan, HostCallSource* source, EvalCo
   HostCallTape tape;
   RoutineTape calls(&tape);
   RandomTape random;
-  HostCalls* const outer = eval->host_calls;
   FunctionHost* const session = eval->session;
   std::optional<SessionTape> known;
   if (session != nullptr) known.emplace(session, &tape);
@@ -97,18 +97,16 @@ Task<SqlStatus> EvaluateInPlan(ExecContext* plan, HostCallSource* source, EvalCo
     const int64_t sleep_micros = eval->sleep_micros;
     tape.Begin();
     calls.Begin();
-    if (known.has_value()) {
-      known->Begin();
-      eval->session = &*known;
-    }
-    eval->host_calls = source == nullptr ? nullptr : &tape;
-    eval->routines = routines == nullptr ? nullptr : &calls;
+    if (known.has_value()) known->Begin();
     // Each run begins with the formats of the first, whatever its calls have set since.
     if (eval->live_settings != nullptr) eval->live_settings->TakeStyles(first_styles);
-    status = random.Run(compute);
-    eval->host_calls = outer;
-    eval->session = session;
-    eval->routines = nullptr;
+    {
+      const ScopedValue with_session(&eval->session, known.has_value() ? &*known : nullptr);
+      const ScopedValue with_calls(&eval->host_calls, source == nullptr ? nullptr : &tape);
+      const ScopedValue with_routines(&eval->routines, routines == nullptr ? nullptr : &calls);
+      // An exception ends the loop: `compute` cannot run again from an arbitrary point.
+      status = random.Run(compute);
+    }
     eval->FollowSession();
     if (tape.complete() && !calls.awaits()) break;
     eval->sleep_micros = sleep_micros;

@@ -23,6 +23,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/plan/acting_calls.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/identical.h"
 
 namespace steno::sql {
@@ -203,7 +204,7 @@ Task<SqlResult<std::vector<Row>>> OldEntries::ComputeEach(std::span<const Row> r
         computed = co_await EvaluateWithHostCalls(nullptr, context_.eval, nullptr,
                                                   std::move(compute), context_.routines);
       } else {
-        computed = compute();
+        computed = Contain(compute);
       }
       if (!computed.has_value() &&
           (work.has_effects() || !FallsBackToSearch(computed.error(), is_deletion))) {

@@ -157,6 +157,14 @@ class BannedTest(LintTest):
         self.assertEqual([], self.banned("src/runtime/clock.cc", "steady_clock::now();"))
         self.assertEqual(1, len(self.banned("tools/steno/a.cc", "assert(x);")))
 
+    def test_pointer_that_is_replaced_by_hand(self):
+        for line, count in (("Txn* const outer = std::exchange(c->txn, txn.get());", 1),
+                            ("const S* outer =\n    std::exchange(c->settings, &settings);", 1),
+                            ("Row* const taken = std::exchange(row_, nullptr);", 0),
+                            ("const bool was = std::exchange(ready_, false);", 0)):
+            with self.subTest(line):
+                self.assertEqual(count, len(self.banned("src/sql/a.cc", line)))
+
     def test_exception(self):
         exceptions = Exceptions([("banned", "src/a.cc:std::mutex", 1)])
         self.assertEqual([], self.found(banned.check, {"src/a.cc": "std::mutex m;"}, exceptions))

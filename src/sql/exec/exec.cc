@@ -1,5 +1,6 @@
 #include "sql/exec/exec.h"
 
+#include "absl/cleanup/cleanup.h"
 #include "base/check.h"
 #include "sql/exec/buffers/row_storage.h"
 #include "sql/exec/calls/planned_writers.h"
@@ -112,6 +113,9 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
   OpenCtes(*plan, context);
   std::unique_ptr<ChangeQueue> changes = MakeChangeQueue(*plan, *context);
   context->changes = changes.get();
+  const absl::Cleanup forget_unless_moved = [&] {
+    if (changes != nullptr) context->changes = nullptr;
+  };
   PlannedWriters planned;
   const bool calls_first = plan->calls_routines && !plan->init_plans.empty();
   if (calls_first) planned.Register(*plan->root, context->writers);

@@ -6,6 +6,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "base/check.h"
+#include "base/scoped_value.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/function.h"
 #include "sql/expr/row_in.h"
@@ -234,10 +235,8 @@ class RowEvaluator {
     if (!e.flag) return EvalBranches(e, 0);
     const Datum operand = Eval(*e.args[0]);
     if (context_.failed) return Datum::Null();
-    const Datum* const outer = std::exchange(case_operand_, &operand);
-    Datum value = EvalBranches(e, 1);
-    case_operand_ = outer;
-    return value;
+    const ScopedValue with_operand(&case_operand_, &operand);
+    return EvalBranches(e, 1);
   }
 
   Datum EvalCheckParts(const Expr& e) {
@@ -246,12 +245,10 @@ class RowEvaluator {
     const std::span<const Datum> parts = whole.kind() == Datum::Kind::kArray
                                              ? std::span<const Datum>(whole.as_array().elements)
                                              : std::span<const Datum>(&whole, 1);
-    const Datum* const outer = case_operand_;
     for (const Datum& part : parts) {
-      case_operand_ = &part;
+      const ScopedValue with_operand(&case_operand_, &part);
       for (size_t i = 1; i < e.args.size() && !context_.failed; ++i) Eval(*e.args[i]);
     }
-    case_operand_ = outer;
     return context_.failed ? Datum::Null() : whole;
   }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "kv/api/keys.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
@@ -230,10 +231,8 @@ Task<SqlStatus> RoutineRunner::FireEvent(const EventTrigger* trigger, const DdlE
   frame.slots.resize(compiled->function.variables.size());
   frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
   Output out;
-  const DdlEvent* const outer = std::exchange(ddl_event_, event);
-  SqlStatus run = co_await Invoke(compiled, &frame, nullptr, &out);
-  ddl_event_ = outer;
-  co_return run;
+  const ScopedValue for_event(&ddl_event_, event);
+  co_return co_await Invoke(compiled, &frame, nullptr, &out);
 }
 
 Task<SqlResult<SessionUse>> RoutineRunner::FindSessionUse(const TriggerDescriptor* trigger) {

@@ -218,10 +218,11 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
     CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
   }
   Interpreter interpreter(&compiled->function, compiled->name, result, frame, &host);
-  running_.push_back(&interpreter);
-  SqlStatus run = co_await interpreter.Run();
-  running_.pop_back();
-  CO_RETURN_IF_ERROR(run);
+  {
+    running_.push_back(&interpreter);
+    const absl::Cleanup leave = [this] { running_.pop_back(); };
+    CO_RETURN_IF_ERROR(co_await interpreter.Run());
+  }
   out->value = std::move(interpreter.value());
   if (result->is_trigger || result->is_void) {
     // The value of type void is an empty text, not NULL.

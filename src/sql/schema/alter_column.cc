@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "base/scoped_value.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
@@ -403,10 +404,10 @@ Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan, SchemaCon
   CO_RETURN_IF_ERROR(co_await BindNames(std::move(load), context));
   const auto names = MakeSystemCatalog(context->view->Snapshot(), context->eval->session);
   settings.reg_names = names.get();
-  const FormatSettings* const outer = std::exchange(context->eval->settings, &settings);
-  const SqlStatus scanned = co_await scan;
-  context->eval->settings = outer;
-  co_return scanned;
+  const ScopedValue with_names(&context->eval->settings, &settings);
+  // A parameter would outlive the settings that it uses.
+  Task<SqlStatus> running = std::move(scan);
+  co_return co_await running;
 }
 
 Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "base/status_macros.h"
 #include "sql/catalog/sql_retries.h"
 #include "sql/expr/function_host.h"
@@ -25,9 +26,8 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   options.memory = context->memory;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;
   const std::unique_ptr<kv::Txn> txn = context->db->Begin(std::move(options));
-  DdlTableLocks outer_locks =
-      std::exchange(context->table_locks, {context->table_locks.locker, locking, {}, {}});
-  kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
+  const ScopedValue locks(&context->table_locks, {context->table_locks.locker, locking, {}, {}});
+  const ScopedValue in_step(&context->txn, txn.get());
   const ScopedView view(context);
   context->relations.clear();
   context->roles = nullptr;
@@ -39,8 +39,6 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
     co_await txn->Rollback();
   }
   if (context->table_locks.locker != nullptr) context->table_locks.locker->EndStep();
-  context->table_locks = std::move(outer_locks);
-  context->txn = outer_txn;
   context->relations.clear();
   context->roles = nullptr;
   co_return done;

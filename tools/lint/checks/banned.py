@@ -44,6 +44,10 @@ BANS = (
         within=("src/sql/", "tools/backup/"), tests=False, comments=True,
         allowed=("src/sql/stored/", "src/sql/types/row_codec.cc", "src/sql/types/range/range.cc",
                  "src/sql/types/network/network_text.cc")),
+    # An exception or a destroyed coroutine skips an assignment that would restore the pointer.
+    Ban(r"[\w>]\*\s*(?:const\s+)?\w+\s*=\s*std::exchange\([^;]*,\s*(?!nullptr)[^\s;]",
+        "replacing a pointer by hand", "ScopedValue (base/scoped_value.h)", within=("src/sql/",),
+        tests=False),
     Ban(r"\bstd::endl\b", "std::endl", r"'\n'", within=()),
     Ban(r"(?:(?://|/\*|#|--).*)\b(?:TO" r"DO|FIX" r"ME|XX" r"X)\b", "a note to do it later",
         "a clear refusal in the code, and an issue", within=(), comments=True),

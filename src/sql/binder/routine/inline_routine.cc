@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "base/scoped_value.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
@@ -150,15 +151,15 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   if (routine.has_standard_body() && !IsLateBound(routine)) MarkStored((*body)[0].statement.get());
   ASSIGN_OR_RETURN(const ExprList collated, WithCollationOfCall(args));
   ArgumentNames names(routine, collated);
-  VariableNames* const outer = std::exchange(context->variables, &names);
   const size_t sets = pending->sets.size();
   const size_t aggregates = pending->aggregates.size();
   ++inlining_depth;
   const absl::Cleanup leave = [] { --inlining_depth; };
   ExprBinder::Options inner{.construct = options.construct};
-  ExprBinder binder(context, nullptr, nullptr, pending, inner);
-  SqlResult<ExprPtr> value = binder.Bind(*expression);
-  context->variables = outer;
+  SqlResult<ExprPtr> value = [&] {
+    const ScopedValue with_arguments(&context->variables, &names);
+    return ExprBinder(context, nullptr, nullptr, pending, inner).Bind(*expression);
+  }();
   const bool whole = pending->sets.size() == sets && pending->aggregates.size() == aggregates;
   if (!value.has_value()) {
     // What is wrong with it is told when it runs.

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "kv/api/history_epoch.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
@@ -199,9 +200,11 @@ Task<SqlStatus> CheckNoLostMembers(TypePtr type, SchemaContext* context) {
   // Writers can only copy a lost member, so a snapshot without any need not keep them off.
   const std::unique_ptr<kv::Txn> snapshot =
       context->db->Begin({.label = "lost members", .read_only = true});
-  kv::Txn* const own = std::exchange(context->txn, snapshot.get());
-  const SqlStatus fits = co_await CheckMembersInSnapshot(type->id, context);
-  context->txn = own;
+  SqlStatus fits;
+  {
+    const ScopedValue in_snapshot(&context->txn, snapshot.get());
+    fits = co_await CheckMembersInSnapshot(type->id, context);
+  }
   co_await snapshot->Rollback();
   if (fits.has_value() || fits.error().sqlstate != sqlstate::kDataCorrupted) co_return fits;
   // The statement's transaction may have replaced those values.

@@ -92,7 +92,9 @@ Task<Outcome> ApplyAs(DescriptorId owner, Task<Outcome> change, SessionState* st
   Settings& settings = state->settings();
   const size_t mark = settings.Mark();
   const ActingRole acting(&settings, std::move(actor));
-  Outcome outcome = co_await change;
+  // A parameter would outlive `acting`, to which the roles of its functions return.
+  Task<Outcome> running = std::move(change);
+  Outcome outcome = co_await running;
   settings.RollbackTo(mark);
   state->RefreshFormat();
   co_return outcome;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
@@ -252,10 +253,9 @@ class Evaluator {
       case Kind::kDescendants:
         return FollowDescendants(node, i, item, found);
       case Kind::kFilter: {
-        const JsonValue* const around = std::exchange(current_, item);
-        const Truth truth = Holds(step.args[0]);
-        current_ = around;
-        if (truth != Truth::kTrue) return {};
+        if (const ScopedValue at_item(&current_, item); Holds(step.args[0]) != Truth::kTrue) {
+          return {};
+        }
         return go_on(item);
       }
       default: {

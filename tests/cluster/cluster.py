@@ -12,6 +12,7 @@ them. Start nodes from the main thread only: the kernel ties them to the thread 
 """
 
 import ctypes
+import math
 import os
 import pathlib
 import random
@@ -31,6 +32,8 @@ import urllib.request
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 30
+# tools/test sets this for both sanitizers, under which a node is slower and takes more memory.
+SANITIZED = "ASAN_OPTIONS" in os.environ
 _PORT_BLOCKS = range(11000, 32000, 100)
 _PR_SET_PDEATHSIG = 1
 _LIBC = ctypes.CDLL(None)
@@ -75,6 +78,11 @@ def free_ports(count: int):
     """Ports that nobody listens on, all different."""
     with _PORTS_LOCK:
         return [next(_PORTS) for _ in range(count)]
+
+
+def memory_bound(amount: float) -> float:
+    """Returns a limit for a node's resident memory; none under a sanitizer, which keeps freed memory."""
+    return math.inf if SANITIZED else amount
 
 
 def wait_until(condition, timeout_s: float, what: str, interval_s: float = 0.1):

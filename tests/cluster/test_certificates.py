@@ -26,7 +26,7 @@ from secure_cluster import SecureCluster, SecureNode, make_certificates, steno
 
 IDLE = 180
 # Memory of each idle client; a build with a sanitizer takes more for everything.
-IDLE_BYTES_MAX = (256 if "ASAN_OPTIONS" in os.environ else 64) << 10
+IDLE_BYTES_MAX = (256 if c.SANITIZED else 64) << 10
 
 
 def connect(node: SecureNode, context: ssl.SSLContext) -> ssl.SSLSocket:

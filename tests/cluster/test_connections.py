@@ -1,6 +1,5 @@
 """Many connections: idle ones cost little, storms and full nodes harm neither the store nor others."""
 
-import os
 import pathlib
 import re
 import sys
@@ -18,9 +17,8 @@ WRITERS = 32
 WRITES = 40
 STORM_THREADS = 4
 STORM_CONNECTIONS = 250  # of each thread, one after the other
-# Memory of each idle connection; a build with a sanitizer, which tools/test runs with these options,
-# takes more for everything.
-IDLE_BYTES_MAX = (256 if "ASAN_OPTIONS" in os.environ else 64) << 10
+# Memory of each idle connection; a build with a sanitizer takes more for everything.
+IDLE_BYTES_MAX = (256 if c.SANITIZED else 64) << 10
 
 
 def connect_to(node, user="root"):

@@ -2,9 +2,10 @@
 
 import unittest
 
+import cluster as c
 import expiry
 
 
 class LargeExpiryTest(unittest.TestCase):
     def test_a_million_rows_expire_beside_updates_and_a_killed_node(self):
-        expiry.check(self, rows=1_000_000, wait_s=1000)
+        expiry.check(self, rows=100_000 if c.SANITIZED else 1_000_000, wait_s=1000)

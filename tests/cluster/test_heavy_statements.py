@@ -18,8 +18,8 @@ COUNTING = ("SELECT count(*) FROM generate_series(1, 3000) a, generate_series(1,
 SORTING = ("SELECT max(x) FROM (SELECT x::text x FROM generate_series(1, 1000000) x"
            " ORDER BY md5(x::text) DESC OFFSET 10) y, generate_series(1, 1000)")
 # Rows that one commit deletes: as many as take longer to apply than an election timeout. A build with a
-# sanitizer, which tools/test runs with these options, is ten times slower.
-HUGE_ROWS = 30_000 if "ASAN_OPTIONS" in os.environ else 300_000
+# sanitizer is ten times slower.
+HUGE_ROWS = 30_000 if c.SANITIZED else 300_000
 # A write that comes behind it in the log waits for it; where that takes long, a node gives up.
 BEHIND_TIMEOUT_S = 100
 GIVEN_UP = ("40003", "57P03")

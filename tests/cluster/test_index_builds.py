@@ -16,7 +16,7 @@ ROWS = 60_000
 # Until another node has noticed, and then built.
 TAKE_OVER_S = 120
 # An index column that makes a build last for seconds.
-SLOW = "md5(repeat(v, 3000))"
+SLOW = f"md5(repeat(v, {300 if c.SANITIZED else 3000}))"
 
 
 class Writer:

@@ -81,7 +81,7 @@ class LogsTest(unittest.TestCase):
         self.assertIn("sesame", only(entries, "sql: statement")[0]["statement"])
         self.assertEqual(["bad\ufffd"], [entry["user"] for entry in only(entries, "pgwire: login refused")])
         # A sanitizer may report the signal itself.
-        if "ASAN_OPTIONS" not in os.environ:
+        if not c.SANITIZED:
             self.assertEqual("PANIC", only(entries, "fatal signal SIGABRT")[0]["error_severity"])
 
     def test_rotation_and_failure_lose_no_entry(self):

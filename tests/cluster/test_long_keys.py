@@ -9,7 +9,7 @@ SCANS = 150
 SCANS_AT_ONCE = 5
 # The bounds of all scans take 300 MiB.
 BOUND_BYTES = 1 << 20
-GROWTH_MB_MAX = 200
+GROWTH_MB_MAX = c.memory_bound(200)
 
 
 def scan(number: int) -> str:

@@ -7,7 +7,7 @@ from large_table import peak_mb
 
 ROWS = 400
 ROW_BYTES = 500_000
-GROWTH_MB_MAX = 120
+GROWTH_MB_MAX = c.memory_bound(120)
 SUM = sum(range(ROWS + 1))
 # So many rows at once fail with 53200 in this pool.
 FEW_ROWS = 120

@@ -128,6 +128,17 @@ class MemoryTest(unittest.TestCase):
         self.assertEqual("", client.run("DEALLOCATE large"))
         self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
+    def test_search_in_an_array_that_outgrows_the_pool(self):
+        # The lock makes the filter run twice, and the first run has no memory for its hash table.
+        client = self.client()
+        client.run("CREATE TABLE t AS SELECT generate_series(1, 10)::int8 id")
+        answer = client.run("""DO $$ DECLARE kept int8[]; BEGIN
+            SELECT array_agg(7500001::int8 - g) INTO kept FROM generate_series(1, 7500000) g;
+            DELETE FROM t WHERE pg_try_advisory_xact_lock(id) = (id <> ALL (kept));
+            END $$""")
+        self.assertRegex(answer, r"(?s)53200.*DELETE FROM t")
+        self.assertEqual("10", client.run("SELECT count(*) FROM t"))
+
     def test_many_large_statements_at_once(self):
         answers = []
 

@@ -69,7 +69,9 @@ class ArrayLookups::Table {
 
   void Build() {
     if (built_) return;
-    built_ = true;
+    // The memory limit may have ended an earlier attempt.
+    index_.clear();
+    open_.clear();
     const std::vector<Datum>& elements = array_.as_array().elements;
     index_.reserve(elements.size());
     for (const Datum& element : elements) {
@@ -80,6 +82,7 @@ class ArrayLookups::Table {
         index_.insert(fields.data());
       }
     }
+    built_ = true;
   }
 
   Found Find(std::span<const Datum> fields) const {

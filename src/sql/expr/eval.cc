@@ -17,6 +17,20 @@
 namespace steno::sql {
 namespace {
 
+// The EvaluationScope of one call. If an exception ends the call after a kernel has failed, the
+// next call must not report that failure.
+class Evaluation {
+ public:
+  explicit Evaluation(EvalContext* context) : context_(*context) {}
+  ~Evaluation() { context_.failed = false; }
+  Evaluation(const Evaluation&) = delete;
+  Evaluation& operator=(const Evaluation&) = delete;
+
+ private:
+  EvalContext& context_;
+  const EvaluationScope scope_;
+};
+
 SqlError TakeError(EvalContext& context) {
   context.failed = false;
   return std::move(context.error);
@@ -188,7 +202,7 @@ void FillInSteps(const Expr& e, const Batch& input, EvalContext& context, ArrayL
 
 SqlStatus FillColumn(const Expr& expr, const Batch& input, EvalContext& context, int64_t bytes_max,
                      Column* out) {
-  const EvaluationScope scope;
+  const Evaluation evaluation(&context);
   out->set_type(expr.type);
   if (input.rows() == 1) {
     out->Append(EvalNode(expr, BatchRow{input, 0}, context));
@@ -218,14 +232,14 @@ SqlResult<Datum> EvaluateRow(const Expr& expr, const Batch& input, size_t row,
 
 SqlResult<Datum> EvaluateRow(const Expr& expr, const Batch& input, size_t row, EvalContext& context,
                              ArrayLookups* lookups) {
-  const EvaluationScope scope;
+  const Evaluation evaluation(&context);
   Datum value = EvalNode(expr, BatchRow{input, row}, context, lookups);
   if (context.failed) return TakeError(context);
   return value;
 }
 
 SqlResult<Datum> EvaluateOn(const Expr& expr, std::span<const Datum> row, EvalContext& context) {
-  const EvaluationScope scope;
+  const Evaluation evaluation(&context);
   Datum value = EvalNode(expr, row, context);
   if (context.failed) return TakeError(context);
   return value;
@@ -233,7 +247,7 @@ SqlResult<Datum> EvaluateOn(const Expr& expr, std::span<const Datum> row, EvalCo
 
 SqlResult<Datum> EvaluateOn(const Expr& expr, std::span<const Datum> row, EvalContext& context,
                             ArrayLookups* lookups) {
-  const EvaluationScope scope;
+  const Evaluation evaluation(&context);
   Datum value = EvalNode(expr, row, context, lookups);
   if (context.failed) return TakeError(context);
   return value;
@@ -251,7 +265,7 @@ SqlResult<std::vector<uint32_t>> EvaluateFilter(const Expr& predicate, const Bat
 
 SqlResult<std::vector<uint32_t>> EvaluateFilter(const Expr& predicate, const Batch& input,
                                                 EvalContext& context, ArrayLookups* lookups) {
-  const EvaluationScope scope;
+  const Evaluation evaluation(&context);
   std::vector<uint32_t> selected;
   const auto keep = [&](const Datum& value, size_t row) {
     if (!value.is_null() && value.as_bool()) selected.push_back(static_cast<uint32_t>(row));

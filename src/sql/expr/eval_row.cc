@@ -411,6 +411,7 @@ class RowEvaluator {
     for (const ExprPtr& arg : e.args) {
       record.types.push_back(arg->type);
       record.values.push_back(Eval(*arg));
+      if (context_.failed) return Datum::Null();
     }
     return Datum::FromRecord(std::move(record));
   }

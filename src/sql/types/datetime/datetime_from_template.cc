@@ -112,7 +112,7 @@ class Reader {
       rest_.remove_prefix(utf8::PrefixBytes(rest_, utf8::CountCharacters(part.name)));
     } else if (separator) {
       --skipped_;
-      if (absl::ascii_isspace(rest_[0]) || IsSeparator(rest_[0])) {
+      if (!rest_.empty() && (absl::ascii_isspace(rest_[0]) || IsSeparator(rest_[0]))) {
         rest_.remove_prefix(1);
         ++skipped_;
       }
@@ -341,7 +341,7 @@ class Reader {
   SqlStatus ZoneHour(const TemplatePart& part) {
     // The minus may have been taken for a separator.
     const size_t at = text_.size() - rest_.size();
-    if (rest_[0] == '+' || rest_[0] == '-') {
+    if (rest_.starts_with('+') || rest_.starts_with('-')) {
       fields_.zone_sign = rest_[0] == '-' ? -1 : 1;
       rest_.remove_prefix(1);
     } else {

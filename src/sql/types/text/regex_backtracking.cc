@@ -4,6 +4,7 @@
 #define BOOST_REGEX_MAX_STATE_COUNT 10'000'000
 
 #include <stdexcept>
+#include <vector>
 
 #include <boost/regex/icu.hpp>
 
@@ -77,8 +78,14 @@ SqlResult<std::unique_ptr<const BacktrackingRegex>> BacktrackingRegex::Compile(
   if (options.longest) flags |= boost::match_posix;
   if (options.newline_stops_dot) flags |= boost::match_not_dot_newline;
   if (!options.line_anchors) flags |= boost::match_single_line;
+  // Boost reads one character beyond a pattern that ends in an open range, such as `[a-z`.
+  using Decoder = boost::u8_to_u32_iterator<std::string::const_iterator, UChar32>;
+  std::vector<UChar32> terminated(Decoder(pattern.begin(), pattern.begin(), pattern.end()),
+                                  Decoder(pattern.end(), pattern.begin(), pattern.end()));
+  terminated.push_back(0);
   try {
-    return std::make_unique<const BoostRegex>(boost::make_u32regex(pattern, syntax), flags);
+    const boost::u32regex regex(terminated.data(), terminated.size() - 1, syntax);
+    return std::make_unique<const BoostRegex>(regex, flags);
   } catch (const boost::regex_error& error) {
     return errors::InvalidRegex(Explain(error));
   }

@@ -21,7 +21,8 @@ if(STENO_SANITIZE)
   add_compile_options(-fsanitize=${STENO_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${STENO_SANITIZE})
   # What the sanitizers cannot see: an empty optional that is read, an index past the end.
-  add_compile_definitions(_GLIBCXX_ASSERTIONS)
+  # It is an option because the precompiled header gets those, and no definitions.
+  add_compile_options(-D_GLIBCXX_ASSERTIONS)
 endif()
 if(STENO_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)

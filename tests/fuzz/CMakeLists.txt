@@ -25,3 +25,7 @@ steno_fuzz(raft_log_fuzz steno_storage)
 steno_fuzz(scram_fuzz steno_auth)
 steno_fuzz(token_fuzz steno_auth_rules)
 steno_fuzz(value_fuzz steno_types)
+
+steno_fuzz(function_fuzz steno_expr)
+# The memory limit of a statement needs the server's operator new.
+target_sources(function_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/tools/steno/allocator.cc)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes what fuzzers begin with, one directory a fuzzer: every SQL statement of tests/sql for
-parser_fuzz, every string literal in them, as a value of some type, for value_fuzz, and the
-schedules of the unit tests for cron_fuzz.
+parser_fuzz, every string literal in them, as a value of some type, for value_fuzz, their calls
+with constant arguments for function_fuzz, and the schedules of the unit tests for cron_fuzz.
 
     tests/fuzz/seeds.py DIRECTORY
 """
@@ -16,6 +16,7 @@ sys.path.insert(0, str(ROOT / "sql"))
 import logic_file  # noqa: E402
 
 VALUE_TYPES = 22  # of kTypes in value_fuzz.cc
+OVERLOADS = 8
 TOKEN_PARTS = [
     b"n,,\1auth=Bearer e30.e30.e30\1\1",
     b'{"alg": "ES256", "kid": "k", "typ": "JWT"}',
@@ -29,6 +30,20 @@ def write(directory, inputs):
     directory.mkdir(parents=True, exist_ok=True)
     for data in inputs:
         (directory / hashlib.sha1(data).hexdigest()).write_bytes(data)
+
+
+def calls_in(sql: str) -> list[bytes]:
+    """Returns inputs of function_fuzz, for the first overloads of each function or operator."""
+    constant = r"(?:\w+ )?(?:'[^']{0,80}'|-?[\d.]+)(?:::\w+(?:\[\])?)?"
+    found = re.findall(rf"(\w+)\(({constant}(?:, {constant})*)\)", sql)
+    found += [(name, f"{left}, {right}") for left, name, right
+              in re.findall(rf"({constant}) ([-+*/<>=~!@#%^&|?]+) ({constant})", sql)]
+    inputs = []
+    for name, arguments in found:
+        texts = [quoted or number for quoted, number in re.findall(r"'([^']*)'|(-?\b[\d.]+)", arguments)]
+        inputs += [b"\xff".join([name.lower().encode(), bytes([overload, 0]), *map(str.encode, texts)])
+                   for overload in range(OVERLOADS)]
+    return inputs
 
 
 def main():
@@ -45,6 +60,7 @@ def main():
         target / "value_fuzz",
         (bytes([2 * (i % VALUE_TYPES)]) + text.encode() for i, text in enumerate(sorted(literals))),
     )
+    write(target / "function_fuzz", (call for sql in statements for call in calls_in(sql)))
     schedules = (ROOT.parent / "src/sql/cron/testdata/schedules.td").read_text()
     write(target / "cron_fuzz", (text.encode() for text in re.findall(r'of="(.*?)"', schedules)))
     rules = [path.read_bytes() for path in (ROOT.parent / "src/auth/rules/testdata/rules").glob("*.td")]

@@ -60,6 +60,8 @@ def main():
         target / "value_fuzz",
         (bytes([2 * (i % VALUE_TYPES)]) + text.encode() for i, text in enumerate(sorted(literals))),
     )
+    write(target / "value_fuzz",
+          (bytes([0xFF, i % 256, 0, 0]) + text.encode() for i, text in enumerate(sorted(literals))))
     write(target / "function_fuzz", (call for sql in statements for call in calls_in(sql)))
     schedules = (ROOT.parent / "src/sql/cron/testdata/schedules.td").read_text()
     write(target / "cron_fuzz", (text.encode() for text in re.findall(r'of="(.*?)"', schedules)))

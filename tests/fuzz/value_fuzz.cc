@@ -1,5 +1,6 @@
 // Values from clients, in text and in binary: a reader refuses, or the value prints to what reads
-// back as an equal one, in both formats. The first byte chooses the type and the format.
+// back as an equal one, in both formats. The first byte chooses the type and the format, or
+// FuzzAnyType.
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -23,13 +24,48 @@ constexpr Type kTypes[] = {
     {TypeId::kJson},   {TypeId::kJsonb},
 };
 
+constexpr uint8_t kAnyType = 0xFF;
+
+// Reads `bytes` in binary, and prints the value if it is accepted.
+void ReadBinary(Type type, std::string_view bytes) {
+  const SqlResult<Datum> value = BinaryIn(type, bytes);
+  if (!value.has_value()) return;
+  const SqlResult<std::string> text = TextOut(type, *value);
+  CHECK(!text.has_value() || ValidateUtf8(*text).has_value()) << FormatType(type);
+}
+
+// The first three bytes are a type, a position and a value. The rest is read in binary, and as a
+// text whose binary form is then damaged at that position.
+void FuzzAnyType(std::string_view input) {
+  if (input.size() < 3) return;
+  const TypeInfo& info = AllTypes()[static_cast<uint8_t>(input[0]) % AllTypes().size()];
+  if (info.kind == 'p') return;
+  const Type type{info.id};
+  const std::string_view rest = input.substr(3);
+  ReadBinary(type, rest);
+  if (!ValidateUtf8(rest).has_value()) return;
+  const SqlResult<Datum> value = TextIn(type, rest);
+  if (!value.has_value()) return;
+  std::string sent;
+  AppendBinary(type, *value, FormatSettings::Default(), &sent);
+  if (sent.empty()) return;
+  const size_t position = static_cast<uint8_t>(input[1]) % sent.size();
+  ReadBinary(type, sent.substr(0, position));
+  sent[position] = input[2];
+  ReadBinary(type, sent);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size == 0) return 0;
+  const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
+  if (data[0] == kAnyType) {
+    FuzzAnyType(bytes);
+    return 0;
+  }
   const Type type = kTypes[data[0] / 2 % std::size(kTypes)];
   const bool binary = data[0] % 2 == 1;
-  const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   if (!binary && !ValidateUtf8(bytes).has_value()) return 0;  // stopped at the wire
 
   const SqlResult<Datum> value = binary ? BinaryIn(type, bytes) : TextIn(type, bytes);

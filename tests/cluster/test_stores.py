@@ -79,6 +79,15 @@ class StoresTest(unittest.TestCase):
         self.assertEqual("7", cluster.sql("SHOW steno.format"))
         self.assertEqual((STORES / "expected7.txt").read_text(), dump(cluster.nodes[0], "dump7.sql"))
 
+    def test_format_8_opens_whole(self) -> None:
+        """Written by release 0.5, with tablespaces, an event trigger and a job (content8.sql)."""
+        self.unpack("format8.tar.xz")
+        self.node.environment["STENO_REGION"] = "eu"
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        self.assertEqual("8", self.node.sql("SHOW steno.format"))
+        self.assertEqual((STORES / "expected8.txt").read_text(), dump(self.node, "dump8.sql"))
+
     def test_definitions_that_release_0_3_cannot_use_wait_for_format_7(self) -> None:
         self.check_opens_whole("format6.tar.xz")
         definitions = [

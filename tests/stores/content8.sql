@@ -1,0 +1,22 @@
+-- What format8.tar.xz holds: the store of a killed node of release 0.5 in the region eu. dump8.sql prints it.
+CREATE TABLESPACE europe WITH (home = 'eu');
+CREATE DATABASE placed TABLESPACE europe;
+CREATE SCHEMA tools; CREATE EXTENSION citext SCHEMA tools; CREATE EXTENSION pg_cron;
+CREATE ROLE team; CREATE ROLE member; GRANT team TO member WITH INHERIT FALSE, SET TRUE;
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE TYPE address AS (street text, dropped int, city text);
+CREATE TABLE item (id serial CONSTRAINT item_key PRIMARY KEY, amount positive, name text, place address) TABLESPACE europe;
+CREATE INDEX item_name ON item (name COLLATE "C");
+INSERT INTO item (amount, name, place) SELECT g, 'item ' || g, ROW('street ' || g, g, 'city')::address FROM generate_series(1, 300) g;
+ALTER TYPE address DROP ATTRIBUTE dropped;
+CREATE TABLE moved AS SELECT generate_series(1, 100) id; ALTER TABLE moved SET TABLESPACE europe;
+CREATE VIEW amounts AS SELECT amount FROM item;
+CREATE FUNCTION keep(n int) RETURNS void LANGUAGE sql BEGIN ATOMIC INSERT INTO item (id, amount) VALUES (n, 1) ON CONFLICT ON CONSTRAINT item_key DO NOTHING; END;
+ALTER TABLE item ENABLE ROW LEVEL SECURITY; GRANT SELECT ON item TO team;
+CREATE POLICY small ON item USING ((to_jsonb(item) ->> 'amount')::int < 10);
+CREATE PUBLICATION items FOR TABLE item;
+SELECT cron.alter_job(cron.schedule('nightly', '0 3 * * *', 'DELETE FROM moved'), active => false);
+CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'no drops'; END $$;
+CREATE EVENT TRIGGER no_drops ON sql_drop EXECUTE FUNCTION refuse();
+ALTER SYSTEM SET default_transaction_isolation = 'read committed';
+BEGIN; UPDATE item SET amount = amount + 1 WHERE id % 3 = 0; DELETE FROM moved WHERE id > 90; COMMIT;

@@ -1,0 +1,16 @@
+SELECT spcname, spcoptions FROM pg_tablespace WHERE spcname = 'europe';
+SELECT tablename, tablespace FROM pg_tables WHERE schemaname = 'public' ORDER BY 1;
+SELECT spcname FROM pg_database d JOIN pg_tablespace t ON t.oid = dattablespace WHERE datname = 'placed';
+SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'citext';
+SELECT pg_has_role('member', 'team', 'USAGE'), pg_has_role('member', 'team', 'MEMBER');
+SELECT count(*), sum(amount), max(place::text) FROM item;
+SELECT pg_get_indexdef('item_name'::regclass);
+SELECT count(*), sum(id) FROM moved;
+SELECT format_type(atttypid, NULL) FROM pg_attribute WHERE attrelid = 'amounts'::regclass AND attnum = 1;
+BEGIN; SELECT keep(1), keep(0); SELECT count(*), nextval('item_id_seq') > 300 FROM item; ROLLBACK;
+SET ROLE team; SELECT count(*) FROM item; RESET ROLE;
+SELECT pubname, tablename FROM pg_publication_tables;
+SELECT jobname, schedule, command, active FROM cron.job;
+DROP TABLE moved;
+SHOW default_transaction_isolation;
+CHECK DATABASE;

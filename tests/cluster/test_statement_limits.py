@@ -144,6 +144,7 @@ class NodeTest(unittest.TestCase):
                      "the listeners that are too far behind are disconnected")
         c.wait_until(lambda: self.used_bytes() < IDLE_BYTES_MAX, 30, "their backlog is freed")
 
+    @unittest.skipIf(c.SANITIZED, "a sanitizer reports the signal itself")
     def test_a_crash_reports_the_stack_and_the_statement(self):
         self.client.process.stdin.write(ENDLESS_LIKE + ";\n")
         self.client.process.stdin.flush()

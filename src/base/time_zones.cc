@@ -8,11 +8,9 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
-#include "absl/synchronization/mutex.h"
 #include "absl/time/internal/cctz/include/cctz/zone_info_source.h"
 
 namespace steno {
@@ -70,8 +68,6 @@ const ZoneIndex& AllZones() {
 const std::map<std::string, std::string>& ZoneFiles() {
   return AllZones().names;
 }
-
-constexpr std::string_view kRulePrefix = "posix-rule:";
 
 constexpr std::string_view kMoscowName = "abbreviation:MSK";
 
@@ -133,13 +129,8 @@ ZoneFilePtr OpenZoneFile(const std::string& name,
         Transitions{{0, 3 * kHour}, {1301180400, 4 * kHour}, {1414274400, 3 * kHour}}, "MSK",
         "MSK-3");
   }
-  if (!name.starts_with(kRulePrefix)) {
-    const auto link = AllZones().links.find(name);
-    return from_disk(link == AllZones().links.end() ? name : link->second);
-  }
-  // A rule needs a transition to follow. Before 1902 such a zone is UTC.
-  return std::make_unique<MemoryZoneFile>(Transitions{{INT32_MIN, 0}}, "UTC",
-                                          std::string_view(name).substr(kRulePrefix.size()));
+  const auto link = AllZones().links.find(name);
+  return from_disk(link == AllZones().links.end() ? name : link->second);
 }
 
 std::optional<absl::TimeZone> LoadZone(const std::string& name) {
@@ -163,19 +154,6 @@ std::vector<std::string> TimeZoneNames() {
 std::optional<absl::TimeZone> LoadNamedTimeZone(std::string_view name) {
   const auto found = ZoneFiles().find(absl::AsciiStrToLower(std::string(name)));
   return found == ZoneFiles().end() ? std::nullopt : LoadZone(found->second);
-}
-
-std::optional<absl::TimeZone> LoadPosixTimeZone(std::string_view rule) {
-  constexpr size_t kRuleBytesMax = 64;
-  constexpr size_t kRulesMax = 1000;
-  if (rule.size() > kRuleBytesMax) return std::nullopt;
-  const std::string name = std::string(kRulePrefix).append(rule);
-  static absl::Mutex mu(absl::kConstInit);
-  static auto* const seen = new std::set<std::string>();
-  absl::MutexLock lock(&mu);
-  if (seen->size() >= kRulesMax && !seen->contains(name)) return std::nullopt;
-  seen->insert(name);
-  return LoadZone(name);
 }
 
 absl::TimeZone MoscowStandardTime() {

@@ -21,10 +21,6 @@ std::vector<std::string> TimeZoneNames();
 // Ignores case. Returns nullopt if the database has no such zone.
 std::optional<absl::TimeZone> LoadNamedTimeZone(std::string_view name);
 
-// Returns the zone of a POSIX rule with daylight saving time, such as "CET-1CEST,M3.5.0,M10.5.0/3".
-// Returns nullopt if the rule is malformed, or if the process has already seen 1000 other rules.
-std::optional<absl::TimeZone> LoadPosixTimeZone(std::string_view rule);
-
 // Returns what the abbreviation MSK has meant: UTC+4 from March 2011 to October 2014, else UTC+3.
 // Unlike Europe/Moscow it has no daylight saving time.
 absl::TimeZone MoscowStandardTime();

@@ -203,7 +203,7 @@ TEST(Functions, AnswerAlikeForAColumnAndForEachRow) {
 // Constant folding and pushdown evaluate them with default settings.
 TEST(Functions, ImmutableOnesIgnoreSettings) {
   FormatSettings other;
-  other.time_zone = absl::FixedTimeZone(-11 * 3600);
+  other.time_zone = FixedOffset{-11 * 3600};
   other.now_micros = 789'000'000'000'000;
   other.extra_float_digits = -14;
   other.bytea_output = FormatSettings::ByteaOutput::kEscape;

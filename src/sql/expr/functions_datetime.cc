@@ -109,7 +109,7 @@ Datum MakeTimestampTz(CallFrame& f) {
 // date_trunc(unit, timestamptz, zone)
 Datum DateTruncInZone(CallFrame& f) {
   const std::string_view name = f.arg(2).as_string();
-  const std::optional<absl::TimeZone> zone = FindTimeZone(name);
+  const std::optional<TimeZone> zone = FindTimeZone(name);
   if (!zone.has_value()) return f.Fail(errors::UnknownTimeZone(name));
   FormatSettings settings = *f.context.settings;
   settings.time_zone = *zone;

@@ -28,14 +28,14 @@ SqlResult<int64_t> MidnightOf(int64_t date) {
   return date * kMicrosPerDay;
 }
 
-SqlResult<Datum> LocalToUtcDatum(int64_t local, const absl::TimeZone& zone) {
+SqlResult<Datum> LocalToUtcDatum(int64_t local, const TimeZone& zone) {
   if (!IsFiniteTimestamp(local)) return Datum::Int(local);
   const int64_t utc = LocalToUtc(local, zone);
   if (!IsValidTimestamp(utc)) return errors::DatetimeOutOfRange(TypeId::kTimestampTz);
   return Datum::Int(utc);
 }
 
-int64_t LocalOf(int64_t utc, const absl::TimeZone& zone) {
+int64_t LocalOf(int64_t utc, const TimeZone& zone) {
   return IsFiniteTimestamp(utc) ? UtcToLocal(utc, zone) : utc;
 }
 
@@ -80,7 +80,7 @@ SqlResult<Datum> TimestampTzToTimestamp(const Datum& value, const CastArgs& args
 
 SqlResult<Datum> TimestampTzToTimeTz(const Datum& value, const CastArgs& args) {
   if (!IsFiniteTimestamp(value.as_int())) return Datum();
-  const absl::TimeZone& zone = args.settings.time_zone;
+  const TimeZone& zone = args.settings.time_zone;
   return Datum::TimeTz(TimeOfDay(LocalOf(value.as_int(), zone)),
                        -ZoneOffsetAt(value.as_int(), zone));
 }
@@ -90,7 +90,7 @@ SqlResult<Datum> TimeToInterval(const Datum& value, const CastArgs& args) {
 }
 
 SqlResult<Datum> TimeToTimeTz(const Datum& value, const CastArgs& args) {
-  const absl::TimeZone& zone = args.settings.time_zone;
+  const TimeZone& zone = args.settings.time_zone;
   const int64_t today = DayOf(UtcToLocal(args.settings.Now(), zone)) * kMicrosPerDay;
   return Datum::TimeTz(value.as_int(), -ZoneOffsetOfLocal(today + value.as_int(), zone));
 }

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "absl/time/time.h"
+#include "sql/types/datetime/time_zone.h"
 #include "sql/types/own_types.h"
 #include "sql/types/sql_error.h"
 #include "sql/types/type.h"
@@ -44,7 +44,7 @@ enum class DateStyle { kIso, kSql, kPostgres, kGerman };
 struct FormatSettings {
   enum class ByteaOutput { kHex, kEscape };
 
-  absl::TimeZone time_zone = absl::UTCTimeZone();
+  TimeZone time_zone;
   // The transaction's start for 'now', 'today' and age(): microseconds since 2000-01-01 UTC.
   int64_t now_micros = 0;
   // If not null, set to true when a conversion depends on now_micros.

@@ -18,7 +18,7 @@ using enum TypeId;
 SqlResult<FormatSettings> SettingsInZone(const CallFrame& f, size_t at) {
   FormatSettings settings = *f.context.settings;
   if (at >= f.size) return settings;
-  const std::optional<absl::TimeZone> zone = FindTimeZone(f.arg(at).as_string());
+  const std::optional<TimeZone> zone = FindTimeZone(f.arg(at).as_string());
   if (!zone.has_value()) return errors::UnknownTimeZone(f.arg(at).as_string());
   settings.time_zone = *zone;
   return settings;

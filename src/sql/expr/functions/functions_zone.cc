@@ -63,7 +63,7 @@ Datum TimeAtDistance(CallFrame& f) {
 }
 // As it is there today: summer time counts.
 Datum TimeAtZone(CallFrame& f) {
-  const std::optional<absl::TimeZone> zone = FindTimeZone(f.arg(0).as_string());
+  const std::optional<TimeZone> zone = FindTimeZone(f.arg(0).as_string());
   if (!zone.has_value()) return f.Fail(errors::UnknownTimeZone(f.arg(0).as_string()));
   return TimeOfDayAt(f.arg(1), ZoneOffsetAt(f.context.session->transaction_time(), *zone));
 }
@@ -73,7 +73,7 @@ template <TypeId kResult>
 Datum TimestampAtLocal(CallFrame& f) {
   const int64_t moment = f.arg(0).as_int();
   if (!IsFiniteTimestamp(moment)) return f.arg(0);
-  const absl::TimeZone& zone = f.context.settings->time_zone;
+  const TimeZone& zone = f.context.settings->time_zone;
   const int64_t moved = kResult == kTimestamp ? UtcToLocal(moment, zone) : LocalToUtc(moment, zone);
   return Shift<kResult>(moment, moved - moment, f);
 }

@@ -1,6 +1,4 @@
 // The calendar and time zones.
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <array>
 
@@ -74,37 +72,58 @@ absl::Time ToAbslTime(int64_t timestamptz) {
   return absl::FromUnixSeconds(kPostgresEpochUnixSeconds) + absl::Microseconds(timestamptz);
 }
 
-int32_t ZoneOffsetAt(int64_t timestamptz, const absl::TimeZone& zone) {
-  if (zone == absl::UTCTimeZone()) return 0;
-  return zone.At(ToAbslTime(timestamptz)).offset;
+int32_t ZoneOffsetAt(int64_t timestamptz, const TimeZone& zone) {
+  if (const auto* fixed = std::get_if<FixedOffset>(&zone)) return fixed->east_s;
+  if (const auto* rule = std::get_if<DaylightRule>(&zone)) {
+    return rule->SeasonAt(FloorDivide(timestamptz, kMicrosPerSecond)).east_s;
+  }
+  return std::get<absl::TimeZone>(zone).At(ToAbslTime(timestamptz)).offset;
 }
 
-int32_t ZoneOffsetOfLocal(int64_t local_timestamp, const absl::TimeZone& zone) {
-  if (zone == absl::UTCTimeZone()) return 0;
+std::string ZoneAbbreviationAt(int64_t timestamptz, const TimeZone& zone) {
+  if (zone == TimeZone()) return "UTC";
+  std::string name;
+  if (const auto* rule = std::get_if<DaylightRule>(&zone)) {
+    name = rule->SeasonAt(FloorDivide(timestamptz, kMicrosPerSecond)).abbreviation;
+  } else if (const auto* named = std::get_if<absl::TimeZone>(&zone)) {
+    name = named->At(ToAbslTime(timestamptz)).zone_abbr;
+  }
+  if (!name.empty() && absl::ascii_isalpha(name[0])) return name;
+  std::string offset;
+  AppendZoneOffset(ZoneOffsetAt(timestamptz, zone), &offset);
+  return offset;
+}
+
+int32_t ZoneOffsetOfLocal(int64_t local_timestamp, const TimeZone& zone) {
+  if (const auto* fixed = std::get_if<FixedOffset>(&zone)) return fixed->east_s;
+  if (const auto* rule = std::get_if<DaylightRule>(&zone)) {
+    return rule->OffsetOfLocal(FloorDivide(local_timestamp, kMicrosPerSecond));
+  }
+  const absl::TimeZone& named = std::get<absl::TimeZone>(zone);
   const CivilTime t = CivilFromTimestamp(local_timestamp);
   const absl::CivilSecond civil(t.year, t.month, t.day, t.hour, t.minute, t.second);
-  const absl::TimeZone::TimeInfo info = zone.At(civil);
+  const absl::TimeZone::TimeInfo info = named.At(civil);
   // `pre` counts with the offset before the transition, `post` with the one after it.
   // MSK is an abbreviation whose meaning changed; in the gap it has its new one.
   const bool is_after =
       info.kind == absl::TimeZone::TimeInfo::REPEATED ||
-      (info.kind == absl::TimeZone::TimeInfo::SKIPPED && zone == MoscowStandardTime());
+      (info.kind == absl::TimeZone::TimeInfo::SKIPPED && named == MoscowStandardTime());
   const absl::Time moment = is_after ? info.post : info.pre;
   return static_cast<int32_t>((absl::UTCTimeZone().At(civil).pre - moment) / absl::Seconds(1));
 }
 
-int64_t LocalToUtc(int64_t local_timestamp, const absl::TimeZone& zone) {
+int64_t LocalToUtc(int64_t local_timestamp, const TimeZone& zone) {
   return local_timestamp - ZoneOffsetOfLocal(local_timestamp, zone) * kMicrosPerSecond;
 }
 
-int64_t UtcToLocal(int64_t timestamptz, const absl::TimeZone& zone) {
+int64_t UtcToLocal(int64_t timestamptz, const TimeZone& zone) {
   return timestamptz + ZoneOffsetAt(timestamptz, zone) * kMicrosPerSecond;
 }
 
 namespace {
 
 // POSIX without rules for summer: "<+05:30>-05:30", "FOO+3"; the number lies west of Greenwich.
-std::optional<absl::TimeZone> PosixTimeZone(std::string_view name) {
+std::optional<TimeZone> PosixTimeZone(std::string_view name) {
   size_t end = 0;
   if (name.starts_with('<')) {
     end = name.find('>');
@@ -120,24 +139,15 @@ std::optional<absl::TimeZone> PosixTimeZone(std::string_view name) {
   if (internal::ParseZoneOffset(offset, &west_s) != internal::DatetimeError::kNone) {
     return std::nullopt;
   }
-  return absl::FixedTimeZone(-west_s);
-}
-
-// "CET-1CEST". Without dates, daylight saving time is that of the United States.
-std::optional<absl::TimeZone> PosixZoneWithSummer(std::string_view name) {
-  static const auto* const kRule =
-      new RE2(R"(([A-Z]{3,}|<[^>]+>)[-+]?[\d:]+([A-Z]{3,}|<[^>]+>)[-+\d:]*(,[-+MJ\d.:/,]+)?)");
-  const std::string rule = AsciiUpper(name);
-  if (!RE2::FullMatch(rule, *kRule)) return std::nullopt;
-  return LoadPosixTimeZone(rule.find(',') == std::string::npos ? rule + ",M3.2.0,M11.1.0" : rule);
+  return FixedOffset{-west_s};
 }
 
 }  // namespace
 
-std::optional<absl::TimeZone> FindTimeZone(std::string_view name) {
+std::optional<TimeZone> FindTimeZone(std::string_view name) {
   const std::string lower = AsciiLower(name);
   if (lower == "utc" || lower == "gmt" || lower == "z" || lower == "zulu") {
-    return absl::UTCTimeZone();
+    return TimeZone();
   }
   int32_t east_s;
   if (!lower.empty() && (lower[0] == '+' || lower[0] == '-' || absl::ascii_isdigit(lower[0]))) {
@@ -147,15 +157,15 @@ std::optional<absl::TimeZone> FindTimeZone(std::string_view name) {
     if (internal::ParseZoneOffset(offset, &east_s) != internal::DatetimeError::kNone) {
       return std::nullopt;
     }
-    return absl::FixedTimeZone(-east_s);
+    return FixedOffset{-east_s};
   }
   if (lower == "msk") return MoscowStandardTime();
   if (const std::optional<int32_t> offset = internal::ZoneAbbreviation(lower)) {
-    return absl::FixedTimeZone(*offset);
+    return FixedOffset{*offset};
   }
   if (auto zone = PosixTimeZone(name)) return zone;
-  if (auto zone = LoadNamedTimeZone(name)) return zone;
-  return PosixZoneWithSummer(name);
+  if (const auto zone = LoadNamedTimeZone(name)) return *zone;
+  return DaylightRule::Parse(name);
 }
 
 }  // namespace steno::sql

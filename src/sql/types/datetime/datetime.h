@@ -74,14 +74,14 @@ absl::Time ToAbslTime(int64_t timestamptz);
 
 // Seconds east of UTC that `zone` has at the moment, or at the local time. Local times that a
 // transition skips are read with the offset before it, repeated ones with the offset after it.
-int32_t ZoneOffsetAt(int64_t timestamptz, const absl::TimeZone& zone);
-int32_t ZoneOffsetOfLocal(int64_t local_timestamp, const absl::TimeZone& zone);
-int64_t LocalToUtc(int64_t local_timestamp, const absl::TimeZone& zone);
-int64_t UtcToLocal(int64_t timestamptz, const absl::TimeZone& zone);
+int32_t ZoneOffsetAt(int64_t timestamptz, const TimeZone& zone);
+int32_t ZoneOffsetOfLocal(int64_t local_timestamp, const TimeZone& zone);
+int64_t LocalToUtc(int64_t local_timestamp, const TimeZone& zone);
+int64_t UtcToLocal(int64_t timestamptz, const TimeZone& zone);
 
 // An IANA name, an abbreviation (EST), or an offset in ISO ("+02", "-3:30") or POSIX form; case is
 // ignored. nullopt where it is none.
-std::optional<absl::TimeZone> FindTimeZone(std::string_view name);
+std::optional<TimeZone> FindTimeZone(std::string_view name);
 
 // --- Text ---
 SqlResult<int64_t> ParseDate(std::string_view text, const FormatSettings& settings);
@@ -102,12 +102,12 @@ void AppendDate(int64_t days, std::string* out);
 void AppendTime(int64_t micros, std::string* out);
 void AppendTimeTz(const TimeTzValue& v, std::string* out);
 void AppendTimestamp(int64_t micros, std::string* out);
-void AppendTimestampTz(int64_t micros, const absl::TimeZone& zone, std::string* out);
+void AppendTimestampTz(int64_t micros, const TimeZone& zone, std::string* out);
 // Prints a date, timestamp or timestamptz in the settings' DateStyle.
 void AppendInDateStyle(TypeId type, int64_t value, const FormatSettings& settings,
                        std::string* out);
 // "CET", or the offset if the zone has no abbreviation at that time.
-std::string ZoneAbbreviationAt(int64_t timestamptz, const absl::TimeZone& zone);
+std::string ZoneAbbreviationAt(int64_t timestamptz, const TimeZone& zone);
 void AppendInterval(const Interval& v, IntervalStyle style, std::string* out);
 // "+02", "-03:30", "+00:19:32" for seconds east of UTC.
 void AppendZoneOffset(int32_t east_s, std::string* out);

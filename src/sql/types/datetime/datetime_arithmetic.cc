@@ -48,8 +48,7 @@ SqlResult<Datum> AddToTimestamp(int64_t timestamp, const Interval& v) {
                           static_cast<__int128>(v.days) * kMicrosPerDay + v.micros);
 }
 
-SqlResult<Datum> AddToTimestampTz(int64_t timestamp, const Interval& v,
-                                  const absl::TimeZone& zone) {
+SqlResult<Datum> AddToTimestampTz(int64_t timestamp, const Interval& v, const TimeZone& zone) {
   if (!IsFiniteTimestamp(timestamp)) return Datum::Int(timestamp);
   if (v.months != 0 || v.days != 0) {
     ASSIGN_OR_RETURN(const Datum local,

@@ -106,7 +106,7 @@ SqlResult<Datum> ToTimestamp(const Datum& unix_seconds) {
 }
 
 SqlResult<Datum> TimestampAtZone(const Datum& zone, const Datum& timestamp) {
-  const std::optional<absl::TimeZone> found = FindTimeZone(zone.as_string());
+  const std::optional<TimeZone> found = FindTimeZone(zone.as_string());
   if (!found.has_value()) return errors::UnknownTimeZone(zone.as_string());
   if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;
   const int64_t utc = LocalToUtc(timestamp.as_int(), *found);
@@ -115,7 +115,7 @@ SqlResult<Datum> TimestampAtZone(const Datum& zone, const Datum& timestamp) {
 }
 
 SqlResult<Datum> TimestampTzAtZone(const Datum& zone, const Datum& timestamp) {
-  const std::optional<absl::TimeZone> found = FindTimeZone(zone.as_string());
+  const std::optional<TimeZone> found = FindTimeZone(zone.as_string());
   if (!found.has_value()) return errors::UnknownTimeZone(zone.as_string());
   if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;
   const int64_t local = UtcToLocal(timestamp.as_int(), *found);

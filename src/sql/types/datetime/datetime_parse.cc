@@ -251,7 +251,7 @@ class Decoder {
       out_->zone_east_s = *offset;
       return Error::kNone;
     }
-    if (std::optional<absl::TimeZone> zone = FindTimeZone(word)) {
+    if (std::optional<TimeZone> zone = FindTimeZone(word)) {
       out_->zone = *zone;
       out_->zone_is_name = word != "msk";
       return Error::kNone;

@@ -45,7 +45,7 @@ struct ParsedDatetime {
   int day = 0;
   int64_t time_micros = 0;  // within the day; 24:00:00 is kMicrosPerDay
   std::optional<int32_t> zone_east_s;
-  std::optional<absl::TimeZone> zone;
+  std::optional<TimeZone> zone;
   std::string bad_zone;  // for kUnknownZone
 };
 

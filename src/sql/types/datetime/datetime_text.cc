@@ -81,7 +81,7 @@ SqlResult<int64_t> LocalTimestamp(const ParsedDatetime& parsed, TypeId type, std
   return static_cast<int64_t>(micros);
 }
 
-int32_t ZoneOf(const ParsedDatetime& parsed, int64_t local, const absl::TimeZone& session_zone) {
+int32_t ZoneOf(const ParsedDatetime& parsed, int64_t local, const TimeZone& session_zone) {
   if (parsed.zone_east_s.has_value()) return *parsed.zone_east_s;
   return ZoneOffsetOfLocal(local, parsed.zone.value_or(session_zone));
 }
@@ -285,7 +285,7 @@ void AppendTimestamp(int64_t micros, std::string* out) {
   if (t.year <= 0) out->append(" BC");
 }
 
-void AppendTimestampTz(int64_t micros, const absl::TimeZone& zone, std::string* out) {
+void AppendTimestampTz(int64_t micros, const TimeZone& zone, std::string* out) {
   if (AppendInfinity(micros == kTimestampNegInfinity, micros == kTimestampInfinity, out)) return;
   const int32_t offset = ZoneOffsetAt(micros, zone);
   const CivilTime t = CivilFromTimestamp(micros + offset * kMicrosPerSecond);
@@ -294,14 +294,6 @@ void AppendTimestampTz(int64_t micros, const absl::TimeZone& zone, std::string* 
   AppendClock(t.hour, t.minute, t.second, t.micros, out);
   AppendZoneOffset(offset, out);
   if (t.year <= 0) out->append(" BC");
-}
-
-std::string ZoneAbbreviationAt(int64_t timestamptz, const absl::TimeZone& zone) {
-  const absl::TimeZone::CivilInfo info = zone.At(ToAbslTime(timestamptz));
-  if (absl::ascii_isalpha(info.zone_abbr[0])) return info.zone_abbr;
-  std::string offset;
-  AppendZoneOffset(info.offset, &offset);
-  return offset;
 }
 
 namespace {

@@ -249,7 +249,7 @@ Moment FromTimestamp(int64_t local) {
           .days = DaysFromCivil(t.year, t.month, t.day)};
 }
 
-Moment FromTimestampTz(int64_t utc, const absl::TimeZone& zone) {
+Moment FromTimestampTz(int64_t utc, const TimeZone& zone) {
   const int32_t east_s = ZoneOffsetAt(utc, zone);
   Moment moment = FromTimestamp(utc + east_s * kMicrosPerSecond);
   moment.zone = Zone{ZoneAbbreviationAt(utc, zone), east_s};

@@ -289,9 +289,10 @@ bool DecodeTimeTz(std::string_view* in, Datum* value) {
   int64_t moment;
   int64_t zone;
   if (!DecodeInt64(in, &moment) || !DecodeInt64(in, &zone)) return false;
-  if (zone < -86400 || zone > 86400 || moment < -2 * kMicrosPerDay || moment > 3 * kMicrosPerDay) {
-    return false;
-  }
+  // A POSIX rule allows 24:59:59, and daylight saving time adds an hour.
+  constexpr int64_t kOffsetEnd_s = int64_t{26} * 3600;
+  if (zone <= -kOffsetEnd_s || zone >= kOffsetEnd_s) return false;
+  if (moment < -2 * kMicrosPerDay || moment > 3 * kMicrosPerDay) return false;
   *value = Datum::TimeTz(moment - zone * kMicrosPerSecond, static_cast<int32_t>(zone));
   return true;
 }

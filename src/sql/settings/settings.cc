@@ -133,7 +133,7 @@ SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) 
     double hours = 0;
     const bool number = absl::SimpleAtod(value, &hours) && std::abs(hours) <= kZoneHoursMax;
     std::string zone = number ? ZoneOfHours(hours) : value;
-    if (!FindTimeZone(zone).has_value()) return Invalid(name, value);
+    if (!FindSessionTimeZone(zone).has_value()) return Invalid(name, value);
     return zone;
   }
   if (name == "default_text_search_config" && !MayNameSearchConfig(value)) {
@@ -557,7 +557,7 @@ static void SetDateStyle(const std::string& value, FormatSettings* format) {
 static bool ApplyToFormat(const std::string& name, const std::string& value,
                           FormatSettings* format) {
   if (name == "TimeZone") {
-    if (auto zone = FindTimeZone(value)) format->time_zone = *zone;
+    if (auto zone = FindSessionTimeZone(value)) format->time_zone = *zone;
   } else if (name == "extra_float_digits") {
     format->extra_float_digits = std::atoi(value.c_str());
   } else if (name == "bytea_output") {

@@ -35,7 +35,7 @@ uint32_t LastColumnNumber(const TableDescriptor& table) {
 std::map<DescriptorId, std::string> BoundTexts(const VirtualContext& context) {
   FormatSettings settings;
   settings.own_types = context.catalog;
-  if (const auto zone = FindTimeZone(context.session.setting("timezone").value_or("UTC"))) {
+  if (const auto zone = FindSessionTimeZone(context.session.setting("timezone").value_or("UTC"))) {
     settings.time_zone = *zone;
   }
   std::map<DescriptorId, std::string> texts;

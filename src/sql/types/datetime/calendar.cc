@@ -168,4 +168,11 @@ std::optional<TimeZone> FindTimeZone(std::string_view name) {
   return DaylightRule::Parse(name);
 }
 
+std::optional<TimeZone> FindSessionTimeZone(std::string_view name) {
+  // UTC stays a fixed offset, which is faster.
+  if (AsciiLower(name) == "utc") return TimeZone();
+  if (const auto named = LoadNamedTimeZone(name)) return *named;
+  return FindTimeZone(name);
+}
+
 }  // namespace steno::sql

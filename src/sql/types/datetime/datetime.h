@@ -82,6 +82,9 @@ int64_t UtcToLocal(int64_t timestamptz, const TimeZone& zone);
 // An IANA name, an abbreviation (EST), or an offset in ISO ("+02", "-3:30") or POSIX form; case is
 // ignored. nullopt where it is none.
 std::optional<TimeZone> FindTimeZone(std::string_view name);
+// Likewise for the setting TimeZone, where a name such as CET is the zone with daylight saving
+// time, not the abbreviation.
+std::optional<TimeZone> FindSessionTimeZone(std::string_view name);
 
 // --- Text ---
 SqlResult<int64_t> ParseDate(std::string_view text, const FormatSettings& settings);

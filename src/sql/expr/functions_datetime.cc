@@ -99,7 +99,10 @@ Datum MakeInterval(CallFrame& f) {
 Datum MakeTimestampTz(CallFrame& f) {
   const Datum local = MakeTimestamp(f);
   if (local.is_null()) return local;
-  if (f.size <= 6) return Datum::Int(LocalToUtc(local.as_int(), f.context.settings->time_zone));
+  if (f.size <= 6) {
+    const int64_t utc = LocalToUtc(local.as_int(), f.context.settings->time_zone);
+    return Give(f, kernels::CheckedTimestamp(utc));
+  }
   // A bare offset counts east of Greenwich here, and west of it in AT TIME ZONE.
   std::string zone(f.arg(6).as_string());
   if (!FindTimeZone(zone).has_value()) return f.Fail(errors::UnknownTimeZone(zone));

@@ -1,5 +1,6 @@
 #include "sql/types/cast_functions.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -30,9 +31,7 @@ SqlResult<int64_t> MidnightOf(int64_t date) {
 
 SqlResult<Datum> LocalToUtcDatum(int64_t local, const TimeZone& zone) {
   if (!IsFiniteTimestamp(local)) return Datum::Int(local);
-  const int64_t utc = LocalToUtc(local, zone);
-  if (!IsValidTimestamp(utc)) return errors::DatetimeOutOfRange(TypeId::kTimestampTz);
-  return Datum::Int(utc);
+  return kernels::CheckedTimestamp(LocalToUtc(local, zone));
 }
 
 int64_t LocalOf(int64_t utc, const TimeZone& zone) {
@@ -75,7 +74,8 @@ SqlResult<Datum> TimestampTzToTime(const Datum& value, const CastArgs& args) {
 }
 
 SqlResult<Datum> TimestampTzToTimestamp(const Datum& value, const CastArgs& args) {
-  return Datum::Int(LocalOf(value.as_int(), args.settings.time_zone));
+  if (!IsFiniteTimestamp(value.as_int())) return value;
+  return kernels::CheckedTimestamp(UtcToLocal(value.as_int(), args.settings.time_zone));
 }
 
 SqlResult<Datum> TimestampTzToTimeTz(const Datum& value, const CastArgs& args) {

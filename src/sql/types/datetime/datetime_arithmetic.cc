@@ -16,13 +16,6 @@ SqlError IntervalOutOfRange() {
   return errors::Make(sqlstate::kDatetimeFieldOverflow, "interval out of range");
 }
 
-SqlResult<Datum> CheckedTimestamp(__int128 micros) {
-  if (micros < kTimestampMin || micros >= kTimestampEnd) {
-    return errors::DatetimeOutOfRange(TypeId::kTimestamp);
-  }
-  return Datum::Int(static_cast<int64_t>(micros));
-}
-
 // Adds calendar months, keeping the day where the month has it and else its last day.
 SqlResult<int64_t> AddMonths(int64_t local, int32_t months) {
   CivilTime t = CivilFromTimestamp(local);
@@ -133,6 +126,13 @@ SqlResult<Datum> Scale(const Interval& v, Scaled scaled) {
 }
 
 }  // namespace
+
+SqlResult<Datum> CheckedTimestamp(__int128 micros) {
+  if (micros < kTimestampMin || micros >= kTimestampEnd) {
+    return errors::DatetimeOutOfRange(TypeId::kTimestamp);
+  }
+  return Datum::Int(static_cast<int64_t>(micros));
+}
 
 SqlResult<Datum> DateAddDays(const Datum& date, const Datum& days) {
   return AddDays(date.as_int(), days.as_int());
@@ -326,11 +326,7 @@ SqlResult<Datum> DateBin(const Datum& length, const Datum& timestamp, const Datu
   }
   const __int128 distance = static_cast<__int128>(timestamp.as_int()) - origin.as_int();
   const __int128 rest = ((distance % micros) + micros) % micros;
-  const __int128 start = timestamp.as_int() - rest;
-  if (start < kTimestampMin || start >= kTimestampEnd) {
-    return errors::DatetimeOutOfRange(TypeId::kTimestamp);
-  }
-  return Datum::Int(static_cast<int64_t>(start));
+  return CheckedTimestamp(timestamp.as_int() - rest);
 }
 
 }  // namespace steno::sql::kernels

@@ -388,7 +388,7 @@ SqlResult<Datum> DateTrunc(const Datum& unit, const Datum& timestamp) {
   if (!field.has_value()) return NotRecognized(kType, unit.as_string());
   const std::optional<int64_t> cut = TruncateLocal(*field, timestamp.as_int());
   if (!cut.has_value()) return NotSupported(kType, unit.as_string());
-  return Datum::Int(*cut);
+  return CheckedTimestamp(*cut);
 }
 
 SqlResult<Datum> DateTruncTz(const Datum& unit, const Datum& timestamp,
@@ -402,8 +402,8 @@ SqlResult<Datum> DateTruncTz(const Datum& unit, const Datum& timestamp,
   const std::optional<int64_t> cut = TruncateLocal(*field, value + offset * kMicrosPerSecond);
   if (!cut.has_value()) return NotSupported(kType, unit.as_string());
   // Below a day the offset stays; a day or more may begin under another one.
-  if (IsTimeUnit(*field)) return Datum::Int(*cut - offset * kMicrosPerSecond);
-  return Datum::Int(LocalToUtc(*cut, settings.time_zone));
+  if (IsTimeUnit(*field)) return CheckedTimestamp(*cut - offset * kMicrosPerSecond);
+  return CheckedTimestamp(LocalToUtc(*cut, settings.time_zone));
 }
 
 SqlResult<Datum> DateTruncInterval(const Datum& unit, const Datum& interval) {

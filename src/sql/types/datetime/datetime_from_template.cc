@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "sql/types/cast.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/datetime/datetime_parse.h"
 #include "sql/types/datetime/datetime_template.h"
 #include "sql/types/datetime/iso_week.h"
@@ -502,8 +503,8 @@ SqlResult<Datum> kernels::TextToTimestamp(const Datum& text, const Datum& patter
                                Datum::Int(static_cast<int64_t>(local)), CastContext::kExplicit));
   const int64_t timestamp = rounded.as_int();
   ASSIGN_OR_RETURN(const std::optional<int32_t> east_s, ZoneOfFields(fields, text.as_string()));
-  if (!east_s.has_value()) return Datum::Int(LocalToUtc(timestamp, settings.time_zone));
-  return Datum::Int(timestamp - *east_s * kMicrosPerSecond);
+  if (!east_s.has_value()) return CheckedTimestamp(LocalToUtc(timestamp, settings.time_zone));
+  return CheckedTimestamp(timestamp - *east_s * kMicrosPerSecond);
 }
 
 SqlResult<Datum> kernels::TextToDate(const Datum& text, const Datum& pattern) {

@@ -9,6 +9,9 @@
 
 namespace steno::sql::kernels {
 
+// Returns a finite timestamp or timestamptz, or 22008.
+SqlResult<Datum> CheckedTimestamp(__int128 micros);
+
 SqlResult<Datum> DateAddDays(const Datum& date, const Datum& days);
 SqlResult<Datum> DateSubtractDays(const Datum& date, const Datum& days);
 SqlResult<Datum> DateSubtract(const Datum& a, const Datum& b);               // int4

@@ -109,18 +109,14 @@ SqlResult<Datum> TimestampAtZone(const Datum& zone, const Datum& timestamp) {
   const std::optional<TimeZone> found = FindTimeZone(zone.as_string());
   if (!found.has_value()) return errors::UnknownTimeZone(zone.as_string());
   if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;
-  const int64_t utc = LocalToUtc(timestamp.as_int(), *found);
-  if (!IsValidTimestamp(utc)) return errors::DatetimeOutOfRange(TypeId::kTimestampTz);
-  return Datum::Int(utc);
+  return CheckedTimestamp(LocalToUtc(timestamp.as_int(), *found));
 }
 
 SqlResult<Datum> TimestampTzAtZone(const Datum& zone, const Datum& timestamp) {
   const std::optional<TimeZone> found = FindTimeZone(zone.as_string());
   if (!found.has_value()) return errors::UnknownTimeZone(zone.as_string());
   if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;
-  const int64_t local = UtcToLocal(timestamp.as_int(), *found);
-  if (!IsValidTimestamp(local)) return errors::DatetimeOutOfRange(TypeId::kTimestamp);
-  return Datum::Int(local);
+  return CheckedTimestamp(UtcToLocal(timestamp.as_int(), *found));
 }
 
 }  // namespace steno::sql::kernels

@@ -33,7 +33,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 30
 # tools/test sets this for both sanitizers, under which a node is slower and takes more memory.
-SANITIZED = "ASAN_OPTIONS" in os.environ
+SANITIZED = "TEST_SANITIZER" in os.environ
+# The thread sanitizer has its own operator new, so --sql-memory does not count the size of values.
+COUNTS_ALLOCATIONS = os.environ.get("TEST_SANITIZER") != "tsan"
 _PORT_BLOCKS = range(11000, 32000, 100)
 _PR_SET_PDEATHSIG = 1
 _LIBC = ctypes.CDLL(None)

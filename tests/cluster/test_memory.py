@@ -128,6 +128,7 @@ class MemoryTest(unittest.TestCase):
         self.assertEqual("", client.run("DEALLOCATE large"))
         self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
+    @unittest.skipUnless(c.COUNTS_ALLOCATIONS, "needs the node's operator new")
     def test_search_in_an_array_that_outgrows_the_pool(self):
         # The lock makes the filter run twice, and the first run has no memory for its hash table.
         client = self.client()

@@ -30,6 +30,7 @@ class NodeTest(unittest.TestCase):
     def used_bytes(self):
         return self.node.metric("steno_sql_memory_bytes")
 
+    @unittest.skipUnless(c.COUNTS_ALLOCATIONS, "needs the node's operator new")
     def test_large_values_end_the_statement(self):
         self.client.run("CREATE TABLE doc AS SELECT '[]'::jsonb AS j")
         self.assertIn("54000", self.client.run("UPDATE doc SET j[2000000000] = '1'"))
@@ -67,6 +68,7 @@ class NodeTest(unittest.TestCase):
         self.assertIn("57014", self.client.run(f"SELECT jsonb_path_exists({nested}, '{path}')"))
         self.assertRegex(self.client.run("TABLE v24 LIMIT 1"), "57014|53200")
 
+    @unittest.skipUnless(c.COUNTS_ALLOCATIONS, "needs the node's operator new")
     def test_the_tokens_of_an_index_search_count(self):
         self.client.run("CREATE TABLE docs AS SELECT 'word' || g AS s FROM generate_series(1, 2000) g")
         self.client.run("CREATE INDEX ON docs USING gin (s gin_trgm_ops); ANALYZE docs")

@@ -13,7 +13,7 @@ from generator_lib import (calls, compare, coverage, datatypes, excuses, program
                            steps)
 from generator_lib.client import Answer, Result
 from generator_lib.context import Context
-from generator_lib.nodes import Node, clause, listed, optional, parameterized
+from generator_lib.nodes import Literal, Node, clause, listed, optional, parameterized
 from generator_lib.schema import Column, Index, Relation, Routine, Schema
 from prerequisites import requires
 
@@ -155,6 +155,17 @@ class ExcuseTest(unittest.TestCase):
         self.assertTrue(self.is_excused("CALL run1(0)", rows(), columns))
         self.assertTrue(self.is_excused("CALL run1(0)", denied, rows()))
         self.assertFalse(self.is_excused("CALL run1(0)", rows(), denied))
+
+    def test_only_an_unused_parameter_may_skip_its_domain(self):
+        failed = Answer(state="23514", message="value for domain bounded")
+        value = Literal("int", "-9", ["-9"])
+        upsert = clause("INSERT INTO t VALUES (1) ON CONFLICT (a) DO UPDATE SET c = ", value)
+        insert = clause("INSERT INTO t VALUES (", value, ") ON CONFLICT (a) DO UPDATE SET c = 1")
+        for statement, protocol, excused in ((upsert, steps.Protocol.PREPARED, True),
+                                             (upsert, steps.Protocol.SIMPLE, False),
+                                             (insert, steps.Protocol.PREPARED, False)):
+            step = steps.Step(statement, steps.Effect.WRITE, protocol)
+            self.assertEqual(excused, bool(compare.judge(step, rows(), failed).excuse))
 
     def test_a_refusal_must_be_known(self):
         listed_one = Answer(state="0A000", message="correlated subqueries in ON CONFLICT are not supported")

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from . import known
 from .client import INTERNAL, REFUSED, RETRY, Answer, Result
+from .nodes import parameterized
 from .steps import Protocol, Step, Target
 
 _TIMEOUT, _OUT_OF_MEMORY = "57014", "53200"
@@ -71,6 +72,12 @@ def _may_write_no_row(step: Step, answer: Answer) -> bool:
     return any(re.fullmatch(tag, result.tag) for result in answer.results)
 
 
+def _may_leave_parameter_unused(step: Step) -> bool:
+    """PostgreSQL checks a parameter of DO UPDATE against its domain even if no row conflicts."""
+    return step.protocol in (Protocol.PARAMETERS, Protocol.PREPARED, Protocol.EXECUTE) and bool(
+        re.search(r" DO UPDATE SET .*\$\d+\b(?!::)", parameterized(step.statement)[0]))
+
+
 def _may_have_two_errors(step: Step, steno: Answer, peer: Answer) -> bool:
     states = {steno.state, peer.state}
     if steno.message.startswith("multiple assignments to same column") and peer.state.startswith("42"):
@@ -132,7 +139,8 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
     if not peer.state and steno.message.startswith("updated partition constraint for default") and (
             re.search(r" ATTACH PARTITION \w+ FOR VALUES IN \(.*\bNULL\b", str(step.statement))):
         return "PostgreSQL attaches a list with NULL although the default partition has its other values"
-    if not steno.state and peer.message.startswith("value for domain") and _may_write_no_row(step, steno):
+    if not steno.state and peer.message.startswith("value for domain") and (
+            _may_write_no_row(step, steno) or _may_leave_parameter_unused(step)):
         return "a column's domain is checked only if a row is written"
     if step.protocol == Protocol.RESUME and set(states) == {"34000", "25P02"}:
         return "only one server opened the portal before the transaction failed"

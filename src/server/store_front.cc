@@ -36,6 +36,13 @@ bool IsFullReply(const sql::ScanProgramRun* run, const kv::ScanReply& page, int6
          std::ssize(page.arena) >= page_bytes / parts;
 }
 
+// Refreshes are no sign of load: one report sends enough of them to make its own node busy.
+bool OnlyRefreshes(const kv::BatchRequest& request) {
+  return std::ranges::all_of(request.requests, [](const kv::Request& one) {
+    return std::holds_alternative<kv::RefreshRequest>(one);
+  });
+}
+
 }  // namespace
 
 StoreFront::StoreFront(Context context, const store::Tuning& tuning)
@@ -55,6 +62,7 @@ void StoreFront::NoteSent(const kv::BatchRequest& request) {
   // One report begins many scans and lookups a second, and must not make its own gateway busy.
   const bool reads_one_key =
       request.requests.size() == 1 && std::holds_alternative<kv::GetRequest>(request.requests[0]);
+  if (OnlyRefreshes(request)) return;
   if (IsBackground(request) || (kv::IsPlainRead(request) && !reads_one_key)) return;
   admission_.CountForeground();
 }
@@ -84,7 +92,7 @@ void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::
                         ServeSpareLocks(context_, std::move(request), std::move(done), from));
   }
   if (request.program.empty() && !IsBackground(request)) {
-    admission_.CountForeground();
+    if (!OnlyRefreshes(request)) admission_.CountForeground();
     if (request.locks_rows != kv::LockStrength::kNone) {
       return ServeLockingScan(context_, std::move(request), std::move(done), from);
     }

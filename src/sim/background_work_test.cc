@@ -1,4 +1,4 @@
-// Index builds and low-priority sessions on nodes that are always busy.
+// Index builds and low-priority sessions on busy nodes, and what makes a node busy.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -79,6 +79,35 @@ TEST_F(BackgroundWork, EntriesThatAreNotIngestedGoInPieces) {
   ASSERT_EQ(Sql(Follower(), "CREATE INDEX CONCURRENTLY i ON t (v)"), "CREATE INDEX");
   EXPECT_GT(cluster_.Status(Leaseholder())->last_index - before, 25U);
   ExpectValidIndex(0);
+}
+
+class BusyNode : public ThreeNodesTest {
+ protected:
+  // Returns whether a node is busy after it has sent, or else served, many such requests.
+  bool IsBusyAfter(const kv::Request& request, bool is_sent) {
+    server::StoreFront& front = cluster_.node(0).front();
+    Wait(kNsPerSecond);
+    front.admission().IsBusy(cluster_.clock(0).MonotonicNs());  // begins a new window
+    kv::BatchRequest batch;
+    batch.range = kv::RangeId(999);  // the store refuses it
+    batch.requests.push_back(request);
+    for (int i = 0; i < 500; ++i) {
+      if (is_sent) {
+        front.NoteSent(batch);
+      } else {
+        front.Execute(batch, [](const kv::BatchResponse&) {});
+      }
+    }
+    Wait(kNsPerSecond);
+    return front.admission().IsBusy(cluster_.clock(0).MonotonicNs());
+  }
+};
+
+TEST_F(BusyNode, RefreshesDoNotMakeANodeBusy) {
+  for (const bool is_sent : {false, true}) {
+    EXPECT_TRUE(IsBusyAfter(kv::GetRequest(), is_sent)) << is_sent;
+    EXPECT_FALSE(IsBusyAfter(kv::RefreshRequest(), is_sent)) << is_sent;
+  }
 }
 
 class SpilledIndexBuild : public BackgroundWork {

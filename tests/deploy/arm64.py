@@ -40,8 +40,8 @@ def unpack_emulated(directory: pathlib.Path) -> str:
     """Returns a script that does what the archive's bin/steno does, but through the emulator."""
     (archive,) = c.ROOT.glob("build/steno-*-aarch64.tar.gz")
     subprocess.run(["tar", "-xf", archive, "-C", directory, "--strip-components=1"], check=True)
-    command = ["qemu-aarch64", f"{directory}/lib/steno", "--library-path", f"{directory}/lib",
-               f"{directory}/libexec/steno"]
+    command = ["env", f"GCONV_PATH={directory}/lib/gconv", "qemu-aarch64", f"{directory}/lib/steno",
+               "--library-path", f"{directory}/lib", f"{directory}/libexec/steno"]
     script = directory / "emulated"
     script.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
     script.chmod(0o755)

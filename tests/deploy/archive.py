@@ -101,6 +101,9 @@ class Archive(unittest.TestCase):
           steno import --encoding=SHIFT_JIS city.csv >&2
           steno sql -t -A -c 'SELECT name FROM city'"""))
 
+    def test_node_converts_a_character_set(self):
+        self.assertEqual("\\xe9", self.sql("SELECT convert_to(chr(233), 'LATIN1')"))
+
     def test_environment_of_child_processes(self):
         """The CA certificates are found at Red Hat's path, and no variable leads to our libraries."""
         self.provide("etc/pki/tls/certs/ca-bundle.crt", b"")

@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <functional>
-#include <limits>
 
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/iso_week.h"
@@ -135,12 +134,14 @@ const DaylightRule::Season& LatestSeason(const DaylightRule& rule, int64_t time_
 
 // A rule has no meaning if a change can overtake the one before it.
 bool ChangesAreOrdered(const DaylightRule& rule) {
-  int64_t previous_s = std::numeric_limits<int64_t>::min();
+  Transition previous = TransitionsOf(rule, 1999).back();
   // These years have all pairs of calendars that can follow each other.
   for (int64_t year = 2000; year <= 2028; ++year) {
     for (const Transition& transition : TransitionsOf(rule, year)) {
-      if (transition.local_s() <= previous_s) return false;
-      previous_s = transition.local_s();
+      // A season of no length is how a rule says that the other one lasts all year.
+      const bool coincides = transition.utc_s == previous.utc_s;
+      if (!coincides && transition.local_s() <= previous.local_s()) return false;
+      previous = transition;
     }
   }
   return true;

@@ -190,8 +190,8 @@ Task<absl::Status> CheckNew(kv::Txn* txn) {
   if (!dropped.has_value()) co_return ToStatus(dropped.error());
   if (!*abandoned && !*is_used && dropped->rows.rows.empty()) co_return absl::OkStatus();
   co_return absl::FailedPreconditionError(
-      "there are tables in this cluster, or have been: a backup is restored into a new one "
-      "(steno init)");
+      "this cluster has a database, schema or table of yours, or has had a table: a backup is "
+      "restored into a new one (steno init)");
 }
 
 Task<absl::Status> StoreInNewCluster(RestoredTablespaces* tablespaces, int64_t attempt,

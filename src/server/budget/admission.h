@@ -4,7 +4,7 @@
 // While the node also serves or sends a stream of other requests, it is busy. Background work then
 // runs in short slices, in the store (kv/range/budget.h) and on the workers, and each slice is paid
 // for with a pause. All jobs together get half of the time, and down to a fifth while work has to
-// queue for a worker or a core. An idle node delays nothing.
+// queue for a worker or a core. A node that is not busy delays nothing.
 //
 // Nothing is queued, so a job that waits for a lock or a disk holds up no other, and no pause is
 // longer than kPauseMaxNs, so no job starves. Raft's messages never pass through here.

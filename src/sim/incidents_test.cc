@@ -64,13 +64,20 @@ class Incidents : public ThreeNodesTest, public testing::WithParamInterface<uint
     for (;;) {
       co_await Sleep(kNsPerSecond);
       if (!applications_run_) continue;
-      const SqlAnswer answer = co_await sql->Run(text);
+      SqlAnswer answer = co_await sql->Run(text);
+      if (answer.has_value()) {
+        const int64_t id = answer->Int(0, 0);
+        EXPECT_TRUE(issued_.insert(id).second) << "id " << id << " is issued twice";
+        durable_.insert(id);
+      }
+      // Inserts only read the catalog's range, which may serve reads while it cannot write.
+      if (answer.has_value() && !clients_[n].problem.empty()) {
+        const std::string comment =
+            fmt::format("COMMENT ON TABLE issued IS '{}'", scheduler_.now_ns());
+        answer = co_await sql->Run(comment);
+      }
       clients_[n].failure = answer.has_value() ? "" : answer.error().message;
       clients_[n].answered_ns = scheduler_.now_ns();
-      if (!answer.has_value()) continue;
-      const int64_t id = answer->Int(0, 0);
-      EXPECT_TRUE(issued_.insert(id).second) << "id " << id << " is issued twice";
-      durable_.insert(id);
     }
   }
 

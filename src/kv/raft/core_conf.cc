@@ -64,6 +64,9 @@ ConfState Core::ApplyConfChange(const Entry& entry) {
   Result<ConfState, confchange::Refusal> next = confchange::Apply(conf(), change);
   CHECK(next.has_value()) << confchange::ToString(next.error()) << " at index " << entry.index;
   conf_index_ = entry.index;
+  // If a crash brought back the previous configuration, the change would have to be committed
+  // again, and the voters that this needs may be gone by then. An idle group writes nothing else.
+  PersistCommit();
   tracker_.SetConf(*std::move(next), std::max<uint64_t>(log_.LastIndex(), 1));
   OnConfSwitched();
   return conf();

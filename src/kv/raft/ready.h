@@ -6,7 +6,7 @@
 //      more; leave it where that is not known.
 //   2. Write and sync, in one atomic step and in this order: install `snapshot`, append `entries`
 //      (the log from entries[0].index on is replaced), `hard_state`. A commit index that changed
-//      alone is no reason to write, as it may be lost: it comes with the next hard state.
+//      alone comes with the next hard state, unless a change of the configuration was applied.
 //   3. Once this and every earlier Ready is durable: send `messages_after_persist` (also where this
 //      Ready itself has nothing to write: they may speak of what an earlier one writes), and, if
 //      persist_id is not 0, call Core::OnPersisted(persist_id). Later Readys may be taken

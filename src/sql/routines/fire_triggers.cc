@@ -23,7 +23,6 @@ namespace steno::sql {
 namespace {
 
 using plpgsql::Frame;
-using plpgsql::Slot;
 using plpgsql::Value;
 
 // The places of a trigger's variables: as SignatureOfBody has them.

@@ -114,5 +114,49 @@ TEST_F(LostRange, DoesNotKeepItsTableFromBeingDropped) {
 
 INSTANTIATE_TEST_SUITE_P(Delays, MixedFactors, testing::Values(2, 4, 6, 8, 12));
 
+class MoveOfOnlyReplica : public ThreeNodesTest {
+ protected:
+  std::optional<store::RangeStatus> ReplicaOn(int n, const kv::Key& key) {
+    for (const store::RangeStatus& range : cluster_.Statuses(n)) {
+      if (range.descriptor.span.Contains(key)) return range;
+    }
+    return std::nullopt;
+  }
+  static Task<void> Decommission(server::Node* node, kv::NodeId id) {
+    EXPECT_TRUE((co_await node->registry().SetDecommissioning(id, true)).has_value());
+  }
+};
+
+// The new voter crashes before it hears that the joint configuration has ended.
+TEST_F(MoveOfOnlyReplica, SurvivesACrashAtItsEnd) {
+  network_.SetWeather({.delay_min_us = 5'000, .delay_max_us = 5'000});
+  cluster_.AddMachine();
+  Sql(0, "CREATE TABLE t (id int PRIMARY KEY) WITH (num_replicas = 1)");
+  ASSERT_EQ(Sql(0, "INSERT INTO t VALUES (7)"), "INSERT 0 1");
+  Wait(30 * kNsPerSecond);
+  const uint64_t table = std::stoull(Sql(0, "SELECT 't'::regclass::int"));
+  const kv::Key key = kv::keys::TableSpan(kv::keys::InDefaultTablespace(table)).start;
+  int source = 0;
+  while (!ReplicaOn(source, key).value_or(store::RangeStatus()).leader) ++source;
+  Run(source, Decommission(&cluster_.node(source), SimCluster::id(source)));
+
+  const int64_t deadline_ns = scheduler_.now_ns() + 60 * kNsPerSecond;
+  range::RangeDescriptor moved;
+  do {
+    ASSERT_LT(scheduler_.now_ns(), deadline_ns);
+    Wait(kNsPerMs);
+    moved = ReplicaOn(source, key).value_or(store::RangeStatus()).descriptor;
+  } while (moved.FindNode(SimCluster::id(source)) != nullptr);
+  ASSERT_EQ(std::ssize(moved.replicas), 1);
+  const int target = SimCluster::machine(moved.replicas[0].node);
+  cluster_.Crash(target, CrashKind::kProcess);
+  Wait(20 * kNsPerSecond);
+  cluster_.Restart(target);
+  Wait(20 * kNsPerSecond);
+
+  EXPECT_EQ(Sql(target, "SELECT id FROM t"), "7");
+  EXPECT_FALSE(ReplicaOn(source, key).has_value());
+}
+
 }  // namespace
 }  // namespace steno::sim

@@ -20,10 +20,10 @@ constexpr uint32_t kLoadStep = 10;
 // An older order to freeze may name a left range that has changed, and would only cause a pause.
 constexpr int64_t kFreezeOrderNs = 500'000'000;
 
-cluster::HeldReplica HeldOf(const range::Replica& replica) {
+cluster::HeldReplica HeldOf(const range::Replica& replica, kv::NodeId node) {
   return {.range = replica.range(),
           .id = replica.id(),
-          .generation = replica.descriptor().generation,
+          .generation = LastGenerationOf(replica, node),
           .start = replica.descriptor().span.start};
 }
 
@@ -107,11 +107,11 @@ void PlacementAgent::AddReplicas(cluster::StoreReport* report) {
     const bool is_silent =
         now_ns - parts_.replicas.RecordOf(replica->range()).heard_ns > kSuspectNs;
     if (report->held.size() < kSuspectsMax && (is_frozen || (is_silent && !replica->ServesNow()))) {
-      report->held.push_back(HeldOf(*replica));
+      report->held.push_back(HeldOf(*replica, parts_.options.node));
     }
     if (!is_frozen) continue;
     if (HasFlushedDescriptor(*parts_.options.engine, replica->descriptor())) {
-      report->frozen.push_back(HeldOf(*replica));
+      report->frozen.push_back(HeldOf(*replica, parts_.options.node));
     } else {
       flush_();
     }
@@ -121,7 +121,7 @@ void PlacementAgent::AddReplicas(cluster::StoreReport* report) {
   for (size_t i = 0; i < std::min(all.size(), kHeldInTurn); ++i) {
     const range::Replica& replica = *all[next_held_++ % all.size()];
     if (!replica.initialized()) continue;
-    report->held.push_back(HeldOf(replica));
+    report->held.push_back(HeldOf(replica, parts_.options.node));
     const bool is_confined = !replica.descriptor().goal.regions.empty();
     if (is_confined && !HasFlushedRegions(*parts_.options.engine, replica.descriptor())) flush_();
   }

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/log.h"
 #include "kv/api/keys.h"
+#include "kv/cluster/placement.h"
 #include "kv/raft/codec.h"
 #include "kv/range/key_bounds.h"
 #include "kv/storage/mvcc_key.h"
@@ -46,6 +47,11 @@ void PutAdopted(const range::RangeDescriptor& descriptor, storage::RaftLog* log,
 }
 
 }  // namespace
+
+uint64_t LastGenerationOf(const range::Replica& replica, kv::NodeId node) {
+  const range::RangeDescriptor& own = replica.descriptor();
+  return own.generation - (own.FindNode(node) == nullptr ? 1 : 0);
+}
 
 ReplicaLifecycle::ReplicaLifecycle(const StoreParts& parts, RaftScheduler* scheduler,
                                    ReplicaMarker* marker, Rng* rng, Hooks hooks)
@@ -348,17 +354,24 @@ void ReplicaLifecycle::Review(kv::RangeId range) {
     // Its hard state stays in the log, so it can be created again.
     const bool is_unwanted = parts_.NowNs() - record->heard_ns > kUnwantedNs;
     if (is_unwanted && !record->awaits_split) Remove(range);
-  } else if (record->phase() == RangePhase::kActive && !replica->View().joint &&
-             replica->descriptor().FindNode(parts_.options.node) == nullptr) {
-    Retire(replica, raft::ReplicaId(replica->descriptor().next_replica_id));
+    return;
   }
+  if (record->phase() != RangePhase::kActive || replica->View().joint) return;
+  const range::RangeDescriptor& own = replica->descriptor();
+  if (own.FindNode(parts_.options.node) != nullptr) return;
+  // The others may not know yet that the removal is committed. One or two voters could then elect
+  // nobody without this replica, so it waits for the planner's notice, which a new leader causes.
+  const bool has_planner = parts_.options.features->Has(kv::Feature::kPlacement);
+  if (has_planner && cluster::CountVoters(own) <= 2) return;
+  Retire(replica, raft::ReplicaId(own.next_replica_id));
 }
 
 void ReplicaLifecycle::OnNotice(kv::RangeId range, const range::RangeDescriptor& proof) {
   if (parts_.replicas.PhaseOf(range) != RangePhase::kActive) return;
   range::Replica* const replica = parts_.replicas.Find(range);
   const range::RangeDescriptor& own = replica->descriptor();
-  if (proof.id == range && proof.generation > own.generation && !proof.Find(replica->id())) {
+  const bool is_later = proof.generation > LastGenerationOf(*replica, parts_.options.node);
+  if (proof.id == range && is_later && !proof.Find(replica->id())) {
     const range::ReplicaDescriptor* const successor = proof.FindNode(parts_.options.node);
     return Retire(replica, successor ? successor->id : raft::ReplicaId(proof.next_replica_id));
   }

@@ -26,6 +26,10 @@
 
 namespace steno::store {
 
+// Returns the generation that a descriptor must exceed to prove this replica on `node` obsolete. If
+// it has applied its own removal, that descriptor is proof enough. REQUIRES: it is initialized.
+uint64_t LastGenerationOf(const range::Replica& replica, kv::NodeId node);
+
 class ReplicaLifecycle {
  public:
   struct Hooks {
@@ -53,8 +57,9 @@ class ReplicaLifecycle {
   // begun still completes.
   void Remove(kv::RangeId range);
 
-  // Destroys the replica if its own descriptor has dropped it, and frees an uninitialized one that
-  // no leader wants. Call it about once a second for each awake replica.
+  // Destroys the replica if its own descriptor has dropped it and no election can need it, and
+  // frees an uninitialized one that no leader wants. Call it about once a second for each awake
+  // replica.
   void Review(kv::RangeId range);
   // Destroys the range's replica if `proof`, a committed descriptor, shows that it is obsolete.
   void OnNotice(kv::RangeId range, const range::RangeDescriptor& proof);

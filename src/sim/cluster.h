@@ -150,6 +150,7 @@ class SimCluster {
   // As CancelRequest would for every connection to the node; nothing where it is down.
   void CancelStatements(int n);
   const storage::RocksEngine& engine(int n) const { return *machines_[n]->life->engine; }
+  absl::Status Flush(int n) { return machines_[n]->life->engine->Flush(); }
   const storage::RaftLog& log(int n) const { return *machines_[n]->life->log; }
   // Changes a row behind the back of its replica, as a bad disk or a bug might.
   void Corrupt(int n, const kv::Key& key);

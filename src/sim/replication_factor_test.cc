@@ -114,7 +114,10 @@ TEST_F(LostRange, DoesNotKeepItsTableFromBeingDropped) {
 
 INSTANTIATE_TEST_SUITE_P(Delays, MixedFactors, testing::Values(2, 4, 6, 8, 12));
 
-class MoveOfOnlyReplica : public ThreeNodesTest {
+// What happens to the replica's old node while the new one is down.
+enum class OldNode : uint8_t { kRuns, kRestartsAfterFlush, kRestartsAlone };
+
+class MoveOfOnlyReplica : public ThreeNodesTest, public testing::WithParamInterface<OldNode> {
  protected:
   std::optional<store::RangeStatus> ReplicaOn(int n, const kv::Key& key) {
     for (const store::RangeStatus& range : cluster_.Statuses(n)) {
@@ -128,7 +131,7 @@ class MoveOfOnlyReplica : public ThreeNodesTest {
 };
 
 // The new voter crashes before it hears that the joint configuration has ended.
-TEST_F(MoveOfOnlyReplica, SurvivesACrashAtItsEnd) {
+TEST_P(MoveOfOnlyReplica, SurvivesACrashAtItsEnd) {
   network_.SetWeather({.delay_min_us = 5'000, .delay_max_us = 5'000});
   cluster_.AddMachine();
   Sql(0, "CREATE TABLE t (id int PRIMARY KEY) WITH (num_replicas = 1)");
@@ -150,13 +153,29 @@ TEST_F(MoveOfOnlyReplica, SurvivesACrashAtItsEnd) {
   ASSERT_EQ(std::ssize(moved.replicas), 1);
   const int target = SimCluster::machine(moved.replicas[0].node);
   cluster_.Crash(target, CrashKind::kProcess);
+  Wait(kNsPerSecond);
+  if (GetParam() == OldNode::kRestartsAfterFlush) {
+    ASSERT_EQ(cluster_.Flush(source), absl::OkStatus());
+    cluster_.Crash(source, CrashKind::kProcess);
+  } else if (GetParam() == OldNode::kRestartsAlone) {
+    for (const int n : cluster_.members()) {
+      if (cluster_.running(n)) cluster_.Crash(n, CrashKind::kPowerCut);
+    }
+  }
+  if (!cluster_.running(source)) cluster_.Restart(source);
   Wait(20 * kNsPerSecond);
-  cluster_.Restart(target);
+  for (const int n : cluster_.members()) {
+    if (!cluster_.running(n)) cluster_.Restart(n);
+  }
   Wait(20 * kNsPerSecond);
 
   EXPECT_EQ(Sql(target, "SELECT id FROM t"), "7");
   EXPECT_FALSE(ReplicaOn(source, key).has_value());
 }
+
+INSTANTIATE_TEST_SUITE_P(Restarts, MoveOfOnlyReplica,
+                         testing::Values(OldNode::kRuns, OldNode::kRestartsAfterFlush,
+                                         OldNode::kRestartsAlone));
 
 }  // namespace
 }  // namespace steno::sim

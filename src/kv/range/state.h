@@ -40,8 +40,9 @@ struct AppliedState {
   static std::optional<AppliedState> Read(const storage::Reader& reader, kv::RangeId range);
 };
 
-// Which replica of the range the node is, where nothing else tells: its store was emptied, and the
-// replica of before, which has voted, must never speak again. The range's state replaces it.
+// This node's replica id if no descriptor has it. Either the store was emptied, and the earlier
+// replica, which has voted, must never speak again; a snapshot then replaces the record. Or the
+// replica has applied its own removal, and may have to vote after a restart.
 struct ReplicaIdRecord {
   static void Write(kv::RangeId range, raft::ReplicaId id, storage::WriteBatch* batch);
   // Invalid where there is none. One that cannot be read ends the node.

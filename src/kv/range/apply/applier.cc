@@ -15,6 +15,10 @@ bool MustBeAppliedAlone(const raft::Entry& entry) {
   return IsSplit(entry) || IsSst(entry) || IsAdminCommand(entry);
 }
 
+bool IsMember(const ReplicaParts& parts) {
+  return parts.state.descriptor().FindNode(parts.options.node) != nullptr;
+}
+
 }  // namespace
 
 void Applier::Apply(std::vector<raft::Entry> entries) {
@@ -27,6 +31,7 @@ void Applier::Apply(std::vector<raft::Entry> entries) {
   storage::Engine* const engine = parts_.options.engine;
   const bool may_block = bytes > parts_.options.apply_here_bytes_max ||
                          MustBeAppliedAlone(entries.front()) || engine->MayStall();
+  const bool was_member = IsMember(parts_);
   const std::shared_ptr<DecodedCommand> command =
       parts_.state.Begin(std::move(entries), [this](const raft::Entry& entry) {
         // Followers use the old voters until they hear of the commit. If the leader fails before
@@ -34,6 +39,9 @@ void Applier::Apply(std::vector<raft::Entry> entries) {
         parts_.raft.SpreadCommit();
         return parts_.raft.ApplyConfChange(entry);
       });
+  if (was_member && !IsMember(parts_)) {
+    ReplicaIdRecord::Write(parts_.options.range, parts_.options.id, &command->batch);
+  }
   if (may_block) return WriteInBackground(command);
   const absl::Status written = parts_.state.Write(command.get(), engine, parts_.NowNs());
   if (!written.ok()) return parts_.host().OnDiskFailure(written);

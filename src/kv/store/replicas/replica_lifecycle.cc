@@ -34,6 +34,13 @@ bool IsFromLeader(const raft::Message& message) {
          message.type == raft::MessageType::kHeartbeat;
 }
 
+// `after` has dropped the replica. The others may not know yet that this is committed, and one or
+// two voters could then elect nobody without it. So it waits for the planner's notice, which only a
+// leader of the new configuration causes.
+bool ElectionMayNeedRemovedReplica(const range::RangeDescriptor& after) {
+  return cluster::CountVoters(after) <= 2;
+}
+
 // Writes the state of a snapshot from a later term, so that the old log is dropped.
 void PutAdopted(const range::RangeDescriptor& descriptor, storage::RaftLog* log,
                 storage::WriteBatch* batch) {
@@ -109,10 +116,11 @@ std::map<kv::RangeId, raft::ReplicaId> ReplicaLifecycle::FindObsolete(
       if (tombstone.valid() && has_rest) obsolete[range] = tombstone;
       continue;
     }
-    const range::ReplicaDescriptor* const self = descriptor->FindNode(parts_.options.node);
-    if (self == nullptr) {
+    const raft::ReplicaId id = ReplicaIdOf(range);
+    const bool is_removed = descriptor->FindNode(parts_.options.node) == nullptr;
+    if (is_removed && !(id.valid() && ElectionMayNeedRemovedReplica(*descriptor))) {
       obsolete[range] = raft::ReplicaId(descriptor->next_replica_id);
-    } else if (self->id < tombstone) {
+    } else if (id < tombstone) {
       obsolete[range] = tombstone;
     } else {
       held.push_back(*std::move(descriptor));
@@ -126,13 +134,13 @@ std::map<kv::RangeId, raft::ReplicaId> ReplicaLifecycle::FindObsolete(
   return obsolete;
 }
 
-// Returns this node's replica id from the descriptor, or from what EmptyStore left. If there is
+// Returns this node's replica id from the descriptor, or from its ReplicaIdRecord. If there is
 // neither, the first message will tell.
 raft::ReplicaId ReplicaLifecycle::ReplicaIdOf(kv::RangeId range) const {
   const auto descriptor = range::ReadDescriptor(*parts_.options.engine, range);
-  if (!descriptor.has_value()) return range::ReplicaIdRecord::Read(*parts_.options.engine, range);
-  const range::ReplicaDescriptor* self = descriptor->FindNode(parts_.options.node);
-  return self == nullptr ? raft::ReplicaId() : self->id;
+  const range::ReplicaDescriptor* const self =
+      descriptor.has_value() ? descriptor->FindNode(parts_.options.node) : nullptr;
+  return self != nullptr ? self->id : range::ReplicaIdRecord::Read(*parts_.options.engine, range);
 }
 
 // A crash between a snapshot's ingestion and the reset of the log leaves a log that ends before the
@@ -359,10 +367,9 @@ void ReplicaLifecycle::Review(kv::RangeId range) {
   if (record->phase() != RangePhase::kActive || replica->View().joint) return;
   const range::RangeDescriptor& own = replica->descriptor();
   if (own.FindNode(parts_.options.node) != nullptr) return;
-  // The others may not know yet that the removal is committed. One or two voters could then elect
-  // nobody without this replica, so it waits for the planner's notice, which a new leader causes.
-  const bool has_planner = parts_.options.features->Has(kv::Feature::kPlacement);
-  if (has_planner && cluster::CountVoters(own) <= 2) return;
+  // After a restart the cluster's format is unknown for a while.
+  const bool may_have_planner = !parts_.options.features->Has(kv::Feature::kLeaderRepairs);
+  if (may_have_planner && ElectionMayNeedRemovedReplica(own)) return;
   Retire(replica, raft::ReplicaId(own.next_replica_id));
 }
 

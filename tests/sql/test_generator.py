@@ -167,6 +167,14 @@ class ExcuseTest(unittest.TestCase):
             step = steps.Step(statement, steps.Effect.WRITE, protocol)
             self.assertEqual(excused, bool(compare.judge(step, rows(), failed).excuse))
 
+    def test_only_a_json_target_may_miss_its_index(self):
+        query = "JSON_QUERY(c, '$[0]' RETURNING jsonb WITH UNCONDITIONAL WRAPPER KEEP QUOTES)"
+        insert = "INSERT INTO t VALUES (1) ON CONFLICT "
+        missed = Answer(state="42P10")
+        self.assertTrue(self.is_excused(f"{insert}(a, ({query})) DO NOTHING", rows(), missed))
+        self.assertFalse(self.is_excused(f"{insert}(a, ({query})) DO NOTHING", missed, rows()))
+        self.assertFalse(self.is_excused(f"{insert}(a) DO UPDATE SET c = {query}", rows(), missed))
+
     def test_a_refusal_must_be_known(self):
         listed_one = Answer(state="0A000", message="correlated subqueries in ON CONFLICT are not supported")
         other = Answer(state="0A000", message="joins are not supported")

@@ -17,6 +17,7 @@ _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _WRONG_TUPLE = re.compile(r"attribute \d+ of type \w+ has wrong type")  # an internal check, with 42804
 _STALE_TYPE = re.compile(r"type of parameter \d+ .* does not match that when preparing the plan .*")
 _FOLDED_TARGET = re.compile(r" ON CONFLICT \(+\s*(CASE\s+WHEN \(*(true|false|NULL)\b|COALESCE\(NULL\b)")
+_JSON_TARGET = re.compile(r" ON CONFLICT \((?:(?! DO ).)*JSON_QUERY\((?:(?! DO ).)* RETURNING jsonb ")
 _STATISTIC = re.compile(r"SELECT (regr_|covar_|corr\()")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable"
                       "|invalid range bound flags|null character not permitted")
@@ -163,6 +164,8 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return "DEFAULT counts as an assignment if a view shows a column twice"
     if states == ("", "42P10") and _FOLDED_TARGET.search(str(step.statement)):
         return "PostgreSQL misses a conflict target's index if it folds the expression to a column"
+    if states == ("", "42P10") and _JSON_TARGET.search(str(step.statement)):
+        return "PostgreSQL misses a conflict target's index if only the target says RETURNING jsonb"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if _may_have_two_errors(step, steno, peer):

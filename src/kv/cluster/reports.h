@@ -81,6 +81,8 @@ struct RangeReport {
 struct HeldReplica {
   kv::RangeId range;
   raft::ReplicaId id;
+  // The descriptor's generation, or one less if the replica has applied its own removal. A later
+  // descriptor without the replica proves it obsolete.
   uint64_t generation = 0;
   kv::Key start;
 };

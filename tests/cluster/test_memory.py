@@ -38,6 +38,10 @@ class MemoryTest(unittest.TestCase):
             text = response.read().decode()
         return float(re.search(r"^steno_sql_memory_bytes (\S+)", text, re.M).group(1)) / (1 << 20)
 
+    def wait_until_freed(self):
+        """Writes start an automatic ANALYZE three seconds later, whose sample also counts."""
+        c.wait_until(lambda: self.used_mb() < IDLE_MB_MAX, 120, "the memory is freed")
+
     def resident_mb(self) -> int:
         with open(f"/proc/{self.node.pid}/status", encoding="ascii") as status:
             return int(re.search(r"VmRSS:\s+(\d+) kB", status.read()).group(1)) // 1024
@@ -77,7 +81,7 @@ class MemoryTest(unittest.TestCase):
         for holder in holders:
             holder.run("CLOSE ALL")
         self.assertEqual("", client.run("ANALYZE wide"))
-        self.assertLess(self.used_mb(), IDLE_MB_MAX)
+        self.wait_until_freed()
 
     def test_open_transactions_share_it(self):
         """What they write goes on on disk."""
@@ -93,7 +97,7 @@ class MemoryTest(unittest.TestCase):
         for writer in writers:
             self.assertEqual("", writer.run("ROLLBACK"))
         self.assertEqual("0", setup.run("SELECT count(*) FROM t"))
-        self.assertLess(self.used_mb(), IDLE_MB_MAX)
+        self.wait_until_freed()
 
     def test_loads_draw_on_it(self):
         """What they gather before it is sent; with little left they send less at a time."""
@@ -105,7 +109,7 @@ class MemoryTest(unittest.TestCase):
         thread.start()
         c.wait_until(lambda: self.used_mb() > 4, 30, "its rows count")
         thread.join()
-        self.assertLess(self.used_mb(), IDLE_MB_MAX)
+        self.wait_until_freed()
         holders = [self.client() for _ in range(3)]
         for holder in holders:
             self.assertEqual("", holder.run(HELD))

@@ -46,8 +46,12 @@ def binary() -> str:
 
 
 def postgres_program(name: str) -> str:
-    """psql, pgbench: from the path, or where Debian keeps them."""
-    return shutil.which(name) or f"/usr/lib/postgresql/15/bin/{name}"
+    """psql, pgbench: where Debian keeps them, or from the path.
+
+    On Debian the path has Perl wrappers, which take several times as long as a short statement.
+    """
+    debian = pathlib.Path("/usr/lib/postgresql/15/bin", name)
+    return str(debian) if debian.exists() else shutil.which(name) or name
 
 
 def _unused_ports() -> typing.Iterator[int]:

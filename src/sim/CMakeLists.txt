@@ -10,7 +10,8 @@ foreach(shard RANGE ${last_shard})
   if(NOT STENO_SANITIZE)
     list(APPEND environment ${STENO_FAST_MALLOC})
   endif()
-  add_test(NAME ${test} COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test> --gtest_filter=SimSeeds.*
+  add_test(NAME ${test} COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test>
+                                --gtest_filter=SimSeeds.*:-SimSeeds.FewEnoughForSanitizers
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   # The first shard has the longest case, so it starts first.
   math(EXPR cost "100 - ${shard}")

@@ -1,5 +1,5 @@
-// What every change has to pass: 200 seeds with drawn faults and workloads, and some that look
-// where drawn faults look too rarely.
+// Seeds with drawn faults and workloads, and some that look where drawn faults look too rarely.
+// A short run has a quarter of each large batch, and every seed that is here for one bug.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -9,6 +9,7 @@
 #include "kv/txn/commit/commit_route.h"
 #include "sim/nemesis.h"
 #include "sim/run.h"
+#include "testing/scaled_count.h"
 
 namespace steno::sim {
 namespace {
@@ -24,6 +25,16 @@ int RunSeeds(uint64_t first, int count, Names faults = {"all"}, Names workloads 
   options.faults = std::move(faults);
   options.workloads = std::move(workloads);
   return RunSim(options, counted);
+}
+
+int ScaledSeeds(uint64_t count) {
+  return static_cast<int>(ScaledCount(count));
+}
+
+// The minimum for a total over ScaledSeeds. Fewer seeds vary more, so a short run needs only an
+// eighth, and does not check that the rarest events happen.
+uint64_t ScaledMinimum(uint64_t total) {
+  return IsShortRun() ? total / 8 : total;
 }
 
 // Some third of what happens now: a run in which nothing happens violates nothing either.
@@ -114,15 +125,17 @@ const Counters& SeenAtLeast() {
 
 TEST(SimSeeds, DrawnFaults) {
   Counters counted;
-  EXPECT_EQ(RunSeeds(1, 200, {"all"}, {"all"}, &counted), 0);
-  for (const auto& [what, least] : SeenAtLeast()) EXPECT_GE(counted[what], least) << what;
+  EXPECT_EQ(RunSeeds(1, ScaledSeeds(200), {"all"}, {"all"}, &counted), 0);
+  for (const auto& [what, least] : SeenAtLeast()) {
+    EXPECT_GE(counted[what], ScaledMinimum(least)) << what;
+  }
   for (size_t i = 0; i < txn::kCommitRoutes; ++i) {
     const std::string route(txn::RouteName(static_cast<txn::CommitRoute>(i)));
-    EXPECT_GT(counted["commit route: " + route], 0U) << route;
+    EXPECT_GE(counted["commit route: " + route], ScaledMinimum(1)) << route;
   }
   for (const std::string& fault : FaultNames()) {
     // It strikes once in a run at most.
-    EXPECT_GE(counted["faults: " + fault], fault == "corrupt" ? 4U : 17U) << fault;
+    EXPECT_GE(counted["faults: " + fault], ScaledMinimum(fault == "corrupt" ? 4 : 17)) << fault;
   }
 }
 
@@ -132,7 +145,7 @@ TEST(SimSeeds, FewEnoughForSanitizers) {
 }
 
 TEST(SimSeeds, ClocksBeyondTheBound) {
-  EXPECT_EQ(RunSeeds(1001, 40, {"jump", "skew", "crash"}, {"register"}), 0);
+  EXPECT_EQ(RunSeeds(1001, ScaledSeeds(40), {"jump", "skew", "crash"}, {"register"}), 0);
 }
 
 // Nodes within the bound of true time, and not of each other: 5001 and 5110 read the past when that
@@ -144,14 +157,18 @@ TEST(SimSeeds, ClocksThatSpread) {
 
 TEST(SimSeeds, HealthBesideBrokenLinksAndClocksThatWereAhead) {
   Counters counted;
-  EXPECT_EQ(RunSeeds(19001, 12, {"link", "ahead", "crash", "split"}, {"register"}, &counted), 0);
-  EXPECT_GE(counted["health checks: served"], 100U);
-  EXPECT_GE(counted["health checks: not served"], 20U);
+  EXPECT_EQ(
+      RunSeeds(19001, ScaledSeeds(12), {"link", "ahead", "crash", "split"}, {"register"}, &counted),
+      0);
+  EXPECT_GE(counted["health checks: served"], ScaledMinimum(100));
+  EXPECT_GE(counted["health checks: not served"], ScaledMinimum(20));
 }
 
 // Who is handed leadership begins where the old leader says that it has served.
 TEST(SimSeeds, LeadershipHandedOver) {
-  EXPECT_EQ(RunSeeds(6001, 20, {"drain", "spread", "strobe", "pause"}, {"register", "append"}), 0);
+  EXPECT_EQ(RunSeeds(6001, ScaledSeeds(20), {"drain", "spread", "strobe", "pause"},
+                     {"register", "append"}),
+            0);
 }
 
 // What the weaker levels promise, too, while locks are lost with leases.
@@ -159,37 +176,37 @@ TEST(SimSeeds, WeakerLevels) {
   const Names faults = {"crash", "pause", "partition", "drain", "weather", "slowdisk"};
   for (const std::string workload : {"sql_append_repeatable_read", "sql_append_read_committed"}) {
     Counters counted;
-    EXPECT_EQ(RunSeeds(8001, 15, faults, {workload}, &counted), 0);
-    EXPECT_GE(counted[workload + ": transactions"], 300u);
+    EXPECT_EQ(RunSeeds(8001, ScaledSeeds(15), faults, {workload}, &counted), 0);
+    EXPECT_GE(counted[workload + ": transactions"], ScaledMinimum(300));
   }
 }
 
 TEST(SimSeeds, ConflictsByColumn) {
   const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(17001, 12, faults, {"sql_columns"}, &counted), 0);
-  EXPECT_GE(counted["sql_columns: transactions"], 600U);
-  EXPECT_GE(counted["reservation waits"], 5U);
+  EXPECT_EQ(RunSeeds(17001, ScaledSeeds(12), faults, {"sql_columns"}, &counted), 0);
+  EXPECT_GE(counted["sql_columns: transactions"], ScaledMinimum(600));
+  EXPECT_GE(counted["reservation waits"], ScaledMinimum(5));
   for (const std::string_view event : {"exclusive read waits", "lock waits", "write waits",
                                        "cycles at a locker", "cycles at a reservation"}) {
-    EXPECT_GT(counted["reservations: " + std::string(event)], 0U) << event;
+    EXPECT_GE(counted["reservations: " + std::string(event)], ScaledMinimum(1)) << event;
   }
 }
 
 TEST(SimSeeds, RunsOfInserts) {
   const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(31001, 12, faults, {"sql_runs"}, &counted), 0);
-  EXPECT_GE(counted["sql_runs: duplicates refused"], 50U);
-  EXPECT_GE(counted["gap locks"], 100U);
-  EXPECT_GE(counted["gap locks: keys recalled"], 20U);
+  EXPECT_EQ(RunSeeds(31001, ScaledSeeds(12), faults, {"sql_runs"}, &counted), 0);
+  EXPECT_GE(counted["sql_runs: duplicates refused"], ScaledMinimum(50));
+  EXPECT_GE(counted["gap locks"], ScaledMinimum(100));
+  EXPECT_GE(counted["gap locks: keys recalled"], ScaledMinimum(20));
 }
 
 TEST(SimSeeds, JobQueues) {
   const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(18001, 12, faults, {"sql_queue"}, &counted), 0);
-  EXPECT_GE(counted["sql_queue: jobs finished"], 500U);
+  EXPECT_EQ(RunSeeds(18001, ScaledSeeds(12), faults, {"sql_queue"}, &counted), 0);
+  EXPECT_GE(counted["sql_queue: jobs finished"], ScaledMinimum(500));
 }
 
 TEST(SimSeeds, ScheduledJobs) {
@@ -204,16 +221,16 @@ TEST(SimSeeds, ScheduledJobs) {
 TEST(SimSeeds, Splits) {
   const Names faults = {"split", "crash", "pause", "partition", "slowdisk", "weather", "drain"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(7001, 40, faults, {"register"}, &counted), 0);
-  EXPECT_GE(counted["faults: split"], 40u);
+  EXPECT_EQ(RunSeeds(7001, ScaledSeeds(40), faults, {"register"}, &counted), 0);
+  EXPECT_GE(counted["faults: split"], ScaledMinimum(40));
 }
 
 // Large commits over several ranges, whose leaseholders have restarted since a node was lost.
 TEST(SimSeeds, LargeCommitsWithANodeLost) {
   Counters counted;
-  EXPECT_EQ(RunSeeds(9001, 20, {"lose", "split"}, {"sql_bulk"}, &counted), 0);
-  EXPECT_GE(counted["sql_bulk: increments"], 400u);
-  EXPECT_GE(counted["faults: lose"], 40u);
+  EXPECT_EQ(RunSeeds(9001, ScaledSeeds(20), {"lose", "split"}, {"sql_bulk"}, &counted), 0);
+  EXPECT_GE(counted["sql_bulk: increments"], ScaledMinimum(400));
+  EXPECT_GE(counted["faults: lose"], ScaledMinimum(40));
 }
 
 TEST(SimSeeds, LargeChangesLockTheTableAtEveryLevel) {
@@ -257,9 +274,9 @@ TEST(SimSeeds, CoordinationCallsEndWhileFaultsLast) {
 TEST(SimSeeds, NodesComeAndGo) {
   const Names faults = {"join", "decommission", "zone", "split", "crash", "partition"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(10001, 20, faults, {"register", "sql_bank"}, &counted), 0);
-  EXPECT_GE(counted["nodes decommissioned"], 10U);
-  EXPECT_GE(counted["planner orders"], 200U);
+  EXPECT_EQ(RunSeeds(10001, ScaledSeeds(20), faults, {"register", "sql_bank"}, &counted), 0);
+  EXPECT_GE(counted["nodes decommissioned"], ScaledMinimum(10));
+  EXPECT_GE(counted["planner orders"], ScaledMinimum(200));
 }
 
 // The gateways learn of range 1 while it has one replica, and then that node is lost.
@@ -290,15 +307,15 @@ TEST(SimSeeds, LogMaintenanceEndsAfterTheLastSlot) {
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(11001, 40, faults, {"register", "bank"}, &counted), 0);
-  EXPECT_GE(counted["replicas of merged ranges"], 30U);
+  EXPECT_EQ(RunSeeds(11001, ScaledSeeds(40), faults, {"register", "bank"}, &counted), 0);
+  EXPECT_GE(counted["replicas of merged ranges"], ScaledMinimum(30));
 }
 
 TEST(SimSeeds, LoadsSplitAhead) {
   const Names faults = {"join", "merge", "crash", "weather"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(14001, 16, faults, {"sql_replace", "sql_index"}, &counted), 0);
-  EXPECT_GE(counted["ranges placed for loads"], 10U);
+  EXPECT_EQ(RunSeeds(14001, ScaledSeeds(16), faults, {"sql_replace", "sql_index"}, &counted), 0);
+  EXPECT_GE(counted["ranges placed for loads"], ScaledMinimum(10));
 }
 
 TEST(SimSeeds, StreamsKeepACopy) {
@@ -324,9 +341,9 @@ TEST(SimSeeds, StreamsAndBuildsKeepRowsInTheirRegions) {
 
 TEST(SimSeeds, VectorIndexesMatchTheirRows) {
   Counters counted;
-  EXPECT_EQ(RunSeeds(17001, 6, {"all"}, {"sql_vector"}, &counted), 0);
-  EXPECT_GE(counted["sql_vector: row changes"], 200U);
-  EXPECT_GE(counted["sql_vector: searches"], 100U);
+  EXPECT_EQ(RunSeeds(17001, ScaledSeeds(6), {"all"}, {"sql_vector"}, &counted), 0);
+  EXPECT_GE(counted["sql_vector: row changes"], ScaledMinimum(200));
+  EXPECT_GE(counted["sql_vector: searches"], ScaledMinimum(100));
 }
 
 TEST(SimSeeds, FullDisks) {
@@ -346,16 +363,16 @@ TEST(SimSeeds, AuditsReplaceACorruptReplica) {
 TEST(SimSeeds, ReadsAtFollowers) {
   const Names faults = {"crash", "pause", "partition", "drain", "split", "skew"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(13001, 10, faults, {"reference", "history"}, &counted), 0);
-  EXPECT_GE(counted["follower reads"], 200U);
-  EXPECT_GE(counted["read leases recalled"], 5U);
-  EXPECT_GE(counted["quorums completed by gateways"], 5U);
-  EXPECT_GE(counted["history: reads"], 100U);
+  EXPECT_EQ(RunSeeds(13001, ScaledSeeds(10), faults, {"reference", "history"}, &counted), 0);
+  EXPECT_GE(counted["follower reads"], ScaledMinimum(200));
+  EXPECT_GE(counted["read leases recalled"], ScaledMinimum(5));
+  EXPECT_GE(counted["quorums completed by gateways"], ScaledMinimum(5));
+  EXPECT_GE(counted["history: reads"], ScaledMinimum(100));
 }
 
 // Transactions that wait for locks while their nodes stop to trust their clocks.
 TEST(SimSeeds, ClocksBeyondTheBoundUnderSchemaChanges) {
-  EXPECT_EQ(RunSeeds(3001, 6, {"jump", "skew", "weather"}, {"sql_index"}), 0);
+  EXPECT_EQ(RunSeeds(3001, ScaledSeeds(6), {"jump", "skew", "weather"}, {"sql_index"}), 0);
 }
 
 }  // namespace

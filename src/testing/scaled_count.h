@@ -1,4 +1,4 @@
-// Lets a slow build run long tests with fewer seeds or steps.
+// Lets CI and slow builds run long tests with fewer seeds or steps.
 #pragma once
 
 #include <cstdint>
@@ -6,11 +6,15 @@
 
 namespace steno {
 
-// Returns `count`, or a quarter of it if STENO_SHORT_TESTS is set. Scale the number of seeds or
-// steps with it, and also each total that the test expects of them.
-inline uint64_t ScaledCount(uint64_t count) {
+inline bool IsShortRun() {
   static const bool is_short = std::getenv("STENO_SHORT_TESTS") != nullptr;
-  return is_short ? (count + 3) / 4 : count;
+  return is_short;
+}
+
+// Returns `count`, or a quarter of it in a short run. Scale the number of seeds or steps with it,
+// and also each total that the test expects of them.
+inline uint64_t ScaledCount(uint64_t count) {
+  return IsShortRun() ? (count + 3) / 4 : count;
 }
 
 }  // namespace steno

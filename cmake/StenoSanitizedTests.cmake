@@ -2,10 +2,12 @@
 # behaviour sanitizers in an ordinary build. Only the libraries of src/kv and src/runtime are
 # compiled a second time. The tests' objects and all other libraries are reused, which costs a
 # fraction of the asan preset. Tests that use ScaledCount run a quarter of their seeds here.
+# Only the target `sanitized_tests` builds them, so that tools/test can leave them out.
 if(STENO_SANITIZE)
   return()
 endif()
 
+add_custom_target(sanitized_tests)
 set(sanitize -fsanitize=address,undefined -fno-sanitize-recover=all)
 # These checks of each member access take a third of the time, and the address sanitizer reports most
 # of what they find. The asan preset has them.
@@ -35,7 +37,8 @@ endforeach()
 
 function(steno_sanitized_test module)
   set(program ${module}_sanitized_test)
-  add_executable(${program} $<TARGET_OBJECTS:${module}_test>)
+  add_executable(${program} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${module}_test>)
+  add_dependencies(sanitized_tests ${program})
   get_target_property(libraries ${module}_test LINK_LIBRARIES)
   list(FILTER libraries EXCLUDE REGEX "^::@")
   list(TRANSFORM modules PREPEND steno_ OUTPUT_VARIABLE originals)
@@ -53,7 +56,7 @@ function(steno_sanitized_test module)
   endif()
   add_test(NAME ${module}_sanitized COMMAND ${nice} $<TARGET_FILE:${program}> ${ARGN}
            WORKING_DIRECTORY ${directory})
-  set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 3600 COST 70
+  set_tests_properties(${module}_sanitized PROPERTIES LABELS "sanitized;deferred" TIMEOUT 3600
                        ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1;STENO_SHORT_TESTS=1")
   steno_test_needs(${need} ${module}_sanitized)
 endfunction()
@@ -64,5 +67,6 @@ foreach(module ${modules})
   endif()
 endforeach()
 steno_sanitized_test(sim --gtest_filter=SimSeeds.FewEnoughForSanitizers)
+set_tests_properties(sim_sanitized txn_sanitized PROPERTIES COST 70) # long, so they start first
 # sim/cost_test.cc replaces some forms of operator new, to count allocations.
 set_property(TEST sim_sanitized APPEND PROPERTY ENVIRONMENT ASAN_OPTIONS=alloc_dealloc_mismatch=0)

@@ -45,6 +45,10 @@ if(TARGET steno)
   steno_test_needs(LITTLE cluster_scheduled_backup_changes)
   set_property(TEST cluster_scheduled_backup_changes APPEND PROPERTY LABELS long)
 
+  # These take the most CPU time, so tools/test runs them last.
+  set_property(TEST cluster_backup cluster_certificates cluster_index_builds
+               APPEND PROPERTY LABELS deferred)
+
   # Each needs the whole machine for long.
   set_property(TEST cluster_demo_regions cluster_expiry_large cluster_heavy_statements cluster_loads
                APPEND PROPERTY LABELS long)

@@ -7,11 +7,12 @@ math(EXPR last_shard "${seed_shards} - 1")
 foreach(shard RANGE ${last_shard})
   set(test sim_seeds_${shard})
   set(environment GTEST_TOTAL_SHARDS=${seed_shards} GTEST_SHARD_INDEX=${shard})
+  set(filter SimSeeds.*)
   if(NOT STENO_SANITIZE)
+    string(APPEND filter :-SimSeeds.FewEnoughForSanitizers) # sim_sanitized runs it
     list(APPEND environment ${STENO_FAST_MALLOC})
   endif()
-  add_test(NAME ${test} COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test>
-                                --gtest_filter=SimSeeds.*:-SimSeeds.FewEnoughForSanitizers
+  add_test(NAME ${test} COMMAND ${STENO_NICE} $<TARGET_FILE:sim_test> --gtest_filter=${filter}
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   # The first shard has the longest case, so it starts first.
   math(EXPR cost "100 - ${shard}")

@@ -2,6 +2,7 @@
 // A short run has a quarter of each large batch, and every seed that is here for one bug.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,9 +33,9 @@ int ScaledSeeds(uint64_t count) {
 }
 
 // The minimum for a total over ScaledSeeds. Fewer seeds vary more, so a short run needs only an
-// eighth, and does not check that the rarest events happen.
+// eighth.
 uint64_t ScaledMinimum(uint64_t total) {
-  return IsShortRun() ? total / 8 : total;
+  return IsShortRun() ? std::max<uint64_t>(1, total / 8) : total;
 }
 
 // Some third of what happens now: a run in which nothing happens violates nothing either.
@@ -127,11 +128,12 @@ TEST(SimSeeds, DrawnFaults) {
   Counters counted;
   EXPECT_EQ(RunSeeds(1, ScaledSeeds(200), {"all"}, {"all"}, &counted), 0);
   for (const auto& [what, least] : SeenAtLeast()) {
+    if (IsShortRun() && least <= 2) continue;  // too rare for a quarter of the seeds
     EXPECT_GE(counted[what], ScaledMinimum(least)) << what;
   }
   for (size_t i = 0; i < txn::kCommitRoutes; ++i) {
     const std::string route(txn::RouteName(static_cast<txn::CommitRoute>(i)));
-    EXPECT_GE(counted["commit route: " + route], ScaledMinimum(1)) << route;
+    EXPECT_GT(counted["commit route: " + route], 0U) << route;
   }
   for (const std::string& fault : FaultNames()) {
     // It strikes once in a run at most.
@@ -189,7 +191,7 @@ TEST(SimSeeds, ConflictsByColumn) {
   EXPECT_GE(counted["reservation waits"], ScaledMinimum(5));
   for (const std::string_view event : {"exclusive read waits", "lock waits", "write waits",
                                        "cycles at a locker", "cycles at a reservation"}) {
-    EXPECT_GE(counted["reservations: " + std::string(event)], ScaledMinimum(1)) << event;
+    EXPECT_GT(counted["reservations: " + std::string(event)], 0U) << event;
   }
 }
 

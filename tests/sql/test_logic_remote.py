@@ -12,13 +12,13 @@ import logic_servers
 import wire
 
 HERE = pathlib.Path(__file__).resolve().parent
-EVERY = 4 if "STENO_SHORT_TESTS" in os.environ else 1
+ONE_IN = 4 if "STENO_SHORT_TESTS" in os.environ else 1
 
 
 class RemoteLogicTest(unittest.TestCase):
     def test_repeated_from_a_remote_gateway(self):
         result = subprocess.run([sys.executable, "-B", str(HERE / "logic"), "--repeat", "--remote",
-                                 f"--every={EVERY}"], capture_output=True, text=True)
+                                 f"--one-in={ONE_IN}"], capture_output=True, text=True)
         self.assertEqual(0, result.returncode, result.stdout + result.stderr)
 
 

@@ -20,6 +20,7 @@ JOBS = [
     Job("contexts", "tests/sql/logic --sample=100 --pairs --seed={seed}", share=2),
     Job("dependencies", "tests/sql/dependency_matrix.py --full", repeats=False),
     Job("dumps", "tests/sql/logic --context=dump", repeats=False),
+    Job("remote", "tests/sql/logic --repeat --remote", repeats=False),
     Job("streams", "env -C tests/cluster STENO_STREAM_SEED={seed} STENO_STREAM_SECONDS={seconds} "
         "/usr/bin/python3 -B -m unittest -k equals_postgres test_replication_streams"),
     Job("round_trips", "env -C tests/cluster STENO_ROUND_TRIP_SEED={seed} STENO_ROUND_TRIP_SECONDS={seconds} "
@@ -33,7 +34,7 @@ JOBS = [
     Job("mutations", "tests/sql/mutations --seed {seed} --statements 1000000000 --seconds {seconds}"),
     Job("edge_calls", "python3 -B tests/sql/edge_calls.py --seed {seed} --calls 20"),
     Job("tests", "ctest --test-dir build/release --output-on-failure --no-tests=error -R '^{test}$'",
-        list_tests="ctest --test-dir build/release -N -L '^long$'", share=3, repeats=False),
+        list_tests="ctest --test-dir build/release -N -L '^(long|deferred)$'", share=3, repeats=False),
     Job("tsan", "tools/test --preset=tsan -- -R '^{test}$'",
         list_tests=f"tools/test --preset=tsan -- -N -R '{_THREADED}'", share=3),
     Job("analyzer", "tools/lint/tidy --analyze --seconds {seconds}", share=2, repeats=False),

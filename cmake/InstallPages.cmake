@@ -18,6 +18,7 @@ function(steno_compress path)
   execute_process(COMMAND gzip -9nf ${root}/${path} COMMAND_ERROR_IS_FATAL ANY)
 endfunction()
 
+steno_compress(${STENO_DOCDIR}/CHANGELOG.md)
 steno_print(${STENO_MANDIR}/man1/steno.1 help --format=man)
 steno_compress(${STENO_MANDIR}/man1/steno.1)
 steno_print(${STENO_DATADIR}/bash-completion/completions/steno completion bash)
@@ -33,12 +34,12 @@ set(STENO_PROGRAM ${CMAKE_INSTALL_PREFIX}/${STENO_BINDIR}/steno)
 configure_file(${STENO_SOURCE}/deploy/systemd/steno.service.in
                ${root}/lib/systemd/system/steno.service @ONLY)
 
-# Debian wants a changelog in a package; what changed stands in the history of the source.
+# Debian requires a changelog in its own format. The changes are listed in CHANGELOG.md, beside it.
 execute_process(COMMAND date --utc -R -d "@$ENV{SOURCE_DATE_EPOCH}" OUTPUT_VARIABLE date
                 OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 if(date)
   file(WRITE ${root}/${STENO_DOCDIR}/changelog
-       "steno (${STENO_VERSION}) stable; urgency=medium\n\n  * Release ${STENO_VERSION}.\n\n"
+       "steno (${STENO_VERSION}) stable; urgency=medium\n\n  * Release ${STENO_VERSION}; see CHANGELOG.md.\n\n"
        " -- Steno maintainers <maintainers@steno.example>  ${date}\n")
   steno_compress(${STENO_DOCDIR}/changelog)
 endif()

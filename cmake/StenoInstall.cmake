@@ -3,7 +3,7 @@
 # while it is installed.
 include(GNUInstallDirs)
 install(TARGETS steno RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
-install(FILES deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES CHANGELOG.md deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/systemd/steno.sysusers DESTINATION lib/sysusers.d RENAME steno.conf)
 install(CODE "
   set(STENO \"$<TARGET_FILE:steno>\")

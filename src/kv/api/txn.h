@@ -360,8 +360,12 @@ class Db {
                                           std::string* /*value*/) {
     co_return std::nullopt;
   }
-  // `count` ids of the named kind that nobody else gets, ever; not transactional. Gives the first.
+  // Returns the first of `count` ids of the named kind that no other caller ever gets. It is not
+  // transactional, and raises the commit floor.
   virtual Task<KvResult<int64_t>> AllocateIds(std::string counter, int64_t count) = 0;
+  // Every later commit of this node that writes gets a timestamp of at least `ts`. Call it before
+  // using a number that was reserved at `ts`, so that no snapshot has a row without its counter.
+  virtual void RaiseCommitFloor(Timestamp ts) = 0;
   // The ranges that hold keys of `span`, in order of their keys.
   virtual Task<KvResult<std::vector<RangeInfo>>> Ranges(Span span) = 0;
   // Makes `key` the first one of a range; nothing changes where it is that already. REQUIRES: it is
@@ -371,6 +375,10 @@ class Db {
   virtual Timestamp Now() = 0;
   // What now() is made of: the hybrid time, unless it stands still as the clock was set back.
   virtual int64_t TimeOfDayUs() { return Now().wall_us(); }
+  // Returns a timestamp since which the cluster has served for at least `age_us`, or an empty one
+  // if none is known. Downtime and clock steps do not count. Whatever is deleted for its age must
+  // be older than this: a difference of timestamps is no measure of elapsed time.
+  virtual Timestamp RetentionHorizon(int64_t age_us) = 0;
 
   // Returns a page of the changes to `span` in (after, upto]; see changes.h. Fails with
   // kSnapshotTooOld if versions above `after` were collected (see keys::ProtectedTime) or cleared.

@@ -20,6 +20,7 @@
 #include "kv/api/txn.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/commit/clock_exchange.h"
+#include "kv/txn/commit/commit_floor.h"
 #include "kv/txn/commit/commit_news.h"
 #include "kv/txn/commit/commit_route.h"
 #include "kv/txn/commit/open_commits.h"
@@ -74,6 +75,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   Task<std::optional<bool>> Fetch(kv::KeyView key, std::span<const kv::Guard> guards,
                                   std::string* value) override;
   Task<kv::KvResult<int64_t>> AllocateIds(std::string counter, int64_t count) override;
+  void RaiseCommitFloor(kv::Timestamp ts) override { commit_floor_.Raise(ts); }
+  kv::Timestamp RetentionHorizon(int64_t age_us) override { return Now().Plus(-age_us); }
   Task<kv::KvResult<std::vector<kv::RangeInfo>>> Ranges(kv::Span span) override;
   Task<kv::KvResult<bool>> SplitAt(kv::Key key) override;
   Task<kv::KvResult<kv::ExportPage>> Export(kv::Span span, kv::Timestamp after,
@@ -122,6 +125,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   ContendedSites contended_;
   OpenReservers reservers_;
   GapLocks gap_locks_;
+  CommitFloor commit_floor_;
   CommitNews commit_news_;
   CommitRouteCounts commit_routes_;
   SettleTogether settle_together_;

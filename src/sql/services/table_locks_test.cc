@@ -22,7 +22,9 @@ class ClockDb final : public kv::Db {
     co_return std::vector<kv::RangeInfo>();
   }
   Task<kv::KvResult<bool>> SplitAt(kv::Key /*key*/) override { co_return false; }
+  void RaiseCommitFloor(kv::Timestamp /*ts*/) override {}
   kv::Timestamp Now() override { return kv::Timestamp::FromWall(1'000'000); }
+  kv::Timestamp RetentionHorizon(int64_t /*age_us*/) override { return {}; }
 };
 
 class TableLocksTest : public testing::Test {

@@ -137,7 +137,9 @@ class TemporaryDb final : public kv::Db {
     return db_.Ranges(std::move(span));
   }
   Task<kv::KvResult<bool>> SplitAt(kv::Key key) override { return db_.SplitAt(std::move(key)); }
+  void RaiseCommitFloor(kv::Timestamp ts) override { db_.RaiseCommitFloor(ts); }
   kv::Timestamp Now() override { return db_.Now(); }
+  kv::Timestamp RetentionHorizon(int64_t age_us) override { return db_.RetentionHorizon(age_us); }
 
  private:
   kv::Db& db_;

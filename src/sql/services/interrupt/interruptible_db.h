@@ -37,7 +37,9 @@ class InterruptibleDb final : public kv::Db {
                              std::string* value) override {
     return db_.TryGet(key, guards, value);
   }
+  void RaiseCommitFloor(kv::Timestamp ts) override { db_.RaiseCommitFloor(ts); }
   kv::Timestamp Now() override { return db_.Now(); }
+  kv::Timestamp RetentionHorizon(int64_t age_us) override { return db_.RetentionHorizon(age_us); }
   int64_t TimeOfDayUs() override { return db_.TimeOfDayUs(); }
   kv::Timestamp StaleReadTime(int64_t max_staleness_us) override {
     return db_.StaleReadTime(max_staleness_us);

@@ -11,6 +11,7 @@
 #include "kv/api/cluster_formats.h"
 #include "kv/api/distance.h"
 #include "kv/api/history_epoch.h"
+#include "kv/api/history_kept.h"
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"

@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
+#include "kv/api/history_kept.h"
 #include "sql/binder/standalone.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/system/snapshot_id.h"

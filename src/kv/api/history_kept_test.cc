@@ -1,4 +1,4 @@
-#include "kv/api/cluster_settings.h"
+#include "kv/api/history_kept.h"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 # the directory that adds the test; a later call replaces an earlier one.
 #
 #   MACHINE    Nothing runs beside it. For a test that asserts a duration, a rate or a stable leader,
-#              measures the machine, or uses ports that tests/cluster/cluster.py has not reserved.
+#              measures the machine, or uses ports that tests/harness/cluster.py has not reserved.
 #   CORE       It keeps about one core busy. At most one such test runs for each core.
 #   LITTLE     It mostly waits, and its timeouts are generous. One more of them than there are cores
 #              may run beside the others.

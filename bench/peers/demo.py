@@ -4,8 +4,7 @@ import dataclasses
 import re
 import subprocess
 
-import systems  # noqa: F401 (finds the cluster)
-from cluster import binary
+from harness.cluster import binary
 
 
 @dataclasses.dataclass(frozen=True)

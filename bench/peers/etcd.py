@@ -6,7 +6,7 @@ import subprocess
 
 import pgbench
 import procstat
-from cluster import binary
+from harness.cluster import binary
 
 SCENARIOS = ("etcd",)
 

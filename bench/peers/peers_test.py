@@ -10,7 +10,6 @@ import pgbench
 import procstat
 import report
 import sysbench
-import systems  # noqa: F401 (finds the cluster that the next two need)
 import etcd
 import ranges
 import workload

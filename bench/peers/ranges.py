@@ -6,7 +6,7 @@ Each scenario has two sides. Their ratio is that of tables in several ranges to 
 import dataclasses
 
 import pgbench
-from cluster import wait_until
+from harness.cluster import wait_until
 
 ROWS = 100_000
 

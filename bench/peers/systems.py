@@ -9,13 +9,10 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/cluster"))
-
-from cluster import Cluster, binary, free_ports, wait_until  # noqa: E402
-from secure_cluster import SecureCluster  # noqa: E402
+from harness.cluster import Cluster, binary, free_ports, wait_until
+from harness.secure_cluster import SecureCluster
 
 PG_BIN = pathlib.Path("/usr/lib/postgresql/15/bin")
 # Durable, like Steno: an acknowledged commit is on disk here and, with ANY 1, on one standby's disk.

@@ -8,7 +8,7 @@ import urllib.parse
 
 import pgbench
 import procstat
-from cluster import binary
+from harness.cluster import binary
 
 SCENARIOS = ("tpcc", "kv", "bank", "ycsb")
 # The tables whose keys begin with the warehouse.

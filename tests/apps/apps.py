@@ -7,17 +7,14 @@ import os
 import pathlib
 import signal
 import subprocess
-import sys
 import typing
 import unittest
 import urllib.error
 import urllib.request
 
+from harness import cluster as c
+
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "cluster"))
-
-import cluster as c  # noqa: E402
-
 INSTALLED = c.ROOT / "build/apps"
 SLOW_S = 900  # for a schema of many tables, or a server's start
 CLONE_NEWNET = 0x40000000

@@ -5,7 +5,7 @@ import re
 import sqlite3
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 TAP_TESTS = """
 CREATE TABLE shop (id int PRIMARY KEY, name text NOT NULL DEFAULT 'new', parent int REFERENCES shop);

@@ -4,7 +4,7 @@ import json
 import secrets
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 FRAMES = """
 import sys, adbc_driver_postgresql.dbapi as adbc, pandas, sqlalchemy

@@ -3,7 +3,7 @@
 import subprocess
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 SCRIPTS = "/usr/share/bacula-director"
 CONFIGURATIONS = {

@@ -4,7 +4,7 @@ import base64
 import urllib.request
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 RT_PRELUDE = 'use lib "/usr/share/request-tracker5/lib"; use RT -init;'
 RT_TICKETS = """

@@ -4,7 +4,7 @@ import base64
 import json
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 CLIENTS = 4
 ISSUES = 5

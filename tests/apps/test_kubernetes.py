@@ -9,7 +9,7 @@ import urllib.error
 import urllib.request
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 MAPS = "/api/v1/namespaces/default/configmaps"
 CLIENTS, OBJECTS_EACH, STEPS_EACH = 4, 50, 10

@@ -8,7 +8,7 @@ import socket
 import struct
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 ZABBIX_HOST = """
 INSERT INTO hosts (hostid, host, name, description) VALUES (1, 'shop', 'shop', '');

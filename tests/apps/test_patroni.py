@@ -4,7 +4,7 @@ import json
 import subprocess
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 
 class PatroniTest(apps.AppTest):

@@ -7,7 +7,7 @@ import socket
 import typing
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 SHOP = """
 CREATE TYPE size AS ENUM ('small', 'large');

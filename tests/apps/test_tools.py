@@ -2,7 +2,7 @@
 
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 MIGRATION = """-- Up Migration
 ALTER TABLE pgbench_accounts ADD COLUMN note text;

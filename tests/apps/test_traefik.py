@@ -1,7 +1,7 @@
 """Traefik watches its routes through the etcd API."""
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 
 class TraefikTest(apps.NewClusterTest):

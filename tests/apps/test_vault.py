@@ -3,7 +3,7 @@
 import json
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 # Vault leaves it to the administrator to create its tables.
 TABLES = """

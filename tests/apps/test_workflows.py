@@ -3,7 +3,7 @@
 import typing
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 BUILDBOT = """
 from buildbot.plugins import schedulers, steps, util, worker

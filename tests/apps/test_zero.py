@@ -3,7 +3,7 @@
 import shutil
 
 import apps
-import cluster as c
+from harness import cluster as c
 
 
 class ZeroTest(apps.NewClusterTest):

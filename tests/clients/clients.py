@@ -9,14 +9,10 @@ import contextlib
 import functools
 import inspect
 import os
-import pathlib
 import re
-import sys
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
-
-import cluster as c  # noqa: E402 (found by the path above)
+from harness import cluster as c
 
 OTHER_URL = os.environ.get("STENO_CLIENTS_URL", "")
 # The version that the nodes report. `steno init` reads the same variable.

@@ -1,16 +1,11 @@
 """Messages of the protocol one by one, for what no client library sends."""
 
 import contextlib
-import pathlib
 import struct
-import sys
 import urllib.parse
 
 from clients import server_url
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import wire
 
 
 def _string(text) -> bytes:

@@ -5,17 +5,14 @@ import concurrent.futures
 import os
 import pathlib
 import subprocess
-import sys
 import unittest
 
 import asyncpg
 import psycopg
 import psycopg2
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
-
-import cluster as c  # noqa: E402 (found by the path above)
-import test_certificates as certificates  # noqa: E402
+from harness import cluster as c
+from harness import secure_cluster as certificates
 
 PASSWORD = "correct horse, bättery"
 NODE_PROGRAM = """

@@ -5,19 +5,14 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
 import definitions
 from clients import VERSION, server_url, steno_only
+from harness import logic_servers, view_blocks
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "sql"))
-
-# pylint: disable=wrong-import-position
-import logic_servers  # noqa: E402
-import view_texts  # noqa: E402
 
 # pg_dump refuses a server that is newer than itself.
 BIN = logic_servers.PG_BIN if VERSION == 15 else logic_servers.PG_18_BIN
@@ -363,12 +358,12 @@ def schema_of_views() -> str:
     """A view for each query whose text deparse_test.cc compares."""
     statements = ["CREATE SCHEMA seen", "SET search_path = seen"]
     path = ROOT / "src" / "sql" / "deparse" / "testdata" / "queries.td"
-    for _, command, _ in view_texts.blocks_of("\n" + path.read_text(encoding="utf-8")):
+    for _, command, _ in view_blocks.blocks_of("\n" + path.read_text(encoding="utf-8")):
         kind, _, body = command.partition("\n")
         if kind == "ddl":
             statements.append(body.strip().rstrip(";"))
             continue
-        for query in view_texts.queries_of(body):
+        for query in view_blocks.queries_of(body):
             statements.append(f"CREATE VIEW v{len(statements)} AS {query}")
     return ";\n".join(statements)
 

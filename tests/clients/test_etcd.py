@@ -11,9 +11,9 @@ import unittest
 import etcd3
 import grpc
 
-import clients  # (finds cluster)
-import cluster as c
-import test_certificates as secure
+import clients
+from harness import cluster as c
+from harness import secure_cluster as secure
 
 assert clients
 

@@ -6,8 +6,8 @@ import unittest
 
 import grpc
 
-import clients  # (finds cluster)
-import cluster as c
+import clients
+from harness import cluster as c
 
 assert clients
 

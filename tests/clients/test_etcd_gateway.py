@@ -9,8 +9,8 @@ import unittest
 import etcd3.etcdrpc as rpc
 import grpc
 
-import clients  # (finds cluster)
-import cluster as c
+import clients
+from harness import cluster as c
 
 assert clients
 

@@ -5,9 +5,9 @@ import pathlib
 import subprocess
 import unittest
 
-import clients  # (finds cluster)
-import cluster as c
-from prerequisites import requires
+import clients
+from harness import cluster as c
+from harness.prerequisites import requires
 
 assert clients
 

@@ -3,7 +3,7 @@
 import unittest
 
 import node_tests
-from prerequisites import requires
+from harness.prerequisites import requires
 
 
 @requires(node_tests.INSTALLED.exists(), "npm's ORMs")

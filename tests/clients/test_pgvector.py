@@ -2,19 +2,14 @@
 
 import pathlib
 import subprocess
-import sys
 import unittest
 
 import node_tests
 from clients import c, server_url
-from prerequisites import requires
+from harness import logic_servers, programs
+from harness.prerequisites import requires
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "sql"))
-
-import logic_servers  # noqa: E402
-import programs  # noqa: E402
-
 SCHEMA = """
 CREATE EXTENSION vector;
 CREATE TABLE doc (

@@ -5,18 +5,14 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import unittest
 
 import psycopg2
 
 import test_dump
 from clients import VERSION, c, node, steno_only
-from prerequisites import requires
-
-sys.path.insert(0, str(test_dump.ROOT / "tests" / "sql"))
-
-import logic_servers  # noqa: E402
+from harness import logic_servers
+from harness.prerequisites import requires
 
 NEW_SCHEMA = """
 CREATE TABLE event (

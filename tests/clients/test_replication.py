@@ -12,10 +12,10 @@ import psycopg2.errors
 import psycopg2.extras
 
 import clients
-import cluster as c
 import node_tests
-import replication as r
 import test_jdbc
+from harness import cluster as c
+from harness import replication as r
 
 
 @clients.steno_only

@@ -7,15 +7,12 @@ Values are counted from FIRST on.
 
 import itertools
 import json
-import pathlib
 import random
 import sys
 import threading
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402
+from harness import wire
 
 CLIENTS = 3
 LISTS = 8

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import psycopg2  # type: ignore[import]
 
-import replication as r
+from harness import replication as r
 
 _TABLES = 4
 _FOLDED = "folded text GENERATED ALWAYS AS (lower(name)) STORED"

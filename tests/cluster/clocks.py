@@ -6,7 +6,7 @@ import struct
 import subprocess
 import typing
 
-import cluster as c
+from harness import cluster as c
 
 
 def build_clock_library(directory: pathlib.Path) -> pathlib.Path:

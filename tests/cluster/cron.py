@@ -3,7 +3,7 @@
 import re
 import subprocess
 
-import cluster as c
+from harness import cluster as c
 
 WAIT_S = 120
 ERROR_DETAILS = re.compile(r"(DETAIL|HINT|LOCATION|LINE \d+|\w+ NAME):| *\^")

@@ -6,13 +6,12 @@ Each statement runs on one server only, and one that fails is skipped.
 import contextlib
 from collections.abc import Iterable
 
-import replication as r
-
-from generator_lib import program, roles, schema, statements  # isort: skip
-from generator_lib.calls import Catalog
-from generator_lib.client import LOST, Session
-from generator_lib.context import Context
-from generator_lib.steps import Effect, Step, Target
+from harness import replication as r
+from harness.generator_lib import program, roles, schema, statements
+from harness.generator_lib.calls import Catalog
+from harness.generator_lib.client import LOST, Session
+from harness.generator_lib.context import Context
+from harness.generator_lib.steps import Effect, Step, Target
 
 _PRODUCTIONS = ["as_role", "alter_table", "create_index", "foreign_key", "create_view", "create_function",
                 "create_trigger", "insert"]

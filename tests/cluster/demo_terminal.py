@@ -11,7 +11,7 @@ import tempfile
 import termios
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class DemoCase(unittest.TestCase):

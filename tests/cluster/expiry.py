@@ -3,8 +3,8 @@
 import re
 import unittest
 
-import cluster as c
 import cron
+from harness import cluster as c
 
 
 def recipe() -> str:

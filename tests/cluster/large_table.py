@@ -21,7 +21,7 @@ import threading
 import time
 import typing
 
-import cluster as c
+from harness import cluster as c
 from test_scaling import add_node, replicas
 
 PAD_BYTES = 1000

@@ -12,8 +12,8 @@ import struct
 import typing
 import urllib.parse
 
-import cluster as c
-from secure_cluster import SecureCluster
+from harness import cluster as c
+from harness.secure_cluster import SecureCluster
 
 
 class RuledCluster(SecureCluster):

@@ -9,7 +9,7 @@ import os
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 from test_pgbench_kill import PROGRESS, Load
 from test_scaling import TIMEOUT_S, LoadedClusterTest, add_node, replicas, steno
 

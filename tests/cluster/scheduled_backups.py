@@ -8,9 +8,9 @@ import subprocess
 import threading
 import unittest
 
-import cluster as c
 import test_backup
 import test_backup_store
+from harness import cluster as c
 
 LOCATION = "s3://bucket/b"
 

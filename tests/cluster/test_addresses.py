@@ -3,8 +3,8 @@
 import re
 import unittest
 
-import cluster as c
-import hosts
+from harness import cluster as c
+from harness import hosts
 
 
 class HostNode(c.Node):

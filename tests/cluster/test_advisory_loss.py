@@ -1,14 +1,10 @@
 """An advisory lock makes a transaction fail only if it is lost, or part of a deadlock."""
 
 import concurrent.futures
-import sys
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(c.ROOT / "tests/sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 SCHEMA = """
 CREATE TABLE t (v int); INSERT INTO t VALUES (0); CREATE TABLE work (run int); CREATE SEQUENCE runs;

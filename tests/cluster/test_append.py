@@ -10,10 +10,10 @@ import time
 import unittest
 
 import append_client
-import cluster as c
-import hosts
 from append_history import Transaction, violations
 from clocks import build_clock_library
+from harness import cluster as c
+from harness import hosts
 from test_addresses import HostNode
 
 HERE = pathlib.Path(__file__).resolve().parent

@@ -6,7 +6,7 @@ import unittest
 
 import psycopg2
 
-import cluster as c
+from harness import cluster as c
 
 SCHEMA = """
     CREATE EXTENSION pgaudit;

@@ -12,7 +12,7 @@ import threading
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 ACCOUNTS = 100
 ROWS = 200_000  # more than one file of a backup

@@ -12,7 +12,7 @@ import unittest
 import unittest.mock
 import urllib.parse
 
-import cluster as c
+from harness import cluster as c
 
 
 class Store(http.server.ThreadingHTTPServer):

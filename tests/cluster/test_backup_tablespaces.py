@@ -5,7 +5,7 @@ import unittest
 
 import grpc
 
-import cluster as c
+from harness import cluster as c
 from test_backup import steno
 
 SPACES = "SELECT string_agg(concat(spcname, spcoptions), ' ' ORDER BY spcname) FROM pg_tablespace"

@@ -7,7 +7,7 @@ import struct
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 REFUSAL_TIMEOUT_S = 30
 

@@ -7,8 +7,8 @@ import unittest
 import urllib.error
 import urllib.request
 
-import cluster as c
 from clocks import control_clocks
+from harness import cluster as c
 
 
 def complaint(node: c.Node) -> str:

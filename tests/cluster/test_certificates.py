@@ -19,10 +19,10 @@ import tempfile
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
+from harness.secure_cluster import SecureCluster, SecureNode, make_certificates, steno
 from login_clients import ConsoleClient, log_in, tls_context
 from mock_issuer import Key
-from secure_cluster import SecureCluster, SecureNode, make_certificates, steno
 
 IDLE = 180
 # Memory of each idle client; a build with a sanitizer takes more for everything.

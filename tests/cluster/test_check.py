@@ -6,7 +6,7 @@ import tarfile
 import threading
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 FINDINGS = """\
 public.stale|stale_lower_idx|index entry without a matching row|1|(lower(s))=(other)

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 ROWS = 12_000
 # Each of the rows that are looked up is in a block of its own.

@@ -2,15 +2,11 @@
 
 import pathlib
 import re
-import sys
 import threading
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 IDLE = 900
 WRITERS = 32

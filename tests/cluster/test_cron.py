@@ -4,8 +4,8 @@ import os
 import subprocess
 import unittest
 
-import cluster as c
 import cron
+from harness import cluster as c
 
 LAST_RUN = """SELECT status || ': ' || split_part(return_message, E'\\n', 1) FROM cron.job_run_details
               JOIN cron.job USING (jobid) WHERE jobname = '{}' AND end_time IS NOT NULL

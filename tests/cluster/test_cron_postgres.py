@@ -4,16 +4,12 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import unittest
 
-import cluster as c
 import cron
-from prerequisites import requires
-
-sys.path.insert(0, str(c.ROOT / "tests/sql"))
-
-import logic_servers  # noqa: E402
+from harness import cluster as c
+from harness import logic_servers
+from harness.prerequisites import requires
 
 HAS_PG_CRON = pathlib.Path("/usr/share/postgresql/15/extension/pg_cron.control").exists()
 SETTINGS = "shared_preload_libraries = pg_cron\ncron.database_name = defaultdb\nwal_level = logical\n"

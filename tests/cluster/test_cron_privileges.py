@@ -2,8 +2,8 @@
 
 import unittest
 
-import cluster as c
 import cron
+from harness import cluster as c
 
 # `owner` owns the database. `trusted` has all that can be granted on the extension's objects, and BYPASSRLS.
 SETUP = """

@@ -6,7 +6,7 @@ import pathlib
 import unittest
 import urllib.request
 
-import cluster as c
+from harness import cluster as c
 
 ROWS = 70_000  # of 1 KiB: more than the engine keeps in memory
 REBUILD_TIMEOUT_S = 120

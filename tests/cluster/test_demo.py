@@ -7,8 +7,8 @@ import unittest
 import urllib.error
 import urllib.request
 
-import cluster as c
 from demo_terminal import DemoCase
+from harness import cluster as c
 
 
 def health(console: str) -> int:

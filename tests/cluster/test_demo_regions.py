@@ -4,8 +4,8 @@ import re
 import subprocess
 import unittest
 
-import cluster as c
 from demo_terminal import DemoCase
+from harness import cluster as c
 
 
 class RegionsDemoTest(DemoCase):

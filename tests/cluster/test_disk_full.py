@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 NOTICE_TIMEOUT_S = 20
 # The node is told to keep all but this much free; the test then takes more than that away.

@@ -5,8 +5,8 @@ import shutil
 import subprocess
 import unittest
 
-import cluster as c
-from prerequisites import requires
+from harness import cluster as c
+from harness.prerequisites import requires
 
 # 20 s of hanging (server/disk_watch.h), and some to spare.
 END_TIMEOUT_S = 60

@@ -1,16 +1,11 @@
 """SIGTERM: probes see it at once, clients may finish, and who does not is told why it is disconnected."""
 
-import pathlib
 import signal
-import sys
 import threading
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 
 class DrainTest(unittest.TestCase):

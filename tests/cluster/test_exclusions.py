@@ -4,7 +4,7 @@ import subprocess
 import tempfile
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 BOOK = """\\set room random(1, 3)
 \\set first random(1, 1000)

@@ -3,8 +3,8 @@
 import re
 import unittest
 
-import cluster as c
 import expiry
+from harness import cluster as c
 
 
 class ExpiryTest(unittest.TestCase):

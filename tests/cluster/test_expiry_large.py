@@ -2,8 +2,8 @@
 
 import unittest
 
-import cluster as c
 import expiry
+from harness import cluster as c
 
 
 class LargeExpiryTest(unittest.TestCase):

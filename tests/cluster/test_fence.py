@@ -8,7 +8,7 @@ import subprocess
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class FenceTest(unittest.TestCase):

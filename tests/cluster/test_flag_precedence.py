@@ -7,7 +7,7 @@ import tempfile
 import unittest
 import unittest.mock
 
-import cluster as c
+from harness import cluster as c
 
 
 def steno(*arguments, **variables):

@@ -1,16 +1,11 @@
 """Expressions and declarations in functions notice what another node has changed in the schema."""
 
 import json
-import pathlib
-import sys
 import unittest
 import urllib.parse
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 
 def sql_function(name: str, value: int) -> str:

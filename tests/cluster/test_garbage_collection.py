@@ -4,7 +4,7 @@ import re
 import unittest
 import urllib.request
 
-import cluster as c
+from harness import cluster as c
 
 ROWS = 20_000
 # The first command goes through the whole table once the versions are a second old; then each node

@@ -6,7 +6,7 @@ import threading
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 HEAVY_S = 12
 # More than a node has workers.

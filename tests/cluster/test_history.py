@@ -3,7 +3,7 @@
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class ManyRolesTest(unittest.TestCase):

@@ -10,7 +10,7 @@ import threading
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 TIMEOUT_S = 120
 LINES = "SELECT line, count(*) FROM log GROUP BY 1 ORDER BY 1"

@@ -1,16 +1,11 @@
 """Indexes of large tables: built while others write, and to their end whatever happens to the builder."""
 
-import pathlib
-import sys
 import threading
 import time
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 ROWS = 60_000
 # Until another node has noticed, and then built.

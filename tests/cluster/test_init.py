@@ -6,7 +6,7 @@ import subprocess
 import threading
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 RESTARTS = 8
 

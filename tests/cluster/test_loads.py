@@ -4,7 +4,7 @@ import collections
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 from test_scaling import TIMEOUT_S, replicas
 
 # 1 kB a row that does not compress.

@@ -4,17 +4,13 @@ import itertools
 import os
 import shutil
 import subprocess
-import sys
 import unittest
 
-import cluster as c
+from harness import cluster as c
+from harness import logic_servers
+from harness.prerequisites import requires
+from harness.secure_cluster import steno
 from login_clients import ConsoleClient, RuledCluster, log_in, tls_context
-from prerequisites import requires
-from secure_cluster import steno
-
-sys.path.insert(0, str(c.ROOT / "tests/sql"))
-
-import logic_servers  # noqa: E402
 
 SETUP = ["CREATE DATABASE shop", "CREATE DATABASE app",
          "CREATE ROLE shop; CREATE ROLE staff IN ROLE shop; CREATE ROLE ann LOGIN NOINHERIT IN ROLE staff "

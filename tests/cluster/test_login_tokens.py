@@ -10,14 +10,11 @@ import sys
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
+from harness import programs
+from harness.prerequisites import requires
 from login_clients import ConsoleClient, RuledCluster, log_in, tls_context
 from mock_issuer import Issuer, Key, base64url
-from prerequisites import requires
-
-sys.path.insert(0, str(c.ROOT / "tests/deploy"))
-
-import programs  # noqa: E402
 
 OAUTH, JWT = "127.0.0.1", "127.0.0.2"
 MAPS = "sso /^(.*)@corp$ \\1\nsso boss@corp root\n"

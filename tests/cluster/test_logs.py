@@ -4,23 +4,18 @@ import concurrent.futures
 import contextlib
 import json
 import os
-import pathlib
 import signal
 import socket
 import stat
 import struct
 import subprocess
-import sys
 import tarfile
 import unittest
 import urllib.request
 
-import cluster as c
-from secure_cluster import SecureCluster
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
+from harness.secure_cluster import SecureCluster
 
 FORGER = 'a" ,"user":"root\n\\ pid=1'
 

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 REPLACE_AFTER_S = 5
 REPLACED_TIMEOUT_S = 60

@@ -6,7 +6,7 @@ import threading
 import unittest
 import urllib.request
 
-import cluster as c
+from harness import cluster as c
 
 POOL_MB = 192
 # An array cannot spill. This one takes about 60 MB, so three such cursors fit.

@@ -5,7 +5,7 @@ import unittest
 
 import psycopg2
 
-import cluster as c
+from harness import cluster as c
 
 
 class NewTablesTest(unittest.TestCase):

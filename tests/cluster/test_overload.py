@@ -3,19 +3,14 @@
 import concurrent.futures
 import contextlib
 import os
-import pathlib
 import socket
 import struct
-import sys
 import threading
 import time
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 # One worker and the threads that the pool can lend.
 THREADS_MAX = 1 + 64

@@ -10,7 +10,7 @@ import subprocess
 import threading
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 CLIENTS_A_NODE = 3
 PIECE_S = 2

@@ -3,7 +3,7 @@
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
 from test_backup import steno
 
 

@@ -1,15 +1,10 @@
 """steno.priority: who may change it, and that it makes statements yield."""
 
-import pathlib
-import sys
 import threading
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 PAUSED = "steno_background_pause_seconds_total"
 

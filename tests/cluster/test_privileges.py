@@ -3,7 +3,7 @@
 import types
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class Ann:

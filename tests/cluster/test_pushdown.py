@@ -2,7 +2,7 @@
 
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 QUERIES = (
     "SELECT count(*), sum(v), avg(v), min(s), max(s) FROM t",

@@ -7,7 +7,7 @@ import unittest
 
 import psycopg2
 
-import cluster as c
+from harness import cluster as c
 
 # A request looks for a leaseholder for 8 s (kv/api/limits.h); the rest is connecting and rounding up.
 ERROR_TIMEOUT_S = 20

@@ -7,9 +7,9 @@ import subprocess
 import tarfile
 import unittest
 
-import cluster as c
+from harness import cluster as c
+from harness.stores import STORES, dump
 from test_pgbench_kill import Load
-from test_stores import STORES, dump
 
 PROGRESS = 60
 TIMEOUT_S = 60

@@ -3,7 +3,7 @@ stop the cluster. Later it says what /health does."""
 
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class ReadyTest(unittest.TestCase):

@@ -11,9 +11,9 @@ import unittest.mock
 
 import psycopg2
 
-import cluster as c
-import replication as r
-from prerequisites import requires
+from harness import cluster as c
+from harness import replication as r
+from harness.prerequisites import requires
 
 SCHEMA = """
 CREATE TYPE mood AS ENUM ('sad', 'glad');

@@ -3,8 +3,8 @@
 import subprocess
 import unittest
 
-import cluster as c
-import replication as r
+from harness import cluster as c
+from harness import replication as r
 
 UPDATES = 40
 

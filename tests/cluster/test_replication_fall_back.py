@@ -7,10 +7,10 @@ import unittest
 
 import psycopg2
 
-import cluster as c
-import replication as r
-from prerequisites import requires
-from secure_cluster import SecureCluster
+from harness import cluster as c
+from harness import replication as r
+from harness.prerequisites import requires
+from harness.secure_cluster import SecureCluster
 
 SCHEMA = """
 CREATE TABLE t (id serial PRIMARY KEY, v text, twice int GENERATED ALWAYS AS (id * 2) STORED);

@@ -10,8 +10,8 @@ import unittest
 
 import psycopg2
 
-import cluster as c
-import replication as r
+from harness import cluster as c
+from harness import replication as r
 from test_pgbench_kill import Load
 
 PROGRESS = 20  # transactions

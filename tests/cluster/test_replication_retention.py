@@ -3,9 +3,9 @@
 import time
 import unittest
 
-import cluster as c
-import replication as r
 from clocks import control_clocks
+from harness import cluster as c
+from harness import replication as r
 
 # With a TTL of one second, this covers a round of the log's maintenance and of the slots' expiry.
 ROUND_S = 4

@@ -20,11 +20,11 @@ import time
 import unittest
 from collections.abc import Callable, Iterator
 
-import cluster as c
-import replication as r
 from application import Application
 from database_generator import RandomDatabase
-from prerequisites import requires
+from harness import cluster as c
+from harness import replication as r
+from harness.prerequisites import requires
 
 DAMAGES = 4
 ROLES = """

@@ -18,9 +18,9 @@ import psycopg2
 import psycopg2.errors
 import psycopg2.extras
 
-import cluster as c
-import replication as r
 import stream_generator
+from harness import cluster as c
+from harness import replication as r
 
 TRANSACTIONS = 40
 PLUGINS = ["pgoutput", "test_decoding", "wal2json"]

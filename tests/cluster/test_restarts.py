@@ -5,18 +5,13 @@ The bounds are those of a machine that does much else besides. What was measured
 alone on an idle machine, planned restarts stay below 0.2 s and kills below 1.5 s.
 """
 
-import pathlib
-import sys
 import threading
 import time
 import typing
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 RESTART_GAP_S_MAX = 5.0
 KILL_GAP_S_MAX = 10.0

@@ -10,8 +10,8 @@ import time
 import unittest
 
 import append_client
-import cluster as c
 from append_history import Transaction, violations
+from harness import cluster as c
 from test_pgbench_kill import Load
 
 HERE = pathlib.Path(__file__).resolve().parent

@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-import cluster as c
+from harness import cluster as c
 from scheduled_backups import LOCATION, Fixture
 
 

@@ -4,7 +4,7 @@ import subprocess
 import unittest
 import urllib.request
 
-import cluster as c
+from harness import cluster as c
 from scheduled_backups import LOCATION, Fixture
 
 COLLECTED = "steno_gc_collected_versions_total"

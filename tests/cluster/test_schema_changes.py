@@ -1,16 +1,11 @@
 """What nodes know of tables stays true when another node changes them."""
 
 import concurrent.futures
-import pathlib
-import sys
 import unittest
 import urllib.parse
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402 (found by the path above)
+from harness import cluster as c
+from harness import wire
 
 
 def sqlstate(result):

@@ -6,7 +6,7 @@ import time
 import typing
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class Given(typing.NamedTuple):

@@ -6,7 +6,7 @@ import subprocess
 import time
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 SESSIONS = "SELECT count(*) FROM pg_stat_activity WHERE application_name LIKE 'test %'"
 

@@ -2,7 +2,7 @@
 
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 # `big` is several times the small node's memory. Half of its rows have one value of `skew`.
 TABLES = """

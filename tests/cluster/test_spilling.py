@@ -2,7 +2,7 @@
 
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 POOL_MB = 32
 ROWS = 4000

@@ -1,15 +1,10 @@
 """The statement history: what it counts, who may see it, and what survives a crash."""
 
-import pathlib
 import struct
-import sys
 import unittest
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import wire  # noqa: E402
+from harness import cluster as c
+from harness import wire
 
 SLOT_BYTES = 36352
 FINE_SLOTS = 288

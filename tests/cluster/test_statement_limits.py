@@ -6,7 +6,7 @@ import re
 import signal
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 POOL_MB = 16
 # Background jobs leave the catalog in its cache. What these statements take is far more.

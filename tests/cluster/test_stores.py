@@ -9,19 +9,10 @@ import subprocess
 import tarfile
 import unittest
 
-import cluster as c
+from harness import cluster as c
+from harness.stores import STORES, dump
 
-STORES = c.ROOT / "tests/stores"
 FLIPS = 24
-
-
-def dump(node: c.Node, script: str = "dump.sql") -> str:
-    """What the script prints, refusals included."""
-    result = subprocess.run(
-        [c.postgres_program("psql"), "-XqAt", "-v", "VERBOSITY=terse", "-d", node.url],
-        input=(STORES / script).read_text(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-        text=True, timeout=60, check=True)
-    return result.stdout
 
 
 def flip_bit(file: pathlib.Path, offset: int, bit: int) -> None:

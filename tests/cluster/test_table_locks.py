@@ -7,8 +7,8 @@ import threading
 import time
 import unittest
 
-import cluster as c
-from test_stores import STORES
+from harness import cluster as c
+from harness.stores import STORES
 
 
 class Writers:

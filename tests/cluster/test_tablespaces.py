@@ -5,7 +5,7 @@ import subprocess
 import threading
 import unittest
 
-import cluster as c
+from harness import cluster as c
 from test_scaling import steno
 
 

@@ -3,7 +3,7 @@
 import shutil
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 
 class TimeZoneDataTest(unittest.TestCase):

@@ -5,8 +5,8 @@ import subprocess
 import tempfile
 import unittest
 
-import cluster as c
-import hosts
+from harness import cluster as c
+from harness import hosts
 
 # Keep-alive says nothing of a connection that has something to send.
 VANISHED_S_MAX = 120

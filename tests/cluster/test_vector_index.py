@@ -5,7 +5,7 @@ import re
 import threading
 import unittest
 
-import cluster as c
+from harness import cluster as c
 
 # 60 clusters in 16 dimensions, as a function of a number.
 POINT = """CREATE FUNCTION point_of(n int) RETURNS vector LANGUAGE sql IMMUTABLE AS $$

@@ -2,7 +2,7 @@
 
 import unittest
 
-import cluster as c
+from harness import cluster as c
 from large_table import peak_mb
 
 ROWS = 400

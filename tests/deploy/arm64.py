@@ -16,10 +16,9 @@ import tempfile
 import unittest
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
 
-import cluster as c  # noqa: E402
-from test_stores import STORES, dump  # noqa: E402
+from harness import cluster as c  # noqa: E402
+from harness.stores import STORES, dump  # noqa: E402
 
 # Their index keys and codes come from floating point, collations, hashes and bytes above 127.
 COMPUTED_KEYS = """

@@ -8,10 +8,8 @@ import subprocess
 import sys
 import tempfile
 
-import programs
-
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
-import cluster as c  # noqa: E402
+from harness import cluster as c
+from harness import programs
 
 KEY, SECRET, BUCKET = "operator", "not a real secret", "backups"
 ROWS = 300_000

@@ -19,7 +19,7 @@ import tempfile
 import yaml  # type: ignore[import]
 
 import manifests
-import programs
+from harness import programs
 
 ROOT = manifests.ROOT
 CHART = manifests.CHART

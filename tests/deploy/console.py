@@ -7,7 +7,6 @@ import contextlib
 import pathlib
 import random
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Iterator
@@ -16,12 +15,10 @@ from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.by import By
 
+from harness import cluster as c
+from harness.secure_cluster import SecureNode, make_certificates
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-
-import cluster as c  # noqa: E402
-from test_certificates import SecureNode, make_certificates  # noqa: E402
-
 PICTURES = ROOT / "build/deploy/console"
 WIDTHS = (400, 1280)
 THEMES = ("light", "dark")

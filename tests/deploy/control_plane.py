@@ -12,7 +12,6 @@ import os
 import pathlib
 import ssl
 import subprocess
-import sys
 import time
 import types
 import typing
@@ -20,11 +19,8 @@ import urllib.error
 import urllib.request
 
 import manifests
-import programs
-
-sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
-
-from cluster import free_ports  # noqa: E402
+from harness import programs
+from harness.cluster import free_ports
 
 PROGRAMS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "helm")
 START_S_MAX = 120

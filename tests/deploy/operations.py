@@ -16,11 +16,9 @@ import sys
 import tempfile
 import time
 
+from harness import hosts
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-
-import hosts  # noqa: E402
-
 SECTIONS = (("security.md", "Creating certificates"), ("installation.md", "Three machines, from the package"),
             ("upgrading.md", "Rolling upgrade"))
 NAMES = "abc"

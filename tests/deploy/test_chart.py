@@ -1,17 +1,13 @@
 """What the chart renders from values other than its defaults."""
 
-import sys
 import unittest
 
 import yaml
 
 import chart
 import manifests
-import programs
-
-sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
-
-from prerequisites import requires  # noqa: E402
+from harness import programs
+from harness.prerequisites import requires
 
 INSECURE = {"insecure": True}
 SECURE = {"tls": {"nodeSecret": "node", "rootSecret": "root"}}

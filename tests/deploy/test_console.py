@@ -3,23 +3,18 @@ that were there before it. tests/deploy/console.py looks at it in a browser."""
 
 import html
 import http.client
-import pathlib
 import re
 import shutil
 import ssl
 import subprocess
-import sys
 import tarfile
 import tempfile
 import threading
 import unittest
 import urllib.parse
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-
-import cluster as c  # noqa: E402
-from test_certificates import SecureNode, make_certificates  # noqa: E402
+from harness import cluster as c
+from harness.secure_cluster import SecureNode, make_certificates
 
 PAGES = ["/", "/charts", "/charts?window=604800", "/map", "/keys", "/statements", "/sessions", "/data",
          "/operations", "/nodes", "/nodes?node=1&window=3600", "/slots", "/subscriptions"]

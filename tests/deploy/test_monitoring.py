@@ -5,19 +5,15 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import unittest
 import urllib.request
 
 import chart
 import manifests
+from harness.cluster import Cluster
+from harness.prerequisites import requires
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-
-from cluster import Cluster  # noqa: E402
-from prerequisites import requires  # noqa: E402
-
 MONITORING = ROOT / "deploy/chart/monitoring"
 OPERATOR_PAGES = ("backup", "installation", "kubernetes", "monitoring", "operations", "scaling", "security",
                   "troubleshooting", "upgrading")

@@ -6,18 +6,15 @@ import contextlib
 import pathlib
 import re
 import subprocess
-import sys
 import unittest
 
 import psycopg2
 
+from harness import cluster as c
+from harness import replication
+from test_console import PAGES, Browser
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-
-import cluster as c  # noqa: E402
-import replication  # noqa: E402
-from test_console import PAGES, Browser  # noqa: E402
-
 SOURCES = ("src/console", "tools/shell", "tools/steno", "tools/backup", "tools/import", "tools/migrate")
 TRAP = "LANGUAGE plpgsql IMMUTABLE AS $$BEGIN RAISE 'trapped'; END$$"
 OPERATORS = [(name, left, right)

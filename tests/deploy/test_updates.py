@@ -7,15 +7,11 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 
 import manifests
-
-sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
-
-import cluster as c  # noqa: E402
+from harness import cluster as c
 
 STENO = pathlib.Path(c.binary()).resolve()
 TIMEOUT_S = 60

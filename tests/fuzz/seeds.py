@@ -11,10 +11,9 @@ import pathlib
 import re
 import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "sql"))
-import logic_file  # noqa: E402
+from harness import logic_file
 
+ROOT = pathlib.Path(__file__).resolve().parents[1]
 VALUE_TYPES = 22  # of kTypes in value_fuzz.cc
 OVERLOADS = 8
 TOKEN_PARTS = [

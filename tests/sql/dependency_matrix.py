@@ -16,9 +16,8 @@ from collections.abc import Iterator
 
 sys.dont_write_bytecode = True
 
-import logic_servers  # noqa: E402
 import schema_dump  # noqa: E402
-import wire  # noqa: E402
+from harness import logic_servers, wire  # noqa: E402
 
 OK = "ok"
 REFUSED = "0A000"

@@ -16,8 +16,7 @@ import random
 import re
 import sys
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 _TEXTS = ["", " ", "a", "é€😀", "%_\\", "{1,2}", "-1", "(", "a,b,,c", "x" * 300]
 _NAMES = ['"a.b"', '"a.b"(', '"', '""', ".", "a.", ".a", "a.b.c.d", "a(b.c)", '"("."a"', "[]", "pg_catalog."]

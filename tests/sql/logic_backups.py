@@ -7,8 +7,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 _RELATIONS = """SELECT format('%I.%I', nspname, relname), relkind FROM pg_class c JOIN pg_namespace n
     ON n.oid = relnamespace WHERE c.oid >= 16384 AND relpersistence <> 't' ORDER BY 1"""

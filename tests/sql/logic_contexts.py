@@ -15,11 +15,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 
 import logic_backups
-import logic_file
 import logic_repeat
 import schema_dump
-import logic_servers
-import wire
+from harness import logic_file, logic_servers, wire
 
 _QUERY = re.compile(r"[(\s]*(SELECT|VALUES|TABLE)\b", re.IGNORECASE)
 _CHANGE = re.compile(r"(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)

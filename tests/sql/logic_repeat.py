@@ -7,8 +7,7 @@ import contextlib
 import re
 from collections.abc import Callable, Iterator
 
-import logic_file
-import wire
+from harness import logic_file, wire
 
 REHEARSALS = 2
 # Statements that have a plan, or run others that do.

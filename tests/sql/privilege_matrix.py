@@ -21,10 +21,8 @@ import tempfile
 import tomllib
 from collections.abc import Iterator
 
-import logic_servers
 import privilege_cases
-import wire
-from logic_servers import c as cluster
+from harness import cluster, logic_servers, wire
 from privilege_outcome import DENIED, OK, Outcome, agree, markers
 
 FILES = ("queries", "changes", "indirect", "crossed", "objects", "roles", "catalog", "tools", "past")

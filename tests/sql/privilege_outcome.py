@@ -3,7 +3,7 @@
 import dataclasses
 import re
 
-import wire
+from harness import wire
 
 OK = "ok"
 DENIED = "42501"

@@ -4,8 +4,7 @@ import difflib
 import re
 import subprocess
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 MARKER = re.compile(r"\x02[a-z]\d")
 

@@ -8,8 +8,7 @@ import random
 import re
 import unittest
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 # The outer keys repeat, also as equal values that are written differently.
 TABLES = """

@@ -8,9 +8,7 @@ import sys
 import unittest
 
 import logic_contexts
-import logic_file
-import logic_servers
-import wire
+from harness import logic_file, logic_servers, wire
 
 HERE = pathlib.Path(__file__).resolve().parent
 

@@ -3,8 +3,8 @@
 import unittest
 
 import dependency_matrix
-import logic_servers
 import schema_dump
+from harness import logic_servers
 
 GROUPED = """CREATE DOMAIN id AS int NOT NULL; CREATE TABLE a (id id PRIMARY KEY, name text);
     CREATE VIEW v AS SELECT a.id, a.name, count(*) FROM a GROUP BY a.id;

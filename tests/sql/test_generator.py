@@ -7,15 +7,14 @@ import sys
 import unittest
 from unittest import mock
 
-import logic_servers
-import wire
-from generator_lib import (calls, compare, coverage, datatypes, excuses, program, runner, servers, shrink,
-                           steps)
-from generator_lib.client import Answer, Result
-from generator_lib.context import Context
-from generator_lib.nodes import Literal, Node, clause, listed, optional, parameterized
-from generator_lib.schema import Column, Index, Relation, Routine, Schema
-from prerequisites import requires
+from harness import logic_servers, wire
+from harness.generator_lib import (calls, compare, coverage, datatypes, excuses, program, runner, servers,
+                                   shrink, steps)
+from harness.generator_lib.client import Answer, Result
+from harness.generator_lib.context import Context
+from harness.generator_lib.nodes import Literal, Node, clause, listed, optional, parameterized
+from harness.generator_lib.schema import Column, Index, Relation, Routine, Schema
+from harness.prerequisites import requires
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Enough to run every plan node and fast path. A change of the grammar may need more.

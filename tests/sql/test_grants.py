@@ -2,8 +2,7 @@
 
 import unittest
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 
 class GrantsTest(unittest.TestCase):

@@ -5,8 +5,7 @@ import subprocess
 import sys
 import unittest
 
-import logic_file
-import wire
+from harness import logic_file, wire
 
 HERE = pathlib.Path(__file__).resolve().parent
 TYPES = {23: "int4", 25: "text"}

@@ -6,10 +6,8 @@ import subprocess
 import sys
 import unittest
 
-import logic_file
 import logic_repeat
-import logic_servers
-import wire
+from harness import logic_file, logic_servers, wire
 
 HERE = pathlib.Path(__file__).resolve().parent
 ONE_IN = 4 if "STENO_SHORT_TESTS" in os.environ else 1

@@ -7,7 +7,7 @@ import subprocess
 import sys
 import unittest
 
-import wire
+from harness import wire
 
 HERE = pathlib.Path(__file__).resolve().parent
 

@@ -4,8 +4,7 @@ import subprocess
 import tempfile
 import unittest
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 OPTIONS = ["", "cipher-algo=aes256, compress-algo=1", "CIPHER-ALGO = aes192,compress-algo=2,compress-level=9",
            "cipher-algo=3des", "s2k-digest-algo=md5, s2k-count=1024", "unicode-mode=1"]

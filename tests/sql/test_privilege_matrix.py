@@ -3,12 +3,10 @@
 import contextlib
 import unittest
 
-import logic_servers
 import privilege_cases
 import privilege_matrix
-import wire
-from logic_servers import c as cluster
-from prerequisites import requires
+from harness import cluster, logic_servers, wire
+from harness.prerequisites import requires
 from privilege_matrix import Verdict, surprises
 from privilege_outcome import DENIED, OK, Outcome, agree
 

@@ -2,8 +2,7 @@
 
 import unittest
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 METRIC = "steno_sql_quick_writes_total"
 # A sampled run takes the ordinary path, and the node's own sessions may count too.

@@ -2,9 +2,7 @@
 
 import unittest
 
-import logic_servers
-import wire
-from logic_servers import c as cluster
+from harness import cluster, logic_servers, wire
 
 DENIED = "42501"
 UNDEFINED = "42704"

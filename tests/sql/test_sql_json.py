@@ -8,9 +8,8 @@ import os
 import random
 import unittest
 
-import logic_servers
-import wire
-from prerequisites import requires
+from harness import logic_servers, wire
+from harness.prerequisites import requires
 
 TYPES = ["text", "int", "numeric", "bool", "varchar(3)", "char(4)", "float8", "date", "int[]", "text[]"]
 SCALARS = [None, True, False, 0, 1, -2, 1.5, 40000000000, "", "a", "1", "true", "x\"y", "{1}", "2020-01-02"]

@@ -7,9 +7,8 @@ import os
 import random
 import unittest
 
-import logic_servers
-import wire
-from prerequisites import requires
+from harness import logic_servers, wire
+from harness.prerequisites import requires
 
 YEARS = ["0044-01-01 BC", "1600-01-01", "1850-01-01", "1999-07-01", "2023-07-01", "2100-01-01", "90000-01-01"]
 # Returns the hours at which a conversion changes, with the new offsets and abbreviation.

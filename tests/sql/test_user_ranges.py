@@ -7,8 +7,7 @@ import os
 import random
 import unittest
 
-import logic_servers
-import wire
+from harness import logic_servers, wire
 
 # Ascending. Neighbours that are joined by "=" are equal, but print differently.
 BOUNDS = {

@@ -8,11 +8,9 @@ import random
 import struct
 import unittest
 
-import logic_servers
-import programs
 import vector_searches
-import wire
-from prerequisites import requires
+from harness import logic_servers, programs, wire
+from harness.prerequisites import requires
 from vector_generator import TYPES, Generator
 
 SEED = int(os.environ.get("STENO_VECTOR_SEED", "1"))

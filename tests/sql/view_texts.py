@@ -7,6 +7,8 @@ deparse_test.cc describes; all in a file stand in one transaction, which is roll
 import subprocess
 import sys
 
+from harness.view_blocks import blocks_of, queries_of
+
 # Whatever is in the database already stays out of sight.
 BEGIN = "BEGIN; CREATE SCHEMA view_texts; SET search_path = view_texts;\n"
 TEXT = """
@@ -27,23 +29,6 @@ def ask(sql: str) -> str:
     if done.returncode != 0:
         sys.exit(done.stderr)
     return done.stdout
-
-
-def blocks_of(text: str) -> list[list[str]]:
-    """The comments, the command with its input, and the answer of each block."""
-    blocks = []
-    while "\n----\n" in text:
-        head, _, rest = text.partition("\n----\n")
-        # A block may print nothing.
-        answer, _, text = ("\n" + rest).partition("\n\n")
-        begin = max(head.rfind("\nddl\n"), head.rfind("\nviews\n")) + 1
-        blocks.append([head[:begin], head[begin:], answer[1:]])
-    return blocks
-
-
-def queries_of(body: str) -> list[str]:
-    """Each line of a block's input."""
-    return body.strip("\n").split("\n")
 
 
 def rewrite(path: str) -> None:

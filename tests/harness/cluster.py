@@ -294,10 +294,10 @@ class Cluster:
             self.wait_serving(node)
 
     def fake_names(self) -> None:
-        """Nodes that start from now on resolve names as fake_names.c says."""
+        """Nodes that start from now on resolve names as tests/cluster/fake_names.c says."""
         library = self.directory / "fake_names.so"
         subprocess.run([shutil.which("clang-19") or "cc", "-shared", "-fPIC", "-o", library,
-                        pathlib.Path(__file__).with_name("fake_names.c")], check=True)
+                        ROOT / "tests/cluster/fake_names.c"], check=True)
         for node in self.nodes:
             node.environment |= {"LD_PRELOAD": str(library), "GRPC_DNS_RESOLVER": "native"}
 

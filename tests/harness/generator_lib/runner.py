@@ -7,7 +7,7 @@ import itertools
 import time
 from collections.abc import Iterable, Iterator
 
-from wire import FAILED, IDLE
+from harness.wire import FAILED, IDLE
 
 from . import compare, coverage, excuses, program, schema
 from .client import INTERNAL, LOST, REFUSED, Answer, Session

@@ -3,7 +3,7 @@
 import dataclasses
 import struct
 
-import wire
+from harness import wire
 
 from .nodes import Node, parameterized, quoted
 from .steps import Protocol

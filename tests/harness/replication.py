@@ -1,20 +1,15 @@
 """What the tests of logical replication share: a PostgreSQL, and ways to compare it with Steno."""
 
 import contextlib
-import pathlib
 import select
 import shutil
 import subprocess
-import sys
 import typing
 
 import psycopg2  # type: ignore[import]
 
-import cluster as c
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
-
-import logic_servers  # noqa: E402
+from harness import cluster as c
+from harness import logic_servers
 
 POSTGRES_18 = logic_servers.PG_18_BIN
 WAIT_S = 180

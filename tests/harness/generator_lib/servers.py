@@ -4,8 +4,7 @@ import contextlib
 import subprocess
 from collections.abc import Iterator
 
-import logic_servers
-from logic_servers import c as cluster
+from harness import cluster, logic_servers
 
 from .audit import AUDITOR
 from .calls import Catalog

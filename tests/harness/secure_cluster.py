@@ -3,7 +3,7 @@
 import pathlib
 import subprocess
 
-import cluster as c
+from harness import cluster as c
 
 
 def steno(*arguments: str) -> subprocess.CompletedProcess:

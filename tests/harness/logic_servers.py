@@ -8,14 +8,10 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "deploy"))
-
-import cluster as c  # noqa: E402
-import programs  # noqa: E402
+from harness import cluster as c
+from harness import programs
 
 PG_BIN = pathlib.Path("/usr/lib/postgresql/15/bin")
 PG_18_BIN = programs.postgres_18()

@@ -13,6 +13,7 @@ import typing
 import urllib.parse
 
 from harness import cluster as c
+from harness import wire
 from harness.secure_cluster import SecureCluster
 
 
@@ -99,8 +100,7 @@ def log_in(port: int, context: ssl.SSLContext, source: str, secret: str, **start
         plain.sendall(struct.pack("!ii", 8, 80877103))
         assert plain.recv(1) == b"S"
         with context.wrap_socket(plain, server_hostname="localhost") as tls, tls.makefile("rwb") as stream:
-            body = "".join(f"{name}\0{value}\0" for name, value in startup.items()).encode() + b"\0"
-            tls.sendall(struct.pack("!ii", len(body) + 8, 3 << 16) + body)
+            tls.sendall(wire.startup_packet(**startup))
             return _converse(stream, secret)
 
 

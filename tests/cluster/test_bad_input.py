@@ -8,6 +8,7 @@ import subprocess
 import unittest
 
 from harness import cluster as c
+from harness import wire
 
 REFUSAL_TIMEOUT_S = 30
 
@@ -138,8 +139,7 @@ class GarbageTest(unittest.TestCase):
         self.assertLess(self.resident_bytes() - before, 64 << 20, "memory taken by garbage")
 
     def test_garbage_in_a_session(self):
-        parameters = b"user\0root\0database\0defaultdb\0\0"
-        startup = struct.pack(">ii", 8 + len(parameters), 196608) + parameters
+        startup = wire.startup_packet(user="root", database="defaultdb")
         for garbage in after_startup_garbage(self.rng):
             self.send(self.node.sql_port, startup, garbage)
         self.assert_lives()

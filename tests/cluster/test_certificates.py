@@ -20,6 +20,7 @@ import time
 import unittest
 
 from harness import cluster as c
+from harness import wire
 from harness.secure_cluster import SecureCluster, SecureNode, make_certificates, steno
 from login_clients import ConsoleClient, log_in, tls_context
 from mock_issuer import Key
@@ -35,9 +36,8 @@ def connect(node: SecureNode, context: ssl.SSLContext) -> ssl.SSLSocket:
     plain.sendall(struct.pack("!ii", 8, 80877103))
     assert plain.recv(1) == b"S"
     client = context.wrap_socket(plain, server_hostname="localhost")
-    startup = struct.pack("!i", 3 << 16) + b"user\0root\0database\0defaultdb\0\0"
     sql = b"SELECT repeat('x', 1000)\0"
-    for message in (struct.pack("!i", len(startup) + 4) + startup,
+    for message in (wire.startup_packet(user="root", database="defaultdb"),
                     b"Q" + struct.pack("!i", len(sql) + 4) + sql):
         client.sendall(message)
         answer = b""

@@ -7,7 +7,6 @@ import os
 import signal
 import socket
 import stat
-import struct
 import subprocess
 import tarfile
 import unittest
@@ -52,8 +51,7 @@ class LogsTest(unittest.TestCase):
         with connect_to(node, FORGER) as connection:
             pid = int(connection.simple("SELECT pg_backend_pid(), 'sesame'").rows[0][0])
         with socket.create_connection(("127.0.0.1", node.sql_port), 30) as client:
-            body = struct.pack(">i", 196608) + b"user\0bad\xff\0database\0defaultdb\0\0"
-            client.sendall(struct.pack(">i", len(body) + 4) + body)
+            client.sendall(wire.startup_packet(user=b"bad\xff", database="defaultdb"))
             self.assertEqual(b"E", client.recv(1))
 
         subprocess.run([c.binary(), "debug", "bundle", "--insecure", f"--http=127.0.0.1:{node.http_port}"],
@@ -130,8 +128,7 @@ class LogsTest(unittest.TestCase):
         self.cluster.start("--log-format=json", f"--audit-file={self.audit}")
         for user, database in [("root", "nowhere")] * 150 + [("ghost", "defaultdb")]:
             with socket.create_connection(("127.0.0.1", self.node.sql_port)) as client:
-                body = struct.pack(">i", 196608) + f"user\0{user}\0database\0{database}\0\0".encode()
-                client.sendall(struct.pack(">i", len(body) + 4) + body)
+                client.sendall(wire.startup_packet(user=user, database=database))
                 self.assertEqual(b"E", client.recv(1))
         audited = entries_of(self.audit)
         refused = only(audited, "pgwire: session refused")[-1]

@@ -4,7 +4,6 @@ import concurrent.futures
 import contextlib
 import os
 import socket
-import struct
 import threading
 import time
 import unittest
@@ -20,11 +19,6 @@ STUCK_S = 7
 
 def connect_to(node, user="root"):
     return wire.Connection(node.sql_port, user=user, database="defaultdb")
-
-
-def startup_packet(user):
-    body = struct.pack(">i", 196608) + f"user\0{user}\0database\0defaultdb\0\0".encode()
-    return struct.pack(">i", len(body) + 4) + body
 
 
 class OverloadTest(unittest.TestCase):
@@ -100,7 +94,7 @@ class OverloadTest(unittest.TestCase):
                     clients = [stack.enter_context(socket.create_connection(("127.0.0.1", node.sql_port), 60))
                                for _ in range(300)]
                     for client in clients:
-                        client.sendall(startup_packet("app"))
+                        client.sendall(wire.startup_packet(user="app", database="defaultdb"))
                     answers = [client.recv(200) for client in clients]
                 self.assertGreater(sum(b"53300" in answer for answer in answers), 0)
 

@@ -7,6 +7,7 @@ import time
 import unittest
 
 from harness import cluster as c
+from harness import wire
 
 SESSIONS = "SELECT count(*) FROM pg_stat_activity WHERE application_name LIKE 'test %'"
 
@@ -105,8 +106,7 @@ class SessionsTest(unittest.TestCase):
         script = f"""
 import socket, struct, time
 with socket.create_connection(("127.0.0.1", {a.sql_port})) as s:
-    body = struct.pack("!i", 196608) + b"user\\0root\\0database\\0defaultdb\\0\\0"
-    s.sendall(struct.pack("!i", len(body) + 4) + body)
+    s.sendall({wire.startup_packet(user="root", database="defaultdb")!r})
     data = b""
     while not data.endswith(b"Z\\0\\0\\0\\x05I"):
         data += s.recv(4096)

@@ -63,6 +63,15 @@ def _row(body: bytes) -> list:
     return row
 
 
+def startup_packet(**parameters: str | bytes) -> bytes:
+    """The StartupMessage with exactly these parameters. A value in bytes need not be valid UTF-8."""
+    body = struct.pack(">i", PROTOCOL_VERSION)
+    for name, value in parameters.items():
+        body += _cstring(name) + (value + b"\0" if isinstance(value, bytes) else _cstring(value))
+    body += b"\0"
+    return struct.pack(">i", len(body) + 4) + body
+
+
 class Connection:
     def __init__(self, port: int, user: str, database: str, **parameters):
         self.transaction_status = IDLE
@@ -74,10 +83,8 @@ class Connection:
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         settings = {"user": user, "database": database, "client_encoding": "UTF8",
                     "TimeZone": "UTC", **parameters}
-        body = struct.pack(">i", PROTOCOL_VERSION)
-        body += b"".join(_cstring(k) + _cstring(v) for k, v in settings.items()) + b"\0"
         try:
-            self._socket.sendall(struct.pack(">i", len(body) + 4) + body)
+            self._socket.sendall(startup_packet(**settings))
             result = self._until_ready()
             if result.error:
                 raise ConnectionLost(str(result.error))

@@ -5,8 +5,8 @@ import tempfile
 import textwrap
 import unittest
 
-from checks import (banned, comments, cxx, documents, folders, formatting, layers, members, python, sizes,
-                    structure, words)
+from checks import (banned, comments, cxx, documents, folders, formatting, import_path, layers, members,
+                    python, sizes, structure, words)
 from checks.exceptions import Exceptions
 from checks.tree import Tree
 
@@ -250,6 +250,20 @@ class PythonTest(LintTest):
                  "a/b_test.py": "x: int = 'a'\n", "a/data": "x: int = 'a'\n"}
         found = [f.split(" ", 1)[0] for f in self.found(python.check, files)]
         self.assertEqual(["a/b.py:1", "a/tool:2"], found)
+
+
+class ImportPathTest(LintTest):
+    def test_findings(self):
+        files = {"a/assigns.py": "import sys\nsys.path[:0] = ['..']\n",
+                 "a/broken.py": "import\n",
+                 "a/data": "sys.path.insert(0, '..')\n",
+                 "a/imports.py": "from sys import argv, path\n",
+                 "a/mentions.py": "import os\nprint(os.path, 'sys.path')  # sys.path\n",
+                 "a/site_test.py": "def f():\n    site.addsitedir('..')\n",
+                 "a/tool": "#!/usr/bin/python3\nimport sys\nsys.path.insert(0, '..')\n"}
+        found = [f.split(" ", 1)[0] for f in self.found(import_path.check, files)]
+        self.assertEqual(["a/assigns.py:2", "a/broken.py:1", "a/imports.py:1", "a/site_test.py:2",
+                          "a/tool:3"], found)
 
 
 class SizesTest(LintTest):

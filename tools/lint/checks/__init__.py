@@ -2,14 +2,15 @@
 
 
 def all_checks():
-    from checks import banned, comments, documents, folders, formatting, layers, members, python,\
-        sizes, structure, words
+    from checks import banned, comments, documents, folders, formatting, import_path, layers, members,\
+        python, sizes, structure, words
     return {
         "banned": banned.check,
         "comments": comments.check,
         "documents": documents.check,
         "folders": folders.check,
         "format": formatting.check,
+        "import-path": import_path.check,
         "layers": layers.check,
         "members": members.check,
         "python": python.check,

@@ -111,7 +111,7 @@ endfunction()
 
 # steno_sources(TARGET SOURCE...) adds sources to a target as a unity build: about STENO_UNITY_SIZE
 # files form one translation unit, so they share parsed headers and template instantiations.
-# Therefore names in anonymous namespaces must be unique within a directory.
+# Therefore names in anonymous namespaces must be unique within a target, including its SUBDIRS.
 #
 # CMake's UNITY_BUILD is not used because it includes the sources by absolute path, which would keep
 # two checkouts from sharing ccache entries.

@@ -25,6 +25,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "sql/session/session.h"
+#include "sql/types/errors.h"
 
 namespace steno::pgwire {
 
@@ -43,6 +44,9 @@ class FakeSession : public sql::Session {
   Task<sql::SqlStatus> Query(std::string sql, sql::ResultSink* sink) override;
   Task<sql::SqlStatus> Parse(std::string name, std::string sql,
                              std::vector<uint32_t> parameter_types) override;
+  Task<sql::SqlStatus> ParseOwn(std::string, sql::OwnStatement, std::vector<uint32_t>) override {
+    co_return sql::errors::Internal("a client's text was parsed as Steno's own");
+  }
   Task<sql::SqlResult<sql::StatementDescription>> DescribeStatement(std::string name) override;
   Task<sql::SqlStatus> Bind(std::string portal, std::string statement,
                             std::vector<sql::WireFormat> formats,

@@ -119,7 +119,8 @@ struct BindContext {
   QueryLog* log = nullptr;  // likewise; what is bound with one is only written out, never run
   // The role whose privileges count for what is bound now. root needs none, and nothing is noted.
   DescriptorId user;
-  DescriptorId invoker;  // that of the statement: for views with security_invoker
+  DescriptorId invoker;            // that of the statement: for views with security_invoker
+  DescriptorId granted_table = 0;  // see BindOptions
   AccessToCheck access;
   BoundReads reads;
 };

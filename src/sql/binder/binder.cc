@@ -35,6 +35,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
   context.will_run = options.checks_access;
+  context.granted_table = options.granted_table;
   if (!options.checks_access) context.user = context.invoker = kRootRoleId;
   for (TypeId type : options.parameter_types) {
     // What clients declare as unknown is to be inferred.

@@ -33,6 +33,9 @@ struct BindOptions {
   VariableNames* variables = nullptr;
   // False: for who defines a view. What it shows is checked when somebody looks.
   bool checks_access = true;
+  // A table that a superuser has told Steno to use. Its privileges and policies do not apply to
+  // this statement. Everything else, such as the functions of its defaults, is checked as usual.
+  DescriptorId granted_table = 0;
   // A parameter becomes text in a place that takes any type, such as concat() or IS NULL.
   bool open_parameters_are_text = false;
   // For WHERE CURRENT OF: if each row of a query stems from one row of a table, it is followed by

@@ -113,6 +113,7 @@ SqlStatus CheckAccess(const BindContext& context) {
         use.read.insert(use.read_by_view->begin(), use.read_by_view->end());
       }
       previous_is_read = use.queried || !use.read.empty();
+      if (IdOf(use.relation) == context.granted_table) continue;
       RETURN_IF_ERROR(CheckUse(context.view, use));
     }
   }
@@ -133,6 +134,7 @@ SqlResult<std::vector<PolicySet>> PoliciesFor(const BindContext& context, Descri
                                               const TableDescriptor& table) {
   std::vector<PolicySet> sets;
   if (user == kRootRoleId || table.is_virtual || context.view == nullptr) return sets;
+  if (table.id == context.granted_table) return sets;
   const RelationAccess& access = context.view->AccessOf(table.id);
   const PastAccess* const past = access.past.get();
   if (!access.row_security && (past == nullptr || !past->access.row_security)) return sets;

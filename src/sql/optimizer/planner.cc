@@ -32,6 +32,7 @@ BindOptions BindOptionsOf(const PlanOptions& options) {
           .parameters_are_literals = options.parameters_are_literals,
           .variables = options.variables,
           .checks_access = options.checks_access,
+          .granted_table = options.granted_table,
           .row_keys = options.row_keys};
 }
 
@@ -199,7 +200,7 @@ SqlResult<PlannedCopy> PlanCopyFrom(const ast::QualifiedName& table,
   ASSIGN_OR_RETURN(TablePtr found, view->FindTable(table.catalog, table.schema, table.name));
   ASSIGN_OR_RETURN(found, WithPartitions(found, view));
   if (found->is_virtual) {
-    return errors::InsufficientPrivilege("permission denied: \"" + table.name +
+    return errors::InsufficientPrivilege("permission denied: \"" + found->name +
                                          "\" is a system catalog");
   }
   RETURN_IF_ERROR(CheckNotWrittenByServer(*found));

@@ -31,6 +31,7 @@ struct PlanOptions {
   bool parameters_are_literals = false;  // see BindOptions
   // False: the plan only describes its statement, and must not run.
   bool checks_access = true;
+  DescriptorId granted_table = 0;  // see BindOptions
   // What names may stand for beside columns; null: nothing.
   VariableNames* variables = nullptr;
   // What is known of the tables' rows; may be empty.

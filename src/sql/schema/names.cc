@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/numbers.h"
 #include "base/utf8.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/search_path.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -46,10 +48,24 @@ Task<SqlResult<DescriptorId>> FindSchemaId(std::string schema, SchemaContext* co
   co_return entry->has_value() ? (*entry)->id : DescriptorId{0};
 }
 
+// `name` is one in kByIdSchema.
+Task<SqlResult<std::optional<FoundEntry>>> FindTableById(std::string name, SchemaContext* context,
+                                                         bool lock) {
+  std::optional<FoundEntry> found;
+  DescriptorId id = 0;
+  if (!absl::SimpleAtoi(name, &id)) co_return found;
+  CO_ASSIGN_OR_RETURN(const auto stored, co_await Catalog::ReadDescriptor(context->txn, id, lock));
+  if (const auto* table = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr) {
+    found = FoundEntry{{.kind = NamespaceEntry::Kind::kTable, .id = id}, table->schema_id};
+  }
+  co_return found;
+}
+
 }  // namespace
 
 std::string Dotted(const ast::QualifiedName& name) {
-  return name.schema.empty() ? name.name : name.schema + "." + name.name;
+  return name.schema.empty() || name.schema == kByIdSchema ? name.name
+                                                           : name.schema + "." + name.name;
 }
 
 Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaContext* context) {
@@ -100,6 +116,7 @@ Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaCo
 Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
                                                         SchemaContext* context, bool lock) {
   CO_RETURN_IF_ERROR(CheckDatabase(name, context->scope));
+  if (name.schema == kByIdSchema) co_return co_await FindTableById(name.name, context, lock);
   const std::vector<std::string> candidates =
       SchemasToSearch(name.schema, context->scope.search_path, NameKind::kRelation);
   // Names of the system catalog go before all others.

@@ -20,17 +20,22 @@ SqlError ProtocolViolation(std::string message) {
 }  // namespace
 
 SqlResult<PreparedPtr> ParseOne(std::string_view name, std::shared_ptr<const std::string> source,
-                                const std::vector<uint32_t>& types, MemoryPool* memory) {
+                                const OwnStatement* own, const std::vector<uint32_t>& types,
+                                MemoryPool* memory) {
   RETURN_IF_ERROR(ValidateUtf8(name));
   auto prepared = std::make_shared<PreparedStatement>();
   prepared->memory.DrawOn(memory);
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseSent(&prepared->memory, *source));
+  prepared->is_own = own != nullptr;
+  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
+                   own == nullptr ? ParseSent(&prepared->memory, *source)
+                                  : ParseSent(&prepared->memory, own->sql, TextOrigin::kInternal));
   prepared->source = std::move(source);
   if (parsed.size() > 1) {
     return errors::Make(sqlstate::kSyntaxError,
                         "cannot insert multiple commands into a prepared statement");
   }
   if (!parsed.empty()) prepared->parsed = std::move(parsed[0]);
+  if (own != nullptr) prepared->parsed.end = prepared->source->size();
   for (uint32_t oid : types) {
     const auto id = static_cast<TypeId>(oid);
     // Rules of order are in the numbers of types here, but clients know of none.

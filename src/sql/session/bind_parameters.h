@@ -12,8 +12,10 @@
 namespace steno::sql {
 
 // Parses a text that has at most one statement. `types`: the OIDs that the client has declared.
+// If `own` is not null, its SQL is parsed in place of `source`.
 SqlResult<PreparedPtr> ParseOne(std::string_view name, std::shared_ptr<const std::string> source,
-                                const std::vector<uint32_t>& types, MemoryPool* memory);
+                                const OwnStatement* own, const std::vector<uint32_t>& types,
+                                MemoryPool* memory);
 // 22021, 22P02, 22P03 and so on.
 SqlResult<Datum> DecodeParameter(Type type, WireFormat format, std::string_view bytes,
                                  const FormatSettings& settings);

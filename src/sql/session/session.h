@@ -38,6 +38,8 @@
 
 namespace steno::sql {
 
+struct TableDescriptor;  // sql/catalog/descriptor.h
+
 // ReadyForQuery's byte.
 enum class TransactionStatus : char { kIdle = 'I', kInTransaction = 'T', kFailed = 'E' };
 
@@ -73,6 +75,16 @@ struct QuickAnswer {
   Row row;
 };
 
+// A statement that Steno has written itself. It names relations by id (catalog/stored_query.h),
+// because users could give a name to another relation.
+struct OwnStatement {
+  std::string sql;
+  std::string shown;  // with names, for logs and monitoring views
+  // If not null, the only table that it names. The table's owner then binds, checks and runs the
+  // statement (plans/table_owners.h), and the session's user must be a superuser.
+  std::shared_ptr<const TableDescriptor> table;
+};
+
 class Session {
  public:
   virtual ~Session() = default;
@@ -86,6 +98,9 @@ class Session {
   // `parameter_types`: OIDs as declared by the client, 0 where unspecified.
   virtual Task<SqlStatus> Parse(std::string name, std::string sql,
                                 std::vector<uint32_t> parameter_types) = 0;
+  // As Parse. No text of a client may get here.
+  virtual Task<SqlStatus> ParseOwn(std::string name, OwnStatement statement,
+                                   std::vector<uint32_t> parameter_types) = 0;
   virtual Task<SqlResult<StatementDescription>> DescribeStatement(std::string name) = 0;
   // `formats` and `result_formats` as in the message: none, one for all, or one each.
   // Result formats only pass through: the sink encodes.

@@ -5,6 +5,7 @@
 #include "sql/changes/replication_protocol.h"
 #include "sql/services/cluster_format.h"
 #include "sql/session/bind_parameters.h"
+#include "sql/session/plans/owner_scope.h"
 #include "sql/session/replication_commands.h"
 #include "sql/session/state/active_statement.h"
 #include "sql/settings/startup.h"
@@ -191,12 +192,23 @@ Task<SqlStatus> SessionImpl::RunStatements(std::vector<PreparedPtr> statements, 
 
 Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
                                    std::vector<uint32_t> parameter_types) {
+  return ParseText(std::move(name), std::move(sql), nullptr, std::move(parameter_types));
+}
+
+Task<SqlStatus> SessionImpl::ParseOwn(std::string name, OwnStatement statement,
+                                      std::vector<uint32_t> parameter_types) {
+  co_return co_await ParseText(std::move(name), statement.shown, &statement,
+                               std::move(parameter_types));
+}
+
+Task<SqlStatus> SessionImpl::ParseText(std::string name, std::string sql, const OwnStatement* own,
+                                       std::vector<uint32_t> parameter_types) {
   SendPendingTag();
   state_.interrupt().Arm();
   const auto source = std::make_shared<const std::string>(std::move(sql));
   const ActiveStatement active(&state_.interrupt(), state_.services().memory, source);
   state_.StartDeadline();
-  SqlStatus status = co_await Prepare(name, source, std::move(parameter_types));
+  SqlStatus status = co_await Prepare(name, source, own, std::move(parameter_types));
   if (!status.has_value()) {
     if (name.empty()) statements_.Erase(name);
     co_await state_.txn().Fail();
@@ -207,9 +219,10 @@ Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
 }
 
 Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std::string> source,
+                                     const OwnStatement* own,
                                      std::vector<uint32_t> parameter_types) {
-  CO_ASSIGN_OR_RETURN(PreparedPtr prepared,
-                      ParseOne(name, std::move(source), parameter_types, state_.services().memory));
+  CO_ASSIGN_OR_RETURN(PreparedPtr prepared, ParseOne(name, std::move(source), own, parameter_types,
+                                                     state_.services().memory));
   Transaction& txn = state_.txn();
   const bool needs_transaction = !NeedsNoTransaction(*prepared);
   if (needs_transaction && txn.failed()) co_return errors::InFailedTransaction();
@@ -220,7 +233,8 @@ Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std
     state_.activity().NoteTransaction(prepared->made_micros);
     txn.Enter(prepared->made_micros);
     if (SessionTxn* const kv = txn.kv()) kv->ForgetError();
-    const SqlStatus described = co_await driver_.Describe([this, statement = prepared.get()] {
+    const SqlStatus described = co_await driver_.Describe([this, own, statement = prepared.get()] {
+      if (own != nullptr && own->table != nullptr) return DescribeAsOwner(statement, own->table);
       return DescribePrepared(statement, &planner_, &statements_, &portals_);
     });
     if (!described.has_value()) {
@@ -229,6 +243,22 @@ Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std
     }
   }
   co_return statements_.Keep(name, std::move(prepared));
+}
+
+Task<SqlStatus> SessionImpl::DescribeAsOwner(PreparedStatement* statement, TablePtr table) {
+  if (!state_.settings().user().superuser) {
+    co_return errors::InsufficientPrivilege("must be superuser to write to table " + table->name +
+                                            " as its owner");
+  }
+  std::function<SqlStatus(CatalogView*)> find = [&](CatalogView* view) -> SqlStatus {
+    ASSIGN_OR_RETURN(statement->owners, TableOwners::Of(table, view));
+    return {};
+  };
+  std::function<bool()> is_told = [] { return true; };
+  CO_RETURN_IF_ERROR(co_await catalog_.Bind(std::move(find), std::move(is_told)));
+  OwnerScope owner(&state_);
+  CO_RETURN_IF_ERROR(co_await owner.Enter(&*statement->owners));
+  co_return co_await DescribePrepared(statement, &planner_, &statements_, &portals_);
 }
 
 Task<SqlResult<StatementDescription>> SessionImpl::DescribeStatement(std::string name) {

@@ -37,6 +37,8 @@ class SessionImpl final : public Session {
   Task<SqlStatus> Query(std::string sql, ResultSink* sink) override;
   Task<SqlStatus> Parse(std::string name, std::string sql,
                         std::vector<uint32_t> parameter_types) override;
+  Task<SqlStatus> ParseOwn(std::string name, OwnStatement statement,
+                           std::vector<uint32_t> parameter_types) override;
   Task<SqlResult<StatementDescription>> DescribeStatement(std::string name) override;
   Task<SqlStatus> Bind(std::string portal, std::string statement, std::vector<WireFormat> formats,
                        std::vector<RawParameter> parameters) override;
@@ -90,8 +92,12 @@ class SessionImpl final : public Session {
   Task<SqlStatus> RunQuery(std::shared_ptr<const std::string> source, ResultSink* sink);
   // Runs the statements, and commits the implicit transaction that is open at the end.
   Task<SqlStatus> RunStatements(std::vector<PreparedPtr> statements, ResultBuffer* out);
+  // `own` is null for a client's text.
+  Task<SqlStatus> ParseText(std::string name, std::string sql, const OwnStatement* own,
+                            std::vector<uint32_t> parameter_types);
   Task<SqlStatus> Prepare(std::string name, std::shared_ptr<const std::string> source,
-                          std::vector<uint32_t> parameter_types);
+                          const OwnStatement* own, std::vector<uint32_t> parameter_types);
+  Task<SqlStatus> DescribeAsOwner(PreparedStatement* statement, TablePtr table);
   Task<SqlStatus> AddPortal(Portal portal, std::string statement, std::vector<WireFormat> formats,
                             std::vector<RawParameter> parameters);
   // Reads parameters among which are enums or composite types.

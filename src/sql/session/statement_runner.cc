@@ -4,6 +4,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "sql/schema/schema_change.h"
+#include "sql/session/plans/owner_scope.h"
 #include "sql/session/run/statement_scope.h"
 #include "sql/session/utility/session_schema_host.h"
 #include "sql/settings/tool_settings.h"
@@ -60,6 +61,12 @@ Task<Outcome> StatementRunner::Dispatch(StatementRow row, const StatementCall* c
   if (row.Has(statement_rule::kReplayable) && other_rules == 0)
     return row.handler(call, &parts_, row.tag);
   return CheckAndDispatch(row, call);
+}
+
+Task<Outcome> StatementRunner::DispatchAsOwner(StatementRow row, const StatementCall* call) {
+  OwnerScope owner(&state_);
+  CO_RETURN_IF_ERROR(co_await owner.Enter(&*call->statement->owners));
+  co_return co_await Dispatch(row, call);
 }
 
 Task<Outcome> StatementRunner::VerifyAndDispatch(const StatementCall* call) {
@@ -131,7 +138,8 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
   if (call.portal != nullptr) txn_.EndInner(call.portal->view);
   call.may_commit = IsOutsideBlock(call, txn_) && txn_.answered().statements == 0;
 
-  Outcome outcome = co_await Dispatch(row, &call);
+  Outcome outcome = co_await (call.statement->owners.has_value() ? DispatchAsOwner(row, &call)
+                                                                 : Dispatch(row, &call));
 
   state_.client_format().Hold(true);
   std::get<SessionCatalog*>(parts_)->Unload();

@@ -26,6 +26,7 @@ class StatementRunner final : public NestedRunner {
  private:
   SqlStatus CheckRules(const StatementRow& row, const StatementCall& call) const;
   Task<Outcome> Dispatch(StatementRow row, const StatementCall* call);
+  Task<Outcome> DispatchAsOwner(StatementRow row, const StatementCall* call);
   Task<Outcome> VerifyAndDispatch(const StatementCall* call);
   // Checks what a statement has decided by the cached roles.
   Task<Outcome> VerifyOutcome(Outcome outcome, ResultBuffer* out);

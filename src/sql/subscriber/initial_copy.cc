@@ -89,16 +89,6 @@ Task<SqlStatus> CheckSourceUnchanged(const Subscription::Table* entry, bool part
                          "the publisher has rewritten or renamed the table since the copy began");
 }
 
-// The copy names its table, and another one may have taken the name. REQUIRES: it has written.
-Task<SqlStatus> CheckTargetUnchanged(const LocalTable* local, LocalSession* session) {
-  std::string query =
-      fmt::format("SELECT WHERE {}::regclass::oid = {}", QuotedText(local->name), local->table->id);
-  CO_ASSIGN_OR_RETURN(const int64_t same, co_await session->Run(std::move(query)));
-  if (same == 1) co_return SqlStatus();
-  co_return errors::Make(sqlstate::kSerializationFailure,
-                         "the table was renamed or replaced since the copy began");
-}
-
 // PostgreSQL 18 can invalidate a slot that has been idle for so long. Returns 0 without a limit.
 Task<SqlResult<int64_t>> ReadSlotIdleUsMax(SourceConnection* source) {
   std::string query =
@@ -312,7 +302,6 @@ class InitialCopy {
   Task<SqlStatus> CommitTable(const PendingTable* table, bool partitioned, SourceConnection* source,
                               LocalSession* session) {
     CO_RETURN_IF_ERROR(co_await CheckSourceUnchanged(&table->entry, partitioned, source));
-    CO_RETURN_IF_ERROR(co_await CheckTargetUnchanged(&table->local, session));
     CO_RETURN_IF_ERROR(
         co_await session->Run(job_.Advance(table->entry.id, job_.origin.applied, lsn_)));
     CO_RETURN_IF_ERROR(co_await session->Run(std::string("COMMIT")));
@@ -321,11 +310,15 @@ class InitialCopy {
 
   Task<SqlStatus> CopyTable(const PendingTable* table, int version, SourceConnection* source,
                             LocalSession* session) {
-    const std::string& name = table->local.name;
+    const LocalTable& local = table->local;
     CO_ASSIGN_OR_RETURN(const SourceCopy copy, co_await BeginSourceCopy(table, version, source));
-    SqlResult<int64_t> rows = co_await session->Run("BEGIN; SELECT FROM " + name + " LIMIT 1");
+    CO_RETURN_IF_ERROR(co_await session->Run(std::string("BEGIN")));
+    SqlResult<int64_t> rows =
+        co_await session->Run(local.AsOwner("SELECT FROM " + local.by_id() + " LIMIT 1"));
     // A table that its transaction has truncated is loaded in bulk, at any size.
-    if (rows.has_value() && *rows == 0) rows = co_await session->Run("TRUNCATE " + name);
+    if (rows.has_value() && *rows == 0) {
+      rows = co_await session->Run(TruncateOf({&local, 1}, /*restart_identity=*/false));
+    }
     CO_RETURN_IF_ERROR(rows);
     CopyPipe pipe(source, &job_);
     if (copy.columns.empty()) {
@@ -334,11 +327,14 @@ class InitialCopy {
         const CopyInput input = co_await pipe.ReadCopyInput();
         more = input.kind == CopyInput::Kind::kData;
       }
-      rows = co_await session->Run(
-          fmt::format("INSERT INTO {} SELECT FROM generate_series(1, {})", name, pipe.copied_rows));
+      rows = co_await session->Run(local.AsOwner(fmt::format(
+          "INSERT INTO {} SELECT FROM generate_series(1, {})", local.by_id(), pipe.copied_rows)));
       if (pipe.error.has_value()) rows = *pipe.error;
     } else {
-      rows = co_await session->Run("COPY " + name + " (" + copy.columns + ") FROM STDIN", &pipe);
+      // COPY FROM finds the table's owner itself, under steno.run_as_owner.
+      BoundStatement load{.sql = "COPY " + local.by_id() + " (" + copy.columns + ") FROM STDIN",
+                          .names = {{local.table->id, local.name}}};
+      rows = co_await session->Run(std::move(load), &pipe);
     }
     if (rows.has_value()) {
       const SqlStatus committed = co_await CommitTable(table, copy.partitioned, source, session);
@@ -350,7 +346,7 @@ class InitialCopy {
     if (pipe.error.has_value()) co_return *pipe.error;
     CO_RETURN_IF_ERROR(rows);
     LOG_INFO("subscriber: copied a table subscription={} table={} rows={}", job_.subscription.name,
-             name, pipe.copied_rows);
+             local.name, pipe.copied_rows);
     co_return SqlStatus();
   }
 

@@ -54,7 +54,7 @@ constexpr char kSelectChangingFill[] = R"sql(
                       '\mnow\(|current_(date|time)|localtime|_timestamp\(|txid_|_xact_id' AS clock
                  FROM pg_attribute JOIN pg_type y ON y.oid = atttypid
                  LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
-                WHERE attrelid = $1::text::regclass AND attname = (parse_ident($2))[1])
+                WHERE attrelid = $1::oid AND attname = (parse_ident($2))[1])
     SELECT FROM c WHERE fill ~* clock OR EXISTS (
         SELECT FROM pg_proc p WHERE pronamespace <> 'pg_catalog'::regnamespace AND prokind = 'f'
            AND CASE WHEN strpos(fill, quote_ident(proname) || '(') > 0
@@ -258,8 +258,6 @@ class StreamApplier {
                           TargetTable::Make(target.remote, target.local, target.generated));
       CO_RETURN_IF_ERROR(co_await IgnoreChangingFills(&*target.table));
     }
-    if (std::ranges::find(written_, target.local.table, &LocalTable::table) == written_.end())
-      written_.push_back(target.local);
     if (batch_.empty()) {
       // Each row is a statement of its own here, so a constraint need not hold after each.
       const auto begun = co_await session_.Run(std::string("BEGIN; SET CONSTRAINTS ALL DEFERRED"));
@@ -355,7 +353,7 @@ class StreamApplier {
     const std::set<std::string> columns = table->filled_columns();
     for (const std::string& column : columns) {
       BoundStatement select{kSelectChangingFill, {}};
-      select.parameters.emplace_back(table->name());
+      select.parameters.emplace_back(std::to_string(table->local().table->id));
       select.parameters.emplace_back(column);
       CO_ASSIGN_OR_RETURN(const int64_t rows, co_await session_.Run(std::move(select)));
       if (rows > 0) table->IgnoreFilledColumn(column);
@@ -377,14 +375,16 @@ class StreamApplier {
   }
 
   Task<SqlStatus> Truncate(PgoutputMessage message) {
+    std::vector<LocalTable> tables;
     std::string names;
     for (const uint32_t id : message.relations) {
       CO_ASSIGN_OR_RETURN(const TargetTable* const table, co_await FindTarget(id));
-      if (table != nullptr) names += (names.empty() ? "" : ", ") + table->name();
+      if (table == nullptr) continue;
+      tables.push_back(table->local());
+      names += (names.empty() ? "" : ", ") + table->name();
     }
-    if (names.empty()) co_return SqlStatus();
-    if (message.restart_identity) names += " RESTART IDENTITY";
-    const auto done = co_await session_.Run("TRUNCATE " + names);
+    if (tables.empty()) co_return SqlStatus();
+    const auto done = co_await session_.Run(TruncateOf(tables, message.restart_identity));
     if (!done.has_value()) change_ = "TRUNCATE " + names;
     CO_RETURN_IF_ERROR(done);
     co_return SqlStatus();
@@ -419,8 +419,6 @@ class StreamApplier {
   }
 
   Task<SqlStatus> CommitBatch() {
-    const SqlStatus unchanged = co_await mapping_.CheckUnchanged(std::exchange(written_, {}));
-    CO_RETURN_IF_ERROR(unchanged);
     CO_RETURN_IF_ERROR(co_await CheckSameTimeline(&publisher_));
     SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
     if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
@@ -440,8 +438,7 @@ class StreamApplier {
   CheckedLog publisher_;
   std::map<uint32_t, Target> targets_;
   const TargetTable* inserts_into_ = nullptr;
-  std::vector<RemoteRow> inserts_;   // consecutive ones, which become one statement
-  std::vector<LocalTable> written_;  // by the open transaction
+  std::vector<RemoteRow> inserts_;  // consecutive ones, which become one statement
 
   const uint64_t failed_at_;  // how far the previous worker had read when it failed
   const bool failed_on_row_;

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "absl/strings/numbers.h"
-#include "kv/api/keys.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -20,22 +19,6 @@ Task<SqlResult<DescriptorId>> ReadTableId(kv::Txn* txn, DescriptorId database,
                       co_await Catalog::FindEntry(txn, schema->id, name, /*lock=*/false));
   const bool is_table = entry.has_value() && entry->kind == NamespaceEntry::Kind::kTable;
   co_return is_table ? entry->id : DescriptorId{0};
-}
-
-template <typename T>
-std::optional<T> DecodeAs(const kv::GetResult& stored) {
-  if (!stored.value.has_value()) return std::nullopt;
-  std::optional<Descriptor> descriptor = DecodeDescriptor(*stored.value);
-  if (!descriptor.has_value() || !std::holds_alternative<T>(*descriptor)) return std::nullopt;
-  return std::get<T>(*std::move(descriptor));
-}
-
-bool KeepsColumnTypes(const TableDescriptor& before, const TableDescriptor& now) {
-  return before.version == now.version ||
-         std::ranges::all_of(before.columns, [&](const ColumnDescriptor& column) {
-           const ColumnDescriptor* const current = now.FindColumn(column.name);
-           return column.hidden || current == nullptr || current->type == column.type;
-         });
 }
 
 }  // namespace
@@ -59,33 +42,6 @@ Task<SqlResult<const Subscription::Table*>> TableMapping::Find(uint32_t remote_i
     reconciled_[key] = entry;
   }
   co_return reconciled_[key];
-}
-
-Task<SqlStatus> TableMapping::CheckUnchanged(std::vector<LocalTable> tables) const {
-  std::vector<kv::Key> keys;
-  for (const LocalTable& local : tables) {
-    keys.push_back(kv::keys::Descriptor(local.table->id));
-    keys.push_back(kv::keys::Descriptor(local.table->schema_id));
-  }
-  const std::unique_ptr<kv::Txn> txn =
-      job_.env.db->Begin({.label = "subscription", .read_only = true});
-  const auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
-  co_await txn->Rollback();
-  if (!read.has_value()) co_return FromKvError(read.error());
-  for (size_t i = 0; i < tables.size(); ++i) {
-    const LocalTable& local = tables[i];
-    const auto table = DecodeAs<TableDescriptor>((*read)[2 * i]);
-    const auto schema = DecodeAs<SchemaDescriptor>((*read)[2 * i + 1]);
-    if (table.has_value() && schema.has_value() && table->name == local.table->name &&
-        table->schema_id == schema->id && schema->name == local.schema &&
-        KeepsColumnTypes(*local.table, *table)) {
-      continue;
-    }
-    co_return errors::Make(
-        sqlstate::kSerializationFailure,
-        "table " + local.name + " was renamed, altered or replaced during a change");
-  }
-  co_return SqlStatus();
 }
 
 const Subscription::Table* TableMapping::FindBySource(uint32_t remote_id) const {

@@ -27,9 +27,6 @@ class TableMapping {
   // Returns null if the table awaits REFRESH PUBLICATION. 42P01, 55000.
   Task<SqlResult<const Subscription::Table*>> Find(uint32_t remote_id,
                                                    const RemoteRelation* remote);
-  // 40001 unless the tables still have these names and column types. Statements rely on both, so a
-  // transaction has to ask after its writes, whose locks keep them.
-  Task<SqlStatus> CheckUnchanged(std::vector<LocalTable> tables) const;
 
  private:
   using Name = std::pair<std::string, std::string>;  // schema and table

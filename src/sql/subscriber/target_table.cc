@@ -98,6 +98,20 @@ std::vector<std::vector<const ColumnDescriptor*>> LocalKeysOf(const TableDescrip
 
 }  // namespace
 
+BoundStatement LocalTable::AsOwner(std::string sql) const {
+  return {.sql = std::move(sql), .names = {{table->id, name}}, .as_owner_of = table};
+}
+
+BoundStatement TruncateOf(std::span<const LocalTable> tables, bool restart_identity) {
+  BoundStatement truncate;
+  for (const LocalTable& local : tables) {
+    truncate.sql += (truncate.sql.empty() ? "TRUNCATE " : ", ") + local.by_id();
+    truncate.names.emplace_back(local.table->id, local.name);
+  }
+  if (restart_identity) truncate.sql += " RESTART IDENTITY";
+  return truncate;
+}
+
 SqlStatus CheckTargetColumns(const TableDescriptor& local,
                              const std::vector<std::string>& columns) {
   for (const std::string& name : columns) {
@@ -136,7 +150,7 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
   const bool by_primary =
       remote.full_identity && std::ranges::count_if(names, in_primary) == std::ssize(primary);
   TargetTable table;
-  table.name_ = target.name;
+  table.local_ = target;
   table.full_identity_ = remote.full_identity;
   table.has_triggers_ = std::ranges::any_of(local.triggers, [](const TriggerDescriptor& trigger) {
     return std::ranges::any_of(std::string_view("iud"), [&](char event) {
@@ -230,7 +244,7 @@ bool TargetTable::has_fixed_column() const {
 }
 
 BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
-  BoundStatement insert{"INSERT INTO " + name_, {}};
+  BoundStatement insert = local_.AsOwner("INSERT INTO " + local_.by_id());
   std::string& sql = insert.sql;
   if (assigned_.empty()) {
     sql += fmt::format(" SELECT FROM generate_series(1, {})", rows.size());
@@ -283,19 +297,19 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, bool picks_one,
   if (!picks_one) return {};
   // Each of several equal rows has a message of its own. A ctid alone can match other rows too: it
   // is derived from the key, and partitions have keys of their own.
-  statement->sql +=
-      fmt::format(" AND ctid = (SELECT ctid FROM {} WHERE {}{}{} LIMIT 1)", name_, condition,
-                  preferences.empty() ? "" : " ORDER BY ", absl::StrJoin(preferences, ", "));
+  statement->sql += fmt::format(" AND ctid = (SELECT ctid FROM {} WHERE {}{}{} LIMIT 1)",
+                                local_.by_id(), condition, preferences.empty() ? "" : " ORDER BY ",
+                                absl::StrJoin(preferences, ", "));
   return {};
 }
 
 SqlError TargetTable::NoReplicaIdentity() const {
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                      "the publisher sent no replica identity for " + name_);
+                      "the publisher sent no replica identity for " + name());
 }
 
 SqlResult<BoundStatement> TargetTable::Delete(const RemoteRow& old_row) const {
-  BoundStatement statement{"DELETE FROM " + name_, {}};
+  BoundStatement statement = local_.AsOwner("DELETE FROM " + local_.by_id());
   RETURN_IF_ERROR(AddCondition(old_row, may_have_duplicates_, &statement));
   return statement;
 }
@@ -309,7 +323,7 @@ SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
     if (has_triggers_) break;
     skips_keys = skips_keys || !(new_row[i].unchanged || columns_[i].fixed || is_kept_key(i));
   }
-  BoundStatement update;
+  BoundStatement update = local_.AsOwner("");
   std::string assignments;
   std::string guards;
   for (const size_t i : assigned_) {
@@ -323,8 +337,9 @@ SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
       assignments += (assignments.empty() ? "" : ", ") + equation;
     }
   }
+  const std::string table = local_.by_id();
   update.sql =
-      assignments.empty() ? "SELECT FROM " + name_ : "UPDATE " + name_ + " SET " + assignments;
+      assignments.empty() ? "SELECT FROM " + table : "UPDATE " + table + " SET " + assignments;
   RETURN_IF_ERROR(AddCondition(old_row, may_have_duplicates_, &update));
   update.sql += guards;
   return update;
@@ -352,12 +367,12 @@ SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
   replace.sql = fmt::format(
       "WITH deleted AS ({} RETURNING *) "
       "INSERT INTO {} ({}) OVERRIDING SYSTEM VALUE SELECT {} FROM deleted",
-      replace.sql, name_, absl::StrJoin(names, ", "), absl::StrJoin(values, ", "));
+      replace.sql, local_.by_id(), absl::StrJoin(names, ", "), absl::StrJoin(values, ", "));
   return replace;
 }
 
 SqlResult<BoundStatement> TargetTable::SelectRows(const RemoteRow& old_row) const {
-  BoundStatement select{"SELECT FROM " + name_, {}};
+  BoundStatement select = local_.AsOwner("SELECT FROM " + local_.by_id());
   RETURN_IF_ERROR(AddCondition(old_row, /*picks_one=*/false, &select));
   return select;
 }
@@ -372,7 +387,7 @@ SqlResult<BoundStatement> TargetTable::Refill(const RemoteRow& old_row,
       "WITH deleted AS ({0} RETURNING *), fresh AS (INSERT INTO {1} ({2}) OVERRIDING SYSTEM VALUE "
       "SELECT {2} FROM deleted RETURNING {3}) SELECT FROM deleted, fresh WHERE deleted.{3} <> "
       "fresh.{3}",
-      refill.sql, name_, absl::StrJoin(kept, ", "), column);
+      refill.sql, local_.by_id(), absl::StrJoin(kept, ", "), column);
   return refill;
 }
 
@@ -398,8 +413,8 @@ std::string TargetTable::DescribeRow(const RemoteRow& row) const {
     names.push_back(columns_[i].name);
     values.push_back(omitted ? "..." : text.value_or("null"));
   }
-  if (names.empty()) return name_;
-  return fmt::format("{} with key ({})=({})", name_, absl::StrJoin(names, ", "),
+  if (names.empty()) return name();
+  return fmt::format("{} with key ({})=({})", name(), absl::StrJoin(names, ", "),
                      absl::StrJoin(values, ", "));
 }
 

@@ -19,8 +19,17 @@ namespace steno::sql {
 struct LocalTable {
   TablePtr table;
   std::string schema;
-  std::string name;  // quoted and qualified
+  std::string name;  // quoted and qualified; only for messages
+
+  // What SQL calls the table.
+  std::string by_id() const { return RelationById(table->id); }
+  // Returns a statement that names only this table, and runs as its owner.
+  BoundStatement AsOwner(std::string sql) const;
 };
+
+// The statement takes all tables at once, because a subscriber further on may have foreign keys
+// between them. It evaluates nothing itself, and the triggers of each table run as its owner.
+BoundStatement TruncateOf(std::span<const LocalTable> tables, bool restart_identity);
 
 // 55000 unless `local` can take the columns.
 SqlStatus CheckTargetColumns(const TableDescriptor& local, const std::vector<std::string>& columns);
@@ -34,7 +43,8 @@ class TargetTable {
   static SqlResult<TargetTable> Make(const RemoteRelation& remote, const LocalTable& target,
                                      const std::vector<std::string>& generated);
 
-  const std::string& name() const { return name_; }
+  const LocalTable& local() const { return local_; }
+  const std::string& name() const { return local_.name; }
   size_t width() const { return columns_.size(); }
   // True if a change cannot find its row without the old values of all columns.
   bool needs_old_row() const { return may_have_duplicates_; }
@@ -88,7 +98,7 @@ class TargetTable {
   // With `picks_one`, the condition holds for only one of several matching rows.
   SqlStatus AddCondition(const RemoteRow& old_row, bool picks_one, BoundStatement* statement) const;
 
-  std::string name_;
+  LocalTable local_;
   std::vector<Column> columns_;
   std::vector<size_t> assigned_;            // the positions of those that are not computed
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have

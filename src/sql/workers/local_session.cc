@@ -1,6 +1,7 @@
 #include "sql/workers/local_session.h"
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
 #include "sql/activity/process_id.h"
 
 namespace steno::sql {
@@ -10,6 +11,14 @@ namespace {
 int64_t RowsInTag(const std::string& tag) {
   int64_t rows = 0;
   return absl::SimpleAtoi(tag.substr(tag.rfind(' ') + 1), &rows) ? rows : 0;
+}
+
+OwnStatement OwnStatementOf(const BoundStatement& statement) {
+  OwnStatement own{statement.sql, statement.sql, statement.as_owner_of};
+  for (const auto& [id, name] : statement.names) {
+    absl::StrReplaceAll({{RelationById(id), name}}, &own.shown);
+  }
+  return own;
 }
 
 }  // namespace
@@ -37,14 +46,15 @@ Task<SqlResult<int64_t>> LocalSession::Run(std::string sql, TextSink* sink) {
 Task<SqlResult<int64_t>> LocalSession::Run(BoundStatement statement, TextSink* sink) {
   constexpr size_t kPreparedMax = 1000;
   SqlStatus status;
-  const std::pair key(std::move(statement.sql), std::move(statement.types));
+  const TablePtr& table = statement.as_owner_of;
+  const std::tuple key(statement.sql, statement.types, table == nullptr ? 0 : table->version);
   if (!prepared_.contains(key)) {
     if (prepared_.size() == kPreparedMax) {
       for (const auto& [text, name] : prepared_) session_->CloseStatement(name);
       prepared_.clear();
     }
     const std::string name = "apply_" + std::to_string(prepared_.size());
-    status = co_await session_->Parse(name, key.first, key.second);
+    status = co_await session_->ParseOwn(name, OwnStatementOf(statement), statement.types);
     CO_RETURN_IF_ERROR(status);
     prepared_[key] = name;
   }

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -46,8 +47,8 @@ class LocalSession {
  private:
   const WorkerProcess process_;
   const std::unique_ptr<Session> session_;
-  // Names, by text and parameter types.
-  std::map<std::pair<std::string, std::vector<uint32_t>>, std::string> prepared_;
+  // Names, by text, parameter types and the version of BoundStatement::as_owner_of.
+  std::map<std::tuple<std::string, std::vector<uint32_t>, uint32_t>, std::string> prepared_;
   TextSink sink_;
 };
 

@@ -34,8 +34,9 @@ SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::st
   return sql::Parse(sql, origin, [memory](int64_t bytes) { return Admit(memory, bytes); });
 }
 
-SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql) {
-  return Contain([&] { return ParseWithin(memory, sql); });
+SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql,
+                                                  TextOrigin origin) {
+  return Contain([&] { return ParseWithin(memory, sql, origin); });
 }
 
 bool IsPlanned(const ast::Statement& statement) {

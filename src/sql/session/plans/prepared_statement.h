@@ -17,6 +17,7 @@
 #include "sql/results/result_sink.h"
 #include "sql/services/for_values.h"
 #include "sql/services/statement_stats.h"
+#include "sql/session/plans/table_owners.h"
 #include "sql/session/state/lookups/function_path.h"
 
 namespace steno::sql {
@@ -38,7 +39,10 @@ struct PreparedStatement {
   std::shared_ptr<const std::string> source;
   int64_t made_micros = 0;
   bool from_sql = false;
-  ParsedStatement parsed;  // no statement: an empty text
+  // Made by Session::ParseOwn: `source` has names where the tree has ids, and is only for display.
+  bool is_own = false;
+  std::optional<TableOwners> owners;  // of OwnStatement::table
+  ParsedStatement parsed;             // no statement: an empty text
   // Of a statement in the plan cache (services/plan_cache.h): the tree that all sessions share, its
   // key there, and this text's literals.
   std::shared_ptr<const ParsedStatement> shared;
@@ -83,8 +87,9 @@ using PreparedPtr = std::shared_ptr<PreparedStatement>;
 // Parses `sql`; `memory` keeps what its trees take. 53200 where the node has none for them.
 SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::string_view sql,
                                                     TextOrigin origin = TextOrigin::kUser);
-// The same for what a client has sent, outside a coroutine that would catch exceptions.
-SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql);
+// The same for the text of a message, outside a coroutine that would catch exceptions.
+SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql,
+                                                  TextOrigin origin = TextOrigin::kUser);
 
 // Whether it is SELECT, INSERT, UPDATE, DELETE, MERGE or CALL.
 bool IsPlanned(const ast::Statement& statement);

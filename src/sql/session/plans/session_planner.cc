@@ -57,6 +57,22 @@ SqlResult<PlanPtr> PlanTree(const ast::Statement& tree, const PlanOptions& optio
   return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, with_keys, view);
 }
 
+// Returns the options that the statement itself decides.
+PlanOptions OptionsOf(const PreparedStatement& statement) {
+  PlanOptions options;
+  options.parameter_types = statement.declared;
+  options.parameters_are_literals = statement.shared != nullptr;
+  if (statement.described && !options.parameters_are_literals) {
+    // The client has been told, and has bound values of these types.
+    options.parameter_types.clear();
+    for (const Type& type : statement.parameters) options.parameter_types.push_back(type.id);
+  }
+  options.parameters_allowed = statement.takes_parameters;
+  options.variables = statement.variables;
+  if (statement.owners.has_value()) options.granted_table = statement.owners->table_id();
+  return options;
+}
+
 std::string TypesInKey(const std::vector<TypeId>& types) {
   std::string key;
   for (const TypeId type : types) key += std::to_string(static_cast<uint32_t>(type)) + ' ';
@@ -117,7 +133,8 @@ Task<SqlStatus> SessionPlanner::Prepare(PreparedStatement* statement) {
 std::string SessionPlanner::SharingKeyOf(const PreparedStatement& statement) {
   constexpr size_t kTextBytesMax = 16 << 10;
   // A text without parameters may well come only once.
-  const bool is_repeated = !statement.from_sql && statement.parsed.parameter_count > 0 &&
+  const bool is_repeated = !statement.from_sql && !statement.is_own &&
+                           statement.parsed.parameter_count > 0 &&
                            statement.source->size() <= kTextBytesMax;
   const ast::Statement& tree = *statement.statement();
   if (!is_repeated || !IsPlanned(tree) || CursorOf(tree) != nullptr) return "";
@@ -201,18 +218,9 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
                                                   const std::vector<Datum>* values,
                                                   bool* misses_values, bool checks_access) {
   const FormatSettings settings = state_.PlanningFormat();
-  PlanOptions options;
-  options.parameter_types = statement->declared;
-  options.parameters_are_literals = statement->shared != nullptr;
-  if (statement->described && !options.parameters_are_literals) {
-    // The client has been told, and has bound values of these types.
-    options.parameter_types.clear();
-    for (const Type& type : statement->parameters) options.parameter_types.push_back(type.id);
-  }
-  options.parameters_allowed = statement->takes_parameters;
+  PlanOptions options = OptionsOf(*statement);
   options.settings = &settings;
   options.methods = settings_.planning().methods;
-  options.variables = statement->variables;
   options.checks_access = checks_access;
   std::set<TableKeyId> unseen;
   bool waits = true;
@@ -235,6 +243,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
     options.variables = &current_row;
   }
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    if (statement->owners.has_value()) RETURN_IF_ERROR(statement->owners->CheckUnchanged(view));
     const ast::Statement* planned = tree;
     if (cursor != nullptr) {
       ASSIGN_OR_RETURN(planned, current_row.Rewrite(*tree, *cursor, txn_.writers().moves(), view));

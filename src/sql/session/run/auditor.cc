@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/logging/entry.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
 #include "sql/types/errors.h"
@@ -211,6 +212,15 @@ Task<SqlStatus> Auditor::RecordDdl(const ast::Statement* tree) {
     AuditEntry entry = frames_.back().own;
     entry.object_type = target.type;
     entry.object_name = NameOfTarget(target);
+    if (schema == kByIdSchema) {
+      TablePtr table;
+      std::function<SqlStatus(CatalogView*)> find = [&](CatalogView* view) -> SqlStatus {
+        ASSIGN_OR_RETURN(table, view->FindTable("", schema, target.name.name));
+        return {};
+      };
+      CO_RETURN_IF_ERROR(co_await catalog_.Bind(find));
+      CO_ASSIGN_OR_RETURN(entry.object_name, co_await FullName(table->schema_id, table->name));
+    }
     Add(std::move(entry));
   }
   co_return SqlStatus();

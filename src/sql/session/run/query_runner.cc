@@ -14,7 +14,6 @@
 #include "sql/services/statistics.h"
 #include "sql/session/retry/retry_policy.h"
 #include "sql/session/state/statement_snapshot.h"
-#include "sql/settings/acting_role.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/client_values.h"
 
@@ -69,40 +68,6 @@ TablePtr TableChangedBy(const PhysicalNode& node) {
     default:
       return nullptr;
   }
-}
-
-// A subscription plans a change as a superuser, but the table's owner has chosen its defaults and
-// checks. Returns the role to evaluate them as, or nullopt if that is the current one.
-std::optional<DescriptorId> OwnerToApplyAs(const PlannedStatement& plan, SessionState* state) {
-  if (state->options().subscription == SubscriptionWork::kNone || state->routines().is_running()) {
-    return std::nullopt;
-  }
-  TablePtr table = TableChangedBy(*plan.root);
-  for (const CtePlan& cte : plan.ctes) {
-    if (table == nullptr && cte.changes) table = TableChangedBy(*cte.plan);
-  }
-  if (table == nullptr || table->owner == state->settings().user().id) return std::nullopt;
-  return table->owner;
-}
-
-// Not a restricted operation, which cannot defer triggers. RoutineRunner restricts the functions.
-Task<Outcome> ApplyAs(DescriptorId owner, Task<Outcome> change, SessionState* state) {
-  CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state->identity().FindActor(owner));
-  if (actor.role.superuser) co_return co_await change;
-  Settings& settings = state->settings();
-  const size_t mark = settings.Mark();
-  const ActingRole acting(&settings, std::move(actor));
-  // A parameter would outlive `acting`, to which the roles of its functions return.
-  Task<Outcome> running = std::move(change);
-  Outcome outcome = co_await running;
-  settings.RollbackTo(mark);
-  state->RefreshFormat();
-  co_return outcome;
-}
-
-Task<Outcome> Confined(Task<Outcome> run, const PlannedStatement& plan, SessionState* state) {
-  const std::optional<DescriptorId> owner = OwnerToApplyAs(plan, state);
-  return owner.has_value() ? ApplyAs(*owner, std::move(run), state) : std::move(run);
 }
 
 TablePtr TableWhoseRowsAreLocked(const PlannedStatement& plan) {
@@ -506,7 +471,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const int64_t inner_before = txn_.inner_statements();
 
     kv->HideReads(ChangesRows(*plan) && !plan->returns_rows && !state_.routines().is_running());
-    Outcome outcome = co_await Confined(Execute(call, plan, std::move(parameters)), *plan, &state_);
+    Outcome outcome = co_await Execute(call, plan, std::move(parameters));
     kv->HideReads(false);
 
     const FailureKind failure = FailureOf(outcome, *kv);

@@ -8,6 +8,7 @@
 #include "sql/copy/copy_plan.h"
 #include "sql/copy/copy_stream.h"
 #include "sql/services/statistics.h"
+#include "sql/session/plans/table_owners.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/tool_settings.h"
@@ -66,41 +67,31 @@ Task<SqlResult<PlanPtr>> PlanCopyTo(const ast::CopyStatement* copy, DescriptorId
 
 struct CopyTarget {
   ast::QualifiedName name;
-  std::optional<DescriptorId> owner;  // the role that loads the rows, if not the session's
+  std::optional<TableOwners> owners = {};  // only under kRunAsOwner
+  std::optional<DescriptorId> owner = {};  // the role that loads the rows, if not the session's
 };
 
-// See kRunAsOwner. A partition has the expressions of its ancestors, so their owners count too.
 Task<SqlResult<CopyTarget>> ChooseCopyTarget(const ast::CopyStatement* copy, SessionState* state,
                                              SessionCatalog* catalog) {
   const ast::QualifiedName& name = *copy->table;
-  CopyTarget target{name, std::nullopt};
+  CopyTarget target{name};
   const Settings& settings = state->settings();
   if (!settings.user().superuser || settings.Show(kRunAsOwner.name) != kRunAsOwner.value) {
     co_return target;
   }
-  std::vector<TablePtr> lineage;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    view->BeginAttempt();
     ASSIGN_OR_RETURN(TablePtr table, view->FindTable(name.catalog, name.schema, name.name));
-    lineage = {table};
-    while (table->partition_of != 0) {
-      ASSIGN_OR_RETURN(table, view->FindTable(table->partition_of));
-      lineage.push_back(table);
-    }
+    ASSIGN_OR_RETURN(target.owners, TableOwners::Of(std::move(table), view));
     return {};
   };
   std::function<bool()> is_told = [] { return true; };
   CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
-  for (const TablePtr& table : lineage) {
-    CO_ASSIGN_OR_RETURN(const Settings::Actor owner,
-                        co_await state->identity().FindActor(table->owner));
-    if (owner.role.superuser) continue;
-    target.owner = table->owner;
-    // By id, because the owner needs no privilege on the schema.
-    target.name.schema = kByIdSchema;
-    target.name.name = std::to_string(lineage[0]->id);
-    break;
-  }
+  CO_ASSIGN_OR_RETURN(const auto actor, co_await target.owners->FindActor(&state->identity()));
+  if (actor.has_value()) target.owner = actor->role.id;
+  // Another table may take the name while the statement waits. Also, the owner needs no privilege
+  // on the schema.
+  target.name.schema = kByIdSchema;
+  target.name.name = std::to_string(target.owners->table_id());
   co_return target;
 }
 
@@ -132,6 +123,7 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
   PlannedCopy plan;
   ExprPtr condition;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    if (target->owners.has_value()) RETURN_IF_ERROR(target->owners->CheckUnchanged(view));
     const bool by_user = !target->owner.has_value();
     ASSIGN_OR_RETURN(plan, PlanCopyFrom(target->name, copy->columns, by_user, view));
     if (format.default_marker.has_value()) RETURN_IF_ERROR(PlanFieldDefaults(&plan, view));

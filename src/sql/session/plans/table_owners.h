@@ -1,0 +1,34 @@
+// TableOwners: chooses the role that binds, checks and runs a statement which a superuser's tool or
+// subscription addresses to one table. The table's owners have written its defaults, checks and
+// triggers, so that code must not get the superuser's privileges.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "runtime/task.h"
+#include "sql/catalog/catalog_view.h"
+#include "sql/settings/settings.h"
+
+namespace steno::sql {
+
+class Identity;
+
+class TableOwners {
+ public:
+  // `view` finds the ancestors of a partition, which has their expressions too.
+  static SqlResult<TableOwners> Of(TablePtr table, CatalogView* view);
+
+  DescriptorId table_id() const { return table_->id; }
+  // Returns the nearest owner that is not a superuser, or nullopt if all are superusers.
+  Task<SqlResult<std::optional<Settings::Actor>>> FindActor(Identity* identity) const;
+  // Every binding of the statement must call this, because the role and the types of the values
+  // were chosen earlier. 40001 if `view` has other owners or column types, 42P01 without the table.
+  SqlStatus CheckUnchanged(CatalogView* view) const;
+
+ private:
+  TablePtr table_;
+  std::vector<DescriptorId> owners_;  // of the table, and then of its ancestors
+};
+
+}  // namespace steno::sql

@@ -103,6 +103,7 @@ Task<SqlStatus> WriteCopyRows(CopyRowReader* reader, RowWriter* writer, RowTrigg
 Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, ExprPtr condition,
                                 RejectedRows rejected, ExecContext* context, ResultBuffer* client,
                                 Activity* activity) {
+  CO_RETURN_IF_ERROR(CheckBoundFor(plan->bound_for, *context));
   RowWriter writer(*plan->insert, context);
   RowTriggers triggers(plan->insert->table, 'i', {}, context);
   SqlStatus fired = co_await triggers.Begin();

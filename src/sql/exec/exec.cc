@@ -105,7 +105,14 @@ bool IsWrapped(const ExecContext& context) {
 
 }  // namespace
 
+SqlStatus CheckBoundFor(DescriptorId role, const ExecContext& context) {
+  // Without a session there are no roles, and no functions of users.
+  if (context.session == nullptr || context.session->user_id() == role) return {};
+  return errors::Internal("the statement was bound for another role than the one that runs it");
+}
+
 Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* context) {
+  CO_RETURN_IF_ERROR(CheckBoundFor(plan->bound_for, *context));
   context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), std::nullopt);
   context->eval->exec_param_errors.clear();
   context->eval->spilled_subqueries.clear();

@@ -162,6 +162,10 @@ class Cursor {
 };
 using CursorPtr = std::unique_ptr<Cursor>;
 
+// Fails with XX000 unless the session acts as `role`. The binder checks privileges and inlines
+// functions for one role, so a plan that another one ran would mix the privileges of both.
+SqlStatus CheckBoundFor(DescriptorId role, const ExecContext& context);
+
 // Runs the init plans and opens the root. `plan` and `context` outlive the cursor.
 Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* context);
 

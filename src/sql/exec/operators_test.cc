@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <string>
 
+#include "sql/catalog/describe/no_session.h"
 #include "sql/exec/await_test_util.h"
 #include "sql/exec/calls/host_call_tape.h"
 #include "sql/exec/returning_rows.h"
@@ -163,6 +164,20 @@ TEST(Aggregate, ChargesEachCallOfEachGroup) {
   EXPECT_EQ(enough.context.memory.used_bytes(), 0);
   Statement tight(2000 * 100 * 100);
   EXPECT_EQ(ReadToEnd(node, &tight.context), "53200");
+}
+
+TEST(OpenPlan, RefusesAPlanOfAnotherRole) {
+  constexpr DescriptorId kAlice = 16400;
+  NoSession session(CatalogScope{.user = kAlice});
+  PlannedStatement plan;
+  plan.root = Values(kInt, 1, [](int) { return Datum::Int(1); });
+  for (const DescriptorId role : {kAlice, kRootRoleId, kNoRole}) {
+    plan.bound_for = role;
+    Statement statement;
+    statement.context.session = &session;
+    const SqlResult<CursorPtr> opened = Await(OpenPlan(&plan, &statement.context));
+    EXPECT_EQ(opened.has_value() ? "" : opened.error().sqlstate, role == kAlice ? "" : "XX000");
+  }
 }
 
 TEST(InitPlans, ChargeTheirArrays) {

@@ -89,6 +89,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
     return errors::Internal("no part of the plan gives column " +
                             std::to_string(builder.lost_column()));
   }
+  if (options.checks_access) planned->bound_for = view->scope().user;
   planned->dependencies = view->dependencies();
   planned->name_guards = view->name_guards();
   planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
@@ -123,6 +124,7 @@ SqlResult<PlanPtr> PlanQuery(const ast::Query& query, const PlanOptions& options
 
 PlanPtr PlanTableScan(TablePtr table, std::vector<int> ordinals) {
   auto planned = std::make_shared<PlannedStatement>();
+  planned->bound_for = kRootRoleId;
   std::vector<Type> types;
   for (int ordinal : ordinals) {
     const ColumnDescriptor& column = table->columns[static_cast<size_t>(ordinal)];
@@ -205,6 +207,7 @@ SqlResult<PlannedCopy> PlanCopyFrom(const ast::QualifiedName& table,
   }
   RETURN_IF_ERROR(CheckNotWrittenByServer(*found));
   PlannedCopy out;
+  out.bound_for = view->scope().user;
   ASSIGN_OR_RETURN(out.ordinals, ColumnsOfCopy(*found, columns));
   if (by_user) RETURN_IF_ERROR(CheckCopyFrom(found, out.ordinals, view));
   const std::set<int> given(out.ordinals.begin(), out.ordinals.end());

@@ -56,6 +56,7 @@ SqlResult<PlanPtr> PlanQuery(const ast::Query& query, const PlanOptions& options
                              CatalogView* view);
 
 // A plan that reads the given ordinals of a whole table, in primary key order: COPY table TO.
+// It checks no privilege, so only root can run it.
 PlanPtr PlanTableScan(TablePtr table, std::vector<int> ordinals);
 // The ordinals that COPY goes by: of the columns with these names, or of all. 42703, 42701.
 SqlResult<std::vector<int>> ColumnsOfCopy(const TableDescriptor& table,
@@ -68,6 +69,7 @@ struct PlannedCopy {
   std::vector<Assignment> defaults;  // the other columns: row independent expressions
   ExprList field_defaults;           // as `ordinals`; only for the option DEFAULT
   std::vector<Dependency> dependencies;
+  DescriptorId bound_for = kNoRole;  // as in PlannedStatement
 };
 // `columns`: empty for all. `by_user`: he has to have the privilege. 42703, 42701, 42501.
 SqlResult<PlannedCopy> PlanCopyFrom(const ast::QualifiedName& table,

@@ -581,6 +581,8 @@ struct PlannedStatement {
   int exec_params = 0;  // how many EvalContext::exec_params to provide
   std::vector<OutputColumn> columns;
   std::vector<Type> parameters;  // of $1, $2, ...
+  // The role whose privileges the binder has checked. No other may run the plan.
+  DescriptorId bound_for = kNoRole;
   StatementTag tag = StatementTag::kSelect;
   bool returns_rows = false;
   bool read_only = true;  // changes and locks nothing

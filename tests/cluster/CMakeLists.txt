@@ -7,7 +7,7 @@ if(TARGET steno)
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
     set(python ${Python3_EXECUTABLE})
-    if(stem MATCHES "^test_(audit|backup_tablespaces|new_tables|quorum_loss|replication)")
+    if(stem MATCHES "^test_(audit|backup_tablespaces|new_tables|quorum_loss|replication|run_as_owner)")
       set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2 and grpc
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
@@ -30,7 +30,7 @@ if(TARGET steno)
               garbage_collection history ids init login_rules login_tokens logs overload
               lost_node new_tables node_down pgbench_kill placement_faults privileges ranges ready
               replication replication_fall_back replication_retention replication_streams
-              replication_roles
+              replication_roles run_as_owner
               scheduled_backups schema_changes statement_history stores tablespaces time_zone_data
               vanished_client)
   set(working backup expiry_large priority

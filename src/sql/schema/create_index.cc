@@ -203,7 +203,8 @@ class IndexBuilder {
                      BindComputation(expr, what, table_, settings_, &column, view_));
     column.default_expr = StoredText(WithRowLists(value, table_, *view_));
     ASSIGN_OR_RETURN(const ExprPtr inlined, ComputationOf(column, table_, view_));
-    if (CallsRoutines(*inlined) && !index.unique) {
+    // A tool inlines fewer functions than the sessions that will use the index.
+    if (CallsRoutines(*inlined) && !index.unique && !view_->scope().run_as_owner) {
       Warn("will not be used for conditions that call a user-defined function",
            "Only functions that are inlined, such as a single SQL expression, match an index.");
     }

@@ -115,6 +115,12 @@ bool HasDomains(const Routine& routine) {
          });
 }
 
+// An inlined body would run as the caller.
+bool MayRunAsOtherRole(const Routine& routine, const CatalogScope& scope) {
+  if (routine.security_definer) return true;
+  return scope.run_as_owner && routine.owner != kRootRoleId && routine.owner != scope.user;
+}
+
 }  // namespace
 
 // Functions that are being inlined, one inside another. Not in the BindContext, because a domain's
@@ -127,8 +133,8 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                                  Type type, const ExprList& args) {
   const bool may = context->may_inline && !context->mode.prints() && context->names == nullptr &&
                    !routine.plpgsql && !routine.strict && !routine.returns_set &&
-                   !routine.security_definer && !routine.procedure && routine.settings.empty() &&
-                   !IsRowType(type.id) && type.id != TypeId::kVoid &&
+                   !MayRunAsOtherRole(routine, context->view->scope()) && !routine.procedure &&
+                   routine.settings.empty() && !IsRowType(type.id) && type.id != TypeId::kVoid &&
                    inlining_depth < kInlinedMax && !HasDomains(routine);
   // A CASE in the body would take the operand of a CASE around the call for its own.
   const auto is_operand = [](const ExprPtr& arg) {

@@ -16,6 +16,7 @@
 #include "sql/services/statistics.h"
 #include "sql/session/plans/current_of.h"
 #include "sql/session/retry/retry_policy.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -337,12 +338,12 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
 const std::string& SessionPlanner::CacheScope() {
   if (!cache_scope_.empty() && cache_scope_epoch_ == settings_.plan_epoch()) return cache_scope_;
   const FormatSettings& format = settings_.format();
-  cache_scope_ =
-      fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
-                  settings_.planning().row_security, JoinNames(settings_.search_path()),
-                  settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
-                  static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
-                  settings_.Show("DateStyle").value_or(""));
+  cache_scope_ = fmt::format(
+      "{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
+      settings_.planning().row_security, JoinNames(settings_.search_path()),
+      settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
+      static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
+      settings_.Show("DateStyle").value_or(""), settings_.Show(kRunAsOwner.name).value_or(""));
   cache_scope_epoch_ = settings_.plan_epoch();
   return cache_scope_;
 }

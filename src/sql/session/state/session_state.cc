@@ -13,6 +13,7 @@
 #include "sql/session/state/transaction_modes.h"
 #include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"
+#include "sql/settings/tool_settings.h"
 #include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
 
@@ -271,6 +272,7 @@ CatalogScope SessionState::Scope() const {
   if (temporary_.is_open() && named == path.end()) path.insert(path.begin(), kTemporarySchema);
   scope.user = settings_.user().id;
   scope.row_security = settings_.planning().row_security;
+  scope.run_as_owner = settings_.Show(kRunAsOwner.name) == kRunAsOwner.value;
   return scope;
 }
 

@@ -1,0 +1,39 @@
+"""A superuser's session with steno.run_as_owner, and the scheduler, lend no privileges to other roles."""
+
+import contextlib
+import unittest
+
+import psycopg2
+
+from harness import cluster as c
+
+
+class RunAsOwnerTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cluster = cls.enterClassContext(c.Cluster(nodes=1))
+        cluster.start()
+        cls.node = cluster.nodes[0]
+        cls.node.sql("CREATE USER alice; GRANT ALL ON SCHEMA public TO alice")
+
+    def connect(self, user, options=""):
+        connection = self.enterContext(contextlib.closing(
+            psycopg2.connect(self.node.url, user=user, options=options)))
+        connection.autocommit = True
+        cursor = connection.cursor()
+
+        def run(sql):
+            cursor.execute(sql)
+            return cursor.fetchall() if cursor.description else None
+        return run
+
+    def setUp(self):
+        self.root, self.alice = self.connect("root"), self.connect("alice")
+        self.tool = self.connect("root", "-c steno.run_as_owner=on")
+
+    def test_function_is_not_inlined_into_the_superusers_statement(self):
+        self.alice("""CREATE FUNCTION who() RETURNS name LANGUAGE sql AS 'SELECT current_user';
+                      CREATE TABLE inlined (id int, who name DEFAULT who())""")
+        # The repeats share their plan through the node's cache.
+        for session, role in [(self.root, "root")] * 3 + [(self.tool, "alice")] * 3 + [(self.root, "root")]:
+            self.assertEqual([(role,)], session("INSERT INTO inlined (id) VALUES (1) RETURNING who"))

@@ -533,7 +533,7 @@ class ReplicationTest(unittest.TestCase):
     def test_expressions_run_as_the_owner_of_the_table_in(self) -> None:
         self.follow("CREATE TABLE t (id int PRIMARY KEY)")
         r.rows(self.steno, """
-            CREATE ROLE tenant; CREATE TABLE log (op text, who text, rows int);
+            CREATE ROLE tenant; CREATE TABLE log (op text, who text, rows int); GRANT INSERT ON log TO tenant;
             CREATE FUNCTION caller() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN current_user; END';
             ALTER TABLE t OWNER TO tenant, ADD a text DEFAULT current_user, ADD b text DEFAULT caller();
             CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN
@@ -545,7 +545,7 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "TRUNCATE t; INSERT INTO t VALUES (1), (2)")
         self.assertEqual(["(1,tenant,tenant)", "(2,tenant,tenant)"],
                          c.wait_until(lambda: r.contents(self.steno, "t"), r.WAIT_S, "the rows"))
-        self.assertEqual(["(INSERT,root,2)"] * 2 + ["(TRUNCATE,root,0)"], r.contents(self.steno, "log"))
+        self.assertEqual(["(INSERT,tenant,2)"] * 2 + ["(TRUNCATE,tenant,0)"], r.contents(self.steno, "log"))
 
     def test_stopped_worker_ends_its_statement_in(self) -> None:
         def changes() -> list[tuple[int, ...]]:

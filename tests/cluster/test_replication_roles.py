@@ -143,6 +143,23 @@ class SubscriptionRolesTest(unittest.TestCase):
             r.rows(self.source, change)
             r.wait_until_equal(self.source, self.root, "closed.t")
 
+    def check_trigger_of_root(self, trigger, change):
+        r.rows(self.root, """CREATE FUNCTION keep_history() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+                               EXECUTE format('INSERT INTO %s VALUES (1)', tg_argv[0]); RETURN NULL; END$$""")
+        self.follow("CREATE TABLE t (id int PRIMARY KEY)",
+                    f"{trigger} EXECUTE FUNCTION keep_history('public.vault'); "
+                    "ALTER TABLE t ENABLE ALWAYS TRIGGER history")
+        r.rows(self.source, change)
+        self.assertIn("permission denied for table vault", self.outcome("(SELECT count(*) > 1 FROM vault)"))
+
+    def test_deferred_trigger_of_root_runs_as_the_owner(self):
+        self.check_trigger_of_root(
+            "CREATE CONSTRAINT TRIGGER history AFTER INSERT ON t DEFERRABLE FOR EACH ROW",
+            "INSERT INTO t VALUES (1)")
+
+    def test_truncate_trigger_of_root_runs_as_the_owner(self):
+        self.check_trigger_of_root("CREATE TRIGGER history AFTER TRUNCATE ON t", "TRUNCATE t")
+
     def test_the_owners_settings_do_not_last(self):
         self.follow(TWO_TABLES, "ALTER TABLE a ADD s text DEFAULT set_config('own.inline', 'kept', false);"
                     + ON_CHANGE.format("SET own.called = 'kept'") + """;

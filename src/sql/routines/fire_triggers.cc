@@ -89,10 +89,6 @@ void TakeCustomSettings(const Settings& settings, CarriedSettings::Values* value
   }
 }
 
-bool IsFiredBySubscription(SessionState& state) {
-  return state.options().subscription != SubscriptionWork::kNone && !state.routines().is_running();
-}
-
 }  // namespace
 
 RoutineRunner::TableShape& RoutineRunner::ShapeOf(const TablePtr& table) {
@@ -135,14 +131,6 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
     CO_ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
                         ParseStoredExpression(StoredSql::Expression(condition.text)));
     condition.text = ToSql(*parsed);
-  }
-  // A subscription truncates as a superuser, but the condition is the table owner's.
-  std::optional<ActingRole> acting;
-  if (change.event == 't' && IsFiredBySubscription(state_)) {
-    CO_ASSIGN_OR_RETURN(Settings::Actor owner,
-                        co_await state_.identity().FindActor(change.table->owner));
-    owner.restricted = true;
-    if (!owner.role.superuser) acting.emplace(&state_.settings(), std::move(owner));
   }
   RoutineCall host(this, compiled.get(), nullptr);
   CO_ASSIGN_OR_RETURN(const Value value, co_await host.Evaluate(&condition, frame));
@@ -200,14 +188,6 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   if (!wanted) {
     // As if it had returned the row.
     co_return frame.slots[new_row == nullptr ? kOld : kNew].Whole();
-  }
-  // A subscription acts as the table's owner, but a superuser's trigger may write where that role
-  // cannot. Invoke confines the functions of other roles.
-  std::optional<ActingRole> subscriber;
-  Settings& settings = state_.settings();
-  if (IsFiredBySubscription(state_) && !settings.user().superuser && !settings.restricted()) {
-    CO_ASSIGN_OR_RETURN(auto login, co_await state_.identity().FindActor(settings.login_id()));
-    subscriber.emplace(&settings, std::move(login));
   }
   Output out;
   ++trigger_depth_;

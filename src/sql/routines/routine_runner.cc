@@ -76,6 +76,21 @@ bool IsConfined(const Routine& routine, const Settings& settings) {
          settings.Show(kRunAsOwner.name) == kRunAsOwner.value;
 }
 
+// Returns the role that the function runs as, or nullopt if it simply continues as its caller.
+// `owner` is from FindRoutineOwner, if the function has needed that.
+std::optional<Settings::Actor> ActorFor(const Routine& routine, const Settings::Actor& owner,
+                                        const SessionState& state) {
+  const Settings& settings = state.settings();
+  // What a subscription calls for a table's owner must leave the session as it is.
+  const bool restricts = state.options().subscription != SubscriptionWork::kNone &&
+                         !settings.user().superuser && !settings.restricted();
+  if (routine.security_definer || owner.restricted) {
+    return Settings::Actor{owner.role, owner.name, owner.restricted || restricts};
+  }
+  if (!restricts) return std::nullopt;
+  return Settings::Actor{settings.user(), settings.user_name(), /*restricted=*/true};
+}
+
 // These built-in functions run the SQL that they are given. They have no owner to run as, and the
 // call may come from another role's expression or inlined function.
 SqlStatus CheckMayRunGivenSql(const RoutineDescriptor& all, const Settings& settings) {
@@ -379,8 +394,10 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (routine.security_definer || SetsAuditing(routine) || IsConfined(routine, state_.settings())) {
     CO_ASSIGN_OR_RETURN(owner, co_await FindRoutineOwner(&routine, &state_));
   }
+  const std::optional<Settings::Actor> actor = ActorFor(routine, owner, state_);
+  const bool restricts = actor.has_value() && actor->restricted;
   std::optional<ActingRole> definer;
-  if (routine.security_definer || owner.restricted) definer.emplace(&state_.settings(), owner);
+  if (actor.has_value()) definer.emplace(&state_.settings(), *actor);
   const auto acting_path = state_.function_path();
   const LoadedCatalogPtr catalog = state_.names();
   SetClauses clauses(&state_.settings());
@@ -391,10 +408,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
     if (name == "search_path") {
       state_.SetFunctionPath(value);
       has_path = true;
-      continue;
+    } else if (run = SetForRoutine(name, value, owner, &state_, &clauses); !run.has_value()) {
+      break;
     }
-    run = SetForRoutine(name, value, owner, &state_, &clauses);
-    if (!run.has_value()) break;
   }
   if (run.has_value() && !state_.identity().is_verified())
     run = co_await state_.identity().Verify();
@@ -412,10 +428,10 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   const bool other_path = has_path && state_.function_path() != acting_path;
   if (other_path) state_.set_names(catalog);
   definer.reset();  // undoes the settings of a restricted function
-  if (!clauses.empty() || other_path || owner.restricted) state_.RefreshFormat();
+  if (!clauses.empty() || other_path || restricts) state_.RefreshFormat();
   SqlStatus left;
-  if (has_path || owner.restricted)
-    left = LeaveFunctionPath(acting_path, run.has_value() && !owner.restricted, &state_);
+  if (has_path || restricts)
+    left = LeaveFunctionPath(acting_path, run.has_value() && !restricts, &state_);
   // A trigger belongs to its change, which completes even if the subquery that reads it fails.
   calls_with_effects_ = calls_before + (!compiled->result.is_trigger && effects.Exist() ? 1 : 0);
   co_return left.has_value() ? run : left;
@@ -467,14 +483,6 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
   found.type = Type{TypeId::kBool};
   Output out;
   out.may_commit = may_commit;
-  // What a subscription calls for a table's owner must leave the session as it is.
-  std::optional<ActingRole> restricted;
-  if (Settings& settings = state_.settings();
-      state_.options().subscription != SubscriptionWork::kNone && !is_running() &&
-      !settings.user().superuser) {
-    restricted.emplace(&settings,
-                       Settings::Actor{settings.user(), settings.user_name(), /*restricted=*/true});
-  }
   SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
   CO_RETURN_IF_ERROR(run);
   CO_RETURN_IF_ERROR(ConvertRowOutputs(**compiled, state_.format(), row_storage(), &out.rows));

@@ -57,9 +57,13 @@ Task<SqlStatus> FireTruncateTriggers(const std::vector<TableDescriptor>* tables,
   if (context->subscription == SubscriptionWork::kCopy) co_return SqlStatus();
   for (const TableDescriptor& table : *tables) {
     if (std::ranges::none_of(table.triggers, &TriggerDescriptor::truncates)) continue;
-    ChangedRows change = {std::make_shared<const TableDescriptor>(table), 't', nullptr};
-    SqlStatus fired =
-        co_await context->routines->FireStatement(std::move(change), timing, nullptr, nullptr);
+    const ChangedRows change = {std::make_shared<const TableDescriptor>(table), 't', nullptr};
+    std::function<Task<SqlStatus>()> fire = [&] {
+      return context->routines->FireStatement(change, timing, nullptr, nullptr);
+    };
+    // A subscription truncates the tables of several owners in one statement.
+    const bool as_owner = context->subscription == SubscriptionWork::kApply;
+    SqlStatus fired = co_await (as_owner ? RunAsOwner(table.owner, fire, context) : fire());
     CO_RETURN_IF_ERROR(fired);
   }
   co_return SqlStatus();

@@ -107,9 +107,7 @@ class Gatherer {
     for (const auto& [id, what] : changes_) {
       RETURN_IF_ERROR(AddKeys(tables_.at(id), what));
     }
-    for (const auto& [id, child] : written_) {
-      RETURN_IF_ERROR(BindRules(id == table->id ? view_.scope().user : child->owner, child));
-    }
+    for (const auto& [id, child] : written_) RETURN_IF_ERROR(BindRules(child));
     // All that is missing was asked for, to be loaded at once.
     if (missing_) return NeedsLoading();
     if (out_->keys.empty()) return std::shared_ptr<const ForeignKeys>();
@@ -228,9 +226,9 @@ class Gatherer {
     return {};
   }
 
-  // Binds what actions evaluate for the table's rows, with the privileges of `role`.
-  SqlStatus BindRules(DescriptorId role, const TablePtr& child) {
-    const CatalogView::ActingAs acting(&view_, role);
+  // Binds what actions evaluate for the table's rows. They run as its owner.
+  SqlStatus BindRules(const TablePtr& child) {
+    const CatalogView::ActingAs acting(&view_, child->owner);
     const TableDescriptor& table = *child;
     ChangedTable* const changed = &out_->tables[table.id];
     changed->table = child;

@@ -37,3 +37,16 @@ class RunAsOwnerTest(unittest.TestCase):
         # The repeats share their plan through the node's cache.
         for session, role in [(self.root, "root")] * 3 + [(self.tool, "alice")] * 3 + [(self.root, "root")]:
             self.assertEqual([(role,)], session("INSERT INTO inlined (id) VALUES (1) RETURNING who"))
+
+    def test_delete_computes_index_entries_with_the_privileges_of_the_tables_owner(self):
+        self.root("""CREATE FUNCTION reveal() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN 'secret'; END$$;
+                     REVOKE ALL ON FUNCTION reveal FROM PUBLIC""")
+        self.alice("""
+            CREATE FUNCTION tell(int, text) RETURNS int LANGUAGE plpgsql
+              AS $$BEGIN RAISE query_canceled USING MESSAGE = $2; END$$;
+            CREATE FUNCTION key(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1';
+            CREATE TABLE indexed (i int PRIMARY KEY); CREATE UNIQUE INDEX ON indexed (key(i));
+            INSERT INTO indexed VALUES (1);
+            CREATE OR REPLACE FUNCTION key(int) RETURNS int LANGUAGE sql IMMUTABLE
+              AS 'SELECT tell($1, reveal())'""")
+        self.assertEqual([(1,)], self.root("DELETE FROM indexed RETURNING i"))

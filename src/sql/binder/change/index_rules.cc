@@ -196,6 +196,15 @@ SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view
   }
   ASSIGN_OR_RETURN(rules.indexed, IndexedValuesOf(table, view, sponsor));
   ASSIGN_OR_RETURN(rules.rechecks, IndexRechecksOf(table, rules.indexed, view));
+  // A superuser computes the entries of deleted rows as the table's owner. The calls within an
+  // inlined body would have been checked for the superuser.
+  for (Assignment& indexed : rules.indexed) {
+    if (!CallsRoutines(*indexed.value) || view->scope().user == table.owner) continue;
+    const ColumnDescriptor& column = table.columns[static_cast<size_t>(indexed.ordinal)];
+    // IndexedValuesOf has checked EXECUTE on the functions that the index names.
+    ASSIGN_OR_RETURN(indexed.value, ComputationWithCallsOf(column, table, view, kRootRoleId));
+    RETURN_IF_ERROR(LoadCountedFields(*indexed.value, view));
+  }
   const auto computed = [&](uint32_t column_id) {
     return std::ranges::find(rules.indexed, table.OrdinalOf(column_id), &Assignment::ordinal);
   };

@@ -221,13 +221,20 @@ SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDesc
   if (denied && column.only_in_indexes()) {
     // Who reads the table needs what its indexes are made by, and may know nothing of it. That is
     // no right to what these functions call in turn, so that none of them is inlined.
-    BindContext anyone = ContextOfStored(view);
-    anyone.invoker = sponsor;
-    anyone.may_inline = false;
-    read = ReadOn(&anyone, column, table);
+    return ComputationWithCallsOf(column, table, view, sponsor);
   }
   ASSIGN_OR_RETURN(ExprPtr value, std::move(read));
   return CastTo(context, std::move(value), column);
+}
+
+SqlResult<ExprPtr> ComputationWithCallsOf(const ColumnDescriptor& column,
+                                          const TableDescriptor& table, CatalogView* view,
+                                          DescriptorId sponsor) {
+  BindContext context = ContextOfStored(view);
+  context.invoker = sponsor;
+  context.may_inline = false;
+  ASSIGN_OR_RETURN(ExprPtr value, ReadOn(&context, column, table));
+  return CastTo(ContextOfStored(view), std::move(value), column);
 }
 
 SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,

@@ -29,6 +29,10 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
 // EXECUTE of either the user or `sponsor` is enough.
 SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDescriptor& table,
                                  CatalogView* view, DescriptorId sponsor = kRootRoleId);
+// The same for a column of an index, with no function inlined. EXECUTE is checked for `sponsor`.
+SqlResult<ExprPtr> ComputationWithCallsOf(const ColumnDescriptor& column,
+                                          const TableDescriptor& table, CatalogView* view,
+                                          DescriptorId sponsor);
 // The ids of the columns that it is computed from.
 SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,
                                                   const TableDescriptor& table, CatalogView* view);

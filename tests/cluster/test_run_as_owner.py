@@ -38,6 +38,13 @@ class RunAsOwnerTest(unittest.TestCase):
         for session, role in [(self.root, "root")] * 3 + [(self.tool, "alice")] * 3 + [(self.root, "root")]:
             self.assertEqual([(role,)], session("INSERT INTO inlined (id) VALUES (1) RETURNING who"))
 
+    def test_domain_is_validated_with_the_privileges_of_the_tables_owner(self):
+        self.root("""CREATE FUNCTION closed(int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN true; END';
+                     REVOKE ALL ON FUNCTION closed FROM PUBLIC""")
+        self.alice("CREATE DOMAIN d AS int; CREATE TABLE of_domain (v d); INSERT INTO of_domain VALUES (1)")
+        with self.assertRaisesRegex(psycopg2.Error, "permission denied for function closed"):
+            self.tool("ALTER DOMAIN d ADD CHECK (closed(VALUE))")
+
     def test_delete_computes_index_entries_with_the_privileges_of_the_tables_owner(self):
         self.root("""CREATE FUNCTION reveal() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN 'secret'; END$$;
                      REVOKE ALL ON FUNCTION reveal FROM PUBLIC""")

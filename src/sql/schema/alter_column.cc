@@ -417,14 +417,13 @@ Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,
     if (column.id != column_id) column.domain = 0;
   }
   std::vector<CheckConstraint> checks;
-  std::function<SqlStatus()> bind = [&] {
+  BindCondition condition = [&]() -> SqlResult<ExprPtr> {
     checks.clear();
-    return AddDomainChecks(only_one, context->view, &checks);
+    RETURN_IF_ERROR(AddDomainChecks(only_one, context->view, &checks));
+    return checks.empty() ? nullptr : checks[0].predicate;
   };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  if (!bound.has_value() || checks.empty()) co_return bound;
   std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(checks[0].name, *table); };
-  co_return co_await TestRows(table, checks[0].predicate, std::move(failure), context);
+  co_return co_await TestRows(table, std::move(condition), std::move(failure), context);
 }
 
 }  // namespace steno::sql

@@ -254,16 +254,15 @@ Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprPtr condition,
   co_return co_await RunWithoutNestedDdl(table, std::move(scan), context->txn);
 }
 
-Task<SqlStatus> BindAndTestRows(const TableDescriptor* table, const ConstraintDescriptor* check,
-                                SchemaContext* context) {
+Task<SqlStatus> BindAndTestRows(const TableDescriptor* table, BindCondition condition,
+                                std::function<SqlError()> failure, SchemaContext* context) {
   ExprPtr predicate;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(predicate, CheckOf(*check, *table, context->view));
+    ASSIGN_OR_RETURN(predicate, condition());
     return {};
   };
   SqlStatus bound = co_await BindNames(std::move(bind), context);
-  CO_RETURN_IF_ERROR(bound);
-  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(check->name, *table); };
+  if (!bound.has_value() || predicate == nullptr) co_return bound;
   co_return co_await TestEachRow(table, std::move(predicate), std::move(failure), context);
 }
 
@@ -284,14 +283,15 @@ Task<SqlStatus> RunValidation(const TableDescriptor* table, std::function<Task<S
 
 Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
                           SchemaContext* context) {
-  std::function<Task<SqlStatus>()> work = [&] { return BindAndTestRows(table, check, context); };
-  co_return co_await RunValidation(table, std::move(work), context);
+  BindCondition condition = [&] { return CheckOf(*check, *table, context->view); };
+  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(check->name, *table); };
+  co_return co_await TestRows(table, std::move(condition), std::move(failure), context);
 }
 
-Task<SqlStatus> TestRows(const TableDescriptor* table, ExprPtr condition,
+Task<SqlStatus> TestRows(const TableDescriptor* table, BindCondition condition,
                          std::function<SqlError()> failure, SchemaContext* context) {
   std::function<Task<SqlStatus>()> work = [&] {
-    return TestEachRow(table, condition, failure, context);
+    return BindAndTestRows(table, condition, failure, context);
   };
   co_return co_await RunValidation(table, std::move(work), context);
 }

@@ -182,8 +182,10 @@ Task<SqlStatus> ForEachPage(const TableDescriptor* table, SchemaContext* context
 // The same, one by one.
 Task<SqlStatus> ForEachRow(const TableDescriptor* table, SchemaContext* context,
                            std::function<SqlStatus(Row)> visit);
-// Fails where the condition, over full rows, is false for one.
-Task<SqlStatus> TestRows(const TableDescriptor* table, ExprPtr condition,
+// Binds a condition in the context's view, for the role that is acting then.
+using BindCondition = std::function<SqlResult<ExprPtr>()>;
+// Fails where the condition, over full rows, is false for one. A null condition always holds.
+Task<SqlStatus> TestRows(const TableDescriptor* table, BindCondition condition,
                          std::function<SqlError()> failure, SchemaContext* context);
 // Fills indexes of `to` with the rows of `from`, each mapped by `map` to a row of `to`. 23505.
 // `calls`: mapping may call functions that users made.

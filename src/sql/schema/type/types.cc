@@ -457,7 +457,7 @@ SqlStatus Define(const ast::ColumnDef& definition, TypeDescriptor* domain,
 }
 
 // Fails where the condition, which is over one column, is false for a row's value of the domain.
-Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* condition,
+Task<SqlStatus> TestValues(const TypeDescriptor* domain, const BindCondition* condition,
                            std::string_view failure, const char* sqlstate, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto dependents, co_await DependentsOf(context->txn, domain->id));
   for (const DependencyEntry& entry : dependents) {
@@ -483,7 +483,10 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
     const int ordinal = table.OrdinalOf(entry.dependent_part);
     const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
     if (IsDomainArray(column.domain)) co_return UsedByColumn(*domain, table.name, column.name);
-    ExprPtr test = RemapColumns(*condition, [&](int) { return ordinal; });
+    BindCondition test = [&]() -> SqlResult<ExprPtr> {
+      ASSIGN_OR_RETURN(const ExprPtr of_value, (*condition)());
+      return RemapColumns(of_value, [&](int) { return ordinal; });
+    };
     std::function<SqlError()> broken = [&] {
       return errors::Make(sqlstate, fmt::format("column \"{}\" of table \"{}\" contains {}",
                                                 column.name, table.name, failure));
@@ -496,13 +499,7 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
 
 Task<SqlStatus> TestCheck(const TypeDescriptor* domain, const TypeDescriptor::Check* check,
                           SchemaContext* context) {
-  ExprPtr condition;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(condition, DomainCheckOf(*domain, *check, 0, context->view));
-    return {};
-  };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  CO_RETURN_IF_ERROR(bound);
+  const BindCondition condition = [&] { return DomainCheckOf(*domain, *check, 0, context->view); };
   co_return co_await TestValues(domain, &condition, "values that violate the new constraint",
                                 sqlstate::kCheckViolation, context);
 }
@@ -543,7 +540,9 @@ Task<SqlStatus> AlterDomainBy(const AlterAction* action, TypeDescriptor* domain,
     case Type::kSetNotNull: {
       if (std::exchange(domain->not_null, true)) co_return SqlStatus();
       CO_RETURN_IF_ERROR(NameNotNull(action->text, domain, *context));
-      const ExprPtr condition = MakeIsNull(MakeColumn(0, domain->base), /*negated=*/true);
+      const BindCondition condition = [&] {
+        return MakeIsNull(MakeColumn(0, domain->base), /*negated=*/true);
+      };
       co_return co_await TestValues(domain, &condition, "null values", sqlstate::kNotNullViolation,
                                     context);
     }

@@ -45,6 +45,28 @@ class RunAsOwnerTest(unittest.TestCase):
         with self.assertRaisesRegex(psycopg2.Error, "permission denied for function closed"):
             self.tool("ALTER DOMAIN d ADD CHECK (closed(VALUE))")
 
+    def test_scheduler_reads_no_view_in_place_of_its_tables(self):
+        self.root("""CREATE EXTENSION pg_cron; CREATE SEQUENCE private;
+                     SELECT cron.schedule('1 seconds', 'SELECT pg_sleep(1000)')""")
+        running = "SELECT 1 FROM pg_stat_activity WHERE application_name LIKE 'pg_cron%'"
+        c.wait_until(lambda: self.root(running + " AND query LIKE '%pg_sleep%'"), 60, "the job")
+        [(state,)] = self.root("SELECT 'cron.job_state'::regclass::oid")
+        self.root(f"""
+            CREATE TABLE copy AS TABLE cron.job_state; CREATE TABLE runs AS TABLE cron.job_run_details;
+            ALTER TABLE copy OWNER TO alice; ALTER TABLE runs OWNER TO alice;
+            DROP EXTENSION pg_cron; CREATE SCHEMA cron AUTHORIZATION alice; SET LOCAL ROLE alice;
+            CREATE VIEW cron.job_run_details AS TABLE runs;
+            CREATE VIEW cron.job_state AS SELECT *, {state}::oid AS tableoid FROM copy
+              WHERE nextval('public.private') > 0""")
+        c.wait_until(lambda: not self.root(running), 60, "the end of the job")
+        # A later installation starts only when the scheduler has finished with the first.
+        self.root("ALTER SYSTEM SET cron.database_name = 'postgres'")
+        with contextlib.closing(psycopg2.connect(self.node.url, dbname="postgres")) as other, other:
+            other.cursor().execute("CREATE EXTENSION pg_cron;"
+                                   "SELECT cron.schedule('1 seconds', 'SELECT pg_sleep(1000)')")
+        c.wait_until(lambda: self.root(running + " AND query LIKE '%pg_sleep%'"), 60, "the next job")
+        self.assertEqual([(False,)], self.root("SELECT is_called FROM private"))
+
     def test_delete_computes_index_entries_with_the_privileges_of_the_tables_owner(self):
         self.root("""CREATE FUNCTION reveal() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN 'secret'; END$$;
                      REVOKE ALL ON FUNCTION reveal FROM PUBLIC""")

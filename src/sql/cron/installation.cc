@@ -44,6 +44,8 @@ Task<SqlResult<std::optional<Installation>>> FindInstallation(kv::Txn* txn) {
                       co_await FindMember(txn, database->id, kCronSchema));
   CO_ASSIGN_OR_RETURN(found.job_table, co_await FindMember(txn, schema, kCronJobTable));
   CO_ASSIGN_OR_RETURN(found.state_table, co_await FindMember(txn, schema, kCronStateTable));
+  CO_ASSIGN_OR_RETURN(found.runs_table, co_await FindMember(txn, schema, "job_run_details"));
+  CO_ASSIGN_OR_RETURN(found.run_sequence, co_await FindMember(txn, schema, "runid_seq"));
   co_return std::optional(std::move(found));
 }
 

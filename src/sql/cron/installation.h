@@ -16,6 +16,8 @@ struct Installation {
   DescriptorId database = 0;
   DescriptorId job_table = 0;
   DescriptorId state_table = 0;
+  DescriptorId runs_table = 0;
+  DescriptorId run_sequence = 0;
 
   friend bool operator==(const Installation&, const Installation&) = default;
 };

@@ -1,54 +1,64 @@
 #include "sql/cron/job_tables.h"
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
 #include "sql/settings/tool_settings.h"
 
 namespace steno::sql::cron {
 namespace {
 
-// After DROP EXTENSION, any role with CREATE could put its own relations under these names. So each
-// statement checks the OID of a table, and writes the others only for the rows that it finds there.
-
 constexpr char kListJobs[] = R"sql(
 SELECT j.jobid, 1, j.active::int, j.schedule, floor(extract(epoch FROM s.handled_until))::bigint,
        s.runid, s.failed::int
-  FROM cron.job j LEFT JOIN cron.job_state s ON s.jobid = j.jobid WHERE j.tableoid = $1::oid
+  FROM {job} j LEFT JOIN {state} s ON s.jobid = j.jobid
 UNION ALL
-SELECT s.jobid, 0, 0, '', NULL, s.runid, 0 FROM cron.job_state s
- WHERE s.tableoid = $2::oid AND NOT EXISTS (SELECT FROM cron.job j WHERE j.jobid = s.jobid))sql";
+SELECT s.jobid, 0, 0, '', NULL, s.runid, 0 FROM {state} s
+ WHERE NOT EXISTS (SELECT FROM {job} j WHERE j.jobid = s.jobid))sql";
 
 constexpr char kClaimTick[] = R"sql(
 WITH claimed AS (
-  UPDATE cron.job_state s
-     SET handled_until = to_timestamp($5::float8), runid = nextval('cron.runid_seq')
-    FROM cron.job j
-   WHERE s.tableoid = $1::oid AND s.jobid = $2::bigint AND s.runid IS NULL
-     AND s.handled_until < to_timestamp($4::float8)
-     AND j.jobid = $2::bigint AND j.active AND j.schedule = $3::text
+  UPDATE {state} s
+     SET handled_until = to_timestamp($4::float8), runid = nextval('{run_sequence}'::regclass)
+    FROM {job} j
+   WHERE s.jobid = $1::bigint AND s.runid IS NULL AND s.handled_until < to_timestamp($3::float8)
+     AND j.jobid = $1::bigint AND j.active AND j.schedule = $2::text
   RETURNING s.runid, j.command, j.username, j.database, s.role_oid, s.database_oid),
 recorded AS (
-  INSERT INTO cron.job_run_details
-         (jobid, runid, job_pid, database, username, command, status, start_time)
-  SELECT $2::bigint, runid, $6::int, database, username, command, 'running', now() FROM claimed)
-SELECT *, to_timestamp($4::float8)::text FROM claimed)sql";
+  INSERT INTO {runs} (jobid, runid, job_pid, database, username, command, status, start_time)
+  SELECT $1::bigint, runid, $5::int, database, username, command, 'running', now() FROM claimed)
+SELECT *, to_timestamp($3::float8)::text FROM claimed)sql";
 
 // Keeps 1,000 runs. The second limit spreads the removal of a long imported history over many runs.
 constexpr char kFinishRun[] = R"sql(
 WITH ended AS (
-  UPDATE cron.job_state s SET runid = NULL, failed = ($4::text = 'failed')
-   WHERE s.tableoid = $1::oid AND s.jobid = $2::bigint AND s.runid = $3::bigint RETURNING 1),
+  UPDATE {state} s SET runid = NULL, failed = ($3::text = 'failed')
+   WHERE s.jobid = $1::bigint AND s.runid = $2::bigint RETURNING 1),
 trimmed AS (
-  DELETE FROM cron.job_run_details
+  DELETE FROM {runs}
    WHERE EXISTS (SELECT FROM ended) AND runid IN (
-     SELECT runid FROM cron.job_run_details WHERE jobid = $2::bigint AND runid <> $3::bigint
+     SELECT runid FROM {runs} WHERE jobid = $1::bigint AND runid <> $2::bigint
       ORDER BY runid DESC OFFSET 999 LIMIT 1000))
-UPDATE cron.job_run_details SET status = $4::text, return_message = $5::text, end_time = now()
- WHERE runid = $3::bigint AND EXISTS (SELECT FROM ended))sql";
+UPDATE {runs} SET status = $3::text, return_message = $4::text, end_time = now()
+ WHERE runid = $2::bigint AND EXISTS (SELECT FROM ended))sql";
 
 constexpr char kForgetJob[] = R"sql(
-DELETE FROM cron.job_state s
- WHERE s.tableoid = $1::oid AND s.jobid = $2::bigint AND s.runid IS NULL
-   AND NOT EXISTS (SELECT FROM cron.job j WHERE j.jobid = $2::bigint))sql";
+DELETE FROM {state} s
+ WHERE s.jobid = $1::bigint AND s.runid IS NULL
+   AND NOT EXISTS (SELECT FROM {job} j WHERE j.jobid = $1::bigint))sql";
+
+// After DROP EXTENSION, any role with CREATE could give the tables' names to views of its own.
+BoundStatement ForTables(const Installation& tables, const char* sql,
+                         std::vector<std::optional<std::string>> parameters) {
+  return {
+      .sql = absl::StrReplaceAll(sql, {{"{job}", RelationById(tables.job_table)},
+                                       {"{state}", RelationById(tables.state_table)},
+                                       {"{runs}", RelationById(tables.runs_table)},
+                                       {"{run_sequence}", std::to_string(tables.run_sequence)}}),
+      .parameters = std::move(parameters),
+      .names = {{tables.job_table, "cron.job"},
+                {tables.state_table, "cron.job_state"},
+                {tables.runs_table, "cron.job_run_details"}}};
+}
 
 // A job's owner can lock its rows, which must not hold a place for long. The audit log gets what
 // jobs do, and not this bookkeeping.
@@ -90,9 +100,7 @@ Task<SqlResult<JobTables::Rows>> JobTables::Query(WorkerProcess process,
 }
 
 Task<SqlResult<std::vector<JobStatus>>> JobTables::List(WorkerProcess process) const {
-  BoundStatement list{
-      kListJobs,
-      {std::to_string(installation_.job_table), std::to_string(installation_.state_table)}};
+  BoundStatement list = ForTables(installation_, kListJobs, {});
   CO_ASSIGN_OR_RETURN(const Rows rows, co_await Query(std::move(process), std::move(list)));
   std::vector<JobStatus> jobs;
   jobs.reserve(rows.size());
@@ -110,10 +118,10 @@ Task<SqlResult<std::vector<JobStatus>>> JobTables::List(WorkerProcess process) c
 
 Task<SqlResult<std::optional<ClaimedRun>>> JobTables::Claim(WorkerProcess process, JobAction action,
                                                             int64_t now_s) const {
-  BoundStatement claim{kClaimTick,
-                       {std::to_string(installation_.state_table), std::to_string(action.job.id),
-                        action.job.schedule, std::to_string(action.tick_s), std::to_string(now_s),
-                        std::to_string(*process)}};
+  BoundStatement claim =
+      ForTables(installation_, kClaimTick,
+                {std::to_string(action.job.id), action.job.schedule, std::to_string(action.tick_s),
+                 std::to_string(now_s), std::to_string(*process)});
   CO_ASSIGN_OR_RETURN(const Rows rows, co_await Query(std::move(process), std::move(claim)));
   std::optional<ClaimedRun> run;
   if (rows.empty()) co_return run;
@@ -130,17 +138,16 @@ Task<SqlResult<std::optional<ClaimedRun>>> JobTables::Claim(WorkerProcess proces
 
 Task<SqlStatus> JobTables::Finish(WorkerProcess process, int64_t job, int64_t run,
                                   RunResult result) const {
-  BoundStatement finish{
-      kFinishRun,
-      {std::to_string(installation_.state_table), std::to_string(job), std::to_string(run),
-       result.succeeded ? "succeeded" : "failed", std::move(result.message)}};
+  BoundStatement finish =
+      ForTables(installation_, kFinishRun,
+                {std::to_string(job), std::to_string(run),
+                 result.succeeded ? "succeeded" : "failed", std::move(result.message)});
   CO_RETURN_IF_ERROR(co_await Query(std::move(process), std::move(finish)));
   co_return SqlStatus();
 }
 
 Task<SqlStatus> JobTables::Forget(WorkerProcess process, int64_t job) const {
-  BoundStatement forget{kForgetJob,
-                        {std::to_string(installation_.state_table), std::to_string(job)}};
+  BoundStatement forget = ForTables(installation_, kForgetJob, {std::to_string(job)});
   CO_RETURN_IF_ERROR(co_await Query(std::move(process), std::move(forget)));
   co_return SqlStatus();
 }

@@ -109,6 +109,18 @@ absl::Status CheckSecurityOptions(const ServerOptions& options) {
   return absl::OkStatus();
 }
 
+// The directory may have been made by an operator or an earlier release. It can also be a volume
+// that belongs to root, as in Kubernetes, so a failure does not prevent the start.
+void CloseToOtherUsers(const std::string& store_dir) {
+  using std::filesystem::perms;
+  std::error_code error;
+  std::filesystem::permissions(store_dir, perms::group_all | perms::others_all,
+                               std::filesystem::perm_options::remove, error);
+  if (!error) return;
+  LOG_WARN("server: cannot close the store to other users dir={} error={}", store_dir,
+           error.message());
+}
+
 }  // namespace
 
 Server::Impl::Impl(ServerOptions options)
@@ -212,6 +224,8 @@ absl::StatusOr<std::optional<storage::StoreIdentity>> Server::Impl::LockStore() 
     RETURN_IF_ERROR(ClearUnfinishedStore(options_.store_dir));
     RETURN_IF_ERROR(storage::CheckStoreIsNew(fs, options_.store_dir));
   }
+  // Only now, so that a mistaken --store changes nobody's directory.
+  CloseToOtherUsers(options_.store_dir);
   return stored;
 }
 

@@ -1,6 +1,7 @@
 // steno start, steno start-single-node: run a node until SIGTERM, SIGINT or SIGHUP.
 #include <pthread.h>
 #include <signal.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -240,6 +241,8 @@ int ReportFailedStart(const absl::Status& status) {
 }
 
 int Run(const CLI::App& app, StartFlags* flags) {
+  // RocksDB and the logger create their files with modes that only the mask restricts.
+  umask(S_IRWXG | S_IRWXO);
   if (const absl::Status status = StartLogging(*flags); !status.ok()) {
     return ReportFailedStart(status);
   }

@@ -49,7 +49,7 @@ class FileDescriptor {
 absl::StatusOr<FileDescriptor> OpenPath(const std::string& path, int flags) {
   int fd;
   do {
-    fd = open(path.c_str(), flags | O_CLOEXEC, 0644);
+    fd = open(path.c_str(), flags | O_CLOEXEC, 0600);
   } while (fd < 0 && errno == EINTR);
   if (fd < 0) return ErrnoStatus("open", path);
   return FileDescriptor(fd);
@@ -165,7 +165,7 @@ class Posix final : public FileSystem {
   absl::Status CreateDir(const std::string& dir) override {
     for (size_t end = dir.find('/', 1);; end = dir.find('/', end + 1)) {
       const std::string part = dir.substr(0, end);
-      if (mkdir(part.c_str(), 0755) == 0) {
+      if (mkdir(part.c_str(), 0700) == 0) {
         RETURN_IF_ERROR(SyncNames(DirOf(part)));
       } else if (errno != EEXIST) {
         return ErrnoStatus("create directory", part);

@@ -1,9 +1,15 @@
 """Without any option, a node and the shell keep rows, keys and passwords from others."""
 
 import os
+import subprocess
 import unittest
 
 from harness import cluster as c
+
+
+def steno(*arguments, **variables):
+    return subprocess.run([c.binary(), *arguments], env={**os.environ, **variables},
+                          stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60, check=False)
 
 
 class SafeDefaultsTest(unittest.TestCase):
@@ -22,3 +28,28 @@ class SafeDefaultsTest(unittest.TestCase):
         self.node.start()
         self.cluster.wait_serving(self.node)
         self.assertEqual(0o700, self.node.store.stat().st_mode & 0o777)
+
+    def test_unknown_variable_prevents_the_start(self):
+        for name, value in (("STENO_BACKUP_KEYFILE", "key"), ("STENO_SQL_PORT", "5432")):
+            self.node.environment = {name: value}
+            self.node.start()
+            self.assertEqual(2, self.node.wait())
+            self.assertIn(f"no flag has the environment variable {name}", self.node.log_text())
+        self.node.environment = {"STENO_FENCE": "a:1", "STENO_SQL_SERVICE_HOST": "127.0.0.1",
+                                 "STENO_SQL_PORT": "tcp://127.0.0.1:5432", "STENO_PORT_5432_TCP_PROTO": "tcp"}
+        self.cluster.start()
+
+    def test_both_variables_give_the_key_of_backups(self):
+        key, scheduled, manual = (self.cluster.directory / name for name in ("key", "scheduled", "manual"))
+        key.write_text("1" * 64)
+        self.node.environment = {"STENO_ENCRYPTION_KEY_FILE": str(key)}
+        self.cluster.start(f"--backup-to={scheduled}")
+        c.wait_until(lambda: self.node.sql("SELECT 1 FROM steno.backup_runs WHERE state = 'finished'"), 120,
+                     "a scheduled backup")
+        steno("backup", "--insecure", f"--host={self.node.rpc}", f"--to={manual}",
+              STENO_BACKUP_KEY_FILE=str(key))
+        for place in scheduled, manual:
+            with self.subTest(place.name):
+                self.assertNotEqual(0, steno("backup", "verify", place).returncode)
+                with_key = steno("backup", "verify", place, f"--encryption-key-file={key}")
+                self.assertEqual(0, with_key.returncode, with_key.stderr)

@@ -36,18 +36,22 @@ inline CLI::Option* AddKeyFileFlag(CLI::App* command, const std::string& name, s
           [](const std::string& text) -> std::string { return text.empty() ? "is empty" : ""; });
 }
 
-// Reads the file of such a flag. Returns nullopt if the flag was not given.
+// Reads the file of such a flag. Returns nullopt if neither the flag nor a variable was given.
 inline absl::StatusOr<std::optional<backup::EncryptionKey>> ReadKeyFlag(const std::string& name,
                                                                         const std::string& path) {
-  if (!path.empty()) {
-    ASSIGN_OR_RETURN(backup::EncryptionKey key, backup::ReadKeyFile(path));
-    return key;
+  if (!path.empty()) return backup::ReadKeyFile(path);
+  // CLI11 ignores an empty variable, so the flag's check has not seen it. A node and the commands
+  // have different flags, and the other one's variable must not give backups without a key.
+  for (const std::string& flag :
+       {name, std::string("backup-key-file"), std::string("encryption-key-file")}) {
+    const std::string variable = EnvironmentName(flag);
+    const char* const value = std::getenv(variable.c_str());
+    if (value == nullptr) continue;
+    if (*value != '\0') return backup::ReadKeyFile(value);
+    return absl::InvalidArgumentError(variable +
+                                      " is empty; unset it for backups without encryption");
   }
-  // CLI11 ignores an empty variable, so the flag's check has not seen it.
-  const std::string variable = EnvironmentName(name);
-  if (std::getenv(variable.c_str()) == nullptr) return std::nullopt;
-  return absl::InvalidArgumentError(variable +
-                                    " is empty; unset it for backups without encryption");
+  return std::nullopt;
 }
 
 }  // namespace steno::tool

@@ -8,8 +8,10 @@
 #include <cstdio>
 #include <map>
 #include <memory>
+#include <regex>
 #include <string>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "backup/scheduled.h"
 #include "base/crash_report.h"
@@ -216,12 +218,31 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   AddLogFlags(command, flags);
 }
 
-void WarnOfMisspeltVariables(const CLI::App& app) {
-  for (const std::string& name :
-       manual::UnknownVariables(manual::Describe(app), "STENO_", environ)) {
-    if (name == "STENO_URL") continue;  // the shell's, and no flag
-    LOG_WARN("server: the environment sets what is no flag, see steno help start name={}", name);
-  }
+// Whether a variable that is no flag is known to be meant for another program.
+bool IsForOtherProgram(const std::string& name) {
+  static const std::regex kOthers(
+      // The shell reads the first. steno lock and steno watch set the others for their commands.
+      "STENO_(URL|FENCE|TOKEN|REVISION)|"
+      // Kubernetes describes each service of the namespace.
+      "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_TCP(_ADDR|_PORT|_PROTO)?)|"
+      // The project's tests read these, and their nodes inherit them.
+      "STENO_((OLD_)?BINARY|SHORT_TESTS|CLIENTS_URL|POSTGRES_18|"
+      "(JSON|RANGE|ROUND_TRIP|STREAM|SUBQUERY|TIDY|VECTOR|ZONE)_\\w+)");
+  const char* const value = std::getenv(name.c_str());
+  const bool is_service =
+      name.ends_with("_PORT") && value != nullptr && std::string_view(value).starts_with("tcp://");
+  return is_service || std::regex_match(name, kOthers);
+}
+
+// With a misspelt variable, the node would run without a key or without login rules, for example.
+absl::Status CheckVariables(const CLI::App& app) {
+  std::vector<std::string> unknown =
+      manual::UnknownVariables(manual::Describe(app), "STENO_", environ);
+  std::erase_if(unknown, IsForOtherProgram);
+  if (unknown.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError("no flag has the environment variable " +
+                                    absl::StrJoin(unknown, " or ") +
+                                    "; correct or unset it, see steno help start");
 }
 
 absl::Status StartLogging(const StartFlags& flags) {
@@ -246,7 +267,9 @@ int Run(const CLI::App& app, StartFlags* flags) {
   if (const absl::Status status = StartLogging(*flags); !status.ok()) {
     return ReportFailedStart(status);
   }
-  WarnOfMisspeltVariables(app);
+  if (const absl::Status status = CheckVariables(app); !status.ok()) {
+    return ReportFailedStart(status);
+  }
   if (const absl::Status status = AddRegion(flags->region, &flags->server); !status.ok()) {
     return ReportFailedStart(status);
   }

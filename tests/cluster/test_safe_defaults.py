@@ -1,6 +1,8 @@
 """Without any option, a node and the shell keep rows, keys and passwords from others."""
 
 import os
+import socket
+import struct
 import subprocess
 import unittest
 
@@ -53,3 +55,31 @@ class SafeDefaultsTest(unittest.TestCase):
                 self.assertNotEqual(0, steno("backup", "verify", place).returncode)
                 with_key = steno("backup", "verify", place, f"--encryption-key-file={key}")
                 self.assertEqual(0, with_key.returncode, with_key.stderr)
+
+    def test_connect_keeps_the_password_only_for_the_same_role_and_server(self):
+        first, second = (self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(2))
+
+        def log_in(server):
+            """Accepts a client, and returns the password that it sends in clear text, if any."""
+            server.settimeout(60)
+            client = self.enterContext(server.accept()[0])
+            client.recv(4096)
+            client.sendall(b"R" + struct.pack("!II", 8, 3))
+            password = client.recv(4096)[5:-1]
+            if password:
+                client.sendall(b"R" + struct.pack("!II", 8, 0) + b"Z" + struct.pack("!I", 5) + b"I")
+            return password
+
+        port, other_port = first.getsockname()[1], second.getsockname()[1]
+        for arguments, server, expected in (("other", first, b"secret"),
+                                            (f"other ann 127.0.0.1 {port}", first, b"secret"),
+                                            ("other bob", first, b""), ("other - localhost", first, b""),
+                                            (f"other - - {other_port}", second, b"")):
+            url = f"postgresql://ann:secret@127.0.0.1:{port}/db?sslmode=disable&gssencmode=disable"
+            with self.subTest(arguments), subprocess.Popen(
+                    [c.binary(), "sql", url, "-c", "\\c " + arguments], stdin=subprocess.DEVNULL,
+                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as shell:
+                try:
+                    self.assertEqual([b"secret", expected], [log_in(first), log_in(server)])
+                finally:
+                    shell.kill()

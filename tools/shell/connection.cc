@@ -213,12 +213,20 @@ std::string Connection::UseBuiltInPath() {
 
 std::string Connection::Reopen(ConnectionOptions options) {
   if (!options.url.empty()) return Open(options);
+  const auto stays = [](const std::string& given, const char* current) {
+    return given.empty() || (current != nullptr && given == current);
+  };
+  // Another server could ask for the password in clear text.
+  const bool keeps_password = stays(options.user, PQuser(conn_)) &&
+                              stays(options.host, PQhost(conn_)) &&
+                              stays(options.port, PQport(conn_));
   // What is in use, so that a URL from the command line need not be kept.
   PQconninfoOption* const used = PQconninfo(conn_);
   for (const PQconninfoOption* one = used; one != nullptr && one->keyword != nullptr; ++one) {
     const std::string_view keyword = one->keyword;
     // The address belongs to the host.
     if (one->val == nullptr || (keyword == "hostaddr" && !options.host.empty())) continue;
+    if (keyword == "password" && !keeps_password) continue;
     std::string value;
     for (const char* c = one->val; *c != '\0'; ++c) {
       if (*c == '\'' || *c == '\\') value += '\\';

@@ -3,8 +3,9 @@ parser grammar SqlTriggers;
 
 createTrigger
   : constraint=K_CONSTRAINT? K_TRIGGER name=colLabel timing=triggerTimingPhrase
-    events+=triggerEvent (K_OR events+=triggerEvent)* K_ON table=objectName (K_FROM objectName)?
-    attributes+=deferralPhrase* (K_REFERENCING transitions+=transitionTable*)?
+    events+=triggerEvent (K_OR events+=triggerEvent)* K_ON table=objectName
+    (K_FROM from=objectName)? attributes+=deferralPhrase*
+    (K_REFERENCING transitions+=transitionTable*)?
     (K_FOR K_EACH? level=(K_ROW | K_STATEMENT))? (K_WHEN LPAREN condition=expr RPAREN)?
     K_EXECUTE (K_FUNCTION | K_PROCEDURE) function=objectName
     LPAREN (args+=plainValue (COMMA args+=plainValue)*)? RPAREN

@@ -36,6 +36,10 @@ ast::StatementPtr TreeBuilder::CreateTrigger(P::CreateTriggerContext* c, bool or
                                                    : Timing::kInsteadOf;
   for (auto* event : c->events) TriggerEvent(event, node.get());
   node->table = Qualified(c->table);
+  if (c->from != nullptr) {
+    Fail(errors::FeatureNotSupported("FROM in CREATE CONSTRAINT TRIGGER is not supported")
+             .WithHint("Omit the clause."));
+  }
   // Unlike a constraint's, these attributes may contradict each other.
   for (auto* phrase : c->attributes) {
     const P::ConstraintAttributeContext* const attribute = phrase->attribute;

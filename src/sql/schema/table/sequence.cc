@@ -369,6 +369,20 @@ std::optional<TypeId> SerialType(const ast::TypeName& type) {
   return std::nullopt;
 }
 
+// An identity column's sequence is always in the schema of its table.
+static Task<SqlStatus> CheckInSchemaOf(const TableDescriptor* table, ast::Names name,
+                                       SchemaContext* context) {
+  if (name.size() == 1) co_return SqlStatus();
+  const bool in_database =
+      name.size() == 2 || (name.size() == 3 && name[0] == context->scope.database);
+  CO_ASSIGN_OR_RETURN(const auto schema,
+                      co_await Catalog::FindEntry(context->txn, table->database_id,
+                                                  name[name.size() - 2], /*lock=*/false));
+  if (in_database && schema.has_value() && schema->id == table->schema_id) co_return SqlStatus();
+  co_return errors::FeatureNotSupported(
+      "an identity column's sequence must be in the same schema as its table");
+}
+
 Task<SqlResult<std::optional<SequenceDescriptor>>> SequenceFor(const ast::ColumnDef* definition,
                                                                const TableDescriptor* table,
                                                                std::vector<std::string>* names,
@@ -392,6 +406,7 @@ Task<SqlResult<std::optional<SequenceDescriptor>>> SequenceFor(const ast::Column
   CO_RETURN_IF_ERROR(CheckSequenceType(sequence.type));
   CO_RETURN_IF_ERROR(SetSequenceOptions(options, /*is_new=*/true, &sequence));
   if (!options.name.empty()) {
+    CO_RETURN_IF_ERROR(co_await CheckInSchemaOf(table, options.name, context));
     sequence.name = options.name.back();
     auto taken = co_await Catalog::FindEntry(context->txn, table->schema_id, sequence.name, true);
     CO_RETURN_IF_ERROR(taken);

@@ -1,6 +1,10 @@
 """A subscription writes to its tables by id, and gives their owners none of a superuser's privileges."""
 
+import os
+import subprocess
 import unittest
+
+import psycopg2
 
 from harness import cluster as c
 from harness import replication as r
@@ -177,3 +181,27 @@ class SubscriptionRolesTest(unittest.TestCase):
         for entry in (',public.audited,"TRUNCATE ""public"".""audited"""',
                       'INSERT INTO ""public"".""audited""'):
             c.wait_until(lambda: entry in self.node.log_text(), 30, entry)
+
+    def test_cutover_reads_no_view_in_place_of_a_sequence(self):
+        r.rows(self.source, """
+            CREATE TABLE t (id int PRIMARY KEY); CREATE SEQUENCE tickets;
+            CREATE FUNCTION trap() RETURNS bigint LANGUAGE plpgsql AS $$BEGIN RAISE 'trapped'; END$$""")
+        path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
+        target = r.new_database(self.node.url, "migrated")
+
+        def migrate(*flags):
+            run = self.enterContext(subprocess.Popen(
+                [c.binary(), "migrate", f"--from={self.source}", f"--url={target}", *flags], text=True,
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "PATH": path}))
+            self.addCleanup(run.kill)
+            return run
+        self.assertIn("The copy is complete", migrate().communicate(timeout=r.WAIT_S)[0])
+        swap = psycopg2.connect(self.source)
+        self.addCleanup(swap.close)
+        swap.cursor().execute("ALTER SEQUENCE tickets RENAME TO held;"
+                              "CREATE VIEW tickets AS SELECT trap() AS last_value, true AS is_called")
+        cutover = migrate("--cutover")
+        c.wait_until(lambda: r.rows(self.source, "SELECT 1 FROM pg_locks WHERE NOT granted"), r.WAIT_S,
+                     "the cutover waits for the sequence")
+        swap.commit()
+        self.assertIn("is restricted", cutover.communicate(timeout=r.WAIT_S)[0])

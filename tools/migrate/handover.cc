@@ -70,6 +70,16 @@ absl::StatusOr<std::map<std::string, std::string>> PairSequences(Database& from,
   return pairs;
 }
 
+// A sequence's state can only be read by its name, and its owner could give that name to a view
+// whose functions would then run as the migrating role. pg_dump has the same defence, which servers
+// from before August 2024 lack.
+absl::Status RefuseViews(Database& database, bool refuse) {
+  return database.Run(
+      fmt::format("SELECT set_config(name, {}, false) FROM pg_settings "
+                  "WHERE name = 'restrict_nonsystem_relation_kind'",
+                  refuse ? "'view, foreign-table'" : "reset_val"));
+}
+
 }  // namespace
 
 absl::Status WriteBlock::Begin(const shell::ConnectionOptions& publisher,
@@ -121,6 +131,7 @@ bool IsUnchanged(std::string_view whose, std::string_view since,
 
 absl::Status CopySequences(Database& from, Database& to, bool only_forward) {
   ASSIGN_OR_RETURN(const auto sequences, PairSequences(from, to));
+  for (Database* const end : {&from, &to}) RETURN_IF_ERROR(RefuseViews(*end, true));
   for (const auto& [sequence, original] : sequences) {
     ASSIGN_OR_RETURN(const Rows state,
                      from.Select("SELECT last_value, is_called FROM " + original));
@@ -136,6 +147,7 @@ absl::Status CopySequences(Database& from, Database& to, bool only_forward) {
     RETURN_IF_ERROR(to.Run(fmt::format("SELECT setval({}, {}, {})", to.Literal(sequence),
                                        to.Literal(state[0][0]), state[0][1] == "t")));
   }
+  for (Database* const end : {&from, &to}) RETURN_IF_ERROR(RefuseViews(*end, false));
   fmt::print("Sequences set: {}.\n", sequences.size());
   return absl::OkStatus();
 }

@@ -66,9 +66,7 @@ class VersionTest(unittest.TestCase):
             connection.autocommit = True
             with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
                 connection.cursor().execute("GRANT neighbor TO tenant")
-            if VERSION == 15:
-                with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
-                    connection.cursor().execute("ALTER DATABASE rented RESET ALL")
+            connection.cursor().execute("ALTER DATABASE rented RESET ALL")
 
     def as_role(self, role: str, script: str) -> None:
         connection = psycopg2.connect(node().url, user=role, options="-c steno.postgres_version=18")

@@ -25,9 +25,10 @@ import privilege_cases
 from harness import cluster, logic_servers, wire
 from privilege_outcome import DENIED, OK, Outcome, agree, markers
 
-FILES = ("queries", "changes", "indirect", "crossed", "objects", "roles", "catalog", "tools", "past")
-# The other files show the catalog or administer roles, where Steno follows the version that it reports.
-FILES_OF_18 = ("queries", "changes", "indirect", "crossed")
+FILES = ("queries", "changes", "indirect", "crossed", "objects", "roles", "managers", "catalog", "tools",
+         "past")
+# The other files show the catalog or administer the server, where Steno follows the version that it reports.
+FILES_OF_18 = ("queries", "changes", "indirect", "crossed", "managers")
 STATED = " => "
 COPY_DATA = b"0\tx\n"
 PAST_WAYS = ("clause", "transaction", "snapshot")

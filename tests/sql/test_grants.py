@@ -39,7 +39,8 @@ class GrantsTest(unittest.TestCase):
                                          "CREATE POLICY fence ON fenced AS RESTRICTIVE TO cy USING (false)"))
         self.assertEqual(["01006"], self.run_in("defaultdb", "DROP OWNED BY cy", role="cy"))
         self.assertEqual(["2BP01"], self.run_in("defaultdb", "DROP ROLE cy"))
-        self.assertEqual([], self.run_in("defaultdb", "CREATE USER chief CREATEROLE IN ROLE cy"))
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER chief CREATEROLE",
+                                         "GRANT cy TO chief WITH ADMIN OPTION"))
         self.assertEqual([], self.run_in("defaultdb", "DROP OWNED BY cy", "DROP ROLE cy", role="chief"))
 
     def test_built_in_objects(self):

@@ -206,12 +206,6 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
   std::map<std::string, std::string> existing;
   for (const auto& role : here) existing[role[0]] = role[1];
   ASSIGN_OR_RETURN(const Rows roles, source.Select(kRoles));
-  // A role's CREATEROLE has the reach of the version under which it is given.
-  constexpr char kHasLimitedRoles[] =
-      "SELECT current_setting('server_version_num')::int >= 160000 AND "
-      "EXISTS (SELECT FROM pg_roles WHERE rolcreaterole AND NOT rolsuper)";
-  ASSIGN_OR_RETURN(const std::string limited, source.Value(kHasLimitedRoles));
-  if (limited == "t") plan->statements.emplace_back("SET steno.postgres_version = 16");
   std::vector<std::string> alike;
   for (const auto& role : roles) {
     if (const auto found = existing.find(role[0]); found != existing.end()) {
@@ -238,7 +232,6 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
                      fmt::join(alike, ", ")),
          "They have the same attributes, and get the source roles' privileges"});
   }
-  if (limited == "t") plan->statements.emplace_back("RESET steno.postgres_version");
   ASSIGN_OR_RETURN(const Rows memberships, source.Select(kMemberships));
   for (const auto& membership : memberships) plan->statements.push_back(membership[0]);
   return absl::OkStatus();

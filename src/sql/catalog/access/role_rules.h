@@ -1,10 +1,12 @@
 // Which roles a user may manage. In PostgreSQL 15, CREATEROLE reaches every role but the
 // superusers; since 16, only those on which the user has ADMIN OPTION.
 //
-// Roles are shared by all databases, and any session can choose its version. So a version of 16 or
-// later limits the user if it is that of
+// A role that gets CREATEROLE is limited for good (RolePower::kAdministered). Release 0.5 recorded
+// that only in a session of version 16 or later, and earlier releases recorded nothing. Roles are
+// shared by all databases, and any session can choose its version. So a version of 16 or later
+// limits the other roles if it is that of
 //   - the session, the current database or the cluster;
-//   - the session that gave the user CREATEROLE, or any database if that is not recorded;
+//   - any database, if nothing is recorded;
 //   - a database that the user owns.
 // Pure.
 #pragma once

@@ -194,9 +194,10 @@ SqlStatus MayAlter(const Roles& roles, const RoleRules& rules, const RoleDescrip
 }
 
 // What is recorded with a role whose attribute CREATEROLE the statement sets or clears.
-RolePower PowerGiven(const RoleDescriptor& role, const RoleRules& rules, ClusterFormat format) {
+// Without the limit, the role could grant itself pg_read_all_data.
+RolePower PowerGiven(const RoleDescriptor& role, ClusterFormat format) {
   if (!role.creates_roles || format < ClusterFormat::kEighth) return RolePower::kUnrecorded;
-  return rules.limited() ? RolePower::kAdministered : RolePower::kAll;
+  return RolePower::kAdministered;
 }
 
 // Whether plans that were made for the role would be others now.
@@ -217,7 +218,7 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await RolesOf(context));
   CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
   CO_RETURN_IF_ERROR(MayCreate(*roles, rules, role));
-  role.role_power = PowerGiven(role, rules, context->format);
+  role.role_power = PowerGiven(role, context->format);
   CO_RETURN_IF_ERROR(CheckName(role.name));
   if (roles->Find(std::string_view(role.name)) != nullptr) {
     co_return errors::DuplicateObject("role", role.name);
@@ -261,7 +262,7 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
   }
   CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
   CO_RETURN_IF_ERROR(MayAlter(*roles, rules, before, options));
-  if (options.Says("createrole")) role.role_power = PowerGiven(role, rules, context->format);
+  if (options.Says("createrole")) role.role_power = PowerGiven(role, context->format);
   if (id == kRootRoleId && !(role.superuser && role.logs_in)) {
     co_return errors::FeatureNotSupported("role \"root\" must stay a superuser that may log in");
   }

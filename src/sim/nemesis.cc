@@ -42,11 +42,11 @@ std::vector<Fault> Weighted(const std::set<Fault>& faults) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",      "pause",    "partition", "oneway",    "weather",      "skew",    "jump",
-      "slowdisk",   "diskfail", "strobe",    "stalldisk", "cancel",       "swizzle", "spread",
-      "drain",      "split",    "lose",      "join",      "decommission", "zone",    "merge",
-      "corrupt",    "fulldisk", "link",      "ahead",     "region",       "isolate", "regionlink",
-      "regionskew", "alter",    "movetable", "dropspace"};
+      "crash",      "pause",      "partition", "oneway",    "weather",      "skew",    "jump",
+      "slowdisk",   "diskfail",   "strobe",    "stalldisk", "cancel",       "swizzle", "spread",
+      "drain",      "split",      "lose",      "join",      "decommission", "zone",    "merge",
+      "corrupt",    "fulldisk",   "link",      "ahead",     "delay",        "region",  "isolate",
+      "regionlink", "regionskew", "alter",     "movetable", "dropspace"};
   return names;
 }
 
@@ -97,6 +97,7 @@ void Nemesis::PlanNext() {
 void Nemesis::Hold() {
   stopped_ = true;
   network_->SetWeather({});
+  network_->EndDelays();
   for (int n = 0; n < cluster_->size(); ++n) SetDiskSpeed(n, DiskSpeed{});
 }
 
@@ -105,6 +106,7 @@ void Nemesis::StopAll() {
   network_->MendAll();
   network_->UnclogAll();
   network_->SetWeather({});
+  network_->EndDelays();
   CorrectClock();
   for (int n = 0; n < cluster_->size(); ++n) {
     SetDiskSpeed(n, DiskSpeed{});
@@ -193,6 +195,8 @@ void Nemesis::Strike() {
       return StrikeLink();
     case Fault::kAhead:
       return StrikeAhead();
+    case Fault::kDelay:
+      return StrikeDelay();
     case Fault::kJoin:
     case Fault::kDecommission:
     case Fault::kMerge:
@@ -492,6 +496,25 @@ void Nemesis::StrikeLink() {
     network_->Mend(SimCluster::id(link.first), SimCluster::id(link.second));
     network_->Mend(SimCluster::id(link.second), SimCluster::id(link.first));
   });
+}
+
+void Nemesis::StrikeDelay() {
+  const int victim = Victim();
+  const bool inbound = rng_.Chance(2, 3);
+  const bool outbound = !inbound || rng_.Chance(1, 2);
+  const auto set_delay = [this, victim, inbound, outbound](int64_t ns) {
+    for (const int n : cluster_->members()) {
+      if (n == victim) continue;
+      if (inbound) network_->SetDelay(SimCluster::id(n), SimCluster::id(victim), ns);
+      if (outbound) network_->SetDelay(SimCluster::id(victim), SimCluster::id(n), ns);
+    }
+  };
+  const int64_t delay_ns = DurationNs(200, rng_.Chance(1, 2) ? 800 : 3'000);
+  const char* const way = inbound ? (outbound ? "to and from" : "to") : "from";
+  Begin(Fault::kDelay,
+        fmt::format("frames {} n{} are {} ms late", way, victim + 1, delay_ns / kNsPerMs));
+  set_delay(delay_ns);
+  Later(DurationNs(3'000, 20'000), [set_delay] { set_delay(0); });
 }
 
 // Nothing can tell that a clock is wrong if two nodes agree on it, or if one needs no other.

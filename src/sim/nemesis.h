@@ -50,6 +50,7 @@ enum class Fault {
   kFullDisk,      // a disk, now and then all of them, is short of space or full
   kLink,          // one link is broken for long, in one direction or both
   kAhead,         // a clock is an hour ahead, until it is corrected and its node restarted
+  kDelay,         // frames to a node, from it, or both, are late by up to seconds, for long
   // These need a cluster with regions.
   kRegion,      // all nodes of a region crash for a while, or are lost for good
   kIsolate,     // a region is cut off from the two others
@@ -81,8 +82,8 @@ class Nemesis {
   // Before the start: makes that many ranges begin at rows. False: not by then.
   bool SplitBetweenRows(int borders, Convergence* convergence, int64_t deadline_ns);
   void Start();
-  // No fault begins any more, and the present ones last until StopAll(). Only slow disks and bad
-  // weather end, because no bound holds for a statement that is slow but advances.
+  // No fault begins any more, and the present ones last until StopAll(). Only slow disks, delays
+  // and bad weather end, because no bound holds for a statement that is slow but advances.
   void Hold();
   // All faults are over: every node runs that is not lost, the network is whole, clocks and disks
   // are good.
@@ -120,6 +121,7 @@ class Nemesis {
   void StrikeFullDisk();
   void StrikeLink();
   void StrikeAhead();
+  void StrikeDelay();
   void CorrectClock();
   void StrikeOperation(Fault fault);
   void StrikeRegion();

@@ -82,7 +82,11 @@ int64_t SimNetwork::DistanceNs(kv::NodeId from, kv::NodeId to) const {
 void SimNetwork::Launch(const Stream& stream, std::string frame) {
   int64_t at_ns =
       scheduler_->now_ns() + rng_.Between(weather_.delay_min_us, weather_.delay_max_us) * kNsPerUs;
-  at_ns += DistanceNs(std::get<0>(stream), std::get<1>(stream));
+  const auto [from, to, urgency] = stream;
+  at_ns += DistanceNs(from, to);
+  if (const auto delay = delays_ns_.find({from, to}); delay != delays_ns_.end()) {
+    at_ns += delay->second;
+  }
   int64_t& last_ns = last_arrival_ns_[stream];
   if (rng_.Chance(weather_.reorder, kPerMille)) {
     // Late by as much again as the slowest frame: those behind it overtake it.

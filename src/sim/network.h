@@ -67,6 +67,9 @@ class SimNetwork {
 
   void SetWeather(const NetworkWeather& weather) { weather_ = weather; }
   void SetDistances(const RegionRoundTripsUs& round_trips) { round_trips_us_ = round_trips; }
+  // Frames from `from` to `to` take so much longer from now on, and stay in order.
+  void SetDelay(kv::NodeId from, kv::NodeId to, int64_t ns) { delays_ns_[{from, to}] = ns; }
+  void EndDelays() { delays_ns_.clear(); }
   // A larger reply is refused, as by a link, and reported to `on_refused`. Other frames are as
   // large as their writes, which workloads do not scale down.
   void LimitReplies(int64_t bytes_max, std::function<void(std::string)> on_refused) {
@@ -124,6 +127,7 @@ class SimNetwork {
   std::function<void(kv::NodeId, std::string_view)> observer_;
   std::map<kv::NodeId, std::shared_ptr<Attached>> ends_;
   std::map<std::pair<kv::NodeId, kv::NodeId>, bool> cut_;
+  std::map<std::pair<kv::NodeId, kv::NodeId>, int64_t> delays_ns_;
   std::set<kv::NodeId> clogged_;
   std::vector<Frame> held_;  // in the order of their arrival
   std::map<Stream, int64_t> last_arrival_ns_;

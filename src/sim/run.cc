@@ -197,6 +197,11 @@ void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* draw
 }
 
 void DrawLongFaults(const SimOptions& options, uint64_t seed, Drawn* drawn) {
+  const std::string& delay = FaultNames()[static_cast<size_t>(Fault::kDelay)];
+  if (Chosen(options.faults, "all") ? seed % 7 == 2 : Chosen(options.faults, delay)) {
+    drawn->faults.insert(Fault::kDelay);
+    drawn->fault_names.push_back(delay);
+  }
   for (const Fault fault : {Fault::kLink, Fault::kAhead}) {
     const std::string& name = FaultNames()[static_cast<size_t>(fault)];
     if (!(Chosen(options.faults, "all") ? seed % 7 == 6 : Chosen(options.faults, name))) continue;

@@ -57,6 +57,13 @@ struct Config {
   // within so much time.
   uint64_t promotion_lag_max = kRaftNearEntries;
   int64_t promotion_lag_ns = kRaftNearLagNs;
+
+  // For how long after it sent a message the leader counts on the voter that has answered it.
+  int64_t LeaseOfAnswerNs() const {
+    return lease_duration_ns / (100 + clock_drift_percent_max) * (100 - clock_drift_percent_max);
+  }
+  // With a longer round trip to its quorum, a leader's lease lapses between two heartbeats.
+  int64_t LeaseRoundTripMaxNs() const { return LeaseOfAnswerNs() - heartbeat_ticks * tick_ns; }
 };
 
 }  // namespace steno::raft

@@ -138,8 +138,7 @@ std::optional<int64_t> Core::LeaseExpiresAt() const {
   });
   if (sent_at == 0) return std::nullopt;
   if (sent_at >= INT64_MAX) return INT64_MAX;
-  const int64_t drift = config_.clock_drift_percent_max;
-  return static_cast<int64_t>(sent_at) + config_.lease_duration_ns / (100 + drift) * (100 - drift);
+  return static_cast<int64_t>(sent_at) + config_.LeaseOfAnswerNs();
 }
 
 uint64_t Core::QuorumLeaseUntil() const {

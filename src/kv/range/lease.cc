@@ -61,6 +61,26 @@ void Lease::Extend() {
                           clock_->clock().MonotonicNs());
 }
 
+// Ticks are counted, because a pause of this node says nothing about its links.
+bool Lease::TickAndCheckLapses() {
+  // By then the other voters have measured their own links, and reported them.
+  constexpr int64_t kPatienceNs = 2'500'000'000;
+  const raft::Config config;
+  const std::optional<int64_t> expires_at_ns = raft_->LeaseExpiresAt();
+  // A new leader has none until its first entry is applied, which waits for disks as well.
+  if (!expires_at_ns.has_value()) return false;
+  if (lapses_.term != raft_->term() || lapses_.held_ticks >= config.election_ticks) {
+    lapses_ = {.term = raft_->term()};
+  }
+  const bool is_held = clock_->clock().MonotonicNs() < *expires_at_ns;
+  if (is_held && lapses_.ticks == 0) return false;
+  ++lapses_.ticks;
+  lapses_.held_ticks = is_held ? lapses_.held_ticks + 1 : 0;
+  if (is_held || lapses_.ticks * config.tick_ns < kPatienceNs) return false;
+  lapses_.ticks -= config.election_ticks;
+  return true;
+}
+
 // An extension takes a round trip to reach a quorum. A renewal that has just missed it takes half a
 // round trip back, and the next one a whole. The rest is for syncs and for clocks that differ.
 void Lease::ReachFar(int64_t round_trip_ns) {

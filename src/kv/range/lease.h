@@ -74,6 +74,9 @@ class Lease {
   kv::Timestamp ServedUntil() const;
   // Extends lease_until where due. Called by each tick of a leader that may serve.
   void Extend();
+  // Called by each tick of a leader. True if the lease has lapsed now, and has kept lapsing for
+  // seconds because a quorum answers too late; then again after each election timeout.
+  bool TickAndCheckLapses();
   // Returns the value that lease_until should have now, given that it is `current`.
   static uint64_t Extended(uint64_t current, const hlc::HybridClock& clock,
                            int64_t spare_us = kSpareUs);
@@ -117,6 +120,13 @@ class Lease {
   kv::Timestamp answered_early_;
   int64_t far_spare_us_ = kSpareUs;
   int64_t far_until_ns_ = INT64_MIN;
+  // A series of lapses, which ends once the lease has been held for an election timeout.
+  struct Lapses {
+    uint64_t term = 0;
+    int ticks = 0;       // since the first lapse
+    int held_ticks = 0;  // since the last one
+  };
+  Lapses lapses_;
   ReadLeases read_leases_;
   std::pair<raft::ReplicaId, int64_t> transfer_;  // the arguments of TransferTo
   // The descriptor's generation at the last PreferHome, and when the next is due.

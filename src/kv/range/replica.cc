@@ -8,6 +8,16 @@
 #include "kv/range/stall.h"
 
 namespace steno::range {
+namespace {
+
+LeaseNode LeaseNodeAsHostKnows(ReplicaHost* host, kv::NodeId node) {
+  return {.may_lead = host->MayLead(node),
+          .takes_writes = host->TakesWrites(node),
+          .region = host->RegionOf(node),
+          .slow_links = host->SlowLinksOf(node)};
+}
+
+}  // namespace
 
 Replica::Replica(Options options, std::unique_ptr<raft::LogStorage> log, Rng rng)
     : options_(std::move(options)),
@@ -124,8 +134,16 @@ void Replica::Tick() {
     if (!may_lead) GiveLeadershipAway(TransferReason::kEvacuate);
     ContinueTransfer();
     raft_.Tick(now_ns);
+    const auto node_of = [this](kv::NodeId node) {
+      return LeaseNodeAsHostKnows(options_.host, node);
+    };
     if (ShouldStepDown(parts_)) {
       LOG_WARN("range: the leader steps down because its entries reach no majority range={}",
+               options_.range.value());
+      raft_.StepDown();
+    } else if (lease_.TickAndCheckLapses() && AnotherVoterCouldKeepLease(View(), now_ns, node_of)) {
+      // It has no lease to transfer, and its heartbeats prevent an election.
+      LOG_WARN("range: the leader steps down because its links are too slow for a lease range={}",
                options_.range.value());
       raft_.StepDown();
     }
@@ -146,13 +164,11 @@ void Replica::TryWriteDeferred() {
 void Replica::GiveLeadershipAway(TransferReason reason, kv::NodeId to) {
   if (raft_.role() != raft::Role::kLeader || raft_.transferee().valid()) return;
   const int64_t now_ns = parts_.NowNs();
-  ReplicaHost& host = *options_.host;
   // A caller that names a node has ruled out the others, for reasons that the host may not know.
   const auto node_of = [&](kv::NodeId node) {
-    const bool is_considered = !to.valid() || node == to;
-    return LeaseNode{.may_lead = is_considered && host.MayLead(node),
-                     .takes_writes = is_considered && host.TakesWrites(node),
-                     .region = host.RegionOf(node)};
+    LeaseNode known = LeaseNodeAsHostKnows(options_.host, node);
+    if (to.valid() && node != to) known.may_lead = false;
+    return known;
   };
   const std::vector<kv::NodeId> targets = LeaseTargets(View(), reason, now_ns, node_of);
   if (targets.empty()) return;

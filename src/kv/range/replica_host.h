@@ -98,6 +98,8 @@ class ReplicaHost {
   virtual bool MayLead(kv::NodeId node) = 0;
   // `node` may be this one. Empty if it has no region, or that is not known.
   virtual std::string RegionOf(kv::NodeId node) = 0;
+  // See LeaseNode::slow_links.
+  virtual std::vector<kv::NodeId> SlowLinksOf(kv::NodeId /*node*/) { return {}; }
   // Whether `node` is another one that is known to have disk space and to take writes.
   virtual bool TakesWrites(kv::NodeId /*node*/) { return false; }
   // Whether `node` is another one that runs, and has no memory left for long keys.

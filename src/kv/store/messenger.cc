@@ -10,6 +10,7 @@
 #include "kv/api/codec.h"
 #include "kv/cluster/clock_monitor.h"
 #include "kv/raft/codec.h"
+#include "kv/raft/config.h"
 #include "kv/store/raft/frame_bodies.h"
 
 namespace steno::store {
@@ -102,6 +103,7 @@ void NotePing(int64_t now_ns, PeerStatus* peer) {
   }
   ++peer->unanswered_pings;
   const int64_t previous_ns = std::exchange(peer->pinged_ns, now_ns);
+  if (peer->last_heard_ns < previous_ns) peer->has_slow_link = true;
   if (peer->last_heard_ns == 0 || peer->last_heard_ns >= previous_ns) return;
   const int64_t missed_ns = std::exchange(peer->missed_ping_ns, now_ns);
   if (missed_ns != 0 && peer->last_heard_ns >= missed_ns && now_ns - missed_ns < kFlappingNs) {
@@ -117,6 +119,26 @@ void NoteRoundTrip(int64_t rtt_us, PeerStatus* peer) {
   const int64_t usual_us = peer->usual_round_trip_us.value_or(rtt_us);
   if (rtt_us < usual_us + kRetransmissionUs) peer->has_timely_pong = true;
   peer->usual_round_trip_us = std::min(rtt_us, usual_us + kRiseUs);
+  peer->has_slow_link = rtt_us * 1000 > raft::Config().LeaseRoundTripMaxNs();
+}
+
+void WriteSlowLinks(const std::map<kv::NodeId, PeerStatus>& peers, ByteWriter* out) {
+  const auto is_slow = [](const auto& peer) { return peer.second.has_slow_link; };
+  out->Varint(static_cast<uint64_t>(std::ranges::count_if(peers, is_slow)));
+  for (const auto& peer : peers) {
+    if (is_slow(peer)) out->Varint(peer.first.value());
+  }
+}
+
+bool ReadSlowLinks(ByteReader* in, std::vector<kv::NodeId>* nodes) {
+  uint64_t count = 0;
+  if (!in->Varint(&count)) return false;
+  for (; count > 0; --count) {
+    uint64_t node = 0;
+    if (!in->Varint(&node) || node > UINT32_MAX) return false;
+    nodes->emplace_back(static_cast<uint32_t>(node));
+  }
+  return true;
 }
 
 bool IsFrameOf(Kind kind, std::string_view frame) {
@@ -547,6 +569,8 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   if (!in.empty() && !in.String(&region)) return false;
   uint8_t long_keys_full = 0;
   if (!in.empty() && !in.U8(&long_keys_full)) return false;
+  std::vector<kv::NodeId> slow_links;
+  if (!in.empty() && !ReadSlowLinks(&in, &slow_links)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
@@ -558,6 +582,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   PeerStatus& peer = peers_[from];
   NoteSign(&peer);
   peer.long_keys_full = long_keys_full != 0;
+  peer.slow_links = std::move(slow_links);
   peer.region = region;
   peer.has_region_now = true;
   peer.reads_from = kv::Timestamp(reads_from);
@@ -608,8 +633,8 @@ void Messenger::Heartbeat() {
   const cluster::Share& leads = state.leads;
   {
     absl::MutexLock lock(&mu_);
-    for (auto& [peer, status] : peers_) {
-      NotePing(now_ns, &status);
+    for (auto& [peer, status] : peers_) NotePing(now_ns, &status);
+    for (const auto& [peer, status] : peers_) {
       frames.emplace_back(peer, PingFrame(now_ns));
       if (reads_from.empty()) continue;
       ByteWriter reads(NewFrame(kReadsFrom));
@@ -623,6 +648,7 @@ void Messenger::Heartbeat() {
       reads.Varint(static_cast<uint64_t>(clock_->clock().end_us()));
       reads.String(region_);
       reads.U8(state.long_keys_full ? 1 : 0);
+      WriteSlowLinks(peers_, &reads);
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {
@@ -659,6 +685,7 @@ std::map<kv::NodeId, PeerStatus> Messenger::Peers() const {
   }
   for (auto& [peer, status] : peers) {
     status.alive = status.last_heard_ns != 0 && now_ns - status.last_heard_ns < kAliveNs;
+    if (status.has_slow_link) status.slow_links.push_back(self_);
   }
   return peers;
 }

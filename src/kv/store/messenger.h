@@ -146,6 +146,10 @@ struct PeerStatus {
   // A bit for each ping, the newest lowest: its pong was late or lost. An outage counts once.
   uint64_t late_pongs = 0;
   bool has_timely_pong = false;  // for the last ping
+  // Its last pong was lost, or took too long for a leader to keep a lease over this link.
+  bool has_slow_link = false;
+  // The nodes to which it reports such a link. Peers() adds this node if has_slow_link is set.
+  std::vector<kv::NodeId> slow_links;
   std::optional<int64_t> usual_round_trip_us;
   int64_t pinged_ns = 0;
   int64_t missed_ping_ns = 0;         // when one was last found unanswered; 0: never

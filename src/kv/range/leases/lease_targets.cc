@@ -1,6 +1,8 @@
 #include "kv/range/leases/lease_targets.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <tuple>
 
 #include "kv/raft/config.h"
@@ -17,15 +19,36 @@ struct LeaseCandidate {
   bool is_live = false;
   bool answered_lately = false;
   bool is_current = false;
+  bool could_keep_lease = false;
   uint64_t match = 0;
 
   bool is_ready() const { return is_voter && is_current && takes_writes; }
+  bool is_well_connected_voter() const { return is_voter && could_keep_lease; }
 };
+
+// The nodes of the range's replicas that reach a quorum of its voters without a slow link.
+std::set<kv::NodeId> WellConnectedNodes(const RangeDescriptor& range, LeaseNodeLookup node_of) {
+  std::map<kv::NodeId, std::vector<kv::NodeId>> slow_links;
+  for (const ReplicaDescriptor& replica : range.replicas) {
+    slow_links[replica.node] = node_of(replica.node).slow_links;
+  }
+  const auto voters = std::ranges::count_if(range.replicas, &ReplicaDescriptor::is_voter);
+  std::set<kv::NodeId> nodes;
+  for (const ReplicaDescriptor& from : range.replicas) {
+    const auto reached = std::ranges::count_if(range.replicas, [&](const ReplicaDescriptor& to) {
+      return to.is_voter() && std::ranges::count(slow_links.at(from.node), to.node) == 0 &&
+             std::ranges::count(slow_links.at(to.node), from.node) == 0;
+    });
+    if (2 * reached > voters) nodes.insert(from.node);
+  }
+  return nodes;
+}
 
 std::vector<LeaseCandidate> LeaseCandidatesOf(const RangeView& view, int64_t now_ns,
                                               LeaseNodeLookup node_of) {
   const std::string& home = view.descriptor->goal.home;
   const int64_t lately_ns = raft::Config().lease_duration_ns;
+  const std::set<kv::NodeId> well_connected = WellConnectedNodes(*view.descriptor, node_of);
   std::vector<LeaseCandidate> candidates;
   for (const ReplicaDescriptor& replica : view.descriptor->replicas) {
     const FollowerView* const follower = view.Follower(replica.id);
@@ -40,6 +63,7 @@ std::vector<LeaseCandidate> LeaseCandidatesOf(const RangeView& view, int64_t now
                           .is_live = is_live,
                           .answered_lately = now_ns - follower->acked_sent_at_ns < lately_ns,
                           .is_current = is_live && !follower->lags && follower->IsNear(view.commit),
+                          .could_keep_lease = well_connected.contains(replica.node),
                           .match = follower->match});
   }
   return candidates;
@@ -49,6 +73,19 @@ bool LeadsAtHome(const RangeView& view, LeaseNodeLookup node_of) {
   const std::string& home = view.descriptor->goal.home;
   const ReplicaDescriptor* const own = view.descriptor->Find(view.id);
   return !home.empty() && own != nullptr && node_of(own->node).region == home;
+}
+
+// If the links of all voters are slow, they are no reason to prefer one.
+void DropBadlyConnected(const RangeView& view, TransferReason reason, LeaseNodeLookup node_of,
+                        std::vector<LeaseCandidate>* candidates) {
+  if (std::ranges::all_of(*candidates, &LeaseCandidate::could_keep_lease)) return;
+  const ReplicaDescriptor* const own = view.descriptor->Find(view.id);
+  const bool may_stay =
+      (reason == TransferReason::kBalance || reason == TransferReason::kReturnHome) &&
+      own != nullptr && WellConnectedNodes(*view.descriptor, node_of).contains(own->node);
+  if (may_stay || std::ranges::any_of(*candidates, &LeaseCandidate::is_well_connected_voter)) {
+    std::erase_if(*candidates, [](const LeaseCandidate& c) { return !c.could_keep_lease; });
+  }
 }
 
 // For a lease that has to go, even if no voter is ready for it.
@@ -66,6 +103,7 @@ void KeepBestCandidates(std::vector<LeaseCandidate>* candidates) {
 std::vector<kv::NodeId> LeaseTargets(const RangeView& view, TransferReason reason, int64_t now_ns,
                                      LeaseNodeLookup node_of) {
   std::vector<LeaseCandidate> candidates = LeaseCandidatesOf(view, now_ns, node_of);
+  DropBadlyConnected(view, reason, node_of, &candidates);
   const bool leads_at_home = LeadsAtHome(view, node_of);
   const auto keep = [&candidates](auto is_kept) {
     std::erase_if(candidates, [&](const LeaseCandidate& c) { return !is_kept(c); });
@@ -105,6 +143,11 @@ std::vector<kv::NodeId> LeaseTargets(const RangeView& view, TransferReason reaso
   nodes.reserve(candidates.size());
   for (const LeaseCandidate& candidate : candidates) nodes.push_back(candidate.node);
   return nodes;
+}
+
+bool AnotherVoterCouldKeepLease(const RangeView& view, int64_t now_ns, LeaseNodeLookup node_of) {
+  return std::ranges::any_of(LeaseCandidatesOf(view, now_ns, node_of),
+                             &LeaseCandidate::is_well_connected_voter);
 }
 
 }  // namespace steno::range

@@ -58,7 +58,10 @@ class WillingNodes {
                                  ? IsUnstrained(status)
                                  : now_ns >= status.flaps_until_ns;
       const bool is_willing = WantsLeases(status) && is_steady;
-      nodes_[peer] = {.may_lead = is_willing, .takes_writes = is_willing, .region = status.region};
+      nodes_[peer] = {.may_lead = is_willing,
+                      .takes_writes = is_willing,
+                      .region = status.region,
+                      .slow_links = status.slow_links};
     }
   }
 

@@ -50,7 +50,8 @@ bool HasSuccessor(const range::RangeView& view, const ClusterView& cluster) {
     return range::LeaseNode{
         .may_lead = peer->second.MayLead() && HasLiveFollowerOn(view, node, cluster.now_ns),
         .takes_writes = peer->second.CanTakeWrites(),
-        .region = peer->second.region};
+        .region = peer->second.region,
+        .slow_links = peer->second.slow_links};
   };
   return !range::LeaseTargets(view, range::TransferReason::kMove, cluster.now_ns, node_of).empty();
 }

@@ -129,9 +129,12 @@ void Quiescer::SendHeartbeats(int64_t now_ns) {
   std::erase_if(heartbeats_.followers(),
                 [](const auto& entry) { return entry.second.quiescent.empty(); });
   for (auto& [node, follower] : heartbeats_.followers()) {
-    if (!follower.silent && now_ns - follower.answered_ns > kStoreSilenceNs) {
-      follower.silent = true;
-      // Without a quorum a leader has to step down.
+    const bool falls_silent = !follower.silent && now_ns - follower.answered_ns > kStoreSilenceNs;
+    if (falls_silent) follower.silent = true;
+    const bool was_late = follower.late;
+    follower.late = now_ns - follower.credit->acked_sent_at_ns >= config.LeaseOfAnswerNs();
+    if (falls_silent || (follower.late && !was_late)) {
+      // A leader whose quorum answers late or not at all needs ticks to step down.
       for (const kv::RangeId range : follower.quiescent) {
         RangeRecord& record = parts_.replicas.RecordOf(range);
         Sync(&record);

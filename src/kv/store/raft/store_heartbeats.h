@@ -57,6 +57,7 @@ class StoreHeartbeats {
     std::shared_ptr<Credit> credit = std::make_shared<Credit>();
     int64_t answered_ns = 0;
     bool silent = false;
+    bool late = false;  // its newest answer is too old to extend a lease
   };
 
   explicit StoreHeartbeats(Rng rng) : life_(rng.Next()), last_epoch_(rng.Next() >> 1) {}

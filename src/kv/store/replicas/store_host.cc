@@ -88,6 +88,12 @@ bool StoreHost::MayLead(kv::NodeId node) {
   return it != peers.end() && it->second.MayLead();
 }
 
+std::vector<kv::NodeId> StoreHost::SlowLinksOf(kv::NodeId node) {
+  const std::map<kv::NodeId, PeerStatus> peers = options().messenger->Peers();
+  const auto it = peers.find(node);
+  return it == peers.end() ? std::vector<kv::NodeId>() : it->second.slow_links;
+}
+
 bool StoreHost::TakesWrites(kv::NodeId node) {
   const std::map<kv::NodeId, PeerStatus> peers = options().messenger->Peers();
   const auto it = peers.find(node);

@@ -85,6 +85,7 @@ class StoreHost final : public range::ReplicaHost {
   bool Leaves() override { return health().draining(); }
   bool MayLead(kv::NodeId node) override;
   std::string RegionOf(kv::NodeId node) override { return options().messenger->RegionOf(node); }
+  std::vector<kv::NodeId> SlowLinksOf(kv::NodeId node) override;
   bool TakesWrites(kv::NodeId node) override;
   bool RefusesLongKeys(kv::NodeId node) override;
 

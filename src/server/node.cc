@@ -73,7 +73,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
     : options_(std::move(options)),
       seams_(std::move(seams)),
       clock_(seams_.clock, options_.max_offset_us),
-      clock_monitor_(options_.max_offset_us),
+      clock_monitor_(options_.max_offset_us,
+                     [this](int64_t us) { clock_.set_offset_bound_us(us); }),
       relay_(MakeRelay()),
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
@@ -506,8 +507,7 @@ absl::Status Node::CheckPeerClocks() const {
     const auto sample = samples.find(peer);
     if (!status.alive || !status.state.has_replica || sample == samples.end()) continue;
     // A peer also reports a bad clock for a moment after each start.
-    const int64_t offset_us = std::abs(sample->second.offset_us) + sample->second.rtt_us / 2;
-    if (status.state.clock_bad && offset_us > clock_.max_offset_us() / 2) {
+    if (status.state.clock_bad && sample->second.OffsetAtMostUs() > clock_.max_offset_us() / 2) {
       wrong.push_back(peer.value());
     } else {
       ++good;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "sim/three_nodes_test_util.h"
 
@@ -130,6 +131,43 @@ TEST_F(SlowHome, GetsItsLeasesBackOnlyWithItsLinks) {
   Wait(90 * kNsPerSecond);
   EXPECT_EQ(Leaseholder(), 0);
 }
+
+// The delay of the slow node's inbound frames, and how far its clock is behind, in milliseconds.
+class SlowReader : public SlowLinks, public testing::WithParamInterface<std::pair<int, int>> {
+ protected:
+  void SetUp() override {
+    SlowLinks::SetUp();
+    writer_ = Leaseholder();
+    slow_ = (writer_ + 1) % 3;
+    ASSERT_EQ(Sql(slow_, "SELECT n FROM t WHERE id = 1"), "0");
+    const auto [delay_ms, behind_ms] = GetParam();
+    Delay(slow_, Delayed::kInbound, delay_ms);
+    Wait(8 * kNsPerSecond);
+    cluster_.clock(slow_).SetSkewUs(int64_t{-behind_ms} * 1000);
+    Wait(8 * kNsPerSecond);
+  }
+
+  int writer_ = 0;
+  int slow_ = 0;
+};
+
+TEST_P(SlowReader, SeesEveryAcknowledgedWrite) {
+  int value = 0;
+  for (const char* begin : {"", "BEGIN", "BEGIN READ ONLY", "BEGIN ISOLATION LEVEL READ COMMITTED",
+                            "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"}) {
+    for (const char* query : {"SELECT n FROM t WHERE id = 1", "SELECT max(n) FROM t"}) {
+      const std::string written = std::to_string(++value);
+      ASSERT_EQ(Sql(writer_, "UPDATE t SET n = " + written), "UPDATE 1");
+      if (*begin != '\0') Sql(slow_, begin);
+      EXPECT_EQ(Sql(slow_, query), written) << begin << "; " << query;
+      if (*begin != '\0') Sql(slow_, "COMMIT");
+    }
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(All, SlowReader,
+                         testing::Values(std::pair(400, 600), std::pair(800, 900),
+                                         std::pair(1500, 1700)));
 
 }  // namespace
 }  // namespace steno::sim

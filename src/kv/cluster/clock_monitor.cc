@@ -42,6 +42,8 @@ void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
       jumped_at_ns_ = std::max<int64_t>(monotonic_ns, 1);
       samples_.clear();  // they speak of the clock before the jump
       confirmed_ = false;
+      // The node may accept the jump before a slow link has delivered the next sample.
+      if (heard_) on_offset_bound_(offset_bound_us_ += std::abs(moved_us - passed_us));
       reason_ = absl::StrCat("the clock jumped by ", (moved_us - passed_us) / 1000, " ms");
     }
   }
@@ -110,6 +112,52 @@ void ClockMonitor::SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us) {
   }
 }
 
+void ClockMonitor::SetLeads(kv::NodeId peer, bool leads) {
+  absl::MutexLock lock(&mu_);
+  if (leads) {
+    leaders_.insert(peer);
+  } else {
+    leaders_.erase(peer);
+  }
+}
+
+// It uses the latest samples, because small steps of the clock may have outdated the precise ones.
+void ClockMonitor::UpdateOffsetBound(int64_t now_ns) {
+  const auto is_fresh = [now_ns](const Peer& peer) {
+    return now_ns - peer.latest.at_ns <= kSampleLifeNs;
+  };
+  const bool knows_data_nodes = std::ranges::any_of(samples_, [&](const auto& entry) {
+    return is_fresh(entry.second) && entry.second.has_replica;
+  });
+  int64_t bound_us = max_offset_us_;
+  size_t voting_peers = 0;
+  std::vector<int64_t> agreeing_us;
+  for (const auto& [node, peer] : samples_) {
+    if (!is_fresh(peer)) continue;
+    const ClockSample& sample = peer.latest;
+    // This node refuses the answers of a leader that is provably further ahead.
+    if (leaders_.contains(node) && sample.OffsetAtLeastUs() <= max_offset_us_) {
+      bound_us = std::max(bound_us, sample.OffsetAtMostUs());
+    }
+    if (knows_data_nodes && !peer.has_replica) continue;
+    ++voting_peers;
+    if (sample.OffsetAtLeastUs() <= AllowedOffsetUs(node)) {
+      agreeing_us.push_back(sample.OffsetAtMostUs());
+    }
+  }
+  if (agreeing_us.empty()) {
+    bound_us = std::max(bound_us, offset_bound_us_);
+  } else {
+    // Every serving node is within half of max_offset of some node of any majority.
+    const size_t self = has_replica_.load(std::memory_order_relaxed) ? 1 : 0;
+    const size_t peers_in_majority = (voting_peers + self) / 2 + 1 - self;
+    std::ranges::sort(agreeing_us);
+    const int64_t farthest_us = agreeing_us[std::min(peers_in_majority, agreeing_us.size()) - 1];
+    bound_us = std::max(bound_us, farthest_us + max_offset_us_ / 2);
+  }
+  on_offset_bound_(offset_bound_us_ = bound_us);
+}
+
 int64_t ClockMonitor::AllowedOffsetUs(kv::NodeId peer) const {
   const auto smaller = smaller_max_offsets_us_.find(peer);
   return (smaller == smaller_max_offsets_us_.end() ? max_offset_us_ : smaller->second) / 2;
@@ -124,8 +172,8 @@ bool ClockMonitor::PeersAgree(int64_t now_ns) {
     if (now_ns - peer.latest.at_ns > kSampleLifeNs) continue;
     const ClockSample& precise = peer.precise;
     const int64_t allowed_us = AllowedOffsetUs(node);
-    const int64_t at_least_us = std::abs(peer.latest.offset_us) - peer.latest.rtt_us / 2;
-    const int64_t at_most_us = std::abs(precise.offset_us) + precise.rtt_us / 2;
+    const int64_t at_least_us = peer.latest.OffsetAtLeastUs();
+    const int64_t at_most_us = precise.OffsetAtMostUs();
     const bool is_off =
         at_least_us > allowed_us || (precise.rtt_us <= allowed_us && at_most_us > allowed_us);
     all.Add(is_off);
@@ -156,6 +204,7 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
   it->second.latest = sample;
   it->second.has_replica = peer_has_replica;
   if (is_first || !IsHeldUp(sample, it->second.precise)) it->second.precise = sample;
+  UpdateOffsetBound(now_ns);
   int64_t farthest_us = 0;
   for (const auto& [node, other] : samples_) {
     if (now_ns - other.latest.at_ns > kSampleLifeNs) continue;

@@ -17,6 +17,11 @@
 //            Nodes without a replica only break a tie, so that new ones cannot stop a cluster.
 //            If a peer has a smaller max_offset, the comparison with it uses that one.
 //
+// Slow pings may neither prove the clock wrong nor prove it right. The node then serves, so that a
+// slow network stops no cluster, but with an offset bound above max_offset: the largest offset to a
+// serving node that the pings do not rule out. The other nodes raise their bound only if the slow
+// node leads a range. Otherwise the delay that hides its offset also holds its timestamps back.
+//
 // While the verdict is bad the node serves nothing that relies on its clock: it gives leadership
 // away, does not campaign, begins no transaction; it goes on to replicate, and comes back by itself
 // once enough peers agree with its clock again. Without peers (a single node) only jumps count, and
@@ -35,8 +40,12 @@
 
 #include <atomic>
 #include <cstdint>
+#include <cstdlib>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -54,11 +63,21 @@ struct ClockSample {
   int64_t offset_us = 0;  // peer's wall clock minus this node's
   int64_t rtt_us = 0;
   int64_t at_ns = 0;  // monotonic
+
+  // The peer read its clock at some time during the round trip.
+  int64_t OffsetAtLeastUs() const { return std::abs(offset_us) - rtt_us / 2; }
+  int64_t OffsetAtMostUs() const { return std::abs(offset_us) + rtt_us / 2; }
 };
 
 class ClockMonitor {
  public:
-  explicit ClockMonitor(int64_t max_offset_us) : max_offset_us_(max_offset_us) {}
+  // `on_offset_bound` gets each new offset bound in microseconds, before any Check relies on it. It
+  // must not call the monitor.
+  explicit ClockMonitor(
+      int64_t max_offset_us, std::function<void(int64_t)> on_offset_bound = [](int64_t) {})
+      : max_offset_us_(max_offset_us),
+        on_offset_bound_(std::move(on_offset_bound)),
+        offset_bound_us_(max_offset_us) {}
 
   // A look at both clocks: detects jumps. Call it before relying on the clock.
   // OK if the clock may be relied on now, else Unavailable with the reason.
@@ -80,6 +99,8 @@ class ClockMonitor {
                bool peer_has_replica = true);
   void SetHasReplica(bool has_replica) { has_replica_ = has_replica; }
   void SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us);
+  // Whether the peer leads a range, and so takes the timestamps of writes from its own clock.
+  void SetLeads(kv::NodeId peer, bool leads);
 
   std::map<kv::NodeId, ClockSample> Samples() const;
   // Returns the one of `nodes` with the shortest round trip, or none if none has answered lately.
@@ -106,8 +127,10 @@ class ClockMonitor {
   bool ClockIsGood(int64_t monotonic_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool PeersAgree(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   int64_t AllowedOffsetUs(kv::NodeId peer) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  void UpdateOffsetBound(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const int64_t max_offset_us_;
+  const std::function<void(int64_t)> on_offset_bound_;
   mutable absl::Mutex mu_;
   struct Peer {
     ClockSample latest;
@@ -116,6 +139,8 @@ class ClockMonitor {
   };
   std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, int64_t> smaller_max_offsets_us_ ABSL_GUARDED_BY(mu_);
+  std::set<kv::NodeId> leaders_ ABSL_GUARDED_BY(mu_);
+  int64_t offset_bound_us_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_replica_ = false;
   std::atomic<int64_t> farthest_us_ = 0;
   std::atomic<bool> confirmed_ = false;

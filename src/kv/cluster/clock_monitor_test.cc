@@ -39,6 +39,49 @@ TEST(ClockMonitor, OffFromOneOfTwoPeersIsThePeersFault) {
   EXPECT_TRUE(clocks.Check(&monitor)) << clocks.Why(&monitor);
 }
 
+class OffsetBound : public testing::Test {
+ protected:
+  OffsetBound() { monitor_.SetHasReplica(true); }
+  // The peer's clock is `ahead_ms` ahead, and the whole round trip is on the way back.
+  void Pong(uint32_t peer, int64_t ahead_ms, int64_t rtt_ms) {
+    monitor_.Observe(kv::NodeId(peer), (ahead_ms - rtt_ms / 2) * 1000, rtt_ms * 1000, clocks_.ns);
+  }
+
+  int64_t bound_ms_ = kOffsetUs / 1000;
+  Clocks clocks_;
+  ClockMonitor monitor_{kOffsetUs, [this](int64_t us) { bound_ms_ = us / 1000; }};
+};
+
+TEST_F(OffsetBound, CoversWhatSlowPingsDoNotRuleOut) {
+  Pong(2, 900, 800);
+  Pong(3, 900, 800);
+  EXPECT_TRUE(clocks_.Check(&monitor_));
+  EXPECT_EQ(bound_ms_, 900 + 250);
+  Pong(2, 0, 2);
+  EXPECT_EQ(bound_ms_, 500) << "this node and node 2 are a majority";
+}
+
+TEST_F(OffsetBound, CoversALeaderBehindASlowLink) {
+  Pong(2, 0, 2);
+  Pong(3, 600, 400);
+  EXPECT_EQ(bound_ms_, 500);
+  monitor_.SetLeads(kv::NodeId(3), true);
+  Pong(3, 600, 400);
+  EXPECT_EQ(bound_ms_, 600);
+  Pong(3, 3'600'000, 400);
+  EXPECT_EQ(bound_ms_, 500) << "its answers are refused";
+}
+
+TEST_F(OffsetBound, CoversAJumpThatIsAcceptedWithoutASample) {
+  Pong(2, 0, 2);
+  EXPECT_TRUE(clocks_.Check(&monitor_));
+  clocks_.wall_us -= 3'000'000;
+  EXPECT_FALSE(clocks_.Check(&monitor_));
+  clocks_.Pass(ClockMonitor::kSettleNs);
+  EXPECT_TRUE(clocks_.Check(&monitor_));
+  EXPECT_EQ(bound_ms_, 3500);
+}
+
 TEST(ClockMonitor, NodesWithoutDataOnlyBreakATie) {
   ClockMonitor monitor(kOffsetUs);
   monitor.SetHasReplica(true);

@@ -35,7 +35,7 @@ class HybridClock {
  public:
   // `clock` outlives this. REQUIRES: max_offset_us > 0.
   HybridClock(const Clock* clock, int64_t max_offset_us)
-      : clock_(clock), max_offset_us_(max_offset_us) {}
+      : clock_(clock), max_offset_us_(max_offset_us), offset_bound_us_(max_offset_us) {}
 
   Timestamp Now();
   // The wall time of Now(), or of the wall clock if that is more than max_offset behind it.
@@ -52,6 +52,10 @@ class HybridClock {
 
   int64_t max_offset_us() const { return max_offset_us_; }
   int64_t max_offset_ns() const { return max_offset_us_ * 1000; }
+  // How far the clock of another serving node may be from this one. It exceeds max_offset while
+  // slow links keep this node from proving that bound. Uncertainty intervals have this length.
+  int64_t offset_bound_us() const { return offset_bound_us_.load(std::memory_order_acquire); }
+  void set_offset_bound_us(int64_t us) { offset_bound_us_.store(us, std::memory_order_release); }
   const LeadingClock& clock() const { return clock_; }
   // See LeadingClock::Extend. To everything else it is a step of the wall clock.
   bool ExtendLead(int64_t end_us) { return clock_.Extend(end_us); }
@@ -61,6 +65,7 @@ class HybridClock {
 
   LeadingClock clock_;
   const int64_t max_offset_us_;
+  std::atomic<int64_t> offset_bound_us_;
   std::atomic<uint64_t> latest_ = 0;
 };
 

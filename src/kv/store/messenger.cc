@@ -572,6 +572,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   std::vector<kv::NodeId> slow_links;
   if (!in.empty() && !ReadSlowLinks(&in, &slow_links)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
+  clock_monitor_->SetLeads(from, burden > 0);
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
   if (clock_->ExtendLead(static_cast<int64_t>(lead_end_us)) && clock_->clock().LeadUs() > 0) {

@@ -7,7 +7,8 @@
 //
 // A version above read_ts may have been acknowledged before the transaction began, by a node whose
 // clock is ahead. Not to see it would break linearizability, so the range reports it and the
-// transaction moves above it. At first everything up to read_ts + max_offset is suspect.
+// transaction moves above it. At first everything up to read_ts + max_offset is suspect, or more if
+// the gateway cannot prove that bound (HybridClock::offset_bound_us).
 //
 // The range's first answer carries its leaseholder's clock `observed`, and that narrows the
 // interval. The argument: a leaseholder forwards its clock to each commit timestamp before the

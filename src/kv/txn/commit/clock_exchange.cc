@@ -85,7 +85,7 @@ Task<void> ClockExchange::AwaitPast(kv::Timestamp ts) {
   // A clock with a lead runs slower than timers do.
   const hlc::LeadingClock& wall = clock_->clock();
   const int64_t wait_us =
-      wall.ToMachineUs(ts.wall_us() + clock_->max_offset_us()) + 1 - wall.MachineUs();
+      wall.ToMachineUs(ts.wall_us() + clock_->offset_bound_us()) + 1 - wall.MachineUs();
   // A lease renewal must not wait for the executor of statements.
   Executor* const executor = co_await CurrentExecutor{};
   const TimerId timer =

@@ -61,7 +61,7 @@ void GuardHolds::Trim() {
 void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, KnownGuards* known) {
   if (guards->empty() || router_->ranges().has_one()) return;
   // What was changed before the transaction began may stand as little above its time.
-  const kv::Timestamp needed = read_ts.Plus(clock_->max_offset_us());
+  const kv::Timestamp needed = read_ts.Plus(clock_->offset_bound_us());
   const int64_t now_ns = clock_->clock().MonotonicNs();
   const int64_t wall_us = clock_->clock().WallUs();
   std::vector<kv::Guard> wanted;
@@ -107,7 +107,7 @@ void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, Kno
 
 std::optional<std::vector<kv::Reply>> GuardHolds::Answer(const std::vector<kv::Request>& gets,
                                                          kv::Timestamp read_ts) {
-  const kv::Timestamp needed = read_ts.Plus(clock_->max_offset_us());
+  const kv::Timestamp needed = read_ts.Plus(clock_->offset_bound_us());
   const int64_t now_ns = clock_->clock().MonotonicNs();
   std::vector<Value> values;
   {
@@ -172,7 +172,7 @@ void GuardHolds::Prolong(KnownGuards* known) {
 bool GuardHolds::DropHeld(kv::RefreshRequest* reads, kv::Timestamp to) {
   if (!was_far_.load(std::memory_order_relaxed)) return false;
   // A guard also has to be the newest for a statement that begins at `to`.
-  const kv::Timestamp needed = to.Plus(clock_->max_offset_us());
+  const kv::Timestamp needed = to.Plus(clock_->offset_bound_us());
   const auto find = [this, needed](const kv::Key& key) -> std::optional<Hold> {
     if (!kv::keys::MayBeLeased(key)) return std::nullopt;
     absl::MutexLock lock(&mu_);
@@ -198,7 +198,7 @@ GuardHolds::Hold* GuardHolds::Watch(const kv::Guard& guard, size_t keys_max, Mom
   if (renewed_.size() >= keys_max && !renewed_.contains(guard.key)) return nullptr;
   Hold& hold = holds_[guard.key];
   if (hold.version != guard.version) {
-    if (now.ts.Plus(clock_->max_offset_us()) <= hold.until) return nullptr;
+    if (now.ts.Plus(clock_->offset_bound_us()) <= hold.until) return nullptr;
     hold = {.version = guard.version};
   }
   hold.used_ns = now.ns;
@@ -232,7 +232,8 @@ bool GuardHolds::Extend(const kv::Guard& guard, kv::Timestamp until, Moment aske
   if (!continues) hold.since = guard.version.empty() ? asked.ts : guard.version;
   hold.version = guard.version;
   hold.until = until;
-  hold.ends_ns = asked.ns + (until.wall_us() - clock_->max_offset_us() - asked.ts.wall_us()) * 1000;
+  hold.ends_ns =
+      asked.ns + (until.wall_us() - clock_->offset_bound_us() - asked.ts.wall_us()) * 1000;
   return true;
 }
 
@@ -270,8 +271,8 @@ void GuardHolds::StartRenewing() {
 
 std::vector<std::vector<kv::Guard>> GuardHolds::TakeDue(int64_t distance_us) {
   const Moment now = Now();
-  const int64_t max_offset_us = clock_->max_offset_us();
-  const kv::Timestamp wanted = now.ts.Plus(max_offset_us + kRenewAheadUs + distance_us);
+  const int64_t offset_us = clock_->offset_bound_us();
+  const kv::Timestamp wanted = now.ts.Plus(offset_us + kRenewAheadUs + distance_us);
   const Thresholds& far = options_.thresholds;
   const int64_t in_use_ns = distance_us > 0 ? far.lease_in_use_ns : kInUseNs;
   const size_t batch_keys = distance_us > 0 ? far.lease_batch_keys : kRenewedMax;
@@ -280,8 +281,8 @@ std::vector<std::vector<kv::Guard>> GuardHolds::TakeDue(int64_t distance_us) {
   for (const auto& [key, value] : renewed_) {
     const Hold& hold = holds_.at(key);
     // The range's clock may be behind.
-    const bool is_recent = hold.until.empty() &&
-                           hold.version.wall_us() + kSettledUs + max_offset_us > now.ts.wall_us();
+    const bool is_recent =
+        hold.until.empty() && hold.version.wall_us() + kSettledUs + offset_us > now.ts.wall_us();
     if (now.ns - hold.used_ns > in_use_ns) {
       unused.push_back(key);
     } else if (hold.until < wanted && !is_recent) {

@@ -47,7 +47,7 @@ std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard
     context_.guard_holds->Take(clock_->Now(), &asked, &known);
     read.guards = asked;
     // It is served a moment later than that.
-    if (!known.empty()) read.until = known.until().Plus(-clock_->max_offset_us());
+    if (!known.empty()) read.until = known.until().Plus(-clock_->offset_bound_us());
   }
   kv::LocalValue found{.bytes = value};
   if (!context_.local->TryRead(read, &found)) return std::nullopt;
@@ -70,7 +70,7 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   batch.range = range.range;
   batch.txn = {.id = kNoTxn,
                .read_ts = now,
-               .uncertainty_limit = now.Plus(clock_->max_offset_us()),
+               .uncertainty_limit = now.Plus(clock_->offset_bound_us()),
                .can_forward_read_ts = true};
   batch.guards.assign(guards.begin(), guards.end());
   KnownGuards known;
@@ -82,7 +82,7 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   std::optional<kv::BatchResponse> response =
       co_await context_.router->AskOnce(node, std::move(batch));
   if (!response.has_value() || !response->ok()) co_return std::nullopt;
-  if (!known.empty() && response->read_ts > known.until().Plus(-clock_->max_offset_us())) {
+  if (!known.empty() && response->read_ts > known.until().Plus(-clock_->offset_bound_us())) {
     co_return std::nullopt;
   }
   auto* const get = std::get_if<kv::GetReply>(&response->replies()[0]);

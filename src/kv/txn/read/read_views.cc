@@ -29,7 +29,7 @@ void EndUncertainty(ReadView* view) {
 }  // namespace
 
 ReadViewPtr ReadViews::NewView() {
-  return std::make_shared<ReadView>(context_->clock->Now(), context_->clock->max_offset_us(),
+  return std::make_shared<ReadView>(context_->clock->Now(), context_->clock->offset_bound_us(),
                                     context_->thresholds.read_spans, &last_read_);
 }
 
@@ -50,7 +50,7 @@ kv::TxnMeta ReadViews::Meta(const ReadView& view) const {
 void ReadViews::BeginTime(ReadView* view) {
   if (std::exchange(view->has_begun, true)) return;
   const Timestamp now = txn_.Pin(&view->pin);
-  view->time = ReadTime(now, context_->clock->max_offset_us());
+  view->time = ReadTime(now, context_->clock->offset_bound_us());
   if (began_.empty()) began_ = now;
 }
 
@@ -58,7 +58,7 @@ bool ReadViews::RestartTime(ReadView* view, const kv::Refusal& refusal) {
   if (!std::holds_alternative<kv::TxnAborted>(refusal)) return false;
   const bool is_fixed = view->time.uncertainty_limit(kv::RangeId()) == view->time.read_ts();
   if (is_fixed || txn_.may_hold_locks() || txn_.has_read() || view->has_reads()) return false;
-  view->time = ReadTime(context_->clock->Now(), context_->clock->max_offset_us());
+  view->time = ReadTime(context_->clock->Now(), context_->clock->offset_bound_us());
   return true;
 }
 
@@ -153,7 +153,7 @@ Task<KvResult<ReadViewPtr>> ReadViews::ViewForChecks() {
 Task<KvResult<bool>> ReadViews::MoveToNow(ReadViewPtr view) {
   const Timestamp now = context_->clock->Now();
   if (now > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, now));
-  view->time = ReadTime(view->time.read_ts(), context_->clock->max_offset_us());
+  view->time = ReadTime(view->time.read_ts(), context_->clock->offset_bound_us());
   prefetched_.Clear();  // they were sent with a narrower uncertainty
   co_return true;
 }

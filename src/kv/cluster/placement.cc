@@ -6,9 +6,27 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "base/check.h"
 
 namespace steno::cluster {
+namespace {
+
+// A zone lies inside its region, whichever of them --locality names first.
+std::string WithRegionBeforeZone(const std::string& locality) {
+  std::vector<std::string> tiers = absl::StrSplit(locality, ',');
+  const auto find = [&tiers](std::string_view name) {
+    return std::ranges::find_if(tiers,
+                                [name](std::string_view tier) { return tier.starts_with(name); });
+  };
+  const auto zone = find("zone=");
+  const auto region = find("region=");
+  if (region != tiers.end() && zone < region) std::rotate(tiers.begin(), region, region + 1);
+  return absl::StrJoin(tiers, ",");
+}
+
+}  // namespace
 
 std::vector<std::string_view> LocationsOf(std::string_view locality) {
   std::vector<std::string_view> locations;
@@ -21,6 +39,7 @@ std::vector<std::string_view> LocationsOf(std::string_view locality) {
 
 std::vector<std::string> WithLikelyRegions(std::vector<std::string> localities) {
   const auto first_tier = [](const std::string& tiers) { return tiers.substr(0, tiers.find(',')); };
+  for (std::string& locality : localities) locality = WithRegionBeforeZone(locality);
   std::set<std::string> all;
   std::map<std::string, std::set<std::string>> by_zone;
   for (const std::string& locality : localities) {

@@ -28,6 +28,7 @@ std::vector<std::string_view> LocationsOf(std::string_view locality);
 // While nodes are restarted one by one with their region, "zone=a" is the same place as
 // "region=r,zone=a". Puts a region before each locality that begins with its zone: the only one
 // that has such a zone, or else the only one of all. That is a guess, good for distances alone.
+// A region that is named after its zone becomes the first tier.
 std::vector<std::string> WithLikelyRegions(std::vector<std::string> localities);
 // Replicas that vote.
 uint32_t CountVoters(const range::RangeDescriptor& descriptor);

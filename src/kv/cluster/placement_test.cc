@@ -25,6 +25,13 @@ TEST(Placement, FiveReplicasMustNotPutAMajorityInOneLocation) {
   EXPECT_FALSE(AreFiveLessSafeThanThree({"", "", "", "", ""}));
 }
 
+TEST(Placement, ARegionIsWiderThanItsZoneInAnyOrderOfTiers) {
+  const std::vector<std::string> expected = {"region=a,zone=1", "region=a,rack=2,zone=1",
+                                             "cloud=x,region=a,zone=1", ""};
+  EXPECT_EQ(WithLikelyRegions({"zone=1,region=a", "rack=2,zone=1,region=a", expected[2], ""}),
+            expected);
+}
+
 TEST(Placement, GrowsFromOneReplicaToThreeThroughLearners) {
   const std::set<NodeId> live = {NodeId(1), NodeId(2), NodeId(3), NodeId(4)};
   range::RangeDescriptor descriptor = OneReplica();

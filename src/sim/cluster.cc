@@ -107,6 +107,7 @@ void SimCluster::CrashAll() {
 }
 
 std::string SimCluster::LocalityOf(int n) const {
+  if (!options_.localities.empty()) return options_.localities.at(n);
   if (options_.regions) return fmt::format("region={},zone={}", region(n), n / 3);
   return options_.zones == 0 ? "" : fmt::format("zone={}", zone(n));
 }

@@ -61,6 +61,8 @@ struct ClusterOptions {
   // In place of `zones`: node ids are in the regions r1, r2 and r0 in turn, as for
   // SimNetwork::SetDistances, and each node of a region is in a zone of its own.
   bool regions = false;
+  // In place of both: the locality of each machine.
+  std::vector<std::string> localities = {};
   // Cluster settings, in their units.
   int64_t format = kv::kFormat.highest;
   int64_t merge_after_ms = kv::kMergeAfter.default_value;

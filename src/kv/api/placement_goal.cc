@@ -230,7 +230,11 @@ std::optional<std::string> WhyUnmeetable(const PlacementGoal& goal,
 std::optional<PlacementViolation> FindViolation(const PlacementGoal& goal, const RangeInfo& range,
                                                 const std::map<NodeId, std::string>& localities) {
   const bool is_first = range.span.start == keys::kGlobalMin;
-  const PlacementGoal wanted = is_first ? goal.ForFirstRange() : goal;
+  PlacementGoal wanted = is_first ? goal.ForFirstRange() : goal;
+  // Range 1 may have this option for the sake of any tablespace (FirstRangeGoal).
+  if (is_first && (goal.survive == Survive::kRegion || range.goal.survive == Survive::kRegion)) {
+    wanted.survive = Survive::kRegion;
+  }
   if (auto outside = FindReplicaOutside(wanted, range, localities)) return outside;
   const bool awaits_split = is_first && range.span.end == keys::kGlobalMax && !goal.empty();
   if (range.goal != wanted || awaits_split) {

@@ -81,6 +81,14 @@ PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id) {
   return own_goal(id).Or(own_goal(kDefaultTablespace));
 }
 
+PlacementGoal FirstRangeGoal(const TablespaceRecords& records) {
+  PlacementGoal goal = EffectiveGoal(records, kDefaultTablespace).ForFirstRange();
+  for (const auto& [id, record] : records) {
+    if (!record.dropped && record.goal.survive == Survive::kRegion) goal.survive = Survive::kRegion;
+  }
+  return goal;
+}
+
 Timestamp GoalWrittenAt(const TablespaceRecords& records, TablespaceId id) {
   const auto written = [&records](TablespaceId of) {
     const auto found = records.find(of);

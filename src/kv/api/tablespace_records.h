@@ -30,7 +30,10 @@ Task<KvResult<bool>> IsTablespaceDropped(Txn* txn, TablespaceId id);
 
 // The tablespace's goal after Or(). One without a record has that of pg_default.
 PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id);
-// When the records that make up that goal were last written.
+// The goal of range 1. Every tablespace needs that range, so it has to survive a region if any of
+// them has to.
+PlacementGoal FirstRangeGoal(const TablespaceRecords& records);
+// When the records that make up the tablespace's goal were last written.
 Timestamp GoalWrittenAt(const TablespaceRecords& records, TablespaceId id);
 // Returns the named tablespace that has all keys of `span`, if it has no record.
 std::optional<TablespaceId> UnrecordedTablespaceOf(const TablespaceRecords& records,

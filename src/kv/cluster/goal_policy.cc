@@ -25,8 +25,9 @@ std::optional<kv::PlacementGoal> GoalOfSpan(const GoalPolicy& policy, const kv::
   }
   kv::PlacementGoal goal = kv::EffectiveGoal(policy.records, id);
   if (span.start != kv::keys::kGlobalMin) return goal;
-  if (span.end > policy.first_user_key && !goal.empty()) return std::nullopt;
-  return goal.ForFirstRange();
+  kv::PlacementGoal of_first = kv::FirstRangeGoal(policy.records);
+  if (span.end > policy.first_user_key && !(goal.empty() && of_first.empty())) return std::nullopt;
+  return of_first;
 }
 
 // Whether the records say less about the range's regions than its descriptor does.

@@ -135,6 +135,9 @@ Task<kv::KvResult<TablespacePolicy>> TablespacePolicy::Read(kv::Db* db, int64_t 
 uint32_t PlacementPolicy::FactorOf(const cluster::RangeFacts& range, const Context& context) const {
   const kv::Span& span = range.descriptor().span;
   if (span.start == kv::keys::kGlobalMin) {
+    if (range.goal.survive == kv::Survive::kRegion) {
+      return cluster::DefaultFactorFor(range.goal, context.localities);
+    }
     const std::vector<std::string> allowed =
         cluster::AllowedLocalities(range.goal, context.localities);
     const bool has_more = allowed.size() >= kCatalogFactor && span.end <= FirstUserKey() &&

@@ -4,7 +4,6 @@
 #include <string_view>
 #include <vector>
 
-#include "kv/api/keys.h"
 #include "kv/cluster/placement.h"
 
 namespace steno::sim {
@@ -57,19 +56,17 @@ bool CanMeet(const kv::PlacementGoal& goal, const StayingNodes& nodes) {
 
 std::optional<std::string> WhyMisplaced(const range::RangeDescriptor& descriptor, kv::NodeId leader,
                                         const kv::PlacementGoal& goal, const StayingNodes& nodes) {
-  const bool is_first = descriptor.span.start == kv::keys::kGlobalMin;
-  const kv::PlacementGoal wanted = is_first ? goal.ForFirstRange() : goal;
-  if (descriptor.goal != wanted) return "it has another goal than its tablespace";
-  if (!CanMeet(wanted, nodes)) return std::nullopt;
+  if (descriptor.goal != goal) return "it has another goal than its tablespace";
+  if (!CanMeet(goal, nodes)) return std::nullopt;
   const kv::RangeInfo range = descriptor.Info(leader);
   if (const auto violation = kv::FindViolation(goal, range, nodes)) return violation->text;
-  const StayingNodes allowed = AllowedBy(wanted, nodes);
+  const StayingNodes allowed = AllowedBy(goal, nodes);
   const auto stays = [&allowed](kv::NodeId node) { return allowed.contains(node); };
   if (!std::ranges::all_of(range.replicas, stays)) return "it has a voter on a node that is gone";
-  const bool reads_locally = wanted.local_reads == kv::LocalReadMode::kStale ||
-                             wanted.local_reads == kv::LocalReadMode::kFresh;
+  const bool reads_locally = goal.local_reads == kv::LocalReadMode::kStale ||
+                             goal.local_reads == kv::LocalReadMode::kFresh;
   if (!reads_locally && !range.non_voters.empty()) return "it has a non-voter for nothing";
-  const bool stays_home = wanted.survive == kv::Survive::kZone && !wanted.home.empty();
+  const bool stays_home = goal.survive == kv::Survive::kZone && !goal.home.empty();
   if (!stays_home && !IsSpreadOverRegions(range, allowed)) return "it is in too few regions";
   return std::nullopt;
 }

@@ -22,7 +22,8 @@ bool LacksNodes(const range::RangeDescriptor& descriptor, const StayingNodes& no
 bool HasItsReplicas(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& holders,
                     const StayingNodes& nodes);
 bool CanMeet(const kv::PlacementGoal& goal, const StayingNodes& nodes);
-// How the range differs from what `nodes` allow of `goal`, which is its tablespace's after Or().
+// How the range differs from what `nodes` allow of `goal`, which is its tablespace's after Or(),
+// or FirstRangeGoal.
 std::optional<std::string> WhyMisplaced(const range::RangeDescriptor& descriptor, kv::NodeId leader,
                                         const kv::PlacementGoal& goal, const StayingNodes& nodes);
 

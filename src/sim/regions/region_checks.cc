@@ -64,7 +64,9 @@ std::vector<std::string> RegionChecks::FindMisplaced(const kv::TablespaceRecords
   for (const auto& [start, status] : by_start) {
     const range::RangeDescriptor& descriptor = status.descriptor;
     if (start == next) next = descriptor.span.end;
-    const kv::PlacementGoal goal = kv::EffectiveGoal(records, kv::keys::TablespaceOf(start));
+    const kv::PlacementGoal goal = start == kv::keys::kGlobalMin
+                                       ? kv::FirstRangeGoal(records)
+                                       : kv::EffectiveGoal(records, kv::keys::TablespaceOf(start));
     if (const auto why = WhyMisplaced(descriptor, status.leader_node, goal, nodes)) {
       violations.push_back(fmt::format("r{} is misplaced: {}", status.range.value(), *why));
     }

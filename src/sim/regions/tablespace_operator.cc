@@ -55,7 +55,11 @@ DrawnGoals DrawMeetableGoals(const StayingNodes& nodes, Rng* rng) {
     if (next == kRoamingSpace && rng->Chance(1, 3)) goal.local_reads = kv::LocalReadMode::kStale;
     const bool is_logged =
         next == kConfinedSpace && KeepsLogWithin(goals[kDefaultSpace], goal.regions);
-    if (!is_logged &&
+    // DrawRegions leaves range 1 at most two.
+    const bool outlasts_first_range = goal.survive == kv::Survive::kRegion &&
+                                      next != kDefaultSpace &&
+                                      !goals[kDefaultSpace].regions.empty();
+    if (!is_logged && !outlasts_first_range &&
         CanMeet(next == kDefaultSpace ? goal : goal.Or(goals[kDefaultSpace]), nodes)) {
       goals.at(next++) = std::move(goal);
     } else if (++tries % kTriesMax == 0) {

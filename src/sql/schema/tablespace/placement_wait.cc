@@ -61,6 +61,36 @@ bool FactorRulesOutGoal(const kv::NodeLocations& locations, const kv::RangeInfo&
   return usable < voters;
 }
 
+bool IsFirstRange(const kv::RangeInfo& range) {
+  return range.span.start == kv::keys::kGlobalMin;
+}
+
+Task<kv::KvResult<std::vector<kv::RangeInfo>>> ReadFirstRange(kv::Db* db) {
+  return db->Ranges({kv::keys::kGlobalMin, kv::keys::kGlobalMin + '\0'});
+}
+
+// What a statement about tablespace `id` waits for in range 1.
+std::optional<kv::PlacementViolation> FindViolationOfFirstRange(
+    const kv::NodeLocations& locations, const kv::TablespaceRecords& records, kv::TablespaceId id,
+    const kv::RangeInfo& range) {
+  using Kind = kv::PlacementViolation::Kind;
+  kv::PlacementGoal goal = kv::FirstRangeGoal(records);
+  // This also waits for the split of a range 1 that holds pg_default's tables.
+  goal = goal.Or(kv::EffectiveGoal(records, kv::kDefaultTablespace));
+  auto violation = FindViolationToAwait(locations, goal, range);
+  const bool needs_survival = kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion;
+  if (!violation.has_value()) {
+    // A voter that is leaving is listed as a learner, and still counts for the joint quorum.
+    if (!needs_survival || range.learners.empty()) return std::nullopt;
+    return kv::PlacementViolation{.text = "it is still moving"};
+  }
+  if (id != kv::kDefaultTablespace && violation->kind > Kind::kNotSurvivable) return std::nullopt;
+  // Another tablespace may ask for more regions than are left.
+  const bool is_futile = violation->kind == Kind::kNotSurvivable && !needs_survival &&
+                         kv::WhyUnmeetable(range.goal, ActiveLocalities(locations.records()));
+  return is_futile ? std::nullopt : violation;
+}
+
 // For pg_default, all ranges outside the tablespaces in `skipped`.
 Task<kv::KvResult<std::vector<kv::RangeInfo>>> RangesToSurvey(kv::Db* db, kv::TablespaceId id,
                                                               std::set<kv::TablespaceId> skipped) {
@@ -106,15 +136,23 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
   if (survey.is_dropped) co_return survey;
   CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
   const kv::NodeLocations locations(std::move(nodes));
-  CO_ASSIGN_OR_RETURN(const auto ranges, co_await RangesToSurvey(db, id, skipped));
+  CO_ASSIGN_OR_RETURN(auto ranges, co_await RangesToSurvey(db, id, skipped));
+  if (!of_all && kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion) {
+    CO_ASSIGN_OR_RETURN(const auto first, co_await ReadFirstRange(db));
+    ranges.insert(ranges.end(), first.begin(), first.end());
+  }
   auto worst = kv::PlacementViolation::Kind::kOutsideRegions;
   for (const kv::RangeInfo& range : ranges) {
-    const kv::TablespaceId of = of_all ? kv::keys::TablespaceOf(range.span.start) : id;
+    const bool is_first = IsFirstRange(range);
+    const kv::TablespaceId of = of_all || is_first ? kv::keys::TablespaceOf(range.span.start) : id;
     if (skipped.contains(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value())
       continue;
     ++survey.ranges;
-    auto violation = FindViolationToAwait(locations, kv::EffectiveGoal(records, of), range);
-    if (violation.has_value() && violation->kind > kv::PlacementViolation::Kind::kPending &&
+    auto violation = is_first
+                         ? FindViolationOfFirstRange(locations, records, id, range)
+                         : FindViolationToAwait(locations, kv::EffectiveGoal(records, of), range);
+    if (!is_first && violation.has_value() &&
+        violation->kind > kv::PlacementViolation::Kind::kPending &&
         FactorRulesOutGoal(locations, range)) {
       survey.lasting = fmt::format("Range {}: {}.", range.id.value(), violation->text);
       violation.reset();
@@ -191,8 +229,7 @@ Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context
   const bool expects_regions =
       !context->eval->session->setting("steno.region").value_or("").empty();
   constexpr int64_t kPauseUs = 100'000;
-  const kv::Span first_key = {kv::keys::kGlobalMin, kv::keys::kGlobalMin + '\0'};
-  const auto first = co_await context->db->Ranges(first_key);
+  const auto first = co_await ReadFirstRange(context->db);
   if (!first.has_value()) co_return FromKvError(first.error());
   for (int look = 1;; ++look) {
     const auto records = co_await kv::ReadNodeRecords(context->db);

@@ -84,6 +84,19 @@ SqlStatus CheckGoalCanBeMet(const std::string& name, const kv::PlacementGoal& go
       .WithDetail(*why);
 }
 
+// No tablespace is served without range 1, which stays in the regions of pg_default.
+SqlStatus CheckFirstRangeCanSurvive(const Tablespace& tablespace, const kv::PlacementGoal& defaults,
+                                    const std::vector<std::string>& localities) {
+  if (tablespace.goal.survive != kv::Survive::kRegion || defaults.regions.empty()) return {};
+  const std::optional<std::string> why =
+      kv::WhyUnmeetable({.survive = kv::Survive::kRegion, .regions = defaults.regions}, localities);
+  if (!why.has_value()) return {};
+  return errors::InvalidParameterValue(
+             fmt::format("the placement of tablespace \"{}\" cannot be met", tablespace.name))
+      .WithDetail("It needs the catalog, which stays in the regions of pg_default. " + *why)
+      .WithHint("Give pg_default three regions, or do not ask this tablespace to survive one.");
+}
+
 Task<SqlStatus> LockNewTablespaceName(std::string name, SchemaContext* context) {
   if (name.starts_with("pg_")) {
     co_return errors::Make(sqlstate::kReservedName, "unacceptable tablespace name \"" + name + "\"")
@@ -173,7 +186,8 @@ class TablespaceChange {
   Task<SqlStatus> CheckOwnGoal() {
     CO_ASSIGN_OR_RETURN(const kv::PlacementGoal defaults,
                         co_await ReadEffectiveGoal(context_.txn, kv::kDefaultTablespace));
-    co_return CheckGoalCanBeMet(stored_.name, stored_.goal.Or(defaults), localities_);
+    CO_RETURN_IF_ERROR(CheckGoalCanBeMet(stored_.name, stored_.goal.Or(defaults), localities_));
+    co_return CheckFirstRangeCanSurvive(stored_, defaults, localities_);
   }
 
   // For pg_default: its own, and those that change with it.
@@ -184,6 +198,9 @@ class TablespaceChange {
     for (const auto& [id, other] : all) {
       if (id == kv::kDefaultTablespace) continue;
       if (!InheritsNamedOption(other, statement_, stored_.goal)) unaffected_.insert(id);
+      if (stored_.goal.regions != all.at(kv::kDefaultTablespace).goal.regions) {
+        CO_RETURN_IF_ERROR(CheckFirstRangeCanSurvive(other, stored_.goal, localities_));
+      }
       const kv::PlacementGoal goal = other.goal.Or(stored_.goal);
       if (goal == EffectiveGoal(all, id)) continue;
       CO_RETURN_IF_ERROR(CheckGoalCanBeMet(other.name, goal, localities_));

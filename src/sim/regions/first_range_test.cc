@@ -1,0 +1,78 @@
+// A statement that asks to survive a region succeeds only once range 1 survives one too.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "sim/regions/regions_test_util.h"
+
+namespace steno::sim {
+namespace {
+
+// Nodes 0 to 2 are in region a, node 3 is in b and node 4 in c. The parameter has the tiers.
+class FirstRangeSurvives : public ThreeRegionsTest,
+                           public testing::WithParamInterface<const char*> {
+ protected:
+  static ClusterOptions WithLargeHome() {
+    ClusterOptions options = {.nodes = 5, .tuning = {}, .segment_bytes = 1 << 20};
+    for (const char region : std::string("aaabc")) {
+      std::string locality = GetParam();
+      std::ranges::replace(locality, 'R', region);
+      std::ranges::replace(locality, 'N', static_cast<char>('0' + options.localities.size()));
+      options.localities.push_back(std::move(locality));
+    }
+    return options;
+  }
+  FirstRangeSurvives() : ThreeRegionsTest(WithLargeHome()) {
+    Must(0, "CREATE TABLE t (n int); INSERT INTO t VALUES (0)");
+  }
+
+  void ExpectWritesWithoutTheHome() {
+    for (int n = 0; n < 3; ++n) {
+      if (cluster_.running(n)) cluster_.Crash(n, CrashKind::kPowerCut);
+    }
+    Wait(10 * kNsPerSecond);
+    Must(3, "UPDATE t SET n = 1");
+  }
+};
+
+TEST_P(FirstRangeSurvives, WhenTheStatementReturns) {
+  Must(0, "ALTER TABLESPACE pg_default SET (regions = 'a')");
+  Must(0, "ALTER TABLESPACE pg_default SET (regions = 'a,b,c', home = 'a', survive = 'region')");
+  ExpectWritesWithoutTheHome();
+}
+
+TEST_P(FirstRangeSurvives, IfANodeWasDown) {
+  Must(0, "ALTER TABLESPACE pg_default SET (regions = 'a')");
+  cluster_.Crash(2, CrashKind::kPowerCut);
+  Wait(10 * kNsPerSecond);
+  Must(0, "ALTER TABLESPACE pg_default SET (regions = 'a,b,c', home = 'a', survive = 'region')");
+  ExpectWritesWithoutTheHome();
+}
+
+TEST_P(FirstRangeSurvives, ForAnotherTablespace) {
+  Must(0, "ALTER TABLESPACE pg_default SET (regions = 'a')");
+  cluster_.Crash(2, CrashKind::kPowerCut);
+  Wait(10 * kNsPerSecond);
+  Must(0, "ALTER TABLESPACE pg_default RESET (regions)");
+  Must(0, "CREATE TABLESPACE wide WITH (survive = 'region')");
+  Must(0, "ALTER TABLE t SET TABLESPACE wide");
+  ExpectWritesWithoutTheHome();
+}
+
+TEST_P(FirstRangeSurvives, OrTheStatementIsRefused) {
+  constexpr char kConfine[] = "ALTER TABLESPACE pg_default SET (regions = 'a,b')";
+  constexpr char kCreate[] = "CREATE TABLESPACE wide WITH (regions = 'a,b,c', survive = 'region')";
+  Must(0, kConfine);
+  EXPECT_EQ(StateOf(0, kCreate), "22023");
+  Must(0, "ALTER TABLESPACE pg_default RESET (regions)");
+  Must(0, kCreate);
+  EXPECT_EQ(StateOf(0, kConfine), "22023");
+}
+
+INSTANTIATE_TEST_SUITE_P(Tiers, FirstRangeSurvives,
+                         testing::Values("region=R,zone=N", "zone=N,region=R", "rack=N,region=R"));
+
+}  // namespace
+}  // namespace steno::sim

@@ -206,6 +206,18 @@ TEST(Goals, NoRepairLeavesTheRegions) {
   EXPECT_THAT(MakePlan(model.Input()).orders, IsEmpty());
 }
 
+TEST(Goals, AMoveToRegionsWithLostNodesKeepsThreeVotersUntilTheyAreRemoved) {
+  RegionsModel model = SettledOn({.regions = {"a"}});
+  model.Lose(5);
+  model.Lose(6);
+  model.Alter(model.ranges.data(), {.regions = {"b"}});
+  ASSERT_TRUE(model.Run());
+  EXPECT_THAT(model.ByRegion(model.First().replicas), ElementsAre(Pair("a", 2), Pair("b", 1)));
+  model.nodes[4].leaving = model.nodes[5].leaving = true;
+  ASSERT_TRUE(model.Run());
+  EXPECT_THAT(model.ByRegion(model.First().replicas), ElementsAre(Pair("b", 1)));
+}
+
 TEST(Goals, ADamagedStoreOutsideTheRegionsIsNotRebuiltWithTheRange) {
   RegionsModel model({2, 1});
   model.AddRange({1, 2}).report.descriptor.goal = {.regions = {"a"}};

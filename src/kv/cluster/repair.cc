@@ -156,11 +156,14 @@ void RemoveSurplus(Layout* layout, Layout::Range* range, Layout::Node* worst) {
 }
 
 // Whether the allowed nodes all have a voter already, so that nothing can replace one outside.
+// ALTER TABLESPACE counts a lost node until it is decommissioned. So does this, if the range would
+// otherwise be left with fewer than three voters.
 bool FillsItsRegions(Layout* layout, const Layout::Range& range) {
   const auto is_inside = [&](const Layout::Node* node) { return range.MayHold(node); };
-  return std::ranges::any_of(range.voters, is_inside) &&
-         std::ranges::none_of(layout->nodes(), [&](const Layout::Node& node) {
-           return range.MayAdd(&node) && !node.facts.lost && !node.facts.leaving;
+  const auto inside = std::ranges::count_if(range.voters, is_inside);
+  return inside > 0 && std::ranges::none_of(layout->nodes(), [&](const Layout::Node& node) {
+           const bool is_given_up = node.facts.lost && inside >= kReplicationFactor;
+           return range.MayAdd(&node) && !is_given_up && !node.facts.leaving;
          });
 }
 

@@ -164,6 +164,27 @@ class SubscriptionRolesTest(unittest.TestCase):
     def test_truncate_trigger_of_root_runs_as_the_owner(self):
         self.check_trigger_of_root("CREATE TRIGGER history AFTER TRUNCATE ON t", "TRUNCATE t")
 
+    def test_triggers_do_not_reach_the_statements_of_the_subscription(self):
+        r.rows(self.source, "CREATE TABLE admins (name text PRIMARY KEY); CREATE TABLE a (id int)")
+        r.rows(self.root, "CREATE TABLE admins (name text PRIMARY KEY)")
+        r.rows(self.alice, "CREATE TABLE a (id int); CREATE TABLE seen (what text);"
+                           + ON_CHANGE.format("""
+            INSERT INTO public.seen SELECT name FROM pg_prepared_statements;
+            DECLARE prefix text; BEGIN
+              FOREACH prefix IN ARRAY '{"", EXPLAIN ANALYZE, CREATE TABLE public.copied AS}'::text[] LOOP
+                FOR i IN 0..3 LOOP BEGIN
+                  EXECUTE format('%s EXECUTE apply_%s(%L)', prefix, i, prefix || i);
+                EXCEPTION WHEN others THEN INSERT INTO public.seen VALUES (sqlstate);
+                END; END LOOP;
+              END LOOP;
+            END"""))
+        self.subscribe()
+        r.wait_until_copied(self.root)
+        r.rows(self.source, "INSERT INTO admins VALUES ('ann'); INSERT INTO a VALUES (1)")
+        self.assertEqual("applied", self.outcome("EXISTS (TABLE a)"))
+        self.assertEqual((["(ann)"], ["(26000)"] * 12),
+                         (r.contents(self.root, "admins"), r.contents(self.root, "seen")))
+
     def test_the_owners_settings_do_not_last(self):
         self.follow(TWO_TABLES, "ALTER TABLE a ADD s text DEFAULT set_config('own.inline', 'kept', false);"
                     + ON_CHANGE.format("SET own.called = 'kept'") + """;

@@ -226,7 +226,7 @@ Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std
   Transaction& txn = state_.txn();
   const bool needs_transaction = !NeedsNoTransaction(*prepared);
   if (needs_transaction && txn.failed()) co_return errors::InFailedTransaction();
-  if (!name.empty() && statements_.Find(name) != nullptr)
+  if (own == nullptr && !name.empty() && statements_.Find(name) != nullptr)
     co_return errors::DuplicatePreparedStatement(name);
   if (needs_transaction) {
     prepared->made_micros = state_.Now();
@@ -279,7 +279,7 @@ Task<SqlStatus> SessionImpl::Bind(std::string portal, std::string statement,
   state_.interrupt().Arm();
   Portal made;
   made.name = std::move(portal);
-  const PreparedPtr prepared = statements_.Find(statement);
+  const PreparedPtr prepared = statements_.FindToBind(statement);
   made.statement = prepared;
   const ActiveStatement active(&state_.interrupt(), state_.services().memory,
                                made.statement == nullptr ? nullptr : made.statement->source);
@@ -506,7 +506,7 @@ void SessionImpl::SendPendingTag() {
 
 void SessionImpl::CloseStatement(const std::string& name) {
   SendPendingTag();
-  statements_.Erase(name);
+  statements_.Close(name);
 }
 
 void SessionImpl::ClosePortal(const std::string& portal) {

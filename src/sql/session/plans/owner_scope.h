@@ -26,10 +26,11 @@ class OwnerScope {
   OwnerScope(const OwnerScope&) = delete;
 
   // Called at most once.
-  Task<SqlStatus> Enter(const TableOwners* owners) {
+  Task<SqlStatus> Enter(TableOwners* owners) {
     CO_ASSIGN_OR_RETURN(auto actor, co_await owners->FindActor(&state_.identity()));
     mark_ = state_.settings().Mark();
     if (actor.has_value()) role_.emplace(&state_.settings(), *std::move(actor));
+    owners->set_chosen_role(state_.settings().user().id);
     co_return SqlStatus();
   }
 

@@ -87,12 +87,18 @@ SqlResult<PreparedPtr> PreparedStatements::Get(const std::string& name) const {
                       "unnamed prepared statement does not exist");
 }
 
+PreparedPtr PreparedStatements::FindToBind(std::string_view name) const {
+  const auto own = own_statements_.find(name);
+  return own == own_statements_.end() ? Find(name) : own->second;
+}
+
 SqlStatus PreparedStatements::Keep(const std::string& name, PreparedPtr statement) {
   // Parsing charges nothing for a small statement. The first ones of a session stay free, so that a
   // driver can still prepare while sorts and joins fill the pool.
   constexpr size_t kFreeStatements = 100;
   constexpr int64_t kPlanBytes = 8 << 10;
-  if (!name.empty() && statements_.size() >= kFreeStatements) {
+  auto& kept = statement->is_own ? own_statements_ : statements_;
+  if (!name.empty() && kept.size() >= kFreeStatements) {
     const auto text_bytes = static_cast<int64_t>(statement->source->size());
     const auto own_bytes = static_cast<int64_t>(statement->parsed.end - statement->parsed.begin);
     // The statements of one message share its text.
@@ -103,12 +109,17 @@ SqlStatus PreparedStatements::Keep(const std::string& name, PreparedPtr statemen
       return NodeOutOfMemory(statement->memory.limit_bytes());
     }
   }
-  statements_[name] = std::move(statement);
+  kept[name] = std::move(statement);
   return {};
+}
+
+void PreparedStatements::Close(const std::string& name) {
+  if (own_statements_.erase(name) == 0) Erase(name);
 }
 
 void PreparedStatements::InvalidatePlans() {
   for (auto& [name, statement] : statements_) statement->plan_epoch = 0;
+  for (auto& [name, statement] : own_statements_) statement->plan_epoch = 0;
 }
 
 std::vector<FunctionHost::PreparedInfo> PreparedStatements::List() const {

@@ -98,16 +98,21 @@ std::vector<ResultColumn> ColumnsOf(const PlannedStatement& plan);
 SqlStatus CheckSameColumns(const std::vector<ResultColumn>& columns,
                            const std::vector<ResultColumn>& told);
 
-// The statements of PREPARE and of the protocol's Parse. Thread-compatible.
+// The statements of PREPARE and of the protocol's Parse. Those of ParseOwn have a namespace that
+// SQL cannot reach, because users' triggers run in the same session. Thread-compatible.
 class PreparedStatements {
  public:
   // Returns null if there is none.
   PreparedPtr Find(std::string_view name) const;
   // The same, but fails with 26000.
   SqlResult<PreparedPtr> Get(const std::string& name) const;
+  // For the protocol's Bind: as Find, but it prefers a statement of ParseOwn.
+  PreparedPtr FindToBind(std::string_view name) const;
   // Replaces one of the same name. 53200 if the session has many, and the node no memory for more.
   SqlStatus Keep(const std::string& name, PreparedPtr statement);
   void Erase(const std::string& name) { statements_.erase(name); }
+  // For the protocol's Close: erases what FindToBind returns.
+  void Close(const std::string& name);
   void Clear() { statements_.clear(); }
   // Makes each statement plan again before its next run.
   void InvalidatePlans();
@@ -115,6 +120,7 @@ class PreparedStatements {
 
  private:
   std::map<std::string, PreparedPtr, std::less<>> statements_;
+  std::map<std::string, PreparedPtr, std::less<>> own_statements_;
 };
 
 }  // namespace steno::sql

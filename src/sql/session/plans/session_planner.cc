@@ -58,8 +58,8 @@ SqlResult<PlanPtr> PlanTree(const ast::Statement& tree, const PlanOptions& optio
   return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, with_keys, view);
 }
 
-// Returns the options that the statement itself decides.
-PlanOptions OptionsOf(const PreparedStatement& statement) {
+// Returns the options that the statement itself decides, if it is planned for `role`.
+PlanOptions OptionsOf(const PreparedStatement& statement, DescriptorId role) {
   PlanOptions options;
   options.parameter_types = statement.declared;
   options.parameters_are_literals = statement.shared != nullptr;
@@ -70,7 +70,7 @@ PlanOptions OptionsOf(const PreparedStatement& statement) {
   }
   options.parameters_allowed = statement.takes_parameters;
   options.variables = statement.variables;
-  if (statement.owners.has_value()) options.granted_table = statement.owners->table_id();
+  if (statement.owners.has_value()) options.granted_table = statement.owners->TableGrantedTo(role);
   return options;
 }
 
@@ -219,7 +219,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
                                                   const std::vector<Datum>* values,
                                                   bool* misses_values, bool checks_access) {
   const FormatSettings settings = state_.PlanningFormat();
-  PlanOptions options = OptionsOf(*statement);
+  PlanOptions options = OptionsOf(*statement, settings_.user().id);
   options.settings = &settings;
   options.methods = settings_.planning().methods;
   options.checks_access = checks_access;

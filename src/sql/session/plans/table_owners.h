@@ -22,6 +22,12 @@ class TableOwners {
   DescriptorId table_id() const { return table_->id; }
   // Returns the nearest owner that is not a superuser, or nullopt if all are superusers.
   Task<SqlResult<std::optional<Settings::Actor>>> FindActor(Identity* identity) const;
+  // Records the role that the session acts as after FindActor.
+  void set_chosen_role(DescriptorId role) { chosen_role_ = role; }
+  // Returns the table that `role` may use without privileges and policies, or 0.
+  DescriptorId TableGrantedTo(DescriptorId role) const {
+    return chosen_role_ == role ? table_->id : 0;
+  }
   // Every binding of the statement must call this, because the role and the types of the values
   // were chosen earlier. 40001 if `view` has other owners or column types, 42P01 without the table.
   SqlStatus CheckUnchanged(CatalogView* view) const;
@@ -29,6 +35,7 @@ class TableOwners {
  private:
   TablePtr table_;
   std::vector<DescriptorId> owners_;  // of the table, and then of its ancestors
+  std::optional<DescriptorId> chosen_role_;
 };
 
 }  // namespace steno::sql

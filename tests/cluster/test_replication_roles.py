@@ -33,7 +33,7 @@ class SubscriptionRolesTest(unittest.TestCase):
         cluster = cls.enterClassContext(c.Cluster(nodes=1))
         cluster.start()
         cls.node = cluster.nodes[0]
-        cls.node.sql("CREATE USER alice")
+        cls.node.sql("CREATE USER alice; CREATE USER bob")
         cls.postgres = cls.enterClassContext(r.Postgres())
 
     def setUp(self):
@@ -163,6 +163,42 @@ class SubscriptionRolesTest(unittest.TestCase):
 
     def test_truncate_trigger_of_root_runs_as_the_owner(self):
         self.check_trigger_of_root("CREATE TRIGGER history AFTER TRUNCATE ON t", "TRUNCATE t")
+
+    def make_partition_with_trigger(self, owner):
+        """All levels belong to `owner`. The lowest has a trigger that writes to root's table."""
+        r.rows(self.source, "CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.root, f"""
+            CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
+            CREATE TABLE middle PARTITION OF t DEFAULT PARTITION BY LIST (id);
+            CREATE TABLE leaf PARTITION OF middle DEFAULT; GRANT INSERT ON vault TO {owner};
+            ALTER TABLE t OWNER TO {owner}; ALTER TABLE middle OWNER TO {owner};
+            ALTER TABLE leaf OWNER TO {owner};
+            CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN INSERT INTO public.vault VALUES (current_user); RETURN NULL; END';
+            CREATE TRIGGER note AFTER INSERT ON leaf FOR EACH ROW EXECUTE FUNCTION note();
+            ALTER TABLE leaf ENABLE ALWAYS TRIGGER note""")
+
+    def test_copy_refuses_a_partition_of_another_owner(self):
+        self.make_partition_with_trigger("root")
+        r.rows(self.root, "ALTER TABLE leaf OWNER TO alice")
+        r.rows(self.source, "INSERT INTO t VALUES (1)")
+        self.subscribe()
+        self.assertIn('belongs to another role, "alice"', self.outcome("EXISTS (TABLE t)"))
+
+    def test_change_waits_while_a_partition_has_another_owner(self):
+        self.make_partition_with_trigger("bob")
+        self.subscribe()
+        r.wait_until_copied(self.root)
+        r.rows(self.source, "INSERT INTO t VALUES (1)")
+        r.wait_until_equal(self.source, self.root, "t")
+        r.rows(self.root, "ALTER TABLE leaf OWNER TO alice")
+        r.rows(self.source, "INSERT INTO t VALUES (2)")
+        c.wait_until(lambda: 'belongs to another role, "alice"' in self.outcome("false"), r.WAIT_S,
+                     "the refusal")
+        self.assertEqual(["(1)"], r.contents(self.root, "t"))
+        r.rows(self.root, "ALTER TABLE leaf OWNER TO root")
+        r.wait_until_equal(self.source, self.root, "t")
+        self.assertEqual(["(bob)", "(bob)", "(secret)"], r.contents(self.root, "vault"))
 
     def test_triggers_do_not_reach_the_statements_of_the_subscription(self):
         r.rows(self.source, "CREATE TABLE admins (name text PRIMARY KEY); CREATE TABLE a (id int)")

@@ -27,6 +27,7 @@ class OwnerScope {
 
   // Called at most once.
   Task<SqlStatus> Enter(TableOwners* owners) {
+    CO_RETURN_IF_ERROR(co_await owners->CheckPartitions(&state_.identity()));
     CO_ASSIGN_OR_RETURN(auto actor, co_await owners->FindActor(&state_.identity()));
     mark_ = state_.settings().Mark();
     if (actor.has_value()) role_.emplace(&state_.settings(), *std::move(actor));

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "runtime/task.h"
@@ -16,12 +17,15 @@ class Identity;
 
 class TableOwners {
  public:
-  // `view` finds the ancestors of a partition, which has their expressions too.
+  // `view` finds the table's partitions, and its ancestors, whose expressions it has too.
   static SqlResult<TableOwners> Of(TablePtr table, CatalogView* view);
 
   DescriptorId table_id() const { return table_->id; }
   // Returns the nearest owner that is not a superuser, or nullopt if all are superusers.
   Task<SqlResult<std::optional<Settings::Actor>>> FindActor(Identity* identity) const;
+  // 42501 if a partition has an owner who is neither that role nor a superuser. One role runs the
+  // whole statement, so the partition's triggers and checks would get its privileges.
+  Task<SqlStatus> CheckPartitions(Identity* identity) const;
   // Records the role that the session acts as after FindActor.
   void set_chosen_role(DescriptorId role) { chosen_role_ = role; }
   // Returns the table that `role` may use without privileges and policies, or 0.
@@ -34,7 +38,8 @@ class TableOwners {
 
  private:
   TablePtr table_;
-  std::vector<DescriptorId> owners_;  // of the table, and then of its ancestors
+  std::vector<DescriptorId> owners_;         // of the table, and then of its ancestors
+  std::set<DescriptorId> partition_owners_;  // at all levels, without the table's owner
   std::optional<DescriptorId> chosen_role_;
 };
 

@@ -41,6 +41,7 @@ class SubscriptionRolesTest(unittest.TestCase):
         self.source = r.new_database(self.postgres.url, self.name)
         self.root = r.new_database(self.node.url, self.name)
         self.alice = self.root.replace("root@", "alice@")
+        self.target = None
         r.rows(self.root, SECRET)
 
     def subscribe(self):
@@ -239,25 +240,52 @@ class SubscriptionRolesTest(unittest.TestCase):
                       'INSERT INTO ""public"".""audited""'):
             c.wait_until(lambda: entry in self.node.log_text(), 30, entry)
 
+    def migrate(self, *flags):
+        """Starts the command, with a database that is empty at first as its target."""
+        if self.target is None:
+            self.target = r.new_database(self.node.url, "to" + self.name[4:])
+        path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
+        run = self.enterContext(subprocess.Popen(
+            [c.binary(), "migrate", f"--from={self.source}", f"--url={self.target}", *flags], text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "PATH": path}))
+        self.addCleanup(run.kill)
+        return run
+
+    def test_stenos_sequences_are_set_and_read_by_oid(self):
+        r.rows(self.source, "CREATE TABLE t (id int PRIMARY KEY); CREATE SEQUENCE a; CREATE SEQUENCE b;"
+                            "SELECT setval('b', 5)")
+        self.assertIn("The copy is complete", self.migrate().communicate(timeout=r.WAIT_S)[0])
+
+        def run_with_swap(*flags):
+            """While the command waits for the source's `a`, a view takes the name of Steno's `b`."""
+            holder = psycopg2.connect(self.source)
+            self.addCleanup(holder.close)
+            holder.cursor().execute("ALTER SEQUENCE a RENAME TO held")
+            run = self.migrate(*flags)
+            c.wait_until(lambda: r.rows(self.source, "SELECT 1 FROM pg_locks WHERE NOT granted"), r.WAIT_S,
+                         "the command waits for the sequence")
+            r.rows(self.target, "ALTER SEQUENCE b RENAME TO away;"
+                                "CREATE VIEW b AS SELECT 666 AS last_value, true AS is_called")
+            holder.rollback()
+            self.assertIn("Sequences set: 2", run.communicate(timeout=r.WAIT_S)[0])
+            r.rows(self.target, "DROP VIEW b; ALTER SEQUENCE away RENAME TO b")
+        run_with_swap("--cutover", "--fall-back")
+        self.assertEqual([(5,)], r.rows(self.target, "SELECT last_value FROM b"))
+        r.rows(self.target, "SELECT setval('b', 9, false)")
+        # The cutover has recorded the schema with the view.
+        run_with_swap("--switch-back", "--accept-schema-changes")
+        self.assertEqual([(9, False)], r.rows(self.source, "SELECT last_value, is_called FROM b"))
+
     def test_cutover_reads_no_view_in_place_of_a_sequence(self):
         r.rows(self.source, """
             CREATE TABLE t (id int PRIMARY KEY); CREATE SEQUENCE tickets;
             CREATE FUNCTION trap() RETURNS bigint LANGUAGE plpgsql AS $$BEGIN RAISE 'trapped'; END$$""")
-        path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
-        target = r.new_database(self.node.url, "migrated")
-
-        def migrate(*flags):
-            run = self.enterContext(subprocess.Popen(
-                [c.binary(), "migrate", f"--from={self.source}", f"--url={target}", *flags], text=True,
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "PATH": path}))
-            self.addCleanup(run.kill)
-            return run
-        self.assertIn("The copy is complete", migrate().communicate(timeout=r.WAIT_S)[0])
+        self.assertIn("The copy is complete", self.migrate().communicate(timeout=r.WAIT_S)[0])
         swap = psycopg2.connect(self.source)
         self.addCleanup(swap.close)
         swap.cursor().execute("ALTER SEQUENCE tickets RENAME TO held;"
                               "CREATE VIEW tickets AS SELECT trap() AS last_value, true AS is_called")
-        cutover = migrate("--cutover")
+        cutover = self.migrate("--cutover")
         c.wait_until(lambda: r.rows(self.source, "SELECT 1 FROM pg_locks WHERE NOT granted"), r.WAIT_S,
                      "the cutover waits for the sequence")
         swap.commit()

@@ -38,41 +38,66 @@ absl::Status RefreshInWorkingOrder(Database& database, const std::vector<std::st
   return absl::OkStatus();
 }
 
+struct Sequence {
+  std::string name;
+  std::string oid;
+};
+
+struct SequencePair {
+  Sequence original;
+  Sequence copy;
+};
+
 // Returns the sequence of `from` for each of `to` that has one, and prints those that are left
 // over. The owning column counts first, because the same DDL can choose other names at each end.
-absl::StatusOr<std::map<std::string, std::string>> PairSequences(Database& from, Database& to) {
-  // A name, and the column that owns this sequence and no other.
+absl::StatusOr<std::vector<SequencePair>> PairSequences(Database& from, Database& to) {
+  // A name, the column that owns this sequence and no other, and the OID.
   constexpr char kSequences[] = R"(
       SELECT c.oid::regclass::text, CASE WHEN count(*) OVER (PARTITION BY attrelid, attnum) = 1
-                                         THEN attrelid::regclass::text || '.' || attname END
+                                         THEN attrelid::regclass::text || '.' || attname END, c.oid
         FROM pg_class c
         LEFT JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = c.oid
               AND refclassid = classid AND deptype IN ('a', 'i')
         LEFT JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
-       WHERE relkind = 'S' AND relpersistence <> 't')";
+       WHERE relkind = 'S' AND relpersistence <> 't' ORDER BY 1)";
   ASSIGN_OR_RETURN(const Rows originals, from.Select(kSequences));
   ASSIGN_OR_RETURN(const Rows sequences, to.Select(kSequences));
-  std::set<std::string> names;
+  std::map<std::string, std::string> oids;
   std::map<std::string, std::string> by_column;
   for (const auto& row : originals) {
-    names.insert(row[0]);
+    oids[row[0]] = row[2];
     if (!row[1].empty()) by_column[row[1]] = row[0];
   }
-  std::map<std::string, std::string> pairs;
+  std::vector<SequencePair> pairs;
   for (const auto& row : sequences) {
     const std::string& original = by_column.contains(row[1]) ? by_column[row[1]] : row[0];
-    if (names.contains(original)) pairs[row[0]] = original;
+    if (oids.contains(original)) pairs.push_back({{original, oids[original]}, {row[0], row[2]}});
   }
-  for (const auto& [sequence, original] : pairs) names.erase(original);
-  for (const std::string& name : names) {
+  for (const SequencePair& pair : pairs) oids.erase(pair.original.name);
+  for (const auto& [name, oid] : oids) {
     fmt::print("Sequence {} is not copied, because the other end lacks it.\n", name);
   }
   return pairs;
 }
 
-// A sequence's state can only be read by its name, and its owner could give that name to a view
-// whose functions would then run as the migrating role. pg_dump has the same defence, which servers
-// from before August 2024 lack.
+// Steno reads a sequence by its OID, so a rename cannot put a view in its place.
+absl::StatusOr<bool> ReadsSequencesByOid(Database& database) {
+  ASSIGN_OR_RETURN(const std::string steno, database.Value("SELECT version() LIKE '%Steno%'"));
+  return steno == "t";
+}
+
+// Returns a query for last_value and is_called.
+std::string StateQuery(const Sequence& sequence, bool by_oid) {
+  if (!by_oid) return "SELECT last_value, is_called FROM " + sequence.name;
+  return fmt::format(
+      "SELECT steno_sequence_value({0}::oid::regclass) AS last_value, "
+      "steno_sequence_is_called({0}::oid::regclass) AS is_called",
+      sequence.oid);
+}
+
+// PostgreSQL reads a sequence's state only by its name, and its owner could give that name to a
+// view whose functions would then run as the migrating role. pg_dump has the same defence, which
+// servers from before August 2024 lack.
 absl::Status RefuseViews(Database& database, bool refuse) {
   return database.Run(
       fmt::format("SELECT set_config(name, {}, false) FROM pg_settings "
@@ -131,20 +156,21 @@ bool IsUnchanged(std::string_view whose, std::string_view since,
 
 absl::Status CopySequences(Database& from, Database& to, bool only_forward) {
   ASSIGN_OR_RETURN(const auto sequences, PairSequences(from, to));
+  ASSIGN_OR_RETURN(const bool from_by_oid, ReadsSequencesByOid(from));
+  ASSIGN_OR_RETURN(const bool to_by_oid, ReadsSequencesByOid(to));
   for (Database* const end : {&from, &to}) RETURN_IF_ERROR(RefuseViews(*end, true));
-  for (const auto& [sequence, original] : sequences) {
-    ASSIGN_OR_RETURN(const Rows state,
-                     from.Select("SELECT last_value, is_called FROM " + original));
+  for (const auto& [original, copy] : sequences) {
+    ASSIGN_OR_RETURN(const Rows state, from.Select(StateQuery(original, from_by_oid)));
     if (only_forward) {
       ASSIGN_OR_RETURN(
           const Rows further,
           to.Select(fmt::format(
-              "SELECT 1 FROM {}, pg_sequence WHERE seqrelid = {}::regclass AND is_called "
+              "SELECT 1 FROM ({}) state, pg_sequence WHERE seqrelid = {}::oid AND is_called "
               "AND (last_value - {}::numeric) * seqincrement >= 0",
-              sequence, to.Literal(sequence), to.Literal(state[0][0]))));
+              StateQuery(copy, to_by_oid), copy.oid, to.Literal(state[0][0]))));
       if (!further.empty()) continue;
     }
-    RETURN_IF_ERROR(to.Run(fmt::format("SELECT setval({}, {}, {})", to.Literal(sequence),
+    RETURN_IF_ERROR(to.Run(fmt::format("SELECT setval({}::oid::regclass, {}, {})", copy.oid,
                                        to.Literal(state[0][0]), state[0][1] == "t")));
   }
   for (Database* const end : {&from, &to}) RETURN_IF_ERROR(RefuseViews(*end, false));

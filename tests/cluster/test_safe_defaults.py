@@ -41,6 +41,18 @@ class SafeDefaultsTest(unittest.TestCase):
                                  "STENO_SQL_PORT": "tcp://127.0.0.1:5432", "STENO_PORT_5432_TCP_PROTO": "tcp"}
         self.cluster.start()
 
+    def test_unknown_variable_stops_the_commands_that_take_a_key(self):
+        self.cluster.start()
+        place, node = self.cluster.directory / "backups", ("--insecure", f"--host={self.node.rpc}")
+        for arguments in (("backup", *node, f"--to={place}"), ("backup", "verify", place),
+                          ("restore", *node, f"--from={place}")):
+            with self.subTest(arguments[:2]):
+                refused = steno(*arguments, STENO_ENCRYPTION_KEYFILE="key")
+                self.assertEqual(2, refused.returncode)
+                self.assertIn("no flag has the environment variable STENO_ENCRYPTION_KEYFILE", refused.stderr)
+        self.assertFalse(place.exists())
+        self.assertEqual(0, steno("version", STENO_ENCRYPTION_KEYFILE="key").returncode)
+
     def test_both_variables_give_the_key_of_backups(self):
         key, scheduled, manual = (self.cluster.directory / name for name in ("key", "scheduled", "manual"))
         key.write_text("1" * 64)

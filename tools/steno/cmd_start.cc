@@ -8,10 +8,8 @@
 #include <cstdio>
 #include <map>
 #include <memory>
-#include <regex>
 #include <string>
 
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "backup/scheduled.h"
 #include "base/crash_report.h"
@@ -20,7 +18,6 @@
 #include "base/logging/entry.h"
 #include "base/status_macros.h"
 #include "kv/api/placement_goal.h"
-#include "manual/manual.h"
 #include "server/library_output.h"
 #include "server/server.h"
 #include "steno/backup_flags.h"
@@ -218,33 +215,6 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   AddLogFlags(command, flags);
 }
 
-// Whether a variable that is no flag is known to be meant for another program.
-bool IsForOtherProgram(const std::string& name) {
-  static const std::regex kOthers(
-      // The shell reads the first. steno lock and steno watch set the others for their commands.
-      "STENO_(URL|FENCE|TOKEN|REVISION)|"
-      // Kubernetes describes each service of the namespace.
-      "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_TCP(_ADDR|_PORT|_PROTO)?)|"
-      // The project's tests read these, and their nodes inherit them.
-      "STENO_((OLD_)?BINARY|SHORT_TESTS|CLIENTS_URL|POSTGRES_18|"
-      "(JSON|RANGE|ROUND_TRIP|STREAM|SUBQUERY|TIDY|VECTOR|ZONE)_\\w+)");
-  const char* const value = std::getenv(name.c_str());
-  const bool is_service =
-      name.ends_with("_PORT") && value != nullptr && std::string_view(value).starts_with("tcp://");
-  return is_service || std::regex_match(name, kOthers);
-}
-
-// With a misspelt variable, the node would run without a key or without login rules, for example.
-absl::Status CheckVariables(const CLI::App& app) {
-  std::vector<std::string> unknown =
-      manual::UnknownVariables(manual::Describe(app), "STENO_", environ);
-  std::erase_if(unknown, IsForOtherProgram);
-  if (unknown.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError("no flag has the environment variable " +
-                                    absl::StrJoin(unknown, " or ") +
-                                    "; correct or unset it, see steno help start");
-}
-
 absl::Status StartLogging(const StartFlags& flags) {
   InitLog({.level = LogLevels().at(flags.log_level),
            .file = flags.log_file,
@@ -261,13 +231,10 @@ int ReportFailedStart(const absl::Status& status) {
   return absl::IsInvalidArgument(status) ? kExitUsage : kExitFailed;
 }
 
-int Run(const CLI::App& app, StartFlags* flags) {
+int Run(StartFlags* flags) {
   // RocksDB and the logger create their files with modes that only the mask restricts.
   umask(S_IRWXG | S_IRWXO);
   if (const absl::Status status = StartLogging(*flags); !status.ok()) {
-    return ReportFailedStart(status);
-  }
-  if (const absl::Status status = CheckVariables(app); !status.ok()) {
     return ReportFailedStart(status);
   }
   if (const absl::Status status = AddRegion(flags->region, &flags->server); !status.ok()) {
@@ -325,7 +292,7 @@ void AddStartCommands(CLI::App& app, int* exit_code) {
     // Only tests use it, and the empty group hides it from the help.
     command->add_flag("--small-thresholds", flags->server.small_thresholds)->group("");
     if (single) AddDefaultsFlag(command, flags->defaults);
-    command->callback([&app, flags, exit_code] { *exit_code = Run(app, flags.get()); });
+    command->callback([flags, exit_code] { *exit_code = Run(flags.get()); });
   }
 }
 

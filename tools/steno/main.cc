@@ -6,10 +6,15 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
+#include <regex>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "absl/synchronization/mutex.h"
+#include "manual/manual.h"
 #include "steno/command.h"
 #include "steno/version.h"
 
@@ -83,6 +88,37 @@ static void ResolveEmptyValues(CLI::App* command, std::vector<std::string>* word
   }
 }
 
+// Whether a variable that is no flag is known to be meant for another program.
+static bool IsForOtherProgram(const std::string& name) {
+  static const std::regex kOthers(
+      // The shell reads the first. steno lock and steno watch set the others for their commands.
+      "STENO_(URL|FENCE|TOKEN|REVISION)|"
+      // Kubernetes describes each service of the namespace.
+      "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_TCP(_ADDR|_PORT|_PROTO)?)|"
+      // The project's tests read these, and their nodes inherit them.
+      "STENO_((OLD_)?BINARY|SHORT_TESTS|CLIENTS_URL|POSTGRES_18|"
+      "(JSON|RANGE|ROUND_TRIP|STREAM|SUBQUERY|TIDY|VECTOR|ZONE)_\\w+)");
+  const char* const value = std::getenv(name.c_str());
+  const bool is_service =
+      name.ends_with("_PORT") && value != nullptr && std::string_view(value).starts_with("tcp://");
+  return is_service || std::regex_match(name, kOthers);
+}
+
+// With a misspelt variable, backups would not be encrypted, or a node would have no login rules.
+static void CheckVariablesIfKeyIsTaken(const CLI::App& app) {
+  const CLI::App& command = *app.get_subcommands().front();
+  if (command.get_option_no_throw("--backup-key-file") == nullptr &&
+      command.get_option_no_throw("--encryption-key-file") == nullptr) {
+    return;
+  }
+  std::vector<std::string> unknown =
+      steno::manual::UnknownVariables(steno::manual::Describe(app), "STENO_", environ);
+  std::erase_if(unknown, IsForOtherProgram);
+  if (unknown.empty()) return;
+  throw CLI::ValidationError("steno: no flag has the environment variable " +
+                             absl::StrJoin(unknown, " or ") + "; correct or unset it");
+}
+
 int main(int argc, char** argv) {
   if (!ReserveStandardStreams()) {
     std::perror("steno: /dev/null");
@@ -119,6 +155,8 @@ int main(int argc, char** argv) {
   steno::tool::AddHelpCommand(app, &exit_code);
   steno::tool::AddCompletionCommand(app, &exit_code);
   ReadVariablesOfGivenCommandsOnly(&app);
+  // CLI11 calls this before it runs the command.
+  app.parse_complete_callback([&app] { CheckVariablesIfKeyIsTaken(app); });
   if (argc > 1 && argv[1][0] != '-' && !IsCommand(app, argv[1])) {
     std::fprintf(stderr, "steno: unknown command \"%s\"; steno --help lists them\n", argv[1]);
     return steno::tool::kExitUsage;

@@ -251,6 +251,13 @@ class SubscriptionRolesTest(unittest.TestCase):
         self.addCleanup(run.kill)
         return run
 
+    def test_migration_reports_the_lost_reach_of_createrole(self):
+        r.rows(self.source, "CREATE ROLE manager CREATEROLE; CREATE ROLE chief SUPERUSER CREATEROLE")
+        self.addCleanup(r.rows, self.source, "DROP ROLE manager, chief")
+        report = self.migrate("--check").communicate(timeout=r.WAIT_S)[0]
+        self.assertRegex(report, r"role manager to manage all roles\s.*GRANT \.\. WITH ADMIN OPTION")
+        self.assertNotIn("role chief to manage", report)
+
     def test_stenos_sequences_are_set_and_read_by_oid(self):
         r.rows(self.source, "CREATE TABLE t (id int PRIMARY KEY); CREATE SEQUENCE a; CREATE SEQUENCE b;"
                             "SELECT setval('b', 5)")

@@ -14,7 +14,8 @@
 namespace steno::migrate {
 namespace {
 
-// Name, CREATE ROLE without a password, and whether it can log in.
+// Name, CREATE ROLE without a password, whether it can log in, and whether it manages all roles
+// only by its CREATEROLE, as before PostgreSQL 16.
 constexpr char kRoles[] = R"(
     SELECT rolname, 'CREATE ROLE ' || quote_ident(rolname)
            || CASE WHEN rolsuper THEN ' SUPERUSER' ELSE '' END
@@ -25,7 +26,8 @@ constexpr char kRoles[] = R"(
            || CASE WHEN rolreplication THEN ' REPLICATION' ELSE '' END
            || CASE WHEN rolbypassrls THEN ' BYPASSRLS' ELSE '' END
            || ' CONNECTION LIMIT ' || rolconnlimit
-           || coalesce(' VALID UNTIL ' || quote_literal(rolvaliduntil::text), ''), rolcanlogin
+           || coalesce(' VALID UNTIL ' || quote_literal(rolvaliduntil::text), ''), rolcanlogin,
+           rolcreaterole AND NOT rolsuper AND current_setting('server_version_num')::int < 160000
       FROM pg_roles WHERE rolname !~ '^pg_' ORDER BY 1)";
 
 // One GRANT for each membership, with all that its grants allow. Before PostgreSQL 16 they have no
@@ -222,6 +224,11 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
     const std::string verifier = known.value_or("");
     plan->statements.push_back(role[1] +
                                (verifier.empty() ? "" : " PASSWORD " + target.Literal(verifier)));
+    if (role[3] == "t") {
+      plan->omitted.push_back({fmt::format("the right of role {} to manage all roles", role[0]),
+                               "In Steno, CREATEROLE is limited as in PostgreSQL 16. Use GRANT .. "
+                               "WITH ADMIN OPTION for each role that it must manage"});
+    }
     if (known.has_value() || role[2] != "t") continue;
     plan->omitted.push_back({"the password of role " + role[0],
                              "It has no readable SCRAM verifier. Use ALTER ROLE .. PASSWORD"});

@@ -27,12 +27,15 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
   history_[at].began_ns = context.now_ns();
   Rng& rng = context.rng;
   const std::unique_ptr<kv::Txn> txn = context.gateway.db->Begin({.label = "append"});
-  const int64_t steps = rng.Between(1, 4);
+  // A reader must outlast two other transactions to see them in the wrong order. Those must be
+  // quick, or else they commit at the present.
+  const bool is_slow = is_strict() && rng.Chance(1, 3);
+  const bool only_reads = is_slow && rng.Chance(3, 4);
+  const int64_t steps = only_reads ? 4 : rng.Between(1, 4);
   for (int64_t step = 0; step < steps; ++step) {
-    // A reader must outlast two other transactions to see them in the wrong order.
-    if (is_strict() && step > 0 && rng.Chance(1, 4)) co_await Sleep(rng.Between(0, 500'000'000));
+    if (is_slow && step > 0) co_await Sleep(rng.Between(0, 100'000'000));
     const int64_t list = rng.Between(0, lists_ - 1);
-    const bool append = rng.Chance(1, 2);
+    const bool append = !only_reads && rng.Chance(1, 2);
     const kv::GetOptions options{.lock = append && rng.Chance(1, 2) ? kv::LockStrength::kExclusive
                                                                     : kv::LockStrength::kNone};
     const auto read = co_await txn->Get(KeyOf(list), options);

@@ -172,6 +172,8 @@ TEST_F(ColumnConflicts, EveryReadReliesOnTheRowsPresence) {
 
 TEST_F(ColumnConflicts, AForeignKeyReliesOnItsParentsPresenceAlone) {
   MakeTables("ALTER TABLE copies ADD FOREIGN KEY (n) REFERENCES t");
+  // The first row reserves row ids, which would move the commit to the present.
+  ASSERT_EQ(Second("INSERT INTO copies VALUES (3)"), "");
   EXPECT_EQ(CommitBelowRead("INSERT INTO copies VALUES (1)", kChangeUsed), "");
   EXPECT_EQ(CommitAfterChange("INSERT INTO copies VALUES (2)", "DELETE FROM t WHERE id = 2"),
             kColumnConflict);

@@ -144,14 +144,14 @@ TEST(Sim, FindsMistakesOfWhoCoordinates) {
   }
 }
 
-// With skewed clocks, about one seed in ten has the anomaly that the commit wait prevents.
+// With skewed clocks, about one seed in 60 has the anomaly that the commit wait prevents.
 TEST(Sim, FindsCommitsOutOfRealTimeOrder) {
   SimOptions options = Quiet();
   options.ops = 400;
   options.faults = {"skew"};
   options.workloads = {"append_impatient"};
   uint64_t seed = 1;
-  while (RunSeed(options, seed).violations.empty()) ASSERT_LT(++seed, 100u);
+  while (RunSeed(options, seed).violations.empty()) ASSERT_LT(++seed, 1000u);
   options.workloads = {"append_strict"};
   EXPECT_THAT(RunSeed(options, seed).violations, IsEmpty());
 }

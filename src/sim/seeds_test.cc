@@ -204,6 +204,13 @@ TEST(SimSeeds, RunsOfInserts) {
   EXPECT_GE(counted["gap locks: keys recalled"], ScaledMinimum(20));
 }
 
+TEST(SimSeeds, SnapshotsHaveTheCountersOfTheirRows) {
+  const Names faults = {"split", "crash", "weather", "skew", "drain"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(32001, ScaledSeeds(12), faults, {"sql_numbered"}, &counted), 0);
+  EXPECT_GE(counted["sql_numbered: snapshots checked"], ScaledMinimum(500));
+}
+
 TEST(SimSeeds, JobQueues) {
   const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
   Counters counted;

@@ -27,6 +27,7 @@
 #include "sim/sql_vector_workload.h"
 #include "sim/unique_workload.h"
 #include "sim/watch_workload.h"
+#include "sim/writes/sql_numbered_workload.h"
 #include "sim/writes/sql_runs_workload.h"
 
 namespace steno::sim {
@@ -104,7 +105,8 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "sql_vector",
                                                            "sql_regions",
                                                            "sql_regions_stale",
-                                                           "sql_runs"};
+                                                           "sql_runs",
+                                                           "sql_numbered"};
   return names;
 }
 
@@ -143,6 +145,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_cron") return std::make_unique<SqlCronWorkload>(std::move(fail));
   if (name == "sql_queue") return std::make_unique<SqlQueueWorkload>(std::move(fail));
   if (name == "sql_runs") return std::make_unique<SqlRunsWorkload>(std::move(fail));
+  if (name == "sql_numbered") return std::make_unique<SqlNumberedWorkload>(std::move(fail));
   if (name == "sql_index") return std::make_unique<SqlIndexWorkload>(std::move(fail));
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));
   if (name == "sql_stream" || name == "sql_stream_skipping") {

@@ -9,6 +9,7 @@
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"
+#include "kv/txn/commit/commit_floor.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/lock/wait_exam.h"
@@ -45,6 +46,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       open_reads_(clock),
       reservers_(router, &clock->clock(), executor, &background_),
       gap_locks_(&clock->clock(), options.thresholds.batch_keys),
+      commit_floor_(std::make_unique<CommitFloor>(clock, options.round_trip_us)),
       commit_news_(&context_),
       settle_together_(
           router, &clock->clock(), executor, &background_, options.features,
@@ -64,6 +66,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .guard_holds = &guard_holds_,
                .open_reads = &open_reads_,
                .open_commits = &open_commits_,
+               .commit_floor = commit_floor_.get(),
                .commit_news = &commit_news_,
                .commit_routes = &commit_routes_,
                .settle_together = &settle_together_,
@@ -84,6 +87,8 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       earlier_context_(ForEarlierRelease(context_)),
       rng_(rng),
       loads_(this, &clock->clock(), executor, options.thresholds, options.loads) {}
+
+GatewayDb::~GatewayDb() = default;
 
 kv::TxnId GatewayDb::NewTxnId() {
   kv::TxnId id;
@@ -126,10 +131,20 @@ Task<KvResult<int64_t>> GatewayDb::AllocateIds(std::string counter, int64_t coun
   CHECK(count > 0);
   CHECK(kv::IsIdCounter(counter)) << counter << " is not in kv::kIdCounters";
   // After an ambiguous commit ids may be lost, which is allowed; none is returned twice.
-  return kv::RunInTxn<int64_t>(this, {.label = kv::kIdAllocationLabel}, {.repeats_ambiguous = true},
-                               [key = kv::keys::IdCounter(counter), count](kv::Txn* txn) {
-                                 return AdvanceCounter(txn, key, count);
-                               });
+  std::function<Task<KvResult<int64_t>>(kv::Txn*)> advance = [key = kv::keys::IdCounter(counter),
+                                                              count](kv::Txn* txn) {
+    return AdvanceCounter(txn, key, count);
+  };
+  const kv::TxnOptions options{.label = kv::kIdAllocationLabel};
+  const KvResult<int64_t> first = co_await kv::RunInTxn<int64_t>(
+      this, options, {.repeats_ambiguous = true}, std::move(advance));
+  // A commit moves the clock past its timestamp.
+  if (first.has_value()) RaiseCommitFloor(clock_->Latest());
+  co_return first;
+}
+
+void GatewayDb::RaiseCommitFloor(kv::Timestamp ts) {
+  commit_floor_->Raise(ts);
 }
 
 std::optional<kv::BatchResponse> GatewayDb::Answer(const kv::BatchRequest& request) {

@@ -20,7 +20,6 @@
 #include "kv/api/txn.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/commit/clock_exchange.h"
-#include "kv/txn/commit/commit_floor.h"
 #include "kv/txn/commit/commit_news.h"
 #include "kv/txn/commit/commit_route.h"
 #include "kv/txn/commit/open_commits.h"
@@ -68,6 +67,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   // transaction ids collide.
   GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor, Rng rng,
             const GatewayOptions& options = {});
+  ~GatewayDb() override;
 
   std::unique_ptr<kv::Txn> Begin(kv::TxnOptions options) override;
   std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
@@ -125,7 +125,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   ContendedSites contended_;
   OpenReservers reservers_;
   GapLocks gap_locks_;
-  CommitFloor commit_floor_;
+  const std::unique_ptr<CommitFloor> commit_floor_;
   CommitNews commit_news_;
   CommitRouteCounts commit_routes_;
   SettleTogether settle_together_;

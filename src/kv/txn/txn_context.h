@@ -20,6 +20,7 @@ class ClusterFeatures;
 namespace steno::txn {
 
 class ClockExchange;
+class CommitFloor;
 class CommitNews;
 class CommitRouteCounts;
 class DeadlockWatch;
@@ -39,6 +40,7 @@ struct TxnContext {
   GuardHolds* guard_holds = nullptr;
   OpenReads* open_reads = nullptr;
   OpenCommits* open_commits = nullptr;
+  const CommitFloor* commit_floor = nullptr;
   CommitNews* commit_news = nullptr;
   CommitRouteCounts* commit_routes = nullptr;
   SettleTogether* settle_together = nullptr;

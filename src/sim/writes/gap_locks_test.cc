@@ -100,7 +100,8 @@ TEST_P(RunOfInserts, WaitsForAnEarlierLock) {
 
 TEST_P(RunOfInserts, ReleasesWhatASavepointUndoes) {
   Sql(far_, "SAVEPOINT s;" + Insert(5, 3) + Insert(5, 4) + "ROLLBACK TO s;" + Insert(5, 4));
-  EXPECT_LE(TripsOf(near_, Insert(5, 3), kInserted), 2);
+  EXPECT_LE(TripsOf(near_, "BEGIN;" + Insert(5, 3), kInserted), 2);
+  Sql(near_, "ROLLBACK");
   ExpectWaitForDuplicate(Insert(5, 4));
 }
 
@@ -109,18 +110,24 @@ TEST_P(RunOfInserts, DoesNotPushAnOlderInsertOfAnotherKey) {
   Sql(near_, "SET steno.reservation_timeout = 0");
   Begin(near_);
   Sql(near_, "SELECT n FROM c WHERE id = 2");
-  Sql(near_, "UPDATE c SET n = 1 WHERE id = 2", /*client=*/2);
+  // The steps overlap, because a transaction keeps its timestamp for three round trips only.
+  const Pending update = Start(near_, "UPDATE c SET n = 1 WHERE id = 2", /*client=*/2);
   Begin(far_);
   Sql(far_, Insert(9, 1));
   EXPECT_EQ(TripsOf(far_, Insert(9, 2), kInserted), 0);
-  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+  const Pending commit = Start(far_, "COMMIT");
+  Wait(kTripNs);
+  EXPECT_EQ(*update, "UPDATE 1");
   EXPECT_EQ(Sql(near_, Insert(9, 3) + "COMMIT"), "COMMIT");
+  EXPECT_EQ(Await(commit), "COMMIT");
 }
 
-TEST_P(RunOfInserts, CommitsAfterAnotherHasTakenAReleasedKey) {
+// At SERIALIZABLE, the undone insert has read that the key is absent, as it would without a gap.
+TEST_P(RunOfInserts, LetsAnotherTakeAReleasedKey) {
   Sql(far_, "SAVEPOINT s;" + Insert(5, 3) + "ROLLBACK TO s");
   EXPECT_EQ(Sql(near_, Insert(5, 3)), kInserted);
-  EXPECT_EQ(Sql(far_, "COMMIT"), "COMMIT");
+  Wait(10 * kTripNs);
+  EXPECT_EQ(Sql(far_, "COMMIT"), GetParam() == std::string("SERIALIZABLE") ? "40001" : "COMMIT");
 }
 
 TEST_P(RunOfInserts, LoadsKeysThatItHasUsedAndReleased) {

@@ -37,6 +37,7 @@ std::optional<SequenceQuestion> SequenceQuestion::Decode(std::string_view bytes)
 std::string SequenceAnswer::Encode() const {
   ByteWriter out;
   out.String(EncodeSequenceValue(value));
+  out.U64(reserved_by.raw());
   for (const SequenceRun& run : runs) {
     for (const int64_t field : {run.next, run.increment, run.count}) out.SignedVarint(field);
   }
@@ -48,8 +49,9 @@ std::optional<SequenceAnswer> SequenceAnswer::Decode(std::string_view bytes) {
   std::string_view encoded;
   const std::optional<SequenceValue> value =
       in.String(&encoded) ? DecodeSequenceValue(encoded) : std::nullopt;
-  if (!value.has_value()) return std::nullopt;
-  SequenceAnswer answer{.value = *value};
+  uint64_t reserved_by = 0;
+  if (!value.has_value() || !in.U64(&reserved_by)) return std::nullopt;
+  SequenceAnswer answer{.value = *value, .reserved_by = kv::Timestamp(reserved_by)};
   while (!in.empty()) {
     SequenceRun& run = answer.runs.emplace_back();
     for (int64_t* const field : {&run.next, &run.increment, &run.count}) {

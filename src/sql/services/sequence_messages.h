@@ -11,8 +11,9 @@
 
 namespace steno::sql {
 
-// The first byte of these questions between nodes.
-inline constexpr char kSequenceQuestion = '\xa0';
+// The first byte of these questions between nodes. Release 0.5 uses 0xa0, and a node that does not
+// know a question answers nothing, so that the asking node takes its values itself.
+inline constexpr char kSequenceQuestion = '\xa1';
 
 struct SequenceQuestion {
   SequencePtr sequence;
@@ -26,6 +27,7 @@ struct SequenceQuestion {
 struct SequenceAnswer {
   std::vector<SequenceRun> runs = {};
   SequenceValue value = {};
+  kv::Timestamp reserved_by = {};  // the stored value was beyond `runs` at this timestamp
 
   std::string Encode() const;
   // Returns nullopt for the empty answer of a node that has failed, or does not know the question.

@@ -114,7 +114,10 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known
       }
       txn->Put(SequenceKey(*known.sequence), EncodeSequenceValue(*changed));
       const auto committed = co_await txn->Commit();
-      if (committed.has_value()) co_return std::optional(Stored{*changed, *committed});
+      if (committed.has_value()) {
+        NoteWritten(*committed);
+        co_return std::optional(Stored{*changed, *committed});
+      }
       failure = committed.error();
       if (must_be_known && failure->kind == kv::ErrorKind::kAmbiguous) ambiguous = failure;
     }
@@ -124,6 +127,12 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known
     }
     if (!co_await retries.After(failure->kind)) co_return FromKvError(ambiguous.value_or(*failure));
   }
+}
+
+void Sequences::NoteWritten(kv::Timestamp at) {
+  db_->RaiseCommitFloor(at);
+  absl::MutexLock lock(&mu_);
+  last_written_ = std::max(last_written_, at);
 }
 
 Task<Sequences::Answer<SequenceValue>> Sequences::ReadHere(KnownSequence known) {
@@ -242,8 +251,10 @@ Task<Sequences::Answer<Sequences::Runs>> Sequences::Next(KnownSequence known, in
 
 Task<Sequences::Answer<Sequences::Runs>> Sequences::NextAnywhere(KnownSequence known,
                                                                  int64_t count) {
-  if (auto answer = co_await Forward(known, count))
+  if (auto answer = co_await Forward(known, count)) {
+    db_->RaiseCommitFloor(answer->reserved_by);
     co_return std::optional(std::move(answer->runs));
+  }
   co_return co_await NextHere(std::move(known), count);
 }
 
@@ -264,7 +275,9 @@ Task<std::string> Sequences::AnswerNode(std::string question) {
     co_return read.has_value() && read->has_value() ? SequenceAnswer{.value = **read}.Encode() : "";
   }
   const Answer<Runs> next = co_await NextHere(std::move(known), asked->count);
-  co_return next.has_value() && next->has_value() ? SequenceAnswer{.runs = **next}.Encode() : "";
+  if (!next.has_value() || !next->has_value()) co_return "";
+  absl::MutexLock lock(&mu_);
+  co_return SequenceAnswer{.runs = **next, .reserved_by = last_written_}.Encode();
 }
 
 // --- Those who ask together ---

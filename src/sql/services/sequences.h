@@ -126,6 +126,8 @@ class Sequences {
   // or none to leave it. With `must_be_known`, a failure after an ambiguous commit is 40003.
   using ChangeFn = std::function<std::optional<SequenceValue>(const Stored&)>;
   Task<Answer<Stored>> Change(KnownSequence known, ChangeFn change, bool must_be_known = false);
+  // Keeps the rows that get its values from committing before a change of a stored value.
+  void NoteWritten(kv::Timestamp at) ABSL_LOCKS_EXCLUDED(mu_);
   // `lock`: for who is going to change it.
   static Task<Answer<Stored>> Look(KnownSequence known, kv::LockStrength lock, kv::Txn* txn,
                                    std::optional<kv::Error>* failure);
@@ -138,6 +140,7 @@ class Sequences {
   // Sequences with a request under way, and who waits for the next.
   std::map<LineKey, std::vector<OrderPtr>> lines_ ABSL_GUARDED_BY(mu_);
   std::map<BlockKey, Block> blocks_ ABSL_GUARDED_BY(mu_);
+  kv::Timestamp last_written_ ABSL_GUARDED_BY(mu_);  // of any sequence, by this node
 };
 
 // What a session keeps: currval(), CACHE, and numbers for what is run again.

@@ -15,9 +15,12 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <functional>
+#include <utility>
 
 #include "kv/api/distance.h"
 #include "kv/api/types.h"
+#include "kv/hlc/hybrid_clock.h"
 
 namespace steno::txn {
 
@@ -26,22 +29,34 @@ class CommitFloor {
   // How long before its COMMIT a transaction may be ordered, if the nodes are near each other.
   static constexpr int64_t kBackdatingUsMax = 50'000;
 
+  // `clock` outlives it. `round_trip_us` returns the round trip to the farthest node.
+  CommitFloor(hlc::HybridClock* clock, std::function<int64_t()> round_trip_us)
+      : clock_(clock), round_trip_us_(std::move(round_trip_us)) {}
+
   // See kv::Db::RaiseCommitFloor.
   void Raise(kv::Timestamp ts) {
+    // Later transactions then read above the floor. If the clock refuses, the floor still holds.
+    clock_->Update(ts).IgnoreError();
     uint64_t floor = counters_.load();
     while (floor < ts.raw() && !counters_.compare_exchange_weak(floor, ts.raw())) {
     }
   }
 
-  // Returns `read_ts` if the transaction may commit there, and otherwise the present.
-  kv::Timestamp For(kv::Timestamp read_ts, kv::Timestamp now, int64_t round_trip_us) const {
-    const kv::Timestamp counters(counters_.load());
+  // Returns the present, but no less than the floor.
+  kv::Timestamp Present() const { return std::max(clock_->Now(), kv::Timestamp(counters_.load())); }
+
+  // Returns `read_ts` if a transaction may commit there now, and otherwise the present.
+  kv::Timestamp For(kv::Timestamp read_ts) const {
+    const int64_t age_us = clock_->Now().wall_us() - read_ts.wall_us();
+    // Few transactions need the second test, which takes a lock.
     const bool is_recent =
-        now.wall_us() - read_ts.wall_us() <= kv::AtDistance(kBackdatingUsMax, round_trip_us);
-    return is_recent && counters <= read_ts ? read_ts : std::max({read_ts, now, counters});
+        age_us <= kBackdatingUsMax || age_us <= kv::AtDistance(kBackdatingUsMax, round_trip_us_());
+    return is_recent && counters_.load() <= read_ts.raw() ? read_ts : std::max(read_ts, Present());
   }
 
  private:
+  hlc::HybridClock* const clock_;
+  const std::function<int64_t()> round_trip_us_;
   std::atomic<uint64_t> counters_ = 0;
 };
 

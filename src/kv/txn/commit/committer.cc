@@ -10,6 +10,7 @@
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/commit/anchor_choice.h"
+#include "kv/txn/commit/commit_floor.h"
 #include "kv/txn/commit/forwarded_update.h"
 #include "kv/txn/commit/ranged_commit.h"
 #include "kv/txn/errors.h"
@@ -29,6 +30,20 @@ constexpr size_t kLocksAtOnce = 1024;
 
 Span SchemaSpan() {
   return {kv::Key(1, kv::keys::kCatalogPrefix), kv::Key(1, kv::keys::kCatalogPrefix + 1)};
+}
+
+// Validates the reads of the commit in `batch` up to `to`, which becomes its read timestamp.
+Task<KvResult<bool>> MoveReads(Router* router, Timestamp to, kv::BatchRequest* batch) {
+  const auto& commit = std::get<kv::CommitRequest>(batch->requests[0]);
+  const Timestamp from = batch->txn.read_ts;
+  batch->txn.read_ts = batch->txn.uncertainty_limit = to;
+  if (commit.reads.empty() && commit.column_reads.empty()) co_return true;
+  kv::BatchRequest check{.txn = batch->txn};
+  check.txn.can_forward_read_ts = false;
+  check.requests.emplace_back(kv::RefreshRequest{commit.reads, from, {}, commit.column_reads});
+  const RoutedResponse response = co_await router->Send(check);
+  if (!response.ok()) co_return ToError(response.refusal());
+  co_return true;
 }
 
 // A client waits for this commit, and the few rows that it has can move with the range.
@@ -180,6 +195,19 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   }
   context_->guard_holds->Prolong(&sender_.known_guards());
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
+  if (const Timestamp floor = context_->commit_floor->For(batch.txn.read_ts);
+      floor > batch.txn.read_ts) {
+    if (!context_->router->ranges().WholeRange(batch).has_value()) {
+      co_return co_await CommitRanged(std::move(batch), present_at, /*maybe_committed=*/false);
+    }
+    // The range still picks the timestamp. Frequent readers of a written key would keep refusing
+    // those that a distant gateway picks.
+    if (const KvResult<bool> moved = co_await MoveReads(context_->router, floor, &batch);
+        !moved.has_value()) {
+      txn_.LetGo();
+      co_return moved.error();
+    }
+  }
   RoutedResponse response = co_await context_->router->Send(batch);
   // A commit waits for reservations once.
   if (response.response.queued.wait != kv::WaitOutcome::kNoWait) batch.queueing.patience_us = 0;
@@ -191,34 +219,8 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   const bool ranged =
       !response.ok() && (std::holds_alternative<kv::WrongRange>(response.refusal()) ||
                          std::holds_alternative<kv::NoPlace>(response.refusal()));
-  if (ranged) {
-    // Other held keys may have versions above the read timestamp.
-    const bool may_stay =
-        request.held.keys.size() == sender_.deferred().rows().size() + absent_.size();
-    facts_.one_range_refused = true;
-    RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
-                        sender_.known_guards());
-    KvResult<Timestamp> committed = co_await commit.Run(response.maybe_executed, may_stay);
-    kv::Queued queued = commit.queued();
-    if (commit.locks_lost()) {
-      batch = std::move(commit).Unwritten();
-      if (co_await LockAgain(&batch)) {
-        RangedCommit again(context_, &facts_, std::move(batch), views_.began(), present_at,
-                           sender_.known_guards());
-        committed = co_await again.Run(/*maybe_committed=*/false, may_stay);
-        queued = again.queued();
-      }
-      txn_.LetGo();
-    } else if (const auto range = commit.ExactRange(); range.has_value() && committed.has_value()) {
-      txn_.OnCommitted(*range);
-    } else {
-      txn_.LetGo(committed.has_value() ? commit.staged() : std::span<const kv::Write>());
-    }
-    if (!committed.has_value()) co_return committed;
-    (void)context_->clock->Update(*committed);
-    TellPassed(queued, *committed);
-    co_return Counted(*committed);
-  }
+  if (ranged)
+    co_return co_await CommitRanged(std::move(batch), present_at, response.maybe_executed);
   if (!response.ok()) {
     Error failure = ToError(response.refusal());
     txn_.LetGo();
@@ -234,6 +236,37 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   (void)context_->clock->Update(reply->commit_ts);
   TellPassed(response.response.queued, reply->commit_ts);
   co_return Counted(reply->commit_ts);
+}
+
+Task<KvResult<Timestamp>> Committer::CommitRanged(kv::BatchRequest batch, Timestamp present_at,
+                                                  bool maybe_committed) {
+  const auto& request = std::get<kv::CommitRequest>(batch.requests[0]);
+  // Other held keys may have versions above the read timestamp.
+  const bool may_stay =
+      request.held.keys.size() == sender_.deferred().rows().size() + absent_.size();
+  facts_.one_range_refused = true;
+  RangedCommit commit(context_, &facts_, std::move(batch), views_.began(), present_at,
+                      sender_.known_guards());
+  KvResult<Timestamp> committed = co_await commit.Run(maybe_committed, may_stay);
+  kv::Queued queued = commit.queued();
+  if (commit.locks_lost()) {
+    batch = std::move(commit).Unwritten();
+    if (co_await LockAgain(&batch)) {
+      RangedCommit again(context_, &facts_, std::move(batch), views_.began(), present_at,
+                         sender_.known_guards());
+      committed = co_await again.Run(/*maybe_committed=*/false, may_stay);
+      queued = again.queued();
+    }
+    txn_.LetGo();
+  } else if (const auto range = commit.ExactRange(); range.has_value() && committed.has_value()) {
+    txn_.OnCommitted(*range);
+  } else {
+    txn_.LetGo(committed.has_value() ? commit.staged() : std::span<const kv::Write>());
+  }
+  if (!committed.has_value()) co_return committed;
+  (void)context_->clock->Update(*committed);
+  TellPassed(queued, *committed);
+  co_return Counted(*committed);
 }
 
 bool Committer::IsLarge() const {
@@ -389,6 +422,8 @@ Task<kv::KvResult<std::optional<std::string>>> Committer::ForwardUpdate(kv::Key 
   const auto there = ranges.FindServedApart(context_->node, key);
   if (!there.has_value()) co_return not_committed;
   views_.BeginTime();
+  const Timestamp read_ts = views_.current()->time.read_ts();
+  if (context_->commit_floor->For(read_ts) > read_ts) co_return not_committed;
   kv::BatchRequest batch{there->first.range, views_.Meta(), {}, {}, std::move(program)};
   batch.txn.uncertainty_limit = views_.current()->time.uncertainty_limit(batch.range);
   batch.guards = sender_.GuardsToSend(batch.txn.read_ts);

@@ -5,7 +5,8 @@
 // validate, and nothing to send unless locks are to be released.
 //
 // ChooseRoute (commit_route.h) picks the route. If one range holds all that was read and
-// written, it validates and writes in one command. Otherwise RangedCommit takes over.
+// written, it validates and writes in one command. Reads below the CommitFloor take one more
+// request first. RangedCommit takes over for several ranges.
 //
 // Thread-compatible.
 #pragma once
@@ -52,6 +53,9 @@ class Committer {
   // read. True: the commit may be tried again.
   Task<bool> LockAgain(kv::BatchRequest* batch);
   Task<kv::KvResult<kv::Timestamp>> SendCommit(kv::BatchRequest batch, kv::Timestamp present_at);
+  // The gateway picks the timestamp. `maybe_committed`: as for RangedCommit::Run.
+  Task<kv::KvResult<kv::Timestamp>> CommitRanged(kv::BatchRequest batch, kv::Timestamp present_at,
+                                                 bool maybe_committed);
   // What has no place in memory, would leave very many intents, or lacks the locks of its rows.
   bool IsLarge() const;
   Task<kv::KvResult<kv::Timestamp>> CommitLarge(kv::BatchRequest batch, kv::Timestamp present_at);

@@ -20,6 +20,7 @@
 
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
+#include "kv/txn/commit/commit_floor.h"
 #include "kv/txn/commit/open_commits.h"
 #include "kv/txn/commit/ranged_commit.h"
 #include "kv/txn/errors.h"
@@ -105,7 +106,7 @@ Task<MaybeError> RangedCommit::StageSpans() {
   Timestamp at;
   int64_t lead_us = context_->round_trip_us() + kAheadUs;
   for (int moves = 0; moves <= kPartMovesMax;) {
-    at = std::max(at, context_->clock->Now().Plus(lead_us));
+    at = std::max(at, context_->commit_floor->Present().Plus(lead_us));
     kv::BatchRequest batch;
     batch.txn = batch_.txn;
     batch.txn.read_ts = batch.txn.uncertainty_limit = at;

@@ -7,9 +7,9 @@
 
 #include "kv/api/cluster_features.h"
 #include "kv/api/commit_order.h"
-#include "kv/api/distance.h"
 #include "kv/api/keys.h"
 #include "kv/api/node_batch.h"
+#include "kv/txn/commit/commit_floor.h"
 #include "kv/txn/commit/commit_round.h"
 #include "kv/txn/commit/settle_together.h"
 #include "kv/txn/errors.h"
@@ -28,8 +28,6 @@ using kv::Timestamp;
 constexpr int kMovesMax = 100;
 // A commit over more ranges is a bulk change, which says nothing about where they belong.
 constexpr size_t kCompanionsMax = 32;
-// Others have read since: it is cheaper to move first than to be refused after a part was written.
-constexpr int64_t kFreshUs = 50'000;
 
 kv::WriteSet WriteSetOf(const std::vector<kv::Write>& writes, size_t spans_max) {
   kv::WriteSet set{.spans = {}, .keys = writes.size()};
@@ -124,13 +122,11 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
     }
     if (record->state != RecordState::kNone) co_return OutcomeOf(*record);
   }
-  const Timestamp now = context_->clock->Now();
-  const int64_t fresh_us = kv::AtDistance(kFreshUs, context_->round_trip_us());
-  // At its read timestamp a transaction commits even if its reads have changed since.
-  const bool stays = now.wall_us() - ts_.wall_us() <= fresh_us && may_stay;
   const std::vector<kv::Write>& writes = std::get<kv::CommitRequest>(batch_.requests[0]).writes;
   const Timestamp lowest = kv::MustCommitAboveReads(writes) ? ts_.Next() : ts_;
-  const Timestamp to = stays ? lowest : std::max(now, lowest);
+  // At its read timestamp a transaction commits even if its reads have changed since.
+  const CommitFloor& floor = *context_->commit_floor;
+  const Timestamp to = std::max(lowest, may_stay ? floor.For(ts_) : floor.Present());
   facts_.writes_span_ranges = !context_->router->ranges().InOneRange(writes);
   std::vector<kv::BatchRequest> checks;
   if (ChecksWithWrites()) {

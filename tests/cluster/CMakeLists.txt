@@ -33,7 +33,7 @@ if(TARGET steno)
               replication_roles run_as_owner safe_defaults
               scheduled_backups schema_changes statement_history stores tablespaces time_zone_data
               vanished_client)
-  set(working backup expiry_large priority
+  set(working backup busy_tables expiry_large priority
               index_builds large_table long_keys pushdown replication_kill replication_round_trips
               scaling spilled_results wide_rows)
   list(TRANSFORM waiting PREPEND cluster_)

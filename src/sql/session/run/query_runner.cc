@@ -235,7 +235,8 @@ SqlStatus CheckParametersFit(const PreparedStatement& statement, const PlannedSt
 
 Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
                                                               std::vector<Datum> parameters,
-                                                              PlanActuals* actuals) {
+                                                              PlanActuals* actuals,
+                                                              kv::Txn* reader) {
   CO_RETURN_IF_ERROR(CheckReadOnly(txn_, *plan));
   SessionTxn* const kv = txn_.BeginKvIfNeeded();
   txn_.UseView();
@@ -249,7 +250,9 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   // Once a function has run a statement, only a replay could make up for an outdated plan.
   const bool checks_first = plan->calls_routines &&
                             state_.routines().NeedsValidation(plan, txn_.savepoints().depth() > 0);
-  if ((may_have_waited || checks_first) && co_await catalog_.IsOutdated(plan.get()))
+  // Another reader would not prove the guards.
+  if ((may_have_waited || checks_first || reader != nullptr) &&
+      co_await catalog_.IsOutdated(plan.get()))
     co_return FromKvError(*kv->error());
   if (!txn_.writers().empty()) {
     SqlStatus readable = co_await txn_.writers().Publish(plan->dependencies);
@@ -268,6 +271,7 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
                                   state_.host(), &state_.identity(), std::move(lookups));
   ExecContext& context = execution->context();
   state_.PrepareExec(&context);
+  if (reader != nullptr) context.txn = reader;
   execution->set_view(txn_.view());
   context.actuals = actuals;
   execution->set_pause([this](int64_t micros) { return PauseAsleep(&state_, micros); });

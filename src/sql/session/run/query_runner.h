@@ -35,9 +35,10 @@ class QueryRunner {
     return call->statement->shared == nullptr ? RunWithRetries(call) : RunCached(call);
   }
   // Opens a plan for a caller that takes its rows itself. `actuals`, if not null, gets what the
-  // operators do.
+  // operators do. `reader`, if not null, reads the rows instead of the session's transaction.
   Task<SqlResult<std::unique_ptr<Execution>>> Open(PlanPtr plan, std::vector<Datum> parameters,
-                                                   PlanActuals* actuals = nullptr);
+                                                   PlanActuals* actuals = nullptr,
+                                                   kv::Txn* reader = nullptr);
 
  private:
   Task<Outcome> RunWithRetries(const StatementCall* call);

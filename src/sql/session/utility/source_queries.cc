@@ -4,6 +4,7 @@
 
 #include "sql/binder/query/as_of.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
 #include "sql/exec/computed_parts.h"
 #include "sql/exec/row_writer.h"
 #include "sql/session/state/statement_snapshot.h"
@@ -42,6 +43,33 @@ std::vector<TypeId> ParameterTypesOf(const PreparedStatement& statement) {
   types.reserve(statement.parameters.size());
   for (const Type& type : statement.parameters) types.push_back(type.id);
   return types;
+}
+
+// Whether the query may read rows that only the session's transaction can see.
+bool ReadsOwnRows(const PlannedStatement& plan, const kv::Txn& txn) {
+  return std::ranges::any_of(plan.dependencies, [&txn](const Dependency& used) {
+    if (IsTemporary(used.id)) return true;
+    return used.kind == Dependency::Kind::kTable &&
+           (used.version.empty() || txn.HasBufferedWriteIn(kv::keys::TableSpan(used.key_id())));
+  });
+}
+
+// At SERIALIZABLE, a slow query of a busy table would fail each commit. But a materialized view
+// only promises the result of some earlier time, and so does a transaction that just copies a
+// result. Their retry therefore reads a snapshot that the commit does not validate. Returns null if
+// the session's transaction has to read.
+Task<SqlResult<kv::Txn*>> SnapshotForRetry(const StatementCall* call, const PlannedStatement* plan,
+                                           Transaction* txn) {
+  const bool is_view = !TakesValues(*call->tree());
+  const bool is_whole_transaction = call->may_commit && call->is_last_message();
+  if (!txn->has_failed_since_commit() || txn->isolation() != kv::Isolation::kSerializable ||
+      !(is_view || is_whole_transaction) || plan->has_side_effects ||
+      ReadsOwnRows(*plan, *txn->BeginKvIfNeeded())) {
+    co_return nullptr;
+  }
+  const kv::KvResult<kv::Timestamp> at = co_await txn->BeginKvIfNeeded()->FixReadTime();
+  if (!at.has_value()) co_return FromKvError(at.error());
+  co_return txn->KvAt(*at);
 }
 
 SqlError PreparedIsNoSelect() {
@@ -123,8 +151,11 @@ Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
   target.insert->rules.checks.clear();
   CO_RETURN_IF_ERROR(co_await portals_.FinishBefore(source.plan.get(), call->portal));
   const StatementSnapshot snapshot(&state_.txn(), source.plan->needs_snapshot);
-  CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution,
-                      co_await queries_.Open(source.plan, std::move(source.parameters)));
+  CO_ASSIGN_OR_RETURN(kv::Txn* const reader,
+                      co_await SnapshotForRetry(call, source.plan.get(), &state_.txn()));
+  CO_ASSIGN_OR_RETURN(
+      const std::unique_ptr<Execution> execution,
+      co_await queries_.Open(source.plan, std::move(source.parameters), nullptr, reader));
   const FormatSettings settings = state_.format();
   EvalContext eval = state_.NewEval(&settings);
   ExecContext context;

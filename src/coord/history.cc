@@ -332,13 +332,14 @@ Task<KeysResult<bool>> Keys::DropNotifications(int64_t before_us) {
 // Each key keeps its last change of what is compacted, unless that is a deletion: whatever a change
 // up to there has replaced goes.
 Task<void> Keys::Sweep() {
-  const int64_t now_us = db_->Now().wall_us();
+  const int64_t kept_from_us = db_->RetentionHorizon(kKeptUs).wall_us();
+  const int64_t notified_from_us = db_->RetentionHorizon(kNotificationsKeptUs).wall_us();
   const KeysResult<Revisions> revisions = co_await Last();
   if (!revisions.has_value() || revisions->last <= 1) co_return;
   const KeysResult<int64_t> swept = co_await SweepCompacted(*revisions);
-  const KeysResult<int64_t> aged = co_await FindAged(*revisions, now_us - kKeptUs);
-  KeysResult<bool> done = co_await DropNotifications(now_us - kNotificationsKeptUs);
-  if (done.has_value()) done = co_await DropMade(now_us - kKeptUs);
+  const KeysResult<int64_t> aged = co_await FindAged(*revisions, kept_from_us);
+  KeysResult<bool> done = co_await DropNotifications(notified_from_us);
+  if (done.has_value()) done = co_await DropMade(kept_from_us);
   if (aged.has_value() && *aged > revisions->compacted) done = co_await Compact(*aged);
   if (swept.has_value() && aged.has_value() && done.has_value()) co_return;
   LOG_INFO("coord: the history of keys is not cleared now, and will be later");

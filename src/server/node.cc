@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -11,7 +12,6 @@
 #include "kv/api/cluster_formats.h"
 #include "kv/api/distance.h"
 #include "kv/api/history_epoch.h"
-#include "kv/api/history_kept.h"
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
@@ -23,7 +23,7 @@
 #include "kv/txn/settings_watch.h"
 #include "server/cluster/pending_recovery.h"
 #include "server/cluster/relay.h"
-#include "server/services/backup_lags.h"
+#include "server/cluster/retention.h"
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
 #include "server/services/workers.h"
@@ -78,6 +78,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
       relay_(MakeRelay()),
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
+      retention_(std::make_unique<Retention>(&clock_, &cluster_settings_)),
       published_{
           .goals = {std::string(kv::RegionOf(options_.locality)),
                     kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start}},
@@ -220,6 +221,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
       .peers = [this] { return PeerIds(); },
       .peers_are_alive = [this] { return HearsAllNodes(); },
       .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
+      .retention_horizon = std::bind_front(&Retention::Horizon, retention_.get()),
       .closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; },
       .loads = {.range_max_bytes =
                     [this] {
@@ -257,8 +259,7 @@ sql::DroppedRowsOptions Node::MakeDroppedRowsOptions() {
     if (cluster_settings_.read_at() < dropped_at) return true;
     const kv::Timestamp protected_time(cluster_settings_.protected_time());
     if (is_short && (protected_time.empty() || protected_time > dropped_at)) return false;
-    const int64_t now_us = clock_.Now().wall_us();
-    return now_us - dropped_at.wall_us() < kv::CollectableAgeUs(cluster_settings_, now_us);
+    return dropped_at > retention_->HistoryKeptFrom();
   };
   return dropped;
 }
@@ -292,11 +293,7 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.locality_until_finalized = options_.locality_until_finalized;
   store.disk_bytes = seams_.disk_bytes;
   store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
-  store.gc_ttl_us = [this](kv::Timestamp now) -> std::optional<int64_t> {
-    if (!cluster_settings_.known()) return std::nullopt;
-    const int64_t age_us = kv::CollectableAgeUs(cluster_settings_, now.wall_us());
-    return std::min(age_us + backup_lag_us_, kv::kGcTtl.highest * 1000);
-  };
+  store.history = std::bind_front(&Retention::Limits, retention_.get());
   store.reads_from = [this] { return db_->ReadsFrom(); };
   // A shorter lag would close each timestamp that a remote commit tries before its writes arrive.
   store.closed_lag_us = [this] {
@@ -352,13 +349,6 @@ void Node::Answer(std::string question, std::function<void(std::string)> reply) 
   }
   answers_.Spawn(seams_.executor,
                  AnswerInquiry(sessions_.get(), std::move(question), std::move(reply)));
-}
-
-bool Node::OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at) {
-  const std::optional<BackupLags> lags = BackupLags::Decode(stored);
-  if (!lags.has_value()) return false;
-  backup_lag_us_ = lags->LargestUs(read_at.wall_us() - cluster_settings_.Get(kv::kGcTtl) * 1000);
-  return true;
 }
 
 bool Node::HearsAllNodes() const {
@@ -423,8 +413,8 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
        std::bind_front(&sql::RowIds::OnFloorRead, sessions_->services().row_ids)},
       // A recovery can lose entries of the range directory, and needs them for its last step.
       RepublishOnChange(PendingRecoveryKey(), store_.get()),
-      RepublishOnChange(kv::HistoryEpochKey(), store_.get()),
-      {BackupLags::Key(), std::bind_front(&Node::OnBackupLagsRead, this)}};
+      RepublishOnChange(kv::HistoryEpochKey(), store_.get())};
+  std::ranges::move(retention_->Watched(), std::back_inserter(watched));
   txn::WatchSettings(
       db_.get(), {&cluster_settings_, &published_.factors, &published_.goals},
       seams_.control_executor, &watches_, std::move(watched),
@@ -436,6 +426,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
         messenger_->SetImpatient(!published_.goals.empty());
         if (format > noted && seams_.on_format && seams_.on_format(format).ok()) noted = format;
       });
+  watches_.Spawn(seams_.control_executor, RecordServedTime(db_.get(), &retention_->served()));
   watches_.Spawn(seams_.executor, registry_->Watch());
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();

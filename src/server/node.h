@@ -62,6 +62,7 @@
 namespace steno::server {
 
 class Relay;
+class Retention;
 class Workers;
 
 // What a node is made of. All outlive it.
@@ -206,7 +207,6 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   sql::DroppedRowsOptions MakeDroppedRowsOptions();
   store::StoreOptions MakeStoreOptions();
   void Answer(std::string question, std::function<void(std::string)> reply);
-  bool OnBackupLagsRead(const std::string& stored, kv::Timestamp read_at);
   bool HearsAllNodes() const;
   bool KnowsLeader() const;
   void OnRemoved(kv::NodeId node);
@@ -221,7 +221,6 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   NodeSeams seams_;
   std::atomic<bool> leaving_ = false;
   std::atomic<ClockSeen> clock_seen_ = ClockSeen::kNotYet;  // as logged
-  std::atomic<int64_t> backup_lag_us_ = 0;                  // see BackupLags
   // When the settings were last read, or else when the node started.
   std::atomic<int64_t> served_ns_ = seams_.clock->MonotonicNs();
   hlc::HybridClock clock_;
@@ -229,6 +228,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   const std::unique_ptr<Relay> relay_;
   Inquiries inquiries_;
   kv::ClusterSettings cluster_settings_;
+  const std::unique_ptr<Retention> retention_;
   // What the planner publishes.
   struct {
     txn::ReplicationFactors factors{cluster::kReplicationFactor};

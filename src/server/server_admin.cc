@@ -100,6 +100,12 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
   handlers.export_page = [this](rpc::ExportQuery query, auto done) {
     HandleExport(std::move(query), std::move(done));
   };
+  handlers.retention_horizon = [this](int64_t age_us, auto done) {
+    absl::MutexLock lock(&mu_);
+    if (node_ == nullptr)
+      return done(absl::UnavailableError("this node belongs to no cluster yet"));
+    done(node_->db()->RetentionHorizon(age_us));
+  };
   handlers.restore = [this](std::string versions, bool last, uint64_t client, auto done) {
     HandleRestore(std::move(versions), last, client, std::move(done));
   };

@@ -1,4 +1,4 @@
-"""Slots that lag for longer than row versions can be kept."""
+"""Slots that need old row versions while the clock steps."""
 
 import time
 import unittest
@@ -46,24 +46,15 @@ class RetentionTest(unittest.TestCase):
     def status(self) -> str:
         return self.node.sql("SELECT wal_status FROM pg_replication_slots")
 
-    def test_an_old_slot_has_23_hours_to_read_unlogged_changes(self) -> None:
-        self.pass_hours(15)
-        self.pass_hours(15)
+    def test_a_slot_reads_unlogged_changes_after_the_clock_has_stepped_by_days(self) -> None:
+        self.pass_hours(30)
         self.change_without_logging(2)
-        self.pass_hours(22)
+        self.pass_hours(240)
         self.assertEqual("reserved", self.status())
         changes = r.rows(self.node.url, "SELECT data FROM pg_logical_slot_get_changes('s', NULL, NULL)")
         self.assertEqual([f"table public.t: {op}: id[integer]:{key}"
                           for op, key in [("INSERT", 1), ("INSERT", 2), ("DELETE", 2)]],
                          [line for line, in changes if line.startswith("table")])
-
-    def test_later_unlogged_changes_do_not_extend_that_time(self) -> None:
-        self.change_without_logging(2)
-        self.pass_hours(15)
-        self.change_without_logging(3)
-        self.assertEqual("reserved", self.status())
-        self.pass_hours(9)
-        c.wait_until(lambda: self.status() == "lost", r.WAIT_S, "the slot is lost")
 
 
 if __name__ == "__main__":

@@ -37,6 +37,11 @@ absl::StatusOr<rpc::ExportAnswer> ClusterSource::Export(const rpc::ExportQuery& 
   return other == client ? answer : other->Export(query);
 }
 
+absl::StatusOr<kv::Timestamp> ClusterSource::RetentionHorizon(int64_t age_us) {
+  absl::MutexLock lock(&mu_);
+  return client_->RetentionHorizon(age_us);
+}
+
 ClusterSource::Client ClusterSource::Replace(const Client& failed) {
   absl::MutexLock lock(&mu_);
   if (client_ != failed) return client_;

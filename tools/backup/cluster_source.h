@@ -23,6 +23,8 @@ class ClusterSource {
                 rpc::Certificates certificates, Remark on_remark);
 
   absl::StatusOr<rpc::ExportAnswer> Export(const rpc::ExportQuery& query) ABSL_LOCKS_EXCLUDED(mu_);
+  // Asks the node that has answered last.
+  absl::StatusOr<kv::Timestamp> RetentionHorizon(int64_t age_us) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
   using Client = std::shared_ptr<rpc::AdminClient>;

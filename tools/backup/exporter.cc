@@ -202,7 +202,7 @@ class Exporter {
     return place_->Write(manifest_.Name() + "/" + kUnfinishedManifest, manifest_.Encode());
   }
 
-  // Ranges remember for only a day that they have cleared rows.
+  // Nodes of release 0.5 remember for only a day that they have cleared rows.
   bool OutlastsClearings() const {
     constexpr int64_t kDayUs = int64_t{24} * 3600 * 1'000'000;
     return !manifest_.full() && manifest_.upto.wall_us() - manifest_.after.wall_us() > kDayUs;

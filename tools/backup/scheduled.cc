@@ -117,12 +117,11 @@ class ScheduledDestination final : public server::BackupDestination {
     return absl::OkStatus();
   }
 
-  // It counts from a backup's time, so that a wrong clock on this node deletes nothing more.
+  // The newest backup may be old, and the times that can be restored count from there.
   absl::Status Prune(const BackupJob& job, Place* place, BackupOutcome* outcome) const {
-    const int64_t oldest_us = job.previous.wall_us() - config_.keep_us;
-    if (oldest_us <= 0) return absl::OkStatus();
-    ASSIGN_OR_RETURN(const int64_t removed,
-                     RemoveOldBackups(place, kv::Timestamp::FromWall(oldest_us), job.cluster));
+    const kv::Timestamp oldest = std::min(job.kept_from, job.previous.Plus(-config_.keep_us));
+    if (oldest.empty()) return absl::OkStatus();
+    ASSIGN_OR_RETURN(const int64_t removed, RemoveOldBackups(place, oldest, job.cluster));
     outcome->remarks = fmt::format("removed {} old backups", removed);
     return absl::OkStatus();
   }

@@ -104,6 +104,17 @@ absl::StatusOr<backup::Manifest> BackUpToPresent(backup::Place* place, const bac
   }
 }
 
+absl::StatusOr<int64_t> Prune(backup::Place* place, backup::ClusterSource* nodes,
+                              kv::Timestamp newest, int64_t keep_us) {
+  const absl::StatusOr<kv::Timestamp> horizon = nodes->RetentionHorizon(keep_us);
+  if (absl::IsUnimplemented(horizon.status())) {
+    return absl::FailedPreconditionError(
+        "the node runs release 0.5, which does not know for how long the cluster has served");
+  }
+  if (!horizon.ok()) return horizon.status();
+  return backup::RemoveOldBackups(place, std::min(*horizon, newest.Plus(-keep_us)));
+}
+
 int Take(const BackupFlags& flags) {
   constexpr char kCommand[] = "backup";
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
@@ -122,10 +133,8 @@ int Take(const BackupFlags& flags) {
                        .incremental = flags.incremental,
                        .workers = flags.workers});
   if (!manifest.ok()) return Fail(kCommand, manifest.status());
-  const int64_t now_ms = manifest->upto.wall_us() / 1000;
-  if (flags.keep_ms < 0 || flags.keep_ms >= now_ms) return 0;
-  const auto removed = backup::RemoveOldBackups(
-      place->get(), kv::Timestamp::FromWall(manifest->upto.wall_us() - flags.keep_ms * 1000));
+  if (flags.keep_ms < 0 || flags.keep_ms >= manifest->upto.wall_us() / 1000) return 0;
+  const auto removed = Prune(place->get(), &nodes, manifest->upto, flags.keep_ms * 1000);
   if (!removed.ok())
     return Fail("backup: the backup is complete, but --keep failed", removed.status());
   if (*removed > 0)

@@ -4,24 +4,21 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "absl/functional/function_ref.h"
 #include "kv/api/cluster_settings.h"
 
 namespace steno::kv {
 
-// Returns how far back old versions are needed: steno.gc_ttl, or more for a protected time.
-inline int64_t HistoryKeptUs(const ClusterSettings& settings, int64_t now_us) {
-  int64_t ttl_us = settings.Get(kGcTtl) * 1000;
+// Returns the oldest time that must stay readable: steno.gc_ttl ago or a protected time, and then
+// `extra_us` before that, but at most a day ago. `horizon` is as Db::RetentionHorizon.
+inline Timestamp HistoryKeptFrom(const ClusterSettings& settings,
+                                 absl::FunctionRef<Timestamp(int64_t age_us)> horizon,
+                                 int64_t extra_us = 0) {
+  Timestamp from = horizon(settings.Get(kGcTtl) * 1000);
   if (const Timestamp oldest(settings.protected_time()); !oldest.empty()) {
-    ttl_us = std::max(ttl_us, now_us - oldest.wall_us() + 1);
+    from = std::min(from, oldest.Plus(-1));
   }
-  return std::min(ttl_us, kGcTtl.highest * 1000);
-}
-
-// Returns how old a replaced version must be before this node may remove it. It counts from the
-// last read of the settings, because a later commit may have protected a time or raised the TTL.
-inline int64_t CollectableAgeUs(const ClusterSettings& settings, int64_t now_us) {
-  const int64_t read_us = std::min(settings.read_at().wall_us(), now_us);
-  return std::min(now_us - read_us + HistoryKeptUs(settings, read_us), kGcTtl.highest * 1000);
+  return std::max(from.Plus(-extra_us), horizon(kGcTtl.highest * 1000));
 }
 
 }  // namespace steno::kv

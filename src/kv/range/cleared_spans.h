@@ -6,11 +6,12 @@
 //
 //   read at ts ─► NewestIn(span) > ts ─► refused
 //
-// Records are collected after kSnapshotAgeMaxUs; reads at timestamps that old are refused wherever
-// they go. Thread-compatible.
+// A record is removed once the range's GC threshold has passed it, because the range then refuses
+// all those reads. Thread-compatible.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -23,8 +24,11 @@
 
 namespace steno::range {
 
-// A transaction that has stood for longer than this reads no more.
+// A range refuses reads that are older than this in served time. Release 0.5 relies on that: it
+// removes records after this long, whatever the threshold.
 inline constexpr int64_t kSnapshotAgeMaxUs = int64_t{24} * 3600 * 1'000'000;
+// Returns the timestamp of that age, or nullopt while the node does not know it.
+using OldestSnapshot = std::function<std::optional<kv::Timestamp>()>;
 
 // Under keys::ClearedSpan of the span's first key.
 struct ClearedSpan {

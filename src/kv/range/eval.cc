@@ -149,8 +149,12 @@ std::optional<kv::Refusal> WhyBelowThreshold(kv::Timestamp ts, const EvalContext
 std::optional<kv::Refusal> WhyTooOld(const kv::Span& span, const EvalContext& context) {
   const kv::Timestamp read_ts = context.txn->read_ts;
   if (auto refusal = WhyBelowThreshold(read_ts, context)) return refusal;
-  if (read_ts.wall_us() + kSnapshotAgeMaxUs < context.now.wall_us()) {
-    return kv::RefreshFailed{span.start, context.now};
+  // Served time passes no faster than timestamps do, so most reads need not ask.
+  if (read_ts.wall_us() + kSnapshotAgeMaxUs < context.now.wall_us() &&
+      context.oldest_snapshot != nullptr) {
+    const std::optional<kv::Timestamp> oldest = (*context.oldest_snapshot)();
+    if (!oldest.has_value()) return kv::Unavailable{"the node has yet to read the settings"};
+    if (read_ts < *oldest) return kv::RefreshFailed{span.start, context.now};
   }
   const kv::Timestamp cleared = context.state->cleared().NewestIn(span);
   if (cleared <= read_ts) return std::nullopt;

@@ -60,7 +60,8 @@ struct EvalContext {
   mvcc::Deadline deadline = {};
   // If null, every write changes all columns.
   kv::ColumnComparer compare_columns = nullptr;
-  int64_t round_trip_ns = 0;  // see ReplicaHost
+  int64_t round_trip_ns = 0;                        // see ReplicaHost
+  const OldestSnapshot* oldest_snapshot = nullptr;  // null: reads may be of any age
 };
 
 // A failed Status is damage or a failing disk: the request is refused, nothing is known of its

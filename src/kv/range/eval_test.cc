@@ -55,6 +55,8 @@
 namespace steno::range {
 namespace {
 
+const OldestSnapshot kOldestSnapshot = [] { return kv::Timestamp::FromWall(15); };
+
 using datadriven::Command;
 using kv::Timestamp;
 using storage::Cf;
@@ -159,7 +161,8 @@ class EvalRunner : public datadriven::Runner {
             .lease_began = lease_began_,
             .now = now_,
             .until = until_,
-            .compare_columns = ChangedLetters};
+            .compare_columns = ChangedLetters,
+            .oldest_snapshot = &kOldestSnapshot};
   }
 
   // Evaluates one key a piece; `pieces=N` says how many pieces there should be at least.

@@ -108,6 +108,7 @@ class Replica {
   // Whether it has no requests, locks, intents or deferred writes, and so needs no ticks for them.
   bool IsIdle() const;
   kv::Timestamp gc_threshold() const { return state_.gc_threshold(); }
+  kv::Timestamp oldest_clearing() const { return parts_.state.cleared().oldest(); }
   // Whether the engine lacks some applied writes, as it may for a second (deferred_writes.h).
   bool defers_writes() const { return !state_.deferred().empty(); }
   // Whether a large commit is undecided. Its versions may be removed again and uncover older ones.

@@ -72,6 +72,7 @@ struct ReplicaOptions {
   int64_t read_lease_quiet_ns = kReadLeaseQuietNs;
   PrefetchMode prefetch = PrefetchMode::kNever;
   kv::ColumnComparer compare_columns = nullptr;  // see EvalContext
+  OldestSnapshot oldest_snapshot = nullptr;      // likewise
   raft::Config raft;
 };
 

@@ -373,12 +373,10 @@ void Store::PublishDescriptor(const range::Replica& replica) {
 }
 
 std::optional<GcHorizonInput> Store::HorizonInput() const {
-  const kv::Timestamp now = options_.clock->Now();
-  const std::optional<int64_t> ttl_us =
-      options_.gc_ttl_us ? options_.gc_ttl_us(now) : std::optional<int64_t>();
-  if (!ttl_us.has_value()) return std::nullopt;
-  return GcHorizonInput{.now = now,
-                        .ttl_us = *ttl_us,
+  const std::optional<HistoryLimits> history = options_.history ? options_.history() : std::nullopt;
+  if (!history.has_value()) return std::nullopt;
+  return GcHorizonInput{.now = options_.clock->Now(),
+                        .history = *history,
                         .max_offset_us = options_.clock->max_offset_us(),
                         .reads_from = options_.reads_from(),
                         .now_ns = options_.clock->clock().MonotonicNs(),

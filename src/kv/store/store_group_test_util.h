@@ -313,7 +313,10 @@ inline void StoreGroup::Start(int n) {
   options.tuning = options_.tuning;
   options.collector = life->executor.get();
   if (options_.gc_ttl_ms != 0) {
-    options.gc_ttl_us = [this](kv::Timestamp) { return options_.gc_ttl_ms * 1000; };
+    options.history = [this, clock = life->clock.get()] {
+      return HistoryLimits{.kept_from = clock->Now().Plus(-options_.gc_ttl_ms * 1000),
+                           .oldest_snapshot = {}};
+    };
   }
   const auto reads_from = [&node, clock = life->clock.get()] {
     return node.reads_from.has_value() ? *node.reads_from : clock->Now();

@@ -12,6 +12,7 @@
 #include "kv/api/cluster_features.h"
 #include "kv/storage/raft_log.h"
 #include "kv/store/messenger.h"
+#include "kv/store/policies/history_limits.h"
 #include "kv/store/tuning.h"
 #include "runtime/executor.h"
 
@@ -61,8 +62,8 @@ struct StoreOptions {
 
   int64_t tick_ns = raft::Config().tick_ns;
   Tuning tuning;
-  // Returns the age at `now` above which versions are collected, if it is known. May be empty.
-  std::function<std::optional<int64_t>(kv::Timestamp now)> gc_ttl_us;
+  // Returns nullopt while the limits are not known. May be empty: nothing is collected.
+  std::function<std::optional<HistoryLimits>()> history;
   // No transaction of this node reads below it, now or later.
   std::function<kv::Timestamp()> reads_from;
   // How far the closed timestamp lags. May be empty: the store closes nothing.

@@ -57,6 +57,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                                (!are_alive || are_alive());
                       }),
       stale_read_time_(options.stale_read_time),
+      retention_horizon_(options.retention_horizon),
       context_{.db = this,
                .router = router,
                .clock = clock,

@@ -46,6 +46,8 @@ struct GatewayOptions {
   std::function<bool()> peers_are_alive = nullptr;
   // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
   std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;
+  // See kv::Db::RetentionHorizon. If empty, none is known.
+  std::function<kv::Timestamp(int64_t age_us)> retention_horizon = nullptr;
   // Returns how far closed timestamps trail the present.
   std::function<int64_t()> closed_lag_us = [] { return int64_t{0}; };
   LoadSplitOptions loads = {};
@@ -75,8 +77,10 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   Task<std::optional<bool>> Fetch(kv::KeyView key, std::span<const kv::Guard> guards,
                                   std::string* value) override;
   Task<kv::KvResult<int64_t>> AllocateIds(std::string counter, int64_t count) override;
-  void RaiseCommitFloor(kv::Timestamp ts) override { commit_floor_.Raise(ts); }
-  kv::Timestamp RetentionHorizon(int64_t age_us) override { return Now().Plus(-age_us); }
+  void RaiseCommitFloor(kv::Timestamp ts) override;
+  kv::Timestamp RetentionHorizon(int64_t age_us) override {
+    return retention_horizon_ ? retention_horizon_(age_us) : kv::Timestamp();
+  }
   Task<kv::KvResult<std::vector<kv::RangeInfo>>> Ranges(kv::Span span) override;
   Task<kv::KvResult<bool>> SplitAt(kv::Key key) override;
   Task<kv::KvResult<kv::ExportPage>> Export(kv::Span span, kv::Timestamp after,
@@ -131,6 +135,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   SettleTogether settle_together_;
   ClockExchange clock_exchange_;
   const std::function<kv::Timestamp(int64_t)> stale_read_time_;
+  const std::function<kv::Timestamp(int64_t)> retention_horizon_;
   const TxnContext context_;
   const TxnContext earlier_context_;  // without Feature::kWeakIsolation
   absl::Mutex mu_;

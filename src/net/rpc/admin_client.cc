@@ -175,6 +175,17 @@ absl::StatusOr<ExportAnswer> AdminClient::Export(const ExportQuery& query) {
   return answer;
 }
 
+absl::StatusOr<kv::Timestamp> AdminClient::RetentionHorizon(int64_t age_us) {
+  grpc::ClientContext context;
+  rep_->SetDeadline(&context);
+  v1::RetentionHorizonRequest request;
+  request.set_age_us(age_us);
+  v1::RetentionHorizonResponse response;
+  const grpc::Status status = rep_->stub->RetentionHorizon(&context, request, &response);
+  if (!status.ok()) return Explain(status);
+  return kv::Timestamp(response.horizon());
+}
+
 absl::Status AdminClient::Restore(std::string versions, bool last,
                                   std::vector<std::string>* remarks) {
   grpc::ClientContext context;

@@ -182,6 +182,7 @@ struct AdminHandlers {
   std::function<void(Done<int64_t>)> resume_time;
   std::function<void(std::vector<kv::Key>, Done<std::vector<std::string>>)> name_keys;
   std::function<void(ExportQuery, Done<ExportAnswer>)> export_page;
+  std::function<void(int64_t age_us, Done<kv::Timestamp>)> retention_horizon;
   // `last`: the versions are those of the catalog and the settings. Answers with remarks.
   std::function<void(std::string versions, bool last, uint64_t client,
                      Done<std::vector<std::string>>)>
@@ -254,6 +255,8 @@ class AdminClient {
   absl::StatusOr<int64_t> ResumeTime();
   absl::StatusOr<std::vector<std::string>> NameKeys(const std::vector<kv::Key>& keys);
   absl::StatusOr<ExportAnswer> Export(const ExportQuery& query);
+  // See kv::Db::RetentionHorizon.
+  absl::StatusOr<kv::Timestamp> RetentionHorizon(int64_t age_us);
   // Appends the remarks for the user to `remarks`, unless that is null.
   absl::Status Restore(std::string versions, bool last,
                        std::vector<std::string>* remarks = nullptr);

@@ -290,6 +290,18 @@ class AdminService : public v1::Admin::CallbackService {
         });
     return reactor;
   }
+  grpc::ServerUnaryReactor* RetentionHorizon(grpc::CallbackServerContext* context,
+                                             const v1::RetentionHorizonRequest* request,
+                                             v1::RetentionHorizonResponse* response) override {
+    if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
+    grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
+    handlers_.retention_horizon(std::max<int64_t>(request->age_us(), 0),
+                                [=](absl::StatusOr<kv::Timestamp> horizon) {
+                                  if (horizon.ok()) response->set_horizon(horizon->raw());
+                                  reactor->Finish(ToGrpc(horizon.status()));
+                                });
+    return reactor;
+  }
   grpc::ServerUnaryReactor* Restore(grpc::CallbackServerContext* context,
                                     const v1::RestoreRequest* request,
                                     v1::RestoreResponse* response) override {

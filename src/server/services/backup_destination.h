@@ -31,6 +31,8 @@ struct BackupJob {
   // The backup that an incremental one should continue, and from which retention counts. Empty:
   // the former takes the newest that it finds, and the latter deletes nothing.
   kv::Timestamp previous;
+  // For kPrune: the cluster has served for BackupConfig::keep_us since this time.
+  kv::Timestamp kept_from;
   int64_t memory_bytes = 0;  // of the node
 };
 

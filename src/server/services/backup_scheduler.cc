@@ -53,6 +53,11 @@ Task<sql::SqlStatus> CommitBackupChange(kv::Db* db, std::function<bool(BackupRec
   co_return sql::SqlStatus();
 }
 
+// Returns the present as holds count it: they expire after an hour in which the cluster has served.
+int64_t HoldClockUs(kv::Db* db) {
+  return db->RetentionHorizon(BackupSchedule::kHoldUs).wall_us() + BackupSchedule::kHoldUs;
+}
+
 }  // namespace
 
 BackupScheduler::BackupScheduler(BackupSchedulerOptions options, Rng rng)
@@ -89,7 +94,7 @@ Task<sql::SqlStatus> BackupScheduler::Step() {
   }
   for (const BackupLane lane : kBackupLanes) {
     const int64_t expires_us = records.lease(lane).expires_us;
-    if (!records.schedule.ExpireHold(lane, expires_us, NowUs())) continue;
+    if (!records.schedule.ExpireHold(lane, expires_us, HoldClockUs(options_.env.db))) continue;
     CO_RETURN_IF_ERROR(co_await ExpireHold(lane, expires_us));
   }
   if (!takes_backups()) co_return sql::SqlStatus();
@@ -113,7 +118,7 @@ Task<sql::SqlStatus> BackupScheduler::Step() {
 Task<sql::SqlStatus> BackupScheduler::ExpireHold(BackupLane lane, int64_t lease_expires_us) {
   LOG_WARN("backup: no progress for an hour, so garbage collection no longer waits for backups");
   return CommitBackupChange(options_.env.db, [=, this](BackupRecords* records) {
-    return records->schedule.ExpireHold(lane, lease_expires_us, NowUs());
+    return records->schedule.ExpireHold(lane, lease_expires_us, HoldClockUs(options_.env.db));
   });
 }
 
@@ -152,7 +157,10 @@ Task<sql::SqlStatus> BackupScheduler::AdoptIfAbandoned(const BackupRecords* seen
 Task<sql::SqlStatus> BackupScheduler::Claim(BackupLane lane) {
   const auto lease = std::make_shared<sql::JobLease>(
       options_.env.db, LeaseNameOf(lane), rng_.Next() | 1, static_cast<int32_t>(options_.node));
-  BackupJob job{.cluster = options_.cluster, .previous = {}, .memory_bytes = options_.memory_bytes};
+  BackupJob job{.cluster = options_.cluster,
+                .previous = {},
+                .kept_from = {},
+                .memory_bytes = options_.memory_bytes};
   BackupChange claim = [&](kv::Txn* txn, BackupRecords* records) {
     BackupSchedule& schedule = records->schedule;
     const auto kind = schedule.Due(lane, options_.node, NowUs(), IntervalUs());
@@ -161,6 +169,9 @@ Task<sql::SqlStatus> BackupScheduler::Claim(BackupLane lane) {
     }
     job.kind = *kind;
     job.previous = schedule.Previous();
+    if (*kind == BackupKind::kPrune) {
+      job.kept_from = options_.env.db->RetentionHorizon(schedule.config().keep_us);
+    }
     schedule.Begin(lane, *kind, options_.node, NowUs());
     return lease->Acquire(txn);
   };

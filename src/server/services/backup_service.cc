@@ -24,6 +24,7 @@
 #include "kv/txn/settings_watch.h"
 #include "server/cluster/history_epoch.h"
 #include "server/cluster/pending_recovery.h"
+#include "server/cluster/served_time.h"
 #include "server/services/backup_holds.h"
 #include "server/services/backup_lags.h"
 #include "server/services/backup_records.h"
@@ -154,7 +155,8 @@ bool IsRestored(kv::KeyView key) {
     return false;
   }
   if (BackupScheduleSpan().Contains(key)) return false;
-  if (key == PendingRecoveryKey() || BackupHolds().Contains(key)) return false;
+  if (key == ServedTime::Key() || key == PendingRecoveryKey() || BackupHolds().Contains(key))
+    return false;
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
     return false;
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||

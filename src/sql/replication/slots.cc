@@ -337,9 +337,16 @@ Task<SqlStatus> SlotUse::Drop() {
   return EndSlotUse(state_, LeaseStep::kDrop);
 }
 
+// Row versions are kept for a day at most.
+constexpr int64_t kVersionsUsMax = int64_t{23} * 3600 * 1'000'000;
+
+bool IsSlotOverdue(const Slot& slot, int64_t retention_us,
+                   absl::FunctionRef<kv::Timestamp(int64_t)> horizon) {
+  return kv::Timestamp(slot.confirmed) < horizon(retention_us) ||
+         (!slot.ReadsOnlyLog() && kv::Timestamp(slot.FirstUnlogged()) < horizon(kVersionsUsMax));
+}
+
 int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot) {
-  // Row versions are kept for a day at most.
-  constexpr int64_t kVersionsUsMax = int64_t{23} * 3600 * 1'000'000;
   if (slot.ReadsOnlyLog()) return env.slot_retention_us();
   const int64_t logged_us =
       kv::Timestamp(slot.FirstUnlogged()).wall_us() - kv::Timestamp(slot.confirmed).wall_us();
@@ -366,8 +373,10 @@ Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* record
   const auto is_overdue = [&](const Slot& slot) {
     // A running stream gets the time to release a transaction that is overdue, and to store that.
     const bool streams = slot.stream.running && slot.lease.IsHeld(records->now_us);
-    const int64_t lag_max_us = RetentionUs(env, slot) + (streams ? 2 * kUseLeaseUs : 0);
-    return !slot.lost && records->now_us - kv::Timestamp(slot.confirmed).wall_us() > lag_max_us;
+    const auto horizon = [&](int64_t age_us) {
+      return env.db->RetentionHorizon(age_us + (streams ? 2 * kUseLeaseUs : 0));
+    };
+    return !slot.lost && IsSlotOverdue(slot, env.slot_retention_us(), horizon);
   };
   for (const Slot& seen : records->slots) {
     // Any edit marks such a slot as lost.

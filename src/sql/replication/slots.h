@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/replication/environment.h"
 
@@ -76,6 +77,10 @@ class SlotUse {
   const std::shared_ptr<State> state_;
 };
 
+// Whether the slot lags beyond `retention_us`, or needs row versions that are about to be
+// collected. `horizon` is as kv::Db::RetentionHorizon.
+bool IsSlotOverdue(const Slot& slot, int64_t retention_us,
+                   absl::FunctionRef<kv::Timestamp(int64_t)> horizon);
 // Returns how far the slot may lag, in microseconds.
 int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot);
 

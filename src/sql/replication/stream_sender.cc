@@ -103,7 +103,8 @@ void StreamSender::ReportProgress() {
   const int64_t retention_us = RetentionUs(env_, slot_->slot());
   const Confirmations::Transaction& last = confirmations_.last();
   Slot::Consumer consumer = slot_->slot().consumer;
-  if (last.end > consumer.confirmed && kv::Timestamp(last.end) < now.Plus(-retention_us)) {
+  if (last.end > consumer.confirmed &&
+      kv::Timestamp(last.end) < env_.db->RetentionHorizon(retention_us)) {
     consumer.released_change = last.last_change;
     consumer.released_end = last.end;
   }

@@ -91,7 +91,7 @@ Task<void> WaitForNextBackup(kv::Db* db, kv::Timestamp dropped) {
     if (!upto_us.has_value() || *upto_us > dropped.wall_us()) co_return;
     const auto ttl_ms = co_await ReadNumberWithRetries(db, kv::keys::Setting(kv::kGcTtl.name));
     const int64_t wait_us = std::min(ttl_ms.value_or(kv::kGcTtl.default_value) * 1000, kWaitUsMax);
-    if (db->Now().wall_us() > *upto_us + wait_us) co_return;
+    if (db->RetentionHorizon(wait_us).wall_us() > *upto_us) co_return;
     co_await Sleep(kLookAgainNs);
   }
 }

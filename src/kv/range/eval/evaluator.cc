@@ -155,7 +155,8 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .now_ns = now_ns,
       .deadline = mvcc::Deadline(&clock, now_ns + SliceNsOf(pending.request.txn)),
       .compare_columns = options.compare_columns,
-      .round_trip_ns = parts_.host().RoundTripNs()};
+      .round_trip_ns = parts_.host().RoundTripNs(),
+      .oldest_snapshot = options.oldest_snapshot ? &options.oldest_snapshot : nullptr};
 }
 
 std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {

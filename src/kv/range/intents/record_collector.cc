@@ -32,7 +32,7 @@ storage::WriteBatch RecordCollector::Collect() {
   CollectStaged(safe, &batch);
   if (staged_from_.empty()) {
     next_pass_ns_ = parts_.NowNs() + kCollectIntervalNs;
-    CollectClearedSpans(safe.Plus(-kSnapshotAgeMaxUs), &batch);
+    CollectClearedSpans(parts_.state.gc_threshold(), &batch);
   }
   return batch;
 }

@@ -3,7 +3,7 @@
 //   now ──── gc_ttl + the clocks' bound ────► │
 //   each node tells, every second, a time below which none of its transactions reads ─► the lowest
 //
-// So a transaction is spared for as long as it stands, up to kSnapshotAgeMaxUs, if its gateway is
+// So a transaction is spared for as long as it stands, up to a day, if its gateway is
 // heard of. One that was cut off for longer than gc_ttl, and no longer counts as alive, is counted
 // on no more: what its transactions miss then is refused (range/gc_threshold.h). A node that
 // answers and tells no time runs a release that knows nothing of thresholds: until it is upgraded
@@ -16,14 +16,14 @@
 #include <optional>
 
 #include "kv/api/types.h"
-#include "kv/range/cleared_spans.h"
 #include "kv/store/messenger.h"
+#include "kv/store/policies/history_limits.h"
 
 namespace steno::store {
 
 struct GcHorizonInput {
   kv::Timestamp now;
-  int64_t ttl_us = 0;
+  HistoryLimits history;
   int64_t max_offset_us = 0;
   // What this node reads.
   kv::Timestamp reads_from;
@@ -35,7 +35,8 @@ struct GcHorizonInput {
 // No transaction of any node that counts reads below it, now or later. Zero: it is not known.
 inline kv::Timestamp LowestRead(const GcHorizonInput& in,
                                 const std::map<kv::NodeId, PeerStatus>& peers) {
-  const int64_t silence_ns = std::max(in.ttl_us * 1000, Messenger::kAliveNs);
+  const int64_t kept_us = in.now.wall_us() - in.history.kept_from.wall_us();
+  const int64_t silence_ns = std::max(kept_us * 1000, Messenger::kAliveNs);
   kv::Timestamp reads_from = in.reads_from;
   for (const auto& [peer, status] : peers) {
     const int64_t heard_ns = std::max(status.last_heard_ns, in.started_ns);
@@ -63,8 +64,8 @@ inline kv::Timestamp GcHorizon(const GcHorizonInput& in,
   kv::Timestamp reads_from = LowestRead(in, peers);
   if (reads_from.empty()) return reads_from;
   // Below it, as a transaction also writes at the time at which it reads: BulkWrite.
-  reads_from = std::max(reads_from.Prev(), in.now.Plus(-range::kSnapshotAgeMaxUs));
-  return std::min(reads_from, in.now.Plus(-in.ttl_us - in.max_offset_us));
+  reads_from = std::max(reads_from.Prev(), in.history.oldest_snapshot);
+  return std::min(reads_from, in.history.kept_from.Plus(-in.max_offset_us));
 }
 
 }  // namespace steno::store

@@ -19,6 +19,14 @@ constexpr int64_t kReclaimNs = 2'000'000'000;
 // After a pass that could not read its versions.
 constexpr int64_t kFailedNs = 60'000'000'000;
 
+// Records of cleared spans stay until a pass raises the threshold, so a range without garbage needs
+// a pass now and then.
+bool KeepsOldClearings(const range::Replica& replica, kv::Timestamp horizon) {
+  const kv::Timestamp oldest = replica.oldest_clearing();
+  return !oldest.empty() &&
+         std::max(oldest, replica.gc_threshold()) < horizon.Plus(-range::kSnapshotAgeMaxUs);
+}
+
 }  // namespace
 
 // One way through a span, at one threshold, in one term of the leader.
@@ -128,8 +136,11 @@ void GcQueue::Begin(const range::Replica& replica, Range* range) {
   const kv::Timestamp horizon = std::max(context_.horizon(), replica.gc_threshold());
   if (horizon.empty()) return;
   std::optional<kv::Span> span = range->estimate.Due(horizon);
-  if (!span.has_value()) return;
   const kv::Span& own = replica.descriptor().span;
+  if (!span.has_value() && KeepsOldClearings(replica, horizon)) {
+    span = kv::Span{own.start, own.start + '\0'};
+  }
+  if (!span.has_value()) return;
   const kv::Key start = std::max(span->start, own.start);
   const kv::Key end = std::min(span->end, own.end);
   // It went with a part of the range.

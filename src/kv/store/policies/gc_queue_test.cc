@@ -179,7 +179,7 @@ TEST(GcHorizon, IsBelowEveryTransactionThatCanBeHeardOf) {
   constexpr int64_t kSecondNs = 1'000'000'000;
   constexpr int64_t kDay = 24 * 3600;
   GcHorizonInput in{.now = at(2 * kDay),
-                    .ttl_us = 600'000'000,
+                    .history = {.kept_from = at(2 * kDay - 600), .oldest_snapshot = at(kDay)},
                     .max_offset_us = 1'000'000,
                     .reads_from = at(2 * kDay),
                     .now_ns = 5'000 * kSecondNs,

@@ -196,6 +196,12 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
   options.read_lease_quiet_ns = parts_.options.tuning.read_lease_quiet_ns;
   if (!parts_.options.readers.empty()) options.prefetch = parts_.options.tuning.prefetch;
   options.compare_columns = parts_.options.compare_columns;
+  if (const auto& history = parts_.options.history) {
+    options.oldest_snapshot = [&history]() -> std::optional<kv::Timestamp> {
+      const std::optional<HistoryLimits> limits = history();
+      return limits.has_value() ? std::optional(limits->oldest_snapshot) : std::nullopt;
+    };
+  }
   options.proposal_budget = proposal_budget_;
   options.raft = RaftConfigWithin(parts_.options.tuning.raft_buffer_bytes);
   options.raft.id = id;

@@ -33,7 +33,7 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
   // Equal intervals in one statement mean the same time.
   scope.now = services_.db->Now();
   scope.resolve_time = [this, now = scope.now](const ast::Expr& time) {
-    return ResolveSystemTime(time, now, state_.PlanningFormat(), state_.host(),
+    return ResolveSystemTime(time, now, state_.PlanningFormat(), state_.host(), services_.db,
                              services_.cluster_settings);
   };
   CatalogView view(scope);

@@ -74,7 +74,7 @@ SqlResult<Instant> ParseInstant(const std::string& text, kv::Timestamp now,
 
 SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp now,
                                            const FormatSettings& format, FunctionHost* session,
-                                           const kv::ClusterSettings* cluster) {
+                                           kv::Db* db, const kv::ClusterSettings* cluster) {
   ASSIGN_OR_RETURN(const ExprPtr bound, BindSystemTime(time, format));
   EvalContext eval;
   eval.settings = &format;
@@ -89,9 +89,14 @@ SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp 
                fmt::format("AS OF SYSTEM TIME \"{}\" is in the future", text))
         .WithHint("An interval must be negative, such as '-10s'.");
   }
-  const int64_t kept_us = cluster != nullptr && cluster->known()
-                              ? kv::HistoryKeptUs(*cluster, now.wall_us())
-                              : kv::kGcTtl.highest * 1000;
+  // The horizon counts from a moment after `now`, and '-10min' has to work with a TTL of 10 min.
+  const auto horizon = [&](int64_t us) {
+    return std::min(db->RetentionHorizon(us), now.Plus(-us));
+  };
+  const kv::Timestamp kept_from = cluster != nullptr && cluster->known()
+                                      ? kv::HistoryKeptFrom(*cluster, horizon)
+                                      : now.Plus(-kv::kGcTtl.highest * 1000);
+  const int64_t kept_us = now.wall_us() - kept_from.wall_us();
   if (age_us > static_cast<double>(kept_us)) {
     return errors::Make("72000", "snapshot too old")
         .WithDetail(fmt::format("\"{}\" is before the garbage collection threshold, {} s ago.",

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "kv/api/cluster_settings.h"
+#include "kv/api/txn.h"
 #include "sql/expr/function_host.h"
 #include "sql/parser/ast.h"
 #include "sql/types/format_settings.h"
@@ -15,7 +16,7 @@ namespace steno::sql {
 // than the history that `cluster`, which may be null, keeps.
 SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp now,
                                            const FormatSettings& format, FunctionHost* session,
-                                           const kv::ClusterSettings* cluster);
+                                           kv::Db* db, const kv::ClusterSettings* cluster);
 
 // Returns the time of an exported snapshot. 22023 if `id` is none.
 SqlResult<kv::Timestamp> ResolveSnapshot(std::string_view id, kv::Timestamp now);

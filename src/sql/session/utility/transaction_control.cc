@@ -83,9 +83,10 @@ Task<SqlStatus> ApplyModes(const ast::TransactionModes* modes, SessionState* sta
     co_return errors::Make(sqlstate::kReadOnlySqlTransaction,
                            "a transaction with AS OF SYSTEM TIME cannot be READ WRITE");
   }
-  CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
-                      ResolveSystemTime(*modes->as_of, state->services().db->Now(), state->format(),
-                                        state->host(), state->services().cluster_settings));
+  CO_ASSIGN_OR_RETURN(
+      const kv::Timestamp at,
+      ResolveSystemTime(*modes->as_of, state->services().db->Now(), state->format(), state->host(),
+                        state->services().db, state->services().cluster_settings));
   co_return co_await SetTransactionTime(at, state);
 }
 

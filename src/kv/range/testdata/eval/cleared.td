@@ -70,12 +70,12 @@ done
 refused: RefreshFailed(m @90)
 none
 
-# Records of what was cleared are kept for a day, so nobody reads at a time before that.
+# A read may be a day old in served time, which here began at 15. The clock may have stepped.
 now 86400000020
-get txn=r ts=20 k=a
+get txn=r ts=14 k=a
 get txn=r ts=19 k=a
-scan txn=r ts=19 k=a end=b
+get txn=r ts=19 k=b
 ----
+refused: RefreshFailed(a @86400000020)
 none
-refused: RefreshFailed(a @86400000020)
-refused: RefreshFailed(a @86400000020)
+refused: RefreshFailed(b @50)

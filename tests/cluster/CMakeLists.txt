@@ -32,7 +32,7 @@ if(TARGET steno)
               replication replication_fall_back replication_retention replication_streams
               replication_roles run_as_owner safe_defaults
               scheduled_backups schema_changes statement_history stores tablespaces time_zone_data
-              vanished_client)
+              restore_points vanished_client)
   set(working backup busy_tables expiry_large priority
               index_builds large_table long_keys pushdown replication_kill replication_round_trips
               scaling spilled_results wide_rows)

@@ -9,6 +9,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "backup/counter_repair.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_settings.h"
@@ -48,11 +49,13 @@ class Restorer {
   absl::Status Begin() { return target_(std::string(), /*last=*/false); }
 
   absl::Status Add(const kv::KeyVersion& version) {
+    const bool is_row = version.key.starts_with(kv::keys::kTablePrefix);
+    if (!is_row) counters_.Add(version);
     if (tablespace_keys_.Contains(version.key)) return AddTablespace(version);
     if (!is_placed_ && version.key >= tablespace_keys_.end) RETURN_IF_ERROR(PlaceTablespaces());
     // Keys are there at once, so they come with the catalog.
     if (keys_.Contains(version.key)) return AddToCatalog(version);
-    if (!version.key.starts_with(kv::keys::kTablePrefix)) {
+    if (!is_row) {
       if (version.key == kv::keys::Setting(kv::kFormat.name))
         RETURN_IF_ERROR(CheckFormat(*version.value));
       // Descriptors stand before the rows.
@@ -66,6 +69,7 @@ class Restorer {
       lives_ = Lives(version.key, prefix);
     }
     if (!lives_) return absl::OkStatus();
+    counters_.Add(version);
     AppendVersion(version, &rows_);
     return rows_.size() < kChunkBytes ? absl::OkStatus() : SendRows();
   }
@@ -76,10 +80,24 @@ class Restorer {
     }
     if (!is_placed_) RETURN_IF_ERROR(PlaceTablespaces());
     RETURN_IF_ERROR(SendRows());
+    RETURN_IF_ERROR(SendRaisedCounters());
     return target_(std::move(catalog_), /*last=*/true);
   }
 
  private:
+  // They replace the values that were sent before.
+  absl::Status SendRaisedCounters() {
+    for (const CounterRepair::Raised& raised : counters_.Finish()) {
+      const bool is_sequence = !raised.sequence.empty();
+      kv::AppendVersion({raised.key, kv::Timestamp(1), raised.value},
+                        is_sequence ? &rows_ : &catalog_);
+      if (is_sequence && options_.remarks != nullptr) {
+        options_.remarks->push_back(RaisedSequenceRemark(raised.sequence));
+      }
+    }
+    return SendRows();
+  }
+
   absl::Status CheckFormat(std::string_view text) const {
     int64_t format = 0;
     if (!absl::SimpleAtoi(std::string(text), &format)) {
@@ -172,6 +190,7 @@ class Restorer {
   std::map<sql::TableKeyId, Prefixes> objects_;
   kv::Key prefix_;  // of the row that came last
   bool lives_ = false;
+  CounterRepair counters_;
   std::string catalog_;
   std::string rows_;
 };

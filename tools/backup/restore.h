@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "backup/chain.h"
@@ -25,6 +26,8 @@ struct RestoreOptions {
   bool ignores_placement = false;
   // Unless null, it receives the stored tablespaces as the backup has them.
   sql::Tablespaces* tablespaces = nullptr;
+  // Unless null, it receives what the user should know.
+  std::vector<std::string>* remarks = nullptr;
 };
 
 // NotFound if the backup lacks the database. FailedPrecondition, before any rows are sent, if its

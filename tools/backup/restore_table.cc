@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup/counter_repair.h"
 #include "backup/needed_tablespaces.h"
 #include "backup/table_definition.h"
 #include "base/status_macros.h"
@@ -52,6 +53,7 @@ class TableRestorer {
 
   // Cancelled: there is nothing more to come.
   absl::Status Add(const kv::KeyVersion& version) {
+    counters_.Add(version);
     if (!version.key.starts_with(kv::keys::kTablePrefix)) {
       const bool read = kv::keys::AllAccess().Contains(version.key) ||
                         kv::keys::Comments().Contains(version.key) ||
@@ -74,6 +76,7 @@ class TableRestorer {
     RETURN_IF_ERROR(StatusOf(connection_.UseBuiltInPath()));
     for (const std::string& statement : back_to_root_) RETURN_IF_ERROR(Run(statement));
     result_.name = tables_[0]->name();
+    RaiseSequences();
     for (const auto& table : tables_) {
       for (const std::string& statement : table->After()) RETURN_IF_ERROR(Run(statement));
       const std::string whose = table == tables_[0] ? "" : "partition " + table->name() + ": ";
@@ -111,6 +114,15 @@ class TableRestorer {
     RETURN_IF_ERROR(LendToFormerOwners());
     // For the functions that checks, generated columns and indexes call.
     return StatusOf(connection_.UseInheritedPath());
+  }
+
+  void RaiseSequences() {
+    for (const CounterRepair::Raised& raised : counters_.Finish()) {
+      for (const auto& table : tables_) {
+        if (!table->TakeSequence(raised.key, raised.value)) continue;
+        result_.remarks.push_back(RaisedSequenceRemark(raised.sequence));
+      }
+    }
   }
 
   // CREATE TABLE would ignore an unknown name.
@@ -253,6 +265,7 @@ class TableRestorer {
   bool violates_domain_ = false;
   shell::Connection connection_;
   CatalogEntries catalog_;
+  CounterRepair counters_;
   TableDefinition::Tree tables_;              // once the catalog has been read
   kv::Key prefix_;                            // of the last key
   const TableDefinition* copying_ = nullptr;  // the table whose COPY is open

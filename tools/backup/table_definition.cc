@@ -535,10 +535,11 @@ std::vector<std::string> TableDefinition::After() const {
   return statements;
 }
 
-void TableDefinition::TakeSequence(std::string_view key, std::string_view value) {
+bool TableDefinition::TakeSequence(std::string_view key, std::string_view value) {
   const auto sequence = std::ranges::find(sequences_, key, &Sequence::key);
-  if (sequence == sequences_.end()) return;
+  if (sequence == sequences_.end()) return false;
   if (const auto read = sql::DecodeSequenceValue(value)) sequence->value = *read;
+  return true;
 }
 
 absl::StatusOr<std::string> TableDefinition::RowOf(std::string_view key,

@@ -61,8 +61,8 @@ class TableDefinition {
 
   // Where its rows are in the backup, and its sequences' values.
   bool IsRow(std::string_view key) const { return key.starts_with(rows_); }
-  // Takes the value of a sequence, if it is one's key.
-  void TakeSequence(std::string_view key, std::string_view value);
+  // Takes the value of one of its sequences. Returns false for any other key.
+  bool TakeSequence(std::string_view key, std::string_view value);
   // Nothing behind it is the table's.
   bool IsBehind(std::string_view key) const { return key >= end_; }
   // A line of COPY. DataLoss: it is damaged.

@@ -276,7 +276,9 @@ int Restore(const BackupFlags& flags) {
         return sent;
       },
       [&](int64_t bytes) { progress.Add(bytes); },
-      {.format_max = *format_max, .ignores_placement = flags.ignores_placement});
+      {.format_max = *format_max,
+       .ignores_placement = flags.ignores_placement,
+       .remarks = &remarks});
   if (!status.ok()) return Fail(kCommand, status);
   for (const std::string& remark : remarks) fmt::print(stderr, "steno restore: {}\n", remark);
   std::puts(fmt::format("restored as of {}", backup::FormatTime(chain->at)).c_str());

@@ -455,10 +455,12 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   rpc::AdminClient client(host.host, kScratchCallMsMax, host.certificates());
   bool is_closed = false;
   sql::Tablespaces tablespaces;
+  std::vector<std::string> remarks;
   const backup::RestoreOptions options{
       .database = request.database,
       .ignores_placement = true,
-      .tablespaces = request.ignores_placement ? nullptr : &tablespaces};
+      .tablespaces = request.ignores_placement ? nullptr : &tablespaces,
+      .remarks = &remarks};
   RETURN_IF_ERROR(backup::RestoreBackup(
       place, chain,
       [&](std::string versions, bool last) {
@@ -468,9 +470,10 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
       on_bytes, options));
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
-  ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
-  ASSIGN_OR_RETURN(const std::vector<std::string> named, restored.Column(kObjectsWithBuiltInNames));
-  remarks.insert(remarks.end(), named.begin(), named.end());
+  for (const char* query : {kSettingsOfDatabase, kObjectsWithBuiltInNames}) {
+    ASSIGN_OR_RETURN(const std::vector<std::string> found, restored.Column(query));
+    remarks.insert(remarks.end(), found.begin(), found.end());
+  }
   ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
   const DumpOptions dump{.version = version, .with_tablespaces = !request.ignores_placement};
   ASSIGN_OR_RETURN(const std::string tablespace,

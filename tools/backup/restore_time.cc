@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
+#include <string>
 
 #include "backup/manifest.h"
 #include "sql/types/datetime/epoch.h"
@@ -12,8 +14,16 @@
 namespace steno::backup {
 namespace {
 
+// In SQL a minus applies to one field, so "-1h30m" would be 30 minutes ago.
 std::optional<absl::Time> ReadTimeAgo(std::string_view text, absl::Time now) {
-  const auto value = sql::TextIn(sql::Type{sql::TypeId::kInterval}, text);
+  const bool has_signs = text.find('-') != std::string_view::npos;
+  if (text.find('+') != std::string_view::npos || (has_signs && text.ends_with(" ago"))) {
+    return std::nullopt;
+  }
+  std::string ago(text);
+  std::ranges::replace(ago, '-', ' ');
+  if (has_signs) ago += " ago";
+  const auto value = sql::TextIn(sql::Type{sql::TypeId::kInterval}, ago);
   if (!value.has_value()) return std::nullopt;
   const sql::Interval& interval = value->as_interval();
   // "-1m" is a minute. Months have no fixed length.

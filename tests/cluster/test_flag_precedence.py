@@ -62,11 +62,12 @@ class FlagPrecedenceTest(unittest.TestCase):
         self.assertIn("backup", steno(*restore, STENO_TABLE="t").stderr)
         self.assertIn("--table excludes --database", steno(*restore, "--table=t").stderr)
 
-    def test_restore_warns_of_an_empty_choice(self):
+    def test_restore_refuses_an_empty_choice(self):
         empty = self.enterContext(tempfile.TemporaryDirectory())
         for flag in ("--at", "--table", "--database"):
             ran = steno("restore", "--insecure", f"--from={empty}", flag, "")
-            self.assertIn(f"warning: {flag} is empty", ran.stderr)
+            self.assertEqual(2, ran.returncode)
+            self.assertIn(f"{flag}: the value is empty", ran.stderr)
 
     def test_insecure_and_certs_dir_override_each_other(self):
         empty = self.enterContext(tempfile.TemporaryDirectory())

@@ -356,11 +356,12 @@ static void AddRestore(CLI::App& app, int* exit_code) {
                     "Restore a cluster's tablespaces without their placement, or a table or "
                     "database without its tablespaces");
   restore->callback([from, restore, at, table, database, exit_code] {
-    // It may be a script's unset variable, but earlier releases take it as not given.
+    // A script's unset variable must not select the latest time, or the whole cluster.
     for (const auto& [option, value] : {std::pair(at, &from->at), std::pair(table, &from->table),
                                         std::pair(database, &from->database)}) {
-      if (value->empty() && IsOnCommandLine(restore, option))
-        fmt::print(stderr, "steno restore: warning: {} is empty and ignored\n", option->get_name());
+      if (value->empty() && IsOnCommandLine(restore, option)) {
+        throw CLI::ValidationError(option->get_name(), "the value is empty");
+      }
     }
     // CLI11's excludes() would also refuse STENO_TABLE, which the flag overrides.
     if (restore->count("--database") > 0) {

@@ -137,13 +137,16 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
   CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
   const kv::NodeLocations locations(std::move(nodes));
   CO_ASSIGN_OR_RETURN(auto ranges, co_await RangesToSurvey(db, id, skipped));
+  // Range 1 may still hold the keys of a new tablespace, which then has to get its own range.
+  const size_t with_own_goal = of_all ? 0 : ranges.size();
   if (!of_all && kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion) {
     CO_ASSIGN_OR_RETURN(const auto first, co_await ReadFirstRange(db));
     ranges.insert(ranges.end(), first.begin(), first.end());
   }
   auto worst = kv::PlacementViolation::Kind::kOutsideRegions;
-  for (const kv::RangeInfo& range : ranges) {
-    const bool is_first = IsFirstRange(range);
+  for (size_t i = 0; i < ranges.size(); ++i) {
+    const kv::RangeInfo& range = ranges[i];
+    const bool is_first = i >= with_own_goal && IsFirstRange(range);
     const kv::TablespaceId of = of_all || is_first ? kv::keys::TablespaceOf(range.span.start) : id;
     if (skipped.contains(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value())
       continue;

@@ -79,16 +79,17 @@ std::optional<kv::PlacementViolation> FindViolationOfFirstRange(
   goal = goal.Or(kv::EffectiveGoal(records, kv::kDefaultTablespace));
   auto violation = FindViolationToAwait(locations, goal, range);
   const bool needs_survival = kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion;
-  if (!violation.has_value()) {
-    // A voter that is leaving is listed as a learner, and still counts for the joint quorum.
-    if (!needs_survival || range.learners.empty()) return std::nullopt;
-    return kv::PlacementViolation{.text = "it is still moving"};
+  if (violation.has_value()) {
+    const bool is_of_default =
+        id != kv::kDefaultTablespace && violation->kind > Kind::kNotSurvivable;
+    // Another tablespace may ask for more regions than are left.
+    const bool is_futile = violation->kind == Kind::kNotSurvivable && !needs_survival &&
+                           kv::WhyUnmeetable(range.goal, ActiveLocalities(locations.records()));
+    if (!is_of_default && !is_futile) return violation;
   }
-  if (id != kv::kDefaultTablespace && violation->kind > Kind::kNotSurvivable) return std::nullopt;
-  // Another tablespace may ask for more regions than are left.
-  const bool is_futile = violation->kind == Kind::kNotSurvivable && !needs_survival &&
-                         kv::WhyUnmeetable(range.goal, ActiveLocalities(locations.records()));
-  return is_futile ? std::nullopt : violation;
+  // A voter that is leaving is listed as a learner, and still counts for the joint quorum.
+  if (!needs_survival || range.learners.empty()) return std::nullopt;
+  return kv::PlacementViolation{.text = "it is still moving"};
 }
 
 // For pg_default, all ranges outside the tablespaces in `skipped`.

@@ -100,6 +100,19 @@ TEST_F(SlowLinks, ALeaderStaysIfAllLinksAreSlow) {
   EXPECT_EQ(TermOfFirstRange(leader), term);
 }
 
+TEST_F(SlowLinks, ALeaderStaysIfSlowLinksJitter) {
+  const int leader = Leaseholder();
+  const uint64_t term = TermOfFirstRange(leader);
+  DelayAll(560);
+  Wait(5 * kNsPerSecond);
+  for (int i = 0; i < 10; ++i) {
+    DelayAll(i % 2 == 0 ? 450 : 560);
+    Delay(leader, Delayed::kBothWays, 560);
+    Wait(3 * kNsPerSecond);
+  }
+  EXPECT_EQ(TermOfFirstRange(leader), term);
+}
+
 TEST_F(SlowLinks, ALeaderStaysIfTheOnlyOtherVoterNeedsTheSameLink) {
   const int leader = Leaseholder();
   const uint64_t term = TermOfFirstRange(leader);

@@ -119,7 +119,8 @@ void NoteRoundTrip(int64_t rtt_us, PeerStatus* peer) {
   const int64_t usual_us = peer->usual_round_trip_us.value_or(rtt_us);
   if (rtt_us < usual_us + kRetransmissionUs) peer->has_timely_pong = true;
   peer->usual_round_trip_us = std::min(rtt_us, usual_us + kRiseUs);
-  peer->has_slow_link = rtt_us * 1000 > raft::Config().LeaseRoundTripMaxNs();
+  const int64_t slow_ns = raft::Config().LeaseRoundTripMaxNs();  // with hysteresis, for jitter
+  peer->has_slow_link = rtt_us * 1000 > (peer->has_slow_link ? slow_ns * 3 / 4 : slow_ns);
 }
 
 void WriteSlowLinks(const std::map<kv::NodeId, PeerStatus>& peers, ByteWriter* out) {

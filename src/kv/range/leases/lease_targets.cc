@@ -146,6 +146,11 @@ std::vector<kv::NodeId> LeaseTargets(const RangeView& view, TransferReason reaso
 }
 
 bool AnotherVoterCouldKeepLease(const RangeView& view, int64_t now_ns, LeaseNodeLookup node_of) {
+  // A lease that lapses without slow links, as under overload, would lapse at any other node too.
+  const ReplicaDescriptor* const own = view.descriptor->Find(view.id);
+  if (own != nullptr && WellConnectedNodes(*view.descriptor, node_of).contains(own->node)) {
+    return false;
+  }
   return std::ranges::any_of(LeaseCandidatesOf(view, now_ns, node_of),
                              &LeaseCandidate::is_well_connected_voter);
 }

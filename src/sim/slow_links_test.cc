@@ -178,6 +178,20 @@ TEST_P(SlowReader, SeesEveryAcknowledgedWrite) {
   }
 }
 
+TEST_P(SlowReader, BacksUpEveryAcknowledgedWrite) {
+  const auto choose_time = [](server::BackupService* backups, kv::Timestamp* upto) -> Task<void> {
+    rpc::ExportQuery query{.span = kv::keys::IdCounters(), .after = {}, .upto = {}};
+    const auto answer = co_await backups->Export(std::move(query));
+    EXPECT_TRUE(answer.ok()) << answer.status();
+    if (answer.ok()) *upto = answer->upto;
+  };
+  ASSERT_EQ(Sql(writer_, "UPDATE t SET n = 1"), "UPDATE 1");
+  const kv::Timestamp written = cluster_.node(writer_).clock().Latest();
+  kv::Timestamp upto;
+  Run(slow_, choose_time(&cluster_.node(slow_).backups(), &upto));
+  EXPECT_GT(upto, written);
+}
+
 INSTANTIATE_TEST_SUITE_P(All, SlowReader,
                          testing::Values(std::pair(400, 600), std::pair(800, 900),
                                          std::pair(1500, 1700)));

@@ -273,9 +273,10 @@ void BackupService::StartScheduler(BackupSchedulerOptions options) {
 }
 
 Task<absl::StatusOr<kv::Timestamp>> BackupService::PinPresent() {
-  // Clocks differ: what another node has acknowledged by now may have a time that is yet to come.
-  co_await Sleep(max_offset_us_ * 1000);
   std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup", .read_only = true});
+  // Clocks differ: what another node has acknowledged by now may have a time that is yet to come.
+  const kv::KvResult<kv::Timestamp> fixed = co_await txn->FixReadTime();
+  if (!fixed.has_value()) co_return ToStatus(fixed.error());
   const auto read = co_await txn->Get(kv::keys::Setting("backup"), {});
   if (!read.has_value()) co_return ToStatus(read.error());
   const kv::Timestamp upto = txn->read_timestamp();

@@ -283,6 +283,17 @@ class SubscriptionRolesTest(unittest.TestCase):
         run_with_swap("--switch-back", "--accept-schema-changes")
         self.assertEqual([(9, False)], r.rows(self.source, "SELECT last_value, is_called FROM b"))
 
+    def test_cutover_reads_no_view_in_place_of_a_table(self):
+        r.rows(self.source, "CREATE TABLE t (id int PRIMARY KEY)")
+        self.assertIn("The copy is complete", self.migrate().communicate(timeout=r.WAIT_S)[0])
+        r.rows(self.target, "CREATE SEQUENCE trap; ALTER TABLE t RENAME TO away; INSERT INTO away VALUES (1);"
+                            "CREATE VIEW t AS SELECT setval('trap', 666)::int AS id FROM away")
+        cutover = self.migrate("--cutover")
+        self.assertRegex(cutover.communicate(timeout=r.WAIT_S)[0],
+                         "cannot read table public.t .* only be applied to tables")
+        self.assertNotEqual(0, cutover.returncode)
+        self.assertEqual([(1,)], r.rows(self.target, "SELECT last_value FROM trap"))
+
     def test_cutover_reads_no_view_in_place_of_a_sequence(self):
         r.rows(self.source, """
             CREATE TABLE t (id int PRIMARY KEY); CREATE SEQUENCE tickets;

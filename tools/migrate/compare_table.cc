@@ -80,7 +80,9 @@ absl::StatusOr<bool> CompareTable(Database& source, Database& target, const std:
   std::vector<std::string> names;
   names.reserve(layout.columns.size());
   for (const TableLayout::Column& column : layout.columns) names.push_back(column.name);
-  const std::string query = fmt::format("SELECT {} FROM ONLY {}", fmt::join(names, ", "), table);
+  // The sample has all rows, but refuses a view, whose expressions would run as this superuser.
+  const std::string query =
+      fmt::format("SELECT {} FROM ONLY {} TABLESAMPLE SYSTEM (100)", fmt::join(names, ", "), table);
   TableDigest there(&layout);
   TableDigest here(&layout);
   absl::Status read_here;

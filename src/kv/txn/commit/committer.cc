@@ -32,20 +32,6 @@ Span SchemaSpan() {
   return {kv::Key(1, kv::keys::kCatalogPrefix), kv::Key(1, kv::keys::kCatalogPrefix + 1)};
 }
 
-// Validates the reads of the commit in `batch` up to `to`, which becomes its read timestamp.
-Task<KvResult<bool>> MoveReads(Router* router, Timestamp to, kv::BatchRequest* batch) {
-  const auto& commit = std::get<kv::CommitRequest>(batch->requests[0]);
-  const Timestamp from = batch->txn.read_ts;
-  batch->txn.read_ts = batch->txn.uncertainty_limit = to;
-  if (commit.reads.empty() && commit.column_reads.empty()) co_return true;
-  kv::BatchRequest check{.txn = batch->txn};
-  check.txn.can_forward_read_ts = false;
-  check.requests.emplace_back(kv::RefreshRequest{commit.reads, from, {}, commit.column_reads});
-  const RoutedResponse response = co_await router->Send(check);
-  if (!response.ok()) co_return ToError(response.refusal());
-  co_return true;
-}
-
 // A client waits for this commit, and the few rows that it has can move with the range.
 Task<void> SplitAhead(LoadSplitter* loads, const std::vector<kv::Write>* writes) {
   LoadSplitter::Batch batch(loads);
@@ -197,16 +183,11 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
   if (const Timestamp floor = context_->commit_floor->For(batch.txn.read_ts);
       floor > batch.txn.read_ts) {
-    if (!context_->router->ranges().WholeRange(batch).has_value()) {
+    // A range would commit at the timestamp from which it validates, unless something pushes it.
+    if (!request.reads.empty() || !request.column_reads.empty()) {
       co_return co_await CommitRanged(std::move(batch), present_at, /*maybe_committed=*/false);
     }
-    // The range still picks the timestamp. Frequent readers of a written key would keep refusing
-    // those that a distant gateway picks.
-    if (const KvResult<bool> moved = co_await MoveReads(context_->router, floor, &batch);
-        !moved.has_value()) {
-      txn_.LetGo();
-      co_return moved.error();
-    }
+    batch.txn.read_ts = batch.txn.uncertainty_limit = floor;
   }
   RoutedResponse response = co_await context_->router->Send(batch);
   // A commit waits for reservations once.

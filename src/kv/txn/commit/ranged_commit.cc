@@ -212,11 +212,36 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact(
   }
   // The range has looked for a record and at the keys together: nothing can commit at `ts_`.
   if (const auto* no_place = std::get_if<kv::NoPlace>(&routed.refusal())) {
+    if (std::optional<Outcome> outcome = co_await TryInOneRange()) co_return outcome;
     const std::optional<kv::Refusal> refusal = co_await Validate(LaterThan(no_place->floor));
     if (refusal.has_value()) co_return Outcome(ToError(*refusal));
     co_return std::nullopt;
   }
   co_return Outcome(ToError(routed.refusal()));
+}
+
+// Frequent readers of a written key would refuse each timestamp that a distant gateway picks.
+Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryInOneRange() {
+  kv::BatchRequest batch = batch_;
+  auto& commit = std::get<kv::CommitRequest>(batch.requests[0]);
+  commit.exact = false;
+  commit.reads = reads_;
+  commit.column_reads = column_reads_;
+  commit.held = held_;
+  commit.present = present_;
+  if (!known_.empty()) commit.latest = known_.until();
+  if (!context_->router->ranges().WholeRange(batch).has_value()) co_return std::nullopt;
+  RoutedResponse routed = co_await context_->router->Send(batch);
+  NoteQueued(routed.response.queued);
+  if (routed.ok()) {
+    const auto* reply = std::get_if<kv::CommitReply>(&routed.response.replies()[0]);
+    co_return reply == nullptr ? Outcome(ReplyOfWrongKind()) : Outcome(reply->commit_ts);
+  }
+  const bool may_move = std::holds_alternative<kv::WrongRange>(routed.refusal()) ||
+                        std::holds_alternative<kv::NoPlace>(routed.refusal());
+  if (!may_move) co_return Outcome(ToError(routed.refusal()));
+  if (routed.maybe_executed) co_return co_await GiveUp(AbortedByOthers());
+  co_return std::nullopt;
 }
 
 Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged(

@@ -103,6 +103,8 @@ class RangedCommit {
   // Nothing: all is to be written again, at `ts_`.
   // REQUIRES: there are no `checks` if anything was written before.
   Task<std::optional<Outcome>> TryExact(std::vector<kv::BatchRequest> checks);
+  // If one range has all keys, lets it pick a later timestamp. REQUIRES: the reads hold at `ts_`.
+  Task<std::optional<Outcome>> TryInOneRange();
   Task<std::optional<Outcome>> TryStaged(std::vector<kv::BatchRequest> checks);
   Task<Outcome> StageRecordLast(std::vector<kv::Write> anchor_write);
   Task<Outcome> OnRecordStaged(RoutedResponse routed);

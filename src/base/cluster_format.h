@@ -1,5 +1,6 @@
-// What each value of steno.format adds to what nodes may write. New clusters begin with the newest;
-// upgraded ones keep theirs until `steno cluster finalize`, so that there is a way back.
+// The values of steno.format, which limits what nodes may write and send (docs/format.md). A new
+// cluster begins with the newest. An upgraded one keeps its format until `steno cluster finalize`,
+// so that it can be downgraded.
 #pragma once
 
 #include <cstdint>
@@ -7,15 +8,16 @@
 namespace steno {
 
 enum class ClusterFormat : int64_t {
-  kFirst = 1,          // what the first release reads
-  kSeveralRanges = 2,  // more than one range
-  kTableLocks = 3,     // locks of tables in all modes
-  kSstsInLog = 4,      // files of the engine in Raft's log
-  kTraces = 5,         // of intents that others have settled
-  kPlacement = 6,      // planned moves, merges and idle ranges; new kinds of tables and indexes
-  kBoundRoutines = 7,  // RETURN and BEGIN ATOMIC bodies that name objects by their ids
-  kEighth = 8,         // what release 0.5 adds; docs/format.md lists it
+  // No node serves at these two. They only date built-in names and stored records.
+  kFirst = 1,
+  kBoundRoutines = 7,
+
+  kEighth = 8,  // release 0.5
+  kNinth = 9,   // release 0.6
 };
-inline constexpr ClusterFormat kNewestFormat = ClusterFormat::kEighth;
+
+// A node assumes this format until it has read the setting, and migrates a cluster below it.
+inline constexpr ClusterFormat kOldestServedFormat = ClusterFormat::kEighth;
+inline constexpr ClusterFormat kNewestFormat = ClusterFormat::kNinth;
 
 }  // namespace steno

@@ -1,4 +1,4 @@
-// Compares the setting steno.format with the formats of base/cluster_format.h.
+// The gate for all that release 0.5 cannot read. It compares steno.format with a format.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +12,16 @@ using steno::ClusterFormat;
 static_assert(static_cast<int64_t>(ClusterFormat::kFirst) == kFormat.lowest);
 static_assert(static_cast<int64_t>(kNewestFormat) == kFormat.highest);
 
-// Whether a cluster whose setting is `value` has come to `format`.
+// Returns whether a cluster whose setting is `value` has reached `format`.
 constexpr bool HasFormat(int64_t value, ClusterFormat format) {
   return value >= static_cast<int64_t>(format);
 }
-// The same of the setting that was read. False until then, as it may be an old one.
+
+// Asks this node's copy of the setting, which lags after a start and after finalizing. A format
+// that is not known yet counts as the oldest served one.
 inline bool HasFormat(const ClusterSettings& settings, ClusterFormat format) {
-  return settings.known() && HasFormat(settings.Get(kFormat), format);
+  return format <= kOldestServedFormat ||
+         (settings.known() && HasFormat(settings.Get(kFormat), format));
 }
 
 }  // namespace steno::kv

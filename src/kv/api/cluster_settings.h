@@ -73,7 +73,7 @@ inline constexpr ClusterSetting kFormat = {
     .unit = "",
     .default_value = 1,
     .lowest = 1,
-    .highest = 8,
+    .highest = 9,
     .description = "The newest format that nodes may write; steno cluster finalize raises it."};
 
 inline constexpr ClusterSetting kReplaceAfter = {

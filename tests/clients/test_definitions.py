@@ -61,14 +61,8 @@ class DefinitionsTest(Psycopg3Test):
 
     @steno_only
     def test_warnings_of_names_that_mean_another_object(self) -> None:
-        first = "CREATE SCHEMA s; SET search_path = public, s; CREATE FUNCTION f(int) RETURNS int RETURN 1;"
         citext = '"citext" and "public.citext" mean the built-in type, and not this one'
         for script, warning in {
-                first + "CREATE FUNCTION s.f(text) RETURNS int RETURN 1; DROP FUNCTION f":
-                'function name "f" is not unique',
-                first + "CREATE FUNCTION s.f(text) RETURNS int RETURN 1; DROP FUNCTION f(int)": None,
-                first + "CREATE FUNCTION s.f(int) RETURNS int RETURN 1; DROP FUNCTION f": None,
-                first + "CREATE PROCEDURE s.f(text) BEGIN ATOMIC END; DROP FUNCTION f": None,
                 "CREATE DOMAIN citext text": citext,
                 "CREATE TYPE e AS ENUM (); ALTER TYPE e RENAME TO citext": citext,
                 "CREATE DOMAIN ltree text": None,

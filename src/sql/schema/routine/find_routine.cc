@@ -157,11 +157,12 @@ bool IsSkippedOnPath(const SqlError& error) {
          error.sqlstate == sqlstate::kInsufficientPrivilege;
 }
 
-// PostgreSQL refuses a name without arguments if the path has overloads of it in several schemas.
-// Earlier releases take the first schema's. `schemas` is the rest of the path, from that one on.
-Task<SqlStatus> WarnOfOtherOverloads(const ast::RoutineRef* ref, const FoundRoutine* found,
-                                     ast::RoutineKind keyword, std::span<const std::string> schemas,
-                                     SchemaContext* context) {
+// 42725 if a later schema of the path has other overloads of a name that was given without
+// arguments. `schemas` is the rest of the path, from the schema of `found` on.
+Task<SqlStatus> CheckNoOtherOverloads(const ast::RoutineRef* ref, const FoundRoutine* found,
+                                      ast::RoutineKind keyword,
+                                      std::span<const std::string> schemas,
+                                      SchemaContext* context) {
   const auto is_other = [found, keyword](const Routine& routine) {
     const bool is_meant =
         keyword == ast::RoutineKind::kRoutine || routine.procedure == found->routine().procedure;
@@ -178,12 +179,8 @@ Task<SqlStatus> WarnOfOtherOverloads(const ast::RoutineRef* ref, const FoundRout
     CO_ASSIGN_OR_RETURN(const auto stored, co_await Catalog::ReadDescriptor(
                                                context->txn, (*entry)->entry.id, /*lock=*/false));
     const auto* const all = stored.has_value() ? std::get_if<RoutineDescriptor>(&*stored) : nullptr;
-    if (all == nullptr || std::ranges::none_of(all->routines, is_other)) continue;
-    SqlError warning = AmbiguousRoutine(*ref, keyword)
-                           .WithDetail(fmt::format("The one in schema {} is used.", schemas[0]));
-    warning.sqlstate = "01000";
-    context->notice("WARNING", warning);
-    break;
+    if (all != nullptr && std::ranges::any_of(all->routines, is_other))
+      co_return AmbiguousRoutine(*ref, keyword);
   }
   co_return SqlStatus();
 }
@@ -220,8 +217,8 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
     CO_RETURN_IF_ERROR(selected);
     if (found.oid == 0) continue;
     if (!ref->arguments.has_value()) {
-      CO_RETURN_IF_ERROR(co_await WarnOfOtherOverloads(ref, &found, keyword,
-                                                       std::span(schemas).subspan(i), context));
+      CO_RETURN_IF_ERROR(co_await CheckNoOtherOverloads(ref, &found, keyword,
+                                                        std::span(schemas).subspan(i), context));
     }
     if (!loose.has_value()) {
       if (!IsLooseMatch(*ref, found.routine())) co_return std::optional(found);

@@ -304,12 +304,12 @@ class ShellTest(unittest.TestCase):
         self.assertEqual(3, ran.returncode)
         self.assertIn("unterminated", ran.stderr)
 
-    def test_quit_ends_all_scripts(self):
+    def test_quit_ends_only_its_own_script(self) -> None:
         script = self.file(b"\\q\nSELECT 0;\n")
-        for ran in (self.shell("-tA", stdin=f"SELECT 1;\n\\i {script}\nSELECT 2;\n"),
-                    self.shell("-tAc", "SELECT 1", "-f", script, "-c", "SELECT 2")):
-            self.assertEqual((0, "1\n"), (ran.returncode, ran.stdout))
-            self.assertIn(r"warning: \q", ran.stderr)
+        for ran in (self.shell("-tA", stdin=f"SELECT 1;\n\\i {script}\nSELECT 2;\n\\q\nSELECT 3;\n"),
+                    self.shell("-tAc", "SELECT 1", "-f", script, "-c", "SELECT 2"),
+                    self.shell("-tAc", r"\q", "-f", self.file(b"SELECT 1;\nSELECT 2;\n"))):
+            self.assertEqual((0, "1\n2\n", ""), (ran.returncode, ran.stdout, ran.stderr))
 
     def test_a_command_among_arguments_gets_a_warning(self) -> None:
         for line in (r"\echo stop \q", r"\set day `date`"):

@@ -21,11 +21,7 @@ bool RunFile(const CommandCall& call) {
   if (call.command.name != "i" && call.command.name != "include") {
     directory = std::filesystem::path(call.session->source()).parent_path();
   }
-  const bool ok = call.session->Include(directory / path);
-  if (call.session->quit()) {
-    call.session->Fail(fmt::format("warning: \\q in {} ends the shell, not only that file", path));
-  }
-  return ok;
+  return call.session->Include(directory / path);
 }
 
 bool SendResultsTo(const CommandCall& call) {

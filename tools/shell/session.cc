@@ -78,7 +78,9 @@ bool ShellSession::Fail(std::string_view message) {
 bool ShellSession::RunCommand(const std::string& text) {
   if (text.starts_with('\\')) {
     StatementSplitter splitter = NewSplitter();
-    return RunPiece({Piece::Kind::kBackslash, text.substr(1)}, &splitter);
+    const bool ok = RunPiece({Piece::Kind::kBackslash, text.substr(1)}, &splitter);
+    quit_ = false;
+    return ok;
   }
   return !conditionals_.active() || CheckOutput(RunSql(text));
 }
@@ -122,6 +124,7 @@ bool ShellSession::RunLines(LineSource* in, const std::string& source) {
     Fail("reached EOF without finding closing \\endif(s)");
     stopped = variables_.IsOn("ON_ERROR_STOP");
   }
+  quit_ = false;
   conditionals_ = std::move(outer_conditionals);
   script_ = outer_script;
   source_ = outer_source;

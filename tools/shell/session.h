@@ -44,7 +44,7 @@ class ShellSession {
   // Carries out one piece of what `splitter` has cut. False on an error.
   bool RunPiece(const Piece& piece, StatementSplitter* splitter);
 
-  // \q was given.
+  // \q was typed at the prompt. In a script or a -c command, it ends only that input.
   bool quit() const { return quit_; }
   // The connection is gone and could not be made again.
   bool lost() const { return lost_; }

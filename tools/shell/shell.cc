@@ -48,11 +48,6 @@ int RunInputs(const ShellOptions& options, ShellSession* session) {
       ok = session->Include(input.text);
     }
     if (!ok || session->lost()) return ExitCodeOf(*session, ok, failed);
-    if (!session->quit()) continue;
-    if (&input != &options.inputs.back()) {
-      session->Fail("steno: warning: \\q skips the remaining -c and -f arguments");
-    }
-    break;
   }
   return kExitOk;
 }

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -135,8 +134,7 @@ struct Function {
   std::string conflict;
   // The variables that $1, $2, .. stand for, if not all parameters count.
   std::optional<std::vector<int>> numbered;
-  int found = -1;                                              // the variable FOUND
-  std::set<std::pair<std::string, std::string>> dotted_names;  // each a.b in its text
+  int found = -1;  // the variable FOUND
 
   // The variable or label's variable that the name stands for in the scope; -1: none.
   int Find(int scope, const std::string& name) const;

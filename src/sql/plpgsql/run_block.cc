@@ -252,20 +252,6 @@ Task<SqlStatus> Interpreter::Store(const Target* target, Value value, bool is_li
 
 Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row values) {
   Slot& slot = SlotOf(variable);
-  // As in release 0.3, a single value that is a row is taken for the whole record, unless the
-  // function expects it as a field.
-  if (values.size() == 1 && IsRowType(shape->types[0].id)) {
-    const std::string& column = shape->names[0];
-    const bool fits_field = slot.declared && !slot.shape->types.empty() &&
-                            slot.shape->types[0].id == shape->types[0].id;
-    if (!fits_field) {
-      CO_RETURN_IF_ERROR(Assign(&slot, {shape->types[0], values[0]}, host_.settings()));
-      const bool lacks_field =
-          !slot.declared && function_.dotted_names.contains({VariableOf(variable).name, column}) &&
-          (slot.shape == nullptr || slot.shape->Find(column) < 0);
-      if (!lacks_field) co_return SqlStatus();
-    }
-  }
   if (!slot.declared) co_return AssignRow(&slot, shape, std::move(values), host_.settings());
   Row fields(slot.shape->types.size());
   for (size_t i = 0; i < std::min(values.size(), fields.size()); ++i) {

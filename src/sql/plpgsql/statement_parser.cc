@@ -19,13 +19,7 @@ SqlError Wrong(std::string message, const Token& at) {
 
 SqlResult<Function> Parse(std::string_view source, const Signature& signature) {
   ASSIGN_OR_RETURN(std::vector<Token> tokens, Tokenize(source));
-  std::set<std::pair<std::string, std::string>> dotted;
-  for (size_t i = 2; i < tokens.size(); ++i) {
-    if (tokens[i - 1].IsSymbol(".")) dotted.emplace(tokens[i - 2].text, tokens[i].text);
-  }
-  ASSIGN_OR_RETURN(Function function, StatementParser(source, std::move(tokens), signature).Run());
-  function.dotted_names = std::move(dotted);
-  return function;
+  return StatementParser(source, std::move(tokens), signature).Run();
 }
 
 int Function::Find(int scope, const std::string& name) const {

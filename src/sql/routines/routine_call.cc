@@ -163,7 +163,6 @@ RoutineCall::RoutineCall(RoutineRunner* runner, CompiledRoutine* compiled,
       held_(compiled->declared_types),
       outer_types_(std::exchange(runner->innermost_types_, &held_)) {
   memory_.DrawOn(state_.services().memory);
-  if (compiled_.has_changed_rows) LeaveSnapshot();
   // The function may have been compiled for newer types than those of the values that it gets.
   if (outer_types_ != nullptr && !held_.empty()) outer_types_->Compare(held_);
 }
@@ -205,14 +204,6 @@ SqlStatus RoutineCall::CheckInputs(const std::vector<Value>& inputs) const {
   return {};
 }
 
-// PostgreSQL refuses a change in such a function, but release 0.4 accepts one in WITH or under
-// EXPLAIN ANALYZE. In its caller's snapshot it would miss the rows of its earlier calls.
-void RoutineCall::LeaveSnapshot() {
-  compiled_.has_changed_rows = true;
-  without_snapshot_.emplace(&state_.txn());
-  own_views_.emplace(&state_.txn(), /*keeps=*/false);
-}
-
 SqlStatus RoutineCall::CheckMayRun(const ast::Statement& statement) const {
   using Kind = ast::StatementKind;
   if (statement.kind == Kind::kTransaction) {
@@ -228,11 +219,13 @@ SqlStatus RoutineCall::CheckMayRun(const ast::Statement& statement) const {
   const bool reads = statement.kind == Kind::kSelect || statement.kind == Kind::kShow ||
                      statement.kind == Kind::kExplain || statement.kind == Kind::kFetch ||
                      statement.kind == Kind::kCloseCursor;
-  if (reads || compiled_.routine.volatility == 'v') return {};
-  std::string verb = statement.kind == Kind::kInsert   ? "INSERT"
-                     : statement.kind == Kind::kUpdate ? "UPDATE"
-                     : statement.kind == Kind::kDelete ? "DELETE"
-                                                       : "this statement";
+  if (is_volatile() || (reads && !MayChangeRows(statement))) return {};
+  std::string verb = statement.kind == Kind::kInsert    ? "INSERT"
+                     : statement.kind == Kind::kUpdate  ? "UPDATE"
+                     : statement.kind == Kind::kDelete  ? "DELETE"
+                     : statement.kind == Kind::kSelect  ? "SELECT"
+                     : statement.kind == Kind::kExplain ? "EXPLAIN"
+                                                        : "this statement";
   return errors::FeatureNotSupported(verb + " is not allowed in a non-volatile function");
 }
 
@@ -296,12 +289,11 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
     call.portal = &portal;
     call.max_rows = most;
   }
-  if (!reads_newest() && MayChangeRows(*statement->statement())) LeaveSnapshot();
   // What lets the caller call this holds for the whole transaction: planning the statement again
   // would not mend it.
   if (SessionTxn* const kv = state_.txn().kv()) kv->RelyOnGuards();
   // At READ COMMITTED a volatile function sees what has committed meanwhile.
-  kv::ViewPtr outer = reads_newest() ? state_.txn().BeginInner() : nullptr;
+  kv::ViewPtr outer = is_volatile() ? state_.txn().BeginInner() : nullptr;
   if (call.may_commit) outer = nullptr;  // its transaction may end
   const SessionEffect effect = SessionEffectOf(*statement->statement(), runner_.cursors_);
   Outcome outcome = co_await runner_.statements_.RunNested(&call);
@@ -483,8 +475,8 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
   const PlanPtr plan = statement->plan;
   // The caller's rows were not written for a function that only computes, but its STABLE functions
   // have to see them. The condition of a trigger, whose id is negative, is no part of the function.
-  const bool is_volatile = compiled_.routine.volatility == 'v' && !runner_.limits_.apply();
-  if (is_volatile && !compiled_.uses_tables && plan->calls_non_volatile && sql->id >= 0) {
+  const bool sees_writes = is_volatile() && !runner_.limits_.apply();
+  if (sees_writes && !compiled_.uses_tables && plan->calls_non_volatile && sql->id >= 0) {
     CO_RETURN_IF_ERROR(co_await state_.txn().writers().Flush());
     // The constraints of those rows may have called this function, with other types.
     if (statement->plan != plan) co_return co_await EvaluateExpression(sql, frame);
@@ -506,7 +498,7 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     const StatementSnapshot snapshot(&state_.txn(), plan->needs_snapshot);
     // Like a statement, it shows its STABLE functions what has committed meanwhile. The condition
     // of a trigger, whose id is negative, belongs to the statement that changes the row.
-    const bool sees_more = state_.txn().looks_again() && reads_newest() && sql->id >= 0 &&
+    const bool sees_more = state_.txn().looks_again() && is_volatile() && sql->id >= 0 &&
                            Awaited::By({expression}).routines;
     kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
     SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), lookups);

@@ -3,7 +3,6 @@
 
 #include "sql/exec/memory_account.h"
 #include "sql/routines/routine_runner.h"
-#include "sql/session/state/statement_snapshot.h"
 
 namespace steno::sql {
 
@@ -71,11 +70,7 @@ class RoutineCall final : public plpgsql::Host {
   Task<SqlStatus> CompareTypes(const PreparedStatement* statement);
   SqlStatus CheckInputs(const std::vector<plpgsql::Value>& inputs) const;
   SqlStatus CheckMayRun(const ast::Statement& statement) const;
-  // Makes the rest of a call that is not VOLATILE read as a volatile one does.
-  void LeaveSnapshot();
-  bool reads_newest() const {
-    return compiled_.routine.volatility == 'v' || without_snapshot_.has_value();
-  }
+  bool is_volatile() const { return compiled_.routine.volatility == 'v'; }
   // Whether the plan is evaluated without guards, and its dependencies are still to be checked.
   bool IsUnchecked(const PlannedStatement& plan) const;
   // For an expression that has no plan. Leaves out kSettledTopic, which only a statement can ask
@@ -92,8 +87,6 @@ class RoutineCall final : public plpgsql::Host {
   const plpgsql::Frame* frame_ = nullptr;                 // null until it has run a piece
   MemoryAccount memory_;                                  // for notices
   std::vector<std::optional<FunctionPath>> block_paths_;  // at the start of each open block
-  std::optional<WithoutSnapshot> without_snapshot_;
-  std::optional<KeepView> own_views_;
   HeldTypes held_;
   HeldTypes* const outer_types_;  // of the calling function; null: there is none
   bool may_commit_ = false;

@@ -48,7 +48,6 @@ struct CompiledRoutine {
   std::optional<bool> may_commit;        // none: nobody has asked yet
   std::optional<bool> changes_rows;      // see ChangesRowsItself; none: nobody has asked yet
   bool uses_tables = true;               // see MayUseTables
-  bool has_changed_rows = false;         // although it is not VOLATILE
   plpgsql::ResultSpec result;
   RoutineResult gives;
   std::vector<plpgsql::Slot> parameters;  // empty

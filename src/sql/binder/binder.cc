@@ -16,7 +16,6 @@
 #include "sql/binder/stored/field_search.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
-#include "sql/types/added_types.h"
 #include "sql/types/missing_types.h"
 
 namespace steno::sql {
@@ -208,65 +207,19 @@ SqlResult<LogicalStatement> BindByKind(const ast::Statement& statement, const Bi
   }
 }
 
-SqlResult<LogicalStatement> BindWithOpenParameters(const ast::Statement& statement,
-                                                   const BindOptions& options, CatalogView* view) {
+}  // namespace
+
+SqlResult<LogicalStatement> BindStatement(const ast::Statement& statement,
+                                          const BindOptions& options, CatalogView* view) {
   SqlResult<LogicalStatement> bound = BindByKind(statement, options, view);
   const bool undecided =
       !bound.has_value() && (bound.error().sqlstate == sqlstate::kAmbiguousParameter ||
                              bound.error().sqlstate == sqlstate::kIndeterminateDatatype);
   if (!undecided) return bound;
-  // PostgreSQL refuses the statement, but release 0.1 runs it with such parameters as text.
+  // PostgreSQL refuses the statement. Taking such parameters as text changes no result.
   BindOptions as_text = options;
   as_text.open_parameters_are_text = true;
   SqlResult<LogicalStatement> again = BindByKind(statement, as_text, view);
-  return again.has_value() || IsNeedsLoading(again.error()) ? std::move(again) : std::move(bound);
-}
-
-// The same variables, but with the type text in place of refcursor. Both hold a string.
-class CursorsAsText final : public VariableNames {
- public:
-  // `variables` outlives it.
-  explicit CursorsAsText(VariableNames* variables) : variables_(variables) {}
-
-  void Begin() override { variables_->Begin(); }
-  SqlResult<ExprPtr> Find(const ast::Names& names) override {
-    return AsText(variables_->Find(names));
-  }
-  SqlResult<ExprPtr> FindParameter(int number) override {
-    return AsText(variables_->FindParameter(number));
-  }
-  std::optional<Rows> FindRows(const std::string& name) override {
-    return variables_->FindRows(name);
-  }
-  Conflict conflict() const override { return variables_->conflict(); }
-
- private:
-  static SqlResult<ExprPtr> AsText(SqlResult<ExprPtr> found) {
-    if (!found.has_value() || *found == nullptr) return found;
-    const Expr& e = **found;
-    if (e.kind != ExprKind::kParameter || e.type.id != kRefcursorType) return found;
-    return MakeParameter(e.index, Type{TypeId::kText});
-  }
-
-  VariableNames* const variables_;
-};
-
-}  // namespace
-
-SqlResult<LogicalStatement> BindStatement(const ast::Statement& statement,
-                                          const BindOptions& options, CatalogView* view) {
-  SqlResult<LogicalStatement> bound = BindWithOpenParameters(statement, options, view);
-  if (bound.has_value() || IsNeedsLoading(bound.error())) return bound;
-  // PostgreSQL refuses length(c) for a cursor variable, but in release 0.3 its type is text.
-  BindOptions as_text = options;
-  std::ranges::replace(as_text.parameter_types, kRefcursorType, TypeId::kText);
-  CursorsAsText variables(options.variables);
-  if (options.variables != nullptr) {
-    as_text.variables = &variables;
-  } else if (as_text.parameter_types == options.parameter_types) {
-    return bound;
-  }
-  SqlResult<LogicalStatement> again = BindWithOpenParameters(statement, as_text, view);
   return again.has_value() || IsNeedsLoading(again.error()) ? std::move(again) : std::move(bound);
 }
 

@@ -8,7 +8,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "sql/plpgsql/parser.h"
-#include "sql/types/added_types.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -478,8 +477,6 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
     if (Uncollated(types[i].id) == Uncollated(wanted[i].id)) continue;
     // A parameter for a table's rows has the type record.
     if (IsComposite(types[i].id) && wanted[i].id == TypeId::kRecord) continue;
-    // In release 0.3 a cursor variable has the type text.
-    if (types[i].id == kRefcursorType && wanted[i].id == TypeId::kText) continue;
     mismatch.detail = fmt::format("Returned type {} does not match expected type {} in column {}.",
                                   FormatType(types[i].id), FormatType(wanted[i].id), i + 1);
     co_return mismatch;

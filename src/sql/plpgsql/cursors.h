@@ -14,7 +14,7 @@ struct OpenCursor {
   Rows rows;
   int64_t at = 0;               // 1 is the first row; 0 is before it
   const void* owner = nullptr;  // the call that opened it; null once that has returned
-  int variable = -1;            // of that call; -1: a FOR loop has opened it
+  bool of_loop = false;         // a FOR loop has opened it
   bool is_named = false;        // the name was chosen by the user, who may know it elsewhere
 };
 

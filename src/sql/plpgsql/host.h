@@ -44,8 +44,6 @@ class Host {
   virtual std::shared_ptr<const RowWatch> WatchRows() { return nullptr; }
   // Whether the session has a cursor of that name, outside of cursors().
   virtual bool SessionHasCursor(const std::string& /*name*/) { return false; }
-  // Whether a function has left that cursor open, and it may be replaced.
-  virtual bool IsLeftByFunction(const std::string& /*name*/) { return false; }
   // Runs FETCH, MOVE or CLOSE on such a cursor.
   virtual Task<SqlResult<Rows>> RunOnCursor(std::string /*command*/, std::string name) {
     co_return errors::UndefinedCursor(name);

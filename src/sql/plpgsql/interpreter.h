@@ -92,13 +92,11 @@ class Interpreter {
   Task<Outcome> RunForCursor(const Statement* s);
   Task<SqlStatus> RunFetch(const Statement* s);
   Task<SqlStatus> RunClose(const Statement* s);
-  // Opens the rows as the cursor of a variable, and returns its name.
+  // Opens the rows as the cursor of a variable, and returns its name. 42P03 if that is in use.
   SqlResult<std::string> AddCursor(int variable, Rows rows, bool of_loop);
   bool IsCursorInUse(const std::string& name);
   // Gives the variable a name that is not in use.
   SqlStatus NameCursor(int variable);
-  // Fails with 42P03, renames the variable's cursor, or leaves the other one to be replaced.
-  SqlStatus AvoidCursorInUse(int variable, const std::string& name, bool of_loop);
   void ReleaseCursors(bool succeeded);
 
   Task<SqlResult<Rows>> RowsOf(const Statement* s, int64_t most);

@@ -82,24 +82,6 @@ SqlStatus Interpreter::NameCursor(int variable) {
   return {};
 }
 
-// PostgreSQL refuses any name that is in use. In release 0.3 a cursor belongs to one variable of
-// one call, so functions that it could run may reuse names.
-SqlStatus Interpreter::AvoidCursorInUse(int variable, const std::string& name, bool of_loop) {
-  const std::map<std::string, OpenCursor>& open = host_.cursors().open;
-  const auto other = open.find(name);
-  const bool is_reopened = !of_loop && other != open.end() && other->second.owner == this &&
-                           other->second.variable == variable;
-  // Parameters are the first variables, before FOUND.
-  const bool is_passed =
-      variable < frame_.function->found && SlotOf(variable).type.id == kRefcursorType;
-  if (is_reopened || is_passed || ReturnsCursors(result_))
-    return errors::Make("42P03", fmt::format("cursor \"{}\" already in use", name));
-  // Whoever fetches by that name afterwards expects the rows of the latest call.
-  const bool is_replaced =
-      other != open.end() ? other->second.owner == nullptr : host_.IsLeftByFunction(name);
-  return is_replaced && !of_loop ? SqlStatus() : NameCursor(variable);
-}
-
 SqlResult<std::string> Interpreter::AddCursor(int variable, Rows rows, bool of_loop) {
   if (!rows.returns_rows) {
     return errors::Make("42P11", "cannot open a query that does not return rows as cursor");
@@ -107,14 +89,12 @@ SqlResult<std::string> Interpreter::AddCursor(int variable, Rows rows, bool of_l
   const Slot& slot = SlotOf(variable);
   if (slot.is_null() && !slot.is_row) RETURN_IF_ERROR(NameCursor(variable));
   ASSIGN_OR_RETURN(std::string name, CursorNameIn(slot, VariableOf(variable)));
-  if (IsCursorInUse(name)) {
-    RETURN_IF_ERROR(AvoidCursorInUse(variable, name, of_loop));
-    ASSIGN_OR_RETURN(name, CursorNameIn(slot, VariableOf(variable)));
-  }
+  if (IsCursorInUse(name))
+    return errors::Make("42P03", fmt::format("cursor \"{}\" already in use", name));
   rows.watch = host_.WatchRows();
   host_.cursors().open[name] = {.rows = std::move(rows),
                                 .owner = this,
-                                .variable = of_loop ? -1 : variable,
+                                .of_loop = of_loop,
                                 .is_named = !made_names_.contains(name)};
   return name;
 }

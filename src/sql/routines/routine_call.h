@@ -36,9 +36,6 @@ class RoutineCall final : public plpgsql::Host {
     return state_.txn().writers().moves().Watch();
   }
   bool SessionHasCursor(const std::string& name) override { return runner_.cursors_.IsTaken(name); }
-  bool IsLeftByFunction(const std::string& name) override {
-    return runner_.cursors_.IsLeftByFunction(name);
-  }
   Task<SqlResult<plpgsql::Rows>> RunOnCursor(std::string command, std::string name) override;
   const FormatSettings& settings() const override { return state_.format(); }
   SqlStatus CheckGoOn() override { return state_.CheckGoOn(); }

@@ -32,21 +32,17 @@ bool RoutineCursors::IsTaken(const std::string& name) const {
   return !is_left_over || name.starts_with("<unnamed");
 }
 
-bool RoutineCursors::IsLeftByFunction(const std::string& name) const {
-  const Portal* const portal = portals_.Find(name);
-  // PortalAt makes the only cursors without a text.
-  return portal != nullptr && portal->is_cursor && !portal->active() &&
-         portal->statement->source != nullptr && portal->statement->source->empty();
-}
-
 bool RoutineCursors::IsHeld(const std::string& name) const {
   const Portal* const portal = portals_.Find(name);
   return portal != nullptr && portal->held;
 }
 
 bool RoutineCursors::IsOfThisStatement(const std::string& name) const {
-  return IsLeftByFunction(name) &&
-         portals_.Find(name)->statement->made_micros == state_.statement_micros();
+  const Portal* const portal = portals_.Find(name);
+  // PortalAt makes the only cursors without a text.
+  return portal != nullptr && portal->is_cursor && !portal->active() &&
+         portal->statement->source != nullptr && portal->statement->source->empty() &&
+         portal->statement->made_micros == state_.statement_micros();
 }
 
 SqlResult<Portal> RoutineCursors::PortalAt(const std::string& name,
@@ -116,8 +112,7 @@ void RoutineCursors::AfterEndInProcedure(bool committed) {
   if (transaction_rolled_back_ == nullptr) return;
   *std::exchange(transaction_rolled_back_, nullptr) = !committed;
   std::erase_if(running_.open, [&](const auto& entry) {
-    const bool is_of_loop = entry.second.variable < 0;
-    if (is_of_loop || !entry.second.rows.are_rolled_back()) return false;
+    if (entry.second.of_loop || !entry.second.rows.are_rolled_back()) return false;
     rolled_back_.insert(entry.first);
     return true;
   });

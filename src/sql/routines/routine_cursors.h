@@ -23,8 +23,6 @@ class RoutineCursors {
   bool IsInSession(const std::string& name) const { return portals_.Find(name) != nullptr; }
   // Whether a function must not give a cursor this name.
   bool IsTaken(const std::string& name) const;
-  // Whether the session has taken that cursor over from a function, and is not fetching from it.
-  bool IsLeftByFunction(const std::string& name) const;
   // Whether the session's cursor outlives the transaction, whatever becomes of that.
   bool IsHeld(const std::string& name) const;
   // Whether a function has opened it within the client's current statement, as a retry would again.

@@ -30,14 +30,12 @@ struct Rows {
   // The user-defined types as the rows were made with them; null: there are none.
   std::shared_ptr<const std::vector<NamedType>> types;
   size_t savepoints = 0;  // that were open when they were read, and still are
-  // Set in a procedure if they may show its writes; true once it has rolled those back.
+  // Set in a procedure if their statement has changed rows; true once that is rolled back.
   std::shared_ptr<const bool> rolled_back;
-  bool reports_changes = false;  // they tell what their own statement has written
 
-  bool are_rolled_back() const { return rolled_back != nullptr && *rolled_back; }
   // Called before a loop takes its next row. As in PostgreSQL, a query's loop survives a ROLLBACK.
   SqlStatus CheckLoopGoesOn() const {
-    if (!reports_changes || !are_rolled_back()) return {};
+    if (rolled_back == nullptr || !*rolled_back) return {};
     return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                         "cannot continue a loop over changes that were rolled back");
   }

@@ -585,10 +585,7 @@ Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> 
 }
 
 Task<SqlResult<Rows>> RoutineCall::RunOnCursor(std::string command, std::string name) {
-  if (!runner_.cursors_.IsInSession(name)) {
-    if (command == "CLOSE" && runner_.cursors_.ForgetRolledBack(name)) co_return Rows();
-    co_return errors::UndefinedCursor(name);
-  }
+  if (!runner_.cursors_.IsInSession(name)) co_return errors::UndefinedCursor(name);
   co_return co_await RunText(command + " " + QuoteIdentifier(name), {}, 0);
 }
 

@@ -4,23 +4,10 @@
 #include <memory>
 #include <utility>
 
-#include "kv/api/keys.h"
-#include "sql/catalog/temporary.h"
 #include "sql/routines/table_use.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
-namespace {
-
-bool MayShowOwnWrites(const PlannedStatement& plan, Transaction* txn) {
-  if (plan.calls_routines || (plan.needs_system_catalog && txn->changes().changed)) return true;
-  return std::ranges::any_of(plan.dependencies, [txn](const Dependency& used) {
-    return used.version.empty() || IsTemporary(used.id) ||
-           txn->kv()->HasBufferedWriteIn(kv::keys::TableSpan(used.key_id()));
-  });
-}
-
-}  // namespace
 
 bool RoutineCursors::IsTaken(const std::string& name) const {
   const Portal* const portal = portals_.Find(name);
@@ -73,7 +60,6 @@ SqlResult<Portal> RoutineCursors::PortalAt(const std::string& name,
 
 SqlStatus RoutineCursors::HandOver(bool succeeded) {
   auto open = std::exchange(running_.open, {});
-  rolled_back_.clear();
   if (!succeeded) return {};
   for (auto& [name, cursor] : open) {
     ASSIGN_OR_RETURN(Portal portal, PortalAt(name, cursor));
@@ -91,31 +77,22 @@ void RoutineCursors::AfterRelease() {
 }
 
 void RoutineCursors::AfterRollbackTo(size_t level) {
-  std::erase_if(running_.open, [&](const auto& entry) {
-    if (entry.second.rows.savepoints < level) return false;
-    rolled_back_.insert(entry.first);
-    return true;
-  });
+  std::erase_if(running_.open,
+                [&](const auto& entry) { return entry.second.rows.savepoints >= level; });
 }
 
 void RoutineCursors::WatchRollback(const ast::Statement& statement, plpgsql::Rows* rows) {
   Transaction& txn = state_.txn();
   if (!rows->returns_rows || !txn.has_kv() || txn.kv()->written_bytes() == 0) return;
-  rows->reports_changes = MayChangeRows(statement);
-  if (!rows->reports_changes && rows->plan != nullptr && !MayShowOwnWrites(*rows->plan, &txn))
-    return;
+  if (!MayChangeRows(statement)) return;
   if (transaction_rolled_back_ == nullptr) transaction_rolled_back_ = std::make_shared<bool>();
   rows->rolled_back = transaction_rolled_back_;
 }
 
 void RoutineCursors::AfterEndInProcedure(bool committed) {
-  if (transaction_rolled_back_ == nullptr) return;
-  *std::exchange(transaction_rolled_back_, nullptr) = !committed;
-  std::erase_if(running_.open, [&](const auto& entry) {
-    if (entry.second.of_loop || !entry.second.rows.are_rolled_back()) return false;
-    rolled_back_.insert(entry.first);
-    return true;
-  });
+  std::erase_if(running_.open, [](const auto& entry) { return !entry.second.of_loop; });
+  if (transaction_rolled_back_ != nullptr)
+    *std::exchange(transaction_rolled_back_, nullptr) = !committed;
 }
 
 CursorPositions RoutineCursors::Save() const {

@@ -4,7 +4,6 @@
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -33,12 +32,8 @@ class RoutineCursors {
   void AfterRollbackTo(size_t level);
   // Called for the rows of a statement in a procedure that may end its transaction.
   void WatchRollback(const ast::Statement& statement, plpgsql::Rows* rows);
-  // PostgreSQL closes all cursors then, except those of loops. Earlier releases close none, so this
-  // closes only those that may show rows which were rolled back.
+  // Closes all cursors except those of loops.
   void AfterEndInProcedure(bool committed);
-  // Returns true, once, if a rollback has closed that cursor. Earlier releases keep it open, so an
-  // exception handler may still try to close it.
-  bool ForgetRolledBack(const std::string& name) { return rolled_back_.erase(name) > 0; }
   // See SessionRoutines::SaveCursors.
   CursorPositions Save() const;
   bool Restore(const CursorPositions& saved);
@@ -57,7 +52,6 @@ class RoutineCursors {
   SessionState& state_;
   Portals& portals_;
   plpgsql::Cursors running_;
-  std::set<std::string> rolled_back_;
   std::shared_ptr<bool> transaction_rolled_back_;  // see Rows::rolled_back; may be null
   std::vector<std::map<std::string, plpgsql::OpenCursor>> hidden_;
 };

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
@@ -267,12 +265,6 @@ Task<Interpreter::Outcome> Interpreter::RunForRows(const Statement* s) {
 Task<Interpreter::Outcome> Interpreter::RunForEach(const Statement* s) {
   CO_ASSIGN_OR_RETURN(const Value array, co_await Evaluate(&s->sql));
   if (array.value.is_null()) {
-    // In release 0.4 a trigger without arguments has an empty array, which it may loop over.
-    if (result_.is_trigger &&
-        absl::EqualsIgnoreCase(absl::StripAsciiWhitespace(s->sql.text), "tg_argv")) {
-      SetFound(false);
-      co_return Flow::kNext;
-    }
     co_return errors::Make(sqlstate::kNullValueNotAllowed, "FOREACH expression must not be null");
   }
   const TypeId element = ElementOf(array.type.id);

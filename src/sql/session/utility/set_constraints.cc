@@ -47,12 +47,8 @@ SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snaps
 SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snapshot,
                                                     const CatalogScope& scope,
                                                     const ast::QualifiedName& name) {
-  std::vector<std::string> schemas = {name.schema};
-  if (name.schema.empty()) {
-    schemas = scope.search_path;
-    // Earlier releases also find constraints outside the search path.
-    for (const SchemaDescriptor& schema : snapshot.schemas) schemas.push_back(schema.name);
-  }
+  const std::vector<std::string> schemas =
+      name.schema.empty() ? scope.search_path : std::vector{name.schema};
   for (const std::string& schema : schemas) {
     const auto it = std::ranges::find_if(snapshot.schemas, [&](const SchemaDescriptor& one) {
       return one.database_id == scope.database_id && one.name == schema;

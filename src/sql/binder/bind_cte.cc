@@ -14,7 +14,6 @@
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/parser/table_names.h"
 #include "sql/types/limits.h"
 
@@ -91,8 +90,6 @@ SqlResult<BoundQuery> BindChange(BindContext* context, QueryBinder* queries,
     case ast::StatementKind::kUpdate:
       return bind(ast::As<ast::UpdateStatement>(statement), &BindUpdate);
     case ast::StatementKind::kMerge:
-      RETURN_IF_ERROR(
-          CheckNewSyntax(context->view, ClusterFormat::kBoundRoutines, "MERGE in WITH"));
       return bind(ast::As<ast::MergeStatement>(statement), &BindMerge);
     default:
       return bind(ast::As<ast::DeleteStatement>(statement), &BindDelete);

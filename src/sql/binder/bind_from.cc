@@ -10,12 +10,10 @@
 #include "sql/binder/query/table_sample.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/name_log.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/table_codec.h"
-#include "sql/catalog/virtual/released_columns.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
 #include "sql/expr/host_calls.h"
@@ -126,16 +124,6 @@ SqlStatus CheckHasHistory(const Relation& relation, int position) {
       .At(position);
 }
 
-// Returns how many columns are in scope. A new definition sees only those that all nodes have, but
-// the views that it reads keep theirs.
-SqlResult<size_t> UsableColumns(const TableDescriptor& table, const BindContext& context) {
-  if (context.limits.views > 0) return table.columns.size();
-  const size_t usable = ColumnsKnownIn(context.view->scope().usable_format, table);
-  if (usable > 0 || !table.is_virtual) return usable;
-  const bool is_seventh = ColumnsKnownIn(ClusterFormat::kBoundRoutines, table) > 0;
-  return NeedsFormat(is_seventh ? ClusterFormat::kBoundRoutines : kNewestFormat, table.name);
-}
-
 // A column that a subquery returns twice needs two ids: grouping sets make one of them NULL.
 LogicalPtr WithDistinctColumns(LogicalPtr plan, ColumnTable* columns) {
   std::set<ColumnId> seen(plan->columns.begin(), plan->columns.end());
@@ -211,7 +199,6 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   if (alias.name.empty()) entry.schema = context_.view->SchemaName(table->schema_id);
   entry.stored = table.get();
   entry.first = static_cast<ColumnId>(context_.columns.size());
-  ASSIGN_OR_RETURN(const size_t usable, UsableColumns(*table, context_));
   size_t named = 0;
   for (size_t i = 0; i < table->columns.size(); ++i) {
     const ColumnDescriptor& column = table->columns[i];
@@ -220,7 +207,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     scan->ordinals.push_back(static_cast<int>(i));
     if (context_.user != kRootRoleId) context_.access.uses[use].columns.emplace(id, column.id);
     if (table->is_virtual && column.not_null) entry.present = id;
-    if (column.hidden || column.state != ElementState::kPublic || i >= usable) continue;
+    if (column.hidden || column.state != ElementState::kPublic) continue;
     const std::string& shown = named < alias.columns.size() ? alias.columns[named] : column.name;
     ++named;
     ScopeColumn named_column = {.name = shown, .table = scan->alias, .id = id};

@@ -12,7 +12,6 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
-#include "sql/binder/stored/new_syntax.h"
 
 namespace steno::sql {
 namespace {
@@ -331,8 +330,6 @@ class InsertBinder {
       values->rows.push_back(std::move(full));
     }
     if (pending.sets.empty()) return LogicalPtr(std::move(values));
-    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
-                                   "a set-returning function in VALUES"));
     // A single row is evaluated like a select list.
     auto project = std::make_unique<LogicalProject>();
     project->columns = std::exchange(values->columns, {});
@@ -494,11 +491,8 @@ class InsertBinder {
         }
         node_->conflict_indexes.push_back(c.index_id);
         if (context_.names != nullptr) {
-          const bool by_oid = context_.view->scope().usable_format >= ClusterFormat::kEighth;
           context_.names->others.push_back(
-              {&conflict.constraint,
-               by_oid ? Reference{Reference::Kind::kKey, table_->id, c.oid}
-                      : Reference{Reference::Kind::kConstraint, table_->id, c.index_id}});
+              {&conflict.constraint, Reference{Reference::Kind::kKey, table_->id, c.oid}});
         }
         std::set<int> read;
         for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));

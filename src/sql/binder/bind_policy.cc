@@ -218,8 +218,7 @@ SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName&
   };
   if (AnyNode(**bound, is_column_of_row) || AnyNode(**bound, IsWholeRowReference))
     return DefinePolicyQuery(expr, name, table, settings, view);
-  return StoredWithColumnMarkers(StoresTableOidByName(view) ? *bound : WithConstantTableOid(*bound),
-                                 table);
+  return StoredWithColumnMarkers(*bound, table);
 }
 
 }  // namespace steno::sql

@@ -50,8 +50,6 @@ SqlResult<Type> FindOwnType(const ast::Names& names, CatalogView* view, TypePtr*
   if (domain == nullptr) {
     return errors::FeatureNotSupported("the domain " + type->name + " is not supported here");
   }
-  if (IsBuiltinDomain(type->id))
-    RETURN_IF_ERROR(CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "type " + type->name));
   *domain = type;
   return type->base;
 }

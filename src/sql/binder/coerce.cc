@@ -265,11 +265,7 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
 
 SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, int position) {
   const Type from = e->type;
-  const bool is_of_integer_bytes = (IsInteger(from.id) && target.id == TypeId::kBytea) ||
-                                   (from.id == TypeId::kBytea && IsInteger(target.id));
-  const ClusterFormat added_in =
-      is_of_integer_bytes ? ClusterFormat::kBoundRoutines : FormatThatAdded(target.id);
-  if (added_in > ClusterFormat::kFirst) {
+  if (const ClusterFormat added_in = FormatThatAdded(target.id); added_in > kOldestServedFormat) {
     RETURN_IF_ERROR(CheckNewSyntax(context.view, added_in, "this cast to " + FormatType(target)));
   }
   ASSIGN_OR_RETURN(ExprPtr out,

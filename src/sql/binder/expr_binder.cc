@@ -84,9 +84,9 @@ bool TestsParallelStreaming(const Scope* scope, const ast::Expr& operand, const 
 // Returns the table whose stored expression names its `tableoid`, or null. In CREATE TABLE it has
 // no id yet.
 const TableDescriptor* TableOfStoredOid(const ast::ColumnRef& e, const Scope& scope,
-                                        std::string_view construct, const CatalogView* view) {
+                                        std::string_view construct) {
   const bool by_name = construct == kCheckConstruct || construct == kStoredConstruct ||
-                       (construct == kGenerationConstruct && StoresTableOidByName(view));
+                       construct == kGenerationConstruct;
   if (!by_name || e.names.back() != "tableoid" || scope.tables().size() != 1) return nullptr;
   const TableDescriptor* const table = scope.tables()[0].stored;
   // The stand-in for a domain's VALUE has no schema.
@@ -305,7 +305,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
     if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
-    if (const auto* table = TableOfStoredOid(e, *scope_, options_.construct, context_.view))
+    if (const auto* table = TableOfStoredOid(e, *scope_, options_.construct))
       return MakeTableOid(table->id, e.position);
     if (IsSystemColumnName(e.names.back()) || e.names.back() == kHiddenKeyName) {
       ASSIGN_OR_RETURN(const ScopeTable* table, scope_->TableOf(e));

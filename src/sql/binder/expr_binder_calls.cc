@@ -260,9 +260,6 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   if (context_.merge_action >= 0 && e.name == ast::Names{"merge_action"} && e.args.empty()) {
     return context_.columns.Ref(context_.merge_action);
   }
-  if (name == "timezone" && e.name.size() == 2 && e.name[0] == "pg_catalog" && e.args.size() == 1) {
-    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "AT LOCAL"));
-  }
   ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
   if (own_aggregate) return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);
   if (e.name.size() == 2 && !IsBuiltInSchema(e.name[0])) {
@@ -427,9 +424,6 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
                                                       Plural(home->options_.construct))
         .At(e.position);
   }
-  if (home != this)
-    RETURN_IF_ERROR(
-        CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "GROUPING of an outer query"));
   for (const PendingGrouping& known : home->pending_->groupings) {
     if (std::ranges::equal(known.args, call.args,
                            std::bind_front(&WrittenForms::AreSame, &home->pending_->written)))
@@ -591,7 +585,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     return std::move(resolved).error();
   }
   ASSIGN_OR_RETURN(ResolvedCall call, WithPosition(std::move(resolved), position));
-  if (call.function->added_in > ClusterFormat::kFirst) {
+  if (call.function->added_in > kOldestServedFormat) {
     RETURN_IF_ERROR(CheckNewSyntax(context_.view, call.function->added_in, "function " + name));
   }
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
@@ -614,7 +608,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
   ASSIGN_OR_RETURN(out, WithSearchRules(context_, std::move(out)));
   if (call.function->set_kernel == nullptr) return out;
-  if (!options_.in_from) RETURN_IF_ERROR(CheckSetAsValue(*out, context_.view));
+  if (!options_.in_from) RETURN_IF_ERROR(CheckSetAsValue(*out));
   return PlaceSet(std::move(out), name);
 }
 

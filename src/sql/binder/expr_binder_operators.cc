@@ -26,7 +26,7 @@ SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::
                                                std::span<const TypeId> types, int position) {
   SqlResult<ResolvedCall> call = WithPosition(
       WithUserCasts(context, [&] { return ResolveOperatorCall(name, types); }), position);
-  if (call.has_value() && call->function->added_in > ClusterFormat::kFirst) {
+  if (call.has_value() && call->function->added_in > kOldestServedFormat) {
     RETURN_IF_ERROR(
         CheckNewSyntax(context.view, call->function->added_in, "operator " + std::string(name)));
   }

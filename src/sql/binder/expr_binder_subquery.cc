@@ -8,7 +8,6 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/row_in.h"
@@ -123,13 +122,6 @@ SqlResult<ExprPtr> ExprBinder::BindRowIndependent(const ast::Expr& e) {
                sqlstate::kInvalidColumnReference,
                "argument of " + std::string(options_.construct) + " must not contain variables")
         .At(position);
-  }
-  const bool is_correlated = AnyNode(*bound, [this](const Expr& node) {
-    return node.kind == ExprKind::kColumn && !pending_->subqueries.contains(node.index);
-  });
-  if (is_correlated) {
-    RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
-                                   "an outer column in " + std::string(options_.construct)));
   }
   const bool is_count = options_.construct == "LIMIT" || options_.construct == "OFFSET";
   const bool is_computed = CallsRoutines(*bound) || (is_count && AnyNode(*bound, IsVolatileCall));
@@ -274,16 +266,12 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
     type = context_.columns.Get(query.plan->columns[0]).type;
     if (operand != nullptr && IsTrueArray(type.id)) {
       // There are no arrays of arrays, so each becomes a row of one field.
-      RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
-                                     "a comparison with a subquery of arrays"));
       return CompareWithRows(e, {std::move(operand)}, std::move(query));
     }
     if (operand != nullptr)
       RETURN_IF_ERROR(CheckBuiltinComparison(e, {operand, MakeNull(type)}, &context_, this));
-    if (e.type == SubqueryType::kArray && IsTrueArray(type.id)) {
-      RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines,
-                                     "ARRAY over a subquery of arrays"));
-    } else if (mode == ApplyNode::Mode::kArray) {
+    const bool nests_arrays = e.type == SubqueryType::kArray && IsTrueArray(type.id);
+    if (mode == ApplyNode::Mode::kArray && !nests_arrays) {
       const TypeId array = ArrayOf(type.id);
       if (array == TypeId::kInvalid) {
         return Unsupported("a set of values of type " + FormatType(type) + " is", e.position);

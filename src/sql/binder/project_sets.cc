@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/row_query.h"
 #include "sql/expr/function.h"
 #include "sql/types/errors.h"
@@ -14,7 +13,7 @@
 
 namespace steno::sql {
 
-SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view) {
+SqlStatus CheckSetAsValue(const Expr& call) {
   const FunctionDef& function = *call.function;
   if (function.takes_row_type) {
     return errors::FeatureNotSupported("could not determine row type for result of " +
@@ -26,9 +25,7 @@ SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view) {
                "function returning record called in context that cannot accept type record")
         .At(call.position);
   }
-  // Release 0.3 allows several columns only for functions that act on the session.
-  if (function.set_types.empty() || function.calls_host) return {};
-  return CheckNewSyntax(view, ClusterFormat::kBoundRoutines, "a set of records outside FROM");
+  return {};
 }
 
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {

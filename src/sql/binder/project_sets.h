@@ -10,7 +10,7 @@
 namespace steno::sql {
 
 // Checks that the rows of a built-in function can be values, as they are outside FROM. 0A000.
-SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view);
+SqlStatus CheckSetAsValue(const Expr& call);
 
 // Puts one node for each depth on `*plan`, which adds the sets' columns. Arguments come before the
 // calls that they are for.

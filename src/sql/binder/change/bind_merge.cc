@@ -8,7 +8,6 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/combine.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/table_codec.h"
 
 namespace steno::sql {
@@ -107,8 +106,6 @@ class MergeBinder {
                                           [](const ast::MergeWhen& when) { return !when.matched; });
     JoinType type = adds ? JoinType::kLeft : JoinType::kInner;
     if (std::ranges::any_of(statement_.whens, &ast::MergeWhen::by_source)) {
-      RETURN_IF_ERROR(
-          CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "NOT MATCHED BY SOURCE"));
       type = adds ? JoinType::kFull : JoinType::kRight;
       source.plan = WithPresence(std::move(source.plan));
     }
@@ -129,8 +126,6 @@ class MergeBinder {
   }
 
   SqlStatus BindReturned(BoundChange* out) {
-    RETURN_IF_ERROR(
-        CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "RETURNING of MERGE"));
     std::vector<ColumnId>& ids = node_->row_columns;
     ids = AddRowColumns(&context_, *node_->table, node_->alias);
     const ChangeTarget::RowVersions versions{node_->old_columns,

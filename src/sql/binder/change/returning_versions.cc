@@ -6,7 +6,6 @@
 
 #include "sql/binder/change_binder.h"
 #include "sql/binder/routine/variables.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/expr/function.h"
@@ -101,8 +100,6 @@ SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
       ASSIGN_OR_RETURN(const bool is_variable, IsVariableName(*context, mention.first));
       if (is_variable) continue;
     }
-    RETURN_IF_ERROR(
-        CheckNewSyntax(context->view, ClusterFormat::kBoundRoutines, "RETURNING with OLD or NEW"));
     // Hides none, but keeps a column that got the name later from capturing it.
     if (is_qualified) scope->HideColumnsAfter(UINT32_MAX);
     RETURN_IF_ERROR(AddRowVersion(context, old ? rows.old_row : rows.new_row, mention.name, scope));

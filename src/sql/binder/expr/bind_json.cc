@@ -6,7 +6,6 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/name_log.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/stored_query.h"
 
 namespace steno::sql {
@@ -66,7 +65,6 @@ ExprPtr MakeJsonCall(JsonConstruct construct, Type type, ExprList args, int posi
 }
 
 SqlResult<ExprPtr> JsonBinder::Test(const ast::IsTest& e) {
-  RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "IS JSON"));
   ASSIGN_OR_RETURN(ExprPtr operand, exprs_.BindTyped(*e.operand));
   if (!HoldsJsonText(operand->type.id)) {
     return errors::DatatypeMismatch("cannot use type " + FormatType(operand->type.id) +
@@ -196,7 +194,6 @@ SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
 }
 
 SqlResult<ExprPtr> ExprBinder::BindSqlJson(const ast::FunctionCall& e) {
-  RETURN_IF_ERROR(CheckNewSyntax(context_.view, ClusterFormat::kBoundRoutines, "SQL/JSON"));
   const std::string& name = e.name.back();
   if (name.ends_with("agg"))
     return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);

@@ -356,8 +356,7 @@ SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall
   std::copy_n(aliases.begin(), std::min(aliases.size(), names.size()), names.begin());
   NameLog::Function logged{&ref, std::move(names)};
   const bool is_positional = calls.size() > 1 || aliases.size() > calls[0].names.size();
-  const bool may_shift = is_positional && std::ranges::any_of(calls, &FromCall::may_grow) &&
-                         context->view->scope().usable_format >= ClusterFormat::kBoundRoutines;
+  const bool may_shift = is_positional && std::ranges::any_of(calls, &FromCall::may_grow);
   for (const FromCall& call : calls) {
     if (may_shift) logged.widths.push_back(call.names.size());
     logged.has_fields |= call.may_grow && call.sources_in == 0;

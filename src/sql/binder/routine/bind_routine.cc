@@ -162,7 +162,6 @@ SqlResult<std::vector<RoutinePtr>> FindByName(const RoutineCallText& call,
                      HidingRoutines(named, kBuiltinRoutinesFormat, view));
     if (fits(hiding)) return hiding;
   }
-  RETURN_IF_ERROR(CheckNewSyntax(view, kBuiltinRoutinesFormat, "function " + call.name.back()));
   named.insert(named.begin(), std::move(builtin));
   return named;
 }

@@ -441,8 +441,7 @@ SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation&
     return column;
   });
   const TablePtr table = AsTable(relation);
-  const bool keeps_rows = table != nullptr && view->scope().usable_format >= ClusterFormat::kEighth;
-  return StoredText(keeps_rows ? WithTriggerRows(marked, *table) : marked);
+  return StoredText(table != nullptr ? WithTriggerRows(marked, *table) : marked);
 }
 
 }  // namespace steno::sql

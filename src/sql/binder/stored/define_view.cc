@@ -436,15 +436,12 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   out.uses = UsesOf(log, plan);
   RETURN_IF_ERROR(PutMarkers(log));
   QualifyAmbiguousTypes(own[0].statement.get());
-  // A query that is stored again has these qualifiers, and release 0.3 knows none of them.
+  // A query that is stored again has these qualifiers, which ParseStoredQuery adds.
   const std::string text =
       absl::StrReplaceAll(ToSql(*tree), {{QuoteIdentifier(kBuiltInSchema) + ".", ""}});
-  // Release 0.3 reads views too, and knows no marker in a literal. Digits name no descriptor of a
-  // function or an index, though.
-  const bool keeps_parts = view->scope().usable_format >= ClusterFormat::kEighth;
-  out.text = StoredSql::Query(WithoutMarkerQuotes(text)).Mapped([&](Reference* name) {
-    if (name->kind == Kind::kObject && !(keeps_parts && name->id != name->part))
-      *name = {Kind::kOid, name->part};
+  // An OID is enough for an object that has its own descriptor, unlike a function or an index.
+  out.text = StoredSql::Query(WithoutMarkerQuotes(text)).Mapped([](Reference* name) {
+    if (name->kind == Kind::kObject && name->id == name->part) *name = {Kind::kOid, name->part};
   });
   return out;
 }

@@ -112,9 +112,7 @@ void LogObjects(const std::vector<LiteralObject>& objects, const Expr& constant,
 }
 
 bool StoresObjectLiteral(const BindContext& context, const Expr& literal, TypeId element) {
-  if (!IsReg(element) || context.view == nullptr ||
-      context.view->scope().usable_format < ClusterFormat::kEighth)
-    return false;
+  if (!IsReg(element) || context.view == nullptr) return false;
   if (context.names != nullptr) return context.names->literals.contains(literal.position);
   return context.mode.purpose == TextMode::Purpose::kDefine ||
          context.mode.purpose == TextMode::Purpose::kRewrite;

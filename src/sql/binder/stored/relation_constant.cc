@@ -91,10 +91,7 @@ SqlStatus LogObjectLiteral(BindContext& context, const Expr& e) {
   NameLog& log = *context.names;
   const auto literal = log.literals.find(constant.position);
   if (!IsConstant(constant) || constant.value.is_null() || literal == log.literals.end()) return {};
-  // A node of release 0.3 would dump the digits, and would not maintain a dependency on a schema.
-  if (context.view == nullptr ||
-      context.view->scope().usable_format < ClusterFormat::kBoundRoutines)
-    return {};
+  if (context.view == nullptr) return {};
   if (is_named && constant.value.as_string() == "-") return {};
   const CatalogSnapshot* const catalog = context.view->Snapshot();
   if (catalog == nullptr) return NeedsLoading();

@@ -179,8 +179,7 @@ class FieldRenamer final : public ReferenceVisitor {
     RETURN_IF_ERROR(known);
     if (!changed) return sql;
     if (columns == Columns::kOfOldAndNew) return StoredText(WithTriggerRows(renamed, table_));
-    return StoredText(columns == Columns::kByName ? WithRowLists(renamed, table_, *view_)
-                                                  : renamed);
+    return StoredText(columns == Columns::kByName ? WithRowLists(renamed, table_) : renamed);
   }
 
   const FieldRename& rename_;

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string_view>
 
-#include "sql/catalog/catalog_view.h"
+#include "sql/catalog/descriptor.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr.h"
 
@@ -18,11 +18,6 @@ inline constexpr std::string_view kStoredConstruct = "stored expressions";
 // A policy can run as a query over a subquery with its row (row_query.h). This column of the
 // subquery has the row's `tableoid`. Users cannot write its name, and the whole row omits it.
 inline constexpr std::string_view kRowOidColumn = kByIdSchema;
-
-// For policies and generated columns, in which release 0.4 cannot always read the name.
-inline bool StoresTableOidByName(const CatalogView* view) {
-  return view == nullptr || view->scope().usable_format >= ClusterFormat::kEighth;
-}
 
 inline ExprPtr MakeTableOid(DescriptorId table, int position) {
   auto oid = std::make_shared<Expr>(*MakeConstant(Type{TypeId::kOid}, Datum::Int(table)));

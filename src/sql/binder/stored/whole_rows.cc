@@ -89,8 +89,7 @@ ExprPtr WithTriggerRows(const ExprPtr& condition, const TableDescriptor& table) 
   });
 }
 
-ExprPtr WithRowLists(const ExprPtr& e, const TableDescriptor& table, const CatalogView& view) {
-  if (view.scope().usable_format < ClusterFormat::kEighth) return e;
+ExprPtr WithRowLists(const ExprPtr& e, const TableDescriptor& table) {
   return ChangeWholeRowArguments(e, [&table](const Expr& parent, Expr* row) {
     if (!IsCastToOtherType(parent, table) && HasAllColumns(*row, table))
       AppendListMarker(RowList::Row::kOfTable, parent, row);

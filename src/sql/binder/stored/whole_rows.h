@@ -25,9 +25,9 @@ bool IsRowList(const ast::RowExpr& e);
 // Makes whole rows print as old.* and new.*, or as lists where a partition may have another order.
 // REQUIRES: the columns' names begin with their row's.
 ExprPtr WithTriggerRows(const ExprPtr& condition, const TableDescriptor& table);
-// Makes the whole rows of a check or an index expression print as lists, if the format has them.
+// Makes the whole rows of a check or an index expression print as lists.
 // REQUIRES: column ids are ordinals.
-ExprPtr WithRowLists(const ExprPtr& e, const TableDescriptor& table, const CatalogView& view);
+ExprPtr WithRowLists(const ExprPtr& e, const TableDescriptor& table);
 
 // 0A000 if a built-in function reads the names that ROW(..) does not keep.
 inline SqlStatus CheckNeedsNoColumnNames(const Expr& stored) {

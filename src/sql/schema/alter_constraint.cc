@@ -168,8 +168,7 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
       context->changes->private_indexes.contains({before->id, before->primary().id});
   // Change streams decode the old rows with the committed descriptor. If that is not the one that
   // this transaction wrote them with, the streams have to send the whole table again.
-  if (context->format >= ClusterFormat::kPlacement &&
-      context->txn->HasBufferedWriteIn(
+  if (context->txn->HasBufferedWriteIn(
           kv::keys::IndexSpan(before->key_id(), before->primary().id)) &&
       context->txn->HasBufferedWriteIn(descriptor)) {
     table->truncations += kTruncationsOfRewrite;
@@ -191,10 +190,7 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
   CO_RETURN_IF_ERROR(kept);
   const SqlStatus filled =
       co_await FillIndexes(before, table, std::move(ids), std::move(map), context, calls);
-  if (!filled.has_value() || was_private || context->format < ClusterFormat::kPlacement ||
-      IsTemporary(table->id)) {
-    co_return filled;
-  }
+  if (!filled.has_value() || was_private || IsTemporary(table->id)) co_return filled;
   // The rewritten rows have the read timestamp, and would be streamed as changes of a commit at
   // that time. Closing the descriptor makes the commit later.
   const kv::Timestamp now = context->db->Now();

@@ -154,7 +154,7 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
           case Type::kDropExpression:
             co_return DropExpression(*what, target, in);
           case Type::kReplicaIdentity:
-            co_return SetReplicaIdentity(*what, target, *in);
+            co_return SetReplicaIdentity(*what, target);
           case Type::kStorageHint:
             if (!what->name.empty() && target->FindIndex(std::string_view(what->name)) == nullptr) {
               co_return errors::UndefinedObject("index", what->name);

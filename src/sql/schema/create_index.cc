@@ -12,7 +12,6 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
@@ -63,11 +62,7 @@ class IndexBuilder {
  public:
   IndexBuilder(const ast::CreateIndexStatement& create, TableDescriptor* table,
                const SchemaContext& context)
-      : create_(create),
-        table_(*table),
-        settings_(*context.eval->settings),
-        view_(context.view),
-        format_(context.format) {
+      : create_(create), table_(*table), settings_(*context.eval->settings), view_(context.view) {
     index.unique = create.unique;
     index.method = FindIndexMethod(create.method).value_or(IndexMethodId::kBtree);
     index.nulls_not_distinct = create.unique && create.nulls_not_distinct;
@@ -75,8 +70,6 @@ class IndexBuilder {
 
   SqlStatus Build() {
     if (IsVectorMethod(create_.method)) {
-      RETURN_IF_ERROR(
-          CheckNewSyntax(view_, ClusterFormat::kBoundRoutines, "access method " + create_.method));
       ASSIGN_OR_RETURN(index.options, VectorIndexOptions(create_));
     }
     for (const ast::IndexElement& element : create_.elements) RETURN_IF_ERROR(Add(element));
@@ -84,18 +77,7 @@ class IndexBuilder {
     names_.insert(names_.end(), create_.include.begin(), create_.include.end());
     ColumnDescriptor holds;
     holds.type = Type{TypeId::kBool};
-    if (index.inverted && format_ < ClusterFormat::kPlacement && create_.where == nullptr &&
-        !has_trigrams_) {
-      // In the form that older nodes read: see ScheduleInvertedBuilds.
-      Warn("stays empty until the cluster upgrade is finalized",
-           "It is filled in the background after \"steno cluster finalize\".");
-      index.inverted = false;
-      ast::Literal never;
-      never.type = ast::Literal::Type::kBool;
-      never.text = "false";
-      ASSIGN_OR_RETURN(index.predicate_column,
-                       AddComputed(never, Computation::kIndexPredicate, std::move(holds)));
-    } else if (create_.where != nullptr) {
+    if (create_.where != nullptr) {
       ASSIGN_OR_RETURN(index.predicate_column,
                        AddComputed(*create_.where, Computation::kIndexPredicate, std::move(holds)));
     }
@@ -151,14 +133,13 @@ class IndexBuilder {
         Warn("will not speed up searches by the operators of type " + FormatType(column.type.id),
              "Queries give the same results, but read the table.");
       }
-      has_trigrams_ = has_trigrams_ || given.ends_with("_trgm_ops");
       ASSIGN_OR_RETURN(part.operator_class, InvertedClass(create_.method, given, column.type.id));
     } else {
       RETURN_IF_ERROR(CheckKeyType(column));
       ASSIGN_OR_RETURN(part.operator_class,
                        ClassNameOf(element.operator_class, column, create_.method));
     }
-    if (!element.collation.empty() && collated == nullptr && format_ >= ClusterFormat::kEighth) {
+    if (!element.collation.empty() && collated == nullptr) {
       ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(element.collation, view_));
       if (EquivalentCollation(found.oid, column) != nullptr) part.collation = found.oid;
     }
@@ -201,7 +182,7 @@ class IndexBuilder {
     column.hidden = true;
     ASSIGN_OR_RETURN(const ExprPtr value,
                      BindComputation(expr, what, table_, settings_, &column, view_));
-    column.default_expr = StoredText(WithRowLists(value, table_, *view_));
+    column.default_expr = StoredText(WithRowLists(value, table_));
     ASSIGN_OR_RETURN(const ExprPtr inlined, ComputationOf(column, table_, view_));
     // A tool inlines fewer functions than the sessions that will use the index.
     if (CallsRoutines(*inlined) && !index.unique && !view_->scope().run_as_owner) {
@@ -228,8 +209,6 @@ class IndexBuilder {
   const FormatSettings& settings_;
   CatalogView* const view_;
   std::vector<std::string> names_;
-  const ClusterFormat format_;
-  bool has_trigrams_ = false;
 };
 
 }  // namespace
@@ -344,8 +323,7 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
   const bool alone = create->only && !table->partitioning.partitions.empty();
   if (online || alone) index.state = ElementState::kWriteOnly;
   table->indexes.push_back(std::move(index));
-  CO_RETURN_IF_ERROR(CheckFormat(*table, *context));
-  if (online || IsUnfilledInverted(*table, table->indexes.back())) {
+  if (online) {
     PutTable(*std::move(table), context);
     co_return made;
   }
@@ -382,9 +360,8 @@ Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create
                                            "CONCURRENTLY has no effect inside a transaction block; "
                                            "the index is built as part of the transaction"));
   }
-  const bool alone = context->alone && !context->changes->changed &&
-                     context->txn->buffered_bytes() == 0 &&
-                     (context->format >= ClusterFormat::kPlacement || create->method != "gin");
+  const bool alone =
+      context->alone && !context->changes->changed && context->txn->buffered_bytes() == 0;
   bool online = false;
   if (alone) {
     CO_ASSIGN_OR_RETURN(const bool temporary, co_await IsTemporaryTable(&create->table, context));

@@ -382,7 +382,7 @@ class Dropping {
     kv::Txn* const txn = context_.txn;
     if (const TablePtr table = AsTable(relation)) {
       CO_ASSIGN_OR_RETURN(const RelationAccess access, co_await ReadRelationAccess(txn, table->id));
-      PutPolicyDependencies(txn, table->id, access.policies, {}, context_.format);
+      PutPolicyDependencies(txn, table->id, access.policies, {});
       SqlStatus left = co_await LeaveReferenced(*table);
       if (left.has_value() && table->partition_of != 0 && !going_.contains(table->partition_of)) {
         left = co_await LeaveParent(table, &context_);

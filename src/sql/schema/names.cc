@@ -359,26 +359,11 @@ void Put(Relation relation, SchemaContext* context) {
   if (before != context->relations.end()) NoteChangedTable(before->second, relation, context);
   PutRelation(context->txn,
               before == context->relations.end() ? std::nullopt : std::optional(before->second),
-              relation, context->format);
+              relation);
   context->relations.insert_or_assign(IdOf(relation), std::move(relation));
 }
 
 }  // namespace
-
-SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context) {
-  if (context.format >= ClusterFormat::kEighth || IsTemporary(IdOf(descriptor))) return {};
-  const std::optional<Relation> relation = RelationOf(descriptor);
-  const bool needs_8 =
-      relation.has_value() && KeyIdOf(*relation).tablespace != kv::kDefaultTablespace;
-  const bool needs_6 = context.format < ClusterFormat::kPlacement &&
-                       (NeedsFormat6(descriptor) || UsesNewTypes(descriptor));
-  if (!needs_8 && !needs_6) return {};
-  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                      needs_8 ? "this definition needs cluster format 8"
-                              : "this definition needs cluster format 6")
-      .WithDetail("Nodes of an older release could not read it.")
-      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
-}
 
 void PutTable(TableDescriptor table, SchemaContext* context) {
   ++table.version;

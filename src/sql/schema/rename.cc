@@ -186,7 +186,7 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
         CO_RETURN_IF_ERROR(CheckConstraintNameIsFree(rename->new_name, type));
       check->name = rename->new_name;
     } else if (IsNotNullName(rename->sub_name, type, *context)) {
-      CO_RETURN_IF_ERROR(NameNotNull(rename->new_name, &type, *context));
+      CO_RETURN_IF_ERROR(NameNotNull(rename->new_name, &type));
     } else {
       co_return errors::Make(
           sqlstate::kUndefinedObject,

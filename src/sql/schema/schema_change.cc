@@ -104,12 +104,6 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   CO_RETURN_IF_ERROR(co_await CheckStillStreamed(&unlogged, context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
-  if (context->format >= ClusterFormat::kEighth) co_return tag;
-  for (const auto& [id, relation] : context->relations) {
-    const Descriptor descriptor =
-        std::visit([](const auto& one) { return Descriptor(*one); }, relation);
-    CO_RETURN_IF_ERROR(CheckFormat(descriptor, *context));
-  }
   co_return tag;
 }
 

@@ -90,7 +90,7 @@ struct SchemaContext {
   bool alone = true;  // the statement is all that its transaction does
   bool in_routine = false;
   bool has_pending_triggers = false;
-  ClusterFormat format = kNewestFormat;  // of the cluster; it limits what may be stored
+  ClusterFormat format = kNewestFormat;  // as this node knows it; it limits what may be stored
   int64_t postgres_version = 0;          // see RoleRules::Caller
   SubscriptionWork subscription = SubscriptionWork::kNone;
   std::string default_tablespace;    // the setting

@@ -203,8 +203,6 @@ Task<SqlStatus> CheckNoNulls(const TableDescriptor* table, int ordinal, SchemaCo
 Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
                           SchemaContext* context);
 
-// 55000 if nodes of the cluster's format could not read the descriptor.
-SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context);
 // Writes the changed descriptor.
 void PutTable(TableDescriptor table, SchemaContext* context);
 void PutSequence(SequenceDescriptor sequence, SchemaContext* context);

@@ -21,8 +21,7 @@ bool MayHaveWriters(const Relation& relation, const SchemaContext& context) {
 
 // With a default partition or foreign keys, the statement has to wait for the writers anyway.
 bool LocksOnlyPartitionList(const TableDescriptor& table, const SchemaContext& context) {
-  return context.table_locks.when == TableLocking::kAttach &&
-         context.format >= ClusterFormat::kEighth && table.is_partitioned() &&
+  return context.table_locks.when == TableLocking::kAttach && table.is_partitioned() &&
          table.referencing_tables.empty() &&
          std::ranges::none_of(table.partitioning.partitions, &Partition::is_default) &&
          std::ranges::count(table.constraints, ConstraintDescriptor::Kind::kForeignKey,

@@ -4,9 +4,9 @@
 // descriptor that it used. So whoever changes the descriptor locks the table in EXCLUSIVE mode,
 // which waits for those transactions and makes new ones wait. Readers go on in their snapshots.
 //
-// From format 8 on, a writer at READ COMMITTED needs only the descriptors of the partitions to
-// stay, so ATTACH PARTITION does not wait for it. In return, any other change of a partitioned
-// table gives all tables below it a new version.
+// A writer at READ COMMITTED needs only the descriptors of the partitions to stay, so ATTACH
+// PARTITION does not wait for it. In return, any other change of a partitioned table gives all
+// tables below it a new version.
 //
 // The lock only spares both sides a 40001. Commits validate guards and reads whether it was held
 // or not.

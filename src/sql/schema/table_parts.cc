@@ -5,7 +5,6 @@
 
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
@@ -149,9 +148,6 @@ SqlStatus BindGenerated(const ast::ColumnDef& definition, TableDescriptor* table
   for (const Constraint& constraint : definition.constraints) {
     if (constraint.type != Constraint::Type::kGenerated) continue;
     const auto ordinal = static_cast<size_t>(table->OrdinalOf(std::string_view(definition.name)));
-    if (constraint.is_virtual)
-      RETURN_IF_ERROR(
-          CheckNewSyntax(context.view, ClusterFormat::kBoundRoutines, "a virtual column"));
     table->columns[ordinal].is_virtual = constraint.is_virtual;
     RETURN_IF_ERROR(BindComputation(*constraint.expr, Computation::kColumn, *table,
                                     *context.eval->settings, &table->columns[ordinal],
@@ -240,7 +236,7 @@ SqlStatus AddCheck(const Constraint& constraint, TableDescriptor* table, NameNum
   ASSIGN_OR_RETURN(const ExprPtr bound,
                    BindCheck(*constraint.expr, *table, *context.eval->settings, &check.check_expr,
                              &check.column_ids, context.view));
-  const ExprPtr stored = WithRowLists(bound, *table, *context.view);
+  const ExprPtr stored = WithRowLists(bound, *table);
   RETURN_IF_ERROR(CheckNeedsNoColumnNames(*stored));
   check.check_expr = StoredText(stored);
   const auto taken = [&](const std::string& name) {

@@ -149,9 +149,7 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
     CO_RETURN_IF_ERROR(CheckNotInUse(table, "TRUNCATE", *context));
     SqlStatus cleared = co_await ClearRows(&table, context);
     CO_RETURN_IF_ERROR(cleared);
-    if (context->format >= ClusterFormat::kPlacement) {
-      table.truncations += prepares_load ? kTruncationsOfLoad : 1;
-    }
+    table.truncations += prepares_load ? kTruncationsOfLoad : 1;
     if (truncate->restart_identity) {
       SqlStatus restarted = co_await RestartOwned(table.id, context);
       CO_RETURN_IF_ERROR(restarted);

@@ -536,9 +536,6 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
 }
 
 Task<SqlStatus> DropDefaultsOf(DescriptorId place, SchemaContext* context) {
-  // Nodes of release 0.3 do not call TouchSchema.
-  if (context->format < ClusterFormat::kBoundRoutines)
-    CO_RETURN_IF_ERROR(co_await DependOnAllRoles(context->txn));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesToChangePlace(place, context));
   const auto is_of_place = [place](const DefaultPrivileges& one) { return one.schema == place; };
   std::set<DescriptorId> changed;

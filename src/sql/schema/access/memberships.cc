@@ -18,12 +18,6 @@
 namespace steno::sql {
 namespace {
 
-SqlError MembershipNeedsFormat(std::string_view what) {
-  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                      fmt::format("{} needs cluster format 8", what))
-      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
-}
-
 SqlStatus CheckMayGrantRole(const Roles& roles, const RoleRules& rules, DescriptorId group,
                             bool revoke) {
   const bool needs_superuser = roles.IsSuperuser(group) && !roles.IsSuperuser(rules.user());
@@ -112,14 +106,9 @@ class GroupEditor {
       return errors::Make("0LP01", fmt::format("role \"{}\" is a member of role \"{}\"",
                                                roles_.NameOf(group_), member->name));
     }
-    if (FirstVersionOfRole(group_) > kOldestRoleVersion && !stores_options()) {
-      return MembershipNeedsFormat(fmt::format("role \"{}\"", roles_.NameOf(group_)));
-    }
     std::vector<Membership>& all = member->member_of;
-    // Nodes of release 0.4 revoke only the first grant of a role.
-    const bool is_one_grant = !by_grantor_ || !stores_options();
     auto held = std::ranges::find_if(all, [&](const Membership& one) {
-      return is_one_grant ? one.role == group_ && one.set : IsByGrantor(one);
+      return by_grantor_ ? IsByGrantor(one) : one.role == group_ && one.set;
     });
     const bool is_new = held == all.end();
     if (is_new) {
@@ -127,8 +116,8 @@ class GroupEditor {
     }
     Membership now = is_new ? Membership{group_, grantor_} : *held;
     if (is_new && held != all.end()) now.admin = held->admin;
-    if (is_new && limited_ && member->inherits && stores_options()) now.inherit = true;
-    RETURN_IF_ERROR(SetOptions(*member, &now));
+    if (is_new && limited_ && member->inherits) now.inherit = true;
+    SetOptions(*member, &now);
     if (held == all.end()) {
       all.push_back(now);
     } else if (std::exchange(*held, now) == now) {
@@ -154,17 +143,12 @@ class GroupEditor {
     return sources.contains(role);
   }
 
-  SqlStatus SetOptions(const RoleDescriptor& member, Membership* grant) const {
+  void SetOptions(const RoleDescriptor& member, Membership* grant) const {
     // A second ADMIN OPTION that stems from the member would outlast the revocation of the first.
     const bool is_circular = HoldsAdminOption(member, group_) && GrantsThrough(member.id);
     if (!is_circular) grant->admin = change_.admin.value_or(grant->admin);
     grant->set = change_.set.value_or(grant->set);
-    if (stores_options()) {
-      if (change_.inherit.has_value()) grant->inherit = change_.inherit;
-      return {};
-    }
-    if (grant->set && change_.inherit.value_or(member.inherits) == member.inherits) return {};
-    return MembershipNeedsFormat("a grant with the option INHERIT or SET");
+    if (change_.inherit.has_value()) grant->inherit = change_.inherit;
   }
 
   void Remove(RoleDescriptor* member) {
@@ -212,8 +196,6 @@ class GroupEditor {
     }
   }
 
-  bool stores_options() const { return context_.format >= ClusterFormat::kEighth; }
-
   const MembershipChange& change_;
   const DescriptorId group_;
   const Roles& roles_;
@@ -242,11 +224,6 @@ Task<SqlResult<RoleRules>> RoleRulesOf(SchemaContext* context) {
 }
 
 Task<SqlStatus> ChangeMembers(MembershipChange change, RoleRules rules, SchemaContext* context) {
-  const bool revokes_option =
-      change.revoke && (change.inherit.has_value() || change.set.has_value());
-  if (revokes_option && context->format < ClusterFormat::kEighth) {
-    co_return MembershipNeedsFormat("revoking the option INHERIT or SET");
-  }
   for (const DescriptorId group : change.groups) {
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
     CO_RETURN_IF_ERROR(CheckMayGrantRole(*roles, rules, group, change.revoke));
@@ -302,17 +279,12 @@ Task<SqlStatus> GrantToCreator(DescriptorId role, RoleRules rules, SchemaContext
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   RoleDescriptor creator = *roles->Find(rules.user());
   if (!rules.limited() || creator.superuser) co_return SqlStatus();
-  if (context->format < ClusterFormat::kEighth) {
-    // Options cannot be stored yet. This gives no more than the creator could grant itself.
-    creator.member_of.push_back({role, kRootRoleId, /*admin=*/true});
-  } else {
-    creator.member_of.push_back({role, kRootRoleId, /*admin=*/true, false, false});
-    const std::string wanted = absl::AsciiStrToLower(
-        context->eval->session->setting("createrole_self_grant").value_or(""));
-    const bool inherit = wanted.find("inherit") != std::string::npos;
-    const bool set = wanted.find("set") != std::string::npos;
-    if (inherit || set) creator.member_of.push_back({role, creator.id, false, inherit, set});
-  }
+  creator.member_of.push_back({role, kRootRoleId, /*admin=*/true, false, false});
+  const std::string wanted =
+      absl::AsciiStrToLower(context->eval->session->setting("createrole_self_grant").value_or(""));
+  const bool inherit = wanted.find("inherit") != std::string::npos;
+  const bool set = wanted.find("set") != std::string::npos;
+  if (inherit || set) creator.member_of.push_back({role, creator.id, false, inherit, set});
   PutRole(context->txn, creator);
   co_return co_await ChangePrivilegesOf(roles->WithMembers(creator.id), RolesChange::kAdds,
                                         context);
@@ -329,9 +301,7 @@ Task<SqlStatus> RestrictCreatorsOf(DescriptorId role, SchemaContext* context) {
     if (!RoleRules(*roles, settings, caller).limited()) continue;
     RoleDescriptor creator = member;
     if (std::erase(creator.member_of, as_creator) == 0) continue;
-    if (context->format >= ClusterFormat::kEighth) {
-      creator.member_of.push_back({role, kRootRoleId, /*admin=*/true, false, false});
-    }
+    creator.member_of.push_back({role, kRootRoleId, /*admin=*/true, false, false});
     PutRole(context->txn, creator);
     const std::string message =
         fmt::format("role \"{}\" no longer has the privileges of role \"{}\"", creator.name,
@@ -354,11 +324,6 @@ Task<SqlStatus> KeepRoleLimitsOf(DescriptorId database, SchemaContext* context) 
     const RoleRules::Caller caller{.user = id};
     if (!RoleRules(*roles, before, caller).limited() || RoleRules(*roles, after, caller).limited())
       continue;
-    if (context->format < ClusterFormat::kEighth) {
-      co_return errors::InsufficientPrivilege(
-          "must be superuser to drop the last database that reports version 16 or later")
-          .WithDetail("Roles with CREATEROLE would gain power over other roles.");
-    }
     RoleDescriptor limited = role;
     limited.role_power = RolePower::kAdministered;
     PutRole(context->txn, limited);

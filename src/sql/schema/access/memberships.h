@@ -23,7 +23,7 @@ struct MembershipChange {
   std::optional<DescriptorId> granted_by = std::nullopt;
   bool cascade = false;
 };
-// 42501, 0LP01; 55000 for options that the cluster's format cannot store.
+// 42501, 0LP01.
 Task<SqlStatus> ChangeMembers(MembershipChange change, RoleRules rules, SchemaContext* context);
 
 // For DROP OWNED, under the rules of PostgreSQL 16: revokes the memberships that these roles have
@@ -38,8 +38,7 @@ Task<SqlStatus> GrantToCreator(DescriptorId role, RoleRules rules, SchemaContext
 Task<SqlStatus> RestrictCreatorsOf(DescriptorId role, SchemaContext* context);
 
 // For a database that is being dropped: records the limit of each CREATEROLE of release 0.4 that
-// rests on its version alone, unless a superuser drops it. 42501 if that cannot be stored yet.
-// ChangeRoles must follow.
+// rests on its version alone, unless a superuser drops it. ChangeRoles must follow.
 Task<SqlStatus> KeepRoleLimitsOf(DescriptorId database, SchemaContext* context);
 
 }  // namespace steno::sql

@@ -284,7 +284,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
     CO_RETURN_IF_ERROR(remover.RemoveFrom(*relation, &access));
     if (access == before) continue;
     CO_ASSIGN_OR_RETURN(Relation locked, co_await LockRelation(id, context));
-    PutPolicyDependencies(context->txn, id, before.policies, access.policies, context->format);
+    PutPolicyDependencies(context->txn, id, before.policies, access.policies);
     PutRelationAccess(context->txn, id, access);
     PutChanged(std::move(locked), context);
   }

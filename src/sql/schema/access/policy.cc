@@ -162,7 +162,7 @@ Task<SqlResult<std::string>> RunPolicy(const ast::PolicyStatement* statement,
   const std::vector<Policy> before = access.policies;
   SqlStatus changed = co_await ChangePolicies(statement, &*table, &access.policies, context);
   CO_RETURN_IF_ERROR(changed);
-  PutPolicyDependencies(context->txn, table->id, before, access.policies, context->format);
+  PutPolicyDependencies(context->txn, table->id, before, access.policies);
   PutRelationAccess(context->txn, table->id, access);
   PutTable(*std::move(table), context);
   co_return tag;
@@ -249,7 +249,7 @@ Task<SqlStatus> DropPoliciesOver(const TableDescriptor* table, uint32_t column,
   std::erase_if(access.policies, [&](const Policy& policy) {
     return std::ranges::count(readers.own, policy.oid) > 0;
   });
-  PutPolicyDependencies(context->txn, table->id, before, access.policies, context->format);
+  PutPolicyDependencies(context->txn, table->id, before, access.policies);
   PutRelationAccess(context->txn, table->id, access);
   co_return SqlStatus();
 }

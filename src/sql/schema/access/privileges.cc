@@ -45,12 +45,8 @@ Task<SqlStatus> ChangeRoles(RolesChange change, SchemaContext* context) {
 
 Task<SqlStatus> ChangePrivilegesOf(std::set<DescriptorId> subjects, RolesChange change,
                                    SchemaContext* context) {
-  // Nodes of release 0.3 know only the version of all roles.
-  bool is_renewed = false;
-  if (context->format >= ClusterFormat::kBoundRoutines) {
-    CO_ASSIGN_OR_RETURN(is_renewed,
-                        co_await RenewPrivilegeVersions(context->txn, std::move(subjects)));
-  }
+  CO_ASSIGN_OR_RETURN(const bool is_renewed,
+                      co_await RenewPrivilegeVersions(context->txn, std::move(subjects)));
   co_return co_await ChangeRoles(is_renewed ? change : RolesChange::kChanges, context);
 }
 

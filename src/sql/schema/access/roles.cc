@@ -195,9 +195,8 @@ SqlStatus MayAlter(const Roles& roles, const RoleRules& rules, const RoleDescrip
 
 // What is recorded with a role whose attribute CREATEROLE the statement sets or clears.
 // Without the limit, the role could grant itself pg_read_all_data.
-RolePower PowerGiven(const RoleDescriptor& role, ClusterFormat format) {
-  if (!role.creates_roles || format < ClusterFormat::kEighth) return RolePower::kUnrecorded;
-  return RolePower::kAdministered;
+RolePower PowerGiven(const RoleDescriptor& role) {
+  return role.creates_roles ? RolePower::kAdministered : RolePower::kUnrecorded;
 }
 
 // Whether plans that were made for the role would be others now.
@@ -218,14 +217,14 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await RolesOf(context));
   CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
   CO_RETURN_IF_ERROR(MayCreate(*roles, rules, role));
-  role.role_power = PowerGiven(role, context->format);
+  role.role_power = PowerGiven(role);
   CO_RETURN_IF_ERROR(CheckName(role.name));
   if (roles->Find(std::string_view(role.name)) != nullptr) {
     co_return errors::DuplicateObject("role", role.name);
   }
   CO_ASSIGN_OR_RETURN(role.id, co_await AllocateDescriptorIds(context->db, 1));
   PutRole(context->txn, role);
-  if (context->format >= ClusterFormat::kBoundRoutines) PutPrivilegeVersion(context->txn, role.id);
+  PutPrivilegeVersion(context->txn, role.id);
   SqlStatus done = co_await ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(done);
   CO_ASSIGN_OR_RETURN(roles, co_await RolesOf(context));
@@ -262,7 +261,7 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
   }
   CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
   CO_RETURN_IF_ERROR(MayAlter(*roles, rules, before, options));
-  if (options.Says("createrole")) role.role_power = PowerGiven(role, context->format);
+  if (options.Says("createrole")) role.role_power = PowerGiven(role);
   if (id == kRootRoleId && !(role.superuser && role.logs_in)) {
     co_return errors::FeatureNotSupported("role \"root\" must stay a superuser that may log in");
   }
@@ -420,10 +419,9 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   }
   const SqlStatus unowned = co_await CheckOwnsNoReplication(catalog.get(), &role, context);
   CO_RETURN_IF_ERROR(unowned);
-  // It has no privileges of its own any more. Nodes of release 0.3 do not call DependOnRoles.
-  bool changes_plans = context->format < ClusterFormat::kBoundRoutines || role.superuser ||
-                       role.bypasses_rows || role.creates_roles || role.creates_databases ||
-                       !role.member_of.empty();
+  // It has no privileges of its own any more.
+  bool changes_plans = role.superuser || role.bypasses_rows || role.creates_roles ||
+                       role.creates_databases || !role.member_of.empty();
   for (const auto& [other, descriptor] : roles.all()) {
     RoleDescriptor member = descriptor;
     const size_t gone = std::erase_if(
@@ -441,7 +439,7 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
       changes_plans ? ChangePrivilegesOf(roles.WithMembers(id), RolesChange::kAdds, context)
                     : ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(co_await change);
-  if (context->format >= ClusterFormat::kBoundRoutines) DeletePrivilegeVersion(context->txn, id);
+  DeletePrivilegeVersion(context->txn, id);
   co_return SqlStatus();
 }
 

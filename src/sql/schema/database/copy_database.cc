@@ -173,10 +173,10 @@ class DatabaseCopy {
 
   Task<SqlStatus> CopyRelation(Relation before) {
     const Relation after = InNewTablespace(ids_.Of(before));
-    PutRelation(txn_, std::nullopt, after, context_.format);
+    PutRelation(txn_, std::nullopt, after);
     const RelationAccess access = ids_.Of(catalog_.AccessOf(IdOf(before)), before);
     if (access != RelationAccess()) PutRelationAccess(txn_, IdOf(after), access);
-    PutPolicyDependencies(txn_, IdOf(after), {}, access.policies, context_.format);
+    PutPolicyDependencies(txn_, IdOf(after), {}, access.policies);
     CopyComments(IdOf(before), IdOf(after));
     if (const SequencePtr sequence = AsSequence(before)) {
       CO_ASSIGN_OR_RETURN(const SequenceValue value, co_await CurrentValue(sequence->id));

@@ -65,11 +65,6 @@ SqlError RequiredByCron(std::string_view action, std::string_view object) {
 }  // namespace
 
 Task<SqlStatus> CreateCronObjects(SchemaContext* context) {
-  if (context->format < ClusterFormat::kEighth) {
-    co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                           "extension \"pg_cron\" needs cluster format 8")
-        .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
-  }
   CO_RETURN_IF_ERROR(co_await RunCronScript(CronCreateScript(), context));
   const FunctionHost* const session = context->eval->session;
   if (session != nullptr && session->setting("cron.database_name") != session->database()) {

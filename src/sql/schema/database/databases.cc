@@ -6,7 +6,6 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/bootstrap.h"
@@ -154,15 +153,9 @@ bool IsRequired(DescriptorId id) {
   return id == kDefaultDatabaseId || id == kPostgresDatabaseId;
 }
 
-SqlStatus SetFlags(const DatabaseOptions& options, const SchemaContext& context,
-                   DatabaseDescriptor* database) {
+void SetFlags(const DatabaseOptions& options, DatabaseDescriptor* database) {
   database->is_template = options.is_template.value_or(database->is_template);
   database->allows_connections = options.allows_connections.value_or(database->allows_connections);
-  if (context.format >= ClusterFormat::kBoundRoutines ||
-      (!database->is_template && database->allows_connections))
-    return {};
-  return NeedsFormat(ClusterFormat::kBoundRoutines,
-                     database->is_template ? "IS_TEMPLATE" : "ALLOW_CONNECTIONS");
 }
 
 void PutDatabase(kv::Txn* txn, const DatabaseDescriptor& database) {
@@ -250,7 +243,7 @@ Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaC
       (options.is_template == false && name == kTemplateDatabase)) {
     co_return Unsupported("this change of the database " + name);
   }
-  CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  SetFlags(options, &database);
   CO_RETURN_IF_ERROR(co_await SetTablespaceOfDatabase(options.tablespace, &database, context));
   PutDescriptor(context->txn, database);
   context->changes->changed = true;
@@ -301,15 +294,14 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
     CO_ASSIGN_OR_RETURN(database.owner, FindRole(*roles, options.owner, *context));
     CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, database.owner));
   }
-  CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  SetFlags(options, &database);
   CO_ASSIGN_OR_RETURN(const auto there, co_await LockName(create->name, context));
   if (there.has_value() || IsTemplateName(create->name)) {
     co_return errors::DuplicateDatabase(create->name);
   }
   CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(&options, &database.tablespace, context));
   PutDatabase(context->txn, database);
-  if (context->format >= ClusterFormat::kBoundRoutines)
-    PutPrivilegeVersion(context->txn, database.id);
+  PutPrivilegeVersion(context->txn, database.id);
   CO_RETURN_IF_ERROR(co_await ChangeRoles(RolesChange::kAdds, context));
   for (const SqlError& warning : options.warnings) context->notice("WARNING", warning);
   co_return std::string("CREATE DATABASE");
@@ -386,7 +378,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   for (const Language& language : kLanguages) {
     if (language.trusted) DeletePlace(context->txn, LanguagePlace(language.oid, id));
   }
-  if (context->format >= ClusterFormat::kBoundRoutines) DeletePrivilegeVersion(context->txn, id);
+  DeletePrivilegeVersion(context->txn, id);
   context->changes->changed = true;
   if (drop->force) context->changes->left_database = id;
   done = co_await ChangeRoles(RolesChange::kAdds, context);

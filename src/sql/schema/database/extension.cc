@@ -121,18 +121,11 @@ Task<SqlStatus> DropExtensions(const ObjectCommand* command, CatalogObjects obje
 // Returns what to record for the schema: 0 for public. 3F000, 55000.
 Task<SqlResult<DescriptorId>> SchemaForExtension(std::string name, SchemaContext* context) {
   if (name == "public") co_return DescriptorId{0};
-  DescriptorId id = kPgCatalogId;
-  if (name != "pg_catalog") {
-    CO_ASSIGN_OR_RETURN(const auto schema, co_await Catalog::FindSchema(
-                                               context->txn, context->scope.database_id, name));
-    if (!schema.has_value()) co_return errors::UndefinedSchema(name);
-    id = schema->id;
-  }
-  if (context->format >= ClusterFormat::kEighth) co_return id;
-  if (id == kPgCatalogId) co_return DescriptorId{0};
-  co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                         "an extension in another schema than public needs cluster format 8")
-      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
+  if (name == "pg_catalog") co_return kPgCatalogId;
+  CO_ASSIGN_OR_RETURN(const auto schema,
+                      co_await Catalog::FindSchema(context->txn, context->scope.database_id, name));
+  if (!schema.has_value()) co_return errors::UndefinedSchema(name);
+  co_return schema->id;
 }
 
 void PutSchemaOfExtension(const Extension& extension, DescriptorId schema, SchemaContext* context) {
@@ -269,7 +262,6 @@ Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context
 
 Task<SqlStatus> ReleaseExtensionsIn(DescriptorId schema, const ObjectCommand* drop,
                                     SchemaContext* context) {
-  if (context->format < ClusterFormat::kEighth) co_return SqlStatus();
   for (const Extension& extension : kExtensions) {
     CO_ASSIGN_OR_RETURN(const auto comments, co_await ReadComments(context->txn, extension.oid));
     if (ChosenSchemaOf(extension, context->scope.database_id, comments) != schema) continue;

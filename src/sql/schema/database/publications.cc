@@ -132,9 +132,6 @@ class PublicationChange {
       return errors::FeatureNotSupported("publishing generated columns needs version 18")
           .WithHint("Set steno.postgres_version to 18 for the database.");
     }
-    if (context_.format < ClusterFormat::kEighth) {
-      return NeedsFinalizedCluster("publishing generated columns");
-    }
     return {};
   }
 
@@ -271,8 +268,6 @@ Task<SqlStatus> ChangePublication(const ast::PublicationStatement* statement, st
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   auto found = std::ranges::find(*all, name, &Publication::name);
   if (statement->op == PublicationOp::kCreate) {
-    if (context->format < ClusterFormat::kPlacement)
-      co_return NeedsFinalizedCluster("CREATE PUBLICATION");
     if (found != all->end()) co_return errors::DuplicateObject("publication", name);
     found = all->emplace(all->end());
     found->name = name;
@@ -373,12 +368,6 @@ Task<SqlStatus> SetSubscriptionOwner(CatalogObject object, DescriptorId owner,
 
 }  // namespace
 
-SqlError NeedsFinalizedCluster(std::string_view what) {
-  return errors::FeatureNotSupported(
-             fmt::format("{} is not supported until the cluster's upgrade is finalized", what))
-      .WithHint("Upgrade all nodes, then run steno cluster finalize.");
-}
-
 SqlResult<bool> BooleanOption(const ast::Option& option) {
   const std::string value = absl::AsciiStrToLower(option.text);
   if (option.value == ast::Option::Value::kNone) return true;
@@ -397,23 +386,15 @@ Task<SqlResult<std::string>> RunPublication(const ast::PublicationStatement* sta
     const SqlStatus changed = co_await ChangePublication(statement, name, &all, context);
     CO_RETURN_IF_ERROR(changed);
   }
-  if (context->format >= ClusterFormat::kPlacement) PutPublications(database, all, context);
+  PutPublications(database, all, context);
   CO_RETURN_IF_ERROR(co_await MarkPublishedTables(&before, context));
   co_return SchemaStatementTag(*statement);
 }
 
-SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescriptor* table,
-                             const SchemaContext& context) {
+SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescriptor* table) {
   const IndexDescriptor* const index = table->FindIndex(std::string_view(action.name));
   if (!action.name.empty() && index == nullptr)
     return errors::UndefinedObject("index", action.name);
-  // Older releases accept the clause and cannot store it.
-  if (context.format < ClusterFormat::kPlacement) {
-    context.notice("NOTICE", errors::Make("00000",
-                                          "REPLICA IDENTITY has no effect until the "
-                                          "cluster's upgrade is finalized"));
-    return {};
-  }
   table->replica_identity = action.name.empty() ? action.text[0] : 'i';
   table->identity_index = action.name.empty() ? 0 : index->oid;
   if (action.name.empty()) return {};
@@ -549,7 +530,6 @@ Task<SqlStatus> CheckOwnsNoReplication(const CatalogSnapshot* catalog, const Rol
 }
 
 Task<SqlStatus> DropReplicationOf(DescriptorId database, std::string name, SchemaContext* context) {
-  if (context->format < ClusterFormat::kPlacement) co_return SqlStatus();
   const auto in_use = [&](std::string_view by) {
     return errors::Make(sqlstate::kObjectInUse,
                         fmt::format("database \"{}\" is used by {}", name, by));

@@ -13,16 +13,13 @@ namespace steno::sql {
 
 struct Subscription;  // catalog/replication_records.h
 
-// 0A000 for `what` until the cluster format allows logical replication.
-SqlError NeedsFinalizedCluster(std::string_view what);
 // Returns the value of a Boolean option; no value means true. 42601.
 SqlResult<bool> BooleanOption(const ast::Option& option);
 
 Task<SqlResult<Publications>> ReadPublications(DescriptorId database, bool lock, kv::Txn* txn);
 Task<SqlResult<std::string>> RunPublication(const ast::PublicationStatement* statement,
                                             SchemaContext* context);
-SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescriptor* table,
-                             const SchemaContext& context);
+SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescriptor* table);
 
 // Before a column is dropped: removes the table from the publications that name the column if
 // `behavior` is CASCADE, and else fails with 2BP01.

@@ -9,7 +9,6 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/access/privileges.h"
@@ -134,8 +133,6 @@ Task<SqlStatus> CreateEventTrigger(const ast::EventTriggerStatement* create,
   trigger.event = create->event;
   CO_RETURN_IF_ERROR(CheckEventName(trigger.event));
   CO_ASSIGN_OR_RETURN(trigger.tags, TagsOfFilters(create->filters));
-  if (context->format < ClusterFormat::kEighth)
-    co_return NeedsFormat(ClusterFormat::kEighth, "an event trigger");
   CO_ASSIGN_OR_RETURN(const FoundRoutine function,
                       co_await FindEventFunction(create->function, context));
   trigger.function = function.all->id;

@@ -162,7 +162,7 @@ class Filler {
         context_(*context),
         vector_build_(context),
         snapshot_read_us_(taken_over ? kSnapshotReadMinUs : kSnapshotReadMaxUs),
-        unique_in_bulk_(!taken_over && context->format >= ClusterFormat::kBoundRoutines) {}
+        unique_in_bulk_(!taken_over) {}
 
   Task<SqlStatus> Run() {
     CO_RETURN_IF_ERROR(co_await FillAndVerify());
@@ -319,9 +319,7 @@ class Filler {
       CO_ASSIGN_OR_RETURN(const bool has_cells, co_await vector_build_.Train(&*vectors));
       if (!has_cells) co_return SqlStatus();
     }
-    // An earlier release was not made for bulk writes into keys that others write.
-    if ((!index->unique || unique_in_bulk_) && !vectors.has_value() &&
-        context_.format >= ClusterFormat::kPlacement) {
+    if ((!index->unique || unique_in_bulk_) && !vectors.has_value()) {
       co_return co_await FillFromSnapshot(table, index, std::move(span));
     }
     kv::ScanOptions options;
@@ -572,8 +570,7 @@ Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table_id
   if (table == before) co_return false;
   DropUnusedComputed(&table);
   ++table.version;
-  // The table gains no dependency, so the format does not matter.
-  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)), kNewestFormat);
+  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
   co_return true;
 }
 

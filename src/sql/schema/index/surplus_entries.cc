@@ -82,9 +82,7 @@ class SurplusSweep {
     };
     SchemaStep as_owner = [&] { return BindNames(bind, &context_); };
     CO_RETURN_IF_ERROR(co_await RunAsOwner(table.owner, std::move(as_owner), &context_));
-    if (!may_vary_ || index->state == ElementState::kPublic ||
-        context_.format < ClusterFormat::kEighth)
-      co_return SqlStatus();
+    if (!may_vary_ || index->state == ElementState::kPublic) co_return SqlStatus();
     // The new version shuts out the writers that have not looked for their entries.
     CO_ASSIGN_OR_RETURN(TableDescriptor locked, co_await LockTable(table_id_, &context_));
     for (IndexDescriptor& one : locked.indexes) {

@@ -210,7 +210,7 @@ class Definer {
     if (!bound.has_value() && IsNeedsLoading(bound.error())) return std::move(bound).error();
     if (bound.has_value() && bound->has_value()) {
       out_.body = **bound;
-    } else if (context_.format >= ClusterFormat::kEighth) {
+    } else {
       out_.body = AsLateBound(out_.body);
     }
     if (bound.has_value()) return {};
@@ -256,7 +256,7 @@ class Definer {
         missing_function_ = Placed(std::move(checked).error());
         return {};
       }
-      if (!out_.has_standard_body() || context_.format < ClusterFormat::kBoundRoutines) return {};
+      if (!out_.has_standard_body()) return {};
       return BindBody();
     }
     const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));

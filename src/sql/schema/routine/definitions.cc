@@ -7,7 +7,6 @@
 #include "absl/strings/str_join.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/temporary.h"
@@ -215,9 +214,6 @@ AskedTypes TypesOfDefinition(const CatalogDefinition& definition) {
 
 Task<SqlStatus> CreateDefinition(const ast::DefinitionStatement* create, SchemaContext* context) {
   const DefinitionClass of = ClassOfDefinition(create->object);
-  if (context->format < ClusterFormat::kBoundRoutines)
-    co_return NeedsFormat(ClusterFormat::kBoundRoutines,
-                          fmt::format("a user-defined {}", NounOf(of)));
   const ast::RoutineRef& ref = create->objects[0];
   CO_ASSIGN_OR_RETURN(CatalogDefinition definition, co_await BindSignature(of, &ref, context));
   DescriptorId parent = context->scope.database_id;

@@ -53,7 +53,7 @@ Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaCont
   CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, table.id));
   const std::vector<Policy> before = access.policies;
   std::erase_if(access.policies, [&](const Policy& policy) { return policy.oid == oid; });
-  PutPolicyDependencies(context->txn, table.id, before, access.policies, context->format);
+  PutPolicyDependencies(context->txn, table.id, before, access.policies);
   PutRelationAccess(context->txn, table.id, access);
   PutTable(std::move(table), context);
   co_return SqlStatus();

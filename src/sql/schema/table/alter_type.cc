@@ -116,7 +116,7 @@ class TypeChange {
                     &constraint.column_ids, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
-      constraint.check_expr = StoredText(WithRowLists(*bound, table_, *context_.view));
+      constraint.check_expr = StoredText(WithRowLists(*bound, table_));
       if (constraint.validated) checks_.push_back({constraint.name, *std::move(bound)});
     }
     return {};
@@ -181,7 +181,7 @@ class TypeChange {
       if (!self) {
         CO_ASSIGN_OR_RETURN(parent, co_await LockTable(constraint.referenced_table, &context_));
       }
-      CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, table_, parent, context_));
+      CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, table_, parent));
       if (rewritten && constraint.validated) own.push_back(constraint.oid);
     }
     // Checks find the other table in the catalog, which may be this one.
@@ -269,7 +269,7 @@ class TypeChange {
           FormatSettings::Default(), &column, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
-      column.default_expr = StoredText(WithRowLists(*bound, table_, *context_.view));
+      column.default_expr = StoredText(WithRowLists(*bound, table_));
       RETURN_IF_ERROR(CheckIndexesOver(table_, column));
       computed_ = true;
     }
@@ -320,7 +320,7 @@ class TypeChange {
         const bool foreign = constraint.kind == ConstraintDescriptor::Kind::kForeignKey;
         if (!foreign || constraint.referenced_table != table_.id) continue;
         if (!ChangesAny(constraint.referenced_column_ids)) continue;
-        CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, child, table_, context_));
+        CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, child, table_));
         // Partitions still have their old rows: ALTER TABLE checks once it has rewritten them.
         if (!rewritten || !constraint.validated || table_.is_partitioned()) continue;
         SqlStatus checked = co_await CheckForeignKey(&child, constraint.oid, &context_);

@@ -21,11 +21,6 @@ namespace {
 // columns of other relations, or from functions.
 Task<SqlResult<std::vector<Relation>>> IndirectUsersOf(Relation owner, SchemaContext* context) {
   kv::Txn* const txn = context->txn;
-  // Older formats store no entry for an expression that only names a composite type.
-  std::vector<DependencyEntry> computed;
-  if (context->format < ClusterFormat::kEighth) {
-    CO_ASSIGN_OR_RETURN(computed, co_await ComputeAllDependencies(txn));
-  }
   std::vector<Relation> found = {std::move(owner)};
   std::set<DescriptorId> seen = {IdOf(found[0])};
   for (size_t i = 0; i < found.size(); ++i) {
@@ -34,9 +29,6 @@ Task<SqlResult<std::vector<Relation>>> IndirectUsersOf(Relation owner, SchemaCon
     if (RowTypeOf(found[i]) != nullptr) {
       CO_ASSIGN_OR_RETURN(const auto of_type, co_await DependentsOf(txn, RowTypeId(id)));
       entries.insert(entries.end(), of_type.begin(), of_type.end());
-    }
-    for (const DependencyEntry& entry : computed) {
-      if (entry.object == id || RelationOfRowType(entry.object) == id) entries.push_back(entry);
     }
     for (const DependencyEntry& entry : entries) {
       if (entry.kind == DependencyKind::kForeignKey || !seen.insert(entry.dependent).second)
@@ -78,7 +70,7 @@ Task<SqlResult<RenamedUser>> RenameInUser(const FieldRename* rename, Relation us
 void PutRenamedPolicies(RenamedUser* user, SchemaContext* context) {
   if (user->policies == user->access.policies) return;
   const DescriptorId id = IdOf(user->relation);
-  PutPolicyDependencies(context->txn, id, user->access.policies, user->policies, context->format);
+  PutPolicyDependencies(context->txn, id, user->access.policies, user->policies);
   user->access.policies = user->policies;
   PutRelationAccess(context->txn, id, user->access);
 }

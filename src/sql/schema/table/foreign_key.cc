@@ -7,7 +7,6 @@
 #include <set>
 
 #include "sql/binder/change/foreign_keys.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/foreign_keys/references.h"
 #include "sql/schema/access/privileges.h"
@@ -199,17 +198,12 @@ bool AddReferencingTable(DescriptorId child, TableDescriptor* parent) {
 }
 
 SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& child,
-                              const TableDescriptor& parent, const SchemaContext& context) {
+                              const TableDescriptor& parent) {
   for (size_t i = 0; i < made.column_ids.size(); ++i) {
     const ColumnDescriptor& own = ColumnOf(child, made.column_ids[i]);
     const ColumnDescriptor& referenced = ColumnOf(parent, made.referenced_column_ids[i]);
     if (SameKeys(own.type.id, referenced.type.id)) continue;
-    if (IsInteger(own.type.id) && referenced.type.id == TypeId::kNumeric) {
-      if (context.format < ClusterFormat::kBoundRoutines)
-        return NeedsFormat(ClusterFormat::kBoundRoutines,
-                           "a foreign key from an integer to numeric");
-      continue;
-    }
+    if (IsInteger(own.type.id) && referenced.type.id == TypeId::kNumeric) continue;
     if (SameKeys(Uncollated(own.type.id), Uncollated(referenced.type.id))) {
       return Unsupported("a foreign key between columns of different collations");
     }
@@ -264,7 +258,7 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
     CO_RETURN_IF_ERROR(co_await CheckNotCronTable(&parent, "reference", context));
   }
   CO_RETURN_IF_ERROR(NameIt(*constraint, columns, *table, &made));
-  CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent, *context));
+  CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent));
   made.on_delete = LetterOf(references.on_delete);
   made.on_update = LetterOf(references.on_update);
   CO_ASSIGN_OR_RETURN(made.on_delete_columns, IdsOf(*table, references.on_delete_columns));

@@ -21,7 +21,7 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
 bool AddReferencingTable(DescriptorId child, TableDescriptor* parent);
 // 42804 where the columns of both cannot be compared.
 SqlStatus CheckReferenceTypes(const ConstraintDescriptor& made, const TableDescriptor& child,
-                              const TableDescriptor& parent, const SchemaContext& context);
+                              const TableDescriptor& parent);
 // Makes the hidden indexes that foreign keys of the table want, and drops those that none does.
 // `before`: the table as its rows are now; null: it has none.
 Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescriptor* table,

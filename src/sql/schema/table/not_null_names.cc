@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/utf8.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/types/errors.h"
 
@@ -39,13 +38,12 @@ SqlStatus NameNotNull(const std::string& name, const std::string& column, TableD
       table->columns[static_cast<size_t>(table->OrdinalOf(std::string_view(column)))];
   const ColumnDescriptor* const holder = ColumnOfNotNull(name, *table);
   const bool taken = (holder != nullptr && holder != &named) || HasConstraintNamed(name, *table);
-  if (!taken && context.format >= ClusterFormat::kBoundRoutines) {
+  if (!taken) {
     named.not_null_name = name;
     return {};
   }
   // Before PostgreSQL 18 the name means nothing, so it cannot be wrong.
   if (!SeesNotNullNames(context)) return {};
-  if (!taken) return NeedsFormat(ClusterFormat::kBoundRoutines, "a named NOT NULL constraint");
   return errors::Make(
       sqlstate::kDuplicateObject,
       fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, table->name));
@@ -70,13 +68,9 @@ bool IsNotNullName(const std::string& name, const TypeDescriptor& domain,
          utf8::Truncate(NotNullName(domain), kNameLengthMax) == name;
 }
 
-SqlStatus NameNotNull(const std::string& name, TypeDescriptor* domain,
-                      const SchemaContext& context) {
+SqlStatus NameNotNull(const std::string& name, TypeDescriptor* domain) {
   if (name.empty()) return {};
   RETURN_IF_ERROR(CheckConstraintNameIsFree(name, *domain));
-  if (context.format < ClusterFormat::kEighth) {
-    return NeedsFormat(ClusterFormat::kEighth, "a named NOT NULL constraint of a domain");
-  }
   domain->not_null_name = name;
   return {};
 }

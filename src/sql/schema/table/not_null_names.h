@@ -24,8 +24,7 @@ bool SeesNotNullNames(const SchemaContext& context);
 bool IsNotNullName(const std::string& name, const TypeDescriptor& domain,
                    const SchemaContext& context);
 // Does nothing if `name` is empty. 42710.
-SqlStatus NameNotNull(const std::string& name, TypeDescriptor* domain,
-                      const SchemaContext& context);
+SqlStatus NameNotNull(const std::string& name, TypeDescriptor* domain);
 // 42710 if a check of the domain has that name.
 SqlStatus CheckConstraintNameIsFree(const std::string& name, const TypeDescriptor& domain);
 

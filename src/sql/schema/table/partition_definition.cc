@@ -151,9 +151,8 @@ SqlStatus SetPartitionKey(const ast::CreateTableStatement& create, TableDescript
     RETURN_IF_ERROR(CheckKeyType(column));
     // Stored bounds would be out of order with another version of the rules.
     const bool by_rules = IsCollated(column.type.id) && !ComparesBytes(CollationOf(column.type.id));
-    const bool hashes_bytes =
-        by.strategy == "hash" && context.format >= ClusterFormat::kBoundRoutines &&
-        element.collation.empty() && IsDeterministic(CollationOf(column.type.id));
+    const bool hashes_bytes = by.strategy == "hash" && element.collation.empty() &&
+                              IsDeterministic(CollationOf(column.type.id));
     if ((by_rules && !hashes_bytes) || !HasDefaultOrder(element, column.type.id)) {
       return Unsupported("a collation or operator class in a partition key");
     }

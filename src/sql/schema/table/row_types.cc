@@ -100,15 +100,4 @@ Task<SqlStatus> EraseColumn(std::string name, TableDescriptor* table, SchemaCont
   co_return SqlStatus();
 }
 
-bool UsesNewTypes(const Descriptor& descriptor) {
-  const std::optional<Relation> relation = RelationOf(descriptor);
-  if (!relation.has_value()) return false;
-  if (const TypePtr type = AsType(*relation); type != nullptr && IsOwnType(type->base.id)) {
-    return true;
-  }
-  return std::ranges::any_of(DependenciesOf(*relation), [](const DependencyEntry& entry) {
-    return RelationOfRowType(entry.object) != 0;
-  });
-}
-
 }  // namespace steno::sql

@@ -13,7 +13,4 @@ Task<SqlStatus> CheckRowTypes(SchemaContext* context);
 // Removes the column from the table, and from the stored values of its row type.
 Task<SqlStatus> EraseColumn(std::string name, TableDescriptor* table, SchemaContext* context);
 
-// Whether it uses a row type or is a domain over a user-defined type, which release 0.2 lacks.
-bool UsesNewTypes(const Descriptor& descriptor);
-
 }  // namespace steno::sql

@@ -231,8 +231,7 @@ Task<SqlStatus> PutWithTemporaryCopy(SequenceDescriptor* sequence, SchemaContext
 }
 
 // Whether nextval() could go backwards under rules that are then rolled back. The copy blocks other
-// sessions, so no other change takes one. Nodes before format 8 would wait for its lock without
-// detecting deadlocks.
+// sessions, so no other change takes one.
 bool NeedsPrivateValue(const SequenceDescriptor& before, const SequenceDescriptor& after,
                        const SchemaContext& context) {
   const bool goes_back =
@@ -241,8 +240,7 @@ bool NeedsPrivateValue(const SequenceDescriptor& before, const SequenceDescripto
   if (!goes_back || commits_now) return false;
   if (IsTemporary(after.id)) return true;
   // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
-  if (context.in_savepoint && context.isolation == kv::Isolation::kSerializable) return false;
-  return context.format >= ClusterFormat::kEighth;
+  return !context.in_savepoint || context.isolation != kv::Isolation::kSerializable;
 }
 
 }  // namespace

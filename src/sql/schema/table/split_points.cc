@@ -26,7 +26,7 @@ bool KeepsKeyEncoding(const TableDescriptor& before, const IndexDescriptor& old_
 
 Task<SqlStatus> KeepSplitPoints(const TableDescriptor* before, const TableDescriptor* after,
                                 SchemaContext* context) {
-  if (context->format < ClusterFormat::kPlacement || IsTemporary(after->id)) co_return SqlStatus();
+  if (IsTemporary(after->id)) co_return SqlStatus();
   std::vector<std::pair<kv::Key, kv::Key>> prefixes;
   for (const IndexDescriptor& index : after->indexes) {
     const auto old_index = std::ranges::find(before->indexes, index.oid, &IndexDescriptor::oid);

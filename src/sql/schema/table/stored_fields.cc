@@ -241,7 +241,7 @@ Task<SqlResult<bool>> DropStoredField(TypePtr type, std::string field, SchemaCon
   CO_RETURN_IF_ERROR(co_await CheckFieldIsUnused(type.get(), field, /*drops=*/true, context));
   // Index expressions are computed from the rewritten values.
   TypeDescriptor after = *type;
-  EraseFieldAt(holders.position, context->format >= ClusterFormat::kEighth, &after);
+  EraseFieldAt(holders.position, &after);
   CatalogView::Loaded loaded;
   loaded.relation = std::make_shared<const TypeDescriptor>(std::move(after));
   context->view->Provide(type->id, std::move(loaded));

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/access/privileges.h"
@@ -38,8 +37,6 @@ Task<SqlResult<TypePtr>> LockTypeOfTable(ast::QualifiedName name, DescriptorId s
                                          SchemaContext* context) {
   // ALTER TYPE in another session could not reach it.
   if (IsTemporary(schema)) co_return Unsupported("a temporary typed table");
-  if (context->format < ClusterFormat::kBoundRoutines)
-    co_return NeedsFormat(ClusterFormat::kBoundRoutines, "a typed table");
   CO_ASSIGN_OR_RETURN(const auto relation, co_await LockUnchecked(name, context));
   if (!relation.has_value()) co_return errors::UndefinedType(Dotted(name));
   TypePtr type = AsType(*relation);

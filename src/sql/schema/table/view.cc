@@ -7,7 +7,6 @@
 #include "sql/binder/change/view_target.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
@@ -131,10 +130,9 @@ Task<SqlResult<ViewDefinition>> Define(const ast::Query* query, ast::Names names
   co_return definition;
 }
 
-// Older nodes cannot read the domains of a view, and AS OF SYSTEM TIME can return dropped ones.
-Task<SqlStatus> KeepStorableDomains(std::vector<ViewColumn>* columns, SchemaContext* context) {
+// AS OF SYSTEM TIME can return domains that have been dropped since.
+Task<SqlStatus> ForgetDroppedDomains(std::vector<ViewColumn>* columns, SchemaContext* context) {
   for (ViewColumn& column : *columns) {
-    if (context->format < ClusterFormat::kEighth) column.domain = 0;
     if (column.domain < kFirstUserId) continue;
     CO_ASSIGN_OR_RETURN(
         const CatalogView::Loaded domain,
@@ -198,13 +196,6 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
   };
   SqlStatus bound = co_await BindNames(std::move(bind), context);
   CO_RETURN_IF_ERROR(bound);
-  // Older releases would not keep these from being dropped.
-  if (context->format < ClusterFormat::kEighth &&
-      (text.Find(Reference::Kind::kOid).has_value() ||
-       text.Find(Reference::Kind::kRoutine).has_value())) {
-    co_return NeedsFormat(ClusterFormat::kEighth,
-                          "a view column's default with a sequence or function");
-  }
   PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
   co_return SqlStatus();
 }
@@ -249,7 +240,7 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
   CO_RETURN_IF_ERROR(co_await CheckMayUseDomains(query, context));
   view.query = std::move(definition.query);
   view.columns = std::move(definition.columns);
-  CO_RETURN_IF_ERROR(co_await KeepStorableDomains(&view.columns, context));
+  CO_RETURN_IF_ERROR(co_await ForgetDroppedDomains(&view.columns, context));
   if (UsesTemporary(view.query) && !context->host->creates_temporary()) {
     CO_RETURN_IF_ERROR(MakeTemporary(view.name, context));
     CO_ASSIGN_OR_RETURN(view.schema_id, co_await SchemaToCreateIn(create->name, context));
@@ -416,7 +407,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
     CO_RETURN_IF_ERROR(
         co_await CheckMayUseDomains(ast::As<ast::SelectStatement>(*source).query.get(), context));
   }
-  CO_RETURN_IF_ERROR(co_await KeepStorableDomains(&columns, context));
+  CO_RETURN_IF_ERROR(co_await ForgetDroppedDomains(&columns, context));
   CO_RETURN_IF_ERROR(AddColumns(columns, create->columns, &table));
   CO_RETURN_IF_ERROR(co_await SetTableOptions(&create->storage, &table, context));
   SqlStatus exist = co_await CheckTypesExist(&table, context);
@@ -427,18 +418,11 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   if (context->host->creates_temporary()) context->host->SetOnCommit(id, create->on_commit);
   PutNewTable(table, context);
   const DescriptorId owner = table.owner;
-  const StoredQuery stored = table.query;
   SqlStatus given =
       co_await PutNewAccess(std::make_shared<const TableDescriptor>(std::move(table)), context);
   CO_RETURN_IF_ERROR(given);
   if (!create->with_data) co_return TagOf(*create, std::nullopt);
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
-  if (create->materialized_view && context->scope.usable_format < kNewestFormat) {
-    // As it was written, the query would also return the catalogs' columns that older nodes lack.
-    CO_ASSIGN_OR_RETURN(const int64_t rows,
-                        co_await PopulateFromStored(stored, id, owner, context));
-    co_return TagOf(*create, rows);
-  }
   // The query of a table is the caller's own, and runs without restrictions.
   Task<SqlResult<int64_t>> fill = create->materialized_view
                                       ? Populate(source, id, owner, context)

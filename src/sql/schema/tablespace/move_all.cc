@@ -63,7 +63,6 @@ Task<SqlResult<std::vector<TablePtr>>> TablesToMove(const ast::AllInTablespaceSt
 Task<SqlResult<std::string>> MoveAllInTablespace(const ast::AllInTablespaceStatement* statement,
                                                  SchemaContext* context) {
   const std::string tag = SchemaStatementTag(*statement);
-  CO_RETURN_IF_ERROR(CheckFormatHasTablespaces(*context));
   constexpr auto kNoLock = kv::LockStrength::kNone;
   CO_ASSIGN_OR_RETURN(const auto source,
                       co_await FindTablespaceId(context->txn, statement->source, kNoLock));

@@ -48,12 +48,10 @@ Task<MaybeTablespace> FindOrIgnoreTablespace(std::string name, kv::LockStrength 
                                              SchemaContext* context) {
   if (name == kDefaultTablespaceName) co_return std::optional(kv::kDefaultTablespace);
   SqlError missing = errors::UndefinedObject("tablespace", name);
-  if (context->format >= ClusterFormat::kEighth) {
-    CO_ASSIGN_OR_RETURN(const auto id, co_await FindTablespaceId(context->txn, name, lock));
-    if (id.has_value()) co_return id;
-    CO_ASSIGN_OR_RETURN(const bool is_error, co_await IsNearDomiciledRows(context));
-    if (is_error) co_return missing;
-  }
+  CO_ASSIGN_OR_RETURN(const auto id, co_await FindTablespaceId(context->txn, name, lock));
+  if (id.has_value()) co_return id;
+  CO_ASSIGN_OR_RETURN(const bool is_error, co_await IsNearDomiciledRows(context));
+  if (is_error) co_return missing;
   context->notice("WARNING", errors::Make("01000", missing.message + ", and is ignored"));
   co_return std::optional<kv::TablespaceId>();
 }
@@ -103,7 +101,6 @@ Task<SqlResult<kv::TablespaceId>> ResolveTablespaceOfDatabase(std::string name,
                                                               kv::TablespaceId present,
                                                               SchemaContext* context) {
   if (name.empty()) co_return present;
-  if (name != kDefaultTablespaceName) CO_RETURN_IF_ERROR(CheckFormatHasTablespaces(*context));
   CO_ASSIGN_OR_RETURN(const auto id,
                       co_await FindTablespaceId(context->txn, name, kKeepsTablespace));
   if (!id.has_value()) co_return errors::UndefinedObject("tablespace", name);
@@ -112,9 +109,7 @@ Task<SqlResult<kv::TablespaceId>> ResolveTablespaceOfDatabase(std::string name,
 }
 
 Task<SqlResult<kv::TablespaceId>> TablespaceOfCurrentDatabase(SchemaContext* context) {
-  if (context->format < ClusterFormat::kEighth || context->host->creates_temporary()) {
-    co_return kv::kDefaultTablespace;
-  }
+  if (context->host->creates_temporary()) co_return kv::kDefaultTablespace;
   CO_ASSIGN_OR_RETURN(
       const std::optional<Descriptor> stored,
       co_await Catalog::ReadDescriptor(context->txn, context->scope.database_id, /*lock=*/false));

@@ -18,9 +18,7 @@ Task<SqlResult<std::string>> RunTablespace(const ast::TablespaceStatement* state
 Task<SqlResult<std::string>> MoveAllInTablespace(const ast::AllInTablespaceStatement* statement,
                                                  SchemaContext* context);
 
-// 55000 before format 8.
-SqlStatus CheckFormatHasTablespaces(const SchemaContext& context);
-// Locks it for a change of its record, and its name with `name_lock`. 42704, 55000.
+// Locks it for a change of its record, and its name with `name_lock`. 42704.
 Task<SqlResult<Tablespace>> LockTablespace(std::string name, SchemaContext* context,
                                            kv::LockStrength name_lock = kv::LockStrength::kShared);
 

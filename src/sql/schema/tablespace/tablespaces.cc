@@ -307,15 +307,8 @@ Task<SqlStatus> SetTablespaceOwner(CatalogObject object, DescriptorId owner,
 
 }  // namespace
 
-SqlStatus CheckFormatHasTablespaces(const SchemaContext& context) {
-  if (context.format >= ClusterFormat::kEighth) return {};
-  return errors::Make(sqlstate::kObjectNotInPrerequisiteState, "tablespaces need cluster format 8")
-      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
-}
-
 Task<SqlResult<Tablespace>> LockTablespace(std::string name, SchemaContext* context,
                                            kv::LockStrength name_lock) {
-  CO_RETURN_IF_ERROR(CheckFormatHasTablespaces(*context));
   CO_ASSIGN_OR_RETURN(const auto id, co_await FindTablespaceId(context->txn, name, name_lock));
   if (!id.has_value()) co_return errors::UndefinedObject("tablespace", name);
   co_return co_await ReadTablespace(context->txn, *id, /*lock=*/true);
@@ -323,7 +316,6 @@ Task<SqlResult<Tablespace>> LockTablespace(std::string name, SchemaContext* cont
 
 Task<SqlResult<std::string>> RunTablespace(const ast::TablespaceStatement* statement,
                                            SchemaContext* context) {
-  CO_RETURN_IF_ERROR(CheckFormatHasTablespaces(*context));
   TablespaceChange change(statement, context);
   CO_RETURN_IF_ERROR(co_await change.Run());
   NoteWhatHasNoEffect(*statement, context);

@@ -4,7 +4,6 @@
 #include "base/utf8.h"
 #include "sql/binder/routine/routine_access.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/expr/function.h"
@@ -98,8 +97,6 @@ ast::QualifiedName MultirangeName(const ast::CreateRangeStatement& create) {
 
 Task<SqlResult<std::string>> CreateRange(const ast::CreateRangeStatement* create,
                                          SchemaContext* context) {
-  if (context->format < ClusterFormat::kBoundRoutines)
-    co_return NeedsFormat(ClusterFormat::kBoundRoutines, "a range type");
   TypeDescriptor range;
   CO_RETURN_IF_ERROR(co_await NameNewType(create->name, &range, context));
   TypeId subtype = TypeId::kInvalid;

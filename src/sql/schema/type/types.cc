@@ -228,17 +228,16 @@ Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* contex
   co_return SqlStatus();
 }
 
-void RemoveField(const std::string& name, TypeDescriptor* type, const SchemaContext& context) {
+void RemoveField(const std::string& name, TypeDescriptor* type) {
   const auto field = std::ranges::find(type->fields, name, &TypeField::name);
   if (field == type->fields.end()) return;
-  EraseFieldAt(static_cast<size_t>(field - type->fields.begin()),
-               context.format >= ClusterFormat::kEighth, type);
+  EraseFieldAt(static_cast<size_t>(field - type->fields.begin()), type);
 }
 
 Task<SqlStatus> EraseField(std::string name, TypeDescriptor* type, SchemaContext* context) {
   TypePtr before = std::make_shared<const TypeDescriptor>(*type);
   CO_RETURN_IF_ERROR(co_await DropStoredField(std::move(before), name, context));
-  RemoveField(name, type, *context);
+  RemoveField(name, type);
   co_return SqlStatus();
 }
 
@@ -272,7 +271,7 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
                       context);
   }
   if (action.type == AlterAction::Type::kDropColumn) {
-    RemoveField(action.name, type, *context);
+    RemoveField(action.name, type);
     return {};
   }
   RETURN_IF_ERROR(SetFieldType(action.column.type, &*field, *context));
@@ -436,9 +435,7 @@ SqlStatus Define(const ast::ColumnDef& definition, TypeDescriptor* domain,
       case ast::Constraint::Type::kNotNull:
         domain->not_null = true;
         // Before PostgreSQL 18 the name means nothing.
-        if (SeesNotNullNames(context) && context.format >= ClusterFormat::kEighth) {
-          domain->not_null_name = constraint.name;
-        }
+        if (SeesNotNullNames(context)) domain->not_null_name = constraint.name;
         break;
       case ast::Constraint::Type::kNull:
         break;
@@ -539,7 +536,7 @@ Task<SqlStatus> AlterDomainBy(const AlterAction* action, TypeDescriptor* domain,
     }
     case Type::kSetNotNull: {
       if (std::exchange(domain->not_null, true)) co_return SqlStatus();
-      CO_RETURN_IF_ERROR(NameNotNull(action->text, domain, *context));
+      CO_RETURN_IF_ERROR(NameNotNull(action->text, domain));
       const BindCondition condition = [&] {
         return MakeIsNull(MakeColumn(0, domain->base), /*negated=*/true);
       };

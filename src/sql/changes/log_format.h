@@ -46,7 +46,7 @@ struct LogEntry {
   std::string value = {};
   std::string old_key = {};  // empty in an update that keeps the key
   std::string old_value = {};
-  bool is_replicated = false;  // a subscription has made the change; needs cluster format 8
+  bool is_replicated = false;  // a subscription has made the change
 };
 
 void AppendLogEntry(const LogEntry& entry, std::string* out);

@@ -9,7 +9,6 @@
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/replication/closing.h"
 #include "sql/schema/database/publications.h"
-#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -86,9 +85,6 @@ ChangeFeed::ChangeFeed(const ReplicationEnv& env, FeedOptions options,
       catalog_read_(options_.after) {}
 
 Task<SqlStatus> ChangeFeed::CheckOptions() {
-  if (plugin_->skips_replicated() && !IsKnownToHaveFormat(env_.settings, ClusterFormat::kEighth)) {
-    co_return NeedsFinalizedCluster("origin \"none\"");
-  }
   const std::vector<std::string> names = plugin_->required_publications();
   if (names.empty()) co_return SqlStatus();
   const std::unique_ptr<kv::Txn> txn =

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "base/log.h"
-#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/catalog/replication/leading_entries.h"
@@ -19,7 +18,6 @@
 #include "sql/replication/slots.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/database/streaming.h"
-#include "sql/services/cluster_format.h"
 #include "sql/services/table_locks.h"
 
 namespace steno::sql {
@@ -185,9 +183,7 @@ Task<SqlStatus> ProtectVersionsForSlots(kv::Txn* txn, const LogRound* round,
   const auto present = co_await env.catalog->LoadSnapshot(reader.get());
   co_await reader->Rollback();
   CO_RETURN_IF_ERROR(present);
-  // Nodes of release 0.4 cannot read a slot that has this position.
-  const bool stores_begin = IsKnownToHaveFormat(env.settings, kv::ClusterFormat::kEighth);
-  const uint64_t begin = stores_begin ? round->state.archived.Next().raw() : 0;
+  const uint64_t begin = round->state.archived.Next().raw();
   std::map<Capture, kv::Timestamp> last_unlogged;
   for (const Slot& slot : round->slots) {
     const auto [entry, is_new] = last_unlogged.try_emplace(slot.capture());
@@ -354,10 +350,6 @@ Task<SqlStatus> MaintainLog(ReplicationEnv env, DescriptorId database) {
 
 }  // namespace
 
-bool HasOperationLogs(const ReplicationEnv& env) {
-  return env.settings == nullptr || kv::HasFormat(*env.settings, kv::ClusterFormat::kBoundRoutines);
-}
-
 Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture) {
   CO_ASSIGN_OR_RETURN(const auto state, co_await GetLogState(txn, database, /*lock=*/true));
   PutLogState(txn, database, state.value_or(NewLogState(txn->read_timestamp())));
@@ -378,13 +370,12 @@ Task<SqlResult<MarkOutcome>> MarkTables(ReplicationEnv env, DescriptorId databas
 }
 
 Task<SqlStatus> MaintainLogs(ReplicationEnv env) {
-  if (!HasOperationLogs(env)) co_return SqlStatus();
   const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});
   auto databases = co_await LoadCaptures(txn.get());
   co_await txn->Rollback();
   CO_RETURN_IF_ERROR(databases);
   CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(env.db));
-  // Slots from before the cluster was finalized have no log yet.
+  // A slot from an upgraded store may have no log yet.
   for (const Slot& slot : records.slots) {
     if (!slot.lost) databases->try_emplace(slot.database);
   }

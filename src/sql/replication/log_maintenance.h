@@ -13,9 +13,6 @@
 
 namespace steno::sql {
 
-// Whether all nodes can write and read operation logs.
-bool HasOperationLogs(const ReplicationEnv& env);
-
 // For the transaction that stores a new slot: from its commit on, the log is kept for that slot.
 Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture);
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/log.h"
-#include "kv/api/cluster_formats.h"
 #include "sql/exec/memory_account.h"
 #include "sql/expr/system/snapshot_id.h"
 #include "sql/replication/closing.h"
@@ -106,9 +105,6 @@ SlotUser ReplicationSession::NewSlotUser() const {
 Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::string plugin,
                                                          bool temporary, bool failover,
                                                          bool may_wait) {
-  if (env_.settings != nullptr && !kv::HasFormat(*env_.settings, kv::ClusterFormat::kPlacement)) {
-    co_return NeedsFinalizedCluster("logical replication");
-  }
   Slot slot;
   slot.name = name;
   slot.plugin = std::move(plugin);
@@ -327,7 +323,6 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
 }
 
 Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const ReplicationCall* call) {
-  if (!HasOperationLogs(env_)) co_return NeedsFinalizedCluster("pg_logical_emit_message()");
   const DescriptorId database = host_.session->database_id();
   const bool transactional = call->kind == CallKind::kEmitTransactionalMessage;
   std::string entry;

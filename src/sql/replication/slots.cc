@@ -11,7 +11,6 @@
 #include "sql/changes/output_plugin.h"
 #include "sql/replication/closing.h"
 #include "sql/replication/log_maintenance.h"
-#include "sql/services/cluster_format.h"
 #include "sql/services/interrupt/await_apart.h"
 #include "sql/types/errors.h"
 
@@ -44,8 +43,8 @@ Task<SqlStatus> EditSlot(kv::Db* db, std::string name, SlotEdit edit) {
   co_return co_await CommitWithRetries(db, std::move(step));
 }
 
-Task<SqlStatus> AddSlotIn(kv::Txn* txn, const Slot* slot, const SlotEdit* edit, bool logs) {
-  if (logs) CO_RETURN_IF_ERROR(co_await OpenLog(txn, slot->database, slot->capture()));
+Task<SqlStatus> AddSlotIn(kv::Txn* txn, const Slot* slot, const SlotEdit* edit) {
+  CO_RETURN_IF_ERROR(co_await OpenLog(txn, slot->database, slot->capture()));
   co_return co_await EditSlotIn(txn, slot->name, edit);
 }
 
@@ -93,8 +92,7 @@ void MergeMaintenance(const Slot& stored, Slot* own) {
 Task<SqlStatus> CopySlotIn(kv::Txn* txn, const SlotCopy* copy, SlotUser user,
                            const ReplicationEnv* env, Slot* slot) {
   // Otherwise the log's maintenance could protect row versions for the source and miss the copy.
-  if (HasOperationLogs(*env))
-    CO_RETURN_IF_ERROR(co_await OpenLog(txn, user.database, Capture::kNone));
+  CO_RETURN_IF_ERROR(co_await OpenLog(txn, user.database, Capture::kNone));
   const int64_t now_us = env->now_us();
   const SlotEdit read_source = [&](std::optional<Slot>* stored) -> SqlStatus {
     if (!SlotExists(*stored, now_us))
@@ -199,7 +197,7 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Sl
     *stored = slot;
     return {};
   };
-  TxnStep step = [&](kv::Txn* txn) { return AddSlotIn(txn, &slot, &edit, HasOperationLogs(env)); };
+  TxnStep step = [&](kv::Txn* txn) { return AddSlotIn(txn, &slot, &edit); };
   CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(step)));
   auto use = std::make_unique<SlotUse>(env, std::move(slot));
   const SqlStatus begun = co_await use->Begin(temporary, user.process_id, std::move(pause));
@@ -222,7 +220,7 @@ Task<SqlStatus> SlotUse::Begin(bool temporary, int32_t process_id, PauseFunction
   constexpr int64_t kRetryUs = 300'000;
   const ReplicationEnv& env = state_->env;
   bool logged = false;
-  while (HasOperationLogs(env)) {
+  for (;;) {
     CO_ASSIGN_OR_RETURN(const MarkOutcome marked,
                         co_await MarkTables(env, slot().database, -1 - process_id));
     logged = marked == MarkOutcome::kAll;
@@ -265,7 +263,6 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Acquire(ReplicationEnv env, s
 }
 
 void SlotUse::SetFailover(bool failover) {
-  if (!IsKnownToHaveFormat(state_->env.settings, kv::ClusterFormat::kEighth)) return;
   const absl::MutexLock lock(&state_->mu);
   state_->slot.failover = failover;
 }

@@ -62,7 +62,7 @@ class SlotUse {
   SqlStatus CheckResumesAt(uint64_t start) const;
   // Stored like a report.
   void MarkLost();
-  // Stored like a report, from format 8 on.
+  // Stored like a report.
   void SetFailover(bool failover);
   // Stores it now.
   Task<SqlStatus> Save();

@@ -60,8 +60,6 @@ class SubscriptionChange {
     if (!roles_->IsSuperuser(context_.scope.user)) {
       co_return errors::InsufficientPrivilege("must be superuser to use subscriptions");
     }
-    if (context_.format < ClusterFormat::kPlacement)
-      co_return NeedsFinalizedCluster("CREATE SUBSCRIPTION");
     if (env_.sources == nullptr)
       co_return errors::FeatureNotSupported("this node cannot subscribe");
     if (statement_.op == SubscriptionOp::kDrop) co_return co_await Drop(oid);
@@ -101,9 +99,6 @@ class SubscriptionChange {
       } else if (option.name == "origin") {
         ASSIGN_OR_RETURN(subscription_.skips_replicated,
                          IsOriginNone(absl::AsciiStrToLower(option.text)));
-        if (none && context_.format < ClusterFormat::kEighth) {
-          return NeedsFinalizedCluster("origin = none");
-        }
       } else if (option.name == "lsn") {
         ASSIGN_OR_RETURN(const Datum lsn, ParseLsn(none ? "0/0" : option.text));
         subscription_.skip_lsn = ToLsn(lsn);

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "sql/changes/replication_protocol.h"
-#include "sql/services/cluster_format.h"
 #include "sql/session/bind_parameters.h"
 #include "sql/session/plans/owner_scope.h"
 #include "sql/session/replication_commands.h"
@@ -69,9 +68,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       point_reads_(&state_, &planner_, &statements_, &portals_, &driver_, &monitor_) {
   state_.Attach(&host_, &routines_);
   if (state_.options().subscription != SubscriptionWork::kNone) {
-    state_.txn().writers().log().MarkReplicatedIf([services] {
-      return IsKnownToHaveFormat(services->cluster_settings, ClusterFormat::kEighth);
-    });
+    state_.txn().writers().log().MarkReplicated();
   }
 }
 

@@ -8,7 +8,6 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "base/log.h"
-#include "kv/api/cluster_formats.h"
 #include "sql/changes/message_queue.h"
 #include "sql/types/errors.h"
 #include "sql/types/lsn.h"
@@ -174,11 +173,7 @@ Task<SqlStatus> CheckSameTimeline(const CheckedLog* checked) {
 }
 
 Task<SqlStatus> StorePublisherLog(SubscriptionJob* job, PublisherLog log) {
-  const kv::ClusterSettings* const settings = job->env.settings;
-  if (log == job->origin.log ||
-      (settings != nullptr && !kv::HasFormat(*settings, ClusterFormat::kEighth))) {
-    co_return SqlStatus();
-  }
+  if (log == job->origin.log) co_return SqlStatus();
   TxnStep step = [job, log](kv::Txn* txn) { return StorePublisherLogIn(txn, job, log); };
   CO_RETURN_IF_ERROR(co_await CommitWithRetries(job->env.db, std::move(step)));
   job->origin.log = log;

@@ -31,7 +31,7 @@ Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
 // Fails with 08006 if a position that was received before the call may belong to another timeline.
 Task<SqlStatus> CheckSameTimeline(const CheckedLog* checked);
 
-// Makes `log` that of the job's origin. Does nothing until format 8 is finalized.
+// Makes `log` that of the job's origin.
 // REQUIRES: none of the job's sessions has a transaction.
 Task<SqlStatus> StorePublisherLog(SubscriptionJob* job, PublisherLog log);
 

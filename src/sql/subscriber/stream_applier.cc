@@ -154,8 +154,6 @@ class StreamApplier {
       CO_RETURN_IF_ERROR(co_await job_.CheckCurrent());
       checked_us_ = now_us;
     }
-    // The format may have been finalized since the start.
-    if (batch_.empty()) CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, publisher_.log));
     co_return Reply(now_us);
   }
 

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -25,10 +24,10 @@ class OperationLog {
   void Append(kv::Txn* txn, DescriptorId database, std::string_view entries);
   // The transaction may have written to the catalog.
   void NoteSchemaChange() { schema_changed_ = true; }
-  // For a subscription's session, which may outlast the upgrade that allows the mark.
-  void MarkReplicatedIf(std::function<bool()> may_mark) { may_mark_ = std::move(may_mark); }
+  // For a subscription's session.
+  void MarkReplicated() { is_replicated_ = true; }
   // The value of LogEntry::is_replicated for the session's changes.
-  bool is_replicated() const { return may_mark_ != nullptr && may_mark_(); }
+  bool is_replicated() const { return is_replicated_; }
 
  private:
   // A rollback to a savepoint may have removed the chunks that it names.
@@ -49,7 +48,7 @@ class OperationLog {
   kv::Key PutChunks(kv::Txn* txn, std::string_view entries);
 
   Position at_;
-  std::function<bool()> may_mark_;
+  bool is_replicated_ = false;
   uint64_t chunks_ = 0;
   bool schema_changed_ = false;
 };

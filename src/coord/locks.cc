@@ -228,13 +228,12 @@ Task<KeysResult<bool>> Locks::Break(std::string name, int64_t token) {
   co_return co_await Succeeds(keys_, std::move(erase));
 }
 
-bool IsData(const KeyRecord& record, bool owners_known) {
+bool IsData(const KeyRecord& record) {
   if (!LockNameOf(record).has_value()) return true;
-  return owners_known && !record.value.empty() &&
-         OwnerOfLease(record.lease) != LeaseOwner::kSqlLock;
+  return !record.value.empty() && OwnerOfLease(record.lease) != LeaseOwner::kSqlLock;
 }
 
-Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name, bool owners_known) {
+Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name) {
   if (name.starts_with('/')) co_return true;
   const std::unique_ptr<kv::Txn> reader = db->Begin({.label = "keys", .read_only = true});
   kv::Span span = KeyRange::Prefix(name.substr(0, name.find('/')) + "/").Rows();
@@ -244,7 +243,7 @@ Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name, bool owners_kno
     if (!page.has_value()) co_return FromKvError(page.error());
     for (size_t i = 0; i < page->rows.rows.size() && !found; ++i) {
       const std::optional<KeyRecord> record = DecodeKey(page->rows.key(i), page->rows.value(i));
-      found = !record.has_value() || IsData(*record, owners_known);
+      found = !record.has_value() || IsData(*record);
     }
     more = page->resume.has_value();
     if (more) span.start = *page->resume;

@@ -83,11 +83,11 @@ class Locks {
 };
 
 // Whether the key is more than a lock that all roles share: it is not a place, or an etcd client
-// has published a value in it. Before format 8, `owners_known` is false and no place counts.
-bool IsData(const KeyRecord& record, bool owners_known);
+// has published a value in it.
+bool IsData(const KeyRecord& record);
 // Whether a place of the lock would lie below a leading slash, or below a first path segment that
 // has data.
-Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name, bool owners_known);
+Task<KeysResult<bool>> IsAmongData(kv::Db* db, std::string name);
 
 // What a commit relies on so that it fails once the lock is lost.
 kv::Key FenceOf(const Lock& lock);

@@ -24,7 +24,7 @@ class Outbox {
   Outbox(kv::Db* db, Keys* keys, Hub* hub) : db_(db), keys_(keys), hub_(hub) {}
 
   // Moves the notifications of `txn` to the outbox and returns true, if it is large and needs a
-  // revision only for them. Finish must not be called then. REQUIRES: ClusterFormat::kEighth.
+  // revision only for them. Finish must not be called then.
   bool TakeOver(kv::Txn* txn);
   // Places the notifications of all transactions that have committed.
   Task<kv::KvResult<bool>> Drain();

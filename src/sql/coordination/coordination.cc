@@ -14,7 +14,6 @@
 #include "sql/coordination/await_keys.h"
 #include "sql/coordination/notification_backlog.h"
 #include "sql/exec/memory_account.h"
-#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -405,8 +404,7 @@ Task<SqlStatus> SessionCoordination::FinishWrites(kv::Txn* txn) {
   if (commit_bytes_ > kUnchargedCommitBytes && !memory.Add(commit_bytes_)) {
     co_return NodeOutOfMemory(memory.limit_bytes());
   }
-  uses_outbox_ = IsKnownToHaveFormat(host_.cluster_settings, kv::ClusterFormat::kEighth) &&
-                 all.outbox.TakeOver(txn);
+  uses_outbox_ = all.outbox.TakeOver(txn);
   if (uses_outbox_) co_return SqlStatus();
   if (coord::Notifies(*txn)) {
     const auto drained = co_await AwaitApart(&all.scope, all.outbox.Drain());

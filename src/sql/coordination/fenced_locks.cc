@@ -10,7 +10,6 @@
 #include "sql/catalog/catalog.h"
 #include "sql/coordination/await_keys.h"
 #include "sql/services/advisory_locks.h"
-#include "sql/services/cluster_format.h"
 #include "sql/services/job_lease.h"
 #include "sql/settings/fences.h"
 #include "sql/types/errors.h"
@@ -77,11 +76,8 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
                                                   "\" (steno.lock_prefix).");
   }
   kv::Db* const db = host_.db;
-  CO_ASSIGN_OR_RETURN(const bool owners_known, co_await ReadHasFormat(db, host_.cluster_settings,
-                                                                      kv::ClusterFormat::kEighth));
-  if (shown != nullptr && coord::IsData(*shown, owners_known)) co_return allowed;
-  const auto among_data =
-      co_await AwaitKeys(&host_, coord::IsAmongData(db, std::move(name), owners_known));
+  if (shown != nullptr && coord::IsData(*shown)) co_return allowed;
+  const auto among_data = co_await AwaitKeys(&host_, coord::IsAmongData(db, std::move(name)));
   CO_RETURN_IF_ERROR(among_data);
   if (!*among_data) {
     if (prefix.empty() && role == kWriteAllDataRole) {

@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "coord/coordination.h"
-#include "kv/api/cluster_settings.h"
 #include "sql/settings/settings.h"
 
 namespace steno::sql {
@@ -21,7 +20,6 @@ struct CoordinationHost {
   coord::Coordination* coordination = nullptr;  // null: everything is refused
   kv::Db* db = nullptr;  // unlike that of `coordination`, it follows the session's interrupt
   const Settings* settings = nullptr;
-  const kv::ClusterSettings* cluster_settings = nullptr;
   // Returns the session's KV transaction, which it begins if necessary.
   std::function<kv::Txn*()> transaction;
   uint32_t database = 0;

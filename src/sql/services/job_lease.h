@@ -11,7 +11,7 @@
 // write a second record, and so do not conflict with fenced transactions.
 //
 // The records are out of the reach of SQL, and are not restored from backups.
-// REQUIRES: ClusterFormat::kEighth is finalized. Thread-safe.
+// Thread-safe.
 #pragma once
 
 #include <atomic>

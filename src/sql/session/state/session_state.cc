@@ -101,7 +101,6 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       coordination_({.coordination = services->coordination,
                      .db = services->db,
                      .settings = &settings_,
-                     .cluster_settings = services->cluster_settings,
                      .transaction = [this] { return txn_.BeginKvIfNeeded(); },
                      .database = database_.id,
                      .process = options_.process_id,

@@ -33,11 +33,10 @@ const FunctionDef* FindBySignature(std::string_view name, bool is_operator,
 }
 
 bool IsPortableFunction(const FunctionDef& f) {
-  // Tables have vectors only once every node knows their functions.
-  const ClusterFormat known = std::ranges::any_of(f.params, IsVectorType)
-                                  ? ClusterFormat::kBoundRoutines
-                                  : ClusterFormat::kFirst;
-  const bool is_known = f.added_in <= known;
+  // Release 0.5 refuses to decode a call of any other function, even of one that it has.
+  const bool is_known =
+      f.added_in == ClusterFormat::kFirst ||
+      (f.added_in <= kOldestServedFormat && std::ranges::any_of(f.params, IsVectorType));
   return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
          is_known && !f.needs_catalog && !f.calls_host && f.server_topics == 0 &&
          std::ranges::all_of(f.params, IsPortable) &&

@@ -69,7 +69,7 @@ bool AddSteps(const AggregateCall& call, TwoSteps* steps) {
     add("count", "sum");
     steps->endings.push_back(Ending::kAverage);
   } else if ((name == "min" || name == "max" || name == "bool_and" || name == "bool_or") &&
-             !IsTrueArray(type) && call.aggregate->added_in == ClusterFormat::kFirst) {
+             !IsTrueArray(type) && call.aggregate->added_in <= kOldestServedFormat) {
     add(name, name);
     steps->endings.push_back(Ending::kSame);
   } else {

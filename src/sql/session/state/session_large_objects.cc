@@ -4,11 +4,9 @@
 
 #include <algorithm>
 
-#include "sql/binder/stored/new_syntax.h"
 #include "sql/catalog/access/asked_privileges.h"
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/catalog.h"
-#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -84,15 +82,6 @@ Task<SqlResult<uint32_t>> SessionLargeObjects::ClaimOid(uint32_t oid) {
 }
 
 Task<SqlResult<Datum>> SessionLargeObjects::Create(uint32_t oid, std::string_view bytes) {
-  // A node of an older release would drop the database or the owner, and leave the object behind.
-  CO_ASSIGN_OR_RETURN(const bool allowed,
-                      co_await ReadHasFormat(services_.db, services_.cluster_settings,
-                                             kv::ClusterFormat::kBoundRoutines));
-  if (!allowed) {
-    SqlError error = NeedsFormat(ClusterFormat::kBoundRoutines, "");
-    error.message = "large objects need cluster format 7";
-    co_return error;
-  }
   LargeObject object{.owner = settings_.user().id};
   std::set<DescriptorId> owner = {object.owner};
   CO_RETURN_IF_ERROR(co_await DependOnRoles(txn_.BeginKvIfNeeded(), std::move(owner)));

@@ -5,11 +5,9 @@
 #include <tuple>
 #include <utility>
 
-#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
-#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -36,10 +34,6 @@ bool KeepsRowsOff(LockStrength mode) {
 SqlError NotAvailable(const std::string& relation) {
   return errors::Make(sqlstate::kLockNotAvailable,
                       "could not obtain lock on relation \"" + relation + "\"");
-}
-
-Task<SqlResult<bool>> HaveTableLocks(const SessionServices* services) {
-  return ReadHasFormat(services->db, services->cluster_settings, kv::ClusterFormat::kTableLocks);
 }
 
 Task<kv::KvResult<bool>> TellClaim(TableLocks* locks, TableClaim claim) {
@@ -148,8 +142,7 @@ Task<SqlStatus> SessionTables::Use(PlanPtr plan) {
   if (txn_.looks_again() && !plan->read_only && !uses_->follows_partitions() &&
       std::ranges::count(plan->dependencies, Dependency::Kind::kPartitionedTable,
                          &Dependency::kind) > 0) {
-    uses_->set_follows_partitions(
-        IsKnownToHaveFormat(services_.cluster_settings, kv::ClusterFormat::kEighth));
+    uses_->set_follows_partitions(true);
   }
   // While it waits for one table it must not count as a user of the others, which the holder may
   // want next. Claims that come before the note is made are looked for again after it.
@@ -176,34 +169,12 @@ Task<SqlStatus> SessionTables::SeeWhatIsNew(kv::Span kept, bool writes) {
   co_return SqlStatus();
 }
 
-// While nodes of an earlier release are there only those wait for each other who lock by name.
-Task<SqlStatus> SessionTables::LockForNames(const TableDescriptor* table, LockStrength mode,
-                                            kv::WaitPolicy wait) {
-  if (mode <= LockStrength::kTableRowExclusive) co_return SqlStatus();
-  const bool shared = mode == LockStrength::kTableShare;
-  SessionTxn* const txn = txn_.BeginKvIfNeeded();
-  kv::Key key = TableLockKey(table->id);
-  const auto got = co_await txn->Get(
-      key, {.lock = shared ? LockStrength::kShared : LockStrength::kExclusive, .wait = wait});
-  if (!got.has_value() && got.error().kind == kv::ErrorKind::kLockNotAvailable) {
-    co_return NotAvailable(table->name);
-  }
-  if (!got.has_value()) co_return FromKvError(got.error());
-  if (!shared) txn->Delete(std::move(key));
-  // Nobody keeps writers off. So the commit has to prove at each level that the rows have stayed.
-  kv::Span kept;
-  if (KeepsRowsOff(mode)) kept = kv::keys::IndexSpan(table->key_id(), table->primary().id);
-  co_return co_await SeeWhatIsNew(std::move(kept), /*writes=*/false);
-}
-
 Task<SqlStatus> SessionTables::Lock(const TableDescriptor* table, LockStrength mode,
                                     kv::WaitPolicy wait) {
   txn_.BeginKvIfNeeded();
   // Nobody can change the past, so its readers need no lock.
   if (txn_.reads_past() && mode == LockStrength::kTableAccessShare) co_return SqlStatus();
   if (txn_.is_historical()) co_return errors::ReadOnlyTransaction("LOCK TABLE");
-  CO_ASSIGN_OR_RETURN(const bool known, co_await HaveTableLocks(&services_));
-  if (!known) co_return co_await LockForNames(table, mode, wait);
   SessionTxn* const txn = txn_.BeginKvIfNeeded();
   // Statements on rows keep these modes off only where somebody claims the table.
   const bool strong = mode > LockStrength::kTableRowExclusive;
@@ -245,8 +216,6 @@ bool SessionTables::KeepsWritersOff(DescriptorId table) const {
 
 Task<SqlStatus> SessionTables::LockNow(DescriptorId table) {
   if (KeepsWritersOff(table)) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const bool known, co_await HaveTableLocks(&services_));
-  if (!known) co_return SqlStatus();
   SessionTxn* const txn = txn_.BeginKvIfNeeded();
   CO_RETURN_IF_ERROR(co_await Claim(table, kAgainstWriters));
   kv::Key key = TableLockKey(table);
@@ -297,11 +266,6 @@ Task<SqlResult<bool>> SessionTables::LockWithin(kv::Txn* txn, DescriptorId table
 Task<SqlStatus> SessionTables::LockYielding(kv::Txn* txn, DescriptorId table) {
   const bool is_step = txn != txn_.kv();
   if (!is_step && KeepsWritersOff(table)) co_return SqlStatus();
-  // Nodes of an earlier release cannot end a wait.
-  if (!IsKnownToHaveFormat(services_.cluster_settings, kv::ClusterFormat::kPlacement)) {
-    if (is_step) co_return SqlStatus();
-    co_return co_await LockNow(table);
-  }
   CO_RETURN_IF_ERROR(co_await Claim(table, kAgainstWriters));
   const int64_t timeout_ns = settings_.timeouts().lock_ms * 1'000'000;
   int64_t left_ns = timeout_ns > 0 ? timeout_ns : INT64_MAX;
@@ -391,9 +355,7 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
       changed.locked.insert(one->id);
     }
     locks.covered = true;
-  } else if (transaction.looks_again() && !transaction.changes().changed &&
-             IsKnownToHaveFormat(tables_.services_.cluster_settings,
-                                 kv::ClusterFormat::kPlacement)) {
+  } else if (transaction.looks_again() && !transaction.changes().changed) {
     locks.max = kStatementLocksFactor * large;
     if (locks_before_ == nullptr) {
       locks_before_ = txn->MarkLocks();

@@ -94,8 +94,6 @@ class SessionTables final : public TableLocker {
   bool IsClaimedAgainst(DescriptorId table, kv::LockStrength mode) const;
   Task<SqlStatus> WaitFor(DescriptorId table, kv::LockStrength mode);
   Task<SqlStatus> SeeWhatIsNew(kv::Span kept, bool writes);
-  Task<SqlStatus> LockForNames(const TableDescriptor* table, kv::LockStrength mode,
-                               kv::WaitPolicy wait);
   // Returns false if the lock was not granted in time.
   Task<SqlResult<bool>> LockWithin(kv::Txn* txn, DescriptorId table, int64_t patience_ns);
   bool KeepsWritersOff(DescriptorId table) const;

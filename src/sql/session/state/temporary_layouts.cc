@@ -16,8 +16,7 @@ namespace steno::sql {
 SqlStatus TemporaryLayouts::Check(CatalogView* view, const TemporaryStore& store) {
   if (!store.is_open()) return {};
   for (const Dependency& used : view->dependencies()) {
-    // Without ids, a drop would look like a rename.
-    if (views_.contains(used.id) && view->scope().usable_format >= ClusterFormat::kEighth) {
+    if (views_.contains(used.id)) {
       ASSIGN_OR_RETURN(const Relation relation, view->FindRelation(used.id));
       if (const ViewPtr one = AsView(relation)) RETURN_IF_ERROR(CheckNames(*one, *view));
     }

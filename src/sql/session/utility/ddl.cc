@@ -121,7 +121,6 @@ struct DdlCall {
   SessionSchemaHost::Statement parts;
   SessionState* state;
   PreparedStatements* statements;
-  ClusterFormat format;
 };
 
 // See EventFiring::Define.
@@ -141,12 +140,6 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   context.effects = effects;
   if (atomic) context.last = false;
   if (atomic && ddl->row->events.mode == DdlEvents::Mode::kInSteps) context.alone = false;
-  context.format = ddl->format;
-  if (context.format < kNewestFormat && !host.creates_temporary()) {
-    // Finalizing converts only the definitions that it sees, so it must conflict with this one.
-    CO_ASSIGN_OR_RETURN(const ClusterFormat seen, co_await ReadFormatIn(context.txn));
-    context.format = std::max(context.format, seen);
-  }
   context.scope.usable_format = host.creates_temporary() ? kNewestFormat : context.format;
   CatalogView view(context.scope);
   view.ReadAnew();
@@ -212,13 +205,8 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
                      SessionCatalog* catalog, RoutineRunner* routines, Committer* committer) {
   CO_RETURN_IF_ERROR(co_await state->identity().VerifyNotReplaced());
   CO_RETURN_IF_ERROR(co_await state->txn().writers().PublishAll());
-  const SessionServices& services = state->services();
-  DdlRow row = DdlRowOf(*statement);
-  // Change streams would miss a TRUNCATE that took a lagging copy of the setting for the truth.
-  CO_ASSIGN_OR_RETURN(const ClusterFormat format,
-                      co_await ReadFormat(services.db, services.cluster_settings));
-  if (format < ClusterFormat::kEighth) row.events.mode = DdlEvents::Mode::kSilent;
-  const DdlCall ddl{statement, &row, {call, sources}, state, statements, format};
+  const DdlRow row = DdlRowOf(*statement);
+  const DdlCall ddl{statement, &row, {call, sources}, state, statements};
   EventFiring::Define define = [&ddl](DdlEffects* effects, bool atomic) {
     return RunDefinitionOf(&ddl, effects, atomic);
   };

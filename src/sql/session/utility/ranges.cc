@@ -8,7 +8,6 @@
 #include <span>
 #include <utility>
 
-#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/binder/standalone.h"
@@ -116,28 +115,15 @@ const ColumnDescriptor& ColumnAt(const Place& place, size_t part) {
   return place.table->columns[static_cast<size_t>(ordinal)];
 }
 
-bool HasPlacement(const kv::ClusterSettings* cluster) {
-  return cluster != nullptr && kv::HasFormat(*cluster, kv::ClusterFormat::kPlacement);
-}
-
-SqlStatus CheckFormatFor(const ast::SplitAtStatement& split, const kv::ClusterSettings* cluster) {
-  const auto needed =
-      split.unsplit ? kv::ClusterFormat::kPlacement : kv::ClusterFormat::kSeveralRanges;
-  if (cluster == nullptr || !cluster->known() || kv::HasFormat(*cluster, needed)) return {};
-  return errors::Make("55000", "the cluster still writes what its earlier release can read")
-      .WithHint(std::string("Once all nodes run this release, steno cluster finalize lets ") +
-                (split.unsplit ? "ranges be merged." : "tables be split."));
-}
-
-// If `records`, also marks the boundaries as kept.
-Task<SqlStatus> SplitAtAll(kv::Db* db, std::vector<kv::Key> keys, bool records,
+// Also marks the boundaries as kept.
+Task<SqlStatus> SplitAtAll(kv::Db* db, std::vector<kv::Key> keys,
                            const std::function<SqlStatus()>* go_on) {
   // The planner makes a recorded boundary that is missing, so a cancelled statement must not have
   // recorded many.
   constexpr size_t kRecordedTogether = 16;
   for (size_t i = 0; i < keys.size(); ++i) {
     CO_RETURN_IF_ERROR((*go_on)());
-    if (records && i % kRecordedTogether == 0) {
+    if (i % kRecordedTogether == 0) {
       const auto next = std::span(keys).subspan(i, std::min(kRecordedTogether, keys.size() - i));
       std::vector<kv::Key> batch(next.begin(), next.end());
       const auto written = co_await kv::WriteBoundaryRecords(db, std::move(batch), /*kept=*/true);
@@ -381,7 +367,6 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
         (of_index ? "index " + place->index->name : "table " + place->table->name));
   }
   CO_RETURN_IF_ERROR(CheckPoints(*split, *place));
-  CO_RETURN_IF_ERROR(CheckFormatFor(*split, state->services().cluster_settings));
   std::vector<kv::Key> keys;
   for (const ast::ExprList& point : split->points) {
     CO_ASSIGN_OR_RETURN(keys.emplace_back(), co_await SplitKey(&point, *place, state, catalog));
@@ -403,8 +388,7 @@ Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCa
   if (split->unsplit) {
     CO_RETURN_IF_ERROR(co_await Unsplit(state->services().db, span, std::move(keys)));
   } else {
-    const bool records = HasPlacement(state->services().cluster_settings);
-    CO_RETURN_IF_ERROR(co_await SplitAtAll(state->services().db, std::move(keys), records, &go_on));
+    CO_RETURN_IF_ERROR(co_await SplitAtAll(state->services().db, std::move(keys), &go_on));
   }
   co_return SqlStatus();
 }

@@ -1,14 +1,11 @@
 """LOCK TABLE on one node keeps off statements of all, whatever becomes of the nodes."""
 
 import random
-import shutil
-import tarfile
 import threading
 import time
 import unittest
 
 from harness import cluster as c
-from harness.stores import STORES
 
 
 class Writers:
@@ -170,25 +167,6 @@ class TableLocksTest(unittest.TestCase):
         with self.assertRaises(c.SqlError) as raised:
             node.sql(sql)
         return str(raised.exception)
-
-
-class EarlierReleaseTest(unittest.TestCase):
-    def test_before_the_update_is_finalized(self) -> None:
-        """Nothing keeps writers off then, so that a commit beside one fails."""
-        cluster = self.enterContext(c.Cluster(nodes=1))
-        node = cluster.nodes[0]
-        shutil.rmtree(node.store, ignore_errors=True)
-        with tarfile.open(STORES / "format1.tar.xz") as archive:
-            archive.extractall(node.store)
-        node.start()
-        cluster.wait_serving(node)
-        node.sql("CREATE TABLE held (id int PRIMARY KEY, n int); INSERT INTO held VALUES (1, 0)")
-        with c.Client(node) as client:
-            for write, committed in ("SELECT 1", True), ("UPDATE held SET n = n + 1", False):
-                client.run("BEGIN ISOLATION LEVEL READ COMMITTED; LOCK TABLE held IN EXCLUSIVE MODE")
-                client.run("INSERT INTO held SELECT max(id) + 1, sum(n) FROM held")
-                node.sql(write)
-                self.assertEqual(committed, "40001" not in client.run("COMMIT"), write)
 
 
 if __name__ == "__main__":

@@ -3,9 +3,9 @@
 //   operation log ─► ChangeWindow ─┬─► LogDecoder ───────┬─► OutputPlugin ─► FeedConsumer
 //   row versions  ─►    by time    └─► OrderTransaction ─┘
 //
-// Row versions are read only for tables that were not streamed tables at the time, as before the
-// cluster was finalized, or if they are bound to regions. They yield a commit's net effect. It
-// follows the log, except for the deletes of partitions whose rows can move to logged ones.
+// Row versions are read only for tables that were not streamed tables at the time, or that are
+// bound to regions. They yield a commit's net effect. It follows the log, except for the deletes of
+// partitions whose rows can move to logged ones.
 //
 // Each Advance reads one window. A window ends before the next commit that changes the catalog;
 // that commit is a window of its own, in which tables may also be truncated, created or rewritten.

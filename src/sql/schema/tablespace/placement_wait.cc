@@ -228,7 +228,7 @@ void WarnOfLastingViolation(const PlacementSurvey& survey, SchemaContext* contex
 
 Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context) {
   constexpr int kLooksMax = 50;
-  // A node tells the planner its --region only once it knows that the cluster is finalized.
+  // A node of release 0.5 reports its --region only once it has read the cluster's format.
   constexpr int kLooksForRegionsMax = 30;
   const bool expects_regions =
       !context->eval->session->setting("steno.region").value_or("").empty();

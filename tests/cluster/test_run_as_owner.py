@@ -1,6 +1,7 @@
 """A superuser's session with steno.run_as_owner, and the scheduler, lend no privileges to other roles."""
 
 import contextlib
+import io
 import unittest
 
 import psycopg2
@@ -44,6 +45,29 @@ class RunAsOwnerTest(unittest.TestCase):
         self.alice("CREATE DOMAIN d AS int; CREATE TABLE of_domain (v d); INSERT INTO of_domain VALUES (1)")
         with self.assertRaisesRegex(psycopg2.Error, "permission denied for function closed"):
             self.tool("ALTER DOMAIN d ADD CHECK (closed(VALUE))")
+
+    def test_copy_refuses_a_partition_of_another_owner(self):
+        self.root("""CREATE USER bob;
+                     CREATE TABLE parted (id int, who name) PARTITION BY LIST (id);
+                     CREATE TABLE of_bob PARTITION OF parted DEFAULT;
+                     CREATE FUNCTION sign() RETURNS trigger LANGUAGE plpgsql
+                       AS 'BEGIN NEW.who = current_user; RETURN NEW; END';
+                     CREATE TRIGGER sign BEFORE INSERT ON of_bob FOR EACH ROW EXECUTE FUNCTION sign();
+                     ALTER TABLE parted OWNER TO alice; ALTER TABLE of_bob OWNER TO bob""")
+        connection = self.enterContext(contextlib.closing(
+            psycopg2.connect(self.node.url, options="-c steno.run_as_owner=on")))
+        connection.autocommit = True
+
+        def copy(table, row):
+            connection.cursor().copy_expert(f"COPY {table} (id) FROM STDIN", io.StringIO(f"{row}\n"))
+
+        with self.assertRaisesRegex(psycopg2.errors.InsufficientPrivilege, 'belongs to another role, "bob"'):
+            copy("parted", 1)
+        # Restores load each partition by its own name.
+        copy("of_bob", 2)
+        self.root("ALTER TABLE of_bob OWNER TO alice")
+        copy("parted", 3)
+        self.assertEqual([(2, "bob"), (3, "alice")], self.root("SELECT * FROM parted ORDER BY id"))
 
     def test_scheduler_reads_no_view_in_place_of_its_tables(self):
         self.root("""CREATE EXTENSION pg_cron; CREATE SEQUENCE private;

@@ -54,9 +54,10 @@ Task<SqlResult<std::optional<Settings::Actor>>> TableOwners::FindActor(Identity*
 }
 
 Task<SqlStatus> TableOwners::CheckPartitions(Identity* identity) const {
+  if (partition_owners_.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto actor, co_await FindActor(identity));
   for (const DescriptorId id : partition_owners_) {
     CO_ASSIGN_OR_RETURN(const Settings::Actor owner, co_await identity->FindActor(id));
-    CO_ASSIGN_OR_RETURN(const auto actor, co_await FindActor(identity));
     if (owner.role.superuser || (actor.has_value() && actor->role.id == id)) continue;
     co_return errors::InsufficientPrivilege("a partition of table \"" + table_->name +
                                             "\" belongs to another role, \"" + owner.name +

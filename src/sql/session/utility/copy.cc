@@ -86,9 +86,7 @@ Task<SqlResult<CopyTarget>> ChooseCopyTarget(const ast::CopyStatement* copy, Ses
   };
   std::function<bool()> is_told = [] { return true; };
   CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
-  if (state->options().subscription != SubscriptionWork::kNone) {
-    CO_RETURN_IF_ERROR(co_await target.owners->CheckPartitions(&state->identity()));
-  }
+  CO_RETURN_IF_ERROR(co_await target.owners->CheckPartitions(&state->identity()));
   CO_ASSIGN_OR_RETURN(const auto actor, co_await target.owners->FindActor(&state->identity()));
   if (actor.has_value()) target.owner = actor->role.id;
   // Another table may take the name while the statement waits. Also, the owner needs no privilege
